@@ -33,14 +33,14 @@ class ActionModule(Operation):
                 "The backup program on this host is too old for beside=true. No share was sent. Run "
                 "egi.secrets.deploy.backup, and `systemctl stop secrets-backup-open` on the host. Then run this again."
             )
-        found = bundle.parse(state["bundle"], "in the backup", bundle.USE_ANOTHER_BACKUP)
-        # Otherwise, a stolen host could let operators decrypt other messages that are encrypted to them.
-        if found.bundle_id not in bundle.require(options["bundle_file"]).known_ids:
+        in_backup = bundle.parse(state["bundle"], "in the backup", bundle.USE_ANOTHER_BACKUP)
+        # Otherwise, a compromised host could trick operators into decrypting other messages that are encrypted to them.
+        if in_backup.bundle_id not in bundle.require(options["bundle_file"]).known_ids:
             raise CeremonyError(
-                f"The keys of the backup ({found.bundle_id[:12]}) do not belong to this controller's unseal bundle. No "
+                f"The keys of the backup ({in_backup.bundle_id[:12]}) do not belong to this controller's unseal bundle. No "
                 "share was sent. Compare the unseal bundles of the operators, and find out which host sent this backup."
             )
-        own = unseal.OperatorShares(found.keys, options["gnupg_homes"])
+        own = unseal.OperatorShares(in_backup.keys, options["gnupg_homes"])
         shares = {str(share.index): key.reveal() for share, key in zip(own.selected, own.decrypt(), strict=True)}
         if self.check_mode:
             return {"changed": bool(shares), "done": False, "message": "No share was submitted.", "not_restored": []}
@@ -55,13 +55,17 @@ class ActionModule(Operation):
                 state = self.run_on_host(_MODULE, {"login": login}, secret=True)
         if state.get("failed") or state.get("unreachable"):
             return state
-        recorded = self._record(options["record"], state, found.keys)
+        recorded = self._record(options["record"], state, in_backup.keys)
         if state["problem"]:
             again = f"All operators run {options['playbook']} again."
             return {"failed": True, "msg": f"{state['problem']}. The shares were discarded. {again}{recorded}"}
-        done = lost_secrets.outcome(state) if state["done"] else lost_secrets.missing(state, found.keys, options["playbook"])
+        message = (
+            lost_secrets.outcome(state)
+            if state["done"]
+            else lost_secrets.missing(state, in_backup.keys, options["playbook"])
+        )
         failed = sorted(state.get("not_restored", {}))
-        return {"changed": bool(shares), "done": state["done"], "message": done + recorded, "not_restored": failed}
+        return {"changed": bool(shares), "done": state["done"], "message": message + recorded, "not_restored": failed}
 
     def _record(self, file: str, state: dict[str, Any], keys: KeySet) -> str:
         """Record the result of a rehearsal, and return a message for the operator."""

@@ -1,4 +1,4 @@
-"""Name the ports of the service that a firewall blocks."""
+"""Report the ports of the service that a firewall blocks."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ _OPTIONS = {
     "joining": {"type": "str", "default": ""},
     "warn_only": {"type": "bool", "default": False},
 }
-_TO_JOIN = {"vault_api_port": "vault_api_address", "vault_cluster_port": "vault_cluster_address"}
+_JOIN_PORTS = {"vault_api_port": "vault_api_address", "vault_cluster_port": "vault_cluster_address"}
 _SSH = "backup_ssh_port"
 # The defaults of the roles backup and auto_unseal, which hostvars lacks.
 _SSH_PORT, _TANG_PORT = 22, 8210
@@ -45,20 +45,20 @@ class ActionModule(ActionBase):
     """See plugins/modules/check_connections.py."""
 
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
-        """Name the ports of the service that a firewall blocks."""
+        """Report the ports of the service that a firewall blocks."""
         result: dict[str, Any] = super().run(tmp, task_vars) | {"changed": False}
-        _, given = self.validate_argument_spec(_OPTIONS)
+        _, options = self.validate_argument_spec(_OPTIONS)
         variables = task_vars or {}
         node, hostvars, groups = variables["inventory_hostname"], variables["hostvars"], variables["groups"]
-        others = [name for name in groups["vault"] if name in given["members"] and name != node]
+        others = [name for name in groups["vault"] if name in options["members"] and name != node]
         receivers = [*others, *(name for name in groups.get("backup", ()) if name not in groups["vault"])]
-        targets = [target for name in others for target in _of_member(name, hostvars[name])]
-        targets += [target for name in receivers for target in _of_receiver(name, hostvars[name])]
-        # On an installed node, the role backup tries the whole login.
+        targets = [target for name in others for target in _member_targets(name, hostvars[name])]
+        targets += [target for name in receivers for target in _backup_targets(name, hostvars[name])]
+        # Test the SSH port only from new nodes. On installed nodes, the role backup tests the complete SSH login.
         sent = [{"addresses": each.addresses, "port": each.port, "only_new": each.variable == _SSH} for each in targets]
         try:
             found = self._execute_module(
-                "egi.secrets.connections", {"targets": sent, "config_file": given["config_file"]}, task_vars=variables
+                "egi.secrets.connections", {"targets": sent, "config_file": options["config_file"]}, task_vars=variables
             )
         except AnsibleConnectionFailure:  # with any_errors_fatal, it would end the play for all. A later task reports it
             return result
@@ -72,10 +72,10 @@ class ActionModule(ActionBase):
         for source, target, state in tried:
             if state == connections.BLOCKED:
                 message = f"{source} cannot connect to {target}."
-                new = found["new"] or given["joining"] in (
+                new = found["new"] or options["joining"] in (
                     hostvars[name].get("vault_node_id") for name in (node, target.host)
                 )
-                if new and target.variable in _TO_JOIN and not given["warn_only"]:
+                if new and target.variable in _JOIN_PORTS and not options["warn_only"]:
                     problems.append(message)
                 else:
                     Display().warning(f"{message} {_ADVICE}")
@@ -84,8 +84,8 @@ class ActionModule(ActionBase):
         return result | ({"failed": True, "msg": "\n".join([*problems, _ADVICE])} if problems else {})
 
 
-def _of_member(name: str, host: Mapping[str, Any]) -> Iterator[Target]:
-    ports = [(urlsplit(host[address]).port or 443, variable) for variable, address in _TO_JOIN.items()]
+def _member_targets(name: str, host: Mapping[str, Any]) -> Iterator[Target]:
+    ports = [(urlsplit(host[address]).port or 443, variable) for variable, address in _JOIN_PORTS.items()]
     ports += [(port, "vault_server_extra_ports") for port in host.get("vault_server_extra_ports", ())]
     if values.boolean(host.get("auto_unseal_enabled", False)):
         ports.append((host.get("auto_unseal_port", _TANG_PORT), "auto_unseal_port"))
@@ -93,7 +93,7 @@ def _of_member(name: str, host: Mapping[str, Any]) -> Iterator[Target]:
     return (Target(name, addresses, values.integer(port), variable) for port, variable in ports)
 
 
-def _of_receiver(name: str, host: Mapping[str, Any]) -> Iterator[Target]:
+def _backup_targets(name: str, host: Mapping[str, Any]) -> Iterator[Target]:
     with suppress(AnsibleError, LookupError, ValueError):  # the role backup says what is wrong with these variables
         address = host.get("backup_address") or host["vault_peer_addresses"][0]
         yield Target(name, [str(address)], values.integer(host.get(_SSH, _SSH_PORT)), _SSH)

@@ -17,7 +17,7 @@ from ansible_collections.egi.secrets.plugins.plugin_utils import known_variables
 from ansible_collections.egi.secrets.plugins.plugin_utils.known_variables import OWN, Known
 from ansible_collections.egi.secrets.plugins.plugin_utils.typed_input import Finding
 
-_EVERYWHERE = {"take_over": "str"}  # the option of the lock
+_COMMON_OPTIONS = {"take_over": "str"}  # every playbook accepts the option that takes over the lock
 # On other hosts of a shared inventory, a name such as backup_interval belongs to another role.
 _GROUPS = ("vault", "spare", "old_vault", "backup", "dns", "dyndns", "user_dns", "monitoring", "team_hosts", "clients")
 _YAML = ("", ".yml", ".yaml", ".json")
@@ -36,11 +36,11 @@ class ActionModule(ActionBase):
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         """Check the options and the variables of a run, before anything changes."""
         result: dict[str, Any] = super().run(tmp, task_vars)
-        _, given = self.validate_argument_spec({"options": {"type": "dict", "default": {}}})
+        _, args = self.validate_argument_spec({"options": {"type": "dict", "default": {}}})
         self.variables = task_vars or {}
-        known = known_variables.load()
-        options = given["options"] | _EVERYWHERE
-        found = dict.fromkeys([*self._unread_files(), *self._names(options, known), *self._repeated_keys(known)])
+        declared = known_variables.load()
+        options = args["options"] | _COMMON_OPTIONS
+        found = dict.fromkeys([*self._unread_files(), *self._names(options, declared), *self._repeated_keys(declared)])
         warned = [finding.sentence for finding in found if not finding.stops]
         for message in warned:
             Display().warning(message)
@@ -54,7 +54,7 @@ class ActionModule(ActionBase):
         messages = [*unread_files.defaults(sources), *unread_files.variables(sources, self.variables["groups"])]
         return [Finding(message, stops=False) for message in messages]
 
-    def _names(self, options: Mapping[str, Any], known: Known) -> Iterator[Finding]:
+    def _names(self, options: Mapping[str, Any], declared: Known) -> Iterator[Finding]:
         """Find unknown names, and values that cannot be read."""
         extra, hostvars = self._task.get_variable_manager().extra_vars, self.variables["hostvars"]
         raw = {}
@@ -67,9 +67,9 @@ class ActionModule(ActionBase):
             own |= set(map(str, listed if isinstance(listed, list) else str(listed).split(",")))
         arguments = context.CLIARGS.get("extra_vars", ())
         yield from typed_input.leftover_words(arguments, options)
-        yield from typed_input.unknown_options(extra, options, known, own, arguments)
+        yield from typed_input.unknown_options(extra, options, declared, own, arguments)
 
-        specs = {name: spec for name, spec in known.specs.items() if known_variables.is_read(name, spec)}
+        specs = {name: spec for name, spec in declared.specs.items() if known_variables.is_read(name, spec)}
         specs |= {name: {"type": kind} for name, kind in options.items() if name in extra and isinstance(kind, str)}
         for name, choices in options.items():
             if isinstance(choices, list) and (value := self._templar.template(self.variables[name])) not in choices:
@@ -79,26 +79,26 @@ class ActionModule(ActionBase):
         ours = {host for group in _GROUPS for host in self.variables["groups"].get(group, ())}
         for host in sorted(raw.keys() & {*ours, *self.variables["ansible_play_hosts_all"]}):
             variables = raw[host]
-            yield from typed_input.unknown_variables(variables, known, [*own, *extra, *options], meanings)
+            yield from typed_input.unknown_variables(variables, declared, [*own, *extra, *options], meanings)
             for name in sorted(specs.keys() & variables.keys()):
-                if variables[name] != known.defaults.get(name, ...):
+                if variables[name] != declared.defaults.get(name, ...):
                     with suppress(AnsibleError):  # the role that needs it says why it cannot be rendered
                         wrong = known_variables.problems(name, hostvars[host][name], specs[name])
                         yield from [Finding(message, stops=True) for message in wrong]
 
-    def _repeated_keys(self, known: Known) -> Iterator[Finding]:
+    def _repeated_keys(self, declared: Known) -> Iterator[Finding]:
         """Find duplicate keys in an inventory file or in an -e option."""
         paths = set()
         for argument in context.CLIARGS.get("extra_vars", ()):
             if argument.startswith("@"):
                 paths.add(Path(argument[1:]))
             elif argument.startswith("{"):
-                yield from typed_input.repeated_keys("an -e", argument, known.specs)
+                yield from typed_input.repeated_keys("an -e", argument, declared.specs)
         for source in map(Path, self.variables.get("ansible_inventory_sources") or ()):
             folder = source if source.is_dir() else source.parent
             paths |= {*source.glob("*"), source, *folder.glob("group_vars/**/*"), *folder.glob("host_vars/**/*")}
         for path in sorted(paths):
             if path.is_file() and path.suffix in _YAML and not path.name.startswith("."):
-                with suppress(AnsibleError, OSError, UnicodeError):  # encrypted, or no file of Ansible's
+                with suppress(AnsibleError, OSError, UnicodeError):  # encrypted, or not an Ansible file
                     text = self._loader.get_text_file_contents(str(path.absolute()))
-                    yield from typed_input.repeated_keys(str(path), text, known.specs)
+                    yield from typed_input.repeated_keys(str(path), text, declared.specs)

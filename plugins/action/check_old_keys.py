@@ -1,4 +1,4 @@
-"""Check that the old keys were given."""
+"""Check that enough old unseal keys were submitted."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ class ActionModule(migration_step.MigrationStep):
     _requires_connection = True
 
     def step(self, options: dict[str, Any]) -> dict[str, Any]:
-        """Check that the old keys were given."""
+        """Check that enough old unseal keys were submitted."""
         new_keys.request(migration_step.plan(options), product_named(options["product"]), options["gnupg_homes"])
         state = self.ask_holder({"do": "status"})
         if state["given"] < state["threshold"]:

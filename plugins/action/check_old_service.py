@@ -24,7 +24,7 @@ class ActionModule(migration_step.MigrationStep):
             self._require_movable(options)
         if options["unchanged_since"] is not None:
             _require_unchanged(options)
-        elif options["target"] is None:  # each login finds the active node too
+        elif options["target"] is None:  # otherwise a check above has already found the active node
             old_service.active(arguments.connection(options))
         return {"changed": False}
 

@@ -89,13 +89,15 @@ class ActionModule(Operation):
                 declaration = old.applied_to(declaration)
                 limits = {name: options[name] for name in ("access_only", "lock_out_all_vos", "isolated")}
                 run = Run(server, declaration, Secret(options["jwt"]), **limits)
-                known = {} if options["access_only"] else users_path.known_mounts(server)
+                recorded_mounts = {} if options["access_only"] else users_path.known_mounts(server)
                 result = run.run(check_mode=self.check_mode)
                 if not options["access_only"]:  # after the policy is written that allows it
                     audited = audit.enable(server, devices, check_mode=self.check_mode)
-                    result = self._guard_mounts(server, declaration, known, options["accept_mount"].strip(), result)
+                    result = self._guard_mounts(
+                        server, declaration, recorded_mounts, options["accept_mount"].strip(), result
+                    )
                 if options["find_grants"]:
-                    outside = _outside(server, declaration, result.plan, options, not_compared)
+                    outside = _unmanaged_access(server, declaration, result.plan, options, not_compared)
         except root_token.RootTokenRevokedError as error:  # the operators' login exists, and the next step uses it
             result, name = Result(NO_CHANGES, changed=False, notes=[str(error)]), "nobody"
         outcome = {
@@ -123,16 +125,21 @@ class ActionModule(Operation):
         return outcome
 
     def _guard_mounts(
-        self, server: Server, declaration: declare.Declaration, known: dict[str, str], accessor: str, result: Result
+        self,
+        server: Server,
+        declaration: declare.Declaration,
+        recorded_mounts: dict[str, str],
+        accessor: str,
+        result: Result,
     ) -> Result:
-        """Store what the nodes check. Return the result with a note for each mount that is lost, or was accepted."""
-        lost, accepted = users_path.record(server, declaration, known, accessor, check_mode=self.check_mode)
+        """Record the expected configuration for health checks, and add a note for each lost or accepted mount."""
+        lost, accepted = users_path.record(server, declaration, recorded_mounts, accessor, check_mode=self.check_mode)
         notes = [f"CRITICAL: {MOUNT.found(lost_mount(*each))}" for each in lost.items()]
         notes += [f"The new mount {path}/ is accepted in place of the deleted one." for path in accepted]
         return replace(result, changed=result.changed or bool(accepted), notes=[*notes, *result.notes])
 
 
-def _outside(
+def _unmanaged_access(
     server: Server, declaration: declare.Declaration, plan: Plan, options: dict[str, Any], left_out: list[str]
 ) -> dict[str, Any]:
     """Return the undeclared permissions and the blocked users. Add to `left_out` what could not be read."""
@@ -142,8 +149,8 @@ def _outside(
         return {"grants": reported, "blocked": [], "open_blocks": []}
     try:
         listed = blocks.all_entities(server)
-        ids, most = list(listed), options["most_entities"]
-        if most and len(ids) > most:
+        ids, limit = list(listed), options["most_entities"]
+        if limit and len(ids) > limit:
             # The list has names and aliases, but no policies.
             ids = [
                 key

@@ -1,4 +1,4 @@
-"""Read all that the status needs from a host, and meanwhile ask its API from the controller."""
+"""Collect a host's status over SSH, and query its API from the controller in parallel."""
 
 from __future__ import annotations
 
@@ -29,17 +29,17 @@ class ActionModule(ActionBase):
     """See plugins/modules/host_report.py. It takes the module's options from the variables of the role vault_server."""
 
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
-        """Read all that the status needs from a host, and meanwhile ask its API from the controller."""
+        """Collect a host's status over SSH, and query its API from the controller in parallel."""
         result: dict[str, Any] = super().run(tmp, task_vars)
         self.variables = task_vars or {}
         options: dict[str, Any] = {"groups": self.variables["group_names"]}
         options["commands"] = part_reports.commands(lambda name: self._variable(name) if name in self.variables else None)
-        asked, reachable = None, {}
+        api_query, reachable = None, {}
         with ThreadPoolExecutor() as pool:
             if "vault" in options["groups"]:
                 login = old_names.login(self.variables, self._templar.template) | {"login_role": "operator"}
                 node, url, address, ca_file = (str(self._variable(name)) for name in _API)
-                asked = pool.submit(_ask, login, node, url, address, ca_file)
+                api_query = pool.submit(_query_api, login, node, url, address, ca_file)
                 options["node"] = dict(self._variable("__vault_server_state_options"))
                 reachable = {
                     port: pool.submit(ports.is_reachable, urlsplit(url).hostname or "", address, port, ca_file, _TIMEOUT)
@@ -51,13 +51,13 @@ class ActionModule(ActionBase):
                 except AnsibleError as error:  # such as a member whose name does not resolve
                     result["firewall_error"] = str(error)
             found = self._read(options)
-        api = asked.result() if asked else {}
+        api = api_query.result() if api_query else {}
         api["unreachable_ports"] = [port for port, connected in reachable.items() if not connected.result()]
         # The short limit is for hosts that are down. This one is up, and may be behind a jump host.
         if "role" in api and found.get("unreachable") and _TIMED_OUT.search(found["msg"]):
             self._connection.set_option("timeout", max(_SLOW_SSH, self._connection.get_option("timeout")))
             found = self._read(options)
-        return result | found | ({"api": api} if asked else {})
+        return result | found | ({"api": api} if api_query else {})
 
     def _read(self, options: dict[str, Any]) -> dict[str, Any]:
         try:
@@ -69,7 +69,7 @@ class ActionModule(ActionBase):
         return self._templar.template(self.variables[name])
 
 
-def _ask(login: dict[str, str], name: str, url: str, address: str, ca_file: str) -> dict[str, Any]:
+def _query_api(login: dict[str, str], name: str, url: str, address: str, ca_file: str) -> dict[str, Any]:
     """Return the role and the clock of a node. With a login, also the lock, as the module run_lock returns it."""
     try:
         api = Api(Node(name, url, address), ca_file, _TIMEOUT)

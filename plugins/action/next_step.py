@@ -1,4 +1,4 @@
-"""Say who does what next in the first key ceremony."""
+"""Print the next step of the first key ceremony, and which operator must run it."""
 
 from __future__ import annotations
 
@@ -16,15 +16,15 @@ class ActionModule(ActionBase):
     _requires_connection = False
 
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
-        """Say who does what next in the first key ceremony."""
+        """Print the next step of the first key ceremony, and which operator must run it."""
         result: dict[str, Any] = super().run(tmp, task_vars)
-        _, given = self.validate_argument_spec(
+        _, options = self.validate_argument_spec(
             {
                 "nodes": {"type": "list", "elements": "dict", "required": True},
                 "root_token": {"type": "dict", "required": True},
             }
         )
-        token = given["root_token"]
-        message = next_step.sentence(given["nodes"], token["operator"] if token["state"] == "valid" else "")
+        token = options["root_token"]
+        message = next_step.sentence(options["nodes"], token["operator"] if token["state"] == "valid" else "")
         terminal.say(message)
         return result | {"changed": False, "msg": message}

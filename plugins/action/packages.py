@@ -14,14 +14,15 @@ _OPTIONS = {
     "names": {"type": "list", "elements": "str", "required": True},
     "start_services": {"type": "bool", "default": True},
 }
-_RECENT = 600  # s. Package lists of this age are used as they are, so the roles of one run share one update.
+_RECENT = 600  # seconds. Package lists of this age are used as they are, so the roles of one run share one update.
 _ABSENT = ("not-installed", "config-files")  # states of dpkg-query(1)
 _NO_SERVICES = 101  # exit code of policy-rc.d: see invoke-rc.d(8)
 _TIME_DAEMON, _TIMESYNCD = (
     "time-daemon",
     "systemd-timesyncd",
 )  # the virtual package of all time services, and Debian's default
-# Prints the state of its unit, and `other` for another one: by its package, which apt would remove, or by its process.
+# Prints the state of timesyncd's unit. Prints `other` if another time service is running, or is installed: apt would
+# remove that package to install timesyncd.
 _TIME_SERVICES = rf"""
 systemctl is-enabled {_TIMESYNCD}
 dpkg-query --show --showformat='${{Package}} ${{db:Status-Status}} ${{Provides}}\n' | grep -v '^{_TIMESYNCD} ' |
@@ -37,17 +38,17 @@ class ActionModule(ActionBase):
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         """Install the Debian packages that a host does not have."""
         result: dict[str, Any] = super().run(tmp, task_vars)
-        _, given = self.validate_argument_spec(_OPTIONS)
-        names = [name for name in given["names"] if name != _TIME_DAEMON]
-        result |= self._install(names, task_vars, start_services=given["start_services"])
-        if _TIME_DAEMON in given["names"] and not result.get("failed"):
-            done = self._keep_time(task_vars)
-            if done.get("failed"):  # the service must be repairable while no mirror answers
+        _, options = self.validate_argument_spec(_OPTIONS)
+        names = [name for name in options["names"] if name != _TIME_DAEMON]
+        result |= self._install(names, task_vars, start_services=options["start_services"])
+        if _TIME_DAEMON in options["names"] and not result.get("failed"):
+            outcome = self._keep_time(task_vars)
+            if outcome.get("failed"):  # only warn, so that a mirror outage does not block repairs
                 Display().warning(
-                    f"{(task_vars or {}).get('inventory_hostname')} has no time service. {_TIMESYNCD}: {done.get('msg')}"
+                    f"{(task_vars or {}).get('inventory_hostname')} has no time service. {_TIMESYNCD}: {outcome.get('msg')}"
                 )
-            elif done["changed"]:
-                result |= {"changed": True, "missing": [*result["missing"], *done.get("missing", [])]}
+            elif outcome["changed"]:
+                result |= {"changed": True, "missing": [*result["missing"], *outcome.get("missing", [])]}
         return result
 
     def _keep_time(self, task_vars: dict[str, Any] | None) -> dict[str, Any]:
@@ -58,12 +59,12 @@ class ActionModule(ActionBase):
         found = self._low_level_execute_command(_TIME_SERVICES, sudoable=False)["stdout"].split()
         if _NEEDS_NOTHING & set(found):
             return {"changed": False}
-        done = self._install([_TIMESYNCD], task_vars, start_services=True)
-        if done.get("failed") or self._task.check_mode:
-            return done | {"changed": True}
+        outcome = self._install([_TIMESYNCD], task_vars, start_services=True)
+        if outcome.get("failed") or self._task.check_mode:
+            return outcome | {"changed": True}
         unit = {"name": _TIMESYNCD, "enabled": True, "state": "started", "no_block": True}
         started = self._execute_module("ansible.builtin.systemd_service", unit, task_vars=task_vars)
-        return {**done, **started, "changed": True}
+        return {**outcome, **started, "changed": True}
 
     def _install(self, names: list[str], task_vars: dict[str, Any] | None, *, start_services: bool) -> dict[str, Any]:
         missing = self._missing(names) if names else []
@@ -75,19 +76,19 @@ class ActionModule(ActionBase):
         options: dict[str, Any] = {"name": names, "install_recommends": False, "update_cache": True}
         if not start_services:
             options["policy_rc_d"] = _NO_SERVICES
-        done = self._execute_module("ansible.builtin.apt", options | {"cache_valid_time": _RECENT}, task_vars=task_vars)
+        outcome = self._execute_module("ansible.builtin.apt", options | {"cache_valid_time": _RECENT}, task_vars=task_vars)
         # A new host can have recent but empty lists. A package whose own script has failed is not missing, and apt would
         # report success the second time.
-        if done.get("failed") and self._missing(names):
-            done = self._execute_module("ansible.builtin.apt", options, task_vars=task_vars)
-        return {**done, "missing": missing}
+        if outcome.get("failed") and self._missing(names):
+            outcome = self._execute_module("ansible.builtin.apt", options, task_vars=task_vars)
+        return {**outcome, "missing": missing}
 
     def _missing(self, names: Sequence[str]) -> list[str]:
         """Return the packages that dpkg does not have. A module would take ten times as long, to start Python."""
         command = ["dpkg-query", "--show", r"--showformat=${Package} ${db:Status-Status}\n", "--", *names]
-        answer = self._low_level_execute_command(shlex.join(command), sudoable=False)
-        if answer["rc"] not in (0, 1):  # 1: it does not know one of the names
-            raise AnsibleActionFail(f"dpkg-query cannot list the installed packages: {answer['stderr'].strip()}")
-        states = (line.strip().partition(" ") for line in answer["stdout"].splitlines())
+        query = self._low_level_execute_command(shlex.join(command), sudoable=False)
+        if query["rc"] not in (0, 1):  # 1: it does not know one of the names
+            raise AnsibleActionFail(f"dpkg-query cannot list the installed packages: {query['stderr'].strip()}")
+        states = (line.strip().partition(" ") for line in query["stdout"].splitlines())
         installed = {name for name, _, state in states if state not in _ABSENT}
         return [name for name in names if name not in installed]

@@ -17,27 +17,27 @@ from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Opera
 Result = dict[str, Any]
 
 _UNBLOCK = "egi.secrets.operate.unblock_user"
-_SHOWN = 10  # wrapped responses
+_SHOWN = 10  # maximum number of wrapped responses that are listed
 _LONGEST_REASON = 200
 
 
 class ActionModule(Operation):
-    """See plugins/modules/person.py. Each state is the method with its name."""
+    """See plugins/modules/person.py. Each value of `state` is implemented by the method of the same name."""
 
     def operate(self, options: dict[str, Any]) -> Result:
         """Find the user, and apply the requested state."""
         state, subjects = options["state"], {each["name"]: each["subject"].strip() for each in options["people"]}
-        person = subjects.get(options["person"].strip(), options["person"].strip())
-        if not person:
+        user = subjects.get(options["person"].strip(), options["person"].strip())
+        if not user:
             raise UserError("No user is given. Add -e person=<subject at Check-in>. Nothing was changed.")
         if len(options["why"].encode()) > _LONGEST_REASON:
             raise UserError(f"why has more than {_LONGEST_REASON} characters. Write a shorter reason. Nothing was changed.")
         leader, health = active_node(arguments.connection(options))
         with session.as_operator(options, leader) as server:
-            self.subject = blocks.subject_of(server, person, options["subjects"])
+            self.subject = blocks.subject_of(server, user, options["subjects"])
             operator = str((server.read("auth/token/lookup-self") or {}).get("display_name")).removeprefix("jwt-")
             expected = self._expected(server, state, all_wrapped=options["all_wrapped"]) if self.check_mode else {}
-        if state == "removed" and self.subject != person:
+        if state == "removed" and self.subject != user:
             raise UserError(f"A removal needs the whole subject: -e person={self.subject}. Nothing was changed.")
         if state != "unblocked" and self.subject == operator:
             raise UserError(
@@ -51,8 +51,8 @@ class ActionModule(Operation):
             "since": f"{datetime.fromtimestamp(health.second, UTC):%Y-%m-%d %H:%M} UTC",
             "why": " ".join(options["why"].split()) or "no reason given",
         }
-        rights = blocks.RIGHTS + tokens.RIGHTS + (folders.rights(self.subject) if state == "removed" else "")
-        with session.with_rights(options, leader, "change-person", rights) as server:
+        policy = blocks.RIGHTS + tokens.RIGHTS + (folders.rights(self.subject) if state == "removed" else "")
+        with session.with_rights(options, leader, "change-person", policy) as server:
             result: Result = getattr(self, state)(server)
         return {"subject": self.subject, "state": state} | result
 
@@ -60,11 +60,11 @@ class ActionModule(Operation):
         """Return the result of check mode. Its token cannot list tokens or folders, so the real run may find more."""
         subject, blocked = self.subject, blocks.is_blocked(server, self.subject)
         if state == "unblocked":
-            said = "would be unblocked" if blocked else "is not blocked"
-            return {"changed": blocked, "state": state, "messages": [f"{subject} {said}."]}
+            outcome = "would be unblocked" if blocked else "is not blocked"
+            return {"changed": blocked, "state": state, "messages": [f"{subject} {outcome}."]}
         if state == "blocked" and blocks.is_complete(server, subject) and not all_wrapped:
-            said = "is already blocked. Without --check, the run also looks for tokens that are left"
-            return {"changed": False, "state": state, "messages": [f"{subject} {said}."]}
+            outcome = "is already blocked. Without --check, the run also looks for tokens that are left"
+            return {"changed": False, "state": state, "messages": [f"{subject} {outcome}."]}
         after = "blocked" if blocks.stays_blocked(server, subject) else state
         return {"changed": True, "state": after, "messages": [f"{subject} would be {state}."]}
 

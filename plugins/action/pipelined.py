@@ -15,9 +15,9 @@ class ActionModule(ActionBase):
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         """Run a module that has a secret in its options."""
         result: dict[str, Any] = super().run(tmp, task_vars)
-        _, given = self.validate_argument_spec(
+        _, args = self.validate_argument_spec(
             {"module": {"type": "str", "required": True}, "options": {"type": "dict", "required": True}}
         )
         pipelining.require(self._connection)
-        result |= self._execute_module(given["module"], dict(given["options"]), task_vars=task_vars)
+        result |= self._execute_module(args["module"], dict(args["options"]), task_vars=task_vars)
         return result

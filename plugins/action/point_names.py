@@ -31,12 +31,12 @@ class ActionModule(Operation):
         if options["addresses"] is not None:
             wanted = {name: [address] for name, address in options["addresses"].items()}
         moved = pointing.point(names, wanted, partial(self._update, options), check_mode=self.check_mode)
-        said = "Would be moved" if self.check_mode else "Moved"
-        return {"changed": bool(moved), "message": f"{said}: {', '.join(moved) or 'no name'}. Clients follow after the TTL."}
+        verb = "Would be moved" if self.check_mode else "Moved"
+        return {"changed": bool(moved), "message": f"{verb}: {', '.join(moved) or 'no name'}. Clients follow after the TTL."}
 
     def _update(self, options: dict[str, Any], name: Name, address: str) -> None:
-        given = {"url": name.dyndns.url, "host": name.dyndns.host, "connect_address": name.dyndns.address}
-        given |= {"ca": options["names"]["dyndns_ca"], "secret": options["host_secrets"][name.name]}
-        done = self.run_on_host("egi.secrets.dyndns_update", given | {"address": address}, secret=True)
-        if done.get("failed") or done.get("unreachable"):
-            raise DnsError(f"{name.name} was not moved: {done['msg']}. Correct this, and run this again.")
+        request = {"url": name.dyndns.url, "host": name.dyndns.host, "connect_address": name.dyndns.address}
+        request |= {"ca": options["names"]["dyndns_ca"], "secret": options["host_secrets"][name.name]}
+        result = self.run_on_host("egi.secrets.dyndns_update", request | {"address": address}, secret=True)
+        if result.get("failed") or result.get("unreachable"):
+            raise DnsError(f"{name.name} was not moved: {result['msg']}. Correct this, and run this again.")

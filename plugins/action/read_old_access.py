@@ -21,11 +21,11 @@ class ActionModule(migration_step.MigrationStep):
         with session.as_operator(options, active_node(arguments.connection(options), 0)[0]) as server:
             record = old_access.read(server)
             logins = old_access.logins(server, record, options["uses"])
-        notes, todo = [*old_access.doors(record, options["uses"], time.time()), *logins], []
+        notes, problems = [*old_access.doors(record, options["uses"], time.time()), *logins], []
         if record == old_access.Record():
             notes = ["No legacy access is enabled. Remove migration_until from the inventory."]
         elif time.time() > migration_step.until(options):
-            todo = [f"Legacy access was planned only until {options['until']}. Run {old_access.CLOSE}."]
+            problems = [f"Legacy access was planned only until {options['until']}. Run {old_access.CLOSE}."]
         else:
             notes.append(f"On {options['until']}, close these with {old_access.CLOSE}.")
-        return {"changed": False, "notes": notes, "todo": todo}
+        return {"changed": False, "notes": notes, "todo": problems}

@@ -28,7 +28,7 @@ class ActionModule(Operation):
                 apis = arguments.connection(options)
                 raise _restart_needed(product_named(options["product"]), _successor(options, active_node(apis)[0]))
             return {"changed": False}
-        unmade = self.check_mode and not all(public.values())  # check mode creates no key
+        keys_missing = self.check_mode and not all(public.values())  # check mode creates no key
         request = rekey.Request(
             arguments.operators(options),
             options["threshold"],
@@ -36,7 +36,7 @@ class ActionModule(Operation):
             options["bundle_file"],
             options["gnupg_homes"],
             options["anew"],
-            node_holders.load({} if unmade else public, options["threshold"], risk_accepted=options["risk_accepted"]),
+            node_holders.load({} if keys_missing else public, options["threshold"], risk_accepted=options["risk_accepted"]),
             options["safe_nodes"],
         )
         product, apis = product_named(options["product"]), arguments.connection(options)
@@ -50,7 +50,7 @@ class ActionModule(Operation):
             moved = _move_leadership(options, product, apis)
             outcome = rekey.run(options, product, apis, request, "begin", check_mode=False)
             outcome.changed, outcome.messages = True, [moved, *outcome.messages]
-        if unmade:
+        if keys_missing:
             outcome.changed, outcome.messages = True, ["The nodes would get keys, and new shares would be made."]
         return ({"failed": True, "msg": outcome.problem} if outcome.problem else {}) | {
             "changed": outcome.changed,
@@ -58,7 +58,7 @@ class ActionModule(Operation):
             "bundle_id": outcome.bundle.bundle_id,
             "retired": outcome.retired.render() if outcome.retired else "",
             "root_token": root_token.state(outcome.bundle),
-            "replaces_keys": outcome.replaces_keys or unmade,
+            "replaces_keys": outcome.replaces_keys or keys_missing,
             "messages": outcome.messages,
             "diff": arguments.diff(outcome.before.summary(), outcome.bundle.summary(), options["bundle_file"]),
         }

@@ -18,6 +18,6 @@ class ActionModule(ActionBase):
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         """Warn that a playbook uses an old name."""
         result: dict[str, Any] = super().run(tmp, task_vars)
-        _, given = self.validate_argument_spec({name: {"type": "str", "required": True} for name in ("old", "new")})
-        Display().warning(old_names.warning(given["old"], given["new"]))
+        _, options = self.validate_argument_spec({name: {"type": "str", "required": True} for name in ("old", "new")})
+        Display().warning(old_names.warning(options["old"], options["new"]))
         return result | {"changed": False}

@@ -13,7 +13,7 @@ class ActionModule(ActionBase):
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         """Run a module with options from one variable."""
         result: dict[str, Any] = super().run(tmp, task_vars)
-        _, given = self.validate_argument_spec(
+        _, args = self.validate_argument_spec(
             {"module": {"type": "str", "required": True}, "options": {"type": "dict", "required": True}}
         )
-        return result | dict(self._execute_module(given["module"], given["options"], task_vars=task_vars))
+        return result | dict(self._execute_module(args["module"], args["options"], task_vars=task_vars))

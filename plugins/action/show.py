@@ -17,8 +17,8 @@ class ActionModule(ActionBase):
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         """Print text that has several lines."""
         result: dict[str, Any] = super().run(tmp, task_vars)
-        _, given = self.validate_argument_spec({"msg": {"type": "raw", "required": True}})
-        message = given["msg"]
+        _, options = self.validate_argument_spec({"msg": {"type": "raw", "required": True}})
+        message = options["msg"]
         text = "\n".join(map(str, message)) if isinstance(message, list) else str(message)
         if text and not self._task.no_log:
             terminal.say(text)

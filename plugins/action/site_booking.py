@@ -16,7 +16,7 @@ from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_fail
 from ansible_collections.egi.secrets.plugins.plugin_utils import arguments
 from ansible_collections.egi.secrets.plugins.plugin_utils.site_operation import SiteOperation
 
-_USUAL_TTL = 60  # s, of EGI's Dynamic DNS; for a name that no DNS server answers for
+_USUAL_TTL = 60  # seconds, as at EGI's Dynamic DNS. Used if no DNS server responds for a name
 
 Change = Callable[[Server, list[Booking], int], list[Booking]]  # gets the bookings and the cluster's time
 
@@ -58,7 +58,7 @@ class ActionModule(SiteOperation):
         options, site = self.with_sites(given), given["site"]
         service = self.wait_for(options, drain.booking_problems, lambda *_: [], "Nothing was booked.")
         problems = [*drain.drain_problems(service, site), *drain.takeover_warnings(service, site)]
-        for problem in dict.fromkeys(problems):  # no refusal: the site will have its downtime anyway
+        for problem in dict.fromkeys(problems):  # only warn: the site will have its downtime anyway
             self.warn(f"If the downtime began now, it could be an outage. {problem}")
         ttl = max((each.ttl or _USUAL_TTL for each in service.names.values()), default=0)
         notice = ttl + float(options["checker_settings"].get("shared_interval", Rules().shared_interval))

@@ -28,10 +28,10 @@ class ActionModule(migration_step.MigrationStep):
             found = self.run_on_host("ansible.builtin.slurp", {"src": options["node_bundle"]})
             return migration_step.new_bundle(base64.b64decode(found["content"]).decode()) if "content" in found else None
 
-        def goes_on() -> bool:
+        def is_running() -> bool:
             found = self.run_on_host("ansible.builtin.stat", {"path": str(holder.SOCKET)})
             return bool(found.get("stat", {"exists": True})["exists"])
 
         if not self.check_mode:
-            new_keys.attend(arguments.connection(options), homes, read_bundle, goes_on)
+            new_keys.attend(arguments.connection(options), homes, read_bundle, is_running)
         return {"changed": True}

@@ -17,7 +17,7 @@ class ActionModule(Operation):
     """See plugins/modules/takeover.py."""
 
     def operate(self, options: dict[str, Any]) -> dict[str, Any]:
-        """Update the record for a restarted or a new node, and apply the rule to each standby."""
+        """Update the record for a restarted or a new node, and check whether each standby can become active."""
         apis, hosts, restarted = arguments.connection(options), self.hosts(options["members"]), options["restarted"]
         leader, _ = active_node(apis)
         with session.as_operator(options, leader) as server:
@@ -38,7 +38,7 @@ class ActionModule(Operation):
             "changed": changed,
             "problems": {each.node: str(each) for each in found},
             "missed_rotation": missed,
-            # One that is behind goes first, because no other node can be stopped without it.
+            # A lagging standby is repaired first, because no other node can be stopped until it has caught up.
             "repairs": [
                 each.node
                 for each in sorted(found, key=lambda each: each.cause is not takeover.Cause.BEHIND)

@@ -19,7 +19,7 @@ from ansible_collections.egi.secrets.plugins.module_utils.teams import bypass, d
 from ansible_collections.egi.secrets.plugins.plugin_utils import arguments
 from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Operation
 
-_NEW_KEY = 90.0  # seconds: the search for the primes of an RSA key takes a random time, often more than five
+_KEY_CREATION_TIMEOUT = 90.0  # seconds: the search for the primes of an RSA key takes a random time, often more than five
 
 
 class ActionModule(Operation):
@@ -35,7 +35,7 @@ class ActionModule(Operation):
             return result
         leader, _ = active_node(arguments.connection(options))
         if not self.check_mode:
-            leader = Api(leader.node, leader.ca_file, max(leader.timeout, _NEW_KEY))
+            leader = Api(leader.node, leader.ca_file, max(leader.timeout, _KEY_CREATION_TIMEOUT))
         with _login(options, leader) as server:
             former = upkeep.former_members(server, teams)
             for entity in () if self.check_mode else former:
@@ -52,9 +52,9 @@ class ActionModule(Operation):
 
     def _validate(self, teams: list[declaration.Team], options: dict[str, Any]) -> None:
         texts = {}
-        for each in options["policies"]:
-            template = read_template(Path(options["policy_dir"]), each["name"], each["file"])
-            texts[each["name"]] = Template(template).safe_substitute(each.get("variables") or {})
+        for policy in options["policies"]:
+            template = read_template(Path(options["policy_dir"]), policy["name"], policy["file"])
+            texts[policy["name"]] = Template(template).safe_substitute(policy.get("variables") or {})
         problems = [*bypass.in_policies(teams, texts), *bypass.in_roles(teams, options["roles"])]
         groups = self.variables["groups"]
         problems += [

@@ -23,16 +23,18 @@ class ActionModule(Operation):
     def operate(self, options: dict[str, Any]) -> dict[str, Any]:
         """Check certificates, keys and CA files before they are installed."""
         now = dt.datetime.now(dt.UTC)
-        of_certificate, of_key, of_ca = options["variables"]
+        cert_variable, key_variable, ca_variable = options["variables"]
         name, file, ca_file = self.variable("inventory_hostname"), options["certificate_file"], options["ca_file"] or SYSTEM
         try:
             if not file:
-                problems = validate.ca_problems(validate.Pem(of_ca, ca_file, pem.certificates_in(ca_file, of_ca)))
+                problems = validate.ca_problems(
+                    validate.Pem(ca_variable, ca_file, pem.certificates_in(ca_file, ca_variable))
+                )
                 return {"changed": False, "problems": [f"{name}: {message}" for message in problems], "certificate": None}
             result = validate.check(
-                certificate=validate.Pem(of_certificate, file, pem.certificates_in(file, of_certificate)),
-                key=validate.Pem(of_key, options["key_file"], options["key"]),
-                ca=validate.Pem(of_ca, ca_file, pem.certificates_in(ca_file, of_ca)),
+                certificate=validate.Pem(cert_variable, file, pem.certificates_in(file, cert_variable)),
+                key=validate.Pem(key_variable, options["key_file"], options["key"]),
+                ca=validate.Pem(ca_variable, ca_file, pem.certificates_in(ca_file, ca_variable)),
                 names=options["names"],
                 now=now,
                 warn_days=options["warn_days"],

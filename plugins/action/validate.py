@@ -58,17 +58,17 @@ class ActionModule(Operation):
 
     def _members(self) -> list[str]:
         hosts = {host["inventory_hostname"]: host for host in self.hosts()}
-        # The settings of checkers refuse wrong candidates. Here that would stop replace_site, which may come first.
+        # Only warn: an error would block replace_site. With checkers, their own validation rejects wrong candidates.
         self.warned += [] if self._has_checkers() else self._candidates()
         return [*inventory.problems(hosts), *inventory.audit_problems(hosts, self.variable("vault_server_audit_devices"))]
 
     def _declared_members(self) -> list[str]:
         hosts = {host["inventory_hostname"]: host for host in self.hosts()}
-        found = inventory.problems(hosts, with_addresses=False)
+        problems = inventory.problems(hosts, with_addresses=False)
         if self._has_checkers():
-            return found + self._candidates()
+            return problems + self._candidates()
         self.warned += self._candidates()
-        return found
+        return problems
 
     def _candidates(self) -> list[str]:
         sites = [str(host.get("site_name")) for host in self.hosts()]
@@ -103,25 +103,29 @@ class ActionModule(Operation):
             clients=self.variable("vault_config_operator_client_ids") or self.variable("vault_config_client_ids"),
             vos=self.variable("vault_config_vos"),
         )
-        found = [*settings.login_problems(*map(self.variable, login)), *of_programs, *settings.lifetime_problems(lifetimes)]
+        problems = [
+            *settings.login_problems(*map(self.variable, login)),
+            *of_programs,
+            *settings.lifetime_problems(lifetimes),
+        ]
         if not values.boolean(self.variable("vault_config_plain_subjects")):
-            found += settings.folder_problems(
+            problems += settings.folder_problems(
                 product_named(self.variable("vault_product")),
                 str(self.variable("vault_version")) if "vault_version" in self.variables else "",
                 self.variable("vault_config_subjects"),
                 older_folders=values.boolean(self.variable("vault_config_older_folders")),
             )
         if (repository := str(self.variable("vault_config_review_repository_id") or "")) and not repository.isdecimal():
-            found.append(
+            problems.append(
                 f"vault_config_review_repository_id is '{repository}', but must be a number. This command prints it: "
                 "gh api repos/<owner>/<name> --jq .id"
             )
         if (claim := self.variable("vault_config_user_claim")) != "sub" and self.variables["groups"].get("user_dns"):
-            found.append(
+            problems.append(
                 f"vault_config_user_claim is {claim}, but the Dynamic DNS for users identifies users by sub, so a block "
                 "would miss them there. Set it to sub, or empty the group user_dns."
             )
-        return found
+        return problems
 
     def _limits(self) -> list[str]:
         return list(budgets.problems({name: self.variable(budgets.PREFIX + name) for name in budgets.SETTINGS}))
