@@ -42,17 +42,17 @@ _INTERVAL = 20.0  # seconds between two lines of progress without a terminal
 _OWN_RESULT = ("/playbooks/operate/", "/playbooks/migrate/")
 _DEBUG = ("debug", "ansible.builtin.debug", "ansible.legacy.debug")
 _SSH = "ssh: "  # in Ansible's error message, the reason follows this prefix
-_ERROR_LINES = 10  # of the output of a command that failed
+_ERROR_LINES = 10  # number of output lines that are shown for a failed command
 
 
 def _unless_verbose(method: Callable[..., None]) -> Callable[..., None]:
     """With -v, let the default callback handle this event."""
 
     @functools.wraps(method)
-    def either(self: CallbackModule, *arguments: object, **options: object) -> None:
+    def wrapper(self: CallbackModule, *arguments: object, **options: object) -> None:
         (getattr(Default, method.__name__) if Display().verbosity else method)(self, *arguments, **options)
 
-    return either
+    return wrapper
 
 
 class CallbackModule(Default):
@@ -94,8 +94,8 @@ class CallbackModule(Default):
         """Print warnings and the message of `debug`, and remember a change."""
         if result.task.when and "validate_argument_spec" not in result.task.action:
             self.log_progress()  # only the result shows that a conditional task was not skipped
-        for each in _parts(result.result):
-            self.warn(each)
+        for part in _parts(result.result):
+            self.warn(part)
         if not (result.task.loop or result.task.loop_with):
             self.print_message(result)
         if result.result.get("changed") and self.lists_changes:
@@ -105,8 +105,8 @@ class CallbackModule(Default):
     def v2_runner_on_failed(self, result: CallbackTaskResult, ignore_errors: bool = False) -> None:
         """Remember a failure that the playbook does not expect."""
         reasons = self.reasons(result)
-        for each in _parts(result.result):
-            self.warn(each)
+        for part in _parts(result.result):
+            self.warn(part)
         if not ignore_errors:
             hosts = self.failures.setdefault(reasons, [])
             hosts += [] if result.task.run_once and not result.task.delegate_to else [self.host_label(result)]
