@@ -70,11 +70,11 @@ def root_records(hosts: Iterable[HostVars]) -> list[str]:
 def first_candidate(hosts: Iterable[HostVars]) -> str:
     """Return the inventory name of the first node among those that are candidates of the most generic names."""
 
-    def refusing(host: HostVars) -> int:
+    def excluded_count(host: HostVars) -> int:
         names = host.get("endpoint_failover_names") or ()
         return sum(host["site_name"] not in each["candidates"] for each in names if each.get("candidates"))
 
-    return str(min(hosts, key=refusing)["inventory_hostname"])
+    return str(min(hosts, key=excluded_count)["inventory_hostname"])
 
 
 def has_active_node(hosts: Iterable[HostVars]) -> bool:
@@ -84,7 +84,7 @@ def has_active_node(hosts: Iterable[HostVars]) -> bool:
 
 
 def with_report(host: HostVars) -> HostVars:
-    """Return the variables of a host, with the parts of read-report.yml under the names that single tasks register."""
+    """Return the variables of a host, with each part of its report also under that part's own variable name."""
     report = host.get("vault_server_report")
     if not report:
         return host

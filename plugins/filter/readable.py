@@ -1,4 +1,4 @@
-"""Lets a comparison go on without the password of ansible-vault."""
+"""Allows comparing the configuration without the ansible-vault password."""
 
 from __future__ import annotations
 
