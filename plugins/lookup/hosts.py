@@ -1,6 +1,6 @@
 # Copyright: EGI Foundation and contributors
 # SPDX-License-Identifier: Apache-2.0
-"""Returns the hosts of a play. It also validates the run, because without hosts, or with --tags, no task could."""
+"""Returns the hosts of a play. It also validates the run, because a task would be skipped without hosts or with --tags."""
 
 from __future__ import annotations
 

@@ -75,13 +75,17 @@ class LookupModule(LookupBase):
         """Return the rest of the message. Ansible looks for a relative path in the role and beside the playbook."""
         if path.expanduser().is_absolute():
             return "does not exist. Copy the file there, or correct the variable."
-        said = f"is a relative path, and Ansible has not found it beside the playbook, in {variables.get('playbook_dir')}."
+        problem = (
+            f"is a relative path, and Ansible has not found it beside the playbook, in {variables.get('playbook_dir')}."
+        )
         sources = map(Path, variables.get("ansible_inventory_sources") or ())
         inventories = [each if each.is_dir() else each.parent for each in sources]
         folders = [each for inventory in inventories for each in (inventory.parent, inventory, inventory / "group_vars")]
         for folder in (*folders, Path.cwd()):
             if (file := folder / path).is_file():
                 base = self._templar.template(variables.get("vault_files_dir"))  # type: ignore[union-attr]
-                whole = f"{{{{ vault_files_dir }}}}/{file.relative_to(base)}" if base and file.is_relative_to(base) else file
-                return f'{said} For the file {file}, write "{whole}".'
-        return f"{said} Write the whole path."
+                path_hint = (
+                    f"{{{{ vault_files_dir }}}}/{file.relative_to(base)}" if base and file.is_relative_to(base) else file
+                )
+                return f'{problem} For the file {file}, write "{path_hint}".'
+        return f"{problem} Write the whole path."

@@ -1,4 +1,4 @@
-"""Tells the version of this collection."""
+"""Returns the version of this collection."""
 
 from __future__ import annotations
 
