@@ -55,11 +55,11 @@ def main() -> None:
     }
     optional = {name: {"type": "str", "default": ""} for name in ("connect_address", "ca")}
     module = AnsibleModule(argument_spec={**required, **optional}, supports_check_mode=True)
-    given = module.params
+    options = module.params
     if not module.check_mode:
-        server = Dyndns(given["url"], given["host"], "", given["connect_address"])
-        context = ssl.create_default_context(cadata=given["ca"] or None)
-        reply = dyndns.send(server, given["secret"].strip(), given["address"], context, _TIMEOUT)
+        server = Dyndns(options["url"], options["host"], "", options["connect_address"])
+        context = ssl.create_default_context(cadata=options["ca"] or None)
+        reply = dyndns.send(server, options["secret"].strip(), options["address"], context, _TIMEOUT)
         if reply.status not in (UpdateStatus.SENT, UpdateStatus.UNCHANGED):
             module.fail_json(msg=reply.text)
     module.exit_json(changed=True)

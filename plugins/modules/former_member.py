@@ -57,17 +57,17 @@ def main() -> None:
         },
         supports_check_mode=True,
     )
-    given = module.params
-    host = leftovers.FormerMember(product_named(given["product"]), given["backup_dirs"])
+    options = module.params
+    host = leftovers.FormerMember(product_named(options["product"]), options["backup_dirs"])
     try:
-        changed = given["delete_backups"] and bool(host.backup_files())
+        changed = options["delete_backups"] and bool(host.backup_files())
         if changed and not module.check_mode:
             host.delete_backups()
-        left = leftovers.describe(given["name"], host, wiped=given["wiped"], unlisted=given["unlisted_dirs"])
+        left = leftovers.describe(options["name"], host, wiped=options["wiped"], unlisted=options["unlisted_dirs"])
         directories = host.backup_directories()
     except OSError as error:
-        module.fail_json(msg=f"Files may remain on {given['name']}: {error}. Repair that, and run this again.")
-    unlisted = [each for each in directories if each not in given["backup_dirs"]]
+        module.fail_json(msg=f"Files may remain on {options['name']}: {error}. Repair that, and run this again.")
+    unlisted = [each for each in directories if each not in options["backup_dirs"]]
     module.exit_json(changed=changed, left=left, backup_dirs=directories, unlisted_dirs=unlisted)
 
 

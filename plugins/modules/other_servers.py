@@ -55,10 +55,10 @@ def main() -> None:
         },
         supports_check_mode=True,
     )
-    given = module.params
+    params = module.params
     try:
-        found = installations.find(product_named(given["product"]), given["data_dir"], data_is_ours=given["data_is_ours"])
-        another = identity.another_node(given["node_id"], given["members"]) if given["node_id"] else ""
+        found = installations.find(product_named(params["product"]), params["data_dir"], data_is_ours=params["data_is_ours"])
+        another = identity.another_node(params["node_id"], params["members"]) if params["node_id"] else ""
     except OSError as error:
         module.fail_json(msg=f"This host cannot be searched for other servers: {error}. The play needs `become: true`.")
     if found.beside:

@@ -51,11 +51,11 @@ ARGUMENTS: dict[str, dict[str, object]] = {
 
 def main() -> None:
     module = AnsibleModule(argument_spec=ARGUMENTS, supports_check_mode=True)
-    given = module.params
+    options = module.params
     if not module.check_mode:
-        server = LocalServer(Path(given["socket"]), Path(given["data_dir"]), given["timeout"])
+        server = LocalServer(Path(options["socket"]), Path(options["data_dir"]), options["timeout"])
         try:
-            server.replace_data(Path(given["snapshot"]))
+            server.replace_data(Path(options["snapshot"]))
         except (BackupError, OSError) as error:
             module.fail_json(msg=str(error))
     module.exit_json(changed=True)

@@ -93,10 +93,10 @@ def main() -> None:
         },
         supports_check_mode=True,
     )
-    given = module.params
-    api = root_attempt.SocketApi(Path(given["socket"]), given["attempt_path"], given["update_path"], given["timeout"])
+    params = module.params
+    api = root_attempt.SocketApi(Path(params["socket"]), params["attempt_path"], params["update_path"], params["timeout"])
     try:
-        if given["cancel"]:
+        if params["cancel"]:
             started = api.status().started
             if started and not module.check_mode:
                 api.cancel()
@@ -104,13 +104,13 @@ def main() -> None:
         if module.check_mode:
             module.exit_json(changed=True)
         request = root_attempt.AttemptRequest(
-            given["operator"],
-            given["fingerprint"],
-            given["pgp_key"],
-            given["nonce"],
-            tuple(given["given"]),
-            tuple(root_attempt.Share(share["index"], share["own"], share["key"]) for share in given["shares"]),
-            tuple(given["earlier"]),
+            params["operator"],
+            params["fingerprint"],
+            params["pgp_key"],
+            params["nonce"],
+            tuple(params["given"]),
+            tuple(root_attempt.Share(share["index"], share["own"], share["key"]) for share in params["shares"]),
+            tuple(params["earlier"]),
         )
         result = root_attempt.submit_shares(api, request)
     except SecretsError as error:

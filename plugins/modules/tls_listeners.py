@@ -117,10 +117,10 @@ def main() -> None:
 def _served(states: list[dict[str, Any]]) -> list[str]:
     """Return a line about the certificate of each listener."""
     return [
-        f"{each['node']}:{each['port']} serves {each['certificate']['serial']} of {each['certificate']['issuer']}, "
-        f"{each['certificate']['days_left']:.0f} days left"
-        for each in states
-        if each["certificate"]
+        f"{state['node']}:{state['port']} serves {state['certificate']['serial']} of {state['certificate']['issuer']}, "
+        f"{state['certificate']['days_left']:.0f} days left"
+        for state in states
+        if state["certificate"]
     ]
 
 

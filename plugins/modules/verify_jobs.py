@@ -56,16 +56,16 @@ def serves(socket: Path) -> bool:
 
 def main() -> None:
     module = AnsibleModule(argument_spec=ARGUMENTS)
-    given = module.params
-    if given["socket"] and not serves(Path(given["socket"])):
+    options = module.params
+    if options["socket"] and not serves(Path(options["socket"])):
         module.exit_json(changed=False, verified=False)
     try:
-        unit_start.run_jobs(given["unless_worked"], given["last"])
+        unit_start.run_jobs(options["unless_worked"], options["last"])
         faults = units.read()["faults"]
     except OSError as error:
         module.fail_json(msg=str(error))
     if faults:
-        module.fail_json(msg="\n".join(sentence(given["host"], each) for each in faults))
+        module.fail_json(msg="\n".join(sentence(options["host"], each) for each in faults))
     module.exit_json(changed=False, verified=True)
 
 
