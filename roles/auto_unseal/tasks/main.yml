@@ -1,7 +1,7 @@
 # Gives the node a key, and sets auto_unseal_public_key. The node unseals itself once a rekey has given shares to that key.
 - name: Check the settings
   ansible.builtin.include_tasks: preflight.yml
-  when: not __site_checked | default(false)  # site.yml begins with all checks
+  when: not __site_checked | default(false)  # site.yml has already run this check
 
 - name: Check that the host is supported
   egi.secrets.platform:

@@ -3,7 +3,7 @@
   ansible.builtin.file:
     path: "{{ __auto_unseal_profile.paths.previous_dir }}"
     state: absent
-  changed_when: false  # the backup exists only during a restart
+  changed_when: false  # the rollback copy is temporary
   when: vault_server_rolled_back is defined
 
 - name: Wait until the node has unsealed itself

@@ -10,18 +10,18 @@ __auto_unseal_fence_dir: /etc/systemd/system/endpoint-failover-fence.service.d
 __auto_unseal_program:  # for the role host_program
   command: "{{ __auto_unseal_command }}"
   package: auto_unseal
-  packages: [clevis, gpg, gpg-agent, tang-common]  # the package tang would answer everybody on port 80
+  packages: [clevis, gpg, gpg-agent, tang-common]  # the package tang would open port 80 to everybody
   launcher:
     arguments: --settings {{ __auto_unseal_config_dir }}/settings.json
     user: _tang
-    as_user: serve*  # it answers other hosts. The other commands need root
+    as_user: serve*  # `serve` accepts network requests, so it runs unprivileged. The other commands need root
   units: [auto-unseal-tang.service, auto-unseal.service]
   paths:
     - "{{ __auto_unseal_fence_dir }}/auto-unseal.conf"
     - "{{ __auto_unseal_state_dir }}"  # the node's key must not stay: it opens older backups
     - "{{ __auto_unseal_runtime_dir }}"
     - "{{ __auto_unseal_metrics_dir }}"
-    - "{{ __auto_unseal_config_dir }}"  # last: it shows that something is left to remove
+    - "{{ __auto_unseal_config_dir }}"  # deleted last, so that an interrupted removal is detected
 
 # Files that the services read when they start.
 __auto_unseal_files:

@@ -12,7 +12,7 @@
 
 - name: Validate the host and the settings
   ansible.builtin.include_tasks: preflight.yml
-  when: not __site_checked | default(false)  # site.yml begins with all checks
+  when: not __site_checked | default(false)  # site.yml has already run this check
 
 - name: Install the program and its timer
   ansible.builtin.import_tasks: install.yml

@@ -40,7 +40,7 @@
   vars:
     __backup_reports: >-
       {{ ansible_play_hosts | map('extract', hostvars) | map(attribute='backup_status.stdout', default='') | select | map('from_json') }}
-    # This host has made the attempt. The others report earlier ones.
+    # Only this host's report describes the current attempt. The other hosts report earlier attempts.
     __backup_senders: "{{ __backup_reports | selectattr('host', 'eq', inventory_hostname) if __backup_take_new else __backup_reports }}"
     __backup_transfers: "{{ __backup_senders | map(attribute='sent') | map('dict2items') | flatten | map(attribute='value') }}"
     __backup_damaged: >-

@@ -17,14 +17,14 @@ __backup_program:  # for the role host_program
   user:
     name: "{{ __backup_user }}"
     comment: Backups of the secret management service
-    home: "{{ __backup_config_dir }}"  # root's, so that the user cannot change who may log in
-    shell: /bin/sh  # sshd runs the one command of each key with it
+    home: "{{ __backup_config_dir }}"  # owned by root, so that the user cannot change who may log in
+    shell: /bin/sh  # sshd needs a shell to run each key's forced command
     password: "*"
   owned: ["{{ __backup_state_dir }}", "{{ backup_directory }}", "{{ __backup_metrics_dir }}", "{{ __backup_config_dir }}/ssh"]
   launcher:
     user: "{{ __backup_user }}"
     unit: secrets-backup
-    by_unit: run  # only the unit gives it the unseal bundles and the audit files
+    by_unit: run  # `run` must start through systemd, which gives it access to the unseal bundles and the audit files
   units: [secrets-backup.timer, secrets-backup.service]
   login: {role: backup, hosts: "{{ groups['vault'] }}", directory: "{{ __backup_config_dir }}/approle", without: it takes no backups}
   paths: ["{{ __backup_metrics_dir }}", "{{ __backup_config_dir }}"]

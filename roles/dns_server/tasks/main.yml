@@ -1,6 +1,6 @@
 - name: Validate the settings, and read the state of the host
   ansible.builtin.include_tasks: preflight.yml
-  when: not __site_checked | default(false)  # site.yml begins with all checks
+  when: not __site_checked | default(false)  # site.yml has already run this check
 
 - name: Install BIND
   ansible.builtin.import_tasks: install.yml
@@ -35,7 +35,7 @@
 
 - name: Update the NS records, the aliases and the declared records on the primary
   egi.secrets.pipelined:
-    module: community.general.nsupdate  # which hides key_secret
+    module: community.general.nsupdate  # this module keeps key_secret out of the log
     options: "{{ item | combine(__dns_server_login) }}"
   vars:
     __dns_server_login: { server: 127.0.0.1, key_name: operator, key_secret: "{{ __dns_server_operator_key }}", key_algorithm: hmac-sha512 }

@@ -4,7 +4,7 @@
 __dyndns_server_requirements: "{{ role_path | dirname }}/dyndns_server/files/requirements.txt"
 # One directory for each version of the program and of Python. The link `current` selects one.
 __dyndns_server_current: "{{ dyndns_server_install_dir }}/current"
-__dyndns_server_installed: "{{ python_environment_check is not changed }}"  # before this run
+__dyndns_server_installed: "{{ python_environment_check is not changed }}"  # whether it was installed before this run
 # What dyndns.service reads at its start. The role restarts it only after a change of these.
 __dyndns_server_service_files: [/etc/systemd/system/dyndns.service, /usr/local/lib/dyndns/*.py, "{{ __dyndns_server_current }}"]
 __dyndns_server_first_dump: once

@@ -1,4 +1,4 @@
-# The drain, for a caller that has just let the checkers test all sites (read-status.yml).
+# Drains a site. The caller must have just run read-status.yml, which makes the checkers test all sites.
 # The reasons for a refusal are in plugins/module_utils/failover/drain.py.
 - name: Check that the other sites can take over
   egi.secrets.check_drain:

@@ -2,7 +2,7 @@
 # the local server, if that is active and cannot write.
 - name: Validate the settings
   ansible.builtin.include_tasks: preflight.yml
-  when: not __site_checked | default(false)  # site.yml begins with all checks
+  when: not __site_checked | default(false)  # site.yml has already run this check
 
 - name: Deploy the checker
   when: __endpoint_failover_enabled

@@ -18,7 +18,7 @@
       ansible.builtin.command:
         argv: [runuser, -u, endpoint-failover, --, /usr/local/bin/endpoint-failover, check, --once]
       changed_when: true
-      failed_when: false  # it may be broken; a running one ends by itself within minutes
+      failed_when: false  # the installation may be broken, and a running checker exits by itself within minutes
 
     - name: Remove the program, its state, metrics, settings and credentials
       ansible.builtin.import_role:

@@ -3,14 +3,14 @@
     argv: [runuser, -u, endpoint-failover, --, /usr/local/bin/endpoint-failover, status, --json]
   register: __endpoint_failover_first_status
   changed_when: false
-  failed_when: false  # before the first check it ends with an error; the next task fails if there is none
+  failed_when: false  # the command fails until the first check has run; the next task reports a missing check
   check_mode: false
   until: (__endpoint_failover_first_status | egi.secrets.checker_report).age | default(1e9, true) | float < 20
   retries: 90
   delay: 1
   when:
     - endpoint_failover_verify | egi.secrets.boolean
-    - __host_program_has_login  # otherwise it cannot check
+    - __host_program_has_login  # a checker cannot run without credentials
     - __endpoint_failover_changed or not ansible_check_mode
 
 - name: Check that the checker runs
@@ -44,7 +44,7 @@
     argv: [/usr/local/bin/endpoint-failover, try-dyndns]
   register: endpoint_failover_dyndns_trial
   changed_when: false
-  failed_when: false  # the server may be somebody else's. Its fault must not keep the rest of the service from being repaired
+  failed_when: false  # a failure of an external DynDNS server must not block the rest of the deployment
   when: __endpoint_failover_first_status is not skipped and not ansible_check_mode
 
 - name: Report that the DynDNS server does not work

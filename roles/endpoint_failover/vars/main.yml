@@ -31,7 +31,7 @@ __endpoint_failover_program:  # for the role host_program
   command: /usr/local/bin/endpoint-failover  # so its code is in /usr/local/lib/endpoint-failover
   package: endpoint_failover
   packages: [cron, python3-dnspython]
-  user: { name: endpoint-failover, comment: Failover checker }  # the program leaves root itself, after it has read --settings
+  user: { name: endpoint-failover, comment: Failover checker }  # it drops root privileges itself, after reading --settings
   owned: [/var/lib/endpoint-failover, /var/lib/secrets-metrics/checker]
   units: [endpoint-failover-fence.path, endpoint-failover-fence.service]
   login: { role: checker, hosts: "{{ groups['vault'] }}", directory: /etc/endpoint-failover, without: it moves no names }
@@ -40,7 +40,7 @@ __endpoint_failover_program:  # for the role host_program
     - /run/endpoint-failover
     - /var/lib/endpoint-failover
     - /var/lib/secrets-metrics/checker  # old metrics would raise the alert SecretsCheckerSilent
-    - /etc/endpoint-failover  # last: it shows that something is left to remove
+    - /etc/endpoint-failover  # deleted last, so that an interrupted removal is detected
 
 # Whether the running checker still uses the old files.
 __endpoint_failover_changed: "{{ __host_program_changed or __host_program_login_changed }}"

@@ -8,7 +8,7 @@ __fedcloud_client_secret_settings: [oidc_access_token, vault_token, locker_token
 # One directory for each version of the client and of Python. The link `current` selects one.
 __fedcloud_client_current: "{{ fedcloud_client_install_dir }}/current"
 __fedcloud_client_packages: "{{ python_environment_home | normpath }}/lib/python{{ python_environment_python }}/site-packages"
-__fedcloud_client_installed: "{{ python_environment_check is not changed }}"  # before this run
+__fedcloud_client_installed: "{{ python_environment_check is not changed }}"  # whether it was installed before this run
 
 # The packages that pipx installs too. The .pth files are last, because they import the packages.
 __fedcloud_client_source: "{{ role_path | dirname | dirname }}/files/client"

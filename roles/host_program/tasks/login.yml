@@ -11,7 +11,7 @@
         argv: [sh, -ec, 'cd "$0"; test -s role-id; test -s secret-id; cat secret-id.accessor', "{{ __host_program_spec.login.directory }}"]
       register: __host_program_accessor
       changed_when: false
-      failed_when: false  # the host has none yet
+      failed_when: false  # a new host has no credentials yet
       check_mode: false
 
     # The first host sends the request for all hosts. run_once would be wrong, because the hosts of a play can have different AppRoles.
@@ -32,7 +32,7 @@
       egi.secrets.host_files:
         files: "{{ __host_program_credentials | map('combine', {'owner': __host_program_owner, 'mode': '0400'}) }}"
       vars:
-        __host_program_credentials:  # the accessor last: it shows that the others are stored
+        __host_program_credentials:  # the accessor is written last, because it marks the credentials as complete
           - path: "{{ __host_program_spec.login.directory }}/role-id"
             secret_content: "{{ __host_program_answer.role_id }}"
           - path: "{{ __host_program_spec.login.directory }}/secret-id"

@@ -32,7 +32,7 @@
       register: __host_program_stopped
 
     - name: Delete the firewall table
-      ansible.builtin.command:  # created first, so that it need not exist
+      ansible.builtin.command:  # adding the table first makes the deletion succeed if it is missing
         argv: [nft, "add table inet {{ __host_program_spec.firewall }}; delete table inet {{ __host_program_spec.firewall }}"]
       changed_when: __host_program_stopped is changed
       when: __host_program_spec.firewall is defined and __host_program_there | length > 0

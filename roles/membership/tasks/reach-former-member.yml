@@ -1,5 +1,5 @@
 ---
-# Needs: membership_former, a host of the inventory that leaves. Sets what __membership_reached needs.
+# Needs: membership_former, a host of the inventory that leaves. Afterwards, __membership_reached has the result.
 - name: Resolve the address of the host
   ansible.builtin.import_role:
     name: delegation
@@ -22,5 +22,5 @@
   vars:
     vault_server_target: "{{ membership_former }}"
     vault_server_data_dir: "{{ __membership_former_data_dir }}"
-    __vault_server_may_be_another: "{{ __membership_removed }}"  # its successor can have its floating address
+    __vault_server_may_be_another: "{{ __membership_removed }}"  # the replacement host may now have its floating IP address
   when: __membership_ping is not unreachable

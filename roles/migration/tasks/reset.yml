@@ -5,7 +5,7 @@
 - name: Delete what an earlier run has left
   ansible.builtin.import_tasks: wipe.yml
 
-# The others must not join before the snapshot is restored.
+# The other nodes must not join before the snapshot is restored.
 - name: Start the first node
   ansible.builtin.systemd_service:
     name: "{{ __migration_profile.unit }}"

@@ -21,7 +21,7 @@
     argv: [gpasswd, --delete, "{{ __monitoring_rsyslog_user }}", "{{ __monitoring_profile.user }}"]
   register: __monitoring_rsyslog_left
   changed_when: __monitoring_rsyslog_left.rc == 0
-  failed_when: __monitoring_rsyslog_left.rc not in [0, 3]  # 3: it is no member
+  failed_when: __monitoring_rsyslog_left.rc not in [0, 3]  # 3: the user is not in the group
   when: __monitoring_rsyslog_user | length > 0
 
 - name: Remove the rules for AppArmor

@@ -1,6 +1,6 @@
 - name: Validate the settings
   ansible.builtin.include_tasks: preflight.yml
-  when: not __site_checked | default(false)  # site.yml begins with all checks
+  when: not __site_checked | default(false)  # site.yml has already run this check
 
 - name: Install Prometheus, Alertmanager and the blackbox exporter
   egi.secrets.packages:

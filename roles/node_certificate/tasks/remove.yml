@@ -16,4 +16,4 @@
         paths:
           - "{{ __node_certificate_webroot }}"
           - "{{ __node_certificate_config_dir }}"
-          - "{{ __node_certificate_settings_file }}"  # last: it shows that something is left to remove
+          - "{{ __node_certificate_settings_file }}"  # deleted last, so that an interrupted removal is detected

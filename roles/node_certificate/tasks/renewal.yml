@@ -39,7 +39,7 @@
           {{ endpoint_failover_pointed.msg | default('') }} See docs/acme.md, and run this playbook again.
         quiet: true
 
-    # The service must be repairable while the CA is down.
+    # Only warn, so that an outage of the CA does not block repairs of the service.
     - name: Report a failed renewal
       ansible.builtin.debug:
         msg: >-

@@ -7,7 +7,7 @@ __node_certificate_state_dir: /var/lib/secrets-certificate
 __node_certificate_webroot: /var/lib/secrets-certificate-http
 __node_certificate_library: /usr/local/lib/secrets-certificate
 __node_certificate_http_dir: /run/secrets-certificate-http
-__node_certificate_http_port: 80  # CAs use no other
+__node_certificate_http_port: 80  # CAs validate HTTP challenges only on port 80
 
 __node_certificate_renews: "{{ vault_server_tls_source != 'files' }}"
 __node_certificate_orders: "{{ vault_server_tls_source == 'acme' }}"

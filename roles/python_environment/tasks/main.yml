@@ -3,7 +3,7 @@
     requires: []
     python: "{{ '3.9' if python_environment_older_requirements else '3.11' }}"
 
-# They determine which wheels can be installed.
+# These values determine which wheels can be installed.
 - name: Read the versions of Python and glibc, and the machine type
   ansible.builtin.command:
     argv:

@@ -4,7 +4,7 @@
   ansible.builtin.file:
     path: "{{ (vault_product | egi.secrets.product_profile).paths.previous_dir }}"
     state: absent
-  changed_when: false  # the backup exists only during a restart
+  changed_when: false  # the rollback copy is temporary
   when: __rolling_restart_server_answers
 
 - name: Check that no member has an empty disk

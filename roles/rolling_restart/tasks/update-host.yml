@@ -12,7 +12,7 @@
   block:
     - name: Mark the host for a reboot, in case this run is interrupted
       ansible.builtin.file:
-        path: /run/reboot-required  # Debian's own mark, which goes with the reboot
+        path: /run/reboot-required  # Debian's marker file, which a reboot removes
         state: touch
         mode: "0644"
 
@@ -55,7 +55,7 @@
       ansible.builtin.reboot:
         reboot_timeout: 1800
         reboot_command: systemctl reboot  # works without logind too
-        # The default is the same in all containers of a machine.
+        # The default command reads the kernel's boot id, which does not change when a container restarts.
         boot_time_command: systemctl show --property UserspaceTimestampMonotonic
 
     - name: Read the state of the node

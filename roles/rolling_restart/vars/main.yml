@@ -7,7 +7,7 @@ __rolling_restart_server_answers: "{{ (vault_server_state.server or {}).get('hea
 __rolling_restart_all_were_unsealed: >-
   {{ __rolling_restart_members | map(attribute='vault_server_state.server.health.sealed', default=true) | select | length == 0 }}
 
-# During the turn of a node: the version that each node before it must run.
+# The version that each node must run if it comes before the current node in the restart order.
 __rolling_restart_done: >-
   {{ dict(rolling_restart_plan.order[:rolling_restart_turn] | map('extract', hostvars, 'vault_node_id') | product([vault_version])) }}
 __rolling_restart_is_repair: "{{ hostvars[rolling_restart_node].vault_node_id in rolling_restart_takeover.repairs }}"

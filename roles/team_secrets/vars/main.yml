@@ -30,4 +30,4 @@ __team_secrets_program:  # for the role host_program
   paths:
     - "{{ __team_secrets_metrics_dir }}"
     - "{{ __team_secrets_state_dir }}"
-    - "{{ __team_secrets_config_dir }}"  # last: it shows that something is left to remove
+    - "{{ __team_secrets_config_dir }}"  # deleted last, so that an interrupted removal is detected

@@ -1,6 +1,6 @@
 - name: Validate the settings
   ansible.builtin.include_tasks: preflight.yml
-  when: not __site_checked | default(false)  # site.yml begins with all checks
+  when: not __site_checked | default(false)  # site.yml has already run this check
 
 - name: Install nsupdate.info as the role dyndns_server does, with the app for users
   vars:
@@ -15,7 +15,7 @@
     __dyndns_server_locations: "{{ __user_dns_locations }}"
     __dyndns_server_service_files:
       [/etc/systemd/system/dyndns.service, /usr/local/lib/dyndns, /etc/dyndns/settings.json, /opt/dyndns/current]
-    __dyndns_server_first_dump: never  # the last task makes it
+    __dyndns_server_first_dump: never  # the last task of this file creates the first dump
   block:
     - name: Install PostgreSQL, nginx and the program
       ansible.builtin.import_role:

@@ -1,5 +1,5 @@
 ---
-# A server that has joined since its start may store a new key without the new threshold: docs/runbooks/rekey.md.
+# A server that was not restarted after joining may store a new key without the new threshold: docs/runbooks/rekey.md.
 - name: Record whether a server is started with data
   ansible.builtin.import_tasks: record-starts.yml
 

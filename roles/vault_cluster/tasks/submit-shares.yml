@@ -4,7 +4,7 @@
   ansible.builtin.file:
     path: "{{ __vault_cluster_profile.paths.previous_dir }}"
     state: absent
-  changed_when: false  # the backup exists only during a restart
+  changed_when: false  # the rollback copy is temporary
   when: (vault_cluster_member.server.health | default({}, true)).sealed | default(false)
 
 - name: Submit the operator's shares to sealed nodes

@@ -7,4 +7,4 @@
   run_once: true
   register: vault_cluster_lock
   changed_when: false  # the lock does not count as a change of the service
-  failed_when: false  # another run has it. If the login is the cause, the next task says so
+  failed_when: false  # another run may hold the lock. If the login failed, the next task reports that

@@ -27,7 +27,7 @@ __vault_cluster_sealed: "{{ vault_cluster_unseal.nodes | default([]) | selectatt
 __vault_cluster_missing_shares: "{{ __vault_cluster_sealed | selectattr('missing', 'gt', 0) }}"
 __vault_cluster_shares_complete: >-
   {{ __vault_cluster_all_unsealed or (vault_cluster_unseal is not skipped and __vault_cluster_missing_shares | length == 0) }}
-# Whether the first reading of this run found nothing to wait for.
+# Whether the cluster was already stable when this run first read its state.
 __vault_cluster_was_settled: >-
   {{ __vault_cluster_all_unsealed
      and ansible_play_hosts | map('extract', hostvars) | map(attribute='vault_cluster_member.settled', default=false) is all }}

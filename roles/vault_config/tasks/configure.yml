@@ -1,7 +1,7 @@
 ---
 - name: Validate the settings, and read the declared audit devices
   ansible.builtin.include_tasks: preflight.yml
-  when: not __site_checked | default(false)  # site.yml begins with all checks
+  when: not __site_checked | default(false)  # site.yml has already run this check
 
 - name: Require a login
   ansible.builtin.assert:

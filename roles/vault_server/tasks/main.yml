@@ -1,7 +1,7 @@
 # Starts a stopped server. Never restarts a running one.
 - name: Check the inventory, the host and the release
   ansible.builtin.include_tasks: preflight.yml
-  when: not __site_checked | default(false)  # site.yml begins with all checks
+  when: not __site_checked | default(false)  # site.yml has already run this check
 
 - name: Read the state of the node
   ansible.builtin.import_tasks: read-state.yml
@@ -39,7 +39,7 @@
 - name: Check that the disk of a member is not empty
   ansible.builtin.import_tasks: refuse-empty-disk.yml
 
-# A node that goes back to files keeps its timer until egi.secrets.operate.rotate_tls installs them.
+# A node that switches back to certificate files keeps its renewal timer until egi.secrets.operate.rotate_tls installs them.
 - name: Enable or disable automatic certificate renewal
   ansible.builtin.include_role:
     name: node_certificate
@@ -71,7 +71,7 @@
     state: started
     daemon_reload: true
   register: __vault_server_started
-  failed_when: false  # the server's own reason is read first
+  failed_when: false  # a later task fails, with the reason from the server
   when: not __vault_server_unit_missing and not __vault_server_damaged
 
 - name: Read the state of the node again

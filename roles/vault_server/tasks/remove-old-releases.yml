@@ -1,4 +1,4 @@
-# Needs vault_server_state. The running release stays, and the newest one before it. A later one may be one that did not start.
+# Needs vault_server_state. Keeps the running release and the one before it. A newer release may have failed to start.
 - name: Remove other releases
   ansible.builtin.file:
     path: "{{ __vault_server_paths.install_dir }}/{{ item }}"

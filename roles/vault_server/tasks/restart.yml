@@ -28,7 +28,7 @@
       ansible.builtin.file:
         path: "{{ __vault_server_previous_dir }}"
         state: absent
-      changed_when: false  # the backup exists only during a restart
+      changed_when: false  # the rollback copy is temporary
 
     - name: Set the state of the node
       ansible.builtin.set_fact:

@@ -25,7 +25,7 @@
       ansible.builtin.file:
         path: "{{ __vault_server_previous_dir }}"
         state: absent
-      changed_when: false  # the backup exists only during a restart
+      changed_when: false  # the rollback copy is temporary
   rescue:
     - name: Roll back to the previous release
       ansible.builtin.include_tasks: roll-back.yml

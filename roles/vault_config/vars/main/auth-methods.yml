@@ -19,7 +19,7 @@ __vault_config_base_auth:
   - path: approle
     type: approle
     description: Services with one job each
-    # Five wrong secret ids, such as that of a removed node, would lock out all hosts of the role. Nobody can guess one.
+    # No lockout: five failed logins, as from a removed node, would block all hosts of the role. Secret ids cannot be guessed.
     tune: { user_lockout_config: { lockout_disable: true } }
 
 __vault_config_base_web_auth:

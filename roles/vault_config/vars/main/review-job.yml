@@ -24,7 +24,7 @@ __vault_config_review_objects:
         user_claim: repository_id
         bound_audiences: [egi-secrets-review]
         bound_claims:
-          repository_id: "{{ vault_config_review_repository_id | string }}"  # a name can get another owner
+          repository_id: "{{ vault_config_review_repository_id | string }}"  # not the name, which somebody else could reuse
           # Not pull_request_target, workflow_run or issue_comment: strangers can start these, and they get ID tokens.
           event_name: [pull_request, schedule, workflow_dispatch]
         token_policies: [egi-secrets-review]
