@@ -12,12 +12,12 @@
   gather_facts: false
   become: true
   vars:
-    vault_cluster_lock_required: false  # it can also run without a login or an active node
+    vault_cluster_lock_required: false  # this playbook also works without a login or an active node
   tasks:
     - name: Check the options and the variables
       egi.secrets.check_input:
       run_once: true
-      when: not __site_checked | default(false)  # site.yml begins with all checks
+      when: not __site_checked | default(false)  # site.yml has already run this check
 
     - name: Continue without hosts that are down
       ansible.builtin.import_role:
@@ -45,4 +45,4 @@
       ansible.builtin.import_role:
         name: reachability
         tasks_from: report
-      when: not __site_checked | default(false)  # site.yml ends with it
+      when: not __site_checked | default(false)  # site.yml does this once, at its end

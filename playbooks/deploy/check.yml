@@ -182,4 +182,4 @@
         tasks_from: report
       vars:
         __reachability_then: Run this playbook again to check a host when it is back.
-      when: not __site_deploys | default(false)  # site.yml ends with it
+      when: not __site_deploys | default(false)  # site.yml does this once, at its end

@@ -14,7 +14,7 @@
     - name: Check the options and the variables
       egi.secrets.check_input:
       run_once: true
-      when: not __site_checked | default(false)  # site.yml begins with all checks
+      when: not __site_checked | default(false)  # site.yml has already run this check
 
     - name: Continue without hosts that are down
       ansible.builtin.import_role:
@@ -54,4 +54,4 @@
       ansible.builtin.import_role:
         name: reachability
         tasks_from: report
-      when: not __site_checked | default(false)  # site.yml ends with it
+      when: not __site_checked | default(false)  # site.yml does this once, at its end

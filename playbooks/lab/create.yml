@@ -48,7 +48,7 @@
   tasks:
     - name: Create the host's certificate
       ansible.builtin.include_tasks: tasks/certificate.yml
-      when: group_names | intersect(['dns', 'jobs']) | length == 0  # these need none
+      when: group_names | intersect(['dns', 'jobs']) | length == 0  # these hosts need no certificate
 
     - name: Create or start the host, and wait for its SSH server
       ansible.builtin.command:

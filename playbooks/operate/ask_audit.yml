@@ -64,7 +64,7 @@
         module: egi.secrets.audit_log
         options: "{{ question.search | combine({'file': vault_server_audit_files | first}) }}"
       register: audit_log
-      failed_when: false  # the answer names nodes that could not be searched
+      failed_when: false  # the report lists the nodes that could not be searched
       ignore_unreachable: true
 
     - name: Combine the results of all nodes

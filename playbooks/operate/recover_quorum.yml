@@ -127,17 +127,17 @@
         examined: "{{ lost_hosts | map('extract', hostvars) | selectattr('raft_log.stat', 'defined') }}"
         unknown: "{{ lost_hosts | difference((unreachable + examined) | map(attribute='inventory_hostname')) }}"
 
-    # From this host and from the controller: one of them may be cut off.
+    # Test from this host and from the controller, because a network failure may affect one of them.
     - name: Check whether the lost servers respond
       ansible.builtin.uri: &health
         url: "https://{{ '[' ~ address ~ ']' if ':' in address else address }}:{{ vault_api_port }}/v1/sys/seal-status"
-        validate_certs: false  # any answer counts, also one with a bad certificate. No token or share is sent
+        validate_certs: false  # any response counts, also one with a bad certificate. No token or share is sent
         timeout: 10
       vars: &address
         address: "{{ hostvars[item].vault_connect_address or hostvars[item].vault_node_fqdn }}"
       loop: "{{ lost_hosts }}"
       register: answers
-      failed_when: false  # a lost server does not answer
+      failed_when: false  # a lost server is expected not to respond
       check_mode: false
 
     - name: Check whether the lost servers respond to the controller
@@ -145,7 +145,7 @@
       vars: *address
       loop: "{{ lost_hosts }}"
       register: answers_here
-      failed_when: false  # a lost server does not answer
+      failed_when: false  # a lost server is expected not to respond
       check_mode: false
       delegate_to: localhost
       become: false

@@ -137,7 +137,7 @@
             src: "{{ opened_directory }}/unseal-bundle.json"
             dest: "{{ bundle_path }}"
             mode: "0600"
-            backup: true  # the present one may be of a later rekey
+            backup: true  # the existing bundle may have the shares of a later rekey
           delegate_to: localhost
           run_once: true
           become: false
@@ -157,7 +157,7 @@
             tasks_from: remove
           when: not restored
 
-        # The others must not join before the snapshot is restored.
+        # The other nodes must not join before the snapshot is restored.
         - name: Install the first node
           ansible.builtin.include_role:
             name: vault_server

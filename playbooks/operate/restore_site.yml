@@ -28,7 +28,7 @@
         name: reachability
         tasks_from: find
 
-    # The checkers see such a node as sealed or stopped, and the run would wait for it.
+    # The checkers report a damaged node only as sealed or stopped, so the run would wait for it in vain.
     - name: Check that the site's server can start and use its data
       when: site_name == endpoint_failover_site and __reachability_contact.rc | default(1) == 0
       any_errors_fatal: true

@@ -47,7 +47,7 @@
             tasks_from: compare
             rolespec_validate: false
           vars:
-            __vault_config_most_entities: 500  # each takes a request; show_drift reads all
+            __vault_config_most_entities: 500  # each entity needs one request; show_drift has no limit
       rescue:
         # Only the host that ran the failed task has its result.
         - name: Save the comparison error for the status

@@ -22,8 +22,8 @@
     argv: [ssh-keygen, -q, -t, ed25519, -N, "", -C, "{{ lab_resource }}", -f, "{{ lab_state_dir }}/ssh/{{ item }}"]
     creates: "{{ lab_state_dir }}/ssh/{{ item }}"
   loop:
-    - ansible_ed25519  # of the user debian
-    - id_ed25519  # of root, for tests and `make lab-shell`
+    - ansible_ed25519  # SSH key for the user debian
+    - id_ed25519  # SSH key for root, for tests and `make lab-shell`
 
 - name: Create the lab's CA
   ansible.builtin.include_tasks: authority.yml

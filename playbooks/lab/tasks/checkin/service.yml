@@ -4,7 +4,7 @@
     argv: [cmp, --silent, /etc/checkin/stamp, /run/checkin/stamp]
   register: checkin_started
   changed_when: false
-  failed_when: false  # without a copy, it was never started
+  failed_when: false  # the copy of the stamp is missing if the provider was never started
   check_mode: false
 
 - name: Enable and start the provider
