@@ -278,8 +278,8 @@
 - fault: A binary that was changed in the controller's cache is installed.
   promise: docs/architecture.md, "The controller verifies the release"
   file: plugins/module_utils/cluster/releases.py
-  old: if known == digest_of(binary)
-  new: if known and binary.exists()
+  old: if cached_digest == digest_of(binary)
+  new: if cached_digest and binary.exists()
   test: tests/unit/module_utils/cluster/test_releases.py::test_a_changed_binary_in_the_cache_is_replaced
 
 - fault: A release signed by somebody else than its publisher is installed.
@@ -552,7 +552,7 @@
 - fault: Shares of another cluster's bundle are sent.
   promise: docs/runbooks/unseal.md, what can go wrong
   file: plugins/module_utils/keys/initialise.py
-  old: "if kept.fitting(state.name, reported) if state.sealed else reported in kept.known_numbers():"
+  old: "if current.fitting(state.name, reported) if state.sealed else reported in current.known_numbers():"
   new: "if True:"
   test: tests/unit/module_utils/keys/test_initialise.py::test_an_initialisation_that_would_lose_or_mix_up_keys_is_refused
 
@@ -580,8 +580,8 @@
 - fault: On a full disk, the bundle is replaced by an incomplete one.
   promise: docs/architecture.md, shares are never stored in clear text
   file: plugins/module_utils/keys/bundle.py
-  old: temporary = _write_beside(path, text)
-  new: path.write_text(text[:9]); temporary = _write_beside(path, text)
+  old: temporary = _write_temporary(path, text)
+  new: path.write_text(text[:9]); temporary = _write_temporary(path, text)
   test: tests/unit/module_utils/keys/test_bundle.py::test_a_failed_write_leaves_the_old_bundle_and_nothing_else
 
 # Unsealing
@@ -860,8 +860,8 @@
 - fault: The new shares of a cancelled rekey are lost although they could be valid.
   promise: docs/runbooks/rekey.md, when it stops halfway
   file: plugins/module_utils/keys/bundle.py
-  old: if keys.key_id not in known
-  new: if not known
+  old: if keys.key_id not in kept_ids
+  new: if not kept_ids
   test: tests/unit/module_utils/keys/test_rekey.py::test_cancelling_an_unclear_rekey_keeps_the_valid_keys
 
 - fault: A second rekey starts while a node needs the shares from before the first, and that node can never be unsealed again.
