@@ -49,8 +49,8 @@ status to find a failed systemd unit or an unsynchronised clock.
 
 def heartbeat(check: model.Check) -> str:
     """Return the value of the property Heartbeat."""
-    if check.unseen:
-        return "node" if check.unseen == model.SILENCE else f"none ({check.unseen})"
+    if check.why_not_local:
+        return "node" if check.why_not_local == model.SILENCE else f"none ({check.why_not_local})"
     return check.channel
 
 

@@ -22,7 +22,7 @@ def evaluated(subject, states, **service):
 
 def backups_todo(reports, *, has_leader, subject="backups"):
     """Return the problems in the output of `secrets-backup status` on each host."""
-    return evaluated(subject, {"node": state() | ({} if has_leader else {"server": SEALED})}, backups=reports).todo
+    return evaluated(subject, {"node": state() | ({} if has_leader else {"server": SEALED})}, backups=reports).findings
 
 
 def limits_todo(reports, *, has_leader):

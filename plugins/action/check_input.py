@@ -14,7 +14,7 @@ from ansible.plugins.action import ActionBase
 from ansible.utils.display import Display
 
 from ansible_collections.egi.secrets.plugins.plugin_utils import known_variables, typed_input, unread_files
-from ansible_collections.egi.secrets.plugins.plugin_utils.known_variables import OWN, Known
+from ansible_collections.egi.secrets.plugins.plugin_utils.known_variables import OWN, KnownVariables
 from ansible_collections.egi.secrets.plugins.plugin_utils.typed_input import Finding
 
 _COMMON_OPTIONS = {"take_over": "str"}  # every playbook accepts the option that takes over the lock
@@ -41,10 +41,10 @@ class ActionModule(ActionBase):
         declared = known_variables.load()
         options = args["options"] | _COMMON_OPTIONS
         found = dict.fromkeys([*self._unread_files(), *self._names(options, declared), *self._repeated_keys(declared)])
-        warned = [finding.sentence for finding in found if not finding.stops]
+        warned = [finding.message for finding in found if not finding.fatal]
         for message in warned:
             Display().warning(message)
-        if problems := [finding.sentence for finding in found if finding.stops]:
+        if problems := [finding.message for finding in found if finding.fatal]:
             return result | {"failed": True, "msg": "\n".join([*problems, "Nothing was changed."])}
         return result | {"changed": False, "warned": warned}
 
@@ -52,9 +52,9 @@ class ActionModule(ActionBase):
         """Find files that Ansible does not read. They only give a warning: the inventory may be right without them."""
         sources = self.variables.get("ansible_inventory_sources") or ()
         messages = [*unread_files.defaults(sources), *unread_files.variables(sources, self.variables["groups"])]
-        return [Finding(message, stops=False) for message in messages]
+        return [Finding(message, fatal=False) for message in messages]
 
-    def _names(self, options: Mapping[str, Any], declared: Known) -> Iterator[Finding]:
+    def _names(self, options: Mapping[str, Any], declared: KnownVariables) -> Iterator[Finding]:
         """Find unknown names, and values that cannot be read."""
         extra, hostvars = self._task.get_variable_manager().extra_vars, self.variables["hostvars"]
         raw = {}
@@ -69,12 +69,12 @@ class ActionModule(ActionBase):
         yield from typed_input.leftover_words(arguments, options)
         yield from typed_input.unknown_options(extra, options, declared, own, arguments)
 
-        specs = {name: spec for name, spec in declared.specs.items() if known_variables.is_read(name, spec)}
+        specs = {name: spec for name, spec in declared.specs.items() if known_variables.is_validated(name, spec)}
         specs |= {name: {"type": kind} for name, kind in options.items() if name in extra and isinstance(kind, str)}
         for name, choices in options.items():
             if isinstance(choices, list) and (value := self._templar.template(self.variables[name])) not in choices:
                 listed = " or ".join(f"-e {name}={each}" for each in choices)
-                yield Finding(f"{name} is '{value}'. Set {listed}.", stops=True)
+                yield Finding(f"{name} is '{value}'. Set {listed}.", fatal=True)
         meanings: dict[str, list[str]] = {}
         ours = {host for group in _GROUPS for host in self.variables["groups"].get(group, ())}
         for host in sorted(raw.keys() & {*ours, *self.variables["ansible_play_hosts_all"]}):
@@ -84,9 +84,9 @@ class ActionModule(ActionBase):
                 if variables[name] != declared.defaults.get(name, ...):
                     with suppress(AnsibleError):  # the role that needs it says why it cannot be rendered
                         wrong = known_variables.problems(name, hostvars[host][name], specs[name])
-                        yield from [Finding(message, stops=True) for message in wrong]
+                        yield from [Finding(message, fatal=True) for message in wrong]
 
-    def _repeated_keys(self, declared: Known) -> Iterator[Finding]:
+    def _repeated_keys(self, declared: KnownVariables) -> Iterator[Finding]:
         """Find duplicate keys in an inventory file or in an -e option."""
         paths = set()
         for argument in context.CLIARGS.get("extra_vars", ()):

@@ -20,7 +20,7 @@ class ActionModule(migration_step.MigrationStep):
     def step(self, options: dict[str, Any]) -> dict[str, Any]:
         """Check that enough old unseal keys were submitted."""
         new_keys.request(migration_step.plan(options), product_named(options["product"]), options["gnupg_homes"])
-        state = self.ask_holder({"do": "status"})
+        state = self.call_key_holder({"do": "status"})
         if state["given"] < state["threshold"]:
             raise MigrationError(
                 f"{state['given']} of {state['threshold']} old keys were given. Each holder runs `sudo secrets-migration "

@@ -24,7 +24,7 @@ class ActionModule(migration_step.MigrationStep):
         if self.check_mode:
             return {"changed": True}
         paths = {"snapshot": options["node_snapshot"], "socket": options["socket"]}
-        converted = self.ask_holder({"do": "convert", **paths, **keys})
+        converted = self.call_key_holder({"do": "convert", **paths, **keys})
         bundle = new_keys.bundle_of(plan, converted)
         with migration_step.root_login(options, bundle) as server:
             audit.enable(server, options["audit"], check_mode=False)

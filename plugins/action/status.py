@@ -11,7 +11,13 @@ from ansible_collections.egi.secrets.plugins.module_utils.health import mutes
 from ansible_collections.egi.secrets.plugins.module_utils.status import access
 from ansible_collections.egi.secrets.plugins.module_utils.status.report import with_reports
 from ansible_collections.egi.secrets.plugins.module_utils.status.screen import screen
-from ansible_collections.egi.secrets.plugins.plugin_utils import muted_warnings, old_names, part_reports, told, units_status
+from ansible_collections.egi.secrets.plugins.plugin_utils import (
+    muted_warnings,
+    notifications,
+    old_names,
+    part_reports,
+    units_status,
+)
 from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Operation
 from ansible_collections.egi.secrets.plugins.plugin_utils.service_status import service_status
 
@@ -33,9 +39,11 @@ class ActionModule(Operation):
         muted, invalid = muted_warnings.read(entries, groups, hostvars)
         status = with_reports(status, [*units, *part_reports.reports(self.variables, status.blocked)], muted)
         status.notes.extend(f"{problem} This mute is ignored." for problem in invalid)
-        status.notes.extend(told.untold(groups, hostvars))
+        status.notes.extend(notifications.warnings(groups, hostvars))
         login = ("vault_config_issuer", "vault_config_operator_client_ids")
-        status.notes.extend(access.clients_notes(*(name in self.variables and self.variable(name) for name in login)))
+        status.notes.extend(
+            access.operator_client_notes(*(name in self.variables and self.variable(name) for name in login))
+        )
         snapshot = None
         if "vault_cluster_snapshot_dir" in self.variables:
             snapshot = old_names.newest_snapshot(Path(self.variable("vault_cluster_snapshot_dir")))

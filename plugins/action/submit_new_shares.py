@@ -22,7 +22,7 @@ class ActionModule(migration_step.MigrationStep):
         """Submit the new shares while another operator runs the rehearsal or the cutover."""
         homes = options["gnupg_homes"]
         new_keys.check_holder(arguments.operators(options), options["threshold"], homes)
-        self.ask_holder({"do": "status"})
+        self.call_key_holder({"do": "status"})
 
         def read_bundle() -> Bundle | None:
             found = self.run_on_host("ansible.builtin.slurp", {"src": options["node_bundle"]})

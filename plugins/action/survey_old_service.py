@@ -20,7 +20,7 @@ class ActionModule(migration_step.MigrationStep):
     def step(self, options: dict[str, Any]) -> dict[str, Any]:
         """Describe an old Vault, and what the migration will change."""
         if options["from_snapshot"]:
-            facts = self.ask_holder({"do": "survey"})["facts"]
+            facts = self.call_key_holder({"do": "survey"})["facts"]
         else:
             with migration_step.old_login(options) as server:
                 facts = old_service.survey(server, content=True)

@@ -173,7 +173,7 @@ class ActionModule(Operation):
         if down and tls_rotation.removes_valid_ca(host):
             return [rotation.ca_change_refusal(down), "No CA file was changed."]
         if host["vault_server_tls_checked"]["certificate"] is None:
-            return tls_rotation.own_pair_problems(host)
+            return tls_rotation.self_renewal_ca_problems(host)
         if not tls_rotation.skips_steps(host, host["vault_server_tls_checked"]["certificate"]):
             return []
         return [

@@ -6,7 +6,7 @@ from typing import Any
 
 from ansible.plugins.action import ActionBase
 
-from ansible_collections.egi.secrets.plugins.plugin_utils import terminal, told
+from ansible_collections.egi.secrets.plugins.plugin_utils import notifications, terminal
 
 
 class ActionModule(ActionBase):
@@ -18,7 +18,7 @@ class ActionModule(ActionBase):
         """Warn if the inventory configures no notifications."""
         result: dict[str, Any] = super().run(tmp, task_vars)
         variables = task_vars or {}
-        messages = [f"WARNING: {text}" for text in told.untold(variables["groups"], variables["hostvars"])]
+        messages = [f"WARNING: {text}" for text in notifications.warnings(variables["groups"], variables["hostvars"])]
         for message in messages:
             terminal.say(message)
         return result | {"changed": False, "messages": messages}

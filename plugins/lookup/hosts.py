@@ -72,7 +72,7 @@ def _check_command_line(terms: list[str], variables: dict[str, Any]) -> None:
         nodes = variables["groups"]["vault"]
         findings += ansible_options.left_out_nodes(nodes, variables.get("ansible_play_hosts_all", nodes))
     for finding in findings:
-        if not finding.stops:
-            Display().warning(finding.sentence)
-    if problems := [finding.sentence for finding in findings if finding.stops]:
+        if not finding.fatal:
+            Display().warning(finding.message)
+    if problems := [finding.message for finding in findings if finding.fatal]:
         raise AnsibleError("\n".join([*problems, "Nothing was changed."]))

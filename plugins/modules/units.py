@@ -75,7 +75,9 @@ def main() -> None:
     options = {"units": {"type": "list", "elements": "dict", "required": True, "options": UNIT}}
     module = AnsibleModule(argument_spec=options, supports_check_mode=True)
     try:
-        changes = unit_start.apply([unit_start.Wanted(**each) for each in module.params["units"]], check=module.check_mode)
+        changes = unit_start.apply(
+            [unit_start.DesiredUnit(**each) for each in module.params["units"]], check=module.check_mode
+        )
     except (unit_start.UnitError, OSError) as error:
         module.fail_json(msg=str(error))
     module.exit_json(changed=bool(changes), changes=changes)

@@ -9,7 +9,7 @@ from pathlib import Path
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ansible_collections.egi.secrets.plugins.module_utils.health.checks.units import sentence
+from ansible_collections.egi.secrets.plugins.module_utils.health.checks.units import fault_message
 from ansible_collections.egi.secrets.plugins.module_utils.node import state, unit_start, units
 from ansible_collections.egi.secrets.plugins.module_utils.node.members import Member
 
@@ -65,7 +65,7 @@ def main() -> None:
     except OSError as error:
         module.fail_json(msg=str(error))
     if faults:
-        module.fail_json(msg="\n".join(sentence(options["host"], each) for each in faults))
+        module.fail_json(msg="\n".join(fault_message(options["host"], each) for each in faults))
     module.exit_json(changed=False, verified=True)
 
 

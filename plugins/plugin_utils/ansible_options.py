@@ -25,13 +25,13 @@ def findings() -> Iterator[Finding]:
         yield Finding(
             "This playbook has no tags, so its tasks would be skipped. Run it without --tags and --skip-tags (tags in "
             "ansible.cfg). For a part of egi.secrets.site, run that part's playbook, such as egi.secrets.deploy.config.",
-            stops=True,
+            fatal=True,
         )
     if options.get("start_at_task"):
         yield Finding(
             "--start-at-task skips the checks and the lock of egi.secrets. Run the playbook without it: that is safe, "
             "also after a failure.",
-            stops=named,
+            fatal=named,
         )
 
 
@@ -39,7 +39,7 @@ def left_out_nodes(nodes: Collection[str], in_run: Collection[str]) -> Iterator[
     """Find a --limit with which an operation on the nodes would do nothing, and end with success."""
     named = _named_playbooks()
     if named and all(name.startswith(("operate.", "migrate.")) for name in named) and set(nodes).isdisjoint(in_run):
-        yield Finding("--limit leaves out all hosts of the group vault. Run this playbook without --limit.", stops=True)
+        yield Finding("--limit leaves out all hosts of the group vault. Run this playbook without --limit.", fatal=True)
 
 
 def _named_playbooks() -> list[str]:

@@ -40,7 +40,7 @@ _SHARED: dict[str, dict[str, Any]] = {
 
 
 @dataclass(frozen=True)
-class Known:
+class KnownVariables:
     """The variables of the collection.
 
     Attributes:
@@ -56,7 +56,7 @@ class Known:
     prefixes: tuple[str, ...]
 
 
-def load() -> Known:
+def load() -> KnownVariables:
     """Read the collection's files."""
     defaults = yaml_load((ROOT / "files/inventory-defaults.yml").read_text())
     specs = {name: {"type": "list"} if name.endswith(_LOOPED) else {} for name in defaults} | _SHARED
@@ -68,7 +68,7 @@ def load() -> Known:
     code = "\n".join(file.read_text() for pattern in patterns for file in ROOT.glob(pattern))
     prefixes = ("vault_", "endpoint_", "egi_secrets_", *(f"{role.name}_" for role in ROOT.glob("roles/*")))
     words = {word for word in re.findall(r"\w+", code) if word.startswith(prefixes)}
-    return Known(specs, defaults, frozenset({*words, *specs, *old_names.VARIABLES}), prefixes)
+    return KnownVariables(specs, defaults, frozenset({*words, *specs, *old_names.VARIABLES}), prefixes)
 
 
 def kind(name: str, spec: Mapping[str, Any]) -> str:
@@ -77,10 +77,10 @@ def kind(name: str, spec: Mapping[str, Any]) -> str:
     return "duration" if declared == "str" and name.endswith(_DURATIONS) else declared
 
 
-def is_read(name: str, spec: Mapping[str, Any]) -> bool:
+def is_validated(name: str, spec: Mapping[str, Any]) -> bool:
     """Return whether `problems` looks at a variable. The others are not rendered: that could decrypt or resolve them."""
     fields = (spec.get("options") or {}).items()
-    return kind(name, spec) in READERS or name.endswith(_LOOPED) or any(is_read(*field) for field in fields)
+    return kind(name, spec) in READERS or name.endswith(_LOOPED) or any(is_validated(*field) for field in fields)
 
 
 def problems(name: str, value: object, spec: Mapping[str, Any]) -> Iterator[str]:
@@ -97,7 +97,7 @@ def problems(name: str, value: object, spec: Mapping[str, Any]) -> Iterator[str]
         for each in value:
             if isinstance(each, Mapping):
                 for field, inner in (spec.get("options") or {}).items():
-                    if is_read(field, inner) and each.get(field) is not None:
+                    if is_validated(field, inner) and each.get(field) is not None:
                         yield from problems(f"{name}.{field}", each[field], inner)
             elif spec.get("elements") in READERS:
                 yield from problems(f"An element of {name}", each, {"type": spec["elements"]})

@@ -44,7 +44,7 @@ class MigrationStep(Operation):
         del options
         return [_old_token()]
 
-    def ask_holder(self, request: dict[str, Any]) -> dict[str, Any]:
+    def call_key_holder(self, request: dict[str, Any]) -> dict[str, Any]:
         """Return the response of the program that keeps the old keys on the task's host. Needs `_requires_connection`."""
         done = self.run_on_host("egi.secrets.old_keys", {"request": request})
         if done.get("failed") or done.get("unreachable"):

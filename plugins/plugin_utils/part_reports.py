@@ -2,7 +2,7 @@
 
 command(variable) -> str      Optional. A shell command that prints a JSON object on this host and changes nothing.
                               Empty if the part is not declared there. `$PYTHON` is the host's Python.
-report(reading) -> Report     What the status shows. Hosts may still run the programs of an earlier release.
+report(part_input) -> Report     What the status shows. Hosts may still run the programs of an earlier release.
 """
 
 from __future__ import annotations
@@ -27,7 +27,7 @@ Variable = Callable[[str], Any]  # returns the value of a variable of one host; 
 
 
 @dataclass(frozen=True)
-class Reading:
+class PartInput:
     """What the tasks of the status have read, for one part.
 
     Attributes:
@@ -66,11 +66,11 @@ def commands(variable: Variable) -> dict[str, str]:
 
 
 def reports(variables: Mapping[str, Any], blocked: Sequence[Mapping[str, str]] | None) -> list[Report]:
-    """Return the report of each part. The arguments are those of `Reading`."""
+    """Return the report of each part. The arguments are those of `PartInput`."""
     found = []
     for name, part in _parts().items():
         try:
-            found.append(part.report(Reading(name, variables, blocked)))
+            found.append(part.report(PartInput(name, variables, blocked)))
         except Exception as error:
             found.append(Report.of(catalogue.failure(f"the part {name}", error)))
     return found

@@ -146,7 +146,9 @@ def service_status(
         problems.append(str(error))
         bundle = next(iter(copies.values()))
     findings = [*map(keys.DIFFER.found, problems), *_backup_host_findings(backups)]
-    findings += [keys.OLD_NUMBERS.found(each) for each in stored_numbers.problems(bundle, _stored(known))] if bundle else []
+    findings += (
+        [keys.OLD_THRESHOLD.found(each) for each in stored_numbers.problems(bundle, _stored(known))] if bundle else []
+    )
     states = [
         {
             "node_id": host["vault_node_id"],

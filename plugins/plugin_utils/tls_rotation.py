@@ -102,9 +102,9 @@ def next_step(
         **dataclasses.asdict(plan),
         "problems": [
             *plan.problems,
-            *(silent_problems(listeners) if renewed else []),
+            *(unresponsive_listener_problems(listeners) if renewed else []),
             *external_problems(external, plan.phase),
-            *([] if older else older_problems(nodes, new)),
+            *([] if older else older_certificate_problems(nodes, new)),
         ],
         "nodes": renewed,
         "wanted": {} if plan.phase == "trust" else {node: each["sha256"] for node, each in new.items()},
@@ -139,7 +139,7 @@ def removes_valid_ca(host: HostVars) -> bool:
     return _is_in_use(tls) and any(each["sha256"] not in declared and each["days_left"] >= 0 for each in tls["trust"])
 
 
-def own_pair_problems(host: HostVars) -> list[str]:
+def self_renewal_ca_problems(host: HostVars) -> list[str]:
     """Refuse to change the CAs of a running node that renews its own certificate, except to remove an unused one.
 
     It installs a certificate as soon as it trusts its CA, which only rotate_tls gives to all clients at the same time.
@@ -165,7 +165,7 @@ def _is_in_use(tls: Mapping[str, Any]) -> bool:
     return not issuers or any(each["days_left"] >= 0 for each in issuers)
 
 
-def silent_problems(listeners: Iterable[Mapping[str, Any]]) -> list[str]:
+def unresponsive_listener_problems(listeners: Iterable[Mapping[str, Any]]) -> list[str]:
     """Return a message for each listener that does not respond. Otherwise the new certificate would be blamed for it.
 
     Args:
@@ -179,7 +179,7 @@ def silent_problems(listeners: Iterable[Mapping[str, Any]]) -> list[str]:
     ]
 
 
-def older_problems(hosts: Iterable[HostVars], new: Mapping[str, Any]) -> list[str]:
+def older_certificate_problems(hosts: Iterable[HostVars], new: Mapping[str, Any]) -> list[str]:
     """Return a message for each node that would get an older certificate, for example from an old checkout.
 
     Args:

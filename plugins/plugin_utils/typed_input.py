@@ -12,7 +12,7 @@ import yaml
 from ansible.parsing.splitter import parse_kv
 
 from ansible_collections.egi.secrets.plugins.module_utils import spelling, values
-from ansible_collections.egi.secrets.plugins.plugin_utils.known_variables import OWN, Known
+from ansible_collections.egi.secrets.plugins.plugin_utils.known_variables import OWN, KnownVariables
 
 _LOADER = getattr(yaml, "CSafeLoader", yaml.SafeLoader)
 # Roles of others also have names such as backup_hour or site_names, so only a mistake in one of these stops a run.
@@ -39,8 +39,8 @@ _SYNONYMS = {
 class Finding:
     """A message for the operator, and whether the run must stop."""
 
-    sentence: str
-    stops: bool
+    message: str
+    fatal: bool
 
 
 def leftover_words(arguments: Iterable[str], options: Collection[str]) -> Iterator[Finding]:
@@ -56,17 +56,17 @@ def leftover_words(arguments: Iterable[str], options: Collection[str]) -> Iterat
         if parsed.pop("_raw_params", None) is not None:
             name, equals, value = argument.partition("=")
             if not equals or not name.isidentifier():
-                yield Finding("An -e has words without a name. Write -e name=value.", stops=True)
+                yield Finding("An -e has words without a name. Write -e name=value.", fatal=True)
             else:
                 form = values.option(name, value if name in options and len(parsed) == 1 else "two words")
-                yield Finding(f"Ansible cuts a value at its first space: see -e {name}=. Write {form}.", stops=True)
+                yield Finding(f"Ansible cuts a value at its first space: see -e {name}=. Write {form}.", fatal=True)
         for name in seen & parsed.keys():
-            yield Finding(f"-e {name}= is given twice. The last one counts.", stops=False)
+            yield Finding(f"-e {name}= is given twice. The last one counts.", fatal=False)
         seen |= parsed.keys()
 
 
 def unknown_options(
-    given: Collection[str], options: Collection[str], known: Known, own: Iterable[str], arguments: Iterable[str]
+    given: Collection[str], options: Collection[str], known: KnownVariables, own: Iterable[str], arguments: Iterable[str]
 ) -> Iterator[Finding]:
     """Find names in -e that nothing reads.
 
@@ -83,16 +83,16 @@ def unknown_options(
         similar += [each for each in options if name in _SYNONYMS.get(each, ())]
         unknown = f"-e {name}= is not an option of this playbook or a variable of its roles."
         if meant := next((each for each in similar if each not in given), ""):
-            stops = meant in options or meant.startswith(_ONLY_OURS) or name in typed
-            yield Finding(f"{unknown} Did you mean -e {meant}=? {_if_own(name)}", stops)
+            fatal = meant in options or meant.startswith(_ONLY_OURS) or name in typed
+            yield Finding(f"{unknown} Did you mean -e {meant}=? {_if_own(name)}", fatal)
         else:
             nearest = spelling.nearest(name, known.specs) if name.startswith(known.prefixes) else ""
             hint = f"The nearest name is {nearest}." if nearest else f"The options are: {', '.join(options)}."
-            yield Finding(f"{unknown} {hint} {_if_own(name)}", stops=False)
+            yield Finding(f"{unknown} {hint} {_if_own(name)}", fatal=False)
 
 
 def unknown_variables(
-    variables: Mapping[str, Any], known: Known, own: Iterable[str], seen: dict[str, list[str]]
+    variables: Mapping[str, Any], known: KnownVariables, own: Iterable[str], seen: dict[str, list[str]]
 ) -> Iterator[Finding]:
     """Find variables of a host that look like ours, but that no role knows.
 
@@ -107,12 +107,12 @@ def unknown_variables(
             seen[name] = spelling.meant(name, known.specs)
         unset = [each for each in seen[name] if each not in variables or variables[each] == known.defaults.get(each, ...)]
         if unset:
-            stops = unset[0].startswith(_ONLY_OURS)
-            yield Finding(f"No role knows the variable {name}. Did you mean {unset[0]}? {_if_own(name)}", stops)
+            fatal = unset[0].startswith(_ONLY_OURS)
+            yield Finding(f"No role knows the variable {name}. Did you mean {unset[0]}? {_if_own(name)}", fatal)
         elif name.startswith(known.prefixes):
             nearest = spelling.nearest(name, known.specs)
             hint = f" The nearest name is {nearest}." if nearest else ""
-            yield Finding(f"No role knows the variable {name}.{hint} {_if_own(name)}", stops=False)
+            yield Finding(f"No role knows the variable {name}.{hint} {_if_own(name)}", fatal=False)
 
 
 def used_in_templates(value: object) -> set[str]:
@@ -146,12 +146,12 @@ def repeated_keys(place: str, text: str, ours: Collection[str]) -> Iterator[Find
             lines: dict[str, int] = {}
             for key, value in node.value:
                 name, line = str(key.value), key.start_mark.line + 1
-                stops = in_ours or name in ours
+                fatal = in_ours or name in ours
                 if name in lines and name != "<<":
                     twice = f"{name} appears twice in {place}, in lines {lines[name]} and {line}"
-                    yield Finding(f"{twice}. Ansible ignores the first one. Keep only one.", stops)
+                    yield Finding(f"{twice}. Ansible ignores the first one. Keep only one.", fatal)
                 lines[name] = line
-                queue.append((value, stops))
+                queue.append((value, fatal))
 
 
 def _others(names: Iterable[str], known: Collection[str], own: Iterable[str]) -> list[str]:

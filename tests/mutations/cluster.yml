@@ -1101,8 +1101,8 @@
 - fault: A backup that was not verified is shown as the newest one.
   promise: show_status shows the age of the newest verified backup
   file: plugins/module_utils/health/checks/backups.py
-  old: 'dated(report, report["now"]) if each["verified"]]'
-  new: 'dated(report, report["now"])]'
+  old: 'past_backups(report, report["now"]) if each["verified"]]'
+  new: 'past_backups(report, report["now"])]'
   test: tests/unit/module_utils/status/test_backups.py::test_a_backup_that_was_not_verified_does_not_count
 
 - fault: The status hides a backup that cannot be restored.

@@ -71,8 +71,8 @@
 - fault: The death of a node that also repairs the logins raises no alarm.
   promise: docs/monitoring.md, which URL stops
   file: plugins/module_utils/programs/heartbeat/routing.py
-  old: 'HANDED_OVER = 1500'
-  new: 'HANDED_OVER = 0'
+  old: 'HANDOVER_SECONDS = 1500'
+  new: 'HANDOVER_SECONDS = 0'
   test: tests/unit/module_utils/health/test_heartbeat.py::test_node_failure_that_ends_a_problem_still_raises_a_new_alarm
 
 - fault: Backups that cannot be restored hide the end of all backups.

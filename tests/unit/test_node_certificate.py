@@ -62,9 +62,9 @@ def test_the_inventory_needs_no_certificate_and_no_key() -> None:
 def test_only_rotate_tls_gives_a_self_renewing_node_a_new_ca(old: Authority, new: Authority, tmp_path: Path) -> None:
     both = tmp_path / "both.crt"
     both.write_text(old.ca_file.read_text() + new.ca_file.read_text())
-    assert tls_rotation.own_pair_problems(host("n1", old.ca_file, old)) == []
+    assert tls_rotation.self_renewal_ca_problems(host("n1", old.ca_file, old)) == []
     for declared in (both, new.ca_file):
-        (problem,) = tls_rotation.own_pair_problems(host("n1", declared, old))
+        (problem,) = tls_rotation.self_renewal_ca_problems(host("n1", declared, old))
         assert "run egi.secrets.operate.rotate_tls first" in problem
 
 
@@ -78,6 +78,6 @@ def test_files_may_be_older_than_the_certificate_that_the_node_has_renewed(old: 
     tls = node["vault_server_state"]["tls"]
     tls["served"] |= {"serial": "2", "not_before": "today", "not_before_seconds": 2}
     files = {"n1": {"sha256": "file", "serial": "1", "not_before": "yesterday", "not_before_seconds": 1}}
-    assert tls_rotation.older_problems([node], files) != []
+    assert tls_rotation.older_certificate_problems([node], files) != []
     tls["renewal"] = {"source": "acme"}
-    assert tls_rotation.older_problems([node], files) == []
+    assert tls_rotation.older_certificate_problems([node], files) == []

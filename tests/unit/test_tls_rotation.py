@@ -137,7 +137,7 @@ def test_certificate_of_an_expired_ca_can_be_replaced_in_one_step(old: Authority
 def test_listener_that_does_not_respond() -> None:
     seen: dict[int, object] = {443: None, 8200: {"serial": "1"}}
     listeners = [{"node": "vault-infn", "port": port, "certificate": each} for port, each in seen.items()]
-    (problem,) = tls.silent_problems(listeners)
+    (problem,) = tls.unresponsive_listener_problems(listeners)
     assert "vault-infn does not respond to this controller on port 443" in problem
 
 
@@ -146,12 +146,12 @@ def test_older_certificate_is_refused(old: Authority) -> None:
     served = {"sha256": "served", "serial": "2", "days_left": 10, "not_before": "2026-02-01", "not_before_seconds": 2.0}
     older = {"sha256": "older", "serial": "1", "not_before": "2026-01-01", "not_before_seconds": 1.0}
     node["vault_server_state"]["tls"]["served"] = served
-    (problem,) = tls.older_problems([node], {"vault-infn": older})
+    (problem,) = tls.older_certificate_problems([node], {"vault-infn": older})
     assert problem == Mentions("vault-infn (1, valid from 2026-01-01) is older", "(2, 2026-02-01)")
     for allowed in (False, True):
         plan = tls.next_step([node], seen("vault-infn", by=old), {"vault-infn": older}, [], [], older=allowed)
         assert plan["problems"] == ([] if allowed else [problem])
-    assert tls.older_problems([node], {"vault-infn": older | {"not_before_seconds": 2.0}}) == []
-    assert tls.older_problems([node], {"vault-infn": older | {"sha256": "served"}}) == []
+    assert tls.older_certificate_problems([node], {"vault-infn": older | {"not_before_seconds": 2.0}}) == []
+    assert tls.older_certificate_problems([node], {"vault-infn": older | {"sha256": "served"}}) == []
     served["days_left"] = -1
-    assert tls.older_problems([node], {"vault-infn": older}) == []
+    assert tls.older_certificate_problems([node], {"vault-infn": older}) == []

@@ -80,7 +80,7 @@ def _observe_node(api: Api) -> NodeState:
         return NodeState(name, health.role, api.seal_status(), product=health.product, second=health.second)
     except UnreachableError:
         # It hangs while joining (see unseal.py): only sys/health responds.
-        raise UnreachableError(name, wedged_sentence(name)) from None
+        raise UnreachableError(name, hung_server_message(name)) from None
 
 
 def mixed_products(states: Sequence[NodeState]) -> list[str]:
@@ -154,7 +154,7 @@ def applied_indexes(apis: list[Api], states: Sequence[NodeState]) -> dict[str, i
     return found
 
 
-def wedged_sentence(name: str) -> str:
+def hung_server_message(name: str) -> str:
     """Return the message about a server that answers only sys/health."""
     return (
         f"{name} responds to sys/health but hangs on all other requests: while it was joining, it received a share that "

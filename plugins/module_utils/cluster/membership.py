@@ -18,7 +18,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace
 from enum import StrEnum
 
-from ..node.damage import DAMAGED, Damage, sentence, still_applies
+from ..node.damage import DAMAGED, Damage, damage_message, still_applies
 from ..raft import BEHIND, Peer
 
 MIN_VOTERS = 3  # a smaller cluster cannot tolerate a failure
@@ -86,7 +86,7 @@ class Host:
         """Why its server cannot run, or empty. A failed start without data is ignored: the installation may fix it."""
         if not self.damage or not still_applies(self.damage, self.role):
             return ""
-        return sentence(self.name, self.damage) if self.has_data or self.damage["kind"] == DAMAGED else ""
+        return damage_message(self.name, self.damage) if self.has_data or self.damage["kind"] == DAMAGED else ""
 
     @property
     def lost(self) -> bool:

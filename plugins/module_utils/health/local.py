@@ -79,4 +79,4 @@ def facts_of(node: str, sites: Mapping[str, str], parts: Mapping[str, Any], othe
 
 def findings(facts: Facts) -> list[Finding]:
     """Return the findings of the checks that one node can evaluate."""
-    return [each for each in catalogue.evaluate(facts).todo if not each.check.unseen]
+    return [each for each in catalogue.evaluate(facts).findings if not each.check.why_not_local]

@@ -21,7 +21,7 @@ METRIC = "secrets_health_check"
 FOUND = "$found"  # in `Check.promql`: the results that the nodes publish in METRIC
 ALL_HOSTS = 'job=~"secrets|secrets-backup|secrets-user-dns"'  # in `Check.promql`: not only the nodes
 
-# Values of `Check.unseen`.
+# Values of `Check.why_not_local`.
 SILENCE = "the heartbeat stops by itself"
 CONTROLLER = "needs the inventory, SSH or an operator's login"
 COMPARISON = "compares several hosts"
@@ -44,7 +44,7 @@ class Check:
         delay: how long it must last before its alert fires, such as `5m`.
         alert_name: its alert, if several checks share one. Default: `Secrets` and its name.
         labels: labels of its metric and its alert. `what` is the message, which then must not change while it lasts.
-        unseen: why a node cannot evaluate it. Empty: the heartbeat and the metrics have its results.
+        why_not_local: why a node cannot evaluate it. Empty: the heartbeat and the metrics have its results.
         promql: the expression of its alert, if that is not only FOUND. Metrics without a job get `job="secrets"`.
         routine: it can last for days in a healthy service, so it never stops a node's heartbeat.
         caused_by: systemd units. While one of them does not work, the status lists only that unit.
@@ -60,7 +60,7 @@ class Check:
     delay: str = "0m"
     alert_name: str = ""
     labels: tuple[str, ...] = ()
-    unseen: str = ""
+    why_not_local: str = ""
     promql: str = ""
     routine: bool = False
     caused_by: tuple[str, ...] = ()
@@ -73,7 +73,7 @@ class Check:
     @property
     def expression(self) -> str:
         """The expression of its alert rule; empty if it has none."""
-        return self.promql or ("" if self.unseen else FOUND)
+        return self.promql or ("" if self.why_not_local else FOUND)
 
     @property
     def alert(self) -> str:
@@ -178,13 +178,13 @@ class Report:
     """The results of some checks.
 
     Attributes:
-        todo: problems.
+        findings: problems.
         notes: facts that are not problems.
         not_checked: what was left out.
         symptoms: problems that are listed only if no other problem has the same alert.
     """
 
-    todo: list[Finding] = field(default_factory=list)
+    findings: list[Finding] = field(default_factory=list)
     notes: list[str] = field(default_factory=list)
     not_checked: list[str] = field(default_factory=list)
     symptoms: list[Finding] = field(default_factory=list)

@@ -80,7 +80,7 @@ def node_status(
         word, why = str(host.get("missing") or "unreachable"), str(host.get("why") or "")
         return NodeStatus(name, site, word, why, voter=_is_voter(name, members, expected), api_role=api_role)
     process = state["process"]
-    served = soonest(served_by(state))
+    served = first_to_expire(served_by(state))
     free = [filesystem["free_percent"] for filesystem in state["filesystems"].values() if filesystem]
     written = [audit["modified"] for audit in state["audit"].values() if audit]
     index, word = _applied_index(state), _state_word(members[name], running=bool(state["running"]))
@@ -119,7 +119,7 @@ def _is_voter(name: str, members: Mapping[str, Member], expected: Sequence[str])
 def _state_word(member: Member, *, running: bool) -> str:
     if not running:
         return "stopped"
-    if not member.answers:
+    if not member.responds:
         return "no answer"
     if not member.initialized:
         return "not joined"
@@ -138,7 +138,7 @@ def served_by(state: NodeState) -> list[Certificate]:
     return [file if file and file["sha256"] == each["sha256"] else each for each in served]
 
 
-def soonest(certificates: Sequence[Certificate]) -> Certificate | None:
+def first_to_expire(certificates: Sequence[Certificate]) -> Certificate | None:
     """Return the certificate that expires first."""
     return min(certificates, key=lambda each: float(each["not_after_seconds"]), default=None)
 

@@ -29,7 +29,7 @@ from contextlib import suppress
 from dataclasses import dataclass, field, replace
 
 from ..client.api import Api, Result, SealStatus, in_parallel
-from ..client.nodes import NodeState, mixed_products, observe_nodes, wedged_sentence
+from ..client.nodes import NodeState, hung_server_message, mixed_products, observe_nodes
 from ..client.transport import Secret
 from ..common import clock_guard
 from ..errors import WRONG_BUNDLE, CeremonyError, NodeError, PgpError, RefusedError, SecretsError, UnreachableError
@@ -330,7 +330,7 @@ def run(
     """
     states = observe_nodes(apis)
     refused = {
-        state.name: damage.sentence(state.name, found)
+        state.name: damage.damage_message(state.name, found)
         for state in states
         if (found := (damaged or {}).get(state.name)) and damage.still_applies(found, state.role)
     }
@@ -667,7 +667,7 @@ class _Run:
         api.health()  # raises if the server is down
         node = self.results[api.node.name]
         node.blocked = node.joining or not node.before.initialized
-        return NodeError(api.node.name, wedged_sentence(api.node.name))
+        return NodeError(api.node.name, hung_server_message(api.node.name))
 
     def _active(self) -> Api | None:
         roles = in_parallel(self.apis, lambda api: api.health().role)

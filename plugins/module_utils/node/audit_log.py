@@ -27,7 +27,7 @@ from ..values import SHORTENED
 
 Json = Mapping[str, Any]
 
-MOST_TOKEN_USES = 50_000  # of one search. All are kept in memory, and sent to the controller
+MAX_TOKEN_USES = 50_000  # of one search. All are kept in memory, and sent to the controller
 _REMEMBERED = 10_000  # refused requests whose response may still follow, and damaged lines
 OTHERS = "(others)"
 _COUNTED = ("person", "operation", "address", "outcome", "path")
@@ -254,14 +254,14 @@ def token_uses(log: Iterable[bytes]) -> list[TokenUse]:
     """Return how lockers with limited uses and wrapping tokens were created and used.
 
     Raises:
-        ValueError: there are more than `MOST_TOKEN_USES`.
+        ValueError: there are more than `MAX_TOKEN_USES`.
     """
     entries = _finished(log, lambda line: any(mark in line for mark in _TOKEN_MARKS))
     uses = (use for entry in entries for use in (_created(entry), _used(entry)) if use)
-    found = list(islice(uses, MOST_TOKEN_USES + 1))
-    if len(found) > MOST_TOKEN_USES:
+    found = list(islice(uses, MAX_TOKEN_USES + 1))
+    if len(found) > MAX_TOKEN_USES:
         raise ValueError(
-            f"the period has more than {MOST_TOKEN_USES:,} uses of tokens. Ask for a shorter one, such as up to "
+            f"the period has more than {MAX_TOKEN_USES:,} uses of tokens. Ask for a shorter one, such as up to "
             f"-e before={found[-1].time[:19]}"
         )
     return found

@@ -36,7 +36,7 @@ def of_server(data: str, crash: str) -> Damage | None:
     return {"kind": CRASHED, "why": f"crashes, or fails to start: {crash}"} if crash else None
 
 
-def sentence(name: str, damage: Damage) -> str:
+def damage_message(name: str, damage: Damage) -> str:
     """Return the message about the damage of a node."""
     return f"The server on {name} {damage['why']}. Follow {DAMAGED_NODE}."
 

@@ -35,7 +35,7 @@ class Member:
 
     Attributes:
         name: its Raft node id in the inventory.
-        answers: the server responds on its Unix socket.
+        responds: the server responds on its Unix socket.
         initialized: it has the data of a cluster, or is configured to join one.
         sealed: it is sealed.
         active: it is the active node.
@@ -47,7 +47,7 @@ class Member:
     """
 
     name: str
-    answers: bool
+    responds: bool
     initialized: bool
     sealed: bool
     active: bool
@@ -69,7 +69,7 @@ class Member:
         health, leader, autopilot = (server.get(part) or {} for part in ("health", "leader", "autopilot"))
         return cls(
             name=name,
-            answers=bool(health),
+            responds=bool(health),
             initialized=bool(health.get("initialized")),
             sealed=bool(health.get("sealed", True)),
             active=bool(leader.get("is_self")),
@@ -139,7 +139,7 @@ def member_problems(members: Sequence[Member], expected: Sequence[str]) -> list[
     if 2 * len(absent) >= len(expected):
         problems.append(f"These hosts were not reached, and the others are not a majority: {', '.join(absent)}.")
     for member in members:
-        if not member.answers:
+        if not member.responds:
             problems.append(f"The server on {member.name} does not respond on its Unix socket. Check its journal.")
         elif not member.initialized:
             problems.append(f"{member.name} has not joined the cluster yet. It joins when another node is unsealed.")
@@ -162,7 +162,7 @@ def cluster_problems(
     Args:
         members: reports of the nodes that were reached.
         expected: Raft node ids in the inventory.
-        all_unsealed: every expected member answers and is unsealed. If not, a missing active node is not reported.
+        all_unsealed: every expected member responds and is unsealed. If not, a missing active node is not reported.
         reported: expected members whose problem is reported elsewhere.
 
     Returns:
@@ -261,7 +261,7 @@ def unlisted_members(members: Sequence[Member], expected: Mapping[str, str]) -> 
     """
     nodes = {name for member in members if member.active and member.autopilot
              for name, healthy in member.autopilot.nodes.items() if healthy}  # fmt: skip
-    if nodes or not all(member.answers for member in members):
+    if nodes or not all(member.responds for member in members):
         return sorted(nodes - set(expected))
     leaders = {member.leader for member in members if member.leader and not any(each.active for each in members)}
     return sorted(leaders - set(expected.values()))
@@ -278,7 +278,7 @@ def is_settled(member: Member, expected: Sequence[str], absent: Collection[str] 
     Returns:
         True for a standby that knows the active node, for an active node with the expected voters, and for a sealed node.
     """
-    if not member.answers:
+    if not member.responds:
         return False
     if member.sealed:
         return True

@@ -115,7 +115,7 @@ def read_state(node: Node, *, with_binary: bool = True) -> Json:
         "restart_pending": restart_reasons(node, unit, process, versions) + [missing_key.SEALED_ITSELF] * sealed_itself,
         "sealed_itself": sealed_itself,
         "deployed_with": version.deployed(),
-        "started_files_known": started_files_known(node),
+        "started_files_known": has_rollback_copies(node),
         "reload_pending": reload_reasons(node, tls, running=process is not None),
         "server": server,
         "ports": tcp_ports.listening(node.listen_address, [*node.ports, node.cluster_port]),
@@ -224,7 +224,7 @@ def restart_reasons(node: Node, unit: Mapping[str, object], process: Json | None
     return reasons
 
 
-def started_files_known(node: Node) -> bool:
+def has_rollback_copies(node: Node) -> bool:
     """Return whether there are copies of all files that the server was started with. A rollback needs them."""
     return all(digest_of(node.started_dir / path.name) is not None for path in node.started_files)
 

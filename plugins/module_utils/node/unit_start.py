@@ -34,7 +34,7 @@ class UnitError(Exception):
 
 
 @dataclass(frozen=True)
-class Wanted:
+class DesiredUnit:
     """A unit. The module `units` documents the fields."""
 
     name: str
@@ -44,7 +44,7 @@ class Wanted:
     run: str = "never"
 
 
-def apply(wanted: Sequence[Wanted], *, check: bool = False) -> list[str]:
+def apply(wanted: Sequence[DesiredUnit], *, check: bool = False) -> list[str]:
     """Bring units into their states, in their order. Return a line for each change.
 
     Args:
@@ -72,7 +72,7 @@ def apply(wanted: Sequence[Wanted], *, check: bool = False) -> list[str]:
             _unregister(each.name)
     for each in () if check else wanted:
         job = units.job_of(each.name)
-        if each.run == "always" or (each.run == "once" and not has_worked(job)):
+        if each.run == "always" or (each.run == "once" and not last_run_succeeded(job)):
             _systemctl("start", job)
     return changes
 
@@ -85,7 +85,7 @@ def _start_instances(name: str, unit: Properties, *, check: bool) -> list[str]:
     return [f"{each}: start" for each in down]
 
 
-def has_worked(job: str) -> bool:
+def last_run_succeeded(job: str) -> bool:
     """Return whether the last run of a job was a success."""
     return (units.last_result(job) or ("",))[0] == "success"
 
@@ -99,14 +99,14 @@ def run_jobs(unless_worked: Collection[str], last: Collection[str]) -> None:
     """
     timers = {name: job for name in units.registered() if (job := units.job_of(name))}
     jobs = [timers[name] for name, timer in units.show(timers).items() if timer["ActiveState"] == "active"]
-    waiting = sorted((job for job in jobs if job not in unless_worked or not has_worked(job)), key=last.__contains__)
+    waiting = sorted((job for job in jobs if job not in unless_worked or not last_run_succeeded(job)), key=last.__contains__)
     for pause in (0.0, _ELECTION):
         time.sleep(pause if waiting else 0.0)
         waiting = [job for job in waiting if commands.run(["systemctl", "start", "--", job], _TIMEOUT).returncode]
         waiting = [job for job, unit in units.show(waiting).items() if unit["Result"] != "timeout"]
 
 
-def _steps(wanted: Wanted, unit: Properties, *, check: bool) -> Iterator[str]:
+def _steps(wanted: DesiredUnit, unit: Properties, *, check: bool) -> Iterator[str]:
     """Yield the commands of systemctl that a unit needs."""
     runs, enabled = unit["ActiveState"] not in ("inactive", "failed"), unit["UnitFileState"] == "enabled"
     if wanted.state == "stopped":
@@ -125,7 +125,7 @@ def _steps(wanted: Wanted, unit: Properties, *, check: bool) -> Iterator[str]:
         yield "reload"
 
 
-def _is_outdated(wanted: Wanted, unit: Properties, *, check: bool) -> bool:
+def _is_outdated(wanted: DesiredUnit, unit: Properties, *, check: bool) -> bool:
     if not (wanted.files or wanted.restart_if_logged):
         return False
     if not unit.get("ExecMainStartTimestamp"):
@@ -163,7 +163,7 @@ def _drop_in(job: str) -> Path:
     return SYSTEMD / f"{job}.d" / "result.conf"
 
 
-def _register(wanted: Wanted) -> bool:
+def _register(wanted: DesiredUnit) -> bool:
     """Register a unit, so that the status checks it. Return whether anything changed."""
     if wanted.state in ("stopped", "current"):
         return False

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 
-def clients_notes(issuer: object, operator_client_ids: object) -> list[str]:
+def operator_client_notes(issuer: object, operator_client_ids: object) -> list[str]:
     """Return a warning if the inventory has logins, but no list of the operators' clients."""
     warning = (
         "vault_config_operator_client_ids is empty, so whoever runs a client in vault_config_client_ids can act as "

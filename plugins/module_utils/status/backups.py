@@ -7,7 +7,7 @@ from typing import Any
 
 from .. import values
 from ..backup_base.errors import BackupError
-from ..health.checks.backups import Reports, arrival, dated, last_rehearsal, median_time, newest_age
+from ..health.checks.backups import Reports, arrival, last_rehearsal, median_time, newest_age, past_backups
 from ..programs.backup import places
 
 
@@ -102,7 +102,7 @@ def _newest(reports: Reports, before: str) -> tuple[float, str, str]:
         (arrival(each)[0], host, each["name"])
         for host, report in reports.items()
         if report
-        for each in dated(report, median_time(reports))
+        for each in past_backups(report, median_time(reports))
         if each["verified"] and arrival(each)[1] <= until
     ]
     if not found:

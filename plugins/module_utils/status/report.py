@@ -105,7 +105,7 @@ def status_of(
         lock=facts.lock,
         backup=newest_backup(facts.backups),
         moves=last_moves(facts.checkers),
-        todo=[*found.todo, *more],
+        todo=[*found.findings, *more],
         notes=[
             *_limit_note(nodes),
             *unreachable.notes,
@@ -120,7 +120,7 @@ def status_of(
 
 def with_reports(status: Status, reports: Sequence[Report], muted: Sequence[mutes.Mute] = ()) -> Status:
     """Return the status with what the optional parts report. Each cause is listed once, critical ones first."""
-    todo = status.todo + [each for report in reports for each in report.todo]
+    todo = status.todo + [each for report in reports for each in report.findings]
     explained = {each.alert for each in todo}
     symptoms = [each for report in reports for each in report.symptoms if each.alert not in explained]
     covered = [(finding, mutes.covering(finding, muted)) for finding in todo + symptoms]

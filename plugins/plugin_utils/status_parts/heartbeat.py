@@ -9,8 +9,8 @@ from ansible_collections.egi.secrets.plugins.module_utils.health.checks.monitori
 from ansible_collections.egi.secrets.plugins.module_utils.health.model import (
     Report,
 )
-from ansible_collections.egi.secrets.plugins.plugin_utils import muted_warnings, told
-from ansible_collections.egi.secrets.plugins.plugin_utils.part_reports import Reading, Variable
+from ansible_collections.egi.secrets.plugins.plugin_utils import muted_warnings, notifications
+from ansible_collections.egi.secrets.plugins.plugin_utils.part_reports import PartInput, Variable
 
 
 def command(variable: Variable) -> str:
@@ -22,12 +22,12 @@ def command(variable: Variable) -> str:
     return "cat /var/lib/secrets-heartbeat/report.json" if declared else ""
 
 
-def report(reading: Reading) -> Report:
+def report(part_input: PartInput) -> Report:
     """Return the nodes without a heartbeat. Why one is silent is only a note: that report can be a minute old."""
     findings, notes, outdated = [], [], []
-    for node in reading.hosts("vault"):
-        name, found = node["inventory_hostname"], reading.printed(node)
-        if found is None or not told.has_heartbeat(name, node):
+    for node in part_input.hosts("vault"):
+        name, found = node["inventory_hostname"], part_input.printed(node)
+        if found is None or not notifications.has_heartbeat(name, node):
             continue
         if not found:
             what = (
@@ -38,7 +38,7 @@ def report(reading: Reading) -> Report:
             notes.append(f"The heartbeat of {name} is silent: {found['problems'][0]}")
         if found.get("not_shared"):
             notes.append(f"The heartbeat of {name} cannot share its results with the other nodes: {found['not_shared']}.")
-        if found and _in_effect(found.get("mutes"), reading) != _in_effect(node.get(mutes.VARIABLE), reading):
+        if found and _in_effect(found.get("mutes"), part_input) != _in_effect(node.get(mutes.VARIABLE), part_input):
             outdated.append(name)
     if outdated:
         what = f"The last heartbeat of {', '.join(outdated)} did not use the muted warnings of this inventory."
@@ -46,5 +46,5 @@ def report(reading: Reading) -> Report:
     return Report(findings, notes)
 
 
-def _in_effect(entries: object, reading: Reading) -> set[mutes.Mute]:
-    return set(muted_warnings.read(entries, reading.variables["groups"], reading.variables["hostvars"])[0])
+def _in_effect(entries: object, part_input: PartInput) -> set[mutes.Mute]:
+    return set(muted_warnings.read(entries, part_input.variables["groups"], part_input.variables["hostvars"])[0])

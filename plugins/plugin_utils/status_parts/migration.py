@@ -6,10 +6,10 @@ from ansible_collections.egi.secrets.plugins.module_utils.health.checks.configur
 from ansible_collections.egi.secrets.plugins.module_utils.health.model import (
     Report,
 )
-from ansible_collections.egi.secrets.plugins.plugin_utils.part_reports import Reading
+from ansible_collections.egi.secrets.plugins.plugin_utils.part_reports import PartInput
 
 
-def report(reading: Reading) -> Report:
+def report(part_input: PartInput) -> Report:
     """Return what read-old-access.yml of the role migration has found. That needs a token, so there is no `command`."""
-    found = reading.variables.get("migration_old_access") or {}
+    found = part_input.variables.get("migration_old_access") or {}
     return Report([OLD_LOGINS.found(each) for each in found.get("todo", [])], list(found.get("notes", [])))

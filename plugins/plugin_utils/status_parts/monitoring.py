@@ -18,7 +18,7 @@ from ansible_collections.egi.secrets.plugins.module_utils.health.model import (
     Report,
 )
 from ansible_collections.egi.secrets.plugins.plugin_utils.host_results import is_left_out, one_line, read_error
-from ansible_collections.egi.secrets.plugins.plugin_utils.part_reports import Reading, Variable
+from ansible_collections.egi.secrets.plugins.plugin_utils.part_reports import PartInput, Variable
 
 _READER = Path(__file__).parents[3] / "roles/monitoring_server/files/read_alerts.py"
 # The status sees the causes of these alerts at once. Monitoring sees their end a little later.
@@ -32,11 +32,11 @@ def command(variable: Variable) -> str:
     return f'"$PYTHON" -I -c {shlex.quote(_READER.read_text(encoding="utf-8"))} /etc/default/prometheus-alertmanager'
 
 
-def report(reading: Reading) -> Report:
+def report(part_input: PartInput) -> Report:
     """Return the alerts that are sent now, and the hosts whose alerts are not known."""
-    hosts, findings, alerts = reading.hosts("monitoring"), [], set[Finding]()
+    hosts, findings, alerts = part_input.hosts("monitoring"), [], set[Finding]()
     for host in hosts:
-        found, why = reading.printed(host), read_error(host).get("why")
+        found, why = part_input.printed(host), read_error(host).get("why")
         if found and "alerts" in found:
             alerts.update(_finding(each) for each in found["alerts"] if each["labels"].get("severity") != "none")
         elif found is not None:

@@ -8,12 +8,12 @@ from ansible_collections.egi.secrets.plugins.module_utils.health.model import (
     Report,
 )
 from ansible_collections.egi.secrets.plugins.module_utils.node.version import numbers
-from ansible_collections.egi.secrets.plugins.plugin_utils.part_reports import Reading
+from ansible_collections.egi.secrets.plugins.plugin_utils.part_reports import PartInput
 
 
-def report(reading: Reading) -> Report:
+def report(part_input: PartInput) -> Report:
     """Return a note on the wheel, and a problem if a node runs an older release than the newest."""
-    nodes, found = [node for node in reading.hosts("vault") if "vault_version" in node], Report()
+    nodes, found = [node for node in part_input.hosts("vault") if "vault_version" in node], Report()
     if any(node.get("vault_server_source", "pypi") == "pypi" for node in nodes):
         found.notes.append(
             "The server is a third party's wheel from PyPI. In production, set vault_server_source to upstream with the "
@@ -33,5 +33,5 @@ def report(reading: Reading) -> Report:
             f"The servers run {', '.join(older)}, but {newest} is released. OpenBao fixes security bugs "
             "only in its newest release. Set vault_version, and run egi.secrets.operate.upgrade_cluster."
         )
-        found.todo.append(RELEASE_BEHIND.found(what))
+        found.findings.append(RELEASE_BEHIND.found(what))
     return found

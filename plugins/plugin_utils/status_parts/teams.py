@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from ansible_collections.egi.secrets.plugins.module_utils.health.checks.teams import BYPASS
 from ansible_collections.egi.secrets.plugins.module_utils.health.model import Report
-from ansible_collections.egi.secrets.plugins.plugin_utils.part_reports import Reading
+from ansible_collections.egi.secrets.plugins.plugin_utils.part_reports import PartInput
 
 
-def report(reading: Reading) -> Report:
+def report(part_input: PartInput) -> Report:
     """Return what the comparison of the configuration has found."""
-    compared = reading.variables.get("team_secrets_compared") or {}  # empty without a login
+    compared = part_input.variables.get("team_secrets_compared") or {}  # empty without a login
     return Report.of(map(BYPASS.found, compared.get("bypasses", ())))

@@ -2,14 +2,14 @@
 
 from __future__ import annotations
 
-from ansible_collections.egi.secrets.plugins.module_utils.health.checks.configuration import OPEN_BLOCK
+from ansible_collections.egi.secrets.plugins.module_utils.health.checks.configuration import INCOMPLETE_BLOCK
 from ansible_collections.egi.secrets.plugins.module_utils.health.checks.user_dns import PROBLEM, SILENT
 from ansible_collections.egi.secrets.plugins.module_utils.health.model import (
     Report,
 )
 from ansible_collections.egi.secrets.plugins.module_utils.users.blocks import REMOVAL
 from ansible_collections.egi.secrets.plugins.plugin_utils.host_results import is_left_out, read_error
-from ansible_collections.egi.secrets.plugins.plugin_utils.part_reports import Reading, Variable
+from ansible_collections.egi.secrets.plugins.plugin_utils.part_reports import PartInput, Variable
 
 _COPY = "Run egi.secrets.deploy.user_dns with an operator's access token."
 
@@ -19,12 +19,12 @@ def command(variable: Variable) -> str:
     return "/usr/local/sbin/user-dns-status" if "user_dns" in variable("group_names") else ""
 
 
-def report(reading: Reading) -> Report:
+def report(part_input: PartInput) -> Report:
     """Return what its hosts report, and compare their blocks with those of the cluster."""
     findings, notes, left_out = [], [], []
-    subjects = [each["subject"] for each in reading.blocked or () if each["why"] != REMOVAL]
-    for host in reading.hosts("user_dns"):
-        name, found = f"The Dynamic DNS for users on {host['inventory_hostname']}", reading.printed(host)
+    subjects = [each["subject"] for each in part_input.blocked or () if each["why"] != REMOVAL]
+    for host in part_input.hosts("user_dns"):
+        name, found = f"The Dynamic DNS for users on {host['inventory_hostname']}", part_input.printed(host)
         if is_left_out(host):
             left_out.append(host["inventory_hostname"])
             continue
@@ -39,7 +39,7 @@ def report(reading: Reading) -> Report:
             continue
         notes.append(f"Hosts in the Dynamic DNS for users: {found['hosts']}.")
         if missing := [each for each in subjects if each.lower() not in found.get("blocked", ())]:
-            findings.append(OPEN_BLOCK.found(f"{name} is still open to blocked users: {', '.join(missing)}. {_COPY}"))
-        elif reading.blocked is None and not found.get("blocks_copied"):
+            findings.append(INCOMPLETE_BLOCK.found(f"{name} is still open to blocked users: {', '.join(missing)}. {_COPY}"))
+        elif part_input.blocked is None and not found.get("blocks_copied"):
             notes.append(f"{name} has never received the list of blocked users. {_COPY}")
     return Report(findings, notes, left_out)

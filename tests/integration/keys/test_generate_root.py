@@ -24,7 +24,7 @@ import pytest
 
 from ansible_collections.egi.secrets.plugins.module_utils.client.transport import Secret
 from ansible_collections.egi.secrets.plugins.module_utils.errors import CeremonyError, SecretsError
-from ansible_collections.egi.secrets.plugins.module_utils.health.checks.keys import root_todo
+from ansible_collections.egi.secrets.plugins.module_utils.health.checks.keys import root_token_findings
 from ansible_collections.egi.secrets.plugins.module_utils.keys import root_shares
 from ansible_collections.egi.secrets.plugins.module_utils.keys.pgp import encrypt, load_public_key
 from ansible_collections.egi.secrets.plugins.module_utils.node import root_record
@@ -369,7 +369,7 @@ def test_a_node_that_is_active_again_still_has_its_attempt(turns: Turns) -> None
     assert any("another node became active" in message for message in turns.turn()["messages"])
     while turns.active is not before:
         turns.step_down()
-    todo = root_todo([turns.record], [{"started": True, "nonce": nonce}], time.time())
+    todo = root_token_findings([turns.record], [{"started": True, "nonce": nonce}], time.time())
     assert "unknown attempt" not in str(todo)
     told = turns.turn("bob", "alice")
     assert [message for message in told["messages"] if "still had an earlier attempt" in message]

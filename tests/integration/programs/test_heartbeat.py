@@ -8,7 +8,7 @@ from types import SimpleNamespace
 
 import pytest
 
-from ansible_collections.egi.secrets.plugins.module_utils.health.checks.clocks import CLOCK_SECONDS, clock_todo
+from ansible_collections.egi.secrets.plugins.module_utils.health.checks.clocks import CLOCK_SECONDS, clock_findings
 from ansible_collections.egi.secrets.plugins.module_utils.node import peers
 from ansible_collections.egi.secrets.plugins.module_utils.programs.heartbeat import sharing
 from tests.integration.plugins import REPOSITORY
@@ -42,7 +42,7 @@ def test_peer_clock_is_checked_as_in_the_status(node, monkeypatch, offset, probl
     monkeypatch.setattr(peers, "time", SimpleNamespace(time=lambda: time.time() + offset, sleep=time.sleep))
     member = {"api": node.known.members[0].url, "address": "127.0.0.1"}
     peer = peers.ask(member, str(node.known.directory / "ca.crt"), CLOCK_SECONDS)
-    assert len(clock_todo({"own": (0, 0), "peer": peer.clock})) == problems
+    assert len(clock_findings({"own": (0, 0), "peer": peer.clock})) == problems
 
 
 def test_the_records_of_the_sample_are_read(node, monkeypatch):

@@ -270,7 +270,7 @@ def test_result_says_that_older_entries_are_missing(tmp_path: Path) -> None:
 
 
 def test_a_search_for_tokens_has_a_limit(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(audit_log, "MOST_TOKEN_USES", 5)
+    monkeypatch.setattr(audit_log, "MAX_TOKEN_USES", 5)
     write_log(tmp_path, list("abcdef"), response={"wrap_info": {"token": "hmac"}})
     wanted = run_plugin("audit_question", tokens=True, since="2026-12-01")["search"]
     assert "more than 5 uses of tokens" in run_plugin("audit_log", file=str(tmp_path / "audit.log"), **wanted).refused()

@@ -40,28 +40,28 @@ NOT_UNDERSTOOD = Check("AuditNotUnderstood", WARNING, HOST, pages.ASK_AUDIT,
     "The audit log has lines in an unknown format. Alerts about logins and tokens can be missing.",
     "Look for damaged lines in the audit log. If an upgrade of the server has changed the format, upgrade this "
     "collection.",
-    unseen=HISTORY, promql="increase(secrets_audit_lines_not_understood_total[10m]) > 0")
+    why_not_local=HISTORY, promql="increase(secrets_audit_lines_not_understood_total[10m]) > 0")
 # Three causes: entries are queued, rsyslog has failed to deliver some, or rsyslog is not running.
 NOT_SHIPPED = Check("AuditNotShipped", WARNING, HOST, pages.AUDIT,
     "The audit log does not arrive at the central host. See `journalctl -u rsyslog` on the node.",
     "Check that rsyslog runs on the node, and that it can connect to the central host.", delay="5m",
-    unseen=HISTORY, promql="""min_over_time(secrets_audit_shipping_queued[5m]) > 0
+    why_not_local=HISTORY, promql="""min_over_time(secrets_audit_shipping_queued[5m]) > 0
     or secrets_audit_shipping_failed_total > 0 or time() - secrets_audit_shipping_timestamp_seconds > 90""")
 LOGINS = Check("LoginsFail", WARNING, SERVICE, pages.ASK_AUDIT,
     f"More than {FAILED_LOGINS} logins failed in 10 minutes. Check-in may have changed its keys, or somebody is guessing.",
     "Search the audit log for the failed logins, and check their errors and source addresses.",
-    unseen=HISTORY, promql=f"sum(increase(secrets_logins_failed_total[10m])) > {FAILED_LOGINS}")
+    why_not_local=HISTORY, promql=f"sum(increase(secrets_logins_failed_total[10m])) > {FAILED_LOGINS}")
 TOKEN = Check("TokenProblem", WARNING, SERVICE, pages.ASK_AUDIT,
     "A locker or a wrapped response was used twice, too late, never, or after a block. It may be stolen. To see whose it "
     "is, run egi.secrets.operate.ask_audit -e tokens=true.",
     "Ask the owner whether they caused this. If not, they must replace the secrets that the token gave access to.",
-    unseen=HISTORY, promql="""increase(secrets_tokens_refused_total[10m]) > 0
+    why_not_local=HISTORY, promql="""increase(secrets_tokens_refused_total[10m]) > 0
     or (time() - last_over_time(secrets_wrapped_expires_timestamp_seconds[1d]) > 0) < 3600
         unless on (token) last_over_time(secrets_wrapped_opened[1d])""")
 ROOT_USED = Check("RootTokenUsed", CRITICAL, SERVICE, pages.REVOKE_ROOT,
     "A root token was used. Check that an operator used it.",
     "If no operator used it, revoke it immediately, and search the audit log for its requests.",
-    unseen=HISTORY, promql="increase(secrets_root_token_requests_total[10m]) > 0")
+    why_not_local=HISTORY, promql="increase(secrets_root_token_requests_total[10m]) > 0")
 # fmt: on
 
 

@@ -38,7 +38,8 @@ _STORE, _ANY = '{job="secrets-backup"}', '{job=~"secrets|secrets-backup"}'
 # fmt: off
 MISSING = Check("BackupMissing", WARNING, SERVICE, pages.BACKUP,
     f"No host has verified a backup for {MISSED + 1} times backup_interval.",
-    "Read `journalctl -u secrets-backup` on the nodes, and fix the error that it shows.", delay="15m", unseen=COMPARISON,
+    "Read `journalctl -u secrets-backup` on the nodes, and fix the error that it shows.",
+    delay="15m", why_not_local=COMPARISON,
     promql=f"""time() - max(secrets_backup_verified_timestamp_seconds{_ANY} < time() + {TOLERANCE:g})
     > {MISSED + 1} * max(secrets_backup_interval_seconds{_ANY})""")
 NOT_STORED = Check("BackupNotStored", WARNING, HOST, pages.BACKUP,
@@ -54,13 +55,14 @@ NOT_COPIED = Check("BackupNotCopied", WARNING, HOST, pages.BACKUP, "The backups 
 FUTURE = Check("BackupFromFuture", WARNING, HOST, pages.CLOCK, "Backups have a date in the future.",
     "Correct the host's clock. Then delete these backups, or wait until they expire.",
     promql=f"{FOUND} or secrets_backup_future_dates{_STORE} > 0")
-ROOM_LOW = Check("BackupRoomLow", WARNING, HOST, pages.BACKUP, "Disk space for backups is low, so older ones are pruned.",
+DISK_SPACE_LOW = Check("BackupRoomLow", WARNING, HOST, pages.BACKUP,
+    "Disk space for backups is low, so older ones are pruned.",
     "Raise `backup_limit`, free disk space, or shorten the retention.",
     routine=True, promql=f"{FOUND} or secrets_backup_room_low{_STORE} > 0")
 NOT_REHEARSED = Check("RestoreNotRehearsed", WARNING, SERVICE, pages.REHEARSE,
     f"No restore was rehearsed for {REHEARSAL / _DAY:g} days, or since the last rekey.",
     "Operators run `egi.secrets.operate.rehearse_restore` one after the other, until the threshold of shares is reached.",
-    unseen=COMPARISON,
+    why_not_local=COMPARISON,
     promql=f"""time() - max(secrets_backup_rehearsed_timestamp_seconds{_ANY}) > {REHEARSAL:.0f}
     or count(topk(1, secrets_backup_keys_timestamp_seconds) unless on (seal) secrets_backup_rehearsed_keys)
         and max(secrets_backup_ever_rehearsed) == 1""")
@@ -103,10 +105,10 @@ def future_dates(facts: Facts) -> list[Finding]:
     return _by_cause(FUTURE, facts, lambda _, report: _date_problem(report))
 
 
-@rule(ROOM_LOW)
+@rule(DISK_SPACE_LOW)
 def disk_space(facts: Facts) -> list[Finding]:
     """Return the hosts with too little disk space for their backups."""
-    return _by_cause(ROOM_LOW, facts, lambda _, report: _disk_space_problem(report))
+    return _by_cause(DISK_SPACE_LOW, facts, lambda _, report: _disk_space_problem(report))
 
 
 def _by_cause(check: Check, facts: Facts, problem_of: Callable[[str, BackupReport], str]) -> list[Finding]:
@@ -149,7 +151,7 @@ def rehearsal(facts: Facts) -> list[Finding]:
         return []
     last = last_rehearsal(reports)
     since = last["time"] if last else min(report["installed"] for report in known)
-    backups = [each for report in known for each in dated(report, median_time(reports)) if each["verified"]]
+    backups = [each for report in known for each in past_backups(report, median_time(reports)) if each["verified"]]
     newest = max(backups, key=arrival, default=None)
     if last and newest and newest.get("seal") != last["seal"]:
         why = "The key shares were replaced since a restore was last rehearsed"
@@ -202,7 +204,7 @@ def median_time(reports: Reports) -> float:
     return float(statistics.median_high(report["now"] for report in reports.values() if report))
 
 
-def dated(report: BackupReport, now: float) -> list[Backup]:
+def past_backups(report: BackupReport, now: float) -> list[Backup]:
     """Return the backups of a host in the order of their arrival, without those whose date is in the future."""
     return [each for each in report["backups"] if not is_future(each["received"], now)]
 
@@ -214,7 +216,7 @@ def arrival(backup: Backup) -> tuple[float, float]:
 
 def _problem(host: str, report: BackupReport, reports: Reports, *, has_leader: bool) -> str:
     """Return what is wrong with the backups that a host receives, with `{}` for its name; empty if nothing is."""
-    failed = next((each for each in reversed(dated(report, report["now"])) if each["verified"] is not None), None)
+    failed = next((each for each in reversed(past_backups(report, report["now"])) if each["verified"] is not None), None)
     if failed and not failed["verified"]:
         return f"The newest backup from {failed['sender']} at {{}} cannot be restored: {_sentence(failed['problem'])}"
     unreached = {sender: why for sender, each in reports.items() if each and (why := each.get("unreached", {}).get(host))}
@@ -272,5 +274,5 @@ def _sentence(text: str) -> str:
 
 def newest_age(report: BackupReport) -> float | None:
     """Return the age of a host's newest verified backup in seconds; None if it has none."""
-    received = [arrival(each)[0] for each in dated(report, report["now"]) if each["verified"]]
+    received = [arrival(each)[0] for each in past_backups(report, report["now"]) if each["verified"]]
     return report["now"] - max(received) if received else None

@@ -13,8 +13,8 @@ from ..facts import Facts, rule
 from ..model import CRITICAL, FOUND, METRIC, SERVICE, Check, Finding
 from ..nodes import NOT_ASKED
 from ..reports.backups import BackupReport
-from .backups import GRACE, MISSED, arrival, dated
-from .units import steady_for
+from .backups import GRACE, MISSED, arrival, past_backups
+from .units import stable_seconds
 
 _INTERVALS = MISSED + 1
 _TIMER = "secrets-backup.timer"
@@ -34,7 +34,7 @@ STOPPED = Check("BackupsStopped", CRITICAL, SERVICE, pages.BACKUP,
 def all_backups(facts: Facts) -> Iterator[Finding]:
     """Yield a problem if no host that was read knows of a recent backup."""
     # After an outage or a restore, all backups are old. The nodes then need time to take and verify a new one.
-    if not facts.backups or steady_for(facts.states.values()) < GRACE:
+    if not facts.backups or stable_seconds(facts.states.values()) < GRACE:
         return
     reports = {host: report for host, report in facts.backups.items() if report}
     is_installed = reports or any(_TIMER in units["registered"] for units in facts.units.values())
@@ -49,7 +49,7 @@ def _has_recent_backup(report: BackupReport, hosts_read: Collection[str]) -> boo
 
     if is_recent(report["installed"]):
         return True
-    if received := [backup for backup in dated(report, report["now"]) if is_recent(arrival(backup)[0])]:
+    if received := [backup for backup in past_backups(report, report["now"]) if is_recent(arrival(backup)[0])]:
         return any(backup["verified"] for backup in received)
     # An off-site host may be the only one that still receives backups.
     return any(is_recent(sent["time"]) for host, sent in report["sent"].items() if host not in hosts_read)

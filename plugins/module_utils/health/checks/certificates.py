@@ -16,7 +16,7 @@ from ..model import (
     Note,
     node_problem,
 )
-from ..nodes import days_left, served_by, soonest
+from ..nodes import days_left, first_to_expire, served_by
 from ..reports.host import Host
 from ..reports.state import Listener, NodeState
 
@@ -25,7 +25,7 @@ CA_DAYS = 120  # longer, because a change of CA takes three playbook runs, and u
 _DAY = 86_400.0
 
 # fmt: off
-UNTRUSTED = node_problem("CertificateUntrusted", CRITICAL, pages.STAND_UP, "Clients do not trust the certificate.",
+UNTRUSTED = node_problem("CertificateUntrusted", CRITICAL, pages.INSTALL, "Clients do not trust the certificate.",
     "Put a valid certificate with its intermediate certificates into `tls/`, and run `egi.secrets.site`.")
 LISTENER = node_problem("ListenerSilent", CRITICAL, pages.INDEX, "The server is running, but does not respond on a port.",
     "Read `journalctl -u openbao` on the node, and check that no local firewall rule blocks the port.")
@@ -46,7 +46,7 @@ NOT_RENEWED = Check("CertificateNotRenewed", WARNING, HOST, pages.ACME, "The nod
 def served_certificates(facts: Facts) -> Iterator[Finding]:
     """Yield the problems of each node's listeners."""
     for name, state in facts.states.items():
-        yield from tls_todo(name, state)
+        yield from certificate_findings(name, state)
 
 
 @rule(NOT_RENEWED)
@@ -73,7 +73,7 @@ def authorities(facts: Facts) -> Iterator[Finding | Note]:
     yield from map(Note, unused_authorities(facts.hosts))
 
 
-def tls_todo(name: str, state: NodeState) -> list[Finding]:
+def certificate_findings(name: str, state: NodeState) -> list[Finding]:
     """Return the problems with a node's certificates.
 
     Args:
@@ -83,7 +83,7 @@ def tls_todo(name: str, state: NodeState) -> list[Finding]:
     # If the server does not respond on its Unix socket either, that is reported instead.
     findings = _listener_findings(name, state["tls"]["listeners"]) if state["running"] and state.get("server") else []
     # If no listener responds, check the certificate on disk, because the server will load it.
-    first = soonest(served_by(state)) or state["tls"]["file"]
+    first = first_to_expire(served_by(state)) or state["tls"]["file"]
     if first and days_left(first, state["time"]) < min(TLS_DAYS, first["lifetime_seconds"] * WARNING_SHARE / _DAY):
         what = f"The certificate of {name} expires on {first['not_after']}."
         advice = "Get a new one and run egi.secrets.operate.rotate_tls, or egi.secrets.site if it has expired already."

@@ -31,7 +31,7 @@ DIFFER = Check("ClockWrong", WARNING, SERVICE, pages.CLOCK,
 OUTSIDE = Check("ClockDiffersFromPrometheus", WARNING, HOST, pages.CLOCK,
     f"The clock differs from that of Prometheus by more than {OUTSIDE_SECONDS:g} s.",
     "Run `timedatectl` on this host and on the Prometheus host, and repair the time service.",
-    delay="2m", alert_name="SecretsClockWrong", unseen=ELSEWHERE,
+    delay="2m", alert_name="SecretsClockWrong", why_not_local=ELSEWHERE,
     promql=f"abs(node_time_seconds{{{ALL_HOSTS}}} - timestamp(node_time_seconds{{{ALL_HOSTS}}})) > {OUTSIDE_SECONDS:g}")
 RAFT_KEY = node_problem("RaftKeyFromFuture", WARNING, pages.CLOCK, "The node has written a Raft key with a future date.",
     "Do not restart any server. Correct the clock, and then choose one of the runbook's repairs.")
@@ -41,17 +41,17 @@ RAFT_KEY = node_problem("RaftKeyFromFuture", WARNING, pages.CLOCK, "The node has
 @rule(DIFFER)
 def differences(facts: Facts) -> list[Finding]:
     """Return the largest difference between two clocks, if it is too large."""
-    return clock_todo(facts.clocks)
+    return clock_findings(facts.clocks)
 
 
 @rule(RAFT_KEY)
 def raft_keys(facts: Facts) -> Iterator[Finding]:
     """Yield the nodes that have written a Raft key while their clock was ahead."""
     for name, state in facts.states.items():
-        yield from raft_key_todo(name, state)
+        yield from raft_key_findings(name, state)
 
 
-def clock_todo(clocks: Mapping[str, tuple[float, float]]) -> list[Finding]:
+def clock_findings(clocks: Mapping[str, tuple[float, float]]) -> list[Finding]:
     """Return the largest difference. `clocks` has the offset of each node and its possible error, in seconds."""
     # The pair with the largest measured difference may be the one with the largest error.
     certain = {
@@ -66,7 +66,7 @@ def clock_todo(clocks: Mapping[str, tuple[float, float]]) -> list[Finding]:
     return [DIFFER.found(what)]
 
 
-def raft_key_todo(name: str, state: NodeState) -> list[Finding]:
+def raft_key_findings(name: str, state: NodeState) -> list[Finding]:
     """Return a finding if a node has written a Raft key with a future date."""
     date = state.get("raft_key_written")
     if not date or date < state["time"] + _EARLY:

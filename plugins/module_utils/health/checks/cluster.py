@@ -40,21 +40,21 @@ MIN_MEMBERS = 3  # a smaller cluster cannot survive the loss of a member
 # fmt: off
 NO_ACTIVE = Check("NoActiveNode", CRITICAL, SERVICE, pages.STATUS, "No node is active, so nobody can read or write secrets.",
     "Start and unseal nodes until a majority is running. If a majority is running, check the cluster port between them.",
-    delay="1m", unseen=SILENCE, promql="absent(vault_core_active == 1)")
+    delay="1m", why_not_local=SILENCE, promql="absent(vault_core_active == 1)")
 NO_QUORUM = Check("NoQuorum", CRITICAL, SERVICE, pages.RECOVER, "A majority of the nodes is unreachable.",
     "Start one of these nodes, and unseal it. Only if they are permanently lost, run "
     "`egi.secrets.operate.recover_quorum`.",
-    alert_name="SecretsNoActiveNode", unseen=SILENCE)
-NOT_INSTALLED = Check("NotInstalled", CRITICAL, SERVICE, pages.STAND_UP, "No node has Raft data.",
+    alert_name="SecretsNoActiveNode", why_not_local=SILENCE)
+NOT_INSTALLED = Check("NotInstalled", CRITICAL, SERVICE, pages.INSTALL, "No node has Raft data.",
     "For a new service, run `egi.secrets.site`. If the service had data, check that the disks are mounted, or restore a "
     "backup.",
-    alert_name="SecretsNoActiveNode", unseen=SILENCE)
+    alert_name="SecretsNoActiveNode", why_not_local=SILENCE)
 TWO_CLUSTERS = Check("TwoClusters", CRITICAL, SERVICE, pages.RECOVER, "The nodes are not in the same cluster.",
     "Do not unseal any node. Use the runbook to find out which nodes have the old data, and stop their servers.",
-    delay="5m", alert_name="SecretsMembersWrong", unseen=COMPARISON, promql="count(vault_core_active == 1) > 1")
+    delay="5m", alert_name="SecretsMembersWrong", why_not_local=COMPARISON, promql="count(vault_core_active == 1) > 1")
 UNREACHABLE = Check("HostUnreachable", CRITICAL, HOST, pages.INDEX, "The host, or its node exporter, does not respond.",
     "Start the host or repair its network. If it has rebooted, run `egi.secrets.operate.unseal`.",
-    delay="2m", unseen=SILENCE, promql='up{job="secrets"} == 0')
+    delay="2m", why_not_local=SILENCE, promql='up{job="secrets"} == 0')
 # The server's own metrics are newer than the node's check, so a short restart causes neither of the next two alerts.
 STOPPED = Check("ServerStopped", CRITICAL, HOST, pages.INDEX, "The server is stopped or does not respond.",
     "Find the cause in `journalctl -u openbao`. Then run `systemctl start openbao`, and `egi.secrets.operate.unseal`.",
@@ -75,7 +75,7 @@ CUT_OFF = Check("NodeCutOff", CRITICAL, HOST, pages.INDEX, "The node does not fo
 NO_MEMBER = Check("NodeNotMember", CRITICAL, HOST, pages.REPLACE, "The node has not joined, was removed, or lost its data.",
     "Check that its data disk is mounted. Then run `egi.secrets.operate.replace_site` with the options that the status "
     "gives.",
-    alert_name="SecretsMembersWrong", unseen=SILENCE)
+    alert_name="SecretsMembersWrong", why_not_local=SILENCE)
 MEMBERS = Check("MembersWrong", WARNING, SERVICE, pages.INDEX, "A member is unhealthy, missing, or not in the inventory.",
     "For an unhealthy member, check its journal, clock and cluster port. To add or remove one, run "
     "`egi.secrets.operate.replace_site`.",
@@ -83,7 +83,7 @@ MEMBERS = Check("MembersWrong", WARNING, SERVICE, pages.INDEX, "A member is unhe
 # A standby is compared with an earlier index of the active node, because the nodes are not read at the same moment.
 LAG = Check("MemberBehind", WARNING, HOST, pages.INDEX, f"The node is more than {BEHIND} Raft entries behind.",
     "If it does not catch up in a minute, read `journalctl -u openbao` there, and check its disk and network.",
-    delay="5m", alert_name="SecretsMembersWrong", unseen=COMPARISON, promql="vault_raft_storage_stats_applied_index"
+    delay="5m", alert_name="SecretsMembersWrong", why_not_local=COMPARISON, promql="vault_raft_storage_stats_applied_index"
     f" < scalar(max(vault_raft_storage_stats_applied_index offset 1m)) - {BEHIND}")
 NO_REDUNDANCY = Check("NoRedundancy", WARNING, SERVICE, pages.REPLACE, "The service stops if one more node fails.",
     "Bring back the node that is down. If the cluster has fewer than three members, add a site.",
@@ -91,7 +91,7 @@ NO_REDUNDANCY = Check("NoRedundancy", WARNING, SERVICE, pages.REPLACE, "The serv
 NO_TAKEOVER = Check("AuditDevicesDiffer", WARNING, SERVICE, pages.CHANGE_AUDIT,
     "A standby cannot become active, because its audit device differs from that of the active node.",
     "Do not restart or drain the active node. Give all nodes the same audit settings, as the runbook describes.",
-    unseen=NO_METRIC)
+    why_not_local=NO_METRIC)
 KEY_MISSED = Check("KeyRotationMissed", WARNING, HOST, pages.ROTATE_KEY,
     "A standby cannot become active, because it has missed a rotation of the encryption key.",
     "Do not stop the active node. Run `egi.secrets.operate.upgrade_cluster`, which restarts this standby first.",
@@ -99,7 +99,7 @@ KEY_MISSED = Check("KeyRotationMissed", WARNING, HOST, pages.ROTATE_KEY,
 NOT_READ = Check("NodeNotRead", WARNING, HOST, pages.INDEX, "The controller cannot read the state of the node.",
     "Repair SSH or sudo on the node. Add `--ask-become-pass` for a sudo password, or `-e ansible_ssh_timeout=20` on a "
     "slow link.",
-    unseen=CONTROLLER)
+    why_not_local=CONTROLLER)
 # fmt: on
 
 _BY_STATE = {"unreachable": UNREACHABLE, "failed": NOT_READ, "stopped": STOPPED, "no answer": STOPPED}
@@ -234,7 +234,7 @@ def _disk_findings(states: Mapping[str, NodeState], members: Sequence[Member]) -
         f"the data is lost, remove it and add it as a new member: run {run.format(name)}."
         for name in members_without_data(members, empty)
     }
-    serving = {member.name for member in members if member.answers and not member.sealed}
+    serving = {member.name for member in members if member.responds and not member.sealed}
     messages |= {
         name: f"{name} is not a member of Raft, but its disk has the data of a removed member. "
         f"{'If this lasts for a minute, run' if name in serving else 'Run'} "
@@ -250,7 +250,7 @@ def _new_host_findings(states: Mapping[str, NodeState], members: Mapping[str, Me
     found = {}
     for name in states:
         member, running = members[name], states[name]["running"]
-        joining = running and (not member.answers or member.initialized)
+        joining = running and (not member.responds or member.initialized)
         if states[name].get("has_raft_data") is not False or joining:
             continue
         if has_leader:

@@ -22,23 +22,23 @@ DRIFT = Check("ChangedByHand", WARNING, SERVICE, pages.DRIFT,
     "Auth methods, roles, policies or mounts were changed without a playbook.",
     "Review the differences with `egi.secrets.operate.show_drift`. Add them to the inventory, or revert them with "
     "`egi.secrets.deploy.config`.",
-    unseen=CONTROLLER, promql="increase(secrets_configuration_changes_by_hand_total[10m]) > 0")
+    why_not_local=CONTROLLER, promql="increase(secrets_configuration_changes_by_hand_total[10m]) > 0")
 NOT_COMPARED = Check("ConfigurationNotCompared", WARNING, SERVICE, pages.DRIFT, "The comparison with the inventory failed.",
     "Fix the error that the status shows. If your token has expired, get a new one.",
-    unseen=CONTROLLER)
-OPEN_BLOCK = Check("BlockIncomplete", WARNING, SERVICE, pages.BLOCK, "A blocked user still has some access.",
+    why_not_local=CONTROLLER)
+INCOMPLETE_BLOCK = Check("BlockIncomplete", WARNING, SERVICE, pages.BLOCK, "A blocked user still has some access.",
     "Run `egi.secrets.operate.block_user` for that user again.",
-    unseen=CONTROLLER)
-ADDRESSES = Check("AddressUnknown", WARNING, SERVICE, pages.STAND_UP, "The name of a member does not resolve.",
+    why_not_local=CONTROLLER)
+ADDRESSES = Check("AddressUnknown", WARNING, SERVICE, pages.INSTALL, "The name of a member does not resolve.",
     "Correct the member's DNS record, or the DNS resolver of your controller.",
-    unseen=CONTROLLER)
+    why_not_local=CONTROLLER)
 OLD_LOGINS = Check("OldLoginsOpen", WARNING, SERVICE, pages.MIGRATION, "Access from before the migration is still open.",
     "When clients no longer need the old logins, run `egi.secrets.migrate.close_old_access`.",
-    unseen=CONTROLLER, promql="time() > min(secrets_old_logins_until_timestamp_seconds)")
+    why_not_local=CONTROLLER, promql="time() > min(secrets_old_logins_until_timestamp_seconds)")
 # fmt: on
 
 
-@rule(DRIFT, NOT_COMPARED, OPEN_BLOCK, ADDRESSES)
+@rule(DRIFT, NOT_COMPARED, INCOMPLETE_BLOCK, ADDRESSES)
 def findings(facts: Facts) -> Iterator[Finding]:
     """Yield the differences from the inventory, or the reason why the comparison failed."""
     facts = without_symptoms(facts)
@@ -48,7 +48,7 @@ def findings(facts: Facts) -> Iterator[Finding]:
             yield ADDRESSES.found(f"{what}: {why}.")
     if facts.drift_error:
         yield NOT_COMPARED.found(f"The configuration could not be compared with the inventory: {facts.drift_error}.")
-    yield from map(OPEN_BLOCK.found, facts.open_blocks)
+    yield from map(INCOMPLETE_BLOCK.found, facts.open_blocks)
     yield from map(DRIFT.found, facts.grants[:_SHOWN])
     if more := len(facts.grants[_SHOWN:]):
         yield DRIFT.found(f"{more} more permissions are not in the inventory. Run egi.secrets.operate.show_drift.")

@@ -39,19 +39,19 @@ REKEY = Check("RekeyOpen", WARNING, SERVICE, pages.REKEY, "A rekey is not finish
     delay="1d", alert_name="SecretsCeremonyOpen", promql=_OPEN.format("rekey"))
 INSTALLATION = Check("InstallationOpen", WARNING, SERVICE, pages.CEREMONY, "The first root token is still valid.",
     "The operator who can decrypt the token runs `egi.secrets.site` with an access token, which revokes it.",
-    delay="1d", alert_name="SecretsCeremonyOpen", unseen=HISTORY, promql=_OPEN.format("installation"))
+    delay="1d", alert_name="SecretsCeremonyOpen", why_not_local=HISTORY, promql=_OPEN.format("installation"))
 DAMAGED = Check("BundleDamaged", WARNING, HOST, pages.CEREMONY, "The copy of the unseal bundle is damaged or unreadable.",
     "Move the file away on that node, and run `egi.secrets.operate.unseal`, which copies an intact one.",
     delay="5m", alert_name="SecretsBundlesDiffer")
 DIFFER = Check("BundlesDiffer", WARNING, SERVICE, pages.CEREMONY,
     "The nodes' copies of the unseal bundle differ, or one is missing. egi.secrets.operate.unseal compares them.",
     "Do not delete any copy. Run `egi.secrets.operate.unseal`, and follow its message.",
-    delay="1h", unseen=COMPARISON,
+    delay="1h", why_not_local=COMPARISON,
     promql='count(count by (digest) (secrets_unseal_bundle)) > 1 or count(secrets_unseal_bundle{digest="none"})')
-OLD_NUMBERS = Check("ThresholdOutdated", WARNING, SERVICE, pages.REKEY,
+OLD_THRESHOLD = Check("ThresholdOutdated", WARNING, SERVICE, pages.REKEY,
     "The cluster stores the threshold or the number of shares from before a rekey.",
     "Follow the message in the status. If only one node has old data, replace it with `egi.secrets.operate.replace_site`.",
-    unseen=NO_METRIC)
+    why_not_local=NO_METRIC)
 # fmt: on
 
 
@@ -79,7 +79,9 @@ def root_tokens(facts: Facts) -> Iterator[Finding]:
     """Yield a root token that is still valid, and unfinished attempts to generate one."""
     roots = [root for files in facts.key_files.values() if (root := files.get("root"))]
     now = max((state["time"] for state in facts.states.values()), default=0.0)
-    yield from root_todo([each["record"] for each in roots], [each["attempt"] for each in roots if each["attempt"]], now)
+    yield from root_token_findings(
+        [each["record"] for each in roots], [each["attempt"] for each in roots if each["attempt"]], now
+    )
 
 
 def bundle_in(text: str) -> dict[str, Any]:
@@ -108,7 +110,7 @@ def open_rekey(bundle: Mapping[str, Any]) -> list[str]:
     return []
 
 
-def root_todo(records: Iterable[str], attempts: Sequence[RootAttempt], now: float) -> list[Finding]:
+def root_token_findings(records: Iterable[str], attempts: Sequence[RootAttempt], now: float) -> list[Finding]:
     """Return the findings about valid root tokens and unfinished attempts.
 
     Args:

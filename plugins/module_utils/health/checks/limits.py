@@ -46,11 +46,11 @@ AUDIT_DELETED = Check("AuditDeleted", WARNING, HOST, pages.AUDIT,
 DATA_GROWS = Check("DataGrows", WARNING, SERVICE, pages.REMOVE_USER,
     "The data has grown by more than 200 MB in an hour. Run egi.secrets.operate.show_usage.",
     "Find the largest folders, and contact their owners. Block a user who abuses the service.",
-    unseen=HISTORY, promql="min(secrets_data_bytes - min_over_time(secrets_data_bytes[1h])) > 200e6")
+    why_not_local=HISTORY, promql="min(secrets_data_bytes - min_over_time(secrets_data_bytes[1h])) > 200e6")
 DATA_LARGE = Check("DataLarge", WARNING, SERVICE, pages.REMOVE_USER,
     "The data takes more than 500 MB and 25 % of its disk space on a node. Run egi.secrets.operate.show_usage.",
     "Remove data that is no longer needed, or enlarge the disks of the nodes.",
-    delay="5m", unseen="only the exporter measures the data",
+    delay="5m", why_not_local="only the exporter measures the data",
     promql="max(secrets_data_bytes / (secrets_data_bytes + secrets_data_free_bytes) and secrets_data_bytes > 500e6) > 0.25")
 # fmt: on
 

@@ -68,11 +68,11 @@ OUTAGE = Check("DowntimeIsOutage", WARNING, SERVICE, pages.BOOKING,
 UNKNOWN_NAME = Check("NameNotDeployed", WARNING, SERVICE, pages.FAILOVER,
     "A generic name in the inventory is not deployed to a failover checker.",
     "Run `egi.secrets.deploy.failover`.",
-    unseen=CONTROLLER)
+    why_not_local=CONTROLLER)
 DNS_HOST = Check("DnsHostUnreachable", WARNING, HOST, pages.DNS,
     "The controller cannot read the state of a DNS or DynDNS host.",
     "Start the host, or repair your SSH access to it.",
-    unseen=CONTROLLER)
+    why_not_local=CONTROLLER)
 # fmt: on
 
 NO_RECORD = "no record"  # as in the checker's model.py
@@ -91,12 +91,12 @@ def findings(facts: Facts) -> list[Finding]:
     absent = {*not_members(facts), *facts.away, *(node.node for node in facts.down if node.state != "failed")}
     read = [node.site for node in facts.nodes if node.node in facts.states]
     down = [node.site for node in facts.nodes if node.node in absent]
-    found = checkers_todo(facts.checkers, facts.names, read, down, has_leader=facts.has_leader)
+    found = checker_findings(facts.checkers, facts.names, read, down, has_leader=facts.has_leader)
     node_at = {node.site: node.node for node in facts.nodes}  # checkers know only sites
     return [replace(each, host=node_at.get(each.host, "")) for each in found]
 
 
-def checkers_todo(
+def checker_findings(
     reports: Sequence[CheckerReport | None],
     names: Collection[str],
     sites: Collection[str],

@@ -34,9 +34,9 @@ DISK_MISSING = node_problem("DiskUnreadable", CRITICAL, pages.INDEX, "A filesyst
 PORT = node_problem("PortClosed", CRITICAL, pages.UNSEAL, "The server does not listen on one of its ports.",
     "Stop any other process that uses the port, restart the server, and unseal it. For a new port, run `egi.secrets.site` "
     "and then `egi.secrets.operate.upgrade_cluster`.")
-FIREWALL = node_problem("FirewallWrong", WARNING, pages.STAND_UP, "The firewall's list of cluster members is wrong.",
+FIREWALL = node_problem("FirewallWrong", WARNING, pages.INSTALL, "The firewall's list of cluster members is wrong.",
     "Run `egi.secrets.deploy.vault`. If `egi.secrets.operate.replace_site` was interrupted, run that again instead.")
-DISABLED = node_problem("ServerDisabled", WARNING, pages.STAND_UP, "The server will not start at the next boot.",
+DISABLED = node_problem("ServerDisabled", WARNING, pages.INSTALL, "The server will not start at the next boot.",
     "Run `egi.secrets.deploy.vault`.")
 RELOAD = node_problem("ReloadPending", WARNING, pages.ROTATE, "The server has not loaded the certificate on its disk.",
     "Run `egi.secrets.operate.rotate_tls`.")

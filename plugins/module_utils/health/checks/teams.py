@@ -46,7 +46,7 @@ DUE = Check("TeamSecretDue", WARNING, SERVICE, pages.TEAMS, "A team's secret mus
 ROOT = Check("TeamRootPasswordOld", WARNING, SERVICE, pages.TEAMS, "A team's host does not rotate its root password.",
     "Ask the team to check that the host is running and can reach the service.",
     delay="15m", labels=("what",))
-RIGHTS = Check("TeamRightsChanged", WARNING, SERVICE, pages.TEAMS,
+PERMISSIONS = Check("TeamRightsChanged", WARNING, SERVICE, pages.TEAMS,
     "A team's permissions were changed, or an approval was bypassed, in the last hour.",
     "Ask the team and the operators whether the change was agreed. If not, treat this as a security incident.",
     labels=("what",))
@@ -58,17 +58,17 @@ STOPPED = Check("TeamWatchStopped", WARNING, HOST, pages.TEAMS, f"team-watch has
 BYPASS = Check("TeamBypassPossible", WARNING, SERVICE, pages.TEAMS,
     "A policy makes it possible to bypass a team's approval.",
     "Remove that permission from the policy that the status names.",
-    unseen=CONTROLLER)
+    why_not_local=CONTROLLER)
 # fmt: on
 
 
-@rule(DUE, ROOT, RIGHTS, STOPPED)
+@rule(DUE, ROOT, PERMISSIONS, STOPPED)
 def findings(facts: Facts) -> Iterator[Finding]:
     """Yield the problems that team-watch reports on the nodes."""
-    by_alert = {each.alert: each for each in (DUE, ROOT, RIGHTS)}
+    by_alert = {each.alert: each for each in (DUE, ROOT, PERMISSIONS)}
     for name, found in facts.printed(SOURCE).items():
         if found:
-            yield from (by_alert.get(each["alert"], RIGHTS).found(each["what"]) for each in found["problems"])
+            yield from (by_alert.get(each["alert"], PERMISSIONS).found(each["what"]) for each in found["problems"])
         if not found or facts.now(name) - found["surveyed"] > _FRESH:
             what = f"{name} does not watch the secrets of teams. See `journalctl -u team-watch` there"
             yield STOPPED.found(f"{what}, or run egi.secrets.deploy.teams.", name)

@@ -45,16 +45,16 @@ _MESSAGES = {
 
 @rule(FAILED, TEST)
 def findings(facts: Facts) -> Iterator[Finding | Note | NotChecked]:
-    """Yield a problem for each unit that does not work, and a note for each job that `is_excused`."""
-    cluster = steady_for(host["state"] for host in facts.hosts if host.get("missing") != NOT_ASKED)
+    """Yield a problem for each unit that does not work, and a note for each job that `is_explained_by_restart`."""
+    cluster = stable_seconds(host["state"] for host in facts.hosts if host.get("missing") != NOT_ASKED)
     for host, found in facts.units.items():
-        steady = min(cluster, steady_for([facts.states[host]])) if host in facts.states else None
+        steady = min(cluster, stable_seconds([facts.states[host]])) if host in facts.states else None
         for fault in found["faults"]:
-            if is_excused(fault, steady):
+            if is_explained_by_restart(fault, steady):
                 what = f"{fault['unit']} on {host} has failed before or during a restart or an election: {fault['reason']}."
                 yield Note(f"{what} Its timer tries again.")
             else:
-                yield FAILED.found(sentence(host, fault), host, unit=fault["unit"])
+                yield FAILED.found(fault_message(host, fault), host, unit=fault["unit"])
         if found["test_alarm"]:
             what = f"A test alarm is active on {host}. It ends by itself, or with `systemctl stop {TEST_ALARM}` there."
             yield TEST.found(what, host)
@@ -62,12 +62,12 @@ def findings(facts: Facts) -> Iterator[Finding | Note | NotChecked]:
             yield NotChecked(f"the units of {host} (run egi.secrets.site)")
 
 
-def sentence(host: str, fault: Fault) -> str:
+def fault_message(host: str, fault: Fault) -> str:
     """Return the message for a fault that `units.read` has found on a host."""
     return _MESSAGES[fault["state"]].format(host=host, **fault)
 
 
-def steady_for(states: Iterable[NodeState | None]) -> float:
+def stable_seconds(states: Iterable[NodeState | None]) -> float:
     """Return for how many seconds these nodes have served without a restart or an election.
 
     A node that does not serve is left out while another one is active, because no job needs it. Otherwise the result is 0.
@@ -90,11 +90,11 @@ def steady_for(states: Iterable[NodeState | None]) -> float:
     return max(0.0, min(ages, default=0.0)) if all_serve or one_is_active else 0.0
 
 
-def is_excused(fault: Fault, steady: float | None) -> bool:
+def is_explained_by_restart(fault: Fault, steady: float | None) -> bool:
     """Return whether a job failed before or during the last restart or election. Its next run shows whether it works.
 
     Args:
         fault: as `units.read` gives it.
-        steady: result of `steady_for`; None for a host that is not a node.
+        steady: result of `stable_seconds`; None for a host that is not a node.
     """
     return steady is not None and "ago" in fault and fault["ago"] > steady - _SETTLING

@@ -26,17 +26,17 @@ OVERDUE = Check("UpdatesOverdue", WARNING, HOST, pages.UPDATE,
 RELEASE_BEHIND = Check("ReleaseBehind", WARNING, SERVICE, pages.UPGRADE,
     "vault_version is not the newest release. OpenBao fixes security bugs only in its newest release.",
     "Set `vault_version`, and run `egi.secrets.operate.upgrade_cluster`. Then run `egi.secrets.deploy.monitoring`.",
-    unseen=ELSEWHERE,
+    why_not_local=ELSEWHERE,
     promql='last_over_time((probe_failed_due_to_regex{job="secrets-release"}'
     ' and probe_http_status_code{job="secrets-release"} == 200)[1d:1m]) == 1')
 RELEASE_UNKNOWN = Check("ReleaseUnknown", WARNING, SERVICE, pages.MONITORING, "vault_newest_release_url does not respond.",
     "Check the URL, and that the monitoring host can reach it.",
-    delay="1d", unseen=ELSEWHERE, promql='probe_http_status_code{job="secrets-release"} != 200')
+    delay="1d", why_not_local=ELSEWHERE, promql='probe_http_status_code{job="secrets-release"} != 200')
 OTHER_PROGRAMS = Check("ProgramsDiffer", WARNING, HOST, pages.UPGRADING,
     "The host has programs from another release of this collection.",
     "Run `egi.secrets.site` from the newer release. If the inventory no longer declares the program, run "
     "`egi.secrets.operate.remove_part`.",
-    unseen=CONTROLLER)
+    why_not_local=CONTROLLER)
 # fmt: on
 
 

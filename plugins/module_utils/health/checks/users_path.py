@@ -11,7 +11,7 @@ from ..facts import Difference, Facts, rule
 from ..model import CRITICAL, HOST, SERVICE, WARNING, Check, Finding, NotChecked, Note, Source
 from ..reports.state import NodeState
 from ..reports.users_path import Change, Logins, PathReport, PathResult
-from .units import steady_for
+from .units import stable_seconds
 
 SOURCE = Source("users_path", "cat /var/lib/secrets-users-path/report.json", PathReport)
 FAILED_PROBES = 2  # in a row
@@ -47,7 +47,7 @@ OLD = Check("UsersPathNotChecked", WARNING, HOST, pages.LOGINS,
     delay="5m", caused_by=("secrets-users-path.timer", "secrets-users-path.service"))
 # fmt: on
 
-OF_RESULT = (LOGIN, REDIRECT, MOUNT, POLICY, BLOCKED, CHANGED)  # all nodes derive these from the same shared result
+SHARED_CHECKS = (LOGIN, REDIRECT, MOUNT, POLICY, BLOCKED, CHANGED)  # all nodes derive these from the same shared result
 
 ADVICE = {
     "unreachable": "Check the identity provider, and the DNS and outgoing firewall of that node.",
@@ -161,7 +161,7 @@ def _newest(facts: Facts) -> PathResult | None:
 def _is_old(report: PathReport, state: NodeState) -> bool:
     result = report.get("result")
     minutes = abs(state["time"] - result["time"]) / 60 if result else report.get("errors", 0)
-    return bool(minutes > OLD_MINUTES and steady_for([state]) > _FIRST_RUN)
+    return bool(minutes > OLD_MINUTES and stable_seconds([state]) > _FIRST_RUN)
 
 
 def _secrets(result: PathResult) -> Iterator[Finding]:

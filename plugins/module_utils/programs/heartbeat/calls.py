@@ -11,7 +11,7 @@ from urllib.parse import parse_qsl, urlencode, urlsplit
 
 from ...common import http_client
 
-KUMA_PATIENCE = 600  # s, enough for a reboot. Uptime Kuma accepts a reason only with `down`, and then notifies at once
+KUMA_DOWN_DELAY = 600  # s, enough for a reboot. Uptime Kuma accepts a reason only with `down`, and then notifies at once
 _TIMEOUT = 10.0  # s
 _ACCEPTED = range(200, 300)
 _METHOD_REFUSED = (403, 404, 405, 501)

@@ -52,7 +52,7 @@ def beat(facts: Facts, settings: Mapping[str, Any], report_file: Path) -> int:
             print(f"The heartbeat of {names[url]} is silent: {'; '.join(reasons)}.")
             since = kept["silent_since"][key] = silent_before.get(key, now)
             calls.log_reason(url, "; ".join(reasons), proxy)
-            if now - since >= calls.KUMA_PATIENCE:
+            if now - since >= calls.KUMA_DOWN_DELAY:
                 must_report = key not in reported_before and (url == node_urls[node] or facts.members[node].active)
                 error = calls.report_down(url, "; ".join(reasons), proxy) if must_report else ""
                 kept["reported_down"] += [] if error else [key]
@@ -85,7 +85,9 @@ def _due(
     except OSError as error:
         if not routing.is_fresh(kept["shared"], record["time"], interval):  # an election takes less time
             kept["not_shared"] = str(error).rstrip(".")
-            return routing.due_alone(node, record, urls, held=held, away=facts.away, active=facts.members[node].active)
+            return routing.due_without_sharing(
+                node, record, urls, held=held, away=facts.away, active=facts.members[node].active
+            )
     muted, _ = mutes.read(kept["mutes"], settings.get("node_ids", {}), record["time"])
     members = {name: other for name, other in kept["others"].items() if name in urls.nodes}
     records, checked = routing.without_muted(members | {node: record}, muted), users_path.last_checked(facts)

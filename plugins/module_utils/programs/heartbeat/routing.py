@@ -16,10 +16,10 @@ from ...health.mutes import Mute
 
 # If a node dies, its lasting alarms count for this many seconds more. Its URL may have been silent for a problem that only
 # this node saw. Another URL must then take that problem over, or the death would change nothing at the receiver.
-INHERITED = 3600
+DEAD_NODE_ALARM_SECONDS = 3600
 # Such an alarm ends earlier if a newer result replaces it. But if the dead node's own URL was silent for it, the next URL
 # stays silent for this many seconds after the death: longer than the receiver's recommended delay.
-HANDED_OVER = 1500
+HANDOVER_SECONDS = 1500
 _NOT_SHARED = "{} does not share its results"
 _UNITS = {"m": 60, "h": 3600, "d": 86400}
 
@@ -123,8 +123,8 @@ def due(
     for name, record in records.items():
         disproved = _not_unanimous(records[other] for other in fresh)
         if name not in fresh and record["time"] < path_checked:
-            carried = _shared_urls(urls, [*healthy, name]) if now - record["time"] < HANDED_OVER else {}
-            disproved += [check.name for check in users_path.OF_RESULT if carried.get(check.channel) != urls.nodes[name]]
+            carried = _shared_urls(urls, [*healthy, name]) if now - record["time"] < HANDOVER_SECONDS else {}
+            disproved += [check.name for check in users_path.SHARED_CHECKS if carried.get(check.channel) != urls.nodes[name]]
         alarms[name] = _active_alarms(_without(record, disproved), now, interval)
 
     def reasons(channel: str, nodes: Iterable[str] = alarms) -> list[str]:
@@ -155,7 +155,7 @@ def _not_unanimous(records: Iterable[Record]) -> list[str]:
     return [] if all(check in checks_by_reason(record).values() for record in records) else [check]
 
 
-def due_alone(
+def due_without_sharing(
     node: str, record: Record, urls: Urls, *, held: Collection[str], away: Collection[str], active: bool
 ) -> dict[str, list[str]]:
     """Return the URLs and reasons, as `due` does, for a node that cannot share its record.
@@ -174,7 +174,7 @@ def due_alone(
 def _active_alarms(record: Record, now: float, interval: float) -> dict[str, Alarm]:
     if is_fresh(record["time"], now, interval):
         latest = record["time"]
-    elif abs(now - record["time"]) < INHERITED:
+    elif abs(now - record["time"]) < DEAD_NODE_ALARM_SECONDS:
         latest = record["time"] - 2 * interval
     else:
         return {}

@@ -16,7 +16,7 @@ from ...health import catalogue, local
 from ...health.checks import certificates, keys, monitoring, units, updates
 from ...health.facts import Facts
 from ...health.model import METRIC, Finding
-from ...health.nodes import served_by, soonest
+from ...health.nodes import first_to_expire, served_by
 from ...health.reports.state import NodeState
 from ...node import renewal_record
 
@@ -31,7 +31,7 @@ def metrics(facts: Facts) -> Iterator[str]:
     findings = local.findings(facts)
     all_have_run = all(finding.check != monitoring.FAILED for finding in findings)
     for check in catalogue.checks().values():
-        if not check.unseen:
+        if not check.why_not_local:
             found = dict.fromkeys(each.labels for each in findings if each.check == check)
             for labels in found or ([()] if all_have_run else []):
                 yield line(
@@ -50,7 +50,7 @@ def _single_metrics(findings: list[Finding], state: NodeState, bundle: str) -> I
     yield from (line("secrets_unit_failed", 1, **dict(each.labels)) for each in findings if each.check == units.FAILED)
     yield line("secrets_test_alarm", int(units.TEST in failing))
     yield line("secrets_updates_overdue", int(updates.OVERDUE in failing))
-    if certificate := soonest(served_by(state)) or state["tls"]["file"]:
+    if certificate := first_to_expire(served_by(state)) or state["tls"]["file"]:
         yield line("secrets_certificate_lifetime_seconds", round(certificate["lifetime_seconds"]))
     if renewal_record.renews(state):
         yield line("secrets_certificate_renewal_failed", int(certificates.NOT_RENEWED in failing))

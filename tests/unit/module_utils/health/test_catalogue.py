@@ -22,13 +22,13 @@ from tests.unit.module_utils.health.service import FIRST, LAST, NODES, NOW, SECO
 
 CHECKS = catalogue.checks()
 # One node alone cannot raise BackupsStopped: see test_backups_stopped.py.
-ON_NODES = [name for name, check in CHECKS.items() if not check.unseen and name != "BackupsStopped"]
+ON_NODES = [name for name, check in CHECKS.items() if not check.why_not_local and name != "BackupsStopped"]
 
 
 def test_each_check_has_an_example_or_says_why_only_the_controller_sees_it():
     assert set(CASES) == {name for name, check in CHECKS.items() if check.expression}
-    assert all(check.unseen for name, check in CHECKS.items() if name not in CASES)
-    assert {check.unseen for check in CHECKS.values() if not check.alert} <= {model.CONTROLLER, model.NO_METRIC}
+    assert all(check.why_not_local for name, check in CHECKS.items() if name not in CASES)
+    assert {check.why_not_local for check in CHECKS.values() if not check.alert} <= {model.CONTROLLER, model.NO_METRIC}
 
 
 def test_each_check_has_a_name_of_its_own_and_a_runbook():

@@ -28,7 +28,7 @@ from tests.unit.module_utils.health.service import FIRST, NODES, SECOND, url_of
 EXAMPLES = [
     name
     for name, case in CASES.items()
-    if not catalogue.checks()[name].unseen and not case.keys() & {"peers", "nodes", "updates"}
+    if not catalogue.checks()[name].why_not_local and not case.keys() & {"peers", "nodes", "updates"}
 ]
 MISSING = object()
 JSON = st.recursive(
@@ -151,4 +151,4 @@ def test_each_check_that_nodes_evaluate_is_named_by_a_rule():
     named = {
         check for subject in catalogue.subjects().values() for found in catalogue.rules_of(subject) for check in found.checks
     }
-    assert [check.name for check in catalogue.checks().values() if not check.unseen and check not in named] == []
+    assert [check.name for check in catalogue.checks().values() if not check.why_not_local and check not in named] == []

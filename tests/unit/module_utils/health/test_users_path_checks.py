@@ -51,12 +51,12 @@ def test_a_job_that_stops_does_not_end_an_alarm():
     ],
 )
 def test_a_deletion_is_not_also_listed_as_drift(report, drift, advice):
-    (found,) = catalogue.evaluate(replace(facts(FIRST, **report), drift=[drift])).todo
+    (found,) = catalogue.evaluate(replace(facts(FIRST, **report), drift=[drift])).findings
     assert (found.check.severity, advice in found.what) == ("critical", True)
 
 
 def test_login_failure_is_not_reported_twice():
-    (found,) = catalogue.evaluate(replace(facts(FIRST, **reported(failed=2)), drift_error="No keys")).todo
+    (found,) = catalogue.evaluate(replace(facts(FIRST, **reported(failed=2)), drift_error="No keys")).findings
     assert found.check.name == "LoginMethodFails"
 
 
@@ -71,5 +71,5 @@ def test_a_change_is_a_warning_after_five_minutes_and_a_lockout_is_critical_at_o
 
 def test_a_changed_mount_is_reported_as_drift_and_not_as_lost():
     drift = [Difference("update", "mount:secrets")]
-    (found,) = catalogue.evaluate(replace(facts(FIRST, **reported()), drift=drift)).todo
+    (found,) = catalogue.evaluate(replace(facts(FIRST, **reported()), drift=drift)).findings
     assert (found.check.name, "update mount:secrets" in found.what) == ("ChangedByHand", True)

@@ -16,7 +16,7 @@ from hypothesis import strategies as st
 from ansible_collections.egi.secrets.plugins.module_utils.client import nodes
 from ansible_collections.egi.secrets.plugins.module_utils.client.transport import Secret
 from ansible_collections.egi.secrets.plugins.module_utils.errors import CeremonyError, NodeError, RefusedError
-from ansible_collections.egi.secrets.plugins.module_utils.health.checks.keys import root_todo
+from ansible_collections.egi.secrets.plugins.module_utils.health.checks.keys import root_token_findings
 from ansible_collections.egi.secrets.plugins.module_utils.keys import root_grant, root_shares
 from ansible_collections.egi.secrets.plugins.module_utils.keys.root_grant import (
     TokenResult,
@@ -454,7 +454,7 @@ def test_a_failed_search_is_recorded_when_the_token_is_discarded(made: Record, t
 def test_show_status_reports_attempts_and_tokens(
     record: Record | None, attempts: list[dict[str, object]], expected: list[str]
 ) -> None:
-    told = root_todo([record.render()] if record else [], attempts, 400.0)
+    told = root_token_findings([record.render()] if record else [], attempts, 400.0)
     assert len(told) == len(expected)
     assert all(words in each.what for words, each in zip(expected, told, strict=True))
     assert all((each.alert == "SecretsRootTokenUsed") == ("has a root token" in each.what) for each in told)

@@ -26,7 +26,7 @@ EXPECTED = ["vault-ifca", "vault-iisas", "vault-infn"]
 ADDRESSES = {"vault-iisas": "https://a:8200", "vault-infn": "https://b:8200", "vault-ifca": "https://c:8200"}
 GOOD = Autopilot(healthy=True, failure_tolerance=1, nodes=dict.fromkeys(EXPECTED, True))
 STANDBY = Member(
-    name="vault-infn", answers=True, initialized=True, sealed=False, active=False, cluster_id="c", leader="https://a:8200",
+    name="vault-infn", responds=True, initialized=True, sealed=False, active=False, cluster_id="c", leader="https://a:8200",
     autopilot=None,
 )  # fmt: skip
 ACTIVE = replace(STANDBY, name="vault-iisas", active=True, autopilot=GOOD)
@@ -55,7 +55,7 @@ def test_each_problem_is_reported(wrong: Autopilot, word: str) -> None:
 @pytest.mark.parametrize(
     ("member", "word"),
     [
-        (replace(STANDBY, answers=False), "does not respond"),
+        (replace(STANDBY, responds=False), "does not respond"),
         (replace(STANDBY, initialized=False), "not joined"),
         (replace(STANDBY, sealed=True), "sealed"),
         (replace(STANDBY, cluster_id="other"), "different clusters"),
@@ -113,7 +113,7 @@ def test_the_failure_tolerance_shows_whether_all_three_vote(voters: set[str], he
 
 
 def test_only_members_with_an_empty_disk_are_reported() -> None:
-    new = replace(STANDBY, name="vault-lip", answers=False)
+    new = replace(STANDBY, name="vault-lip", responds=False)
     assert members_without_data([ACTIVE, STANDBY, new], ["vault-infn", "vault-lip"]) == ["vault-infn"]
     assert members_without_data([STANDBY, new], ["vault-infn"]) == [], "without an active node the members are unknown"
 
@@ -139,7 +139,7 @@ def test_an_active_node_missing_in_the_inventory_is_reported() -> None:
     assert unlisted_members(followers, two) == ["https://a:8200"]
     just = replace(STANDBY, name="vault-iisas", leader=None)
     assert unlisted_members([*followers, just], ADDRESSES) == [], "iisas has just stepped down, or is sealed"
-    silent = replace(STANDBY, name="vault-iisas", answers=False)
+    silent = replace(STANDBY, name="vault-iisas", responds=False)
     assert unlisted_members([*followers, silent], ADDRESSES) == [], "the node that does not answer may be the active one"
     assert unlisted_members([replace(each, leader=None) for each in followers], ADDRESSES) == [], "there is no active node"
     assert unlisted_members([replace(ACTIVE, autopilot=None), *followers], ADDRESSES) == [], "no autopilot report yet"
@@ -148,7 +148,7 @@ def test_an_active_node_missing_in_the_inventory_is_reported() -> None:
 def test_waiting_ends_when_it_cannot_help() -> None:
     assert is_settled(replace(STANDBY, sealed=True), EXPECTED)
     assert not is_settled(replace(STANDBY, leader=None), EXPECTED)
-    assert not is_settled(replace(STANDBY, answers=False), EXPECTED)
+    assert not is_settled(replace(STANDBY, responds=False), EXPECTED)
     assert not is_settled(replace(ACTIVE, autopilot=None), EXPECTED)
 
 
@@ -174,4 +174,4 @@ def test_a_nodes_state_is_read() -> None:
 )
 def test_a_node_without_a_report_counts_as_sealed(state: dict[str, object] | None) -> None:
     member = Member.from_node_state("vault-infn", state)
-    assert (member.answers, member.sealed, member.active) == (False, True, False)
+    assert (member.responds, member.sealed, member.active) == (False, True, False)

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from ansible_collections.egi.secrets.plugins.module_utils.health.checks.clocks import raft_key_todo
+from ansible_collections.egi.secrets.plugins.module_utils.health.checks.clocks import raft_key_findings
 from ansible_collections.egi.secrets.plugins.module_utils.node.raft_key import written
 
 NOW = 1_800_000_000  # 2027-01-15 08:00 UTC
@@ -22,4 +22,4 @@ NOW = 1_800_000_000  # 2027-01-15 08:00 UTC
 )
 def test_only_a_key_that_is_not_valid_yet_is_a_problem(line, told):
     state = {"time": NOW, "raft_key_written": written("openbao.service", lambda _: line)}
-    assert [each.what.partition("from ")[2][:20] for each in raft_key_todo("a", state)] == told
+    assert [each.what.partition("from ")[2][:20] for each in raft_key_findings("a", state)] == told

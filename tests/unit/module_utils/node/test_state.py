@@ -68,10 +68,10 @@ def test_no_restart_is_pending_when_the_server_runs_the_files_on_disk(node: Node
 
 
 def test_a_rollback_needs_copies_of_the_files_that_the_server_was_started_with(node: Node) -> None:
-    assert state.started_files_known(node)
+    assert state.has_rollback_copies(node)
     (node.started_dir / node.started_files[0].name).unlink()
-    assert not state.started_files_known(node)
-    assert not state.started_files_known(replace(node, started_dir=Path("/nowhere")))
+    assert not state.has_rollback_copies(node)
+    assert not state.has_rollback_copies(replace(node, started_dir=Path("/nowhere")))
 
 
 def test_file_times_do_not_matter(node: Node) -> None:

@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.egi.secrets.plugins.module_utils.health.checks.certificates import tls_todo
+from ansible_collections.egi.secrets.plugins.module_utils.health.checks.certificates import certificate_findings
 from ansible_collections.egi.secrets.plugins.module_utils.health.model import Finding
 from ansible_collections.egi.secrets.plugins.module_utils.node import renewal_record
 from tests.unit.module_utils.status.test_report import NOW, changed, tls
@@ -18,7 +18,7 @@ DAY, HOUR = 86_400, 3600
 def problems(left: float, lifetime: float) -> list[Finding]:
     file = {"sha256": "a", "not_after": "then", "not_after_seconds": left * DAY, "lifetime_seconds": lifetime * DAY}
     tls = {"file": file, "listeners": [], "trust": [], "authorities": []}
-    return tls_todo("n1", {"running": False, "time": 0, "tls": tls})
+    return certificate_findings("n1", {"running": False, "time": 0, "tls": tls})
 
 
 @pytest.mark.parametrize(

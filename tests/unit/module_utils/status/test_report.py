@@ -8,7 +8,7 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.egi.secrets.plugins.module_utils.health.checks.certificates import tls_todo
+from ansible_collections.egi.secrets.plugins.module_utils.health.checks.certificates import certificate_findings
 from ansible_collections.egi.secrets.plugins.module_utils.health.checks.keys import DAMAGED
 from ansible_collections.egi.secrets.plugins.module_utils.health.model import Finding
 from ansible_collections.egi.secrets.plugins.module_utils.keys.bundle import RootToken
@@ -17,7 +17,7 @@ from ansible_collections.egi.secrets.plugins.module_utils.node.updates import Ho
 from ansible_collections.egi.secrets.plugins.module_utils.status import access
 from ansible_collections.egi.secrets.plugins.module_utils.status.report import ServiceFacts, Status, status_of
 from ansible_collections.egi.secrets.plugins.module_utils.status.screen import WIDTH, clock, duration, screen
-from ansible_collections.egi.secrets.plugins.plugin_utils import told
+from ansible_collections.egi.secrets.plugins.plugin_utils import notifications
 from ansible_collections.egi.secrets.plugins.plugin_utils.service_status import service_status
 from tests.messages import Mentions
 
@@ -60,7 +60,7 @@ def test_hosts_that_wait_for_updates_or_a_reboot_are_noted() -> None:
 def test_an_intermediate_that_expires_first_counts() -> None:
     file = {**ends(300.0), **{key: ends(3.0)[key] for key in ("not_after", "not_after_seconds")}}
     state = {"running": True, "time": NOW, "tls": {**tls(300.0), "file": file}}
-    assert "expires on in 3.0 days" in str(tls_todo("vault-infn", state)[0])
+    assert "expires on in 3.0 days" in str(certificate_findings("vault-infn", state)[0])
 
 
 def ends(days: float) -> dict[str, Any]:
@@ -438,7 +438,10 @@ def test_clocks_are_reported_only_if_the_difference_is_certain() -> None:
 
 
 def test_a_note_is_not_also_labelled_as_a_warning() -> None:
-    notes = [*told.untold({"vault": ["a"]}, {"a": {}}), *access.clients_notes("https://issuer.invalid", [])]
+    notes = [
+        *notifications.warnings({"vault": ["a"]}, {"a": {}}),
+        *access.operator_client_notes("https://issuer.invalid", []),
+    ]
     text = screen(replace(beside(), notes=notes))
     assert "Note: No notifications are configured." in text
     assert "Note: vault_config_operator_client_ids is empty" in text

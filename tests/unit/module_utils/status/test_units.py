@@ -14,7 +14,7 @@ from ansible_collections.egi.secrets.plugins.module_utils.node import program_ve
 from ansible_collections.egi.secrets.plugins.module_utils.node.updates import HostUpdates
 from ansible_collections.egi.secrets.plugins.module_utils.products import PRODUCTS
 from ansible_collections.egi.secrets.plugins.module_utils.status.report import Status, with_reports
-from ansible_collections.egi.secrets.plugins.plugin_utils import told, units_status
+from ansible_collections.egi.secrets.plugins.plugin_utils import notifications, units_status
 from tests.inventories import ROOT, Inventory
 from tests.status_parts import evaluated
 from tests.unit.module_utils.status.test_report import NODES, NOW, SEALED, beside, server, state
@@ -95,7 +95,7 @@ def test_a_program_of_another_release_is_named(tmp_path, changed):
 @pytest.mark.parametrize("unit", [each.unit for each in PRODUCTS.values()])
 def test_unit_start_refuses_the_servers_unit(unit):
     with pytest.raises(unit_start.UnitError, match="upgrade_cluster"):
-        unit_start.apply([unit_start.Wanted(unit)], check=True)
+        unit_start.apply([unit_start.DesiredUnit(unit)], check=True)
 
 
 @pytest.mark.parametrize(
@@ -131,14 +131,14 @@ MAIL = {"monitoring_server_mail_to": "a@example.org", "monitoring_server_smtp": 
     ],
 )
 def test_missing_notification_settings_cause_a_warning(monitors, variables, words):
-    found = told.untold({"vault": NODES, "monitoring": monitors}, dict.fromkeys([*NODES, *monitors], variables))
+    found = notifications.warnings({"vault": NODES, "monitoring": monitors}, dict.fromkeys([*NODES, *monitors], variables))
     assert [words in each for each in found] == [True] * bool(words)
 
 
 def test_the_example_warns_until_heartbeat_urls_are_set_even_if_encrypted():
     def warnings(**facts):
         variables = Inventory(ROOT / "example/inventory", **facts).variables("vault-infn")
-        return told.untold(variables["groups"], variables["hostvars"])
+        return notifications.warnings(variables["groups"], variables["hostvars"])
 
     secret = EncryptedString(ciphertext="$ANSIBLE_VAULT;1.1;AES256\n00")
     assert "No notifications are configured" in warnings()[0]

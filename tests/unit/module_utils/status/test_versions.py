@@ -8,13 +8,13 @@ import yaml
 from ansible_collections.egi.secrets.plugins.module_utils.health.model import Report
 from ansible_collections.egi.secrets.plugins.module_utils.node import version
 from ansible_collections.egi.secrets.plugins.plugin_utils import older_controller
-from ansible_collections.egi.secrets.plugins.plugin_utils.part_reports import Reading
+from ansible_collections.egi.secrets.plugins.plugin_utils.part_reports import PartInput
 from ansible_collections.egi.secrets.plugins.plugin_utils.status_parts import server_release
 
 
 def report(**variables):
     node = {"vault_version": "2.10.0", "vault_server_state": {"versions": {"running": "2.9.0"}}, **variables}
-    return server_release.report(Reading("server_release", {"groups": {"vault": ["a"]}, "hostvars": {"a": node}}, None))
+    return server_release.report(PartInput("server_release", {"groups": {"vault": ["a"]}, "hostvars": {"a": node}}, None))
 
 
 def test_default_notes_the_pypi_source_and_does_not_query_upstream():
@@ -29,7 +29,7 @@ def test_default_notes_the_pypi_source_and_does_not_query_upstream():
 def test_the_running_release_is_compared_with_the_newest(tmp_path, answer, problems, unknown):
     (tmp_path / "latest").write_text(answer)
     found = report(vault_newest_release_url=(tmp_path / "latest").as_uri())
-    assert (len(found.todo), len(found.not_checked)) == (problems, unknown)
+    assert (len(found.findings), len(found.not_checked)) == (problems, unknown)
 
 
 def test_the_version_is_that_of_the_collection():

@@ -115,7 +115,7 @@ def test_a_cname_gets_no_update_and_is_reported_with_its_remedy(tmp_path: Path) 
     checker = env.checker()
     assert env.updates(checker) == []
     report = report_of(checker, tmp_path, (DnsAnswer("primary", cname="other.test"),))
-    (todo,) = status_names.checkers_todo([report], [NAME], ["iisas"], [], has_leader=True)
+    (todo,) = status_names.checker_findings([report], [NAME], ["iisas"], [], has_leader=True)
     for text in (todo.what, status.table(report), *moves.move_problems(report, "ifca", [])):
         assert f"{NAME} is a CNAME to other.test" in text
         assert "alias_of" in text

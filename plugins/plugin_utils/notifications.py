@@ -12,7 +12,7 @@ HostVars = Mapping[str, Any]
 _PAGE = "See docs/monitoring.md."
 
 
-def untold(groups: Mapping[str, Sequence[str]], hostvars: Mapping[str, HostVars]) -> list[str]:
+def warnings(groups: Mapping[str, Sequence[str]], hostvars: Mapping[str, HostVars]) -> list[str]:
     """Return a warning for each kind of problem that would cause no notification."""
     nodes, monitors = groups.get("vault", ()), groups.get("monitoring", ())
     without = [node for node in nodes if not has_heartbeat(node, hostvars[node])]
