@@ -44,7 +44,7 @@ class Relay(http.server.ThreadingHTTPServer):
 
     Attributes:
         seen: the path of each request.
-        spoiled: the first request with this in its method and path gets the fault.
+        fault_on: the first request with this in its method and path gets the fault.
         fault: `unsent` drops the request, `lost` drops the response, `redirect` redirects to the server,
             `hangs` sends nothing until the relay is closed.
     """
@@ -53,7 +53,7 @@ class Relay(http.server.ThreadingHTTPServer):
         super().__init__((LOOPBACK, 0), _Relaying)
         self.target, self.trust = target, ssl.create_default_context(cafile=target.ca_file)
         self.seen: list[str] = []
-        self.spoiled, self.fault = "", ""
+        self.fault_on, self.fault = "", ""
         self.closed = threading.Event()
 
     def server_close(self) -> None:
@@ -68,8 +68,8 @@ class _Relaying(http.server.BaseHTTPRequestHandler):
         relay, fault = self.server, ""
         relay.seen.append(self.path)
         body = self.rfile.read(int(self.headers.get("Content-Length", 0)))
-        if relay.spoiled and relay.spoiled in self.requestline:
-            relay.spoiled, fault = "", relay.fault
+        if relay.fault_on and relay.fault_on in self.requestline:
+            relay.fault_on, fault = "", relay.fault
         if fault == "hangs":
             relay.closed.wait()
         if fault in ("unsent", "hangs"):

@@ -33,8 +33,8 @@ pytestmark = pytest.mark.long
 
 MATRIX = read_matrix(REPOSITORY / "files/access-matrix.yml")
 PEOPLE = {"ada": "ada@egi.eu", "ben": "ben@egi.eu", "dan": "dan@egi.eu"}
-STOPPED = "stopped@egi.eu"
-SUBJECTS = PEOPLE | {"account": SERVICE_SUBJECT, "eve": STOPPED}  # in the paths of the matrix
+OVER_QUOTA = "stopped@egi.eu"
+SUBJECTS = PEOPLE | {"account": SERVICE_SUBJECT, "eve": OVER_QUOTA}  # in the paths of the matrix
 VO = "vo.access.egi.eu"
 MEMBER = f"urn:mace:egi.eu:group:{VO}:role=member#aai.egi.eu"
 READER = "urn:mace:egi.eu:group:vo.reading.egi.eu:role=member#aai.egi.eu"
@@ -43,7 +43,7 @@ ENTITLEMENTS = {"ada": [MEMBER, READER, WRITER], "ben": [MEMBER, READER], "dan":
 CALLBACK = "https://vault-infn.lab.test:8200/ui/vault/auth/oidc/oidc/callback"
 LOCKER = {"policies": ["default"], "ttl": "1h", "renewable": False}
 DASHBOARD = {"renewable": True, "explicit_max_ttl": "1h"}  # what the Infrastructure Manager's dashboard adds
-WORDS = {"create": "c", "read": "r", "update": "u", "delete": "d", "list": "l"}
+CAPABILITY_LETTERS = {"create": "c", "read": "r", "update": "u", "delete": "d", "list": "l"}
 
 
 @dataclass
@@ -99,7 +99,7 @@ class Service:
         groups = [f"identity/group/name/egi-secrets-{name}" for name in ("stopped", "paused-lockers")]
         for group in groups:
             root.write(group, {"member_entity_ids": []})
-        login = self.login_with(self.checkin.token(STOPPED))
+        login = self.login_with(self.checkin.token(OVER_QUOTA))
         locker = self.locker(login)
         entity = self.server.client(login).read("auth/token/lookup-self")["entity_id"]
         for group in groups:
@@ -201,7 +201,9 @@ def test_access_matrix(service: Service, persona: str) -> None:
     wrong = []
     for row in rows:
         here, listed = capabilities[row.place(SUBJECTS)], capabilities[row.list_place(SUBJECTS)]
-        has = {WORDS[one] for one in here if one in WORDS and one != "list"} | ({"l"} if "list" in listed else set())
+        has = {CAPABILITY_LETTERS[one] for one in here if one in CAPABILITY_LETTERS and one != "list"} | (
+            {"l"} if "list" in listed else set()
+        )
         if has & set(row.tries) != set(row.told(persona)):
             wrong.append(f"{row.what} ({row.path}): {row.may(persona) or 'nothing'}, and the server says {here} {listed}")
     assert not wrong, "\n".join(wrong)

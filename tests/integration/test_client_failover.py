@@ -91,7 +91,7 @@ class User:
         )
 
     def run(self, client: str, address: str, nodes: str, *arguments: str, **variables: str) -> tuple[int, str]:
-        return ended(self.start(self.command(client, address, nodes, *arguments), address, nodes, **variables))
+        return wait_for_exit(self.start(self.command(client, address, nodes, *arguments), address, nodes, **variables))
 
     def was_served(self, client: str, code: int, output: str) -> bool:
         if client == "vm":
@@ -99,7 +99,7 @@ class User:
         return code == 0 and (output == PASSWORD if client == "fedcloud" else "can be opened once" in output)
 
 
-def ended(process: subprocess.Popen[str]) -> tuple[int, str]:
+def wait_for_exit(process: subprocess.Popen[str]) -> tuple[int, str]:
     try:
         output = process.communicate(timeout=90)[0]
     finally:
@@ -171,7 +171,7 @@ def test_user_data_has_the_fallback_nodes(user, broken, tmp_path):
     code, output = user.run("secrets-for-vm", broken["refused"], nodes_at(*user.ports))
     vm = Vm(tmp_path, output[output.index("#cloud-config") :])
 
-    result = ended(user.start(vm.command, "", ""))
+    result = wait_for_exit(user.start(vm.command, "", ""))
 
     assert (code, user.was_served("vm", *result)) == (0, True), result
 
@@ -218,7 +218,7 @@ def test_a_locker_is_used_once_if_the_response_is_lost(user, relay, command, fau
     root = user.service.client()
     auth = root.write("auth/token/create", {"policies": ["default"], "num_uses": 5})["auth"]
     user.service.client(auth["client_token"]).write("cubbyhole/job", {"password": PASSWORD})
-    relay.spoiled, relay.fault = "cubbyhole", fault
+    relay.fault_on, relay.fault = "cubbyhole", fault
     client, *arguments = command.split()
     both = name(relay.server_port), nodes_at(relay.server_port)
 
@@ -231,14 +231,14 @@ def test_a_locker_is_used_once_if_the_response_is_lost(user, relay, command, fau
 
 @pytest.mark.parametrize("fault", ["lost", "redirect"])
 def test_a_write_is_sent_once_even_without_fallback_nodes(user, relay, fault):
-    relay.spoiled, relay.fault = "/alone", fault
+    relay.fault_on, relay.fault = "/alone", fault
     code, output = user.run("fedcloud", name(relay.server_port), "", "put", "alone", "k=v", EGI_SECRETS_NODES="")
     assert (code, sum("/alone" in path for path in relay.seen), PING in relay.seen) == (1, 1, False), output
 
 
 @pytest.mark.parametrize("fault", ["lost", "redirect"])
 def test_a_write_is_sent_once_and_fails_without_a_response(user, relay, fault):
-    relay.spoiled, relay.fault = "/written", fault
+    relay.fault_on, relay.fault = "/written", fault
     code, output = user.run("fedcloud", name(relay.server_port), nodes_at(relay.server_port), "put", "written", "k=v")
     assert (code, "was not sent again" in output, sum("/written" in path for path in relay.seen)) == (1, True, 1), output
 
@@ -250,21 +250,21 @@ def test_fedcloud_writes_through_a_node(user, broken):
 
 @pytest.mark.parametrize("fault", ["lost", "redirect"])
 def test_a_vm_does_not_send_a_token_again_that_it_has_used_up(user, relay, fault):
-    relay.spoiled, relay.fault = "unwrap", fault
+    relay.fault_on, relay.fault = "unwrap", fault
     code, journal = user.run("vm", name(relay.server_port), nodes_at(relay.server_port))
     assert (code, "response was lost" in journal, sum("unwrap" in path for path in relay.seen)) == (1, True, 1), journal
 
 
 def test_run_with_secrets_reports_no_theft_after_a_lost_response(user, relay, tmp_path):
     (tmp_path / "tokens").write_text(user_data(user.service, "--tokens", "app/db"))
-    relay.spoiled, relay.fault = "unwrap", "lost"
+    relay.fault_on, relay.fault = "unwrap", "lost"
     program = f"{sys.executable} {REPOSITORY}/files/delivery/run-with-secrets {tmp_path}/run true < {tmp_path}/tokens"
-    code, output = ended(user.start(["/bin/sh", "-c", program], name(relay.server_port), ""))
+    code, output = wait_for_exit(user.start(["/bin/sh", "-c", program], name(relay.server_port), ""))
     assert (code, "response was lost" in output, "SOMEBODY" in output) == (1, True, False), output
 
 
 def test_a_vm_gets_its_secret_if_the_token_is_still_unused(user, relay):
-    relay.spoiled, relay.fault = "unwrap", "unsent"
+    relay.fault_on, relay.fault = "unwrap", "unsent"
     result = user.run("vm", name(relay.server_port), nodes_at(relay.server_port))
     assert user.was_served("vm", *result), result
     assert [path.rpartition("/")[2] for path in relay.seen if path != PING][-3:] == ["unwrap", "lookup", "unwrap"]
@@ -279,7 +279,7 @@ def test_clients_wait_for_the_election_when_the_active_node_hangs(user):
     active.send_signal(signal.SIGSTOP)
     try:
         started = {client: user.start(command, *both) for client, command in commands.items()}
-        results = {client: ended(process) for client, process in started.items()}
+        results = {client: wait_for_exit(process) for client, process in started.items()}
     finally:
         active.send_signal(signal.SIGCONT)
     assert [client for client in CLIENTS if not user.was_served(client, *results[client])] == [], results

@@ -46,7 +46,7 @@ def other_service() -> Iterator[socket.socket]:
         yield listener
 
 
-def without_chance(text: str) -> list[str]:
+def without_random_values(text: str) -> list[str]:
     """Return the lines of the output without its port, its password, and which node was active."""
     return re.sub(r"localhost:\d+|\b[0-9a-f]{12}\b|vault-(iisas|infn|ifca)", "…", text).splitlines()
 
@@ -86,7 +86,9 @@ def test_the_demo_runs_and_its_printed_lines_work(checkout: Path, other_service:
 
     drawn = ElementTree.parse(REPOSITORY / "docs/img/demo.svg").iterfind("{*}text")  # noqa: S314 - our own file
     picture = "\n".join("".join(line.itertext()) for line in drawn)
-    assert without_chance(picture) == without_chance(f"$ make demo\n{output}"), "draw it again: demo/picture.py"
+    assert without_random_values(picture) == without_random_values(f"$ make demo\n{output}"), (
+        "draw it again: demo/picture.py"
+    )
     assert password in user(read)
     assert "personal" in json.loads(user(log_in))["auth"]["policies"]
     assert output.endswith(shell("make demo")), "a second start leaves the demo as it is"

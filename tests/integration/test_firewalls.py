@@ -15,7 +15,7 @@ from tests.system_programs import need, need_user_namespaces
 
 PASSED = "The check has passed"
 REJECT = "ip daddr 127.0.0.3 tcp dport 8201 reject"
-SENTENCE = "one cannot connect to two (127.0.0.3) on TCP port 8201 (vault_cluster_port)."
+BLOCKED_PORT_MESSAGE = "one cannot connect to two (127.0.0.3) on TCP port 8201 (vault_cluster_port)."
 OURS = {"__vault_server_in_our_playbook": True}
 STATES = """
 import socket, sys
@@ -26,7 +26,7 @@ print(*connections.states([(sys.argv[1:], port) for port in range(1, 6)]))
 """
 
 
-def behind(rules: str, *command: str | Path) -> str:
+def run_behind_firewall(rules: str, *command: str | Path) -> str:
     """Run a command in a network with these rules, and return its output."""
     table = f"table inet site {{ chain input {{ type filter hook input priority 0; {rules}; }}; }}"
     need("nft")
@@ -53,13 +53,15 @@ def check(folder: Path, rules: str, **more: object) -> str:
         "endpoint_names": [{"name": "a.test", "port": 443}],
     } | more
     ansible = Path(sys.executable).with_name("ansible-playbook")
-    return behind(rules, ansible, "-i", folder / "inventory", folder / "play.yml", "-e", json.dumps(all_variables))
+    return run_behind_firewall(
+        rules, ansible, "-i", folder / "inventory", folder / "play.yml", "-e", json.dumps(all_variables)
+    )
 
 
 @pytest.mark.parametrize("address", ["127.0.0.1", "::1"])
 def test_a_closed_port_is_distinguished_from_a_firewalled_one(address):
     rules = "tcp dport 3 drop; tcp dport 4 reject; tcp dport 5 reject with icmpx admin-prohibited"
-    assert behind(rules, sys.executable, "-c", STATES, address) == "open closed blocked blocked blocked"
+    assert run_behind_firewall(rules, sys.executable, "-c", STATES, address) == "open closed blocked blocked blocked"
 
 
 @pytest.mark.long
@@ -88,11 +90,11 @@ def test_installed_nodes_get_a_warning_unless_one_joins(tmp_path, joining):
 
     output = check(tmp_path, REJECT, __vault_server_joining=joining, **OURS)
 
-    assert (SENTENCE in output, PASSED in output) == (True, not joining), output
+    assert (BLOCKED_PORT_MESSAGE in output, PASSED in output) == (True, not joining), output
 
 
 @pytest.mark.long
 def test_an_operators_own_playbook_gets_a_warning(tmp_path):
     output = check(tmp_path, REJECT)
 
-    assert (SENTENCE in output, PASSED in output) == (True, True), output
+    assert (BLOCKED_PORT_MESSAGE in output, PASSED in output) == (True, True), output

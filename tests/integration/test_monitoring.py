@@ -26,7 +26,7 @@ def test_alerts_fire_when_they_should() -> None:
     run("promtool", "test", "rules", REPOSITORY / "tests/integration/alerts.yml")
 
 
-def counted(log: Path) -> list[tuple[str, str, float]]:
+def mtail_counters(log: Path) -> list[tuple[str, str, float]]:
     """Run mtail on a log, and return each counter as (name, label `token` or "", value)."""
     programs = log.with_suffix(".programs")
     programs.mkdir()
@@ -38,7 +38,7 @@ def counted(log: Path) -> list[tuple[str, str, float]]:
 
 
 def test_events_in_the_audit_log_are_counted(log_dir: Path) -> None:
-    found = counted(log_dir / "audit.log")
+    found = mtail_counters(log_dir / "audit.log")
     counters = {name: value for name, token, value in found if not token}
     assert counters["secrets_tokens_refused_total"] == 3, "a locker, and a token that was used before or expired; not --wait"
     assert counters["secrets_root_token_requests_total"] > 0
@@ -51,7 +51,7 @@ def test_events_in_the_audit_log_are_counted(log_dir: Path) -> None:
 
 def test_lines_in_an_unknown_format_are_counted(tmp_path: Path) -> None:
     (tmp_path / "audit.log").write_text('<json:object/>\n{"type":"response","call":{}}\n')
-    assert ("secrets_audit_lines_not_understood_total", "", 2) in counted(tmp_path / "audit.log")
+    assert ("secrets_audit_lines_not_understood_total", "", 2) in mtail_counters(tmp_path / "audit.log")
 
 
 def test_changes_by_a_playbook_do_not_count_as_manual_changes(log_dir: Path, tmp_path: Path) -> None:
@@ -63,7 +63,7 @@ def test_changes_by_a_playbook_do_not_count_as_manual_changes(log_dir: Path, tmp
     for name, log, expected in (("held", (taken, change), 0), ("released", (taken, released, change), 1)):
         (tmp_path / name).write_text("".join(log))
         by_hand = ("secrets_configuration_changes_by_hand_total", "", expected)
-        assert by_hand in counted(tmp_path / name), name
+        assert by_hand in mtail_counters(tmp_path / name), name
 
 
 @pytest.mark.parametrize(
@@ -85,4 +85,4 @@ def test_changes_by_a_playbook_do_not_count_as_manual_changes(log_dir: Path, tmp
 def test_which_requests_count_as_manual_changes(tmp_path: Path, path: str, more: dict, expected: int) -> None:
     entry = {"type": "response", "request": {"operation": "update", "path": path}, **more}
     (tmp_path / "audit.log").write_text(json.dumps(entry, separators=(",", ":")) + "\n")
-    assert ("secrets_configuration_changes_by_hand_total", "", expected) in counted(tmp_path / "audit.log")
+    assert ("secrets_configuration_changes_by_hand_total", "", expected) in mtail_counters(tmp_path / "audit.log")

@@ -56,12 +56,12 @@ def documents(folder):
     return {path.removeprefix(folder): each for path, each in content("operations.json").items() if path.startswith(folder)}
 
 
-def like(found, stored):
+def without_new_fields(found, stored):
     """Return `found` without the fields that were added since `stored` was written."""
     if isinstance(stored, dict):
-        return {key: like(found[key], each) for key, each in stored.items()}
+        return {key: without_new_fields(found[key], each) for key, each in stored.items()}
     if isinstance(stored, list):
-        return [like(*pair) for pair in zip(found, stored, strict=True)]
+        return [without_new_fields(*pair) for pair in zip(found, stored, strict=True)]
     return found
 
 
@@ -106,7 +106,7 @@ def test_the_newest_of_the_bundles_is_found():
 
 @pytest.mark.parametrize("name", ["root/begun.json", "root/done.json"])
 def test_all_fields_of_a_stored_root_token_attempt_are_read(name):
-    assert like(json.loads(root_record.parse(text(name)).render()), content(name)) == content(name)
+    assert without_new_fields(json.loads(root_record.parse(text(name)).render()), content(name)) == content(name)
 
 
 # --- backups
@@ -143,7 +143,7 @@ def test_the_state_of_the_backup_program_is_read(tmp_path, monkeypatch):
     sent = content("backup/state/sent.json")
     monkeypatch.setattr(time, "time", lambda: sent["ifca"]["time"] + 1)
 
-    assert like({name: asdict(each) for name, each in send.read_sent(folder).items()}, sent) == sent
+    assert without_new_fields({name: asdict(each) for name, each in send.read_sent(folder).items()}, sent) == sent
     assert opened.last_rehearsal(folder)["seal"] == storage.stored(BACKUP.parent)[0].seal
 
     ((name, (digest, _)),) = content("backup/state/audit.json").items()
@@ -210,7 +210,7 @@ def test_the_stored_lock_is_read_completely_and_respected(service):
     found = lock.read(server)
     other = replace(found.lease.run, process=replace(found.lease.run.process, pid=1))
 
-    assert like(asdict(found.lease), stored) == stored
+    assert without_new_fields(asdict(found.lease), stored) == stored
     assert lock.decide(found, other, stored["since"], kept=0, take_over="", ended=lambda _: False) == "held"
 
 
@@ -218,7 +218,7 @@ def test_the_stored_holds_are_read_completely_and_one_expires(service):
     server, stored = service.log_in("operator"), documents("holds/")
     end = stored["iisas"]["until"]
 
-    assert like({site: asdict(hold) for site, hold in holds.active(server, end - 1).items()}, stored) == stored
+    assert without_new_fields({site: asdict(hold) for site, hold in holds.active(server, end - 1).items()}, stored) == stored
     assert list(holds.active(server, end)) == ["infn"]
 
 
@@ -235,9 +235,9 @@ def test_a_checker_logs_in_and_reads_reports_holds_and_lease(service, tmp_path):
 
     views = {site: json.loads(documents("failover/views/")[site]["names"]) for site in ("infn", "ifca")}
     assert {site: view.names for site, (view, _) in shared.views.items()} == views
-    assert like(state.encode(shared.holds), documents("holds/")) == documents("holds/")
+    assert without_new_fields(state.encode(shared.holds), documents("holds/")) == documents("holds/")
     lease = documents("failover/lease/")[NAME]
-    assert like(state.encode(shared.leases[NAME][0]), lease) == lease
+    assert without_new_fields(state.encode(shared.leases[NAME][0]), lease) == lease
 
 
 # --- the checker's files
@@ -250,8 +250,8 @@ def test_all_fields_of_the_stored_checker_state_are_read():
     memory, answers = file.load()
 
     assert file.read_error == ""
-    assert like(state.encode(memory), stored["memory"]) == stored["memory"]
-    assert like(state.encode(answers), stored["answers"]) == stored["answers"]
+    assert without_new_fields(state.encode(memory), stored["memory"]) == stored["memory"]
+    assert without_new_fields(state.encode(answers), stored["answers"]) == stored["answers"]
 
 
 def test_the_checker_uses_its_stored_token(tmp_path):

@@ -63,18 +63,18 @@ def test_an_unchanged_copy_of_an_earlier_release_is_distinguished_from_a_changed
 
     names = [name for name in git("ls-tree", "--name-only", release).split() if BUILT_IN / name in POLICIES]
     copies = {name: git("show", f"{release}:./{name}") for name in names}
-    said = {name: each for name, text in copies.items() for each in hiding_copies(tmp_path, {name: text})}
+    messages = {name: each for name, text in copies.items() for each in hiding_copies(tmp_path, {name: text})}
     changed = hiding_copies(tmp_path, {name: f'{text}path "x" {{}}' for name, text in copies.items()})
 
-    assert said
-    missing = [f"{digest(copies[name])} {name}" for name, each in said.items() if "unchanged copy" not in each]
+    assert messages
+    missing = [f"{digest(copies[name])} {name}" for name, each in messages.items() if "unchanged copy" not in each]
     assert missing == [], "add these lines to files/policies/earlier.txt"
     assert [each for each in changed if "Compare it" not in each] == []
 
 
-@pytest.mark.parametrize(("folder", "words"), [("misspelt", "is not a directory"), (".", "cannot be read")])
-def test_a_missing_custom_policy_does_not_fall_back_to_the_built_in_one(tmp_path, folder, words):
+@pytest.mark.parametrize(("folder", "expected"), [("misspelt", "is not a directory"), (".", "cannot be read")])
+def test_a_missing_custom_policy_does_not_fall_back_to_the_built_in_one(tmp_path, folder, expected):
     (tmp_path / "personal.hcl").symlink_to("lost.hcl")
 
-    with pytest.raises(DeclarationError, match=words):
+    with pytest.raises(DeclarationError, match=expected):
         read_template(tmp_path / folder, "personal", "personal.hcl")

@@ -60,7 +60,7 @@ class Site:
     def run(self, *arguments: str, stdin: str = "") -> subprocess.CompletedProcess[str]:
         return subprocess.run(**self._command(*arguments), input=stdin, capture_output=True, text=True, check=False)
 
-    def must(self, *arguments: str, stdin: str = "") -> str:
+    def run_ok(self, *arguments: str, stdin: str = "") -> str:
         result = self.run(*arguments, stdin=stdin)
         assert result.returncode == 0, result.stdout + result.stderr
         return result.stdout
@@ -104,12 +104,12 @@ class Sites(dict[str, Site]):
     """The sites by name."""
 
     def advertise(self, *names: str) -> str:
-        return json.dumps({name: json.loads(self[name].must("advertise"))["members"] for name in names or self})
+        return json.dumps({name: json.loads(self[name].run_ok("advertise"))["members"] for name in names or self})
 
     def bind(self, *names: str) -> dict[str, list[str]]:
         """Bind the node keys to tang as the role does on reachable hosts. Return the changes."""
         offered = self.advertise(*names)
-        return {name: json.loads(self[name].must("bind", stdin=offered))["changes"] for name in names or self}
+        return {name: json.loads(self[name].run_ok("bind", stdin=offered))["changes"] for name in names or self}
 
     def releases(self, name: str) -> int:
         return sum(site.log("serve").count(f"Released the key of {name} ") for site in self.values())

@@ -17,15 +17,15 @@ from tests.integration.servers import wait_for
 pytestmark = pytest.mark.long
 
 
-class Sealed(socketserver.ThreadingUnixStreamServer):
+class SealedServer(socketserver.ThreadingUnixStreamServer):
     """A mock sealed server with a threshold of 2 of 3 shares. It sends `answer` in response to every request."""
 
     daemon_threads = True
     answer: dict[str, Any]
 
 
-class _Answering(http.server.BaseHTTPRequestHandler):
-    server: Sealed
+class _Handler(http.server.BaseHTTPRequestHandler):
+    server: SealedServer
 
     def do_GET(self) -> None:
         self.send_response(200)
@@ -43,7 +43,7 @@ def sites(tmp_path) -> Iterator[Sites]:
 
 
 @pytest.fixture
-def server(sites, tmp_path) -> Iterator[Sealed]:
+def server(sites, tmp_path) -> Iterator[SealedServer]:
     """A mock server for n1, which has all the files that it needs to request its key."""
     site, log = sites["n1"], tmp_path / "n1/raft/raft/raft.db"
     log.parent.mkdir(parents=True)
@@ -52,14 +52,14 @@ def server(sites, tmp_path) -> Iterator[Sealed]:
     (site.state / "allowed").touch()
     shares = [{"fingerprint": site.key["fingerprint"], "message": "gQ=="}] * 3
     (site.directory / "bundle").write_text(json.dumps({"threshold": 2, "shares": shares}))
-    with Sealed(str(tmp_path / "n1/bao.sock"), _Answering) as server:
+    with SealedServer(str(tmp_path / "n1/bao.sock"), _Handler) as server:
         server.answer = {"sealed": True, "t": 2, "n": 3}
         threading.Thread(target=server.serve_forever, daemon=True).start()
         yield server
         server.shutdown()
 
 
-def obstacle(site: Site) -> str:
+def sealed_reason(site: Site) -> str:
     """Start `auto-unseal watch`, wait until it logs why the node stays sealed, and return the first line of `status`."""
     site.start("watch")
     wait_for(lambda: "stays sealed" in site.log("watch"), 60, lambda: site.log("watch"))
@@ -82,7 +82,7 @@ def test_a_damaged_file_keeps_the_node_sealed_and_is_named(sites, server, name, 
     file.write_text(content)
     before = sites.releases("n1")
 
-    assert f"n1 stays sealed. {file} is damaged" in obstacle(sites["n1"])
+    assert f"n1 stays sealed. {file} is damaged" in sealed_reason(sites["n1"])
     assert sites.releases("n1") == before
 
 
@@ -117,7 +117,7 @@ def test_a_damaged_counter_is_reported(sites, server):
 def test_the_status_of_a_sealed_node_names_the_cause(sites, server):
     server.answer |= {"t": 4, "n": 5}
 
-    assert "n1 stays sealed. The server needs 4 of 5 shares" in obstacle(sites["n1"])
+    assert "n1 stays sealed. The server needs 4 of 5 shares" in sealed_reason(sites["n1"])
 
 
 def test_an_unexpected_error_in_a_thread_ends_the_watch(sites, server):

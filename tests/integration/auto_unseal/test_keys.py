@@ -26,7 +26,7 @@ def sites(tmp_path) -> Iterator[Sites]:
         yield sites
 
 
-def opens(site: Site, *helpers: str, key: node_key.NodeKey | None = None) -> bool:
+def can_decrypt(site: Site, *helpers: str, key: node_key.NodeKey | None = None) -> bool:
     """Return whether the key can be decrypted from the site's address. Default: the key on the site's disk."""
     settings = Settings.load(site.directory / "settings.json")
     key = key or node_key.read(node_key.file(settings))
@@ -41,7 +41,7 @@ def opens(site: Site, *helpers: str, key: node_key.NodeKey | None = None) -> boo
 def test_each_other_site_can_decrypt_the_key_and_logs_it_and_no_files_are_left(sites):
     before = sites.releases("n1")
 
-    assert (opens(sites["n1"], "n2"), opens(sites["n1"], "n3")) == (True, True)
+    assert (can_decrypt(sites["n1"], "n2"), can_decrypt(sites["n1"], "n3")) == (True, True)
     assert sites.releases("n1") == before + 2
     assert f"Released the key of n1 to {ADDRESSES['n1']}." in sites["n3"].log("serve")
     assert [path.name for path in (sites["n1"].directory / "runtime").iterdir()] == ["lock"]
@@ -56,9 +56,9 @@ def test_tang_serves_only_members_and_decrypts_only_their_own_key(sites):
     path, before = f"/rec/{key.key_ids['n2']}", sites.releases("n1")
 
     assert [two.ask(STRANGER, *each) for each in (("GET", "/member"), ("GET", "/adv"), ("POST", path))] == [403] * 3
-    assert not opens(sites["n3"], "n2", key=key), "another member has a copy of the disk"
+    assert not can_decrypt(sites["n3"], "n2", key=key), "another member has a copy of the disk"
     one.configure(address=STRANGER)
-    assert not opens(one, "n2", "n3"), "the disk is at another address"
+    assert not can_decrypt(one, "n2", "n3"), "the disk is at another address"
     assert sites.releases("n1") == before
     assert "which is not a member" in two.log("serve")
 
@@ -86,15 +86,15 @@ def test_a_revoked_key_cannot_be_decrypted_and_other_nodes_keep_their_keys(sites
     stolen, other = node_key.read(sites["n1"].state / "key.json"), sites["n2"].key["fingerprint"]
     stolen_tang = {file.name for file in sites["n1"].state.glob("tang/*/*")}
     for site in sites.values():
-        site.must("revoke", "n1")
-    assert not opens(sites["n1"], "n2", "n3", key=stolen)
+        site.run_ok("revoke", "n1")
+    assert not can_decrypt(sites["n1"], "n2", "n3", key=stolen)
 
     sites.bind()
 
-    assert not opens(sites["n1"], "n2", "n3", key=stolen)
+    assert not can_decrypt(sites["n1"], "n2", "n3", key=stolen)
     assert sites["n1"].key["fingerprint"] != stolen.fingerprint
     assert stolen_tang.isdisjoint(file.name for file in sites["n1"].state.glob("tang/*/*"))
-    assert (sites["n2"].key["fingerprint"], opens(sites["n2"], "n1")) == (other, True)
+    assert (sites["n2"].key["fingerprint"], can_decrypt(sites["n2"], "n1")) == (other, True)
 
 
 def test_a_former_member_loses_its_keys_at_tang(sites):
@@ -102,7 +102,7 @@ def test_a_former_member_loses_its_keys_at_tang(sites):
     sites.advertise("n2")
     sites["n2"].configure(peers={name: [ADDRESSES[name]] for name in ("n1", "n3")})  # a new host gets the address
 
-    assert not opens(sites["n1"], "n2")
+    assert not can_decrypt(sites["n1"], "n2")
 
 
 def test_a_hanging_site_keeps_its_key_binding_and_is_skipped_for_decryption(sites):
@@ -111,7 +111,7 @@ def test_a_hanging_site_keeps_its_key_binding_and_is_skipped_for_decryption(site
 
     assert sites.bind("n1", "n3") == {"n1": [], "n3": []}
     assert sites["n1"].key == before
-    assert opens(sites["n1"], "n2", "n3")
+    assert can_decrypt(sites["n1"], "n2", "n3")
 
 
 def test_a_key_is_not_stored_if_a_tang_cannot_be_reached(sites):
@@ -133,4 +133,4 @@ def test_the_stored_key_of_format_1_can_be_decrypted(sites):
     share = {"fingerprint": sites["n1"].key["fingerprint"], "message": base64.b64encode((sample / "share.gpg").read_bytes())}
     (sites["n1"].directory / "bundle").write_text(json.dumps({"threshold": 1, "shares": [share]}, default=bytes.decode))
 
-    assert "n1 can decrypt" in sites["n1"].must("test")
+    assert "n1 can decrypt" in sites["n1"].run_ok("test")

@@ -108,7 +108,7 @@ def test_a_rekey_enables_auto_unseal_and_another_disables_it(before_rekey):
     assert "n1, n2, n3 hold 2 shares each" in service.replace_shares("carol", **options)
     assert service.rekey.compare(auto_unseal=True).warnings == "[]"
     assert "The keys match the inventory" in service.replace_shares(**options)
-    assert service.sites["n1"].must("status") == "n1 unseals itself after a restart.\n"
+    assert service.sites["n1"].run_ok("status") == "n1 unseals itself after a restart.\n"
     service.reboot("n3")
     service.await_unsealed("n3")
 
@@ -162,7 +162,7 @@ def test_a_crash_a_normal_stop_and_a_wrong_share_do_not_keep_a_node_sealed(servi
     service.ceremony.api(service.cluster["n1"]).submit_share(Secret("5a" * 33), 5)
     rollback.rmdir()
 
-    assert service.sites["n1"].must("wait").strip() == ""
+    assert service.sites["n1"].run_ok("wait").strip() == ""
     assert not service.sealed("n1")
 
 
@@ -173,7 +173,7 @@ def test_a_node_that_somebody_sealed_stays_sealed_until_operators_unseal_it(serv
     service.reboot(name)
     service.stays_sealed(name, "somebody sealed it")
     assert "Auto-unseal resumes when operators unseal it" in service.sites[name].run("release").stderr
-    assert "did not unseal itself" in service.sites[name].must("wait")
+    assert "did not unseal itself" in service.sites[name].run_ok("wait")
     assert "1 more share of 2: bob or carol can" in " ".join(service.ceremony.unseal("alice")["messages"])
 
     service.unseal_as_operators(name)
@@ -184,10 +184,10 @@ def test_a_node_that_somebody_sealed_stays_sealed_until_operators_unseal_it(serv
 
 def test_a_node_that_its_checker_stopped_stays_sealed(service):
     site = service.sites["n2"]
-    site.must("hold")
+    site.run_ok("hold")
     assert "somebody ran `auto-unseal hold`" in site.run("status").stdout
-    site.must("release")
-    site.must("hold", "--fenced")
+    site.run_ok("release")
+    site.run_ok("hold", "--fenced")
     time.sleep(1)  # the server is still unsealed, and the watch sees that
 
     service.reboot("n2")

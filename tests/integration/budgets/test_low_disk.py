@@ -96,7 +96,7 @@ def nodes(started, monkeypatch):
     return started
 
 
-def stays(nodes, name="one"):
+def assert_no_step_down(nodes, name="one"):
     """Assert that writes are blocked and the node stays active. Return the message in the status."""
     report = nodes.check(name)
     assert (report["everybody"], nodes.active()) == (True, [name])
@@ -109,27 +109,27 @@ def stays(nodes, name="one"):
 def test_no_step_down_if_another_node_lacks_disk_space(nodes, free):
     nodes.free["three"] = free
     nodes.check("three")
-    assert "three has not reported enough free space" in stays(nodes)
+    assert "three has not reported enough free space" in assert_no_step_down(nodes)
 
 
 @pytest.mark.parametrize("content", [{"until": 2**33}, {"of": "another release"}])
 def test_no_step_down_while_a_run_holds_the_lock(nodes, content):
     nodes.client().write(LOCK, {"data": content})
-    message = stays(nodes)
+    message = assert_no_step_down(nodes)
     nodes.client().write(LOCK, {"data": {"until": 1}})
     assert "holds the lock" in message
 
 
 def test_no_step_down_if_a_standby_cannot_take_over(nodes):
     nodes.client().write(PATH, Record({"three": Position(1, 2)}).request_body())
-    message = stays(nodes)
+    message = assert_no_step_down(nodes)
     nodes.client().write(PATH, {"data": {"record": Record().text()}})
     assert "three cannot become active, because it has missed a rotation" in message
 
 
 def test_no_step_down_during_a_rekey(nodes):
     nodes.client().write("sys/rotate/root/init", {"secret_shares": 1, "secret_threshold": 1})
-    message = stays(nodes)
+    message = assert_no_step_down(nodes)
     nodes.client().delete("sys/rotate/root/init")
     assert "a rekey is in progress" in message
 
@@ -140,7 +140,7 @@ def test_no_step_down_if_another_node_is_down(nodes):
     nodes.server.cluster["two"].start()
     nodes.server.cluster["two"].wait_for_port()
     assert nodes.check("two")["told"] == {}, "a sealed node tells nothing, and its job does not fail"
-    message = stays(nodes)
+    message = assert_no_step_down(nodes)
     nodes.unseal("two")
     assert "two is not a healthy voter" in message
 
@@ -157,4 +157,4 @@ def test_a_step_down_blocks_no_writes_and_happens_at_most_once_an_hour(nodes):
 
     nodes.free |= {"one": PLENTY, second: RESERVE - 1}
     nodes.check("one")
-    assert "in the last hour" in stays(nodes, second)
+    assert "in the last hour" in assert_no_step_down(nodes, second)

@@ -73,7 +73,7 @@ def other(service: Configured) -> Iterator[Run]:
     lock(service, state="released").succeeded()
 
 
-def given(service: Configured, **arguments: Any) -> dict[str, Any]:
+def lock_options(service: Configured, **arguments: Any) -> dict[str, Any]:
     return {
         "nodes": service.cluster.arguments,
         "ca_file": str(service.cluster.ca_file),
@@ -84,11 +84,11 @@ def given(service: Configured, **arguments: Any) -> dict[str, Any]:
 
 
 def lock(service: Configured, *, check_mode: bool = False, **arguments: Any) -> Result:
-    return run_plugin("run_lock", check_mode=check_mode, **given(service, **arguments))
+    return run_plugin("run_lock", check_mode=check_mode, **lock_options(service, **arguments))
 
 
 def test_a_second_run_is_refused_and_the_first_continues(service: Configured, other: Run) -> None:
-    assert other.lock(given(service))["held"]
+    assert other.lock(lock_options(service))["held"]
 
     message = lock(service).refused()
     assert "alice has held the lock since" in message
@@ -98,14 +98,14 @@ def test_a_second_run_is_refused_and_the_first_continues(service: Configured, ot
     assert "alice has held" in lock(service, check_mode=True).refused()
     assert not lock(service, state="released").succeeded()["changed"]
 
-    again = other.lock(given(service))
+    again = other.lock(lock_options(service))
     assert (again["held"], again["messages"]) == (True, [])
-    assert not other.lock(given(service, state="released"))["held"]
+    assert not other.lock(lock_options(service, state="released"))["held"]
     assert lock(service).succeeded()["messages"] == []
 
 
 def test_a_killed_runs_lock_is_taken_over_at_once_on_its_controller(service: Configured, other: Run) -> None:
-    other.lock(given(service))
+    other.lock(lock_options(service))
     other.kill()
 
     (message,) = lock(service).succeeded()["messages"]
@@ -113,22 +113,22 @@ def test_a_killed_runs_lock_is_taken_over_at_once_on_its_controller(service: Con
 
 
 def test_an_expired_lock_is_taken_over_and_its_run_stops(service: Configured, other: Run) -> None:
-    kept = other.lock(given(service, lease=1))["version"]
+    kept = other.lock(lock_options(service, lease=1))["version"]
     time.sleep(2.1)
 
     (message,) = lock(service).succeeded()["messages"]
     assert "because it expired" in message
-    lost = other.lock(given(service, kept=kept))
+    lost = other.lock(lock_options(service, kept=kept))
     assert lost["failed"]
     assert "did not renew it in time" in lost["msg"]
 
 
 def test_a_lock_that_cannot_be_renewed_is_released(service: Configured, other: Run) -> None:
-    kept = other.lock(given(service))["version"]
-    failed = other.lock(given(service, kept=kept, jwt=service.provider.token("other@egi.eu")))
+    kept = other.lock(lock_options(service))["version"]
+    failed = other.lock(lock_options(service, kept=kept, jwt=service.provider.token("other@egi.eu")))
     assert "cannot be renewed, so this run stops before its next change" in failed["msg"]
     assert (failed["held"], failed["version"]) == (True, kept)
-    other.lock(given(service, state="released"))
+    other.lock(lock_options(service, state="released"))
     assert lock(service).succeeded()["messages"] == []
 
 

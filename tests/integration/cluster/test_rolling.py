@@ -51,7 +51,7 @@ def healthy(cluster: Ceremony) -> Ceremony:
     return cluster
 
 
-def given(ceremony: Ceremony) -> dict[str, Any]:
+def connection_options(ceremony: Ceremony) -> dict[str, Any]:
     return {
         "nodes": ceremony.cluster.arguments,
         "ca_file": str(ceremony.cluster.ca_file),
@@ -61,7 +61,7 @@ def given(ceremony: Ceremony) -> dict[str, Any]:
 
 
 def gate(ceremony: Ceremony, patience: float = 30.0, **arguments: Any) -> Result:
-    return run_plugin("wait_until_healthy", voter_timeout=patience, **given(ceremony), **arguments)
+    return run_plugin("wait_until_healthy", voter_timeout=patience, **connection_options(ceremony), **arguments)
 
 
 def test_a_standby_that_receives_no_data_is_not_healthy(healthy: Ceremony) -> None:
@@ -84,7 +84,7 @@ def test_a_standby_that_receives_no_data_is_not_healthy(healthy: Ceremony) -> No
 
 def snapshot_options(ceremony: Ceremony, *names: str) -> dict[str, Any]:
     return {
-        **given(ceremony),
+        **connection_options(ceremony),
         "binary": str(server_binary()),
         "directory": str(ceremony.controller / "snapshots"),
         "label": "test",
@@ -231,7 +231,7 @@ def test_the_wait_ends_when_the_cluster_can_lose_a_node(healthy: Ceremony) -> No
 
 def test_the_wait_continues_with_a_new_active_node(healthy: Ceremony) -> None:
     before = gate(healthy).succeeded()["leader"]
-    waiting = start_plugin("wait_until_healthy", voter_timeout=40.0, versions={}, **given(healthy))
+    waiting = start_plugin("wait_until_healthy", voter_timeout=40.0, versions={}, **connection_options(healthy))
     healthy.cluster[before].restart()
     healthy.unseal("alice", "bob").succeeded()
 

@@ -13,7 +13,7 @@ import pytest
 from egi_secrets_client import fedcloud, secrets_for_vm
 
 from tests.integration.fedcloud_client.faults import SimulatedInterrupt
-from tests.integration.fedcloud_client.user import Done, User
+from tests.integration.fedcloud_client.user import CommandResult, User
 from tests.integration.test_access import Service, running
 
 
@@ -43,7 +43,7 @@ def quick_user(client_service: Service, tmp_path: Path, monkeypatch, capfdbinary
     monkeypatch.chdir(tmp_path)
 
     class QuickUser(User):
-        def tries(self, *arguments, stdin=b"", **variables) -> Done:
+        def tries(self, *arguments, stdin=b"", **variables) -> CommandResult:
             is_for_vm, code = arguments[0] == "secrets-for-vm", 0
             argv = [*arguments] if is_for_vm else ["fedcloud", "secret", *arguments]
             log = {"FEDCLOUD_LOG_FILE": os.devnull, "FEDCLOUD_LOG_CONFIG_FILE": os.devnull}
@@ -62,6 +62,10 @@ def quick_user(client_service: Service, tmp_path: Path, monkeypatch, capfdbinary
                         raise
                     code = -signal.SIGINT
             out, stderr = capfdbinary.readouterr()
-            return Done(1, out, f"{stderr.decode()}{code}\n") if isinstance(code, str) else Done(code, out, stderr.decode())
+            return (
+                CommandResult(1, out, f"{stderr.decode()}{code}\n")
+                if isinstance(code, str)
+                else CommandResult(code, out, stderr.decode())
+            )
 
     return QuickUser(client_service, tmp_path, f"{secrets.token_hex(8)}@egi.eu")

@@ -50,15 +50,15 @@ def in_group(user, name):
 def test_a_refusal_names_its_quota(user, group, command, expected):
     with in_group(user, group):
         results = [user.tries(*command, **login) for login in (member(user), *([] if "--vo" in command else [{}]))]
-    assert [(each.code, expected in each.said) for each in results] == [(1, True)] * len(results), results
+    assert [(each.code, expected in each.stderr) for each in results] == [(1, True)] * len(results), results
 
 
 def test_other_refusals_name_no_quota(user):
     reader = member(user, "vo.reading.egi.eu")
     with in_group(user, stops.STOPPED_VOS):
-        stderr = user.tries("put", "a", "k=v", "--vo", "vo.reading.egi.eu", **reader).said
+        stderr = user.tries("put", "a", "k=v", "--vo", "vo.reading.egi.eu", **reader).stderr
     user.service.server.client(reader["FEDCLOUD_VAULT_TOKEN"]).write("auth/token/revoke-self", {})
-    stderr += user.tries("get", "a", **reader).said
+    stderr += user.tries("get", "a", **reader).stderr
     assert ("only be allowed to read" in stderr, "has expired" in stderr, "quota" in stderr) == (True, True, False)
 
 
@@ -67,15 +67,18 @@ def test_full_disks_are_not_reported_as_an_exceeded_quota(user):
     default, *brake = (root.read(f"sys/policies/acl/{name}")["policy"] for name in ("default", *stops.BRAKE))
     root.write("sys/policies/acl/default", {"policy": stops.joined(default, *brake)})
     with in_group(user, stops.STOPPED_VOS):
-        messages = [user.tries(*command, **login).said for command in (PUT, PUT_IN_VO)]
+        messages = [user.tries(*command, **login).stderr for command in (PUT, PUT_IN_VO)]
     root.write("sys/policies/acl/default", {"policy": default})
-    assert ["disks of the service are nearly full" in each and "delete" not in each for each in messages] == [True, True]
+    assert ["disks of the service are nearly full" in message and "delete" not in message for message in messages] == [
+        True,
+        True,
+    ]
 
 
 def test_explaining_a_refusal_spends_no_use_of_a_locker(user):
     locker = user.locker()
     with in_group(user, stops.PAUSED_LOCKERS):
-        stderr = user.tries(*PUT, **locker).said
+        stderr = user.tries(*PUT, **locker).stderr
     assert ("quota for lockers" in stderr, user.look_up(locker["FEDCLOUD_LOCKER_TOKEN"])["num_uses"]) == (True, 9)
     assert (user.tries("usage", **locker).code, user.look_up(locker["FEDCLOUD_LOCKER_TOKEN"])["num_uses"]) == (2, 9)
 
@@ -87,7 +90,7 @@ def test_a_refused_read_of_a_locker_names_the_quota_and_takes_one_use(user):
     with in_group(user, stops.SUSPENDED_LOCKERS):
         got = user.tries("get", "a", **locker)
         wrapped = subprocess.run(command, env=user.variables | locker, capture_output=True, text=True, check=False)
-    assert (got.code, "quota for lockers" in got.said) == (1, True), got.said
+    assert (got.code, "quota for lockers" in got.stderr) == (1, True), got.stderr
     assert (wrapped.returncode, "quota for lockers" in wrapped.stderr) == (1, True), wrapped.stderr
     assert user.look_up(locker["FEDCLOUD_LOCKER_TOKEN"])["num_uses"] == 7
 

@@ -78,8 +78,8 @@ def test_patch_of_an_encrypted_secret_needs_its_passphrase_except_to_remove(user
 )
 def test_a_wrong_command_changes_nothing_and_its_error_contains_no_secret(user, command_line, code, advice):
     result = user.tries(*command_line.split())
-    assert (result.code, advice in result.said, "horse" in result.said, user.stored("db")) == (code, True, False, DB), (
-        result.said
+    assert (result.code, advice in result.stderr, "horse" in result.stderr, user.stored("db")) == (code, True, False, DB), (
+        result.stderr
     )
 
 
@@ -102,7 +102,7 @@ def test_patch_fails_if_its_change_keeps_being_overwritten(user, monkeypatch):
     monkeypatch.setattr(Folder, "store", lambda *_: user.store("db", DB))
     monkeypatch.setattr("egi_secrets_client.store.changes.ATTEMPTS", 2)
     result = user.tries("patch", "db", "ours=1")
-    assert (result.code, "overwriting your change" in result.said) == (1, True)
+    assert (result.code, "overwriting your change" in result.stderr) == (1, True)
 
 
 def test_copy_overwrites_only_with_force(user):
@@ -129,14 +129,14 @@ def test_copy_to_a_vo_and_back(user):
 )
 def test_input_from_a_failed_command_overwrites_a_secret_only_with_force(user, words, variables):
     result = user.tries(*words.split(), **variables)
-    assert (result.code, "--force" in result.said, user.stored("db")) == (1, True, DB), result.said
+    assert (result.code, "--force" in result.stderr, user.stored("db")) == (1, True, DB), result.stderr
     user.runs(*words.split(), "--force", **variables)
     assert user.stored("db") != DB
 
 
 def test_an_empty_value_is_accepted_if_it_is_explicit_or_the_secret_is_new(user):
-    assert user.tries("put", "db", "password=", "--locker-token", "", FEDCLOUD_LOCKER_TOKEN="").said == ""
-    assert "Warning" in user.tries("put", "new", "password=-").said
+    assert user.tries("put", "db", "password=", "--locker-token", "", FEDCLOUD_LOCKER_TOKEN="").stderr == ""
+    assert "Warning" in user.tries("put", "new", "password=-").stderr
     assert user.stored("db") == user.stored("new") == {"password": ""}
 
 
@@ -153,7 +153,7 @@ def test_the_checks_spend_no_use_of_a_locker(user):
 def test_the_full_path_of_a_vo_gets_a_warning(user):
     for arguments in (["put", "pw=NEW"], ["get"], ["delete"]):
         result = user.tries(arguments[0], f"secrets/vos/{VO}/shared", *arguments[1:])
-        assert (result.code, f"--vo {VO} shared" in result.said) == (0, True)
+        assert (result.code, f"--vo {VO} shared" in result.stderr) == (0, True)
 
 
 def test_ciphertext_causes_a_warning_and_can_be_stored_only_unchanged(user):
@@ -164,7 +164,7 @@ def test_ciphertext_causes_a_warning_and_can_be_stored_only_unchanged(user):
 
     codes = [user.tries("put", "enc", "-", *more, stdin=got.out).code for more in ([], ["b=3"], ["a=3"], ["@other.json"])]
 
-    assert (got.code, "ciphertext" in got.said, codes) == (0, True, [0, 1, 1, 1])
+    assert (got.code, "ciphertext" in got.stderr, codes) == (0, True, [0, 1, 1, 1])
     assert (user.runs("get", "enc", "a", "-d", "phrase"), user.tries("get", "enc", "-f", "env").code) == ("", 1)
 
 
@@ -195,7 +195,7 @@ def test_dropped_nested_keys_are_named(user, command):
     user.caches_login()
     user.runs("put", *command.split()[1:], stdin=b'{"db": {"user": "ada", "password": "old"}}')
     result = user.tries(*command.split(), stdin=b'{"db": {"password": "new"}}')
-    assert (result.code, "dropped 'db.user'." in result.said, "ada" in result.said) == (0, True, False), result.said
+    assert (result.code, "dropped 'db.user'." in result.stderr, "ada" in result.stderr) == (0, True, False), result.stderr
     assert user.runs("get", "x", "db", *["-d", "phrase"] * ("-e" in command)) == '{"password": "new"}'
 
 
@@ -203,36 +203,36 @@ def test_dropped_nested_keys_are_named(user, command):
 @pytest.mark.parametrize("line_break", [b"\n", b"\r\n"])
 def test_a_single_line_break_counts_as_empty_input(user, command, line_break):
     result = user.tries(*command.split(), stdin=line_break)
-    assert (result.code, "--force" in result.said, user.stored("db")) == (1, True, DB)
+    assert (result.code, "--force" in result.stderr, user.stored("db")) == (1, True, DB)
 
 
 @pytest.mark.parametrize("command", ["put", "patch"])
 def test_an_empty_passphrase_causes_a_warning(user, command):
     result = user.tries(command, "db", "k=v", "-e", "")
-    assert (result.code, "not encrypted" in result.said) == (0, True)
+    assert (result.code, "not encrypted" in result.stderr) == (0, True)
 
 
 @pytest.mark.parametrize("command", ["copy app new", "copy app/ db --force", "get app", "patch app k=v"])
 def test_a_folder_is_not_reported_as_a_missing_secret(user, command):
     user.store("app/db", DB)
     result = user.tries(*command.split())
-    assert (result.code, "is a folder" in result.said) == (1, True), result.said
+    assert (result.code, "is a folder" in result.stderr) == (1, True), result.stderr
 
 
 def test_a_path_that_cannot_be_stored_is_not_sent(user):
     with user.audited() as requests:
         result = user.tries("put", "é" * 16_500, "k=v")
-    assert (result.code, "too long" in result.said, [path for _, path in requests if "é" in path]) == (1, True, [])
+    assert (result.code, "too long" in result.stderr, [path for _, path in requests if "é" in path]) == (1, True, [])
 
 
 def test_only_a_new_long_path_causes_a_warning(user):
     results = [user.tries("put", "x" * length, "k=v") for length in (1024, 1025, 1025)]
-    assert [(result.code, "1024" in result.said) for result in results] == [(0, False), (0, True), (0, False)]
+    assert [(result.code, "1024" in result.stderr) for result in results] == [(0, False), (0, True), (0, False)]
 
 
 @pytest.mark.parametrize("path", ["x/.../y", "...", pytest.param("a/" * 1100 + "z", marks=pytest.mark.long, id="deep")])
 def test_the_recursive_list_shows_unusual_paths(user, path):
     result = user.tries("put", path, "k=v")
-    if "parent references" in result.said:
+    if "parent references" in result.stderr:
         pytest.skip("This server stores no path with two dots.")
-    assert user.runs("list", "-r").split() == sorted(["db", path]), result.said
+    assert user.runs("list", "-r").split() == sorted(["db", path]), result.stderr

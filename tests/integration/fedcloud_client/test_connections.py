@@ -18,7 +18,7 @@ def user(quick_user):
     return quick_user
 
 
-def through(port):
+def variables_for_port(port):
     return {"VAULT_ADDR": f"https://localhost:{port}", "EGI_SECRETS_NODES": "{0}={0}".format(f"https://localhost:{port}")}
 
 
@@ -31,7 +31,7 @@ def no_failover(monkeypatch):
 @pytest.fixture
 def relay(user, authority):
     with network.relay(user.service.server.cluster.servers[0], authority) as relay:
-        user.variables |= through(relay.server_port) | {"SSL_CERT_FILE": str(authority.ca_file)}
+        user.variables |= variables_for_port(relay.server_port) | {"SSL_CERT_FILE": str(authority.ca_file)}
         yield relay
 
 
@@ -40,7 +40,7 @@ def relay(user, authority):
 )
 def test_a_command_opens_one_connection(user, no_failover, command_line):
     with network.link(user.service.server.cluster.servers[0].port) as link:
-        user.runs(*command_line.split(), **through(link.port))
+        user.runs(*command_line.split(), **variables_for_port(link.port))
     assert link.connections == 1
 
 
@@ -50,7 +50,7 @@ def test_undo_and_its_copies_need_no_second_connection(user, no_failover):
     with network.link(user.service.server.cluster.servers[0].port) as link:
         user.caches_login(service=f"https://localhost:{link.port}")
         for command in commands:
-            user.runs(*command.split(), **through(link.port), OIDC_ACCESS_TOKEN=token, FEDCLOUD_UNDO="required")
+            user.runs(*command.split(), **variables_for_port(link.port), OIDC_ACCESS_TOKEN=token, FEDCLOUD_UNDO="required")
     assert link.connections == len(commands)
 
 
@@ -72,29 +72,32 @@ def test_the_ping_is_skipped_only_for_plain_reads_with_an_unlimited_token(user, 
 
 @pytest.mark.parametrize("fault", ["lost", "redirect", "hangs"])
 def test_a_plain_read_is_sent_again_if_its_node_fails(user, relay, fault):
-    relay.spoiled, relay.fault = "/db", fault
+    relay.fault_on, relay.fault = "/db", fault
     assert (user.runs("get", "db", "k"), sum(path.endswith("/db") for path in relay.seen)) == ("v", 2)
 
 
 def test_a_failed_revocation_changes_no_result(user, relay):
-    relay.spoiled, relay.fault = "revoke-self", "unsent"
+    relay.fault_on, relay.fault = "revoke-self", "unsent"
     result = user.tries("get", "db", "k")
-    assert (result.code, result.out, result.said, relay.spoiled) == (0, b"v", "", "")
+    assert (result.code, result.out, result.stderr, relay.fault_on) == (0, b"v", "", "")
 
 
 @pytest.mark.parametrize("fault", ["unsent", "lost"])
 def test_a_copy_survives_a_dropped_connection(user, relay, fault):
     user.caches_login()
-    relay.spoiled, relay.fault = "POST /v1/cubbyhole/", fault
-    assert (user.tries("put", "db", "k=new").said, relay.spoiled) == ("", "")
+    relay.fault_on, relay.fault = "POST /v1/cubbyhole/", fault
+    assert (user.tries("put", "db", "k=new").stderr, relay.fault_on) == ("", "")
     user.runs("undo", "db")
     assert user.stored("db") == {"k": "v"}
 
 
 def test_a_write_whose_response_is_lost_can_be_undone(user, relay):
     user.caches_login()
-    relay.spoiled, relay.fault = "POST /v1/secrets/", "lost"
-    assert ("may have been carried out" in user.tries("put", "db", "k=new").said, user.stored("db")) == (True, {"k": "new"})
+    relay.fault_on, relay.fault = "POST /v1/secrets/", "lost"
+    assert ("may have been carried out" in user.tries("put", "db", "k=new").stderr, user.stored("db")) == (
+        True,
+        {"k": "new"},
+    )
     user.runs("undo", "db")
     assert user.stored("db") == {"k": "v"}
 
@@ -122,7 +125,9 @@ def test_a_request_that_the_rate_limit_refuses_is_retried_and_spends_no_use(user
 def test_rate_limit_retries_end_with_a_message_that_does_not_blame_the_credentials(user, monkeypatch):
     monkeypatch.setattr(transport, "RATE_LIMIT_PAUSES", (0, 0))
     with one_request_in(user, "1h", "logins-approle"):
-        wrong, limited = (user.tries("secrets-for-vm", "db", VAULT_ROLE_ID="a", VAULT_SECRET_ID="b").said for _ in range(2))
+        wrong, limited = (
+            user.tries("secrets-for-vm", "db", VAULT_ROLE_ID="a", VAULT_SECRET_ID="b").stderr for _ in range(2)
+        )
     assert ("new secret ID" in wrong, "new secret ID" in limited, "Too many requests" in limited) == (True, False, True)
 
 
@@ -130,7 +135,7 @@ def test_an_error_of_the_server_does_not_repeat_a_value_in_the_path(user, monkey
     monkeypatch.setattr(transport, "RATE_LIMIT_PAUSES", ())
     locker = user.locker()
     with one_request_in(user, "1h", "requests-lockers"):
-        _, limited = (user.tries("get", "password=horse", **locker).said for _ in range(2))
+        _, limited = (user.tries("get", "password=horse", **locker).stderr for _ in range(2))
     assert ("HTTP 429" in limited, "horse" in limited) == (True, False), limited
 
 

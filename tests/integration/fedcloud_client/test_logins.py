@@ -28,7 +28,7 @@ def test_a_user_without_a_vo_logs_in_for_at_most_a_day(user):
     result = user.logs_in()
 
     ((file, token),) = cached_tokens(user).items()
-    assert (result.code, result.out, token in result.said) == (0, b"", False), result.said
+    assert (result.code, result.out, token in result.stderr) == (0, b"", False), result.stderr
     assert [stat.S_IMODE(each.stat().st_mode) for each in (file, file.parent)] == [0o600, 0o700]
     user.runs("put", "first", "k=v")
     assert user.stored("first") == {"k": "v"}
@@ -41,13 +41,13 @@ def test_a_user_without_a_vo_logs_in_for_at_most_a_day(user):
 
 
 def test_members_and_writers_log_in_for_their_vos(user):
-    assert "not a member" in user.logs_in("--vo", VO, entitlements=[READER]).said
+    assert "not a member" in user.logs_in("--vo", VO, entitlements=[READER]).stderr
     assert cached_tokens(user) == {}
     user.logs_in("--vo", VO, entitlements=[MEMBER])
     user.logs_in("--vo", "vo.reading.egi.eu", entitlements=[READER])
-    assert "vo.reading.egi.eu.writers" in user.tries("put", "--vo", "vo.reading.egi.eu", "x", "k=v").said
+    assert "vo.reading.egi.eu.writers" in user.tries("put", "--vo", "vo.reading.egi.eu", "x", "k=v").stderr
     user.logs_in("--vo", "vo.reading.egi.eu.writers", entitlements=[READER, WRITER])
-    assert user.tries("put", "--vo", "vo.reading.egi.eu.writers", "x", "k=v").said.endswith(
+    assert user.tries("put", "--vo", "vo.reading.egi.eu.writers", "x", "k=v").stderr.endswith(
         "write: --vo vo.reading.egi.eu\n"
     )
 
@@ -75,14 +75,14 @@ def test_members_and_writers_log_in_for_their_vos(user):
 def test_failed_credentials_never_fall_back_to_the_cached_token(user, variables, expected):
     user.caches_login()
     result = user.tries("put", "x", "k=v", **variables)
-    assert (result.code, expected in result.said, user.stored("x")) == (1, True, None), result.said
+    assert (result.code, expected in result.stderr, user.stored("x")) == (1, True, None), result.stderr
 
 
 def test_a_cached_token_is_sent_to_no_other_service(user, authority):
     file = user.caches_login()
     with network.relay(user.service.server.cluster.servers[0], authority) as other:
         there = {"VAULT_ADDR": f"https://localhost:{other.server_port}", "SSL_CERT_FILE": str(authority.ca_file)}
-        messages = [user.tries(*arguments, **there).said for arguments in (["list"], ["locker", "create"], ["logout"])]
+        messages = [user.tries(*arguments, **there).stderr for arguments in (["list"], ["locker", "create"], ["logout"])]
 
     assert (other.seen, file.exists()) == ([], True)
     assert ("No login found" in messages[0], "No login found" in messages[1], "still logged in" in messages[2]) == (
@@ -92,21 +92,21 @@ def test_a_cached_token_is_sent_to_no_other_service(user, authority):
 
 def test_a_cached_token_that_others_can_read_is_refused_but_can_be_revoked(user):
     user.caches_login().chmod(0o640)
-    assert "Another user can read" in user.tries("list").said
-    assert "Revoked the token" in user.tries("logout").said
+    assert "Another user can read" in user.tries("list").stderr
+    assert "Revoked the token" in user.tries("logout").stderr
 
 
 def test_an_expired_cached_token_is_reported(user):
     user.caches_login(until=0)
     result = user.tries("list")
-    assert (result.code, "1970-01-01 00:00" in result.said, "fedcloud secret login" in result.said) == (1, True, True)
+    assert (result.code, "1970-01-01 00:00" in result.stderr, "fedcloud secret login" in result.stderr) == (1, True, True)
 
 
 def test_a_locker_cannot_outlive_its_login_and_logout_counts_the_deleted_lockers(user):
     user.logs_in()
     (first,) = cached_tokens(user).values()
     refused = user.tries("locker", "create", "--ttl", "24h")
-    assert (refused.code, refused.out, "Omit --ttl" in refused.said) == (1, b"", True), refused.said
+    assert (refused.code, refused.out, "Omit --ttl" in refused.stderr) == (1, b"", True), refused.stderr
     lockers = [user.locker(*options)["FEDCLOUD_LOCKER_TOKEN"] for options in ([], ["--ttl", "10m"])]
     assert DAY - 600 < user.look_up(lockers[0])["ttl"] <= user.look_up(first)["ttl"], (
         "the short locker has not cut the login"
@@ -117,23 +117,23 @@ def test_a_locker_cannot_outlive_its_login_and_logout_counts_the_deleted_lockers
 
     result = user.tries("logout")
 
-    assert (result.code, "2 lockers" in result.said, cached_tokens(user)) == (0, True, {}), result.said
+    assert (result.code, "2 lockers" in result.stderr, cached_tokens(user)) == (0, True, {}), result.stderr
     for token in tokens:
         with pytest.raises(RefusedError, match="403"):
             user.service.server.client(token).read("auth/token/lookup-self")
-    assert "Nothing was revoked" in user.tries("logout").said
+    assert "Nothing was revoked" in user.tries("logout").stderr
 
 
 def test_a_token_stays_cached_if_it_cannot_be_revoked(user):
     file = user.caches_login(service="https://localhost:1")
     result = user.tries("logout", VAULT_ADDR="https://localhost:1")
-    assert (result.code, "is still cached" in result.said, file.exists()) == (1, True, True)
+    assert (result.code, "is still cached" in result.stderr, file.exists()) == (1, True, True)
 
 
 def test_an_access_token_can_create_a_long_lived_locker(user):
     token = user.locker("--ttl", "100h")["FEDCLOUD_LOCKER_TOKEN"]
     assert user.look_up(token)["creation_ttl"] == 360_000
-    assert "lasts only 768h" in user.tries("locker", "create", "--ttl", "1000h").said
+    assert "lasts only 768h" in user.tries("locker", "create", "--ttl", "1000h").stderr
 
 
 def test_mytoken_has_priority_over_the_access_token(user):
@@ -149,7 +149,7 @@ def test_a_missing_agent_is_an_error_only_if_its_account_is_given(user):
     user.caches_login()
     gone = {"OIDC_SOCK": str(user.home / "gone"), "PYTHONPATH": f"{user.variables['PYTHONPATH']}:{published()}"}
     user.runs("put", "x", "k=v", **gone)
-    assert "oidc-agent returned no access token" in user.tries("get", "x", "--oidc-agent-account", "egi", **gone).said
+    assert "oidc-agent returned no access token" in user.tries("get", "x", "--oidc-agent-account", "egi", **gone).stderr
 
 
 def test_the_file_of_settings_overrides_variables_and_options_override_both(user):
@@ -177,7 +177,7 @@ def test_the_file_of_settings_overrides_variables_and_options_override_both(user
 )
 def test_the_option_for_a_vo_never_uses_another_folder(user, vo, variables, expected):
     result = user.tries("put", "--vo", vo, "db", "k=v", **variables)
-    assert (result.code, expected in result.said, user.stored("db")) == (2, True, None), result.said
+    assert (result.code, expected in result.stderr, user.stored("db")) == (2, True, None), result.stderr
 
 
 @pytest.mark.parametrize("nodes", ["", "{0}={0}"])
@@ -186,7 +186,12 @@ def test_the_error_for_an_unknown_ca_names_the_variable_to_set(user, nodes):
 
     result = user.tries("list", **environment)
 
-    assert (result.code, result.said.count("\n"), result.said.count("https://"), "Set SSL_CERT_FILE" in result.said) == (
+    assert (
+        result.code,
+        result.stderr.count("\n"),
+        result.stderr.count("https://"),
+        "Set SSL_CERT_FILE" in result.stderr,
+    ) == (
         1,
         1,
         1,
@@ -210,7 +215,7 @@ def test_a_command_revokes_its_own_login_unless_a_locker_needs_it(user, command_
 def test_a_rotated_mytoken_causes_a_warning(user):
     with mytoken_server({"access_token": user.variables["OIDC_ACCESS_TOKEN"], "token_update": {"mytoken": "horse"}}) as url:
         result = user.tries("put", "x", "k=v", FEDCLOUD_MYTOKEN="my-token", FEDCLOUD_MYTOKEN_SERVER=url)
-    assert (result.code, "rotated" in result.said, "horse" in result.said) == (0, True, False)
+    assert (result.code, "rotated" in result.stderr, "horse" in result.stderr) == (0, True, False)
 
 
 def for_vm(user, **variables):
@@ -263,4 +268,4 @@ def test_secrets_for_vm_warns_if_the_cached_token_replaces_an_empty_variable(use
 def test_fedcloud_warns_if_the_cached_token_replaces_an_empty_variable(user, command_line, variable, warns):
     user.caches_login(VO, [MEMBER])
     result = user.tries(*command_line.split(), **{variable: ""})
-    assert (result.code, f"Warning: {variable} is empty" in result.said) == (0, warns), result.said
+    assert (result.code, f"Warning: {variable} is empty" in result.stderr) == (0, warns), result.stderr

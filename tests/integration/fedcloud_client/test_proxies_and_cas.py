@@ -50,7 +50,7 @@ def run(user, command, stdin="", **variables):
 def test_nothing_is_sent_to_a_proxy_with_an_unsupported_scheme(user, proxy, scheme, command):
     url = f"{scheme}://ada:horse@{proxy.address}"
     result = user.tries(*command.split(), https_proxy=url, FEDCLOUD_MYTOKEN_SERVER=user.variables["VAULT_ADDR"])
-    assert (result.code, f"scheme {scheme}://" in result.said, "horse" in result.said, proxy.received) == (
+    assert (result.code, f"scheme {scheme}://" in result.stderr, "horse" in result.stderr, proxy.received) == (
         1,
         True,
         False,
@@ -72,7 +72,7 @@ def test_the_programs_that_open_secrets_refuse_such_a_proxy_unless_it_is_bypasse
 def test_a_plain_proxy_that_is_written_with_https_works_with_a_warning(user):
     with network.proxy() as port:
         result = user.tries("get", "db", "k", https_proxy=f"https://127.0.0.1:{port}")
-    assert (result.out, result.said.count("Warning: https_proxy")) == (b"v", 1)
+    assert (result.out, result.stderr.count("Warning: https_proxy")) == (b"v", 1)
 
 
 @pytest.mark.parametrize("nodes", ["", "{0}={0}"])
@@ -80,14 +80,16 @@ def test_a_proxy_that_is_down_or_refuses_is_named_without_its_password(user, pro
     user.variables["EGI_SECRETS_NODES"] = nodes.format(user.variables["VAULT_ADDR"])
     for address in (f"127.0.0.1:{free_ports(1)[0]}", proxy.address):
         result = user.tries("get", "db", https_proxy=f"http://ada:horse/%40@{address}/")
-        assert (result.code, f"proxy {address}" in result.said, "horse" in result.said) == (1, True, False), result.said
+        assert (result.code, f"proxy {address}" in result.stderr, "horse" in result.stderr) == (1, True, False), (
+            result.stderr
+        )
     assert set(proxy.received) == {f"Basic {base64.b64encode(b'ada:horse/@').decode()}"}
 
 
 def test_the_delivery_commands_trust_vault_cacert(user):
     user.variables["VAULT_CACERT"] = user.variables.pop("SSL_CERT_FILE")
     result, tokens = user.tries("secrets-for-vm", "db"), user.runs("secrets-for-vm", "--tokens", "db")
-    assert (result.code, "--ca-file" in result.said) == (0, True)
+    assert (result.code, "--ca-file" in result.stderr) == (0, True)
     assert run(user, [*RUN_WITH_SECRETS, user.home / "run", "cat", user.home / "run/db_k"], tokens).stdout == "v"
 
 

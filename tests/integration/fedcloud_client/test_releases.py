@@ -258,7 +258,7 @@ def test_unlike_in_1_3_undo_skips_a_write_that_did_not_happen(user, clients, aut
         user.variables |= {"VAULT_ADDR": f"https://localhost:{relay.server_port}", "SSL_CERT_FILE": str(authority.ca_file)}
         user.caches_login()
         shell(user, clients[name], "fedcloud secret put db k=oops")
-        relay.spoiled, relay.fault = "POST /v1/secrets/", "unsent"
+        relay.fault_on, relay.fault = "POST /v1/secrets/", "unsent"
         assert shell(user, clients[name], "fedcloud secret patch db k=lost || fedcloud secret undo db") == OK
     assert user.stored("db") == {"k": value}
 

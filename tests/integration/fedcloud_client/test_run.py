@@ -31,7 +31,7 @@ def test_the_caller_names_a_value_and_gets_only_that(user):
     seen = environment(user, "PGPASSWORD=app/db:password", "-d", "passphrase")
 
     assert (seen["PGPASSWORD"], [name for name in seen if name.startswith("SECRET_")]) == ("horse", [])
-    assert "is encrypted" in user.tries("run", "app/db", "--", "true").said
+    assert "is encrypted" in user.tries("run", "app/db", "--", "true").stderr
 
 
 @pytest.mark.parametrize(
@@ -51,7 +51,7 @@ def test_the_caller_names_a_value_and_gets_only_that(user):
 def test_the_command_does_not_start_without_all_of_its_values(user, values, command_line, code, advice):
     user.service.server.client().write(f"secrets/users/{user.subject}/x", values)
     result = user.tries("run", *command_line.split())
-    assert (result.code, advice in result.said, (user.home / "started").exists()) == (code, True, False), result.said
+    assert (result.code, advice in result.stderr, (user.home / "started").exists()) == (code, True, False), result.stderr
 
 
 def test_exit_code_input_and_signals_pass_through(user):

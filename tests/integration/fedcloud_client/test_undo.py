@@ -85,7 +85,7 @@ def test_any_mix_of_changes_failures_and_undo_agrees_with_a_model(user, examples
             kind, applied = fault or (0, True)
             with failing(WRITE if fault else (), kind, applied=applied) as failed:
                 done = user.tries(command, f"{self.folder}/{path}", *words, stdin=json.dumps(values).encode())
-            assert (done.code == 0) == (works and not failed), done.said
+            assert (done.code == 0) == (works and not failed), done.stderr
             if failed:
                 self.unconfirmed.add(path)
             if works and applied and result != self.now[path]:
@@ -150,7 +150,7 @@ def test_any_mix_of_changes_failures_and_undo_agrees_with_a_model(user, examples
 
 
 def test_put_names_the_keys_that_it_drops_and_a_repeated_mistake_is_undone(user):
-    messages = [user.tries("put", "db", "password=new").said for _ in range(2)]
+    messages = [user.tries("put", "db", "password=new").stderr for _ in range(2)]
     user.runs("undo", "/db/")
     assert ("dropped 'user'" in messages[0], "ada" in messages[0], messages[1], user.stored("db")) == (True, False, "", DB)
 
@@ -158,7 +158,7 @@ def test_put_names_the_keys_that_it_drops_and_a_repeated_mistake_is_undone(user)
 def test_a_later_change_is_overwritten_only_with_force_and_can_be_brought_back(user):
     user.runs("delete", "db")
     user.store("db", {"theirs": "1"})
-    assert ("--force" in user.tries("undo", "db").said, user.stored("db")) == (True, {"theirs": "1"})
+    assert ("--force" in user.tries("undo", "db").stderr, user.stored("db")) == (True, {"theirs": "1"})
     user.runs("undo", "db", "--force")
     assert user.stored("db") == DB
     user.runs("undo", "db")
@@ -217,7 +217,7 @@ def test_a_refused_write_keeps_the_undo_copy_of_the_previous_change(user):
 def test_a_second_login_finds_the_copies_of_the_first_and_keeps_folders_apart(user):
     user.runs("put", "db", "k=v")
     user.caches_login(VO, [MEMBER])
-    assert "no undo copy" in user.tries("undo", "db", "--vo", VO).said
+    assert "no undo copy" in user.tries("undo", "db", "--vo", VO).stderr
     for arguments in (["put", "k=1"], ["delete"], ["undo"]):
         user.runs(arguments[0], user.subject, *arguments[1:], "--vo", VO)
     user.runs("undo", "db")
@@ -227,10 +227,10 @@ def test_a_second_login_finds_the_copies_of_the_first_and_keeps_folders_apart(us
 @pytest.mark.long
 def test_undo_copies_stop_after_10_mb_and_no_outdated_copy_is_offered(user):
     user.runs("put", "db", "k=v")
-    messages = [user.tries("put", "big", "k=-", f"n={number}", stdin=b"x" * 990_000).said for number in range(12)]
+    messages = [user.tries("put", "big", "k=-", f"n={number}", stdin=b"x" * 990_000).stderr for number in range(12)]
 
     assert (messages[:11], "10 MB" in messages[11]) == ([""] * 11, True)
-    assert ("no undo copy" in user.tries("undo", "big", "--force").said, user.stored("big")["n"]) == (True, "11")
+    assert ("no undo copy" in user.tries("undo", "big", "--force").stderr, user.stored("big")["n"]) == (True, "11")
     user.runs("undo", "db", FEDCLOUD_UNDO="required")  # a small copy still fits
     assert user.stored("db") == DB
 
@@ -241,7 +241,7 @@ def test_a_revoked_locker_gets_one_request_so_that_the_theft_alert_is_not_repeat
     user.service.server.client().write("auth/token/revoke", {"token": lockers(user)[0]})
     with user.audited() as requests:
         results = [user.tries(*command_line.split()) for command_line in (first, "put db k=3", "undo db --force")]
-    assert (len(to_lockers(requests)), results[1].code, "cannot be undone" in results[1].said) == (1, 0, True)
+    assert (len(to_lockers(requests)), results[1].code, "cannot be undone" in results[1].stderr) == (1, 0, True)
     assert (results[2].code, user.stored("db")) == (1, {"k": "3"})
 
 
@@ -266,7 +266,11 @@ def test_a_write_succeeds_if_the_undo_journal_cannot_be_written(user):
     (user.home / ".config/fedcloud/undo").touch()
     with user.audited() as requests:
         result = user.tries("put", "db", "k=v")
-    assert (result.code, "cannot be undone" in result.said, ("update", "auth/token/create") in requests) == (0, True, False)
+    assert (result.code, "cannot be undone" in result.stderr, ("update", "auth/token/create") in requests) == (
+        0,
+        True,
+        False,
+    )
 
 
 @pytest.mark.parametrize("carried_out", [False, True])
@@ -284,7 +288,7 @@ def test_a_secret_with_too_many_levels_for_a_copy_can_be_replaced(user):
     except RefusedError:
         pytest.skip("This server stores no secret with so many levels.")
     result = user.tries("put", "db", "k=v")
-    assert (result.code, "cannot be undone" in result.said) == (0, True), result.said
+    assert (result.code, "cannot be undone" in result.stderr) == (0, True), result.stderr
     assert user.stored("db") == {"k": "v"}
 
 
@@ -293,7 +297,7 @@ def test_undo_works_with_oidc_agent_and_only_the_copy_uses_the_cached_token(user
     monkeypatch.setitem(sys.modules, "liboidcagent", agent)
     user.variables["OIDC_SOCK"] = str(user.home / "agent")
     with user.audited() as requests:
-        assert "dropped 'user'" in user.tries("put", "db", "password=new").said
+        assert "dropped 'user'" in user.tries("put", "db", "password=new").stderr
     user.runs("undo", "db")
 
     assert (requests[0][1], requests[-1][1], user.stored("db")) == ("auth/jwt/login", "auth/token/revoke-self", DB)
@@ -302,7 +306,7 @@ def test_undo_works_with_oidc_agent_and_only_the_copy_uses_the_cached_token(user
 def test_nothing_is_stored_on_the_machine_without_a_cached_login(quick_user):
     quick_user.runs("put", "db", "k=v")
     result = quick_user.tries("delete", "db", FEDCLOUD_UNDO="required")
-    assert (result.code, "fedcloud secret login" in result.said, quick_user.stored("db")) == (1, True, {"k": "v"})
+    assert (result.code, "fedcloud secret login" in result.stderr, quick_user.stored("db")) == (1, True, {"k": "v"})
     assert list(quick_user.home.iterdir()) == []
 
 
@@ -317,7 +321,7 @@ def test_an_unusable_cached_login_only_causes_a_warning_with_an_access_token(use
     with user.audited() as requests:
         result = user.tries("put", "db", "k=2", **access_token(user))
         assert user.tries("undo", "--list", "db", **access_token(user)).code == 1
-    assert (result.code, cause in result.said, user.stored("db"), to_lockers(requests)) == (0, True, {"k": "2"}, [])
+    assert (result.code, cause in result.stderr, user.stored("db"), to_lockers(requests)) == (0, True, {"k": "2"}, [])
 
 
 @pytest.mark.parametrize("fault", TEMPORARY)
@@ -326,14 +330,14 @@ def test_a_temporary_failure_of_the_undo_copy_is_retried(user, step, fault):
     with failing((step,), fault, times=2) as failed:
         result = user.tries("delete", "db", **access_token(user))
     user.runs("undo", "db")
-    assert (len(failed), result.said, user.stored("db")) == (2, "", DB)
+    assert (len(failed), result.stderr, user.stored("db")) == (2, "", DB)
 
 
 @pytest.mark.parametrize(("step", "fault"), [*((COPY, fault) for fault in TEMPORARY), (("GET secrets/",), "lost")])
 def test_a_change_proceeds_without_an_undo_copy_after_five_seconds_of_retries(user, pauses, step, fault):
     with failing(step, fault) as failed:
         result = user.tries("put", "db", "k=1")
-    assert (result.code, "cannot be undone" in result.said, "`undo`" in result.said) == (0, True, False), result.said
+    assert (result.code, "cannot be undone" in result.stderr, "`undo`" in result.stderr) == (0, True, False), result.stderr
     assert (4 < sum(pauses) <= 5, len(failed)) == (True, len(pauses) + 1)
     user.runs("delete", "db")
     user.runs("undo", "db")
@@ -345,7 +349,7 @@ def test_the_warning_about_a_missing_undo_copy_precedes_the_write(user, seconds,
     change_cached_login(user, until=time.time() + seconds)
     with failing(WRITE, "interrupt"):
         result = user.tries("delete", "db")
-    assert (warning in result.said, user.stored("db")) == (True, DB), result.said
+    assert (warning in result.stderr, user.stored("db")) == (True, DB), result.stderr
 
 
 @pytest.mark.parametrize("command", ["put db k=2", "patch db k=2", "delete db", "copy other db --force", "undo db"])
@@ -354,20 +358,20 @@ def test_failure_of_a_required_undo_copy_keeps_the_secret_and_the_previous_copy(
     user.runs("put", "db", "k=1", FEDCLOUD_UNDO="required")
     with failing(COPY, 503):
         result = user.tries(*command.split(), FEDCLOUD_UNDO="required")
-    assert (result.code, "FEDCLOUD_UNDO=required" in result.said, user.stored("db")) == (1, True, {"k": "1"})
+    assert (result.code, "FEDCLOUD_UNDO=required" in result.stderr, user.stored("db")) == (1, True, {"k": "1"})
     user.runs("undo", "db")
     assert user.stored("db") == DB
 
 
 def test_a_misspelt_mode_causes_a_warning(user):
-    assert "0, 1 or required" in user.tries("delete", "db", FEDCLOUD_UNDO="require").said
+    assert "0, 1 or required" in user.tries("delete", "db", FEDCLOUD_UNDO="require").stderr
 
 
 def test_small_undo_copies_are_still_made_after_large_ones_reach_the_limit(user):
     user.runs("put", "big", "k=-", stdin=b"x" * 30_000)
     (file,) = journals(user)
     file.write_text(file.read_text() + '{"size": 10000000}\n')
-    assert "10 MB" in user.tries("delete", "big").said
+    assert "10 MB" in user.tries("delete", "big").stderr
     user.runs("delete", "db")
     user.runs("undo", "db")
     assert user.stored("db") == DB
@@ -386,7 +390,7 @@ def test_an_unconfirmed_write_without_a_copy_is_not_mistaken_for_an_older_change
     user.runs("put", "db", "k=1")
     with failing(COPY, 503), failing(WRITE, "lost", applied=True):
         user.tries("put", "db", "k=2")
-    assert ("--list" in user.tries("undo", "db", "--force").said, user.stored("db")) == (True, {"k": "2"})
+    assert ("--list" in user.tries("undo", "db", "--force").stderr, user.stored("db")) == (True, {"k": "2"})
 
 
 def test_a_repeated_undo_of_an_unconfirmed_change_goes_back_only_one_step(user):

@@ -61,7 +61,7 @@ def call(quick_user, place):
 
     def run(*arguments, stdin=b""):
         result = quick_user.tries(*arguments, stdin=stdin, **place)
-        assert result.code == 0, result.said
+        assert result.code == 0, result.stderr
         return result.out
 
     return run
@@ -170,8 +170,8 @@ def test_bad_input_changes_nothing_and_is_in_no_message_or_log(user, arguments, 
     result = user.tries("put", "x", *arguments, stdin=stdin)
 
     logs = "".join(file.read_text() for file in user.home.rglob("*.log"))
-    assert (result.code, advice in result.said, result.said.count("\n")) == (code, True, 1), result.said
-    assert ("Tr0ub4dor" in result.said + logs, advice in logs, user.stored("x")) == (False, code == 1, {"old": "value"})
+    assert (result.code, advice in result.stderr, result.stderr.count("\n")) == (code, True, 1), result.stderr
+    assert ("Tr0ub4dor" in result.stderr + logs, advice in logs, user.stored("x")) == (False, code == 1, {"old": "value"})
 
 
 def test_an_output_file_is_replaced_completely_or_not_at_all(user):
@@ -191,7 +191,7 @@ def test_an_output_file_is_replaced_completely_or_not_at_all(user):
 
 def test_a_forgotten_path_gets_a_warning(user):
     result = user.tries("put", "password=Tr0ub4dor", "user=ada")
-    assert (result.code, "is the path" in result.said, "Tr0ub4dor" in result.said) == (0, True, False)
+    assert (result.code, "is the path" in result.stderr, "Tr0ub4dor" in result.stderr) == (0, True, False)
 
 
 def test_delete_warns_if_it_deletes_nothing(user):
@@ -200,7 +200,7 @@ def test_delete_warns_if_it_deletes_nothing(user):
     folder, missing, real = (user.tries("delete", path) for path in ("app", "app/other", "app/db"))
 
     assert [each.code for each in (folder, missing, real)] == [0, 0, 0]
-    assert ("is a folder" in folder.said, "no secret app/other" in missing.said, real.said) == (True, True, "")
+    assert ("is a folder" in folder.stderr, "no secret app/other" in missing.stderr, real.stderr) == (True, True, "")
     assert user.stored("app/db") is None
 
 
@@ -224,7 +224,7 @@ def test_the_recursive_list_prints_legacy_paths_that_get_and_delete_accept(user)
 
     assert user.runs("list", "--recursive").split() == ["a", "a/b/c", "d", older]
     assert user.runs("list", "-r", "a/").split() == ["a/b/c", older]
-    assert (user.runs("get", older, "k"), user.tries("delete", older).said) == ("older", "")
+    assert (user.runs("get", older, "k"), user.tries("delete", older).stderr) == ("older", "")
     assert older not in user.runs("list", "-r")
 
 
@@ -232,7 +232,7 @@ def test_the_recursive_list_prints_legacy_paths_that_get_and_delete_accept(user)
 def test_the_recursive_list_works_without_legacy_folders(tmp_path):
     with running(tmp_path) as service:
         user = User(service, tmp_path, "ada@egi.eu")
-        assert user.tries("list", "-r").said == "Error: No secrets found\n"
+        assert user.tries("list", "-r").stderr == "Error: No secrets found\n"
         user.runs("put", "a/b", "k=v")
         result = user.tries("list", "-r")
-    assert (result.code, result.out, result.said) == (0, b"a/b\n", "")
+    assert (result.code, result.out, result.stderr) == (0, b"a/b\n", "")

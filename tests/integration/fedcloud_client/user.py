@@ -49,12 +49,12 @@ def mytoken_server(response: dict[str, Any]) -> Iterator[str]:
 
 
 @dataclass(frozen=True)
-class Done:
+class CommandResult:
     """The result of a command."""
 
     code: int
     out: bytes
-    said: str
+    stderr: str
 
 
 @dataclass
@@ -74,20 +74,20 @@ class User:
         pipes: dict[str, Any] = dict.fromkeys(("stdin", "stdout", "stderr"), subprocess.PIPE)
         return subprocess.Popen([*COMMAND, "secret", *arguments], cwd=self.home, env=self.variables | variables, **pipes)
 
-    def tries(self, *arguments: str | bytes, stdin: bytes = b"", **variables: str) -> Done:
+    def tries(self, *arguments: str | bytes, stdin: bytes = b"", **variables: str) -> CommandResult:
         """Run `fedcloud secret`, and return the result even if it fails."""
         with self.start(*arguments, **variables) as process:
             out, stderr = process.communicate(stdin, timeout=120)
         assert b"Traceback" not in stderr, stderr.decode()
-        return Done(process.returncode, out, stderr.decode())
+        return CommandResult(process.returncode, out, stderr.decode())
 
     def runs(self, *arguments: str | bytes, stdin: bytes = b"", **variables: str) -> str:
         """Run a command that must succeed, and return its output."""
         result = self.tries(*arguments, stdin=stdin, **variables)
-        assert result.code == 0, result.said
+        assert result.code == 0, result.stderr
         return result.out.decode()
 
-    def logs_in(self, *options: str, entitlements: list[str] | None = None) -> Done:
+    def logs_in(self, *options: str, entitlements: list[str] | None = None) -> CommandResult:
         """Drop the access token, run `login`, and confirm its code."""
         self.variables.pop("OIDC_ACCESS_TOKEN", None)
         with self.start("login", *options) as process:
@@ -96,7 +96,7 @@ class User:
             if "user_code" in stderr:
                 self.service.checkin.confirm(stderr.split()[-1], self.subject, entitlements=entitlements)
             stderr += process.stderr.read().decode()
-            return Done(process.wait(), process.stdout.read(), stderr)
+            return CommandResult(process.wait(), process.stdout.read(), stderr)
 
     def caches_login(self, vo: str = "", entitlements: list[str] | None = None, **changes: object) -> Path:
         """Drop the access token, and cache a login as `login` does, without the wait for its poll. Return its file."""

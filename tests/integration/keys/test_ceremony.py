@@ -42,20 +42,20 @@ def wait_for_challenge(ceremony: Ceremony, server: Server) -> None:
 def test_operators_unseal_in_turns(ceremony: Ceremony) -> None:
     preflight = ceremony.preflight().succeeded()
     assert preflight["initialized"] is False
-    foreseen = ceremony.init(check_mode=True).succeeded()
-    assert (foreseen["changed"], foreseen["bundle"], ceremony.bundle_file.exists()) == (True, "", False)
+    predicted = ceremony.init(check_mode=True).succeeded()
+    assert (predicted["changed"], predicted["bundle"], ceremony.bundle_file.exists()) == (True, "", False)
 
-    made = ceremony.init().succeeded()
-    assert made["changed"]
-    assert made["bundle"] == ceremony.bundle_file.read_text()
-    assert made["root_token"]["state"] == "valid"
+    result = ceremony.init().succeeded()
+    assert result["changed"]
+    assert result["bundle"] == ceremony.bundle_file.read_text()
+    assert result["root_token"]["state"] == "valid"
     assert stat.S_IMODE(ceremony.bundle_file.stat().st_mode) == 0o600
     assert stat.S_IMODE(ceremony.controller.stat().st_mode) == 0o700
     again = ceremony.init().succeeded()
     assert not again["changed"]
 
-    foreseen = ceremony.unseal("alice", check_mode=True).succeeded()
-    assert foreseen["changed"]
+    predicted = ceremony.unseal("alice", check_mode=True).succeeded()
+    assert predicted["changed"]
     alice = ceremony.unseal("alice").succeeded()
     assert alice["changed"]
     assert states(alice["nodes"]) == {"n1": (True, 1), "n2": (False, 2), "n3": (False, 2)}
@@ -124,9 +124,9 @@ def test_a_blocked_node_is_reported_with_the_remedy(ceremony: Ceremony) -> None:
     ceremony.submit_wrong_share(n2)
     with pytest.raises(UnreachableError):
         ceremony.api(n2).submit_share(ceremony.clear_share(1), 1.0)
-    told = ceremony.unseal("alice", "bob", timeout=3.0).succeeded()
-    assert any("n2 responds to sys/health but hangs" in text and "Restart its server" in text for text in told["messages"])
-    assert states(told["nodes"])["n3"] == (True, 0)
+    result = ceremony.unseal("alice", "bob", timeout=3.0).succeeded()
+    assert any("n2 responds to sys/health but hangs" in text and "Restart its server" in text for text in result["messages"])
+    assert states(result["nodes"])["n3"] == (True, 0)
     n2.restart()
     assert states(ceremony.unseal("alice", "bob").succeeded()["nodes"])["n2"] == (True, 0)
 
@@ -194,7 +194,7 @@ def test_a_node_whose_clock_is_ahead_gets_no_share_without_the_option(ceremony: 
     assert refused == Mentions("No share", "to n3.", "an hour ahead of n1 and n2")
     found = [ceremony.api(ceremony.cluster[name]).seal_status() for name in ("n2", "n3")]
     assert [(each.sealed, each.progress) for each in found] == [(False, 0), (True, 0)]
-    assert not any(each["sealed"] for each in ceremony.unseal("alice", "bob", ignore_clocks=True).succeeded()["nodes"])
+    assert not any(node["sealed"] for node in ceremony.unseal("alice", "bob", ignore_clocks=True).succeeded()["nodes"])
 
 
 def assert_next_run_unseals(ceremony: Ceremony, changes: int) -> None:
@@ -207,23 +207,23 @@ def assert_next_run_unseals(ceremony: Ceremony, changes: int) -> None:
 
 
 def test_lost_init_response_is_detected(ceremony: Ceremony) -> None:
-    made = ceremony.init().succeeded()["bundle"]
+    bundle = ceremony.init().succeeded()["bundle"]
     n1 = ceremony.cluster["n1"]
 
     ceremony.bundle_file.unlink()
-    sentence = ceremony.init().refused()
-    assert "n1 is initialised, but neither the controller" in sentence
-    assert "empty its Raft directory" in sentence
+    message = ceremony.init().refused()
+    assert "n1 is initialised, but neither the controller" in message
+    assert "empty its Raft directory" in message
 
-    kept_by_node = ceremony.init(node_bundles={"n1": made}).succeeded()
+    kept_by_node = ceremony.init(node_bundles={"n1": bundle}).succeeded()
     assert kept_by_node["changed"]
-    assert ceremony.bundle_file.read_text() == made
+    assert ceremony.bundle_file.read_text() == bundle
 
     # After an interruption before the renaming, the temporary file is used.
     ceremony.bundle_file.rename(ceremony.controller / ".unseal-bundle.json.abc.new")
     rescued = ceremony.init().succeeded()
     assert "interrupted write" in rescued["messages"][0]
-    assert ceremony.bundle_file.read_text() == made
+    assert ceremony.bundle_file.read_text() == bundle
 
     ceremony.bundle_file.chmod(0o644)
     assert ceremony.init().succeeded()["changed"]
@@ -238,7 +238,7 @@ def test_lost_init_response_is_detected(ceremony: Ceremony) -> None:
     assert "No node is initialised, but there is an unseal bundle" in ceremony.init().refused()
     ceremony.bundle_file.rename(ceremony.controller / "moved-aside.json")
     assert ceremony.init().succeeded()["changed"]
-    assert ceremony.bundle_file.read_text() != made
+    assert ceremony.bundle_file.read_text() != bundle
 
 
 def test_run_terminated_during_initialisation_saves_the_bundle(ceremony: Ceremony) -> None:
@@ -256,8 +256,8 @@ def test_run_terminated_during_initialisation_saves_the_bundle(ceremony: Ceremon
     process.terminate()
     process.communicate()
     assert process.returncode == -signal.SIGTERM
-    made = ceremony.bundle_file.read_text()
-    assert ceremony.init().succeeded()["bundle"] == made
+    bundle = ceremony.bundle_file.read_text()
+    assert ceremony.init().succeeded()["bundle"] == bundle
     assert ceremony.unseal("alice", "bob").succeeded()["active"] == "n1"
 
 
@@ -368,9 +368,9 @@ def test_tls_is_verified_with_the_name_in_the_url(
 ) -> None:
     nodes = ceremony.cluster.arguments
     nodes[0] = {**nodes[0], "url": nodes[0]["url"].replace("n1.bao.test", "other.bao.test")}
-    sentence = ceremony.preflight(nodes=nodes).refused()
-    assert "n1 (https://other.bao.test" in sentence
-    assert "TLS failed (Hostname mismatch" in sentence
+    message = ceremony.preflight(nodes=nodes).refused()
+    assert "n1 (https://other.bao.test" in message
+    assert "TLS failed (Hostname mismatch" in message
 
     (tmp_path / "unrelated").mkdir()
     unrelated = Authority(tmp_path / "unrelated")

@@ -30,10 +30,10 @@ from tests.tls_services import serving
 
 pytestmark = pytest.mark.long
 
-LATE = 1.8  # seconds; retry_join then waits two more
+DELAY = 1.8  # seconds; retry_join then waits two more
 
 
-class Late(http.server.ThreadingHTTPServer):
+class DelayingProxy(http.server.ThreadingHTTPServer):
     """Forwards the requests of retry_join to a server, and delays the responses. `asked` is set during the delay."""
 
     def __init__(self, target: Server) -> None:
@@ -46,7 +46,7 @@ class Late(http.server.ThreadingHTTPServer):
 
 
 class _Delaying(http.server.BaseHTTPRequestHandler):
-    server: Late
+    server: DelayingProxy
 
     def do_PUT(self) -> None:
         trust = ssl.create_default_context(cafile=self.server.target.ca_file)
@@ -58,7 +58,7 @@ class _Delaying(http.server.BaseHTTPRequestHandler):
             content = response.read()
             if response.status == 200 and self.path.endswith("/challenge"):
                 self.server.asked.set()
-                time.sleep(LATE)
+                time.sleep(DELAY)
             self.send_response(response.status)
             self.send_header("Content-Length", str(len(content)))
             self.end_headers()
@@ -73,7 +73,7 @@ class _Delaying(http.server.BaseHTTPRequestHandler):
 def before_the_last_share(ceremony: Ceremony) -> Iterator[None]:
     """n1 is active, n2 has Alice's share, and the response to its retry_join is delayed."""
     n1, n2 = ceremony.cluster["n1"], ceremony.cluster["n2"]
-    with serving(Late(n1)) as late:
+    with serving(DelayingProxy(n1)) as late:
         file = n2.directory / "server.hcl"
         file.write_text(file.read_text().replace(f"https://{LOOPBACK}:{n1.port}", f"http://{LOOPBACK}:{late.server_port}"))
         ceremony.cluster.start()

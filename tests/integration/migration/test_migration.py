@@ -32,8 +32,8 @@ def declaration(old):
 
 
 def target_of(old, product=products.OPENBAO):
-    given = {"declared": declaration(old), "policy_dir": str(POLICIES), "ca_file": "none"}
-    objects = run_plugin("configure", validate_only=True, **given)["objects"]
+    options = {"declared": declaration(old), "policy_dir": str(POLICIES), "ca_file": "none"}
+    objects = run_plugin("configure", validate_only=True, **options)["objects"]
     return Target(product, "2.7.2", objects, ["*@egi.eu"], ["cli"], ISSUER)
 
 
@@ -56,8 +56,8 @@ def snapshot(holder):
 @pytest.fixture(scope="module", params=["openbao", "vault"])
 def new(request, *, old, holder, people, authority, tmp_path_factory):
     target = target_of(old, products.product_named(request.param))
-    with moved(old, holder, target, tmp_path_factory.mktemp("new"), people=people, authority=authority) as made:
-        yield made
+    with moved(old, holder, target, tmp_path_factory.mktemp("new"), people=people, authority=authority) as migrated:
+        yield migrated
 
 
 def test_the_survey_changes_nothing_and_needs_no_permission_to_read_a_secret(old, snapshot):
@@ -106,14 +106,14 @@ def test_a_token_with_missing_permissions_is_reported(old):
 def test_wrong_keys_are_detected_before_the_cutover(old, snapshot):
     holder = Holder(server_binary(), snapshot)
 
-    answers = [
+    responses = [
         holder.answer({"do": "key", "key": key}) for key in (old.keys[0], old.keys[0], "Unseal Key 2: x", old.keys[1])
     ]
     wrong = holder.answer({"do": "key", "key": "5a" * 32 + "00"})
 
-    assert [each["given"] for each in answers] == [1, 1, 1, 2]
-    assert "given already" in answers[1]["problem"]
-    assert "not an unseal key" in answers[2]["problem"]
+    assert [response["given"] for response in responses] == [1, 1, 1, 2]
+    assert "given already" in responses[1]["problem"]
+    assert "not an unseal key" in responses[2]["problem"]
     assert (wrong["given"], "do not open the snapshot" in wrong["problem"]) == (0, True)
     assert "Only 0 of 3" in holder.answer({"do": "survey"})["problem"]
 
@@ -150,7 +150,9 @@ def test_old_root_tokens_are_revoked_but_not_their_children(old, new):
         assert refused(client(new.cluster, old.tokens[name]), "GET", "auth/token/lookup-self")
     assert client(new.cluster, old.tokens["job"]).read("team/data/dns")
     accessors = new.root.names("auth/token/accessors")
-    policies = [new.root.write("auth/token/lookup-accessor", {"accessor": each})["data"]["policies"] for each in accessors]
+    policies = [
+        new.root.write("auth/token/lookup-accessor", {"accessor": accessor})["data"]["policies"] for accessor in accessors
+    ]
     assert policies.count(["root"]) == 1
 
 
@@ -239,10 +241,10 @@ def test_the_survey_reports_an_old_host_that_is_down_with_a_remedy(old, monkeypa
     monkeypatch.setenv("OLD_VAULT_TOKEN", old.tokens["reader"])
     (up,) = old.cluster.arguments
     nodes = [up, up | {"name": "off", "url": f"https://localhost:{free_ports(1)[0]}"}]
-    given = {"nodes": nodes, "ca_file": str(old.cluster.ca_file), "target": {"version": "2.7.2", "objects": {}}}
+    options = {"nodes": nodes, "ca_file": str(old.cluster.ca_file), "target": {"version": "2.7.2", "objects": {}}}
 
     found, left_out, serving, misspelt = (
-        run_plugin("survey_old_service", members=["old", "off"], down=down, **given)
+        run_plugin("survey_old_service", members=["old", "off"], down=down, **options)
         for down in ([], ["off"], ["old"], ["of"])
     )
 

@@ -32,7 +32,7 @@ from tests.integration.plugins import REPOSITORY
 from tests.integration.programs.users_path_job import job_settings, status_of
 from tests.integration.servers import Authority, wait_for
 from tests.integration.test_access import CALLBACK, Service, running
-from tests.integration.test_monitoring import counted
+from tests.integration.test_monitoring import mtail_counters
 from tests.tls_services import context_of
 
 pytestmark = pytest.mark.long
@@ -415,4 +415,4 @@ def test_only_the_login_probe_is_excluded_from_failed_logins(tmp_path: Path, met
     request = {"operation": "update", "path": f"auth/{method}/login", "remote_address": source}
     entry = json.dumps({"type": "response", "request": request, "error": "refused"}, separators=(",", ":"))
     (tmp_path / "audit.log").write_text(f"{entry}\n")
-    assert ("secrets_logins_failed_total", "", count) in counted(tmp_path / "audit.log")
+    assert ("secrets_logins_failed_total", "", count) in mtail_counters(tmp_path / "audit.log")

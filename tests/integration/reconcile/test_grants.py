@@ -8,7 +8,7 @@ import pytest
 
 from ansible_collections.egi.secrets.plugins.module_utils.errors import RefusedError
 from tests.integration.test_access import VO, Service, play, service
-from tests.integration.users.test_people import compared
+from tests.integration.users.test_people import drift_check
 
 __all__ = ["service"]
 pytestmark = pytest.mark.long
@@ -121,11 +121,11 @@ def root(service):
 def test_an_undeclared_permission_is_found_and_can_be_removed(service, root, way):
     grant, fragment = WAYS[way]
     grant(service, root)
-    (found,) = compared(service)["grants"]
+    (found,) = drift_check(service)["grants"]
     assert fragment in found
-    assert compared(service, accepted_grants=[found.split()[0]])["grants"] == []
+    assert drift_check(service, accepted_grants=[found.split()[0]])["grants"] == []
     follow_advice(service.server.client(service.persona("configurator")), found)
-    assert compared(service)["grants"] == []
+    assert drift_check(service)["grants"] == []
 
 
 @pytest.mark.parametrize("others", [[], ["of-another-service"]])
@@ -140,7 +140,7 @@ def test_the_advice_for_an_entity_removes_only_the_policy(service, root, others)
     root.write(entity, {"policies": [WRITE, *others]})
     configurator = service.server.client(service.persona("configurator"))
 
-    (found,) = compared(service)["grants"]
+    (found,) = drift_check(service)["grants"]
     follow_advice(root if "with a root token" in found else configurator, found)
 
     assert root.read(entity)["policies"] == others
@@ -163,7 +163,7 @@ def test_permissions_on_unmanaged_mounts_are_not_drift(service, root):
         'path "secrets-of-others/*" { capabilities = ["read"] }\npath "auth/token/renew-self" { capabilities = ["update"] }'
     )
     written(*GROUP, theirs)(service, root)
-    found = compared(service)
+    found = drift_check(service)
     assert (found["grants"], found["foreign"]) == ([], ["group:extra", "policy:extra"])
 
 
@@ -172,6 +172,6 @@ def test_the_playbook_fails_for_a_policy_of_an_entity(service, root):
     try:
         result = play(service, "egi.secrets.operate.show_drift")
         assert (result.returncode, WRITE in result.stdout, "as in the inventory" in result.stdout) == (2, True, False)
-        assert "not compared" in compared(service, most_entities=1)["not_compared"][0]
+        assert "not compared" in drift_check(service, most_entities=1)["not_compared"][0]
     finally:
         root.delete(f"identity/entity/id/{entity_of(service, service.login('dan'))}")

@@ -28,7 +28,7 @@ CLIENT = "secrets-cli"
 
 
 @dataclass
-class Other:
+class OtherProviderService:
     """A service with another provider."""
 
     name: str
@@ -63,7 +63,7 @@ def other(request, tmp_path_factory):
     cluster = Cluster(directory, ["one"], authority)
     with checkin(authority, *free_ports(1)) as provider:
         try:
-            service = Other(request.param, Configured.start(cluster, REPOSITORY / "files/policies"), {})
+            service = OtherProviderService(request.param, Configured.start(cluster, REPOSITORY / "files/policies"), {})
             service.server.provider = provider
             service.variables = {
                 "vault_config_client_ids": [CLIENT],

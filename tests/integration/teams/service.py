@@ -118,9 +118,9 @@ class Teams:
         return subprocess.CompletedProcess(command, process.returncode, *output)
 
     def ok(self, token: str, command: str, cwd: Path | None = None, **variables: str) -> str:
-        done = self.run(token, command, cwd, **variables)
-        assert done.returncode == 0, done.stderr
-        return done.stdout
+        result = self.run(token, command, cwd, **variables)
+        assert result.returncode == 0, result.stderr
+        return result.stdout
 
     def program(self, directory: Path, role: str, **settings: Any) -> list[str]:
         """Install the program of hosts and nodes with the login of an AppRole. Return its first arguments."""
@@ -138,15 +138,15 @@ class Watch:
     """The job that monitors team secrets on a node. It reads the audit log from now on."""
 
     def __init__(self, teams: Teams, directory: Path) -> None:
-        self.directory, known = directory, declaration.read(TEAMS)
+        self.directory, declared_teams = directory, declaration.read(TEAMS)
         self.arguments = teams.program(
             directory,
             "team-watch",
             audit_file=str(teams.audit_file),
             metrics_file=str(directory / "teams.prom"),
             teams=["infra", "infra2"],
-            rights=objects.rights(known),
-            open_folders=objects.open_folders(known),
+            rights=objects.rights(declared_teams),
+            open_folders=objects.open_folders(declared_teams),
             root_passwords=["infra/root/web1"],
             remind_days=14,
         )
@@ -157,9 +157,9 @@ class Watch:
         return subprocess.run(command, env={"PYTHONPATH": str(PLUGINS)}, capture_output=True, text=True, check=False)
 
     def problems(self, alert: str = "") -> list[str]:
-        done = self.run()
-        assert done.returncode == 0, done.stderr
-        return [each["what"] for each in self.report["problems"] if each["alert"] == alert]
+        result = self.run()
+        assert result.returncode == 0, result.stderr
+        return [problem["what"] for problem in self.report["problems"] if problem["alert"] == alert]
 
     @property
     def report(self) -> dict[str, Any]:
@@ -169,12 +169,12 @@ class Watch:
 def accessors(asking: subprocess.Popen[str]) -> str:
     """Return the accessors that a waiting command has printed."""
     assert asking.stderr
-    said = ""
+    output = ""
     for line in asking.stderr:
-        said += line
+        output += line
         if found := re.match(r"  team-secrets approve (.+)", line):
             return found[1]
-    raise AssertionError(said)
+    raise AssertionError(output)
 
 
 @contextmanager

@@ -16,14 +16,14 @@ from tests.integration.servers import Authority, Cluster
 from tests.integration.status.test_ask_audit import answer_to
 from tests.integration.teams.service import INFRA, INFRA2, JOB, TEAMS, Watch, accessors, members
 from tests.integration.test_access import play
-from tests.integration.test_monitoring import counted
+from tests.integration.test_monitoring import mtail_counters
 from tests.messages import Mentions
 from tests.system_programs import need
 
 pytestmark = pytest.mark.long
 
 MASTER, VALUE = "teams/data/infra/master/cloud", "the master password"
-RIGHTS = "SecretsTeamRightsChanged"
+PERMISSIONS_ALERT = "SecretsTeamRightsChanged"
 
 
 @pytest.fixture(autouse=True)
@@ -112,9 +112,9 @@ def test_an_approved_read_causes_no_alert(teams, tmp_path):
     assert VALUE in asking.communicate(timeout=30)[0]
     teams.apply()
     (tmp_path / "audit.log").write_bytes(teams.audit_file.read_bytes()[start:])
-    assert [name for name, _, value in counted(tmp_path / "audit.log") if value] == []
+    assert [name for name, _, value in mtail_counters(tmp_path / "audit.log") if value] == []
     assert "Nothing was found" in answer_to(tmp_path, tokens=True, since="2020-01-01", before="2100-01-01")[0]
-    assert watch.problems(RIGHTS) == []
+    assert watch.problems(PERMISSIONS_ALERT) == []
 
 
 def test_a_policy_that_bypasses_an_approval_is_found_and_its_use_reported(teams, tmp_path):
@@ -131,7 +131,7 @@ def test_a_policy_that_bypasses_an_approval_is_found_and_its_use_reported(teams,
         teams.apply()
     assert "The policy personal can bypass an approval" in found
     assert (drift.returncode, "can bypass an approval" in drift.stdout) == (2, True), drift.stdout + drift.stderr
-    (alert,) = watch.problems(RIGHTS)
+    (alert,) = watch.problems(PERMISSIONS_ALERT)
     assert alert == Mentions("jwt-ada@egi.eu", "protected secret", "policy personal")
 
 
@@ -144,12 +144,12 @@ def test_a_policy_change_is_reported_even_if_made_under_the_lock_and_reverted(te
     assert teams.member("ben").read(MASTER)["data"] == {"password": VALUE}
     configurator.write(f"sys/policies/acl/{name}", {"policy": before})
     teams.root.delete("operations/metadata/lock/run")
-    (alert,) = watch.problems(RIGHTS)
+    (alert,) = watch.problems(PERMISSIONS_ALERT)
     assert (f"jwt-{OPERATOR} changed the policies" in alert, f"sys/policies/acl/{name.lower()}" in alert.lower()) == (
         True,
         True,
     )
-    assert f'secrets_team_problem{{alert="{RIGHTS}",what="{alert}"}} 1\n' in (tmp_path / "teams.prom").read_text()
+    assert f'secrets_team_problem{{alert="{PERMISSIONS_ALERT}",what="{alert}"}} 1\n' in (tmp_path / "teams.prom").read_text()
 
 
 def test_an_undeclared_role_that_can_request_approvals_is_found_and_its_use_reported(teams, tmp_path):
@@ -161,7 +161,7 @@ def test_an_undeclared_role_that_can_request_approvals_is_found_and_its_use_repo
     finally:
         configurator.delete("auth/approle/role/second")
     assert "gives the policy team.infra.master.read" in compared["grants"][0]
-    assert "is not logged in as a team member" in watch.problems(RIGHTS)[0]
+    assert "is not logged in as a team member" in watch.problems(PERMISSIONS_ALERT)[0]
 
 
 def test_a_policy_added_to_a_group_by_id_is_reported_when_it_is_used(teams, tmp_path):
@@ -170,7 +170,7 @@ def test_a_policy_added_to_a_group_by_id_is_reported_when_it_is_used(teams, tmp_
     configurator.write(f"identity/group/id/{group['id']}", {"policies": [*group["policies"], "team.infra.master.read"]})
     try:
         ask(teams.member("dan"))
-        (alert,) = watch.problems(RIGHTS)
+        (alert,) = watch.problems(PERMISSIONS_ALERT)
     finally:
         teams.apply()
     assert "team-dan@egi.eu has the policy team.infra.master.read," in alert
@@ -180,7 +180,10 @@ def test_changes_are_reported_also_when_the_watch_has_lost_its_login(teams, tmp_
     watch = Watch(teams, tmp_path)
     teams.root.delete("auth/approle/role/team-watch")
     try:
-        assert (watch.run().returncode, [problem["alert"] for problem in watch.report["problems"]]) == (1, [RIGHTS])
+        assert (watch.run().returncode, [problem["alert"] for problem in watch.report["problems"]]) == (
+            1,
+            [PERMISSIONS_ALERT],
+        )
     finally:
         teams.apply()
 

@@ -18,7 +18,7 @@ pytestmark = pytest.mark.long
 
 SIGN = "team-gpg -u team:infra/releases"
 GIT = "git -c user.name=Job -c user.email=job@example.org -c gpg.program=team-gpg -c user.signingkey=team:infra/releases"
-NOTED = "--owner ada --rotate-by 2099-01-01"
+METADATA_OPTIONS = "--owner ada --rotate-by 2099-01-01"
 
 
 @pytest.fixture
@@ -205,7 +205,7 @@ def store(keyring, tmp_path):
             file = tmp_path / "store" / f"{name}.gpg"
             file.parent.mkdir(exist_ok=True)
             file.write_bytes(keyring.gpg("--encrypt", "--recipient", recipient, stdin=content))
-        return f"GNUPGHOME={keyring.path} team-secrets import-pass {tmp_path}/store teams/infra/{folder} {NOTED}"
+        return f"GNUPGHOME={keyring.path} team-secrets import-pass {tmp_path}/store teams/infra/{folder} {METADATA_OPTIONS}"
 
     return write
 

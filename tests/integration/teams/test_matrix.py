@@ -9,8 +9,8 @@ from shared.matrix import read_matrix
 from tests.integration.configured import OPERATOR
 from tests.integration.plugins import REPOSITORY
 from tests.integration.teams.service import INFRA, INFRA2, TEAMS
+from tests.integration.test_access import CAPABILITY_LETTERS, PEOPLE, SUBJECTS
 from tests.integration.test_access import MATRIX as CORE
-from tests.integration.test_access import PEOPLE, SUBJECTS, WORDS
 
 pytestmark = pytest.mark.long
 
@@ -30,7 +30,9 @@ def differences(teams, token, rows, persona):
     wrong = []
     for row in rows:
         here, listed = capabilities[row.place(SUBJECTS)], capabilities[row.list_place(SUBJECTS)]
-        has = {WORDS[one] for one in here if one in WORDS and one != "list"} | ({"l"} if "list" in listed else set())
+        has = {CAPABILITY_LETTERS[one] for one in here if one in CAPABILITY_LETTERS and one != "list"} | (
+            {"l"} if "list" in listed else set()
+        )
         if has & set(row.tries) != set(row.told(persona)):
             wrong.append(f"{row.what} ({row.path}): {row.may(persona) or 'nothing'}, and the server says {here} {listed}")
     return wrong

@@ -12,7 +12,7 @@ __all__ = ["opened_backup", "sites"]
 pytestmark = pytest.mark.long
 
 DATA, METADATA = "teams/data/infra/master/lost", "teams/metadata/infra/master/lost"
-NOTED = {"owner": "ada", "rotate_by": "2099-01-01"}
+CUSTOM_METADATA = {"owner": "ada", "rotate_by": "2099-01-01"}
 
 
 @pytest.fixture
@@ -28,7 +28,7 @@ def test_secrets_of_a_team_are_restored_with_owner_and_date(teams, service, open
     ada = teams.member("ada")
     for name in ("a", "deep/b", "newer", "deleted"):
         ada.write(f"{DATA}/{name}", {"data": {"data": {"password": name}, "port": 22}})
-        ada.write(f"{METADATA}/{name}", {"custom_metadata": NOTED})
+        ada.write(f"{METADATA}/{name}", {"custom_metadata": CUSTOM_METADATA})
     ada.write(f"{DATA}-beside", {"data": {"password": "beside"}})
     ada.delete(f"{DATA}/deleted")
     ask = opened_backup(lost_secrets.folder_of(f"teams/infra/master/lost{folder}"))
@@ -41,7 +41,7 @@ def test_secrets_of_a_team_are_restored_with_owner_and_date(teams, service, open
     names = [[path.removeprefix("teams/infra/master/lost/") for path in state[each]] for each in ("written", "kept")]
     assert (names, state["not_restored"]) == ([written, kept], {})
     back = teams.root.read(f"{DATA}/a")
-    assert (back["data"], back["metadata"]["custom_metadata"]) == ({"data": {"password": "a"}, "port": 22}, NOTED)
+    assert (back["data"], back["metadata"]["custom_metadata"]) == ({"data": {"password": "a"}, "port": 22}, CUSTOM_METADATA)
     assert (teams.root.read(f"{DATA}/newer")["data"], teams.root.read(f"{DATA}-beside")) == (
         {"password": "changed since"},
         None,

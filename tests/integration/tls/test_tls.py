@@ -100,7 +100,7 @@ def node(tmp_path: Path, authority: Authority) -> Iterator[Node]:
         cluster.stop()
 
 
-def both(directory: Path, *files: Path) -> Path:
+def ca_bundle(directory: Path, *files: Path) -> Path:
     bundle = directory / "both.crt"
     bundle.write_text("".join(file.read_text() for file in files))
     return bundle
@@ -118,7 +118,7 @@ def test_reload_changes_the_certificate_of_all_listeners(node: Node, authority: 
     assert [listener["status"] for listener in before["listeners"]] == [200, 200]
 
     node.write(*authority.issue(node.server.fqdn, GENERIC))
-    node.write_certificate(both(tmp_path, node.certificate, authority.ca_file))
+    node.write_certificate(ca_bundle(tmp_path, node.certificate, authority.ca_file))
     late = node.check(authority.ca_file, wanted={"n1": node.sha256})
     assert len(late["problems"]) == 2
     assert before["listeners"][0]["certificate"]["serial"] in late["problems"][0]
@@ -175,7 +175,7 @@ def test_interrupted_rollback_of_an_unusable_key(node: Node, authority: Authorit
 def test_the_cas_of_the_served_certificate_are_found(
     node: Node, authority: Authority, new: Authority, tmp_path: Path
 ) -> None:
-    bundle = both(tmp_path, authority.ca_file, new.ca_file)
+    bundle = ca_bundle(tmp_path, authority.ca_file, new.ca_file)
     old_root, new_root = certificates.fingerprints(bundle.read_text())
     assert node.state(bundle).authorities == (old_root,)
 

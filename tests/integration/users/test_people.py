@@ -22,7 +22,7 @@ SHARED = f"secrets/vos/{VO}/shared"
 pytestmark = pytest.mark.long
 
 
-class Person:
+class User:
     """A new user with one secret."""
 
     def __init__(self, service: Service, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -59,8 +59,8 @@ class Person:
 
     def wrap(self, token: str, path: str) -> str:
         client = self.service.server.client(token)._transport
-        answer = client.request("GET", f"/v1/{path}", {"X-Vault-Token": token, "X-Vault-Wrap-TTL": "10m"})
-        return answer.json()["wrap_info"]["token"]
+        response = client.request("GET", f"/v1/{path}", {"X-Vault-Token": token, "X-Vault-Wrap-TTL": "10m"})
+        return response.json()["wrap_info"]["token"]
 
     def change(self, state: str, **options):
         return run(self.service, "person", **{"person": self.subject, "state": state, "subjects": ["*@egi.eu"], **options})
@@ -75,12 +75,12 @@ def run(service: Service, name: str, **options):
     return run_plugin(name, nodes=cluster.arguments, ca_file=str(cluster.ca_file), jwt=jwt, **people, **options)
 
 
-def compared(service: Service, **options):
+def drift_check(service: Service, **options):
     login = {"jwt": service.checkin.token(OPERATOR), "login_role": "operator"}
     return service.server.run(service.declared, check_mode=True, find_grants=True, **login, **options).succeeded()
 
 
-def opens(service: Service, wrapping_token: str) -> bool:
+def can_unwrap(service: Service, wrapping_token: str) -> bool:
     try:
         return bool(service.server.client(wrapping_token).write("sys/wrapping/unwrap", {}))
     except RefusedError:
@@ -89,9 +89,9 @@ def opens(service: Service, wrapping_token: str) -> bool:
 
 @pytest.fixture
 def person(service, monkeypatch):
-    made = Person(service, monkeypatch)
-    yield made
-    made.change("unblocked")
+    user = User(service, monkeypatch)
+    yield user
+    user.change("unblocked")
 
 
 def test_a_block_covers_every_auth_method_including_unused_ones(person):
@@ -113,14 +113,14 @@ def test_unblocking_does_not_revive_tokens_and_keeps_the_secrets(person, service
 
 
 def test_other_users_are_not_affected(person, service, monkeypatch):
-    other = Person(service, monkeypatch)
+    other = User(service, monkeypatch)
     tokens = other.use("jwt", "oidc")
     wrapped = other.wrap(tokens[0], other.secret)
     person.use("jwt")
     person.change("removed", all_wrapped=True).succeeded()
     person.change("blocked", all_wrapped=True).succeeded()
     assert all(map(other.works, tokens))
-    assert opens(service, wrapped)
+    assert can_unwrap(service, wrapped)
 
 
 def test_wrapped_responses_are_revoked_or_listed(person, service):
@@ -128,17 +128,17 @@ def test_wrapped_responses_are_revoked_or_listed(person, service):
     service.server.client(token).write(SHARED, {"a": "b"})
     own, shared = person.wrap(token, person.secret), person.wrap(token, SHARED)
     report = person.change("blocked").succeeded()
-    assert not opens(service, own)
+    assert not can_unwrap(service, own)
     assert [each["path"] for each in report["still_open"]] == [SHARED]
     assert person.change("blocked", all_wrapped=True)["still_open"] == []
-    assert not opens(service, shared)
+    assert not can_unwrap(service, shared)
 
 
 def test_the_status_lists_a_block_and_reports_no_undeclared_permission(person, service):
     person.use("jwt")
     person.change("blocked", why="stolen laptop").succeeded()
     for most in (0, 1):
-        found = compared(service, most_entities=most)
+        found = drift_check(service, most_entities=most)
         assert [(each["subject"], each["by"], each["why"]) for each in found["blocked"]] == [
             (person.subject, "alice", "stolen laptop")
         ]
@@ -149,7 +149,7 @@ def test_a_block_by_the_commands_of_an_earlier_release_is_completed_or_ended(per
     tokens, root = person.use("jwt"), service.server.client()
     entity = service.server.client(tokens[0]).read("auth/token/lookup-self")["entity_id"]
     root.write(f"identity/entity/id/{entity}", {"disabled": True})
-    assert "can still log in through auth/oidc" in compared(service)["open_blocks"][0]
+    assert "can still log in through auth/oidc" in drift_check(service)["open_blocks"][0]
     person.change("unblocked").succeeded()
     assert list(filter(person.works, tokens)) == []
     assert "jwt" in person.open_logins()
@@ -158,7 +158,7 @@ def test_a_block_by_the_commands_of_an_earlier_release_is_completed_or_ended(per
 def test_an_interrupted_block_grants_no_access_and_the_next_run_completes_it(service, monkeypatch):
     request = Server.request
     for allowed in range(40):
-        person, written = Person(service, monkeypatch), []
+        person, written = User(service, monkeypatch), []
         tokens = person.use("jwt", "oidc")
 
         def dying(self, method, path, *arguments, written=written, allowed=allowed, **options):
@@ -171,8 +171,8 @@ def test_an_interrupted_block_grants_no_access_and_the_next_run_completes_it(ser
         with monkeypatch.context() as patched:
             patched.setattr(Server, "request", dying)
             killed = person.change("blocked").failed
-        if killed and any(map(person.works, tokens)) and compared(service)["blocked"]:
-            assert compared(service)["open_blocks"], f"after {allowed} writes, the status calls it blocked"
+        if killed and any(map(person.works, tokens)) and drift_check(service)["blocked"]:
+            assert drift_check(service)["open_blocks"], f"after {allowed} writes, the status calls it blocked"
         person.change("blocked").succeeded()
         assert (person.open_logins(), list(filter(person.works, tokens))) == ([], []), f"after {allowed} writes"
         person.change("unblocked").succeeded()
@@ -180,7 +180,7 @@ def test_an_interrupted_block_grants_no_access_and_the_next_run_completes_it(ser
         if not killed:
             break
     assert 6 < allowed < 39
-    assert compared(service)["foreign"] == []
+    assert drift_check(service)["foreign"] == []
 
 
 def test_a_user_is_found_by_what_ask_audit_prints(person, service):
@@ -192,7 +192,7 @@ def test_a_user_is_found_by_what_ask_audit_prints(person, service):
 
 
 @pytest.mark.parametrize(
-    ("state", "name", "words"),
+    ("state", "name", "expected"),
     [
         ("blocked", "", "No user is given"),
         ("blocked", "alice", "your own account"),
@@ -203,8 +203,8 @@ def test_a_user_is_found_by_what_ask_audit_prints(person, service):
         ("removed", 'a" {} path "secrets/x@egi.eu', "not a subject"),
     ],
 )
-def test_invalid_requests_are_refused(service, state, name, words):
-    assert words in run(service, "person", person=name, state=state, subjects=["*@egi.eu"]).refused()
+def test_invalid_requests_are_refused(service, state, name, expected):
+    assert expected in run(service, "person", person=name, state=state, subjects=["*@egi.eu"]).refused()
 
 
 def test_a_subject_that_nobody_has_used_is_blocked_with_a_warning(person):
@@ -259,7 +259,7 @@ def test_the_largest_folders_are_named(person, service):
     assert (second["folder"], round(second["size"], -5)) == ("lockers and wrapped answers", 900_000)
     assert "3.0 MB" in report["screen"][2]
     person.change("removed").succeeded()
-    assert sum(each["size"] for each in run(service, "usage")["folders"]) < 900_000
+    assert sum(folder["size"] for folder in run(service, "usage")["folders"]) < 900_000
 
 
 def test_check_mode_says_changed_only_if_a_block_would_begin_or_end(person):
@@ -282,11 +282,11 @@ def test_the_playbooks_for_managing_users_work(person, service, monkeypatch):
     monkeypatch.setenv("LAB_HOSTS", "vault")  # without the Dynamic DNS for users
     monkeypatch.setenv("ANSIBLE_SSH_EXECUTABLE", "false")  # a block needs no SSH
     tokens = person.use("jwt")
-    for playbook, words in (("block_user", "is blocked"), ("unblock_user", "can log in again")):
-        done = play(service, f"egi.secrets.operate.{playbook}", "-e", f"person={person.subject}")
-        assert (done.returncode, words in done.stdout) == (0, True), done.stdout + done.stderr
-        assert len(done.stdout.splitlines()) < 20
-        assert ("no verified backup has it yet" in done.stdout) == (playbook == "block_user")
+    for playbook, fragment in (("block_user", "is blocked"), ("unblock_user", "can log in again")):
+        result = play(service, f"egi.secrets.operate.{playbook}", "-e", f"person={person.subject}")
+        assert (result.returncode, fragment in result.stdout) == (0, True), result.stdout + result.stderr
+        assert len(result.stdout.splitlines()) < 20
+        assert ("no verified backup has it yet" in result.stdout) == (playbook == "block_user")
     assert list(filter(person.works, tokens)) == []
 
 
@@ -294,8 +294,8 @@ def test_a_block_with_new_backup_false_attempts_no_backup(person, service, monke
     monkeypatch.setenv("LAB_HOSTS", "vault")
     monkeypatch.setenv("ANSIBLE_SSH_EXECUTABLE", "false")  # so an attempt would end with a warning
     tokens = person.use("jwt")
-    done = play(service, "egi.secrets.operate.block_user", "-e", f"person={person.subject}", "-e", "new_backup=false")
-    assert (done.returncode, "no verified backup has it yet" in done.stdout) == (0, False), done.stdout + done.stderr
+    result = play(service, "egi.secrets.operate.block_user", "-e", f"person={person.subject}", "-e", "new_backup=false")
+    assert (result.returncode, "no verified backup has it yet" in result.stdout) == (0, False), result.stdout + result.stderr
     assert list(filter(person.works, tokens)) == []
 
 
@@ -307,9 +307,9 @@ def test_a_broken_token_entry_of_another_user_is_reported_and_stops_nothing(pers
         person.wrap(other, large)
     wrapped = person.wrap(person.use("jwt")[0], person.secret)
 
-    said = " ".join(person.change(state).succeeded()["messages"])
+    output = " ".join(person.change(state).succeeded()["messages"])
 
-    assert "token entries that the server cannot read were skipped" in said
+    assert "token entries that the server cannot read were skipped" in output
     with pytest.raises(RefusedError):
         service.server.client(wrapped).write("sys/wrapping/unwrap", {})
 

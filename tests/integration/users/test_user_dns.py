@@ -31,7 +31,7 @@ pytestmark = pytest.mark.long
 
 FILES = REPOSITORY / "roles/user_dns/files"
 NAME, DOMAIN = "names.test", "vm.test"
-DOORS = ["token", "token and host", "certificate", "secret", "DNS-01", "session", "sign-in", "record"]
+ACCESS_METHODS = ["token", "token and host", "certificate", "secret", "DNS-01", "session", "sign-in", "record"]
 
 
 class Dns:
@@ -146,7 +146,7 @@ class User:
         back = self.dns.service.checkin.authorize(begun.headers["Location"], self.subject)
         return self.dns.ask(f"/complete/egi-checkin/?{back}", cookies=begun.cookies.get_dict()).cookies.get_dict()
 
-    def open_doors(self):
+    def working_access_methods(self):
         dns, basic = self.dns, (self.fqdn, self.secret)
         challenge = {"fqdn": f"_acme-challenge.{self.fqdn}.", "value": "v" * 43}
         found = {
@@ -159,7 +159,7 @@ class User:
             "session": self.fqdn in dns.ask("/", cookies=self.session).text,
             "sign-in": self.fqdn in dns.ask("/", cookies=self.sign_in()).text,
         }
-        return [door for door in DOORS if found[door]]
+        return [door for door in ACCESS_METHODS if found[door]]
 
     def change_in_cluster(self, state):
         return run(self.dns.service, "person", person=self.subject, state=state).succeeded()
@@ -190,22 +190,22 @@ def user(dns):
 
 def test_a_block_removes_all_access_and_unblocking_restores_no_credentials(dns, user):
     other = User(dns)
-    assert user.open_doors() == DOORS
+    assert user.working_access_methods() == ACCESS_METHODS
 
     dns.play("block_user", user.option)
-    assert (user.open_doors(), other.open_doors()) == ([], DOORS)
+    assert (user.working_access_methods(), other.working_access_methods()) == ([], ACCESS_METHODS)
 
     dns.play("unblock_user", user.option)
-    assert user.open_doors() == ["token", "token and host", "certificate", "sign-in"]
+    assert user.working_access_methods() == ["token", "token and host", "certificate", "sign-in"]
     user.secret = user.ask(f"/nic/generate_secret?fqdn={user.fqdn}").json()["secret"]
-    assert "secret" in user.open_doors()
+    assert "secret" in user.working_access_methods()
 
 
 def test_an_interrupted_block_in_other_letter_case_still_revokes_credentials(dns, user):
     dns.call("block", user.subject.upper())
-    assert user.open_doors() == ["record"]
+    assert user.working_access_methods() == ["record"]
     dns.call("unblock", user.subject)
-    assert {"secret", "DNS-01", "session"} & set(user.open_doors()) == set()
+    assert {"secret", "DNS-01", "session"} & set(user.working_access_methods()) == set()
 
 
 def test_an_unreachable_host_fails_the_run_and_the_cluster_has_the_block(dns, user):
@@ -234,10 +234,10 @@ def test_dynamic_dns_is_not_mentioned_without_its_group(dns, user):
 def test_check_mode_changes_nothing_and_predicts_the_result(dns, user):
     assert "changed=1" not in dns.play("unblock_user", user.option, "--check")
     assert dns.play("block_user", user.option, "--check").count("changed=1") == 2
-    assert user.open_doors() == DOORS
+    assert user.working_access_methods() == ACCESS_METHODS
     dns.call("block", user.subject)
     assert "would be unblocked in the Dynamic DNS" in dns.play("unblock_user", user.option, "--check")
-    assert "token" not in user.open_doors()
+    assert "token" not in user.working_access_methods()
 
 
 def test_a_dump_from_before_the_block_unblocks_nobody(dns, user):
@@ -245,9 +245,9 @@ def test_a_dump_from_before_the_block_unblocks_nobody(dns, user):
     dns.play("block_user", user.option)
     (dns.home / "database").write_bytes(dump)
     (dns.state / "restored").touch()
-    assert user.open_doors() == []
+    assert user.working_access_methods() == []
     dns.call("repair")
-    assert user.open_doors() == []
+    assert user.working_access_methods() == []
 
 
 def test_a_new_or_upgraded_host_gets_the_blocks_of_the_cluster_or_a_warning(dns, user):
@@ -262,7 +262,7 @@ def test_a_new_or_upgraded_host_gets_the_blocks_of_the_cluster_or_a_warning(dns,
     assert "WARNING: the blocks of the cluster were not copied" in dns.copy_blocks(login=False)
     assert dns.ask("/status").json()["blocks_copied"] is False
     assert "WARNING" not in dns.copy_blocks()
-    assert (user.open_doors(), by_hand.open_doors()) == ([], [])
+    assert (user.working_access_methods(), by_hand.working_access_methods()) == ([], [])
     assert "WARNING" not in dns.copy_blocks(login=False)
     by_hand.change_in_cluster("unblocked")
 
@@ -270,7 +270,7 @@ def test_a_new_or_upgraded_host_gets_the_blocks_of_the_cluster_or_a_warning(dns,
 def test_a_block_that_the_cluster_has_lost_stays_and_is_named(dns, user):
     dns.call("block", user.subject)
     assert f"{user.subject} is blocked in the Dynamic DNS, but not in the cluster" in dns.copy_blocks()
-    assert user.open_doors() == []
+    assert user.working_access_methods() == []
 
 
 def test_a_block_of_the_inventory_stays_and_is_named(dns, user):
@@ -289,10 +289,10 @@ def test_removing_a_user_keeps_their_block_or_lists_their_active_hosts(dns, user
     ]
     dns.service.login_with(dns.service.checkin.token(user.subject))
     assert f"their secrets work: {user.fqdn}" in dns.play(removal)
-    assert user.open_doors() == DOORS
+    assert user.working_access_methods() == ACCESS_METHODS
     user.change_in_cluster("blocked")
     dns.play(removal)
-    assert user.open_doors() == []
+    assert user.working_access_methods() == []
 
 
 @pytest.mark.parametrize("jump", [365, -365])

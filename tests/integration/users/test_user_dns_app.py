@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from tests.integration.users.test_user_dns import DOORS, User, dns, python, service
+from tests.integration.users.test_user_dns import ACCESS_METHODS, User, dns, python, service
 
 __all__ = ["dns", "python", "service"]
 
@@ -12,11 +12,11 @@ __all__ = ["dns", "python", "service"]
 @pytest.mark.long
 def test_a_user_has_full_access_until_the_command_blocks_them(dns):
     user = User(dns)
-    assert user.open_doors() == DOORS
+    assert user.working_access_methods() == ACCESS_METHODS
 
     dns.call("block", user.subject)
     output = dns.call("repair")
 
-    assert user.open_doors() == []
+    assert user.working_access_methods() == []
     assert f"The records of {user.fqdn} are removed." in output
     assert "written again" not in output

@@ -11,7 +11,7 @@ import pytest
 
 ROOT = Path(__file__).resolve().parents[3]
 # The line of the list → a file, and a change of it that breaks users' programs.
-LOSSES = {
+BREAKING_CHANGES = {
     "role rolling_restart main": ("roles/rolling_restart/tasks/main.yml", "- name:", "# name:"),
     "role vault_cluster gate": ("roles/vault_cluster/tasks/gate.yml", "# Old name", "#"),
     "variable backup_limit": ("roles/backup/meta/argument_specs.yml", "backup_limit:", "backup_size:"),
@@ -38,7 +38,7 @@ def report(tmp_path_factory):
     for folder in ("docs", "files", "meta", "playbooks", "plugins", "roles"):
         shutil.copytree(ROOT / folder, copy / folder, symlinks=True, ignore=shutil.ignore_patterns("__pycache__", "img"))
     shutil.copy(ROOT / "Makefile", copy)
-    for file, old, new in LOSSES.values():
+    for file, old, new in BREAKING_CHANGES.values():
         (copy / file).write_text((copy / file).read_text().replace(old, new))
     command = [sys.executable, ROOT / ".ci/interface.py", "--root", copy]
     result = subprocess.run(command, capture_output=True, text=True, check=False)
@@ -47,7 +47,7 @@ def report(tmp_path_factory):
     return {"gone": gone, "new": new}
 
 
-@pytest.mark.parametrize("line", LOSSES)
+@pytest.mark.parametrize("line", BREAKING_CHANGES)
 def test_a_removed_public_name_is_reported(report, line):
     assert f"\n  {line}\n" in report["gone"]
 

@@ -118,7 +118,7 @@ def lab(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> ShellLab:
     return ShellLab(tmp_path / "state")
 
 
-def walking(lab: Any, *steps: str | Step, **more: Any) -> Walker:
+def make_walker(lab: Any, *steps: str | Step, **more: Any) -> Walker:
     made = tuple(Step(step) if isinstance(step, str) else step for step in steps)
     return Walker(lab, replace(Walk("made-up", made, lambda _: lab.reset(), lambda *_: []), **more))
 
@@ -148,7 +148,7 @@ def test_a_chain_kills_a_real_playbook(lab: ShellLab, tmp_path: Path, monkeypatc
     (tmp_path / "work").mkdir()
     real = Lab()
     real.inventory, real.state = tmp_path / "hosts.yml", tmp_path
-    verdict = walking(real, str(tmp_path / "play.yml"), reset=lambda _: ()).chain()
+    verdict = make_walker(real, str(tmp_path / "play.yml"), reset=lambda _: ()).chain()
     assert verdict.problems == []
     assert [(kill.task, kill.module, kill.host) for kill in verdict.kills] == [
         ("Take a snapshot", "debug", "one"),
@@ -157,24 +157,24 @@ def test_a_chain_kills_a_real_playbook(lab: ShellLab, tmp_path: Path, monkeypatc
 
 
 def test_a_chain_kills_each_task_once_with_one_reset(lab: ShellLab) -> None:
-    verdict = walking(lab, f"[ -e c ] || always snapshot; {ABC}").chain()
+    verdict = make_walker(lab, f"[ -e c ] || always snapshot; {ABC}").chain()
     assert (tasks(verdict), verdict.problems, lab.resets) == (["snapshot", "a", "b", "c"], [], 1)
     assert len(lab.runs) == 5  # the run after the last kill changes nothing, so no further one is needed
 
 
 def test_each_operator_repeats_their_own_run_with_a_new_token(lab: ShellLab) -> None:
-    verdict = walking(lab, "once unseal '' n1", Step("once unseal '' n2", ("bob",))).chain()
+    verdict = make_walker(lab, "once unseal '' n1", Step("once unseal '' n2", ("bob",))).chain()
     assert [(kill.step, kill.task) for kill in verdict.kills] == [(1, "unseal"), (2, "unseal")]
     assert lab.runs == [("alice", "token-0"), ("alice", "token-1"), ("bob", "token-2"), ("bob", "token-3")]
 
 
 def test_a_task_for_each_node_is_killed_on_a_standby_and_on_the_active_node(lab: ShellLab) -> None:
-    verdict = walking(lab, "for n in n1 n2 n3; do once restart '' $n; done", again_on_active=True).chain()
+    verdict = make_walker(lab, "for n in n1 n2 n3; do once restart '' $n; done", again_on_active=True).chain()
     assert [kill.host for kill in verdict.kills] == ["n1", "n3"]
 
 
 def test_installers_are_not_killed(lab: ShellLab) -> None:
-    assert tasks(walking(lab, "once a user; once b").chain()) == ["b"]
+    assert tasks(make_walker(lab, "once a user; once b").chain()) == ["b"]
 
 
 @pytest.mark.parametrize(
@@ -194,7 +194,7 @@ def test_installers_are_not_killed(lab: ShellLab) -> None:
     ],
 )
 def test_a_failing_chain_reports_its_problem(lab: ShellLab, steps: list[str], more: dict[str, Any], problem: str) -> None:
-    assert problem in walking(lab, *steps, **more).chain().problems[0]
+    assert problem in make_walker(lab, *steps, **more).chain().problems[0]
 
 
 def test_the_load_runs_during_all_runs_and_its_history_is_checked(lab: ShellLab, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -213,7 +213,7 @@ def test_the_load_runs_during_all_runs_and_its_history_is_checked(lab: ShellLab,
             raise AssertionError(f"a write was lost in the runs {self.runs}")
 
     monkeypatch.setattr(walker, "Load", Load)
-    assert walking(lab, ABC, load=3).chain().problems == ["history: a write was lost in the runs [0, 4]"]
+    assert make_walker(lab, ABC, load=3).chain().problems == ["history: a write was lost in the runs [0, 4]"]
 
 
 def test_the_final_search_for_secrets_covers_all_runs_and_replaced_secrets(
@@ -229,37 +229,37 @@ def test_the_final_search_for_secrets_covers_all_runs_and_replaced_secrets(
     monkeypatch.setattr(walker, "known", lambda *_: [Secret("share 0", next(shares))])
     monkeypatch.setattr(walker, "now", lambda: next(clock))
     monkeypatch.setattr(walker, "left", left)
-    walking(lab, "once a; once b").chain()
+    make_walker(lab, "once a; once b").chain()
     assert asked == [(["old"], 0), (["old", "new"], 1), (["old", "new", "newer"], 0)]
 
 
 # --- single kills --------------------------------------------------------------------------------------------------------
 
-LOSES_AN_ANSWER = "[ -e lost ] && echo empty it && exit 2; [ -e seen ] || touch seen lost; once a initialise; rm -f lost"
+LOSES_A_RESPONSE = "[ -e lost ] && echo empty it && exit 2; [ -e seen ] || touch seen lost; once a initialise; rm -f lost"
 REMEDY = Remedy("initialise", "empty it", lambda lab: (lab.state / "lost").unlink())
 
 
 def test_a_single_kill_leaves_the_later_runs_alone(lab: ShellLab) -> None:
-    verdict = walking(lab, ABC).single("x", NthChange(2))
+    verdict = make_walker(lab, ABC).single("x", NthChange(2))
     assert (tasks(verdict), verdict.runs, verdict.problems, len(lab.runs)) == (["b"], 1, [], 3)
 
 
 def test_a_manual_step_is_allowed_after_a_kill_in_the_middle_of_its_task(lab: ShellLab) -> None:
-    verdict = walking(lab, LOSES_AN_ANSWER, remedy=REMEDY).single("x", Halfway("a", 1, 0))
+    verdict = make_walker(lab, LOSES_A_RESPONSE, remedy=REMEDY).single("x", Halfway("a", 1, 0))
     assert (verdict.remedy, verdict.problems) == ("empty it", [])
 
 
 @pytest.mark.parametrize("remedy", [replace(REMEDY, module="unseal"), replace(REMEDY, do=lambda _: None)])
 def test_a_manual_step_is_allowed_once_and_not_for_other_tasks(lab: ShellLab, remedy: Remedy) -> None:
-    assert "empty it" in walking(lab, LOSES_AN_ANSWER, remedy=remedy).single("x", Halfway("a", 1, 0)).problems[0]
+    assert "empty it" in make_walker(lab, LOSES_A_RESPONSE, remedy=remedy).single("x", Halfway("a", 1, 0)).problems[0]
 
 
 def test_no_manual_step_is_allowed_in_a_chain(lab: ShellLab) -> None:
-    assert "empty it" in walking(lab, LOSES_AN_ANSWER, remedy=REMEDY).chain().problems[0]
+    assert "empty it" in make_walker(lab, LOSES_A_RESPONSE, remedy=REMEDY).chain().problems[0]
 
 
 def test_all_operators_have_another_turn_after_a_kill_in_the_middle_of_a_task(lab: ShellLab) -> None:
-    walking(lab, "once a", Step("once b", ("bob",))).single("x", Halfway("b", 1, 0))
+    make_walker(lab, "once a", Step("once b", ("bob",))).single("x", Halfway("b", 1, 0))
     assert [operator for operator, _ in lab.runs] == ["alice", "bob", "bob", "alice", "bob"]
 
 
@@ -270,7 +270,7 @@ def planned(lab: ShellLab, script: str, **environment: str) -> list[str]:
     """Return the killed tasks of each verdict, with ! for a problem and ~ for a kill in the middle."""
     return [
         "".join(kill.task + "~" * (not kill.host) for kill in verdict.kills) + "!" * bool(verdict.problems)
-        for verdict in verdicts(walking(lab, script), environment)
+        for verdict in verdicts(make_walker(lab, script), environment)
     ]
 
 
@@ -320,7 +320,7 @@ def test_a_report_has_the_verdicts_since_it_was_cleared(
     monkeypatch.setattr(kill_report, "ARTEFACTS", tmp_path)
     kill_report.report("w", Verdict("old"))
     kill_report.clear("w")
-    kill_report.report("w", walking(lab, "once a").chain())
+    kill_report.report("w", make_walker(lab, "once a").chain())
     kill_report.report("w", Verdict("single"))
     rows = json.loads((tmp_path / "kills-w.json").read_text())
     assert [(row["label"], [kill["task"] for kill in row["kills"]]) for row in rows] == [("chain", ["a"]), ("single", [])]

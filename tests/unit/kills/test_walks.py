@@ -14,7 +14,7 @@ from shared.lab import PROJECT, Answer
 
 @pytest.fixture
 def lab(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> Any:
-    """Two nodes in their final state. `says` has the output of commands, by node and a part of the command."""
+    """Two nodes in their final state. `outputs` has the output of commands, by node and a part of the command."""
     monkeypatch.setattr(kills, "serves", lambda _: [])
     monkeypatch.setattr(kills, "voters", lambda _: [])
     monkeypatch.setattr(kills, "shares_unseal", lambda _: [])
@@ -25,19 +25,19 @@ def lab(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> Any:
         "nft": "elements = { 10.0.0.11, 10.0.0.12 }",
         "older": "",
     }
-    says = {node: dict(output) for node in ("n1", "n2")}
+    outputs = {node: dict(output) for node in ("n1", "n2")}
     responses = {"sys/seal-status": Answer(200, {"t": 2, "n": 3}), "auth/token/lookup-self": Answer(403)}
     return SimpleNamespace(
-        nodes=tuple(says),
+        nodes=tuple(outputs),
         addresses={"n1": "10.0.0.11", "n2": "10.0.0.12", "vm": "10.0.0.40"},
         state=tmp_path,
-        says=says,
+        outputs=outputs,
         answers=responses,
         active=lambda: "n1",
         root_token=lambda: "root",
         bundle=lambda: {"threshold": 2, "shares": [1, 2, 3]},
         api=lambda _, __, path, **___: responses[path],
-        ssh=lambda node, command, **_: next(text for part, text in says[node].items() if part in command),
+        ssh=lambda node, command, **_: next(text for part, text in outputs[node].items() if part in command),
     )
 
 
@@ -61,7 +61,7 @@ def test_a_complete_cluster_passes(lab: Any, walk: str) -> None:
     ],
 )
 def test_a_node_that_was_left_behind_is_found(lab: Any, walk: str, command: str, output: str, problem: str) -> None:
-    lab.says["n2"][command] = output
+    lab.outputs["n2"][command] = output
     assert problems(lab, walk) == [problem]
 
 

@@ -21,7 +21,7 @@ TOKEN = "the user's"
 
 
 class Secrets(http.server.BaseHTTPRequestHandler):
-    """A key-value store. `server.mood` selects a fault."""
+    """A key-value store. `server.fault` selects a fault."""
 
     protocol_version = "HTTP/1.1"
     server: Service
@@ -29,11 +29,11 @@ class Secrets(http.server.BaseHTTPRequestHandler):
     def do_PUT(self) -> None:
         body = self.rfile.read(int(self.headers["Content-Length"]))
         assert self.headers["X-Vault-Token"] == TOKEN
-        if self.server.mood == "slow":
+        if self.server.fault == "slow":
             time.sleep(1)  # longer than the timeout of the client
-        if self.server.mood != "lossy":
+        if self.server.fault != "lossy":
             self.server.kept[self.path] = json.loads(body)
-        self._answer(500 if self.server.mood == "broken" else 204)
+        self._answer(500 if self.server.fault == "broken" else 204)
 
     def do_GET(self) -> None:
         kept = self.server.kept.get(self.path, {"value": "stale"})
@@ -50,7 +50,7 @@ class Secrets(http.server.BaseHTTPRequestHandler):
 
 
 class Service(http.server.ThreadingHTTPServer):
-    mood = ""
+    fault = ""
 
     def __init__(self, context: ssl.SSLContext) -> None:
         super().__init__(("127.0.0.1", 0), Secrets)
@@ -95,14 +95,14 @@ def test_what_was_written_and_read_back_is_a_success(
 
 
 @pytest.mark.parametrize(
-    ("mood", "expected"),
+    ("fault", "expected"),
     [("broken", "write: HTTP 500"), ("lossy", "read: not what was written"), ("slow", "TimeoutError")],
 )
 def test_a_failure_says_why_and_is_tried_once_more(
-    mood: str, expected: str, service: Service, authority: Authority, capsys: pytest.CaptureFixture[str]
+    fault: str, expected: str, service: Service, authority: Authority, capsys: pytest.CaptureFixture[str]
 ) -> None:
-    service.mood = mood
-    result = operate(client(service, authority.ca_file, timeout=0.3 if mood == "slow" else 60.0), capsys)
+    service.fault = fault
+    result = operate(client(service, authority.ca_file, timeout=0.3 if fault == "slow" else 60.0), capsys)
     assert result["error"].startswith(expected)
     assert result["retry_error"].startswith(expected)
 

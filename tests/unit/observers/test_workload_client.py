@@ -27,7 +27,7 @@ NAME = "localhost"
 
 
 class Secrets(http.server.BaseHTTPRequestHandler):
-    """A mock secret store. It first sends the faulty responses in `server.spoilt`, and then correct ones."""
+    """A mock secret store. It first sends the faulty responses in `server.faulty_responses`, and then correct ones."""
 
     protocol_version = "HTTP/1.1"
     server: Service
@@ -44,8 +44,8 @@ class Secrets(http.server.BaseHTTPRequestHandler):
         pass
 
     def _answer(self, status: int, body: bytes = b"") -> None:
-        if self.server.spoilt:
-            status, body = self.server.spoilt.pop(0)
+        if self.server.faulty_responses:
+            status, body = self.server.faulty_responses.pop(0)
         self.send_response(status)
         self.send_header("Content-Length", str(len(body)))
         if self.server.closes:
@@ -61,7 +61,7 @@ class Service(http.server.ThreadingHTTPServer):
         super().__init__(("127.0.0.1", 0), Secrets)
         self.ca = ca
         self.kept: dict[str, object] = {}
-        self.spoilt: list[tuple[int, bytes]] = []
+        self.faulty_responses: list[tuple[int, bytes]] = []
         self.socket = context.wrap_socket(self.socket, server_side=True)
 
 
@@ -109,7 +109,7 @@ def told(capsys: pytest.CaptureFixture[str]) -> Callable[[], list[Request]]:
 
 
 def test_a_second_attempt_writes_a_value_of_its_own(service: Service, lane: Lane, told: Callable[[], list[Request]]) -> None:
-    service.spoilt = [(404, b""), (500, b"")]
+    service.faulty_responses = [(404, b""), (500, b"")]
     lane.work(0)
     first, second = (each for each in told() if each.kind == "write")
     assert (first.outcome, second.outcome, second.retry) == ("unknown", "done", True)
@@ -216,7 +216,7 @@ def test_writes_lost_during_an_outage_are_found(monkeypatch: pytest.MonkeyPatch,
 def test_a_key_is_only_overwritten_after_a_successful_read(
     service: Service, lane: Lane, told: Callable[[], list[Request]]
 ) -> None:
-    service.spoilt = [(503, b""), (503, b"")]
+    service.faulty_responses = [(503, b""), (503, b"")]
     lane.work(0)
     assert [(each.kind, each.outcome, each.retry) for each in told()] == [
         ("read", "refused", False), ("read", "refused", True), ("read", "done", False)]  # fmt: skip
@@ -269,7 +269,7 @@ def test_a_lane_keeps_its_connection_and_never_reconnects_implicitly(service: Se
 def test_a_response_without_a_value_is_reported_as_invented(
     service: Service, lane: Lane, told: Callable[[], list[Request]], body: bytes
 ) -> None:
-    service.spoilt = [(404, b""), (204, b""), (200, body)]
+    service.faulty_responses = [(404, b""), (204, b""), (200, body)]
     lane.work(0)
     history = told()
     assert [each.outcome for each in history] == ["done"] * 3

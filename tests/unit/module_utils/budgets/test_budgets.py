@@ -26,7 +26,7 @@ from shared import history
 HOUR, DAY = 3600, 86400
 YEAR = 365 * DAY
 NODES, PEOPLE, VOS = ("one", "two", "three"), ("ada", "ben", "cleo"), ("vos/a", "vos/b")
-PERSON, VO, HOURLY, LARGEST = 2 * MB, 3 * MB, 4 * MB, 2**20
+USER_QUOTA, VO, HOURLY, LARGEST = 2 * MB, 3 * MB, 4 * MB, 2**20
 BIG = 900_000
 
 
@@ -41,7 +41,7 @@ class Request(NamedTuple):
     seen: int  # term of the active node that counted it; -1 if not counted yet
 
 
-class World:
+class ClusterModel:
     """A model of the cluster. It also replaces the module `time` of the active node."""
 
     def __init__(self, home):
@@ -74,7 +74,7 @@ class World:
     def check(self):
         self.now += 1
         home, members = self.home / self.active, tuple(Member(name, "", "") for name in NODES)
-        sizes = {"person": PERSON, "vo": VO, "hourly": HOURLY, "reserve": 0, "largest": LARGEST, "audit": 0}
+        sizes = {"person": USER_QUOTA, "vo": VO, "hourly": HOURLY, "reserve": 0, "largest": LARGEST, "audit": 0}
         places = dict.fromkeys(("data_dir", "socket", "state", "metrics"), home) | {"audit_file": home / "audit.log"}
         limits = Limits(self.active, 15, exceptions={}, audit_days=1, **sizes, **places)
         assert budgets.run(Settings("", home, home, home, 1, 1, 1, 1, 1, members), limits) == 0
@@ -155,9 +155,9 @@ class World:
             return sum(each.counts + 500 for each in own if self.now - each.when <= (seconds or each.ttl))
 
         if place in ("lockers", "wrapped"):
-            return sent(place, DAY) > PERSON or sent(place) > 3 * PERSON
+            return sent(place, DAY) > USER_QUOTA or sent(place) > 3 * USER_QUOTA
         too_many = any(sent(to, HOUR) > HOURLY or sent(to, DAY) > 4 * HOURLY for to in (VOS if place in VOS else [place]))
-        return too_many or self.stored(place) > (VO if place in VOS else PERSON)
+        return too_many or self.stored(place) > (VO if place in VOS else USER_QUOTA)
 
     def must_be_stopped(self, person, place):
         """Return whether the requests that the active node has seen require a block.
@@ -171,8 +171,8 @@ class World:
         ]
         hour, day = (sum(each.counts for each in own if self.now - each.when < most) for most in (HOUR - 61, DAY - 601))
         if place == "lockers":
-            return day > PERSON
-        full = place.startswith("users/") and self.stored(place) > PERSON
+            return day > USER_QUOTA
+        full = place.startswith("users/") and self.stored(place) > USER_QUOTA
         return place != "wrapped" and (full or hour > HOURLY or day > 4 * HOURLY)
 
 
@@ -183,7 +183,7 @@ def places():
 def simulated(stack):
     """Return a model in which the first node has run the job once."""
     world, patch = (
-        World(Path(stack.enter_context(tempfile.TemporaryDirectory()))),
+        ClusterModel(Path(stack.enter_context(tempfile.TemporaryDirectory()))),
         stack.enter_context(pytest.MonkeyPatch.context()),
     )
 
@@ -220,15 +220,15 @@ def action(method, *choices):
 
 FOLDERS, SIZES, TTLS = ("", *VOS), (BIG, 175_000, 20), (30 * DAY, DAY, 60)
 REQUESTS = st.one_of(
-    action(World.write, PEOPLE, FOLDERS, "wxyz", SIZES),
-    action(World.fill_locker, PEOPLE, SIZES, TTLS),
-    action(World.wrap, PEOPLE, FOLDERS, "wx", TTLS),
-    action(World.delete, PEOPLE, FOLDERS, "wxyz"),
+    action(ClusterModel.write, PEOPLE, FOLDERS, "wxyz", SIZES),
+    action(ClusterModel.fill_locker, PEOPLE, SIZES, TTLS),
+    action(ClusterModel.wrap, PEOPLE, FOLDERS, "wx", TTLS),
+    action(ClusterModel.delete, PEOPLE, FOLDERS, "wxyz"),
 )
 EVENTS = st.one_of(
-    action(World.wait, (0, 600, HOUR, 9 * HOUR, DAY)),
-    action(World.change_active_node, NODES),
-    action(World.set_clock, (0, YEAR, -YEAR)),
+    action(ClusterModel.wait, (0, 600, HOUR, 9 * HOUR, DAY)),
+    action(ClusterModel.change_active_node, NODES),
+    action(ClusterModel.set_clock, (0, YEAR, -YEAR)),
 )
 ROUNDS = st.lists(
     st.tuples(st.lists(st.tuples(REQUESTS, st.integers(1, 6)), min_size=1, max_size=6), EVENTS), min_size=4, max_size=10
@@ -282,7 +282,7 @@ def test_storage_per_user_stays_bounded_although_the_active_node_changes_each_da
         for _ in range(2):
             world.wait(DAY / 2 + HOUR)
         world.check()
-    assert 3 * PERSON < most < 3 * PERSON + 2 * BIG
+    assert 3 * USER_QUOTA < most < 3 * USER_QUOTA + 2 * BIG
 
 
 def test_writes_made_while_the_clock_was_ahead_count_for_one_hour_only(world):
@@ -343,7 +343,7 @@ def test_a_wrapped_list_counts_the_names_in_its_folder(world, length, suspended)
     assert [place for person, place in places() if world.refuses(person, place)] == ["wrapped"] * suspended
 
 
-def send_all_that_lasts(world):
+def exceed_limits_with_long_ttls(world):
     """Exceed three limits until the TTLs end: Ada and Ben with wrapped responses of estimated size, Cleo with lockers."""
     world.log("ada", "update", "secrets/users/ada/x", size="")
     for _ in range(20):
@@ -361,7 +361,7 @@ LASTING = [("ada", "users/ada"), ("ben", "lockers"), ("cleo", "lockers")]
 
 
 def test_the_next_active_node_counts_estimated_sizes_until_their_ttls_expire(world):
-    send_all_that_lasts(world)
+    exceed_limits_with_long_ttls(world)
     world.change_active_node("two")
     seen = []
     for days in (2, 29):
@@ -374,7 +374,7 @@ def test_the_next_active_node_counts_estimated_sizes_until_their_ttls_expire(wor
 @pytest.mark.long
 @pytest.mark.parametrize("other_node", [False, True], ids=["rollback", "partial upgrade"])
 def test_the_job_of_release_1_2_continues_with_the_counts_that_it_knows(world, other_node, tmp_path, monkeypatch):
-    send_all_that_lasts(world)
+    exceed_limits_with_long_ttls(world)
     world.wait(2 * HOUR)
     monkeypatch.syspath_prepend(history.unpack("cd0d1bbc", tmp_path / "old") / "plugins")
     old = {name: import_module(f"module_utils.programs.backup.limits.{name}") for name in ("budgets", "disks", "tally")}

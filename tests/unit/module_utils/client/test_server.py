@@ -57,7 +57,7 @@ def authority(tmp_path):
 
 
 @pytest.fixture
-def answers(authority, paths, monkeypatch: pytest.MonkeyPatch) -> Iterator[tuple[subject.Server, list[object]]]:
+def server_and_responses(authority, paths, monkeypatch: pytest.MonkeyPatch) -> Iterator[tuple[subject.Server, list[object]]]:
     """A node, and the list of its responses."""
     monkeypatch.setattr(subject, "_PAUSE", 0.0)
     service = http.server.ThreadingHTTPServer(("127.0.0.1", 0), Handler)
@@ -70,69 +70,69 @@ def answers(authority, paths, monkeypatch: pytest.MonkeyPatch) -> Iterator[tuple
         yield server, queued
 
 
-def test_requests_wait_for_an_election(answers: tuple[subject.Server, list[object]]) -> None:
-    server, queued = answers
+def test_requests_wait_for_an_election(server_and_responses: tuple[subject.Server, list[object]]) -> None:
+    server, queued = server_and_responses
     queued += [NO_LEADER, NOT_CONNECTED, DONE]
     assert server.read("x") == {"a": 1}
 
 
-def test_requests_wait_for_the_rate_limit(answers: tuple[subject.Server, list[object]]) -> None:
-    server, queued = answers
+def test_requests_wait_for_the_rate_limit(server_and_responses: tuple[subject.Server, list[object]]) -> None:
+    server, queued = server_and_responses
     queued += [TOO_MANY, TOO_MANY, DONE]
     assert server.read("x") == {"a": 1}
 
 
-def test_other_errors_are_raised_at_once(answers: tuple[subject.Server, list[object]]) -> None:
-    server, queued = answers
+def test_other_errors_are_raised_at_once(server_and_responses: tuple[subject.Server, list[object]]) -> None:
+    server, queued = server_and_responses
     queued += [FAULT, DONE]
     with pytest.raises(RefusedError, match="no audit device"):
         server.read("x")
     assert queued == [DONE]
 
 
-def test_a_read_is_repeated_once_after_a_broken_connection(answers):
-    server, queued = answers
+def test_a_read_is_repeated_once_after_a_broken_connection(server_and_responses):
+    server, queued = server_and_responses
     queued += [BROKEN, DONE, BROKEN, BROKEN]
     assert server.read("x") == {"a": 1}
     with pytest.raises(UnreachableError, match=r"did not respond to GET x \(TLS: \[SSL"):
         server.read("x")
 
 
-def test_a_change_is_not_repeated_after_a_broken_connection(answers):
-    server, queued = answers
+def test_a_change_is_not_repeated_after_a_broken_connection(server_and_responses):
+    server, queued = server_and_responses
     queued += [BROKEN, DONE]
     with pytest.raises(UnreachableError):
         server.delete("x")
     assert queued == [DONE]
 
 
-def test_a_path_arrives_quoted_and_with_its_last_slash(answers, paths):
-    server, queued = answers
+def test_a_path_arrives_quoted_and_with_its_last_slash(server_and_responses, paths):
+    server, queued = server_and_responses
     queued += [DONE]
     server.read("secrets/a b?/")
     assert paths == ["/v1/secrets/a%20b%3F/"]
 
 
 @pytest.mark.parametrize("refusal", [NO_LEADER, NOT_CONNECTED, TOO_MANY])
-def test_the_calls_of_the_ceremony_are_not_repeated(answers, authority, refusal):
-    server, queued = answers
+def test_the_calls_of_the_ceremony_are_not_repeated(server_and_responses, authority, refusal):
+    server, queued = server_and_responses
     queued += [refusal, DONE]
     with pytest.raises(RefusedError):
         Api(server.node, str(authority.ca_file), 60.0).seal_status()
     assert queued == [DONE]
 
 
-def test_the_calls_of_the_ceremony_do_not_show_an_invalid_token(answers, authority):
-    server, _ = answers
+def test_the_calls_of_the_ceremony_do_not_show_an_invalid_token(server_and_responses, authority):
+    server, _ = server_and_responses
     with pytest.raises(RefusedError, match="not allowed in tokens") as refused:
         Api(server.node, str(authority.ca_file), 60.0).token(Secret("hu\nsh"))
     assert "hu" not in str(refused.value)
 
 
 @pytest.mark.parametrize("status", [500, 307, 0])
-def test_an_error_shortens_a_very_long_path(answers, status, monkeypatch):
+def test_an_error_shortens_a_very_long_path(server_and_responses, status, monkeypatch):
     monkeypatch.setattr(subject, "ELECTION", 0.0)
-    (server, responses), name = answers, "x" * 30_000
+    (server, responses), name = server_and_responses, "x" * 30_000
     responses += [(status, {"errors": [f"cannot delete {name}"]})] * 3
 
     with pytest.raises((RefusedError, UnreachableError), match="30008 characters") as raised:

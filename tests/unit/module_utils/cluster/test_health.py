@@ -60,7 +60,7 @@ def test_a_healthy_cluster_has_no_problems() -> None:
 
 
 @pytest.mark.parametrize(
-    ("peer", "words"),
+    ("peer", "expected"),
     [
         (Peer("c", healthy=False, voter=True, index=5000), "Autopilot reports c as unhealthy"),
         (Peer("c", healthy=True, voter=False, index=5000), "c is not a voter yet"),
@@ -68,10 +68,10 @@ def test_a_healthy_cluster_has_no_problems() -> None:
         (None, "c is not a member of Raft"),
     ],
 )
-def test_an_unhealthy_member_blocks_the_next_restart(peer: Peer | None, words: str) -> None:
+def test_an_unhealthy_member_blocks_the_next_restart(peer: Peer | None, expected: str) -> None:
     peers = {name: each for name, each in {**HEALTHY.peers, "c": peer}.items() if each}
 
-    assert words in " ".join(gate_problems(NODES, AutopilotState(1, peers), {}))
+    assert expected in " ".join(gate_problems(NODES, AutopilotState(1, peers), {}))
 
 
 def test_other_problems_block_the_next_restart() -> None:

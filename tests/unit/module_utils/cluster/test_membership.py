@@ -119,8 +119,8 @@ def test_a_site_that_responds_is_not_treated_as_dead() -> None:
 
 def test_a_dead_member_is_checked_twice(monkeypatch: pytest.MonkeyPatch) -> None:
     dead, running = Step(Kind.REMOVE, "ifca", DEAD), Step(Kind.ADD, "lip")
-    answers, slept = iter([dead, running]), list[float]()
-    monkeypatch.setattr(membership_server, "_next_step", lambda *_, **__: next(answers))
+    responses, slept = iter([dead, running]), list[float]()
+    monkeypatch.setattr(membership_server, "_next_step", lambda *_, **__: next(responses))
     monkeypatch.setattr(time, "sleep", slept.append)
     with pytest.raises(MembershipError, match=r"ifca was not removed.*: add lip"):
         membership_server.remove_member(membership_server.Inputs({}, [], [], request("ifca")), "ifca")
@@ -156,7 +156,7 @@ def test_a_cluster_grows_to_five_sites_and_shrinks_to_three() -> None:
 
 
 @pytest.mark.parametrize(
-    ("found", "raft", "asked", "sentence"),
+    ("found", "raft", "asked", "expected"),
     [
         (hosts("iisas", "infn", infn=LOST), peers(*THREE, dead=("infn",)), request("ifca"), "infn cannot be reached"),
         (hosts("iisas", "infn"), peers(*THREE, dead=("infn",)), request("ifca"), "Autopilot reports infn as unhealthy"),
@@ -182,11 +182,11 @@ def test_a_cluster_grows_to_five_sites_and_shrinks_to_three() -> None:
         (hosts(*FIVE, lip=EMPTY), peers(*FIVE[:4], joining=("cesnet",)), request(), "cesnet is not a voter yet"),
     ],
 )
-def test_problems_stop_the_plan(found: list[Host], raft: list[Peer] | None, asked: Request, sentence: str) -> None:
+def test_problems_stop_the_plan(found: list[Host], raft: list[Peer] | None, asked: Request, expected: str) -> None:
     steps = plan(found, raft, asked)
     assert steps[-1].kind in (Kind.REFUSE, Kind.WAIT)
     assert len(steps) == 1
-    assert sentence in steps[-1].why
+    assert expected in steps[-1].why
 
 
 def test_a_member_with_its_data_is_never_removed() -> None:
@@ -366,7 +366,7 @@ def removed(raft: Raft, scenario: Scenario, name: str) -> None:
     assert name != raft.leader, "a leader steps down first"
     assert not (name in scenario.named and works and machine.reached), "a member in the inventory that has its data stays"
     if works and (name not in raft.disconnected or (machine.reached and name in raft.voters)):
-        dead = {each for each in members if not raft.machines[each].alive or raft.machines[each].log is None}
+        dead = {member for member in members if not raft.machines[member].alive or raft.machines[member].log is None}
         assert not dead, "dead members are removed first"
         assert not raft.learners, "one change at a time"
     raft.voters.discard(name)

@@ -90,7 +90,7 @@ def test_a_name_has_left_if_no_dns_server_has_it_at_the_site(
     first: Collection[str] | None, second: Collection[str] | None, problems: list[str], silent: int
 ) -> None:
     service = with_name(answers={"ns0": first, "ns1": second})
-    assert [each.partition(".")[0] for each in drain.leaving_problems(service, "infn")] == problems
+    assert [problem.partition(".")[0] for problem in drain.leaving_problems(service, "infn")] == problems
     assert len(drain.silent_dns_servers(service, "infn")) == silent
     assert drain.leaving_problems(service, "iisas") + drain.silent_dns_servers(service, "iisas") == [], "it is no candidate"
 

@@ -29,7 +29,7 @@ def state(name: str, role: str, cluster_id: str = "") -> NodeState:
 
 
 @pytest.mark.parametrize(
-    ("shares", "threshold", "sentence"),
+    ("shares", "threshold", "expected"),
     [
         ((), 1, "vault_cluster_operators is empty"),
         ((1, 1, 1), 4, "vault_cluster_threshold is 4, but vault_cluster_operators have only 3 shares"),
@@ -39,8 +39,8 @@ def state(name: str, role: str, cluster_id: str = "") -> NodeState:
         ((0, 1, 1), 2, "o0 has 0 shares"),
     ],
 )
-def test_wrong_numbers_of_shares_are_refused(shares: tuple[int, ...], threshold: int, sentence: str) -> None:
-    assert sentence in "\n".join(check_shares(operators(*shares), threshold))
+def test_wrong_numbers_of_shares_are_refused(shares: tuple[int, ...], threshold: int, expected: str) -> None:
+    assert expected in "\n".join(check_shares(operators(*shares), threshold))
 
 
 @pytest.mark.parametrize(("shares", "threshold"), [((1,), 1), ((3,), 2), ((1, 1, 1), 2), ((2, 2, 1), 3)])
@@ -78,7 +78,7 @@ def test_sealed_and_new_nodes_do_not_count_as_another_cluster() -> None:
 
 
 def test_different_clocks_are_reported_with_the_remedy() -> None:
-    told = clock_sentence(Judgement("beyond", behind="n1", ahead="n2", apart=3.0), 1.0)
-    assert told == Mentions("n2 is 3.0 s ahead", "n1")
-    assert "timedatectl set-ntp true" in told
+    message = clock_sentence(Judgement("beyond", behind="n1", ahead="n2", apart=3.0), 1.0)
+    assert message == Mentions("n2 is 3.0 s ahead", "n1")
+    assert "timedatectl set-ntp true" in message
     assert clock_sentence(Judgement("within"), 1.0) == ""

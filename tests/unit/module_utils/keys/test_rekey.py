@@ -317,7 +317,7 @@ def assert_converges(model: Model, threshold: int = 3, *, in_turn: bool = False)
     messages: list[str] = []
     for people in [(person,) for person in PEOPLE] * 6 if in_turn else [PEOPLE] * 6:
         messages = model.run("c", people, threshold)
-        if any("The keys match the inventory" in each for each in messages):
+        if any("The keys match the inventory" in message for message in messages):
             break
     else:
         raise AssertionError(messages)
@@ -383,7 +383,7 @@ def test_replaced_keys_are_returned_by_controllers_that_have_them(tmp_path: Path
     place.write_text("{")
     model.retired = {node: {} for node in NODES}
     messages = model.run("a", ("alice",), 3)
-    assert any(f"{place} contains the shares for older snapshots" in each for each in messages)
+    assert any(f"{place} contains the shares for older snapshots" in message for message in messages)
     previous = Previous(2, OLD.shares, "2026-11-23T00:00:00Z", 10**6, ("n3",))
     model.copies = dict.fromkeys(NODES, replace(revoked, serial=revoked.serial + 1, previous=previous).render())
     with pytest.MonkeyPatch.context() as patch:
@@ -448,8 +448,8 @@ def test_operators_in_turn_find_out_which_shares_are_valid(
         runs += 1
         assert_safe(model)
     assert (model.newest().bundle_id != old) == arrived
-    assert not any("must run it again" in each for each in messages)
-    assert any("refused the new shares" in each for each in messages) == (
+    assert not any("must run it again" in message for message in messages)
+    assert any("refused the new shares" in message for message in messages) == (
         not arrived or wrong_share_after in range(threshold - 1)
     )
     assert_converges(model, threshold)
@@ -465,7 +465,7 @@ def test_a_threshold_on_one_controller_decides_despite_a_wrong_share(tmp_path: P
     model.request("POST", "sys/rotate/root/update", {"key": "wrong:1", "nonce": pending.proof.nonce})
     messages = model.run("b", ("alice", "bob"), 2)
     assert ("The new shares are not valid. The old ones are tried." in messages) != arrived
-    assert any("contained a share that does not belong to this cluster" in each for each in messages) == arrived
+    assert any("contained a share that does not belong to this cluster" in message for message in messages) == arrived
     assert_converges(model, 2)
 
 

@@ -59,6 +59,6 @@ def test_a_role_combines_its_policies_with_the_default_policy(without_default, o
     policies = {"default": 'path "a/*" { capabilities = ["read"] }', "own": 'path "a/*" { capabilities = ["update"] }'}
     role = {"token_policies": ["own"], "token_no_default_policy": without_default}
 
-    *_, said = rights.comparison({"policies": policies, "roles": {"jwt/old": role}, "auth": {}}, Target(OPENBAO, "", {}))
+    *_, line = rights.comparison({"policies": policies, "roles": {"jwt/old": role}, "auth": {}}, Target(OPENBAO, "", {}))
 
-    assert said.startswith(f"role:jwt/old allows {opens}")
+    assert line.startswith(f"role:jwt/old allows {opens}")

@@ -192,7 +192,7 @@ def test_an_unanswered_renewal_is_not_repeated_in_each_check(sites: Sites) -> No
 
 
 @pytest.mark.parametrize(
-    ("spoil", "said"),
+    ("spoil", "expected"),
     [
         (lambda file: file.unlink(), "cannot be read"),
         (lambda file: file.chmod(0o640), "mode 0640"),
@@ -203,13 +203,13 @@ def test_an_unanswered_renewal_is_not_repeated_in_each_check(sites: Sites) -> No
 )
 @pytest.mark.parametrize("file", ["role-id", "secret-id"])
 def test_without_valid_credential_files_no_login_is_sent(
-    sites: Sites, tmp_path: Path, file: str, spoil: Callable[[Path], None], said: str
+    sites: Sites, tmp_path: Path, file: str, spoil: Callable[[Path], None], expected: str
 ) -> None:
     spoil(tmp_path / file)
     cluster = sites.cluster()
     cluster.log_in(ALL)
 
-    assert said in cluster.login_error and str(tmp_path / file) in cluster.login_error
+    assert expected in cluster.login_error and str(tmp_path / file) in cluster.login_error
     assert "of-the-test" not in cluster.login_error
     assert sites.asked("login") == []
 

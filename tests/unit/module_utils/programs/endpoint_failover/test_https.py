@@ -98,21 +98,21 @@ def test_a_body_without_a_json_object_is_an_empty_object(body: str) -> None:
 def test_each_fault_of_a_server_ends_in_time_with_its_stage(
     authority: Authority, certified: ssl.SSLContext, behave: Callable[[ssl.SSLContext], Behaviour], stage: str
 ) -> None:
-    def came_to(timeout: float) -> tuple[str, bool]:
+    def failure_with(timeout: float) -> tuple[str, bool]:
         error = trouble(behave(certified), authority, timeout)
         return error.stage, bool(error.why)
 
-    assert given_time(came_to, (stage, True)) == (stage, True)
+    assert given_time(failure_with, (stage, True)) == (stage, True)
 
 
 def test_a_stopped_process_accepts_connections_and_times_out(authority: Authority) -> None:
-    def came_to(timeout: float) -> tuple[str, str]:
+    def failure_with(timeout: float) -> tuple[str, str]:
         with servers.frozen() as port, in_time(), pytest.raises(UnreachableError) as caught:
             ask(port, authority, timeout=timeout)
         return caught.value.stage, caught.value.why
 
     expected = ("tls", "no answer in time")
-    assert given_time(came_to, expected) == expected
+    assert given_time(failure_with, expected) == expected
 
 
 def test_a_host_that_drops_packets_takes_one_timeout() -> None:
