@@ -36,8 +36,8 @@ _PR_SET_PDEATHSIG = 1  # linux/prctl.h
 _LIBC = ctypes.CDLL(None)
 
 
-class TrialServer(LocalServer):
-    """A server with one node in a directory of its own. See `trial_server`."""
+class TemporaryServer(LocalServer):
+    """A server with one node in a directory of its own. See `temporary_server`."""
 
     def __init__(self, binary: Path, directory: Path, seconds: float) -> None:
         super().__init__(directory / "s", directory / "raft", seconds)
@@ -150,7 +150,7 @@ storage "raft" {{
 
 
 @contextmanager
-def trial_server(binary: Path, size: int) -> Iterator[TrialServer]:
+def temporary_server(binary: Path, size: int) -> Iterator[TemporaryServer]:
     """Run a temporary server in a directory of its own. Both are removed afterwards, or by the next call after a kill.
 
     Args:
@@ -159,7 +159,7 @@ def trial_server(binary: Path, size: int) -> Iterator[TrialServer]:
     """
     sweep(Path(tempfile.gettempdir()).glob(f"{_PREFIX}*"))
     with _locked_directory() as directory:
-        server = TrialServer(binary, directory, _START_TIMEOUT + size / _BYTES_PER_SECOND)
+        server = TemporaryServer(binary, directory, _START_TIMEOUT + size / _BYTES_PER_SECOND)
         try:
             server.start()
             yield server

@@ -55,7 +55,9 @@ def _check(api: Api, limits: Limits, before: dict[str, Any]) -> dict[str, Any]:
     """Return the new report. A block of all users is recorded in `before` at once, because later steps can fail."""
     leader, low = api.leader(), disks.is_low(limits, was_low=bool(before.get("low")))
     if not leader.get("is_self"):
-        disk_report = disks.tell(api, limits, before.get("told", {}), low=low) if leader.get("leader_address") else {}
+        disk_report = (
+            disks.report_space(api, limits, before.get("told", {}), low=low) if leader.get("leader_address") else {}
+        )
         return {"low": low, "told": disk_report}
     stay_reason = _try_step_down(api) if low else ""
     if low and not stay_reason:
@@ -84,7 +86,7 @@ def _try_step_down(api: Api) -> str:
 def _update_global_block(api: Api, limits: Limits, *, low: bool) -> dict[str, Any]:
     """Block or allow the writes of all users, and return that part of the report."""
     everybody = low or disks.most_are_low(api)
-    Stops(api).stop_everybody(stop=everybody)
+    Stops(api).block_all_users(stop=everybody)
     return {"low": low, "everybody": everybody}
 
 
@@ -157,12 +159,12 @@ class _ActiveNodeRun:
         if self.tally.kept("applied") != (applied := {"count": count.ended, "stops": records}):
             user_blocks = [stop for stop in exceeded if stop.folder.startswith("users/")]
             suspended = [stop.folder for stop in user_blocks if stop.place == rules.WRAPPED]
-            self.stops.stop_people(user_blocks, self.tally.wrapped_from(suspended))
+            self.stops.block_users(user_blocks, self.tally.wrapped_from(suspended))
             self.tally.keep("applied", applied)
         full_vos = [stop.folder.removeprefix("vos/") for stop in exceeded if stop.folder.startswith("vos/")]
         writers = [(vo, entity) for vo, entity in self.tally.writers() if report["everybody"] or vo in full_vos]
         vos = list(dict.fromkeys([*(vo for vo, _ in writers), *full_vos]))[:VO_SLOTS]
-        self.stops.stop_vos(vos, [entity for vo, entity in writers if vo in vos])
+        self.stops.block_vos(vos, [entity for vo, entity in writers if vo in vos])
         self._save_lasting_counts(sent)
         return report | {"stops": records, "stopped": {record["folder"]: record for record in records}}
 

@@ -25,7 +25,7 @@ def is_low(limits: Limits, *, was_low: bool) -> bool:
     return settings.free(limits.data_dir) < limits.reserve * (RESUME if was_low else 1)
 
 
-def tell(api: Api, limits: Limits, last_report: dict[str, Any], *, low: bool) -> dict[str, Any]:
+def report_space(api: Api, limits: Limits, last_report: dict[str, Any], *, low: bool) -> dict[str, Any]:
     """Report this standby's disk space state to the active node. Return the `last_report` for the next run.
 
     Raises:

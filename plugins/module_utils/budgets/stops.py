@@ -50,7 +50,7 @@ class Stops:
             (f"users/{alias['name']}" for alias in aliases if alias["mount_accessor"] in self._accessors.values()), ""
         )
 
-    def stop_people(self, stops: Iterable[Stop], wrapped_from: Sequence[str]) -> None:
+    def block_users(self, stops: Iterable[Stop], wrapped_from: Sequence[str]) -> None:
         """Apply these blocks, and remove all others.
 
         Args:
@@ -72,7 +72,7 @@ class Stops:
             exempt = self._operators if entities and name not in (STOPPED, PAUSED) else set()
             self._set_group(name, entities - exempt, vos.get(name, []))
 
-    def stop_vos(self, vos: Sequence[str], writers: Sequence[str]) -> None:
+    def block_vos(self, vos: Sequence[str], writers: Sequence[str]) -> None:
         """Block writes to these VOs, for the given entities and for those that are already blocked."""
         members: set[str] = set()
         if vos:
@@ -81,7 +81,7 @@ class Stops:
             members = (current | new) - self._operators
         self._set_group(STOPPED_VOS, members, vos)
 
-    def stop_everybody(self, *, stop: bool) -> None:
+    def block_all_users(self, *, stop: bool) -> None:
         """Block or allow the writes of all users and lockers."""
         default, *brake = (self._ask("GET", f"sys/policies/acl/{name}").get("policy", "") for name in ("default", *BRAKE))
         base_policy = without(default, brake)

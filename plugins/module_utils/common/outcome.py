@@ -12,7 +12,7 @@ class Outcome:
         self._as_json = as_json
         self._fields: dict[str, list[str]] = {"changes": [], "warnings": [], "notes": []}
 
-    def say(self, message: str, *, change: bool = False, warning: bool = False) -> None:
+    def report(self, message: str, *, change: bool = False, warning: bool = False) -> None:
         """Report a message. It can be both a change and a warning. If it is neither, it is a note."""
         if change:
             self._fields["changes"].append(message)

@@ -15,7 +15,7 @@ from pathlib import Path
 
 from ..backup_base import snapshots
 from ..backup_base.errors import BackupError
-from ..backup_base.trial import sweep, trial_server
+from ..backup_base.trial import sweep, temporary_server
 from ..client.server import Server
 from ..errors import WRONG_BUNDLE, SecretsError
 from ..keys.bundle import Bundle
@@ -164,7 +164,7 @@ def prove(binary: Path, snapshot: Path, bundle: Bundle, operator: OperatorShares
     began = time.monotonic()
     missing = max(bundle.threshold - operator.count, 0)
     try:
-        with trial_server(binary, snapshot.stat().st_size) as server:
+        with temporary_server(binary, snapshot.stat().st_size) as server:
             threshold, shares = server.restore(snapshot)
             if (threshold, shares) != (bundle.threshold, len(bundle.shares)):
                 raise SnapshotError(

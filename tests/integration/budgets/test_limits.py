@@ -325,7 +325,7 @@ def test_low_disk_space_on_both_standbys_blocks_users_but_on_one_does_not(node):
 def test_a_block_is_removed_even_if_a_killed_run_did_not_report_it(node):
     (folder, owner), generous = node.person(), {"person": 100 * MB, "vo": 100 * MB}
     assert node.check(**generous) == {}
-    Stops(Api(node.known, node.known.members[0])).stop_everybody(stop=True)
+    Stops(Api(node.known, node.known.members[0])).block_all_users(stop=True)
     assert not node.writes(owner, f"secrets/{folder}/a")
     node.check(**generous)
     assert node.writes(owner, f"secrets/{folder}/a")

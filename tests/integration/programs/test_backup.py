@@ -503,7 +503,7 @@ def test_a_filtered_snapshot_has_only_the_requested_paths(sites: Sites, tmp_path
     ],
 )
 def test_an_opened_backup_has_no_tokens_and_one_folder_at_most(path: str, rehearsal: bool, folder: bool) -> None:
-    assert (opened.keeps("")(path), opened.keeps("users/ada")(path)) == (rehearsal, folder)
+    assert (opened.record_filter("")(path), opened.record_filter("users/ada")(path)) == (rehearsal, folder)
 
 
 @pytest.fixture
@@ -789,7 +789,7 @@ def test_a_host_at_its_limit_prunes_backups_and_records_the_raft_key(sites: Site
         backups = sites.stored()
     assert (backups[0], len(list(sites.ifca.settings.storage.glob("*.backup")))) == (first, 3)
     past = history.read(sites.ifca.settings.storage)
-    assert list(history.low_rooms(past, ["infn"])) == ["infn"]
+    assert list(history.senders_low_on_space(past, ["infn"])) == ["infn"]
     assert history.raft_key_age(past, ["infn", "ifca"]) >= 4, "all five have the same key"
 
 

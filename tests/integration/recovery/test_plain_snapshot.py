@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.egi.secrets.plugins.module_utils.backup_base.trial import trial_server
+from ansible_collections.egi.secrets.plugins.module_utils.backup_base.trial import temporary_server
 from ansible_collections.egi.secrets.plugins.module_utils.keys import bundle as bundles
 from ansible_collections.egi.secrets.plugins.module_utils.keys.shares import Retired
 from tests.integration.ceremony import Ceremony
@@ -44,7 +44,7 @@ def test_a_snapshot_is_restored_with_the_controllers_keys(taken, tmp_path):
 
     assert result["version"] == status.version
     assert bundles.require(result["bundles"]["unseal-bundle.json"]).bundle_id == ceremony.bundle["bundle_id"]
-    with trial_server(server_binary(), 0) as server:
+    with temporary_server(server_binary(), 0) as server:
         server.restore(Path(result["snapshot"]))
         for number in (1, 3):
             server.ask("PUT", "sys/unseal", {"key": ceremony.clear_share(number).reveal()})

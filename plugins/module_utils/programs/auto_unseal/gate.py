@@ -96,7 +96,7 @@ class _Handler(BaseHTTPRequestHandler):
         if hold.reason(settings.state) == hold.EXCLUDED:  # the caller may be excluded too, without knowing it
             return HTTPStatus.SERVICE_UNAVAILABLE, b""
         if (self.command, self.path) == ("GET", "/member"):
-            listed = roster.lists(settings, member, time.monotonic() - self.server.started)
+            listed = roster.is_member(settings, member, time.monotonic() - self.server.started)
             response = {
                 "recovered": settings.recovered(),
                 "ids": tang.key_ids(settings, member),

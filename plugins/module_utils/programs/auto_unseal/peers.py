@@ -18,7 +18,7 @@ _TIMEOUT = 3.0
 
 
 @dataclass(frozen=True)
-class Answer:
+class PeerResponse:
     """The response of a member.
 
     Attributes:
@@ -65,7 +65,7 @@ class Survey:
     wrong_clock: str = ""
 
 
-def judge(responses: Mapping[str, Answer | None], recovered: str, key_ids: Mapping[str, str]) -> Survey:
+def classify(responses: Mapping[str, PeerResponse | None], recovered: str, key_ids: Mapping[str, str]) -> Survey:
     """Group the members by their responses. Pure function.
 
     Args:
@@ -98,26 +98,26 @@ def judge(responses: Mapping[str, Answer | None], recovered: str, key_ids: Mappi
 def survey(settings: Settings, key_ids: Mapping[str, str]) -> Survey:
     """Ask all other members. No key is released."""
     responses = {member: _parse_response(*raw) for member, raw in _ask_all(settings, "GET", "/member").items()}
-    result = judge(responses, settings.recovered(), key_ids)
+    result = classify(responses, settings.recovered(), key_ids)
     if not settings.ignore_clocks:
         clocks = {member: response.clock for member, response in responses.items() if response}
         result.wrong_clock = clock_guard.objection(time.time(), clocks)
     return result
 
 
-def tell(settings: Settings, method: str, path: str) -> list[str]:
+def broadcast(settings: Settings, method: str, path: str) -> list[str]:
     """Send a request to all other members. Return those that have accepted it."""
     return [member for member, (status, _) in _ask_all(settings, method, path).items() if status == HTTPStatus.OK]
 
 
-def _parse_response(status: int, body: bytes) -> Answer | None:
+def _parse_response(status: int, body: bytes) -> PeerResponse | None:
     if status == HTTPStatus.FORBIDDEN:
-        return Answer(refused=True)
+        return PeerResponse(refused=True)
     try:
         content = json.loads(body)
         recovered = " ".join(str(content["recovered"]).split())[:40]
         listed = bool(content.get("listed"))  # earlier releases do not send this field
-        return Answer(
+        return PeerResponse(
             recovered=recovered,
             listed=listed,
             ids=tuple(content["ids"]),

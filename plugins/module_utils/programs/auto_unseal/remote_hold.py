@@ -30,7 +30,7 @@ def place_anywhere(settings: Settings, reason: str) -> None:
         pool.submit(hold.place, settings.state, reason).result(_DISK_SECONDS)
     except OSError as error:  # includes TimeoutError
         problem = f"The pause of auto-unseal could not be stored in {settings.state} ({error.strerror or 'the disk hangs'})"
-        if not (held_by := peers.tell(settings, "PUT", "/hold")):
+        if not (held_by := peers.broadcast(settings, "PUT", "/hold")):
             raise UnsealError(f"{problem}, and no other member has stored it.") from None
         log.warning("%s. It is stored on %s instead.", problem, ", ".join(held_by))
     finally:
@@ -39,7 +39,7 @@ def place_anywhere(settings: Settings, reason: str) -> None:
 
 def end(settings: Settings) -> None:
     """Ask the other members to delete this node's pause."""
-    peers.tell(settings, "DELETE", "/hold")
+    peers.broadcast(settings, "DELETE", "/hold")
 
 
 def file(settings: Settings, member: str) -> Path:

@@ -22,7 +22,7 @@ def write(settings: Settings) -> None:
         files.write(settings.state / "raft.json", json.dumps({"time": time.time(), "members": members}), 0o644)
 
 
-def lists(settings: Settings, member: str, uptime: float) -> bool | None:
+def is_member(settings: Settings, member: str, uptime: float) -> bool | None:
     """Return whether the member is in the cluster; None unless this node is active. A new one can be missing for 25 s.
 
     Args:

@@ -17,7 +17,7 @@ _TIMEOUT = 60.0  # seconds; the request with the last share is slow while the ho
 
 
 @dataclass(frozen=True)
-class Seen:
+class SealStatus:
     """The server's process id, whether it is sealed, and the threshold and the number of shares that it reports."""
 
     pid: int
@@ -25,13 +25,13 @@ class Seen:
     numbers: tuple[int, int]
 
 
-def seal_status(path: Path) -> Seen | None:
+def seal_status(path: Path) -> SealStatus | None:
     """Return the state of the server; None if it does not respond."""
     try:
         pid, status, response = _request(path, "GET", "sys/seal-status")
     except UnsealError:
         return None
-    return Seen(pid, response["sealed"], (response["t"], response["n"])) if status == HTTPStatus.OK else None
+    return SealStatus(pid, response["sealed"], (response["t"], response["n"])) if status == HTTPStatus.OK else None
 
 
 def unseal(path: Path, shares: Sequence[str]) -> bool:

@@ -15,7 +15,7 @@ from ...common import files
 from ...node import damage
 from . import hold, node_key, peers, remote_hold, report, server, shares, stored
 from .errors import DamagedError, UnsealError
-from .server import Seen
+from .server import SealStatus
 from .settings import Settings
 
 log = logging.getLogger(__name__)
@@ -69,7 +69,7 @@ class Watch:
         self.obstacle, self._held_and_sealed, self._next_try = "", False, 0.0
         self._removed = None
 
-    def _handle_sealed(self, settings: Settings, status: Seen) -> None:
+    def _handle_sealed(self, settings: Settings, status: SealStatus) -> None:
         try:
             was_unsealed = _unsealed_pid(settings) == status.pid
         except DamagedError:  # somebody may have sealed it
@@ -85,7 +85,7 @@ class Watch:
         elif self._decryptions[status.pid] < _MAX_DECRYPTIONS and time.monotonic() >= self._next_try:
             self._set_obstacle(self._try_unseal(settings, status))
 
-    def _try_unseal(self, settings: Settings, status: Seen) -> str:  # noqa: PLR0911, PLR0912 - one for each reason
+    def _try_unseal(self, settings: Settings, status: SealStatus) -> str:  # noqa: PLR0911, PLR0912 - one for each reason
         """Unseal the server, or return why not."""
         self._next_try = time.monotonic() + 1
         if settings.rollback.exists():  # an older release must not open data that a newer one has opened

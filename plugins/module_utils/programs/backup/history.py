@@ -17,7 +17,7 @@ FORMAT = 1
 
 
 @dataclass
-class Room:
+class SenderSpace:
     """The disk space for the backups of one sender. Sizes are in bytes, times are those of `History.clock`.
 
     Attributes:
@@ -59,7 +59,7 @@ class History:
     periods: dict[str, list[int]] = field(default_factory=dict)
     restored: float = 0.0
     before_restore: list[str] = field(default_factory=list)
-    rooms: dict[str, Room] = field(default_factory=dict)
+    rooms: dict[str, SenderSpace] = field(default_factory=dict)
     raft_key: str = ""
     raft_key_seen: list[float] = field(default_factory=lambda: [0.0, 0.0])
 
@@ -93,7 +93,7 @@ class History:
         self.raft_key, self.raft_key_seen = digest, [first, self.clock.seconds]
 
 
-def low_rooms(history: History | None, members: Collection[str]) -> dict[str, Room]:
+def senders_low_on_space(history: History | None, members: Collection[str]) -> dict[str, SenderSpace]:
     """Return the senders whose disk space is low. Former members are omitted, because they send no more backups."""
     rooms = history.rooms if history else {}
     return {sender: room for sender, room in rooms.items() if sender in members and room.low_since is not None}
@@ -110,7 +110,7 @@ def read(storage: Path) -> History | None:
     try:
         if content.pop("format") != FORMAT:
             return None
-        rooms = {sender: Room(**fields) for sender, fields in content["rooms"].items()}
+        rooms = {sender: SenderSpace(**fields) for sender, fields in content["rooms"].items()}
         return History(**content | {"clock": Elapsed(**content["clock"]), "rooms": rooms})
     except (KeyError, TypeError, AttributeError):
         return None

@@ -121,7 +121,7 @@ def _send(
     sent = send.run(config, state, due)
     for receiver in due:
         print(f"{receiver.name}: {sent[receiver.name].problem or 'backup sent'}", flush=True)
-    return ["no host has received the backup"] if send.reaches_nobody(config, sent) else []
+    return ["no host has received the backup"] if send.all_receivers_failed(config, sent) else []
 
 
 def _requested(state: Path) -> int:
@@ -146,7 +146,8 @@ def status(config: settings.Settings, state: Path) -> dict[str, Any]:
         "unreached": send.read_unreached(state),
         "free": disk.f_bavail * disk.f_frsize,
         "low_room": {
-            sender: asdict(space) for sender, space in history.low_rooms(backup_history, config.audit_days).items()
+            sender: asdict(space)
+            for sender, space in history.senders_low_on_space(backup_history, config.audit_days).items()
         },
         "raft_key_unchanged": history.raft_key_age(backup_history, config.audit_days),
         "open": opened.temporary_server_info(),

@@ -45,7 +45,7 @@ def write(
         "ever_rehearsed": int(bool(rehearsed)),
         "newest_damaged": int(checked[-1:] == [False]),
         "future_dates": len(backups) - len(dated),
-        "room_low": len(history.low_rooms(backup_history, settings.audit_days)),
+        "room_low": len(history.senders_low_on_space(backup_history, settings.audit_days)),
         "raft_key_unchanged_seconds": round(history.raft_key_age(backup_history, settings.audit_days)),
         "audit_files_altered": sum(
             len(files) for item in audit.problems(settings.storage, settings.audit_days).values() for files in item.values()

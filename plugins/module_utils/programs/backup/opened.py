@@ -28,7 +28,7 @@ from typing import Any
 from ...backup_base import cluster, snapshots
 from ...backup_base.errors import BackupError, ServerError
 from ...backup_base.settings import Settings
-from ...backup_base.trial import TrialServer, trial_server
+from ...backup_base.trial import TemporaryServer, temporary_server
 from ...common import json_files
 from . import package, places, storage, write_back
 
@@ -56,7 +56,7 @@ class Opened:
         suffix: ending for the copies of secrets that exist. Empty until an operator asks for such copies.
     """
 
-    server: TrialServer
+    server: TemporaryServer
     settings: Settings
     backup: storage.Stored
     bundle: str
@@ -158,7 +158,7 @@ class Opened:
         return bytes(one ^ other for one, other in zip(token, attempt["otp"].encode(), strict=True)).decode()
 
 
-def keeps(folder: str) -> Callable[[str], bool]:
+def record_filter(folder: str) -> Callable[[str], bool]:
     """Return a filter for the snapshot records to restore: no tokens, no quotas, and one folder or one secret only."""
     # KV version 2 has an id of its own in each path, and encrypts the names. So all mounts of that version are restored.
     inside = "[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}" if places.has_versions(folder) else re.escape(folder)
@@ -172,7 +172,7 @@ def keeps(folder: str) -> Callable[[str], bool]:
     return should_keep
 
 
-def with_whole_subject(folder: str, snapshot: Path) -> str:
+def expand_subject(folder: str, snapshot: Path) -> str:
     """Replace a subject that a table has shortened, as in `users/7d21c0aa…/app`, by the one in a snapshot.
 
     Raises:
@@ -210,9 +210,9 @@ def opened(settings: Settings, state: Path, name: str, folder: str) -> Iterator[
         directory = Path(temporary)
         package.unpack(settings.storage / name, directory, state / package.HOME)
         snapshot = directory / package.SNAPSHOT
-        full_folder = with_whole_subject(folder, snapshot)
-        with trial_server(settings.binary, snapshot.stat().st_size) as server:
-            threshold, _ = server.restore(snapshot, keeps(full_folder))
+        full_folder = expand_subject(folder, snapshot)
+        with temporary_server(settings.binary, snapshot.stat().st_size) as server:
+            threshold, _ = server.restore(snapshot, record_filter(full_folder))
             snapshot.unlink()
             yield Opened(server, settings, backup, (directory / package.BUNDLE).read_text(), full_folder, threshold, folder)
 

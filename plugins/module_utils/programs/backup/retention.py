@@ -7,7 +7,7 @@ from dataclasses import dataclass, field
 
 from ...backup_base.settings import Settings
 from ...common.clocks import DAY, HOUR
-from .history import History, Room
+from .history import History, SenderSpace
 from .storage import Stored
 
 _MONTH = 365.25 * DAY / 12
@@ -51,7 +51,7 @@ def decide(settings: Settings, history: History, backups: Sequence[Stored], spar
     for backup in backups:
         if backup.name in kept:
             by_sender.setdefault(backup.sender, []).append(backup)
-    history.rooms = {sender: history.rooms.get(sender) or Room() for sender in by_sender}
+    history.rooms = {sender: history.rooms.get(sender) or SenderSpace() for sender in by_sender}
     spare += sum(backup.size for backup in decision.expired)
     remaining = [backup for own in by_sender.values() for backup in own]
     for sender, own in by_sender.items():
@@ -100,7 +100,7 @@ def _last_before_restore(history: History, verified: Sequence[Stored]) -> set[st
     return set({backup.sender: backup.name for backup in verified if backup.name in before}.values())
 
 
-def _free_space(settings: Settings, history: History, space: Room, own: Sequence[Stored], decision: Decision) -> None:
+def _free_space(settings: Settings, history: History, space: SenderSpace, own: Sequence[Stored], decision: Decision) -> None:
     """Warn of a sender whose disk space gets low, and prune its backups if that makes space for its next one."""
     verified, now = [backup for backup in own if backup.verified], history.clock.seconds
     newest = verified[-1].size if verified else 0
@@ -131,7 +131,7 @@ def _free_space(settings: Settings, history: History, space: Room, own: Sequence
             space.credit = 0
 
 
-def _to_prune(history: History, space: Room, verified: Sequence[Stored], target: float) -> list[Stored]:
+def _to_prune(history: History, space: SenderSpace, verified: Sequence[Stored], target: float) -> list[Stored]:
     """Return the backups to delete now, so that a sender uses at most `target` bytes. At most one is older than a day."""
     prunable, fits = _prunable(history, space, verified), space.size - verified[-1].size
     lowest_usage = space.used - sum(stored.size for stored in prunable)
@@ -160,7 +160,7 @@ def _to_prune(history: History, space: Room, verified: Sequence[Stored], target:
     return chosen
 
 
-def _prunable(history: History, space: Room, verified: Sequence[Stored]) -> list[Stored]:
+def _prunable(history: History, space: SenderSpace, verified: Sequence[Stored]) -> list[Stored]:
     """Return the backups that may be deleted early. The newest stays, and so does the last before a restore.
 
     The oldest stays too, unless it is so large that it blocks the next backup. So a flood cannot delete a small one.

@@ -113,7 +113,7 @@ def due(settings: Settings, sent: Mapping[str, Sent], received: Iterable[Stored]
     return [receiver for receiver in settings.receivers if waited(receiver.name) > 2 * interval + _JITTER]
 
 
-def reaches_nobody(settings: Settings, sent: Mapping[str, Sent]) -> bool:
+def all_receivers_failed(settings: Settings, sent: Mapping[str, Sent]) -> bool:
     """Return whether the last attempt has failed for every receiver. One receiver that is down is not this host's fault."""
     return all(sent.get(receiver.name, Sent()).problem for receiver in settings.receivers)
 

@@ -18,7 +18,7 @@ from pathlib import Path
 from ...backup_base import snapshots
 from ...backup_base.errors import BackupError, ServerError
 from ...backup_base.settings import Settings
-from ...backup_base.trial import trial_server
+from ...backup_base.trial import temporary_server
 from . import audit, history, package, retention, storage
 from .history import History
 from .storage import Stored
@@ -104,7 +104,7 @@ def _try_restore(binary: Path, directory: Path) -> None:
         BackupError: the server refuses the snapshot, or it has another threshold than the bundle.
     """
     snapshot = directory / package.SNAPSHOT
-    with trial_server(binary, snapshot.stat().st_size) as server:
+    with temporary_server(binary, snapshot.stat().st_size) as server:
         threshold, shares = server.restore(snapshot)
     bundle = json.loads((directory / package.BUNDLE).read_text())
     if (threshold, shares) != (bundle["threshold"], len(bundle["shares"])):

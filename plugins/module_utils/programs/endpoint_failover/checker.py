@@ -64,7 +64,7 @@ class Checker:
             }
         )
 
-    def look(
+    def observe(
         self, sites: tuple[str, ...], names: tuple[str, ...], *, ping: bool = False
     ) -> Generator[Effect, Any, Observation]:
         """Probe sites and look up names. Record the results."""

@@ -67,7 +67,7 @@ def servers(settings: Settings) -> dict[str, Dyndns]:
     return {server_of(name.dyndns): name.dyndns for name in settings.names}
 
 
-def shake(account: Dyndns, timeout: float) -> Handshake:
+def make_handshake(account: Dyndns, timeout: float) -> Handshake:
     """Make a handshake, and a second one if it fails. No request is sent."""
     reason = ""
     for pause in (0.0, SECOND_TRY):
@@ -149,7 +149,7 @@ class Handshakes:
 
     def _run_handshakes(self, due: Mapping[str, Dyndns]) -> None:
         timeout = self._settings.rules.dyndns_timeout
-        self.results = self.results | {server: shake(account, timeout) for server, account in due.items()}
+        self.results = self.results | {server: make_handshake(account, timeout) for server, account in due.items()}
         with suppress(OSError):  # state.py reports the disk error
             store(self._settings.state_dir, self.results)
 

@@ -29,7 +29,7 @@ def of(lease: Lease | None) -> Trial:
     return lease.trial or (Trial(lease.at, lease.at) if lease.phase is Phase.DONE else Trial())
 
 
-def carried(new: Lease, old: Lease | None) -> Lease:
+def with_last_result(new: Lease, old: Lease | None) -> Lease:
     """Return the new lease with the old lease's last update result, unless the move is completed."""
     return new if new.phase is Phase.DONE or of(old) == Trial() else replace(new, trial=of(old))
 
@@ -47,19 +47,19 @@ def is_free(lease: WatchedKey[Lease], rules: Rules, now: float) -> bool:
     return unchanged >= max(value.lock, 0.0 if value.phase is Phase.DONE else rules.lease_time)
 
 
-def begun(old: Lease | None, observer: str, site: str, cluster_now: float) -> Lease:
+def lease_during_test(old: Lease | None, observer: str, site: str, cluster_now: float) -> Lease:
     """Return the lease that blocks all moves during a test update. The test counts as failed until it has ended."""
     last = of(old)
     pending = replace(last, tried=cluster_now, wait=min(DAY, 4 * last.wait) or FIRST_WAIT)
     return Lease(observer, Phase.MOVING, "", site, WHY, at=cluster_now, trial=pending)
 
 
-def ended(old: Lease | None, taken: Lease, reply: UpdateReply | None, rules: Rules) -> Lease:
+def lease_after_test(old: Lease | None, taken: Lease, reply: UpdateReply | None, rules: Rules) -> Lease:
     """Return the lease after a test update: the lease of the last move, with the test's result added.
 
     Args:
         old: the lease before the test.
-        taken: the lease that `begun` returned.
+        taken: the lease that `lease_during_test` returned.
         reply: response of the DynDNS server; None: nothing was sent.
         rules: the checker's rules, for `lease_time`.
     """

@@ -27,7 +27,9 @@ def run(settings: Settings, *, update: bool) -> None:
         FailoverError: a handshake, a move or a test update has failed.
     """
     timeout = settings.rules.dyndns_timeout
-    results = {server: handshakes.shake(account, timeout) for server, account in handshakes.servers(settings).items()}
+    results = {
+        server: handshakes.make_handshake(account, timeout) for server, account in handshakes.servers(settings).items()
+    }
     handshakes.store(settings.state_dir, results)
     problems = [text for server, last in results.items() if (text := handshakes.problem(server, last))]
     for server, last in results.items():

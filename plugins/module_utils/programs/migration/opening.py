@@ -12,7 +12,7 @@ from typing import Any, TypeVar
 from ...backup_base import snapshots
 from ...backup_base.errors import ServerError
 from ...backup_base.local import LocalServer
-from ...backup_base.trial import trial_server
+from ...backup_base.trial import temporary_server
 from ...common import http_client
 
 # Records that a copy must not have: audit devices that cannot be opened here or have the name of ours, and quotas, which
@@ -102,7 +102,7 @@ def temporary_copy(binary: Path, snapshot: Path, keys: Sequence[str], wanted: tu
         keys: a threshold of its unseal keys.
         wanted: only records with these path prefixes are restored.
     """
-    with trial_server(binary, snapshot.stat().st_size) as server:
+    with temporary_server(binary, snapshot.stat().st_size) as server:
         with (server.directory / "server.hcl").open("a") as configuration:  # the restore restarts the server
             configuration.write("raw_storage_endpoint = true\n")
         server.restore(snapshot, lambda path: path.startswith(wanted) and not path.startswith(LEFT_OUT))

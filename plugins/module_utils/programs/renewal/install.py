@@ -56,7 +56,7 @@ def install_if_new(settings: Settings, source: Pair, work_dir: Path, outcome: Ou
     shutil.rmtree(settings.backup.directory, ignore_errors=True)  # the backup exists only after a reload
     if written or must_reload:
         leaf = certificates.first(text)
-        outcome.say(
+        outcome.report(
             f"Installed the certificate {leaf.serial} of {leaf.issuer}, valid until {leaf.not_after:%F %R} UTC.",
             change=True,
         )

@@ -88,7 +88,7 @@ def order_if_due(settings: Settings, work_dir: Path, outcome: Outcome) -> None:
     forget(settings)
     pair.directory.parent.mkdir()
     new.directory.rename(pair.directory)
-    outcome.say(f"Ordered a certificate for {', '.join(settings.names)}.", change=True)
+    outcome.report(f"Ordered a certificate for {', '.join(settings.names)}.", change=True)
 
 
 def account(settings: Settings) -> str:

@@ -25,7 +25,7 @@ def remove_exposed_keys(directory: Path, outcome: Outcome) -> None:
         if "PRIVATE KEY" in (text := file.read_text(errors="replace")):
             files.write(file, "".join(pairs.certificates(text)), 0o644)
             name = file.parent.name[1:].rpartition("@")[0]
-            outcome.say(
+            outcome.report(
                 f"Removed a private key from {directory / name}/certificate.pem, which all users of this host could read. "
                 "Store a new key and certificate with `bao kv put`, and revoke the old certificate.",
                 change=True,
@@ -53,7 +53,7 @@ def install_if_new(api: Api, folder: str, directory: Path, wanted: Mapping[str, 
     data = api.request("GET", f"teams/data/{folder}/{name}").get("data") or {}
     store_command = f"bao kv put {secret} certificate=@FILE key=@FILE"
     if not data and not link.exists():
-        outcome.say(f"{secret} does not exist yet. Store it: {store_command}")
+        outcome.report(f"{secret} does not exist yet. Store it: {store_command}")
         return
     old = directory / link.readlink() if link.is_symlink() else None
     try:
@@ -65,7 +65,7 @@ def install_if_new(api: Api, folder: str, directory: Path, wanted: Mapping[str, 
             _prepare(new, certificate, key, group)  # validate now, so that errors show before the start date
             if start > api.now:
                 kept = " The installed files stay until then." if old else ""
-                outcome.say(f"Not valid yet: {secret} begins at {start:%Y-%m-%d %H:%M:%S} UTC.{kept}", warning=True)
+                outcome.report(f"Not valid yet: {secret} begins at {start:%Y-%m-%d %H:%M:%S} UTC.{kept}", warning=True)
                 if old:
                     shutil.rmtree(new)
                     return
@@ -82,7 +82,7 @@ def install_if_new(api: Api, folder: str, directory: Path, wanted: Mapping[str, 
                 problem += f" The previous files are in place again. {_systemctl('reload-or-restart', service)}"
             raise TeamError(f"{service} did not load {secret}: {problem}".strip())
         (new / _LOADED).touch()
-        outcome.say(f"Installed {secret} in {link}{f', and reloaded {service}' if service else ''}.", change=True)
+        outcome.report(f"Installed {secret} in {link}{f', and reloaded {service}' if service else ''}.", change=True)
     for unused in set(directory.glob(f".{name}@*")) - {new}:
         shutil.rmtree(unused)
 

@@ -134,7 +134,7 @@ def rotate_if_due(api: Api, secret: str, record_file: Path, schedule: Schedule, 
     if locked:
         if now:
             raise TeamError(_LOCKED_MESSAGE)
-        outcome.say(_LOCKED_MESSAGE, warning=True)
+        outcome.report(_LOCKED_MESSAGE, warning=True)
         return
     cause = (
         "--now was given" if now else reason(metadata, files.read_or_empty(record_file), _shadow_digest(), schedule, api.now)
@@ -159,7 +159,7 @@ def rotate_if_due(api: Api, secret: str, record_file: Path, schedule: Schedule, 
     custom_metadata = {"in_use": str(stored["version"]), "rotate_by": f"{api.now + schedule.every:%Y-%m-%d}"}
     api.request("PATCH", metadata_path, {"custom_metadata": custom_metadata, "max_versions": KEPT_VERSIONS})
     files.write(record_file, json.dumps({"created": stored["created_time"], "shadow": _shadow_digest()}))
-    outcome.say(
+    outcome.report(
         f"Rotated the root password, because {cause}. It is version {stored['version']} of teams/{secret}.", change=True
     )
 

@@ -35,7 +35,7 @@ def one_line(error: RefusedError) -> str:
     return str(error).encode("unicode_escape").decode()[:200]
 
 
-def for_programs(*methods: str) -> Callable[[View], View]:
+def api_view(*methods: str) -> Callable[[View], View]:
     """Decorate an API view. The view must not use the session, because it has no CSRF check."""
 
     def decorate(handler: View) -> View:

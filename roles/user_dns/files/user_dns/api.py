@@ -9,7 +9,7 @@ from typing import Any
 from django.http import HttpRequest, HttpResponse, JsonResponse
 
 from . import addresses, hosts, logins, rules
-from .answers import View, for_programs
+from .answers import View, api_view
 from .config import Zone, config
 from .errors import RefusedError
 from .logins import Account
@@ -25,7 +25,7 @@ def _route(handler: Callable[[HttpRequest, Account], Json]) -> View:
     def view(request: HttpRequest) -> HttpResponse:
         return JsonResponse({"status": "ok", **handler(request, logins.by_token(request))})
 
-    return for_programs("GET")(view)
+    return api_view("GET")(view)
 
 
 @_route

@@ -9,7 +9,7 @@ from contextlib import ExitStack, suppress
 from django.http import HttpRequest, HttpResponse
 
 from . import authority, csr, hosts, logins, orders, turns
-from .answers import for_programs
+from .answers import api_view
 from .config import config
 from .errors import RefusedError
 from .logins import Account
@@ -17,7 +17,7 @@ from .logins import Account
 log = logging.getLogger(__name__)
 
 
-@for_programs("GET", "POST")
+@api_view("GET", "POST")
 def certificate(request: HttpRequest, fqdn: str) -> HttpResponse:
     """Return a host's latest certificate. POST orders a new one first."""
     account = logins.by_token(request)

@@ -8,11 +8,11 @@ from django.http import HttpRequest, HttpResponse, JsonResponse
 from nsupdate.api import views
 
 from . import hosts, rules, zone
-from .answers import for_programs
+from .answers import api_view
 from .errors import RefusedError
 
 
-@for_programs("POST")
+@api_view("POST")
 def change(request: HttpRequest, *, present: bool) -> HttpResponse:
     """Add or remove one TXT value."""
     name, secret = views.basic_authenticate(request.headers.get("Authorization", "")) or ("", "")

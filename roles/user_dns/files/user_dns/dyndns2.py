@@ -20,7 +20,7 @@ _WITH_SECRET = {"update": views.NicUpdateView.as_view(), "delete": views.NicDele
 _WITH_TOKEN = {"update": views.AuthorizedNicUpdateView.as_view(), "delete": views.AuthorizedNicDeleteView.as_view()}
 
 
-@answers.for_programs("GET", "POST")
+@answers.api_view("GET", "POST")
 def change(request: HttpRequest, action: str) -> HttpResponse:
     """Update or delete the address of a host."""
     has_token = request.headers.get("Authorization", "").lower().startswith("bearer ")

@@ -10,7 +10,7 @@ from django.db import DatabaseError
 from django.http import HttpRequest, HttpResponse, JsonResponse
 
 from . import blocks, hosts, logins, zone
-from .answers import for_programs
+from .answers import api_view
 from .config import STATE, Zone, config
 from .errors import DnsError
 
@@ -21,7 +21,7 @@ _JOBS = {
 }
 
 
-@for_programs("GET")
+@api_view("GET")
 def status(_: HttpRequest) -> HttpResponse:
     """Return the number of hosts, a message for each problem, and the users whom block_user has blocked here."""
     with ThreadPoolExecutor() as pool:

@@ -10,7 +10,7 @@ from django.http import HttpRequest, HttpResponse, JsonResponse
 from nsupdate.main.models import Domain
 
 from . import api, hosts, logins, rules
-from .answers import for_programs
+from .answers import api_view
 from .api import Json
 from .config import Zone, config
 from .errors import RefusedError
@@ -21,14 +21,14 @@ _ORDERINGS = {"name": "name", "created": "created", "last_update": "last_update"
 _VO = re.compile(r":group:([^:#]+)")
 
 
-@for_programs("GET")
+@api_view("GET")
 def own_hosts(request: HttpRequest, fqdn: str = "") -> HttpResponse:
     """List the user's hosts, or show one."""
     by_name = {entry.fqdn: _host(entry) for entry in hosts.entries().filter(host__created_by=logins.by_token(request).user)}
     return _detail(by_name, fqdn, "host") if fqdn else _page(request, by_name, _ORDERINGS | {"domain__name": "domain_name"})
 
 
-@for_programs("GET")
+@api_view("GET")
 def domains(request: HttpRequest, name: str = "") -> HttpResponse:
     """List the domains in which the user may register names, or show one."""
     account = logins.by_token(request)

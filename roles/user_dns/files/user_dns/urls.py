@@ -21,7 +21,7 @@ urlpatterns = [
     path("hosts/<str:fqdn>", pages.host, name="host"),
     path("hosts/<str:fqdn>/secret", pages.secret),
     path("hosts/<str:fqdn>/delete", pages.delete),
-    path("myip", answers.for_programs("GET")(myip_view)),
+    path("myip", answers.api_view("GET")(myip_view)),
     path("nic/update", dyndns2.change, {"action": "update"}),
     path("nic/delete", dyndns2.change, {"action": "delete"}),
     path("nic/domains", api.domains),

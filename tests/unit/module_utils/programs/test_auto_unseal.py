@@ -9,7 +9,7 @@ import pytest
 
 from ansible_collections.egi.secrets.plugins.module_utils.programs.auto_unseal import commands, hold, node_key, shares
 from ansible_collections.egi.secrets.plugins.module_utils.programs.auto_unseal.errors import UnsealError
-from ansible_collections.egi.secrets.plugins.module_utils.programs.auto_unseal.peers import Answer, judge
+from ansible_collections.egi.secrets.plugins.module_utils.programs.auto_unseal.peers import PeerResponse, classify
 from ansible_collections.egi.secrets.plugins.module_utils.programs.auto_unseal.settings import Settings
 
 EARLIER, LATER = "2026-01-31 23:59:59 UTC", "2026-02-01 00:00:00 UTC"
@@ -19,17 +19,17 @@ EARLIER, LATER = "2026-01-31 23:59:59 UTC", "2026-02-01 00:00:00 UTC"
     ("response", "recovered", "kind"),
     [
         (None, "", "silent"),
-        (Answer(ids=("k",)), "", "helpers"),
-        (Answer(ids=("other",)), "", "without_key"),
-        (Answer(refused=True), LATER, "objections"),
-        (Answer(recovered=EARLIER, ids=("k",)), "", "objections"),
-        (Answer(ids=("k",), held=True), "", "held_by"),
-        (Answer(recovered=LATER, ids=("k",)), EARLIER, "objections"),
-        (Answer(recovered=LATER, ids=("k",)), LATER, "helpers"),
+        (PeerResponse(ids=("k",)), "", "helpers"),
+        (PeerResponse(ids=("other",)), "", "without_key"),
+        (PeerResponse(refused=True), LATER, "objections"),
+        (PeerResponse(recovered=EARLIER, ids=("k",)), "", "objections"),
+        (PeerResponse(ids=("k",), held=True), "", "held_by"),
+        (PeerResponse(recovered=LATER, ids=("k",)), EARLIER, "objections"),
+        (PeerResponse(recovered=LATER, ids=("k",)), LATER, "helpers"),
     ],
 )
 def test_the_response_of_a_member_is_classified(response, recovered, kind):
-    found = judge({"b": response}, recovered, {"b": "k"})
+    found = classify({"b": response}, recovered, {"b": "k"})
 
     assert [name for name, members in vars(found).items() if members] == [kind]
 

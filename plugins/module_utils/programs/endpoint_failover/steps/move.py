@@ -88,17 +88,17 @@ def _take_lease(checker: Checker, name: Name, decision: Decision, lease: Lease) 
     memory, last = checker.memory, checker.memory.lease(name.name)
     # Another checker may have made this move since DNS was read. A new lease would replace its record of the move.
     if last is not None and (last.phase, last.target) == (Phase.DONE, decision.target):
-        yield from checker.look((), (name.name,))
+        yield from checker.observe((), (name.name,))
         if memory.places[name.name].agreed == decision.target:
             return True
-    lease, asked_at = trials.carried(lease, last), checker.clock()
+    lease, asked_at = trials.with_last_result(lease, last), checker.clock()
     # Written through the new site, the lease proves that this site accepts writes now.
     version: int = yield WriteLease(name.name, lease, decision.cas, decision.target)
     memory.names[name.name] = decide.after_lease(memory.names[name.name], lease, version, asked_at)
     if not version:
         return False
     # Meanwhile another checker may have moved the name, or an operator may have held the site. So read both again.
-    yield from checker.look((), (name.name,))
+    yield from checker.observe((), (name.name,))
     checker.cluster_read = False
     yield from checker.read_cluster()
     return checker.cluster_read
@@ -106,7 +106,7 @@ def _take_lease(checker: Checker, name: Name, decision: Decision, lease: Lease) 
 
 def _release_lease(checker: Checker, name: Name, decision: Decision, lease: Lease) -> Generator[Effect, Any, bool]:
     memory, asked_at = checker.memory, checker.clock()
-    lease = trials.carried(lease, memory.lease(name.name))
+    lease = trials.with_last_result(lease, memory.lease(name.name))
     version: int = yield WriteLease(name.name, lease, decision.cas, checker.usable_sites()[0])
     if not version:
         return False
@@ -126,7 +126,7 @@ def _send_update(checker: Checker, name: Name, decision: Decision) -> Generator[
                 old = memory.names.get(other.name, NameMemory())
                 memory.names[other.name] = decide.after_lock(old, reply, checker.clock())
     for _ in range(POLLS):
-        yield from checker.look((), (name.name,))
+        yield from checker.observe((), (name.name,))
         if memory.places[name.name].agreed == decision.target or memory.names[name.name].sent_at is None:
             return
         yield Pause(POLL_INTERVAL)

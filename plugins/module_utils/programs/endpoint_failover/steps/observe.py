@@ -27,17 +27,17 @@ def observe(checker: Checker, now: float) -> Generator[Effect, Any, None]:
     due = _due_sites(checker, now)
     checker.outcomes = {}
     ping = _may_ping(checker, now)
-    observation = yield from checker.look(due, tuple(name.name for name in checker.settings.names), ping=ping)
+    observation = yield from checker.observe(due, tuple(name.name for name in checker.settings.names), ping=ping)
     if ping and not checker.has_new_failure() and _is_report_due(checker, now, standby=observation.standby):
         stamp = yield PublishView(checker.view(), _next_site(checker))
         checker.record_write(stamp)
         if stamp is None:  # the active node answers, but may be unable to write
             due, ping = tuple(checker.settings.sites), False
-            yield from checker.look(due, ())
+            yield from checker.observe(due, ())
     rest = tuple(site for site in checker.settings.sites if site not in due)
     if rest and (checker.has_new_failure() or not checker.usable_sites()):
         # Only a comparison with the other sites shows whether one site is at fault, or the whole cluster.
-        yield from checker.look(rest, (), ping=ping)
+        yield from checker.observe(rest, (), ping=ping)
     if any(outcome.serves for _, outcome in checker.results()):
         memory.served_at = now
     elif now - memory.served_at > checker.settings.rules.view_ttl:

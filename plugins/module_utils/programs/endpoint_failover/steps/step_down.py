@@ -22,6 +22,6 @@ def step_down(checker: Checker) -> Generator[Effect, Any, None]:
     ):
         return
     checker.step_down_at = checker.clock()
-    yield from checker.look(settings.others, ())
+    yield from checker.observe(settings.others, ())
     if 2 * len(set(checker.usable_sites()) & set(settings.others)) > len(settings.sites) and (yield StepDown()):
         yield Notify("step-down", f"The node at {settings.observer} has stepped down for its booked downtime.")

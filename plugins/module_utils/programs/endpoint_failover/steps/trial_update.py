@@ -60,19 +60,19 @@ def _try_update(checker: Checker, name: Name) -> Generator[Effect, Any, None]:
     memory, rules, asked_at = checker.memory, checker.settings.rules, checker.clock()
     old, place = memory.leases[name.name], memory.places[name.name]
     site, checker.trial_at[name.name] = place.places[0], asked_at
-    taken = trials.begun(old.value, checker.settings.observer, site, asked_at + (memory.cluster_offset or 0.0))
+    taken = trials.lease_during_test(old.value, checker.settings.observer, site, asked_at + (memory.cluster_offset or 0.0))
     version: int = yield WriteLease(name.name, taken, old.version, site)
     if not version:
         yield from checker.read_cluster()
         return
     memory.leases[name.name] = decide.watch(old, taken, version, asked_at)
-    yield from checker.look((), (name.name,))  # a move may have ended since the last lookup
+    yield from checker.observe((), (name.name,))  # a move may have ended since the last lookup
     reply: UpdateReply | None = None
     in_time = checker.clock() - asked_at < rules.lease_time - rules.dyndns_timeout - decide.LEASE_MARGIN
     if in_time and memory.places[name.name] == place:
         reply = yield SendUpdate(name.name, site)
         memory.trials_wanted.pop(name.name, None)
-    final_lease = trials.ended(old.value, taken, reply, rules)
+    final_lease = trials.lease_after_test(old.value, taken, reply, rules)
     for via in checker.usable_sites():
         if released := (yield WriteLease(name.name, final_lease, version, via)):
             memory.leases[name.name] = decide.watch(memory.leases[name.name], final_lease, released, checker.clock())

@@ -95,7 +95,7 @@ class Host:
             **{"now": self.clock, "installed": BEGIN, "interval": self.settings.interval, "sent": {}},
             "rehearsed": {"time": self.clock, "seal": ""},
             "backups": [vars(backup) for backup in self.backups],
-            "low_room": {name: vars(each) for name, each in history.low_rooms(self.history, MEMBERS).items()},
+            "low_room": {name: vars(each) for name, each in history.senders_low_on_space(self.history, MEMBERS).items()},
         }
 
     def alerts(self):

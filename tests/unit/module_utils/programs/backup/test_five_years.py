@@ -15,7 +15,7 @@ from ansible_collections.egi.secrets.plugins.module_utils.budgets.audit_ages imp
 from ansible_collections.egi.secrets.plugins.module_utils.budgets.audit_log import Rotated, to_delete
 from ansible_collections.egi.secrets.plugins.module_utils.common.clocks import DAY, HOUR, Elapsed
 from ansible_collections.egi.secrets.plugins.module_utils.programs.backup import send
-from ansible_collections.egi.secrets.plugins.module_utils.programs.backup.history import low_rooms
+from ansible_collections.egi.secrets.plugins.module_utils.programs.backup.history import senders_low_on_space
 from ansible_collections.egi.secrets.plugins.module_utils.programs.backup.receive import refusal
 from ansible_collections.egi.secrets.plugins.module_utils.programs.backup.storage import Stored
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.model import Hold
@@ -83,7 +83,11 @@ class Years:
             self.most_used = max(self.most_used, sum(backup.size for backup in host.of("b")))
         if self.warned is None:
             self.unannounced += host.thinned[thinned:]
-            self.warned = host.time if low_rooms(host.history, MEMBERS) and "SecretsBackupRoomLow" in host.alerts() else None
+            self.warned = (
+                host.time
+                if senders_low_on_space(host.history, MEMBERS) and "SecretsBackupRoomLow" in host.alerts()
+                else None
+            )
         self.keep_audit_files(day)
         self.follow_hold()
         if self.hour % 24 == 23:

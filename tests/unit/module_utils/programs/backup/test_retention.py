@@ -157,7 +157,7 @@ def test_elapsed_time_continues_across_a_reboot_and_ignores_an_uptime_jump():
 
 def test_a_stored_history_is_read():
     found = history.read(ROOT / "tests/samples/0b120e1a")
-    assert (len(found.arrived), len(found.before_restore), list(history.low_rooms(found, "b"))) == (4, 2, ["b"])
+    assert (len(found.arrived), len(found.before_restore), list(history.senders_low_on_space(found, "b"))) == (4, 2, ["b"])
 
 
 def test_the_history_is_stored_and_another_format_is_not_read(host, tmp_path):

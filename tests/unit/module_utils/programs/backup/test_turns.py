@@ -56,8 +56,8 @@ def test_a_future_dated_backup_does_not_count_as_recent():
 
 def test_a_sender_fails_only_if_it_reaches_nobody():
     failed, settings = send.Sent(problem="Connection refused"), settings_of("a", "abc")
-    assert not send.reaches_nobody(settings, {"b": send.Sent(BEGIN), "c": failed})
-    assert send.reaches_nobody(settings, {"b": failed, "c": failed})
+    assert not send.all_receivers_failed(settings, {"b": send.Sent(BEGIN), "c": failed})
+    assert send.all_receivers_failed(settings, {"b": failed, "c": failed})
 
 
 def test_an_ssh_error_is_stored_with_and_without_the_name_of_the_receiver(monkeypatch, tmp_path):
