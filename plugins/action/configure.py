@@ -108,7 +108,7 @@ class ActionModule(Operation):
             "notes": [
                 *result.notes,
                 *audited.notes,
-                *policies.hiding_copies(Path(options["policy_dir"]), declaration.templates),
+                *policies.override_warnings(Path(options["policy_dir"]), declaration.templates),
             ],
             "not_compared": not_compared,
             "revokes": bool(access.closed_logins(result.plan) or result.plan.removed_vos),

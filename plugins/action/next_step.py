@@ -25,6 +25,6 @@ class ActionModule(ActionBase):
             }
         )
         token = options["root_token"]
-        message = next_step.sentence(options["nodes"], token["operator"] if token["state"] == "valid" else "")
+        message = next_step.message(options["nodes"], token["operator"] if token["state"] == "valid" else "")
         terminal.say(message)
         return result | {"changed": False, "msg": message}

@@ -27,7 +27,7 @@ class ActionModule(Operation):
         try:
             directory.mkdir(mode=0o700, parents=True, exist_ok=True)
             backup, file = Path(options["backup"]), directory / package.BUNDLE
-            if plain_snapshot.is_one(backup):
+            if plain_snapshot.is_snapshot(backup):
                 manifest = plain_snapshot.unpack(backup, directory, bundle_file, options["bundle_id"])
             else:
                 manifest = _unpack(backup, directory, options["gnupg_homes"])

@@ -51,8 +51,8 @@ class ActionModule(Operation):
             "since": f"{datetime.fromtimestamp(health.second, UTC):%Y-%m-%d %H:%M} UTC",
             "why": " ".join(options["why"].split()) or "no reason given",
         }
-        policy = blocks.RIGHTS + tokens.RIGHTS + (folders.rights(self.subject) if state == "removed" else "")
-        with session.with_rights(options, leader, "change-person", policy) as server:
+        policy = blocks.POLICY + tokens.POLICY + (folders.removal_policy(self.subject) if state == "removed" else "")
+        with session.with_temporary_policy(options, leader, "change-person", policy) as server:
             result: Result = getattr(self, state)(server)
         return {"subject": self.subject, "state": state} | result
 
@@ -71,11 +71,11 @@ class ActionModule(Operation):
     def blocked(self, server: Server) -> Result:
         """Block the user."""
         block = blocks.block(server, self.subject, self.reason, replaces=blocks.REMOVAL)
-        ended = tokens.end(server, self.subject, block.entities, all_wrapped=self.options["all_wrapped"])
+        ended = tokens.revoke_all(server, self.subject, block.entities, all_wrapped=self.options["all_wrapped"])
         changed = block.changed or ended.logins + ended.lockers + ended.wrapped > 0
         return {"changed": changed, "messages": list(self._report(block, ended)), "still_open": ended.still_open}
 
-    def _report(self, block: blocks.Block, ended: tokens.Ended) -> Iterator[str]:
+    def _report(self, block: blocks.Block, ended: tokens.Revoked) -> Iterator[str]:
         yield f"{self.subject} is blocked. Verified: the user cannot log in through {', '.join(block.logins)}."
         yield f"Revoked and verified. Logins: {ended.logins}, lockers: {ended.lockers}, wrapped responses: {ended.wrapped}."
         yield from ended.warnings
@@ -104,7 +104,7 @@ class ActionModule(Operation):
             return {"changed": False, "messages": [f"{subject} has no secret and no login. Nothing was removed."]}
         by_hand = any(each["disabled"] for each in entities.values())
         block = blocks.block(server, subject, self.reason | {"why": "blocked earlier" if by_hand else blocks.REMOVAL})
-        ended = tokens.end(server, subject, block.entities, all_wrapped=False)
+        ended = tokens.revoke_all(server, subject, block.entities, all_wrapped=False)
         count = folders.remove(server, subject)
         stays = blocks.record_of(server, subject)["metadata"]["why"] != blocks.REMOVAL
         if not stays:

@@ -21,7 +21,7 @@ class ActionModule(migration_step.MigrationStep):
         with session.as_operator(options, active_node(arguments.connection(options), 0)[0]) as server:
             record = old_access.read(server)
             logins = old_access.logins(server, record, options["uses"])
-        notes, problems = [*old_access.doors(record, options["uses"], time.time()), *logins], []
+        notes, problems = [*old_access.status_messages(record, options["uses"], time.time()), *logins], []
         if record == old_access.Record():
             notes = ["No legacy access is enabled. Remove migration_until from the inventory."]
         elif time.time() > migration_step.until(options):

@@ -84,7 +84,7 @@ def _removal(options: Mapping[str, Any]) -> Change:
         return lambda _, booked, now: [each for each in booked if each.site != site or each.start > now]
     if options["state"] == "pruned":
         return lambda _, booked, _now: [each for each in booked if each.site in options["sites"]]
-    start = bookings.moment("start", options["start"], options["time_zone"]) if options["start"] else None
+    start = bookings.parse_time("start", options["start"], options["time_zone"]) if options["start"] else None
     return lambda _, booked, _now: bookings.cancelled(booked, site, start)
 
 

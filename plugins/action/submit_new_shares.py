@@ -33,5 +33,5 @@ class ActionModule(migration_step.MigrationStep):
             return bool(found.get("stat", {"exists": True})["exists"])
 
         if not self.check_mode:
-            new_keys.attend(arguments.connection(options), homes, read_bundle, is_running)
+            new_keys.submit_when_needed(arguments.connection(options), homes, read_bundle, is_running)
         return {"changed": True}

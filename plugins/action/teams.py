@@ -29,7 +29,11 @@ class ActionModule(Operation):
         """Validate the teams, create their keys, revoke former members' tokens, and find approval bypasses."""
         teams = declaration.read(options["teams"])
         declaration.refuse_server_without_approvals(teams, options["product"], options["version"])
-        result = {"changed": False, "open_folders": objects.open_folders(teams), "rights": objects.rights(teams)}
+        result = {
+            "changed": False,
+            "open_folders": objects.open_folders(teams),
+            "rights": objects.policies_by_subject(teams),
+        }
         if options["validate_only"]:
             self._validate(teams, options)
             return result

@@ -24,7 +24,7 @@ class ActionModule(SiteOperation):
         if options["state"] == "drainable":
             self.require_drainable(options)
         elif options["state"] == "serving":
-            self.wait_for(options, drain.release_problems, drain.doubting_checkers, "The site stays held.")
+            self.wait_for(options, drain.release_problems, drain.checker_warnings, "The site stays held.")
         elif not self.check_mode:
             service = self.wait_for(options, drain.leaving_problems, drain.silent_dns_servers, STILL_HELD)
             if seconds := drain.ttl_left(service, site):

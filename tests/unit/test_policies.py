@@ -12,7 +12,7 @@ from ansible_collections.egi.secrets.plugins.module_utils.errors import Declarat
 from ansible_collections.egi.secrets.plugins.module_utils.reconcile.policies import (
     BUILT_IN,
     digest,
-    hiding_copies,
+    override_warnings,
     problems,
     read_template,
 )
@@ -52,7 +52,7 @@ def test_the_operators_folder_comes_first_and_a_copy_with_other_rules_is_named(t
     read = {name: read_template(tmp_path, name, name) for name in (*files, "personal-vo.hcl")}
 
     assert read == files | {"personal-vo.hcl": (BUILT_IN / "personal-vo.hcl").read_text()}
-    assert [each.split()[0] for each in hiding_copies(tmp_path, read)] == [str(tmp_path / "personal.hcl")]
+    assert [each.split()[0] for each in override_warnings(tmp_path, read)] == [str(tmp_path / "personal.hcl")]
 
 
 @pytest.mark.long  # it needs the history of the repository
@@ -63,8 +63,8 @@ def test_an_unchanged_copy_of_an_earlier_release_is_distinguished_from_a_changed
 
     names = [name for name in git("ls-tree", "--name-only", release).split() if BUILT_IN / name in POLICIES]
     copies = {name: git("show", f"{release}:./{name}") for name in names}
-    messages = {name: each for name, text in copies.items() for each in hiding_copies(tmp_path, {name: text})}
-    changed = hiding_copies(tmp_path, {name: f'{text}path "x" {{}}' for name, text in copies.items()})
+    messages = {name: each for name, text in copies.items() for each in override_warnings(tmp_path, {name: text})}
+    changed = override_warnings(tmp_path, {name: f'{text}path "x" {{}}' for name, text in copies.items()})
 
     assert messages
     missing = [f"{digest(copies[name])} {name}" for name, each in messages.items() if "unchanged copy" not in each]

@@ -16,7 +16,7 @@ from typing import Any, TypeVar
 
 from ..errors import NodeError, RefusedError, SecretsError, TlsError, UnreachableError, install_advice
 from ..products import product_of
-from .transport import HandshakeError, NoAnswerError, Node, Response, Secret, TimedOutError, Transport, original_error
+from .transport import HandshakeError, Node, NoResponseError, Response, Secret, TimedOutError, Transport, original_error
 
 try:
     from hvac.api import SystemBackend
@@ -76,7 +76,7 @@ class Health:
 
 
 @dataclass(frozen=True)
-class InitAnswer:
+class InitResponse:
     """Response of sys/init: PGP messages in base64, in the order of the keys in the request."""
 
     shares: list[str]
@@ -126,7 +126,7 @@ class Api:
         response = self._checked(self._sys.read_leader_status, "return its Raft index")
         return int(response.get("raft_applied_index") or 0)
 
-    def initialise(self, share_keys: list[str], threshold: int, root_token_key: str) -> InitAnswer:
+    def initialise(self, share_keys: list[str], threshold: int, root_token_key: str) -> InitResponse:
         """Initialise the cluster on this node (PUT sys/init). The server returns the shares only once.
 
         Args:
@@ -158,7 +158,7 @@ class Api:
                 "are lost. The node has no data yet: stop its server, empty its Raft directory, start it, and run this "
                 "again.",
             )
-        return InitAnswer(shares=[str(share) for share in shares], root_token=token)
+        return InitResponse(shares=[str(share) for share in shares], root_token=token)
 
     def submit_share(self, share: Secret, timeout: float) -> SealStatus:
         """Send one share (PUT sys/unseal).
@@ -242,7 +242,7 @@ class Api:
                 f"{name} ({url}{at}) did not respond in time. Check that its server is running and that the controller can "
                 f"reach port {self.node.port}.",
             ) from None
-        except NoAnswerError as error:
+        except NoResponseError as error:
             raise UnreachableError(
                 name,
                 f"{name} ({url}{at}) cannot be reached ({_cause(error)}). Start its server (systemctl status on the host), "

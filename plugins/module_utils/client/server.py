@@ -14,7 +14,7 @@ from typing import Any, BinaryIO, Self, TypeVar
 from ..errors import RefusedError, UnreachableError, shortened
 from ..raft import ELECTION
 from ..waiting import Wait
-from .transport import NoAnswerError, Node, Response, Secret, TimedOutError, Transport, original_error
+from .transport import Node, NoResponseError, Response, Secret, TimedOutError, Transport, original_error
 
 RATE_LIMIT_PATIENCE = 30.0  # seconds; the limits for users also apply to this address
 TOO_MANY = 429
@@ -130,7 +130,7 @@ class Server:
         while True:
             try:
                 return self._transport.send(method, path, token, **options)
-            except NoAnswerError as error:
+            except NoResponseError as error:
                 if not may_repeat or isinstance(error, TimedOutError):
                     raise self._unreachable(method, path, error) from None
                 may_repeat = False
@@ -176,7 +176,7 @@ class Server:
                     raise self._refusal("GET", path, response.status_code, response.content)
                 for chunk in response.iter_content(_CHUNK):
                     target.write(chunk)
-        except NoAnswerError as error:
+        except NoResponseError as error:
             raise self._unreachable("GET", path, error) from None
 
     def each(self, items: Sequence[Item], call: Callable[[Item], Result]) -> list[Result]:

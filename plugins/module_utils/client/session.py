@@ -39,7 +39,7 @@ def as_operator(params: Mapping[str, Any], api: Api) -> Iterator[Server]:
 
 
 @contextmanager
-def with_rights(params: Mapping[str, Any], api: Api, name: str, policy: str) -> Iterator[Server]:
+def with_temporary_policy(params: Mapping[str, Any], api: Api, name: str, policy: str) -> Iterator[Server]:
     """Log in with temporary permissions that operators normally lack, and remove them afterwards.
 
     Args:

@@ -26,9 +26,9 @@ except ImportError as missing:
     raise ImportError(f"{missing}. {install_advice()}") from missing
 
 Response = requests.Response
-NoAnswerError = requests.RequestException
-HandshakeError = requests.exceptions.SSLError  # a NoAnswerError
-TimedOutError = requests.Timeout  # a NoAnswerError
+NoResponseError = requests.RequestException
+HandshakeError = requests.exceptions.SSLError  # a NoResponseError
+TimedOutError = requests.Timeout  # a NoResponseError
 
 LOST_TIMEOUT = 1.0  # seconds
 
@@ -127,7 +127,7 @@ class Transport(RawAdapter):  # type: ignore[misc]  # hvac has no types
 
         Raises:
             RefusedError: the token cannot be sent.
-            NoAnswerError: the node did not respond.
+            NoResponseError: the node did not respond.
         """
         headers = {"X-Vault-Token": token.reveal()} if token else {}
         try:

@@ -85,7 +85,7 @@ def wait_until_healthy(
 def _read(
     apis: list[Api], states: Sequence[NodeState], hosts: Sequence[standbys.HostFacts], server: Server
 ) -> tuple[AutopilotState, standbys.Standbys]:
-    return AutopilotState.from_answer(server.read(AUTOPILOT) or {}), standbys.read(server, apis, states, hosts)
+    return AutopilotState.from_response(server.read(AUTOPILOT) or {}), standbys.read(server, apis, states, hosts)
 
 
 def _restart_problems(found: standbys.Standbys, node: str) -> list[str]:
@@ -112,7 +112,7 @@ class AutopilotState:
     peers: Mapping[str, Peer]
 
     @classmethod
-    def from_answer(cls, state: Mapping[str, object]) -> AutopilotState:
+    def from_response(cls, state: Mapping[str, object]) -> AutopilotState:
         """Read the response of sys/storage/raft/autopilot/state.
 
         Raises:

@@ -74,7 +74,7 @@ def _absent_members(server: Server, apis: list[Api]) -> tuple[int, list[str]]:
     while True:
         states, raft = observe_nodes(apis), AutopilotState(0, {})
         with suppress(KeyError, TypeError):  # autopilot has no state directly after an election
-            raft = AutopilotState.from_answer(server.read(AUTOPILOT) or {})
+            raft = AutopilotState.from_response(server.read(AUTOPILOT) or {})
         # Autopilot also knows a member that this controller cannot reach.
         indexes = {name: peer.index for name, peer in raft.peers.items()} | applied_indexes(apis, states)
         roles = {state.name: state.role for state in states}

@@ -22,7 +22,7 @@ from .membership import DEAD, Host, Kind, Request, Step, next_step, notes, peers
 _PAUSE = 0.3
 _COMMIT_WAIT = 15.0  # seconds for Raft to commit a removal
 # Seconds after which a dead member must still seem dead: a new active node reports the others as unhealthy at first.
-_STEADY = 10.0
+_RECHECK_DELAY = 10.0
 _CONFIGURATION = "sys/storage/raft/configuration"
 
 
@@ -103,7 +103,7 @@ def remove_member(inputs: Inputs, name: str) -> None:
                 raise LeadershipError(f"{error} {advice}") from None
         step = _next_step(inputs, patience=_COMMIT_WAIT)  # the new active node reports the others as unhealthy at first
     if step == Step(Kind.REMOVE, name, DEAD):
-        time.sleep(_STEADY)
+        time.sleep(_RECHECK_DELAY)
         step = _next_step(inputs, patience=0)
     if (step.kind, step.name) != (Kind.REMOVE, name):
         why = step.why or f"The next step is now: {step.kind} {step.name}."

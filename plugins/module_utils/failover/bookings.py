@@ -19,7 +19,7 @@ UNREADABLE = f"{PATH} is damaged, or a later release wrote it: docs/runbooks/boo
 _MAX_ADVANCE = 366 * 86400  # seconds
 
 
-def moment(name: str, text: str, zone: str) -> int:
+def parse_time(name: str, text: str, zone: str) -> int:
     """Return a time that an operator has typed, in seconds since the epoch. Raise HoldError if it is not valid."""
     try:
         return int(values.zoned_time(text, zone).timestamp())
@@ -29,10 +29,10 @@ def moment(name: str, text: str, zone: str) -> int:
 
 def period(start: str, end: str, duration: str, zone: str) -> tuple[int, int]:
     """Return start and end of a downtime, in seconds since the epoch. Raise HoldError if they are not valid."""
-    since = moment("start", start, zone)
+    since = parse_time("start", start, zone)
     if bool(end) == bool(duration):
         raise HoldError("A downtime needs exactly one end time. Give either -e for=2h, or -e end=<time>.")
-    until = moment("end", end, zone) if end else since + holds.seconds(duration)
+    until = parse_time("end", end, zone) if end else since + holds.seconds(duration)
     if until <= since:
         raise HoldError(f"The downtime ends at {shown(until)}, which is not after its start, {shown(since)}.")
     return since, until

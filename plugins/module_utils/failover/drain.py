@@ -215,7 +215,7 @@ def release_problems(service: Service, site: str) -> list[str]:
     ]
 
 
-def doubting_checkers(service: Service, site: str) -> list[str]:
+def checker_warnings(service: Service, site: str) -> list[str]:
     """Return a message for each checker that does not report the site as up for all names."""
     doubting = {checker for name in service.names for checker, up in service.verdicts(name, site).items() if not up}
     return [f"{site} fails the tests of the checker at {checker}." for checker in sorted(doubting)]

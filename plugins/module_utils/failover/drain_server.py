@@ -61,7 +61,7 @@ def read_service(
         for site, each in options["sites"].items()
     }
     found = standbys.read(server, apis, states, hosts)
-    raft = AutopilotState.from_answer(server.read(AUTOPILOT) or {}).with_indexes(found.indexes)
+    raft = AutopilotState.from_response(server.read(AUTOPILOT) or {}).with_indexes(found.indexes)
     return Service(sites, names, raft, now, found.unsealed)
 
 

@@ -147,7 +147,7 @@ def compare_with_inventory(current: Bundle, plan: Plan) -> list[str]:
     present = {name: sum(share.operator == name for share in current.shares) for name in current.keys.operators}
     declared = {operator.name: operator.shares for operator in plan.operators}
     if current.pending is not None:
-        return rekey_progress.todo(current)
+        return rekey_progress.remaining_steps(current)
     if (present, current.threshold) == (declared, plan.threshold):
         return [*_replaced_keys(current, plan), *node_holders.differences(current.keys, plan.nodes)]
     return [

@@ -12,7 +12,7 @@ _COMPLETE = (
 )
 
 
-def sentence(nodes: Sequence[Mapping[str, Any]], root_holder: str) -> str:
+def message(nodes: Sequence[Mapping[str, Any]], root_holder: str) -> str:
     """Return the closing message of a ceremony run, which names the next step. Pure function.
 
     Args:

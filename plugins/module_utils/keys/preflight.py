@@ -245,7 +245,7 @@ def measure_clock(api: Api) -> tuple[Health, Offset]:
         time.sleep(_CLOCK_PAUSE)
 
 
-def clock_sentence(judgement: Judgement, limit: float) -> str:
+def clock_problem(judgement: Judgement, limit: float) -> str:
     """Return the problem with the clocks, or "". If the measurement is inconclusive, the estimate decides."""
     if judgement.verdict == "within" or (judgement.verdict == "undecided" and judgement.apart <= limit):
         return ""
@@ -283,7 +283,7 @@ def run(
     up = [api for api, state in zip(apis, states, strict=True) if state.role != "unreachable"]
     if up:
         judgement, _ = measure_clocks(up, max_clock_offset)
-        message = clock_sentence(judgement, max_clock_offset)
+        message = clock_problem(judgement, max_clock_offset)
         if message:
             tolerable.append(message)
     now = datetime.datetime.now(datetime.UTC)

@@ -69,10 +69,10 @@ def check(
         sleep(_POLL)
     if updated.previous is None:
         return updated, ["All members have the new keys. The old keys are needed only for older snapshots."], []
-    return updated, [], todo(updated)
+    return updated, [], remaining_steps(updated)
 
 
-def todo(bundle: Bundle) -> list[str]:
+def remaining_steps(bundle: Bundle) -> list[str]:
     """Return what operators still have to do for a rekey, as messages. Pure function."""
     return open_rekey(bundle_in(bundle.render()))
 

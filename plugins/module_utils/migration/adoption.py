@@ -11,7 +11,7 @@ from ..programs.migration import facts as read_facts
 from ..programs.migration.uses import CLAIMS
 from ..reconcile.objects import Ident, api_path
 from . import old_access
-from .rights import as_hcl
+from .permissions import as_hcl
 from .succession import read_role
 from .target import Facts, Target
 

@@ -39,7 +39,7 @@ class Client:
         return f"{who} with role:{self.role}, {self.count} login{'s' * (self.count != 1)}"
 
 
-def seen(uses: Iterable[Mapping[str, Any]]) -> list[Client]:
+def recorded(uses: Iterable[Mapping[str, Any]]) -> list[Client]:
     """Return the clients that the nodes have recorded, the most frequent first."""
     clients: dict[str, Client] = {}
     for key, logins in (each for node in uses for each in node.get(LOGINS, {}).items()):

@@ -24,7 +24,7 @@ BATCH_TOKENS = (
     "Still valid until they expire: batch tokens without a parent, which no server can list or revoke. They keep only "
     "those of their policies that the inventory declares."
 )
-_TEMPORARY_POLICY = f"""{tokens.RIGHTS}
+_TEMPORARY_POLICY = f"""{tokens.POLICY}
 path "auth/token/revoke-self" {{ capabilities = ["update"] }}
 """
 _NO_PLUGIN = "cannot write to storage during setup"  # the server's error for a mount whose plugin has not started
@@ -83,7 +83,7 @@ def require_declared_logins(server: Server) -> None:
 
 def losses(server: Server, record: Record, uses: Iterable[Mapping[str, Any]]) -> list[str]:
     """Return lines that list who would be locked out, and what to add to the inventory; empty if nobody."""
-    old_clients = [client for client in clients.seen(uses) if f"role:{client.role}" in record.objects]
+    old_clients = [client for client in clients.recorded(uses) if f"role:{client.role}" in record.objects]
     successors = old_access.successors(server, record, {client.role for client in old_clients})
     lines = [
         f"  {client}, last {old_access.shown_time(client.last)}: {reasons}."
@@ -174,7 +174,7 @@ def _revoke(server: Server, wanted: list[str], token: Secret) -> None:
 def _revoke_later_tokens(server: Server, stored: Record, token: Secret) -> list[str]:
     """Revoke the tokens that old objects have created since the cutover, and return messages about them."""
     listing = accessors.look_up_all(server, token)
-    revoked, spared = old_tokens.sort_out(
+    revoked, spared = old_tokens.split_for_revocation(
         listing.tokens,
         stored.objects.keys() - old_access.declared(ledger.read(server)),
         old_access.successors(server, stored, [name[5:] for name in stored.objects if name.startswith("role:")]),

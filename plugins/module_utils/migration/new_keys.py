@@ -110,7 +110,7 @@ def check_holder(operators: list[Operator], threshold: int, homes: list[str]) ->
         raise MigrationError(unseal.MISSING_KEY_HINT)
 
 
-def attend(
+def submit_when_needed(
     apis: list[Api], homes: list[str], read_bundle: Callable[[], Bundle | None], is_running: Callable[[], bool]
 ) -> None:
     """Submit this operator's shares whenever nodes are joining, even if the other operator restarts the playbook.

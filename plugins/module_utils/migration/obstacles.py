@@ -8,7 +8,7 @@ from ..cluster.rolling import numbers
 from ..products import OPENBAO, VAULT, Product, product_of
 from ..programs.migration.facts import BUILT_IN
 from ..reconcile.ledger import MOUNT
-from . import rights
+from . import permissions
 from .target import Facts, Target, access_objects
 
 REMOVE_PEER = "If a member no longer exists, remove it: `vault operator raft remove-peer <node ID>`."
@@ -88,7 +88,7 @@ def _member_problems(facts: Facts) -> Iterator[str]:
 
 def _policy_problems(facts: Facts, target: Target) -> Iterator[str]:
     for name, text in sorted(facts["policies"].items()):
-        if target.product == OPENBAO and (unknown := rights.only_in_vault(text)):
+        if target.product == OPENBAO and (unknown := permissions.only_in_vault(text)):
             yield (
                 f"policy:{name} uses {' and '.join(unknown)}, so OpenBao cannot load it. In the old service, remove that "
                 f"from the policy: `vault policy write {name} <file>`."

@@ -136,7 +136,7 @@ def successors(server: Server, record: Record, roles: Iterable[str]) -> dict[str
 
 def logins(server: Server, record: Record, uses: Iterable[Mapping[str, Any]]) -> list[str]:
     """Return a message for each client that logs in with an old role."""
-    old_clients = [client for client in clients.seen(uses) if f"role:{client.role}" in record.objects]
+    old_clients = [client for client in clients.recorded(uses) if f"role:{client.role}" in record.objects]
     new_roles = successors(server, record, {client.role for client in old_clients})
     return [
         f"{client} since the cutover, last {shown_time(client.last)}."
@@ -145,7 +145,7 @@ def logins(server: Server, record: Record, uses: Iterable[Mapping[str, Any]]) ->
     ]
 
 
-def doors(record: Record, uses: Iterable[Mapping[str, float]], now: float) -> list[str]:
+def status_messages(record: Record, uses: Iterable[Mapping[str, float]], now: float) -> list[str]:
     """Return a message for each old object that still gives access.
 
     Args:

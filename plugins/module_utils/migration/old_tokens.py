@@ -12,7 +12,7 @@ from .clients import Successor
 Token = Mapping[str, Any]
 
 
-def sort_out(
+def split_for_revocation(
     tokens: Sequence[Token], old: Collection[str], successors: Mapping[str, Successor]
 ) -> tuple[list[Token], list[Token]]:
     """Return the old tokens to revoke, and those to spare. Pure function.

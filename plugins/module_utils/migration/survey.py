@@ -13,7 +13,7 @@ from ..products import OPENBAO, VAULT
 from ..programs.migration.facts import BUILT_IN
 from ..reconcile import older_folders
 from ..reconcile.postponed import keeps_its_name
-from . import clients, obstacles, other_settings, rights
+from . import clients, obstacles, other_settings, permissions
 from .target import Facts, Target, access_objects
 
 _WIDTH = 110
@@ -29,7 +29,7 @@ def report(facts: Facts, target: Target) -> str:
         "Adopted: their data and users stay, and the inventory manages them": _adopted(facts, target),
         "Replaced": _replaced(facts, target),
         "Kept": _kept(facts, target),
-        "Permissions today, and after close_old_access": rights.comparison(facts, target),
+        "Permissions today, and after close_old_access": permissions.comparison(facts, target),
         "Cannot work": [
             *(f"STOPS THE MOVE: {each}" for each in obstacles.blockers(facts, target)),
             *obstacles.dead_mounts(facts, target),
@@ -152,11 +152,11 @@ def _broken_roles(facts: Facts, target: Target) -> Iterator[str]:
 
 
 def _inaccessible_secrets(facts: Facts, target: Target) -> Iterator[str]:
-    found = rights.unopened(facts, target)
-    if older := found.pop(f"secrets/{rights.SUBJECT}/", 0):
+    found = permissions.inaccessible_secrets(facts, target)
+    if older := found.pop(f"secrets/{permissions.SUBJECT}/", 0):
         yield (
-            f"After close_old_access: {older} secrets in the older layout, secrets/{rights.SUBJECT}/. Their owners keep "
-            f"them with {older_folders.VARIABLE}: true, if vault_config_subjects accepts them."
+            f"After close_old_access: {older} secrets in the older layout, secrets/{permissions.SUBJECT}/. Their owners "
+            f"keep them with {older_folders.VARIABLE}: true, if vault_config_subjects accepts them."
         )
     if found:
         folders = ", ".join(f"{count} in {folder}" for folder, count in found.most_common(_SHOWN))
@@ -189,7 +189,7 @@ def _user_impact(facts: Facts, target: Target) -> Iterator[str]:
             "Before close_old_access, give each job a login: docs/runbooks/job-login.md."
         )
     yield "Users and jobs with a token: they can renew it through its old policies, by default up to an age of 32 days."
-    if own := rights.added_to_default(facts):
+    if own := permissions.added_to_default(facts):
         yield f"Lockers and declared roles lose these paths of the policy default: {_listed(own)}."
     if tokens["only_default"]:
         yield f"{tokens['only_default']} tokens have only the policy default. They lose its old rules and cannot be renewed."

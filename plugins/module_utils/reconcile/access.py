@@ -67,7 +67,7 @@ def closed_logins(plan: Plan) -> list[Step]:
     ]
 
 
-def lasting_rights(declared: Iterable[DeclaredObject], plan: Plan) -> list[str]:
+def lingering_permissions(declared: Iterable[DeclaredObject], plan: Plan) -> list[str]:
     """Return messages about permissions that a plan removes from a role, but that its existing tokens keep.
 
     A token keeps the names of the policies that it got at the login. Only changes of a policy or a group apply at once.

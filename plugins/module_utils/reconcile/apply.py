@@ -83,7 +83,7 @@ class Run:
         stored = ledgers.read(self.server)
         live = lives.read(self.server, self._declared({}), stored.managed["auth"])
         declared = self._declared(live.accessors)
-        budgets.ignore_brake(live, declared)
+        budgets.ignore_write_block(live, declared)
         # An object that was deleted by hand is no longer managed: a new one with its name belongs to others.
         ledger = (
             stored if self.access_only else replace(stored, managed=plans.without_missing(stored.managed, declared, live))
@@ -104,7 +104,7 @@ class Run:
             notes.append(reason)
         plan = self._with_removed_content(plan)
         notes += [f"{ident} existed before it was declared. This project manages it from now on." for ident in plan.adopted]
-        notes += access.lasting_rights(declared, plan)
+        notes += access.lingering_permissions(declared, plan)
         notes += self._unknown_removals(live, stored)
         if self.isolated:
             skipped = [f"the settings of auth/{each.ident.name}" for each in declared if self._skips(each)]

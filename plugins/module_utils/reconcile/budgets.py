@@ -68,7 +68,7 @@ def added_to(declaration: Declaration) -> Declaration:
     )
 
 
-def ignore_brake(live: Live, declared: Iterable[DeclaredObject]) -> None:
+def ignore_write_block(live: Live, declared: Iterable[DeclaredObject]) -> None:
     """Remove the rules that block all users' writes from the live policy `default`, so they do not count as drift."""
     texts = {each.ident: each.content.get("policy", "") for each in declared}
     default = live.content.get(DEFAULT, {}).get("policy", "")

@@ -74,7 +74,7 @@ def read_template(directory: Path, name: str, file: str) -> str:
         raise DeclarationError(f"Policy {name}: {path} cannot be read ({reason}).") from None
 
 
-def hiding_copies(directory: Path, templates: Mapping[str, str]) -> list[str]:
+def override_warnings(directory: Path, templates: Mapping[str, str]) -> list[str]:
     """Return a message for each file of the operator that is used instead of a built-in one with other rules.
 
     Args:

@@ -15,7 +15,7 @@ from ..programs.backup import package
 _GZIP = b"\x1f\x8b"  # RFC 1952. A backup is an OpenPGP message
 
 
-def is_one(path: Path) -> bool:
+def is_snapshot(path: Path) -> bool:
     """Return whether a file is a snapshot, not a backup."""
     with path.open("rb") as file:
         return file.read(len(_GZIP)) == _GZIP

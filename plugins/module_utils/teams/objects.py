@@ -69,7 +69,7 @@ def open_folders(teams: Sequence[Team]) -> list[str]:
     return [f"{SECRETS}/data/{team}/{folder}/" for team, folders in names.items() for folder in folders]
 
 
-def rights(teams: Sequence[Team]) -> dict[str, list[str]]:
+def policies_by_subject(teams: Sequence[Team]) -> dict[str, list[str]]:
     """Return subject → policies of each member."""
     texts = policies(teams)
     return {subject: [each.name for each in texts if name in each.holders] for name, subject in members(teams).items()}
@@ -117,7 +117,7 @@ def declared(teams: Sequence[Team], service: Mapping[str, Any]) -> dict[str, lis
         service: `auth` and `role`, the settings of the login with access tokens; `node_addresses`; `login_rate` and
             `request_rate`, in requests a second; `operators`, the bound claims of their logins.
     """
-    texts, subjects, member_policies = policies(teams), members(teams), rights(teams)
+    texts, subjects, member_policies = policies(teams), members(teams), policies_by_subject(teams)
     rates = {f"auth/{AUTH}/login": "login_rate", f"{SECRETS}/": "request_rate", f"{KEYS}/": "request_rate"}
     return {
         "mounts": [

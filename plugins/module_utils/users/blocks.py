@@ -23,7 +23,7 @@ from ..errors import UserError
 PLAYBOOK = "egi.secrets.operate.block_user"
 PREFIX = "blocked-"  # the disabled entity is named PREFIX + subject
 REMOVAL = "the folder is being removed"  # the reason of the temporary block during a user's removal
-RIGHTS = """
+POLICY = """
 path "sys/auth" { capabilities = ["read"] }
 path "identity/entity" { capabilities = ["update"] }
 path "identity/entity/id/*" { capabilities = ["read", "list", "delete"] }
@@ -137,7 +137,7 @@ def block(server: Server, subject: str, reason: Mapping[str, str], replaces: str
     """Block a user at all auth methods, delete their entities, and verify both.
 
     Args:
-        server: the API, with `RIGHTS`.
+        server: the API, with `POLICY`.
         subject: the user.
         reason: `by`, `since` and `why`. If the user is already blocked, the earlier values are kept.
         replaces: overwrite the earlier values if their `why` is this text.

@@ -54,7 +54,7 @@ def table(folders: list[Usage], shown: int) -> list[str]:
     ]
 
 
-def rights(subject: str) -> str:
+def removal_policy(subject: str) -> str:
     """Return the policy for `is_empty` and `remove`. It does not allow reading secrets."""
     return "".join(f'path "{folder}*" {{ capabilities = ["list", "delete"] }}\n' for folder in folders_of(subject))
 

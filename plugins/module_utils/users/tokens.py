@@ -14,7 +14,7 @@ from ..client import accessors
 from ..client.server import Server
 from ..errors import UserError
 
-RIGHTS = """
+POLICY = """
 path "auth/token/accessors/*" { capabilities = ["list", "sudo"] }
 path "auth/token/lookup-accessor" { capabilities = ["update"] }
 path "auth/token/revoke-accessor" { capabilities = ["update"] }
@@ -23,8 +23,8 @@ USERS = "secrets/users/"
 
 
 @dataclass(frozen=True)
-class Ended:
-    """The result of `end`.
+class Revoked:
+    """The result of `revoke_all`.
 
     Attributes:
         logins: number of revoked tokens of logins.
@@ -46,11 +46,11 @@ def folders_of(subject: str) -> tuple[str, ...]:
     return (f"{USERS}{subject}/", *([f"secrets/{subject}/"] if "@" in subject else []))
 
 
-def end(server: Server, subject: str, entities: Collection[str], *, all_wrapped: bool) -> Ended:
+def revoke_all(server: Server, subject: str, entities: Collection[str], *, all_wrapped: bool) -> Revoked:
     """Revoke the tokens of these entities and the wrapped responses from the user's folder, and verify that.
 
     Args:
-        server: the API, with `RIGHTS`.
+        server: the API, with `POLICY`.
         subject: the user.
         entities: ids of all entities that the user has had.
         all_wrapped: also revoke the wrapped responses that only may be the user's, such as those from folders of VOs.
@@ -82,7 +82,7 @@ def end(server: Server, subject: str, entities: Collection[str], *, all_wrapped:
         }
         for each in doubtful
     ]
-    return Ended(len(tokens) - lockers, lockers, len(own), still_open, listing.warnings)
+    return Revoked(len(tokens) - lockers, lockers, len(own), still_open, listing.warnings)
 
 
 def _time(seconds: float) -> str:

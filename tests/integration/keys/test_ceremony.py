@@ -65,8 +65,8 @@ def test_operators_unseal_in_turns(ceremony: Ceremony) -> None:
     bob = ceremony.unseal("bob").succeeded()
     assert states(bob["nodes"]) == {"n1": (True, 0), "n2": (True, 1), "n3": (True, 1)}
     assert bob["active"] == "n1"
-    assert next_step.sentence(alice["nodes"], "alice").startswith("Next: bob or carol runs egi.secrets.operate.unseal.")
-    assert next_step.sentence(bob["nodes"], "alice").startswith("Next: alice runs egi.secrets.site")
+    assert next_step.message(alice["nodes"], "alice").startswith("Next: bob or carol runs egi.secrets.operate.unseal.")
+    assert next_step.message(bob["nodes"], "alice").startswith("Next: alice runs egi.secrets.site")
 
     alice = ceremony.unseal("alice").succeeded()
     assert states(alice["nodes"]) == {"n1": (True, 0), "n2": (True, 0), "n3": (True, 0)}

@@ -214,7 +214,7 @@ def test_the_last_uses_are_read_from_a_real_audit_log(old, tmp_path):
     record = old_access.Record(
         {"role:jwt/anybody": [], "role:jwt/member": [], "group:members": ["vo-members"]}, 1, moved + 99
     )
-    doors = old_access.doors(record, [{}, json.loads((tmp_path / "uses.json").read_text())], moved)
+    doors = old_access.status_messages(record, [{}, json.loads((tmp_path / "uses.json").read_text())], moved)
     assert ["last used" in door for door in doors] == [True, False, True, True]
 
 

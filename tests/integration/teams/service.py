@@ -145,7 +145,7 @@ class Watch:
             audit_file=str(teams.audit_file),
             metrics_file=str(directory / "teams.prom"),
             teams=["infra", "infra2"],
-            rights=objects.rights(declared_teams),
+            rights=objects.policies_by_subject(declared_teams),
             open_folders=objects.open_folders(declared_teams),
             root_passwords=["infra/root/web1"],
             remind_days=14,

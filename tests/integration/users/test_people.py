@@ -337,7 +337,9 @@ def test_a_refused_entry_does_not_stop_the_removal_of_the_others(service):
     root, folder = service.server.client(), "secrets/users/stuck@egi.eu/"
     for name in ("a", "a/b", "c", "d/e"):
         root.write(folder + name, {"a": "b"})
-    limited = with_policy(service, folders.rights("stuck@egi.eu") + f'path "{folder}a*" {{ capabilities = ["deny"] }}')
+    limited = with_policy(
+        service, folders.removal_policy("stuck@egi.eu") + f'path "{folder}a*" {{ capabilities = ["deny"] }}'
+    )
     with pytest.raises(UserError, match=r"Deleted secrets: 2\. Entries that are left: 2"):
         folders.remove(limited, "stuck@egi.eu")
     assert root.names(folder) == ["a", "a/"]

@@ -95,9 +95,9 @@ def test_autopilot_response_is_parsed() -> None:
         },
     }
 
-    assert AutopilotState.from_answer(state) == AutopilotState(
+    assert AutopilotState.from_response(state) == AutopilotState(
         1, {"a": Peer("a", index=7), "b": Peer("b", voter=False, healthy=False, index=3)}
     )
     for odd in ({}, {"failure_tolerance": 1, "servers": []}):
         with pytest.raises((KeyError, TypeError)):
-            AutopilotState.from_answer(odd)
+            AutopilotState.from_response(odd)

@@ -124,7 +124,7 @@ def test_a_dead_member_is_checked_twice(monkeypatch: pytest.MonkeyPatch) -> None
     monkeypatch.setattr(time, "sleep", slept.append)
     with pytest.raises(MembershipError, match=r"ifca was not removed.*: add lip"):
         membership_server.remove_member(membership_server.Inputs({}, [], [], request("ifca")), "ifca")
-    assert slept == [membership_server._STEADY]
+    assert slept == [membership_server._RECHECK_DELAY]
 
 
 def test_a_server_that_is_not_stopped_is_reported() -> None:

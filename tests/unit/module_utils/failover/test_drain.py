@@ -120,7 +120,7 @@ def test_a_site_is_only_released_if_it_serves_and_has_caught_up(service: drain.S
 def test_one_checker_that_disagrees_does_not_prevent_the_release() -> None:
     service = with_sites("ifca", report={"a": {"infn": "down"}})
     assert drain.release_problems(service, "infn") == []
-    assert drain.doubting_checkers(service, "infn") == [Mentions("infn fails", "checker at ifca.")]
+    assert drain.checker_warnings(service, "infn") == [Mentions("infn fails", "checker at ifca.")]
 
 
 def test_a_name_at_an_unknown_address_may_still_be_at_the_site() -> None:

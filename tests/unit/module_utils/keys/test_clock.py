@@ -7,7 +7,7 @@ from hypothesis import strategies as st
 
 from ansible_collections.egi.secrets.plugins.module_utils.client.api import Health
 from ansible_collections.egi.secrets.plugins.module_utils.keys.clock import Offset, judge, narrow, observe
-from ansible_collections.egi.secrets.plugins.module_utils.keys.preflight import clock_sentence, measure_clocks
+from ansible_collections.egi.secrets.plugins.module_utils.keys.preflight import clock_problem, measure_clocks
 
 offsets = st.floats(min_value=-5, max_value=5)
 network = st.floats(min_value=0.0001, max_value=0.08)
@@ -96,7 +96,7 @@ def test_the_measurement_detects_a_wrong_clock(spread: float, start: float, dela
     judgement, known = measure_clocks(simulation.apis, 1.0, now=simulation.now, sleep=simulation.sleep)  # type: ignore[arg-type]
     assert set(known) == {"n1", "n2", "n3"}
     if spread < 0.7:
-        assert clock_sentence(judgement, 1.0) == ""
+        assert clock_problem(judgement, 1.0) == ""
     if spread > 1.3:
-        assert "The clock of n3 is" in clock_sentence(judgement, 1.0)
-        assert "vault_cluster_max_clock_offset is 1" in clock_sentence(judgement, 1.0)
+        assert "The clock of n3 is" in clock_problem(judgement, 1.0)
+        assert "vault_cluster_max_clock_offset is 1" in clock_problem(judgement, 1.0)

@@ -27,9 +27,9 @@ def node(role: str, missing: int = 0, holders: str = "") -> dict[str, object]:
     ],
 )
 def test_next_step_while_the_first_root_token_is_valid(nodes: list[dict[str, object]], expected: str) -> None:
-    assert next_step.sentence(nodes, "alice") == f"Next: {expected}"
+    assert next_step.message(nodes, "alice") == f"Next: {expected}"
 
 
 def test_the_ceremony_is_complete_only_if_no_node_waits() -> None:
-    assert next_step.sentence([node("active"), node("standby")], "").startswith("The key ceremony is complete.")
-    assert next_step.sentence([node("active"), node("sealed", 1, "bob")], "") == f"Next: bob {UNSEAL}"
+    assert next_step.message([node("active"), node("standby")], "").startswith("The key ceremony is complete.")
+    assert next_step.message([node("active"), node("sealed", 1, "bob")], "") == f"Next: bob {UNSEAL}"

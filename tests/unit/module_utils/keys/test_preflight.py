@@ -11,7 +11,7 @@ from ansible_collections.egi.secrets.plugins.module_utils.keys.preflight import 
     Operator,
     check_membership,
     check_shares,
-    clock_sentence,
+    clock_problem,
 )
 from tests.messages import Mentions
 
@@ -78,7 +78,7 @@ def test_sealed_and_new_nodes_do_not_count_as_another_cluster() -> None:
 
 
 def test_different_clocks_are_reported_with_the_remedy() -> None:
-    message = clock_sentence(Judgement("beyond", behind="n1", ahead="n2", apart=3.0), 1.0)
+    message = clock_problem(Judgement("beyond", behind="n1", ahead="n2", apart=3.0), 1.0)
     assert message == Mentions("n2 is 3.0 s ahead", "n1")
     assert "timedatectl set-ntp true" in message
-    assert clock_sentence(Judgement("within"), 1.0) == ""
+    assert clock_problem(Judgement("within"), 1.0) == ""

@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 
 from ansible_collections.egi.secrets.plugins.module_utils.errors import DeclarationError
-from ansible_collections.egi.secrets.plugins.module_utils.migration import clients, rights
+from ansible_collections.egi.secrets.plugins.module_utils.migration import clients, permissions
 from ansible_collections.egi.secrets.plugins.module_utils.migration.target import Target
 from ansible_collections.egi.secrets.plugins.module_utils.products import OPENBAO
 from ansible_collections.egi.secrets.plugins.module_utils.reconcile import older_folders
@@ -25,13 +25,13 @@ ROOT = Path(__file__).parents[4]
     ],
 )
 def test_each_way_to_write_a_policy_is_read(policy):
-    assert rights.rules(policy) == {"a/#/*": {"read", "list"}}
+    assert permissions.rules(policy) == {"a/#/*": {"read", "list"}}
 
 
 def test_the_documented_policy_matches_its_file():
     on_page = (ROOT / "docs/migration.md").read_text().split("END")[1]
 
-    assert rights.rules(on_page) == rights.rules((ROOT / "files/migration-token.hcl").read_text())
+    assert permissions.rules(on_page) == permissions.rules((ROOT / "files/migration-token.hcl").read_text())
 
 
 def test_a_declared_client_with_an_undeclared_audience_is_locked_out():
@@ -59,6 +59,8 @@ def test_a_role_combines_its_policies_with_the_default_policy(without_default, o
     policies = {"default": 'path "a/*" { capabilities = ["read"] }', "own": 'path "a/*" { capabilities = ["update"] }'}
     role = {"token_policies": ["own"], "token_no_default_policy": without_default}
 
-    *_, line = rights.comparison({"policies": policies, "roles": {"jwt/old": role}, "auth": {}}, Target(OPENBAO, "", {}))
+    *_, line = permissions.comparison(
+        {"policies": policies, "roles": {"jwt/old": role}, "auth": {}}, Target(OPENBAO, "", {})
+    )
 
     assert line.startswith(f"role:jwt/old allows {opens}")

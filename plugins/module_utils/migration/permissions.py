@@ -111,7 +111,7 @@ def _after_role(name: str, before: Rules, facts: Facts, target: Target) -> str:
     return f"{who} {successor}. They lose {_format_rules(_without(before, after))}. They gain {_format_rules(gained)}"
 
 
-def unopened(facts: Facts, target: Target) -> Counter[str]:
+def inaccessible_secrets(facts: Facts, target: Target) -> Counter[str]:
     """Return the number of secrets that no declared policy lets anybody read, by their folder."""
     subject = "|".join(re.escape(each).replace(r"\*", "[^/]*") for each in target.subjects) or "[^/]+"
     readable = [_pattern(path) for path, allowed in _declared(target).items() if "read" in allowed]
