@@ -149,9 +149,8 @@ class AuditLog:
         shared = directory.stat().st_dev == self._limits.data_dir.stat().st_dev
         free = settings.free(directory)
         spare = free - (KEEP_FREE * self._limits.reserve if shared else (used + free) / _PARTS)
-        minimum = (
-            self._history_bytes() + self._limits.reserve / _PARTS if shared else 0
-        )  # a full disk must not erase the log
+        # A full disk must not erase the log.
+        minimum = self._history_bytes() + self._limits.reserve / _PARTS if shared else 0
         return used, int(min(self._limits.audit, max(minimum, used + spare)))
 
     def _history_bytes(self) -> int:

@@ -221,7 +221,7 @@ def _publish(limits: Limits, before: Mapping[str, Any], report: Mapping[str, Any
     if "problem" in report:
         print(report["problem"])
     json_files.write(limits.report_file(JOB), report)
-    labels = sorted({(each["folder"], each["reason"]) for each in stops.values()})
+    labels = sorted({(stop["folder"], stop["reason"]) for stop in stops.values()})
     lines = [metrics.line("secrets_budget_stopped", 1, folder=folder, reason=reason) for folder, reason in labels]
     lines.append(metrics.line("secrets_budget_everybody_stopped", int(report.get("everybody", False))))
     lines.append(metrics.line("secrets_limits_checked_timestamp_seconds", round(report["checked"]), part=JOB))

@@ -89,7 +89,7 @@ def decide(limits: Limits, count: Count, sent: Iterable[Sent]) -> list[Stop]:
         elif period == LIFE:  # wrapped responses from a folder, before a snapshot has measured them
             limit = count.budget(limits, user)
         else:  # the write limit scales with the quota of the user or of the folder
-            scaled = (limits.hourly * count.budget(limits, stop) // limits.default(stop) for stop in (user, place))
+            scaled = (limits.hourly * count.budget(limits, owner) // limits.default(owner) for owner in (user, place))
             limit = max(limits.hourly, *scaled) * _FOLDER_FACTORS[period]
         candidates.append(Stop(user, "wrapped" if place in (WRAPPED, GUESSED) else "written", size, limit, place, period))
     return sorted(stop for stop in candidates if stop.used > stop.budget)

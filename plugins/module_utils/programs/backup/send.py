@@ -30,7 +30,7 @@ class Sent:
     """The last attempt to send a backup to a host.
 
     Attributes:
-        time: of the last success, by this host's clock, in seconds since the epoch; 0 without one.
+        time: the last success, by this host's clock, in seconds since the epoch; 0 without one.
         problem: why the last attempt failed; empty after a success.
         reason: the same, without the receiver's name as a prefix.
     """

@@ -214,9 +214,8 @@ def _move(options: argparse.Namespace) -> int:
                 sys.stdout.write(f"{elapsed:4.0f} s  {line}\n")
                 sys.stdout.flush()
                 last = line
-            if not move_requests.read(settings.state_dir).keys() >= set(
-                pending
-            ):  # the checker may have overwritten the file
+            # The checker may have overwritten the file.
+            if not move_requests.read(settings.state_dir).keys() >= set(pending):
                 move_requests.add(settings.state_dir, sites, options.timeout - elapsed)
             time.sleep(0.25)
     finally:
