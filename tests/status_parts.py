@@ -20,16 +20,16 @@ def evaluated(subject, states, **service):
     return Report.of(result for rule in catalogue.rules_of(catalogue.subjects()[subject]) for result in rule.apply(facts))
 
 
-def backups_todo(reports, *, has_leader, subject="backups"):
+def backup_findings(reports, *, has_leader, subject="backups"):
     """Return the problems in the output of `secrets-backup status` on each host."""
     return evaluated(subject, {"node": state() | ({} if has_leader else {"server": SEALED})}, backups=reports).findings
 
 
-def limits_todo(reports, *, has_leader):
+def limit_findings(reports, *, has_leader):
     """Return the problems in reports that have only `now` and `limits`."""
     rest = {"installed": 0, "interval": 3600, "backups": [], "sent": {}}
     complete = {host: report and rest | report for host, report in reports.items()}
-    return backups_todo(complete, has_leader=has_leader, subject="limits")
+    return backup_findings(complete, has_leader=has_leader, subject="limits")
 
 
 def status_with(part, group, printed, *, now=0, found=(), blocked=None, **variables):

@@ -12,7 +12,7 @@ from ansible_collections.egi.secrets.plugins.plugin_utils import tls_rotation
 from tests.integration.servers import Authority
 from tests.inventories import Inventory
 from tests.unit.test_role_variables import value
-from tests.unit.test_tls_rotation import host, new, old, seen
+from tests.unit.test_tls_rotation import host, listener_reports, new, old
 
 __all__ = ["new", "old"]
 ACME = {"vault_server_tls_source": "acme", "node_certificate_acme_directory": "https://ca.test/directory"}
@@ -20,7 +20,7 @@ OWN = {"vault_server_tls_source": "node", "node_certificate_file": "/a/crt", "no
 
 
 @pytest.mark.parametrize(
-    ("variables", "says"),
+    ("variables", "expected"),
     [
         (ACME, ""),
         (OWN, ""),
@@ -41,9 +41,9 @@ OWN = {"vault_server_tls_source": "node", "node_certificate_file": "/a/crt", "no
         (OWN | {"node_certificate_key_file": "/etc/openbao/tls/server.key"}, "must not be in /etc/openbao/tls"),
     ],
 )
-def test_mistakes_in_the_inventory_are_reported(variables: dict[str, Any], says: str) -> None:
+def test_mistakes_in_the_inventory_are_reported(variables: dict[str, Any], expected: str) -> None:
     found = " ".join(Inventory("lab", **variables).preflight_problems("vault-infn", "node_certificate"))
-    assert says in found if says else found == ""
+    assert expected in found if expected else found == ""
 
 
 @pytest.mark.parametrize(("variables", "asked"), [({}, 2), ({"node_certificate_http": "no"}, 0)])
@@ -69,7 +69,7 @@ def test_only_rotate_tls_gives_a_self_renewing_node_a_new_ca(old: Authority, new
 
 
 def test_rotate_tls_refuses_to_drop_the_ca_of_a_self_renewing_node(old: Authority, new: Authority) -> None:
-    plan = tls_rotation.next_step([host("n1", new.ca_file, old)], seen("n1", by=old), {}, [], [], older=False)
+    plan = tls_rotation.next_step([host("n1", new.ca_file, old)], listener_reports("n1", by=old), {}, [], [], older=False)
     assert "n1:8200 and n1:443 still need" in " ".join(plan["problems"])
 
 

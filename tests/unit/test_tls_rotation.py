@@ -59,7 +59,7 @@ def host(name: str, ca_file: Path, trusts: Authority, *, leads: bool = False, pe
     }
 
 
-def seen(*names: str, by: Authority) -> list[dict[str, Any]]:
+def listener_reports(*names: str, by: Authority) -> list[dict[str, Any]]:
     return [
         {"node": name, "port": port, "certificate": {"serial": "1"}, "authorities": [sha(by)]}
         for name in names
@@ -79,18 +79,18 @@ def test_plan_includes_nodes_checkers_and_vms(old: Authority, new: Authority, tm
     bundle.write_text(new.ca_file.read_text() + old.ca_file.read_text())
     nodes = [host("vault-infn", bundle, old)]
     vm = {"inventory_hostname": "vm", "fedcloud_client_ca_file": str(bundle), "fedcloud_client_trusted": []}
-    plan = tls.next_step(nodes, seen("vault-infn", by=old), {}, [vm], [], older=True)
+    plan = tls.next_step(nodes, listener_reports("vault-infn", by=old), {}, [vm], [], older=True)
     assert plan["phase"] == "trust"
     assert "vault-infn, the checker on vault-infn and vm will also trust CN=new CA and CN=old CA" in plan["description"]
     vm["fedcloud_client_ca_file"] = ""
-    elsewhere = tls.next_step(nodes, seen("vault-infn", by=old), {}, [vm], [], older=True)
+    elsewhere = tls.next_step(nodes, listener_reports("vault-infn", by=old), {}, [vm], [], older=True)
     assert " vm " not in elsewhere["description"]
 
 
 def test_active_node_is_last(old: Authority) -> None:
     nodes = [host("a", old.ca_file, old, leads=True, pending=True), host("b", old.ca_file, old, pending=True)]
     judged = {name: {"authorities": [sha(old)], "sha256": name} for name in "ab"}
-    plan = tls.next_step(nodes, seen("a", "b", by=old), judged, [], [], older=True)
+    plan = tls.next_step(nodes, listener_reports("a", "b", by=old), judged, [], [], older=True)
     assert plan["nodes"] == ["b", "a"]
     assert plan["wanted"] == {"a": "a", "b": "b"}
 
@@ -129,8 +129,8 @@ def test_expired_certificate_can_be_replaced_in_one_step(old: Authority, new: Au
 def test_certificate_of_an_expired_ca_can_be_replaced_in_one_step(old: Authority, new: Authority) -> None:
     node = host("vault-infn", new.ca_file, old)
     judged = {"trust": [{"sha256": sha(new)}], "authorities": [sha(new)]}
-    for each in node["vault_server_state"]["tls"]["trust"]:
-        each["days_left"] = -1
+    for ca in node["vault_server_state"]["tls"]["trust"]:
+        ca["days_left"] = -1
     assert not tls.skips_steps(node, judged)
 
 
@@ -149,7 +149,7 @@ def test_older_certificate_is_refused(old: Authority) -> None:
     (problem,) = tls.older_certificate_problems([node], {"vault-infn": older})
     assert problem == Mentions("vault-infn (1, valid from 2026-01-01) is older", "(2, 2026-02-01)")
     for allowed in (False, True):
-        plan = tls.next_step([node], seen("vault-infn", by=old), {"vault-infn": older}, [], [], older=allowed)
+        plan = tls.next_step([node], listener_reports("vault-infn", by=old), {"vault-infn": older}, [], [], older=allowed)
         assert plan["problems"] == ([] if allowed else [problem])
     assert tls.older_certificate_problems([node], {"vault-infn": older | {"not_before_seconds": 2.0}}) == []
     assert tls.older_certificate_problems([node], {"vault-infn": older | {"sha256": "served"}}) == []

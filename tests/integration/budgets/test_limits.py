@@ -22,7 +22,7 @@ from ansible_collections.egi.secrets.plugins.module_utils.reconcile.budgets impo
 from tests.integration.checkin import WITH_ENTITLEMENTS
 from tests.integration.configured import OPERATOR
 from tests.integration.test_access import LOCKER, MEMBER, VO, Service, running
-from tests.status_parts import limits_todo
+from tests.status_parts import limit_findings
 
 pytestmark = pytest.mark.long
 
@@ -57,7 +57,7 @@ class Node:
 
     def todo(self):
         report = {"now": time.time(), "limits": {job: self.report(job) for job in ("budgets", "audit-limit")}}
-        return list(limits_todo({"one": report}, has_leader=True))
+        return list(limit_findings({"one": report}, has_leader=True))
 
     def later(self, seconds):
         """Let time pass for the job, after it has read the audit log."""

@@ -18,7 +18,7 @@ from ansible_collections.egi.secrets.plugins.module_utils.node.takeover_record i
 from tests.integration.configured import Configured, declared
 from tests.integration.plugins import REPOSITORY
 from tests.integration.servers import LOOPBACK, Authority, Cluster, wait_for
-from tests.status_parts import limits_todo
+from tests.status_parts import limit_findings
 
 pytestmark = pytest.mark.long
 
@@ -101,7 +101,7 @@ def assert_no_step_down(nodes, name="one"):
     report = nodes.check(name)
     assert (report["everybody"], nodes.active()) == (True, [name])
     jobs = {"budgets": report, "audit-limit": {"checked": time.time()}}
-    (finding,) = limits_todo({name: {"now": time.time(), "limits": jobs}}, has_leader=True)
+    (finding,) = limit_findings({name: {"now": time.time(), "limits": jobs}}, has_leader=True)
     return finding.what
 
 

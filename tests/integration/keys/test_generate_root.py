@@ -94,22 +94,22 @@ class Turns:
         raise AssertionError(f"no node is {role}")
 
     def run_on_node(self, options: dict[str, Any]) -> dict[str, Any]:
-        given: dict[str, Any] = {
+        arguments: dict[str, Any] = {
             "socket": str(self.active.socket),
             "attempt_path": ATTEMPT,
             "update_path": UPDATE,
             "operator": "alice",
         }
-        result = run_plugin("root_attempt", **given, **options)
+        result = run_plugin("root_attempt", **arguments, **options)
         self.outputs.append(result.output)
         return result.values
 
     def turn(self, *names: str, operator: str = "alice") -> dict[str, Any]:
         """Start or continue the attempt, submit the shares of these operators, and update the record."""
-        told: dict[str, Any] = {}
+        result: dict[str, Any] = {}
         messages: list[str] = []
         for homes in ([], self.ceremony.homes(*names)):
-            told = continue_attempt(
+            result = continue_attempt(
                 {
                     "operator": operator,
                     "operators": self.ceremony.operators,
@@ -121,11 +121,11 @@ class Turns:
                 self.run_on_node,
                 check_mode=False,
             )
-            if told.get("failed"):
-                raise CeremonyError(str(told["msg"]))
-            self.record = told["record"]
-            messages += told["messages"]
-        return told | {"messages": messages}
+            if result.get("failed"):
+                raise CeremonyError(str(result["msg"]))
+            self.record = result["record"]
+            messages += result["messages"]
+        return result | {"messages": messages}
 
     def token(self, *names: str, state: str = "present", ttl: int = 600, record: str | None = None) -> Result:
         result = self.ceremony.run(
@@ -167,10 +167,10 @@ class Turns:
         connection.sock = context.wrap_socket(create_connection(("127.0.0.1", server.port), 10), server_hostname=server.fqdn)
         headers = {"X-Vault-Token": token} if token else {}
         connection.request(method, f"/v1/{path}", None if body is None else json.dumps(body), headers)
-        answer = connection.getresponse()
-        text = answer.read()
+        response = connection.getresponse()
+        text = response.read()
         connection.close()
-        return answer.status, json.loads(text) if text else {}
+        return response.status, json.loads(text) if text else {}
 
     def root_tokens(self, token: str) -> list[dict[str, Any]]:
         deadline = time.monotonic() + 60  # there is no response during an election
@@ -252,8 +252,10 @@ def test_no_root_token_is_left_over(turns: Turns) -> None:
     before = {token["accessor"] for token in turns.root_tokens(first)}
     turns.turn("alice", "bob")
     turns.token("alice").succeeded()
-    made = [token for token in turns.root_tokens(first) if token["accessor"] not in before]
-    assert [(token["ttl"] > 0, token["explicit_max_ttl"], token["renewable"]) for token in made] == [(True, 600, False)]
+    new_tokens = [token for token in turns.root_tokens(first) if token["accessor"] not in before]
+    assert [(token["ttl"] > 0, token["explicit_max_ttl"], token["renewable"]) for token in new_tokens] == [
+        (True, 600, False)
+    ]
     token = turns.clear()
     turns.token("alice", state="absent").succeeded()
     assert {token["accessor"] for token in turns.root_tokens(first)} == before
@@ -268,8 +270,8 @@ def test_the_token_expires(turns: Turns) -> None:
     while api.token_policies(token) is not None and time.monotonic() < deadline:
         time.sleep(0.2)
     assert api.token_policies(token) is None
-    said = str(turns.token("alice", state="absent").succeeded()["messages"])
-    assert "had already expired" in said or "was no longer valid" in said  # the record can end a moment later
+    output = str(turns.token("alice", state="absent").succeeded()["messages"])
+    assert "had already expired" in output or "was no longer valid" in output  # the record can end a moment later
 
 
 def test_the_token_is_stored_only_encrypted(turns: Turns) -> None:
@@ -287,15 +289,15 @@ def unknown_attempt(turns: Turns) -> str:
     home = turns.ceremony.people["carol"]
     key = base64.b64encode(home.gpg("--export")).decode()
     turns.network(turns.standby, "DELETE", ATTEMPT)
-    status, answer = turns.network(turns.standby, "PUT", ATTEMPT, {"pgp_key": key})
+    status, response = turns.network(turns.standby, "PUT", ATTEMPT, {"pgp_key": key})
     assert status == 200
-    return str(answer["nonce"])
+    return str(response["nonce"])
 
 
 def test_an_unknown_attempt_is_cancelled_and_reported(turns: Turns) -> None:
     nonce = unknown_attempt(turns)
-    told = turns.turn("bob")
-    assert any("UNKNOWN" in message and nonce in message for message in told["messages"])
+    result = turns.turn("bob")
+    assert any("UNKNOWN" in message and nonce in message for message in result["messages"])
     assert root_record.parse(turns.record).given == (2,)  # type: ignore[union-attr]
     status, _ = turns.network(turns.standby, "PUT", UPDATE, {"nonce": nonce, "key": "00" * 33})
     assert status == 400
@@ -304,10 +306,10 @@ def test_an_unknown_attempt_is_cancelled_and_reported(turns: Turns) -> None:
 def test_an_unknown_attempt_between_two_runs_gets_no_share(turns: Turns) -> None:
     turns.turn("bob")
     nonce = unknown_attempt(turns)
-    told = turns.turn("alice")
-    assert any("UNKNOWN" in message and nonce in message for message in told["messages"])
-    assert not told["complete"]
-    assert "has 0 of 2 shares" in told["missing"]
+    result = turns.turn("alice")
+    assert any("UNKNOWN" in message and nonce in message for message in result["messages"])
+    assert not result["complete"]
+    assert "has 0 of 2 shares" in result["missing"]
     turns.turn("bob")
     assert turns.turn("alice")["complete"]
     turns.token("alice").succeeded()
@@ -318,20 +320,20 @@ def test_an_unknown_attempt_for_the_recipients_key_gets_no_share(turns: Turns) -
     """Anybody can start an attempt with the recipient's public key. So the fingerprint is no proof."""
     turns.network(turns.standby, "DELETE", ATTEMPT)
     key = base64.b64encode(turns.ceremony.people["alice"].gpg("--export")).decode()
-    _, answer = turns.network(turns.standby, "PUT", ATTEMPT, {"pgp_key": key})
-    told = turns.turn("bob")
-    assert any(answer["nonce"] in message for message in told["messages"])
+    _, response = turns.network(turns.standby, "PUT", ATTEMPT, {"pgp_key": key})
+    result = turns.turn("bob")
+    assert any(response["nonce"] in message for message in result["messages"])
 
 
 def test_a_wrong_share_only_restarts_the_attempt(turns: Turns) -> None:
     turns.turn("bob")
     nonce = json.loads(turns.record)["nonce"]
     share = turns.ceremony.wrong_share.reveal()
-    status, answer = turns.network(turns.standby, "PUT", UPDATE, {"nonce": nonce, "key": share})
-    assert status == 400 and "aborted" in str(answer)
-    told = turns.turn("alice", "bob")
-    assert any("has 0 shares, but playbooks submitted 1" in message for message in told["messages"])
-    assert told["complete"]
+    status, response = turns.network(turns.standby, "PUT", UPDATE, {"nonce": nonce, "key": share})
+    assert status == 400 and "aborted" in str(response)
+    result = turns.turn("alice", "bob")
+    assert any("has 0 shares, but playbooks submitted 1" in message for message in result["messages"])
+    assert result["complete"]
     turns.token("alice").succeeded()
     turns.token("alice", state="absent").succeeded()
 
@@ -341,9 +343,9 @@ def test_a_token_is_generated_although_a_wrong_share_was_submitted_first(turns: 
     nonce = json.loads(turns.record)["nonce"]
     share = turns.ceremony.wrong_share.reveal()
     assert turns.network(turns.standby, "PUT", UPDATE, {"nonce": nonce, "key": share})[0] == 200
-    told = turns.turn("bob", "alice")
-    assert any("has 1 share, but playbooks submitted 0" in message for message in told["messages"])
-    assert told["complete"]
+    result = turns.turn("bob", "alice")
+    assert any("has 1 share, but playbooks submitted 0" in message for message in result["messages"])
+    assert result["complete"]
     turns.token("alice").succeeded()
     turns.token("alice", state="absent").succeeded()
 
@@ -351,9 +353,9 @@ def test_a_token_is_generated_although_a_wrong_share_was_submitted_first(turns: 
 def test_a_token_is_generated_although_the_active_node_changes_between_two_runs(turns: Turns) -> None:
     turns.turn("bob")
     turns.step_down()
-    told = turns.turn("alice")
-    assert any("another node became active" in message for message in told["messages"])
-    assert not told["complete"]
+    result = turns.turn("alice")
+    assert any("another node became active" in message for message in result["messages"])
+    assert not result["complete"]
     turns.turn("bob")
     assert turns.turn("alice")["complete"]
     turns.token("alice").succeeded()
@@ -369,25 +371,25 @@ def test_a_node_that_is_active_again_still_has_its_attempt(turns: Turns) -> None
     assert any("another node became active" in message for message in turns.turn()["messages"])
     while turns.active is not before:
         turns.step_down()
-    todo = root_token_findings([turns.record], [{"started": True, "nonce": nonce}], time.time())
-    assert "unknown attempt" not in str(todo)
-    told = turns.turn("bob", "alice")
-    assert [message for message in told["messages"] if "still had an earlier attempt" in message]
-    assert not [message for message in told["messages"] if "UNKNOWN" in message]
-    assert told["complete"]
+    findings = root_token_findings([turns.record], [{"started": True, "nonce": nonce}], time.time())
+    assert "unknown attempt" not in str(findings)
+    result = turns.turn("bob", "alice")
+    assert [message for message in result["messages"] if "still had an earlier attempt" in message]
+    assert not [message for message in result["messages"] if "UNKNOWN" in message]
+    assert result["complete"]
     turns.token("alice").succeeded()
     turns.token("alice", state="absent").succeeded()
     turns.restart_standbys()
 
 
 def test_shares_of_another_cluster_are_refused(turns: Turns) -> None:
-    answer = turns.run_on_node({
+    result = turns.run_on_node({
         "fingerprint": turns.ceremony.bundle["shares"][0]["fingerprint"],
         "pgp_key": base64.b64encode(turns.ceremony.people["alice"].gpg("--export")).decode(),
         "shares": [{"index": 2, "own": False, "key": "5a" * 33}, {"index": 1, "own": True, "key": "a5" * 32 + "01"}],
     })  # fmt: skip
-    assert answer["failed"]
-    assert "does not accept the shares in the unseal bundle" in answer["msg"]
+    assert result["failed"]
+    assert "does not accept the shares in the unseal bundle" in result["msg"]
 
 
 # Cancel an attempt, start one, two shares, create the token, revoke a leftover, revoke the token from the shares.
@@ -463,8 +465,8 @@ def test_other_operators_take_over_if_the_recipient_is_unavailable_after_the_las
     before = {token["accessor"] for token in turns.root_tokens(first)}
     turns.turn("alice", "bob")
     assert "for another operator revokes the token" in turns.token("bob", state="absent").refused()
-    told = turns.turn("bob", "carol", operator="bob")
-    assert "A root token for alice" in str(told["messages"])
+    result = turns.turn("bob", "carol", operator="bob")
+    assert "A root token for alice" in str(result["messages"])
     turns.token("bob").succeeded()
     turns.token("bob", state="absent").succeeded()
     assert {token["accessor"] for token in turns.root_tokens(first)} == before
@@ -486,8 +488,8 @@ def test_tokens_that_expire_during_the_search_are_ignored(turns: Turns) -> None:
     try:
         for _ in range(3):
             assert turns.turn("alice", "bob")["complete"]
-            told = turns.token("alice").succeeded()["messages"]
-            assert not [message for message in told if "could be checked" in message]
+            messages = turns.token("alice").succeeded()["messages"]
+            assert not [message for message in messages if "could be checked" in message]
             turns.token("alice", state="absent").succeeded()
     finally:
         ended.set()
@@ -563,13 +565,13 @@ def test_an_operator_without_a_share_is_refused(turns: Turns, tmp_path: Path) ->
         dave = {"name": "dave", "pgp_key_file": str(home.export(tmp_path / "dave.asc")), "shares": 1}
     finally:
         home.destroy()
-    known = turns.ceremony.operators
-    turns.ceremony.operators = [*known, dave]
+    operators = turns.ceremony.operators
+    turns.ceremony.operators = [*operators, dave]
     try:
         with pytest.raises(CeremonyError, match="has no share"):
             turns.turn("bob", operator="dave")
     finally:
-        turns.ceremony.operators = known
+        turns.ceremony.operators = operators
     assert OPERATORS
 
 
@@ -588,12 +590,12 @@ def test_ansible_sends_shares_and_shows_none(turns: Turns, tmp_path: Path) -> No
         },
         "register": "done",
     }
-    told = {"ansible.builtin.debug": {"msg": "complete: {{ done.complete }}"}}
+    print_result = {"ansible.builtin.debug": {"msg": "complete: {{ done.complete }}"}}
     here = {"ansible_connection": "local", "ansible_python_interpreter": sys.executable}
     inventory = tmp_path / "hosts.yml"
     inventory.write_text(json.dumps({"all": {"hosts": {"localhost": here}}}))
     playbook = tmp_path / "play.yml"
-    playbook.write_text(json.dumps([{"hosts": "localhost", "gather_facts": False, "tasks": [task, told]}]))
+    playbook.write_text(json.dumps([{"hosts": "localhost", "gather_facts": False, "tasks": [task, print_result]}]))
 
     # The operation uses the socket in /run, so the playbook needs its own /run.
     mount = 'mount -t tmpfs tmpfs /run && mkdir /run/openbao && ln -s "$0" /run/openbao/openbao.sock && exec "$@"'
@@ -602,10 +604,10 @@ def test_ansible_sends_shares_and_shows_none(turns: Turns, tmp_path: Path) -> No
         command = ["unshare", "--user", "--map-root-user", "--mount", "sh", "-c", mount, str(turns.active.socket)]
         command += [str(Path(sys.executable).with_name("ansible-playbook")), "-vvv", "-i", str(inventory), str(playbook)]
         settings = {"ANSIBLE_CONFIG": str(REPOSITORY / "ansible.cfg"), "ANSIBLE_NOCOLOR": "1", **environment}
-        done = subprocess.run(
+        result = subprocess.run(
             command, env=os.environ | settings, capture_output=True, text=True, check=False, cwd=REPOSITORY
         )
-        return done.stdout + done.stderr
+        return result.stdout + result.stderr
 
     assert "No share was sent" in " ".join(play(ANSIBLE_KEEP_REMOTE_FILES="1").split())
     assert turns.network(turns.standby, "GET", ATTEMPT)[1]["progress"] == 0
@@ -616,7 +618,7 @@ def test_ansible_sends_shares_and_shows_none(turns: Turns, tmp_path: Path) -> No
 
 
 def test_check_mode_uses_the_nodes_bundle_if_the_controller_has_none(turns: Turns) -> None:
-    given: dict[str, Any] = {
+    options: dict[str, Any] = {
         "operator": "alice",
         "operators": turns.ceremony.operators,
         "bundle_file": str(turns.ceremony.controller / "none.json"),
@@ -624,7 +626,7 @@ def test_check_mode_uses_the_nodes_bundle_if_the_controller_has_none(turns: Turn
         "records": [],
         "now": time.time(),
     }
-    assert "has 0 of 2 shares" in continue_attempt(given, turns.run_on_node, check_mode=True)["missing"]
+    assert "has 0 of 2 shares" in continue_attempt(options, turns.run_on_node, check_mode=True)["missing"]
 
 
 ENDPOINTS = [
@@ -638,7 +640,11 @@ def test_generate_root_endpoints_without_a_login_on_active_standby_and_sealed_no
     """The active node and a sealed node refuse them. A standby accepts some without a login, which is harmless."""
     found = {turns.network(turns.active, method, f"sys/{path}", {})[0] for method, path in ENDPOINTS}
     assert found == {405}
-    accepted = {each for each in ENDPOINTS if turns.network(turns.standby, each[0], f"sys/{each[1]}", {})[0] in (200, 204)}
+    accepted = {
+        endpoint
+        for endpoint in ENDPOINTS
+        if turns.network(turns.standby, endpoint[0], f"sys/{endpoint[1]}", {})[0] in (200, 204)
+    }
     assert accepted == {
         (method, path) for method in ("GET", "DELETE") for path in ("generate-root/attempt", "rekey/init")
     } | {("PUT", "generate-root/attempt")}

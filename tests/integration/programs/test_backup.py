@@ -60,7 +60,7 @@ from tests.integration.plugins import Result, run_plugin
 from tests.integration.servers import LOOPBACK, Authority, Cluster, free_ports, server_binary, wait_for
 from tests.messages import Mentions
 from tests.pgp_homes import PgpHome
-from tests.status_parts import backups_todo
+from tests.status_parts import backup_findings
 from tests.system_programs import need
 
 PROGRAM = Path(__file__).resolve().parents[3] / "plugins"
@@ -282,7 +282,7 @@ def test_altered_and_removed_audit_files_are_found(sites: Sites, tmp_path: Path,
         assert sites.send() == ""
         assert sites.stored()[-1].problem == ""
         report = main.status(sites.ifca.settings, sites.ifca.state)
-        return [finding.what for finding in backups_todo({"ifca": report}, has_leader=True)]
+        return [finding.what for finding in backup_findings({"ifca": report}, has_leader=True)]
 
     assert found() == []
     for file in days[1:]:  # as logrotate does
@@ -399,7 +399,7 @@ def test_backups_continue_while_one_key_of_an_operator_is_usable(sites: Sites, t
     package.unpack(sites.file(storage.stored(sites.ifca.settings.storage)[0]), tmp_path, sites.operator.path)
     (infn.settings.directory / "ssh").mkdir()
     (infn.settings.directory / SSH_KEY).touch()
-    findings = backups_todo({"infn": main.status(infn.settings, infn.state)}, has_leader=True)
+    findings = backup_findings({"infn": main.status(infn.settings, infn.state)}, has_leader=True)
     assert [" ".join(finding.what.split()[4:7]) for finding in findings] == [
         "expired has expired,",
         "subkey has no",
@@ -764,7 +764,7 @@ def test_a_future_dated_backup_is_not_the_newest_and_blocks_no_backup_after_a_re
     (settings.directory / "ssh").mkdir()
     (settings.directory / SSH_KEY).touch()
     report = {"ifca": main.status(settings, sites.ifca.state)}
-    assert [finding.alert for finding in backups_todo(report, has_leader=True)] == [
+    assert [finding.alert for finding in backup_findings(report, has_leader=True)] == [
         "SecretsBackupNotStored",
         "SecretsBackupFromFuture",
     ]
@@ -796,7 +796,7 @@ def test_a_host_at_its_limit_prunes_backups_and_records_the_raft_key(sites: Site
 def test_a_receiver_with_a_wrong_ssh_port_is_reported_until_it_is_reachable(sites: Sites, tmp_path: Path) -> None:
     def todo() -> list[str]:
         reports = {each.settings.host: main.status(each.settings, each.state) for each in (sites.infn, sites.ifca)}
-        return [finding.what for finding in backups_todo(reports, has_leader=True) if "ifca" in finding.what]
+        return [finding.what for finding in backup_findings(reports, has_leader=True) if "ifca" in finding.what]
 
     for host in (sites.infn, sites.ifca):
         (host.settings.directory / SSH_KEY).parent.mkdir()

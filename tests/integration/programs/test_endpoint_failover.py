@@ -56,7 +56,13 @@ from tests.integration.configured import Configured, declared
 from tests.integration.plugins import Result, run_plugin
 from tests.integration.servers import Authority, Cluster
 from tests.unit.module_utils.programs.endpoint_failover import servers
-from tests.unit.module_utils.programs.endpoint_failover.servers import PATIENT, TcpServer, eventually, in_time, saying
+from tests.unit.module_utils.programs.endpoint_failover.servers import (
+    GENEROUS_TIMEOUT,
+    TcpServer,
+    eventually,
+    in_time,
+    with_addresses,
+)
 from tests.unit.module_utils.programs.endpoint_failover.sites import NO_SERVER, SITES
 from tests.unit.module_utils.programs.endpoint_failover.test_main import PROGRAM, write
 
@@ -148,13 +154,13 @@ class Service:
 
     def checker(self, observer: str = "iisas", clock: Callable[[], float] = time.monotonic) -> ClusterClient:
         """Return a cluster client that is logged in."""
-        settings = self.settings(observer, rules=replace(RULES, timeout=PATIENT))
+        settings = self.settings(observer, rules=replace(RULES, timeout=GENEROUS_TIMEOUT))
         client = ClusterClient(settings, tls_context(settings.ca_file), "this boot", clock)
         client.log_in(list(SITES))
         assert client.login_error == ""
         return client
 
-    def look(self, checker: ClusterClient, site: str = "infn", timeout: float = PATIENT) -> ProbeResult:
+    def look(self, checker: ClusterClient, site: str = "infn", timeout: float = GENEROUS_TIMEOUT) -> ProbeResult:
         """Probe a site as a checker."""
         settings = self.settings()
         write = checker.heartbeat(View({NAME: dict.fromkeys(SITES, SiteStatus.UP)}))
@@ -419,7 +425,7 @@ class Zone:
     refuses: bool = False
 
     def answer(self, question: Any) -> Any:
-        return saying(self.at)(question)
+        return with_addresses(self.at)(question)
 
     def update(self, request: servers.Request) -> bytes:
         address = parse_qs(urlsplit(request.path).query)["myip"][0]
@@ -441,7 +447,7 @@ def zone(service: Service, tmp_path: Path) -> Iterator[tuple[Zone, Callable[[str
     with (
         servers.DnsServer(dns_zone.answer) as first,
         servers.DnsServer(dns_zone.answer) as second,
-        TcpServer(servers.answering(context, dns_zone.update)) as dyndns,
+        TcpServer(servers.responding(context, dns_zone.update)) as dyndns,
     ):
 
         def settings(observer: str) -> Settings:
@@ -478,7 +484,7 @@ def checkers(settings: Callable[[str], Settings]) -> Iterator[dict[str, Run]]:
         for run in runs.values():
             run.stop()
         for thread in threads:
-            thread.join(PATIENT)
+            thread.join(GENEROUS_TIMEOUT)
 
 
 def _settled(run: Run) -> bool:
@@ -592,7 +598,9 @@ def test_after_a_refusal_each_request_of_an_operator_is_tried_once(
 
 def test_the_age_of_a_hold_is_read_from_the_cluster(service: Service) -> None:
     hold(service, "ifca", state="held", why="a new disk")
-    assert service.checker().read_shared([NAME], ["infn"]).held_since == {"ifca": pytest.approx(time.time(), abs=PATIENT)}
+    assert service.checker().read_shared([NAME], ["infn"]).held_since == {
+        "ifca": pytest.approx(time.time(), abs=GENEROUS_TIMEOUT)
+    }
 
 
 def test_an_operator_moves_a_name_from_the_command_line(
@@ -615,7 +623,7 @@ def test_an_operator_moves_a_name_from_the_command_line(
 def test_a_ping_is_not_in_the_audit_log(service: Service) -> None:
     settings, size = service.settings(), service.audit.stat().st_size
 
-    found = probe(settings.sites["infn"], settings.names, PING, tls_context(settings.ca_file), PATIENT)
+    found = probe(settings.sites["infn"], settings.names, PING, tls_context(settings.ca_file), GENEROUS_TIMEOUT)
 
     assert found.outcomes[NAME].kind is ProbeStatus.OK
     assert service.audit.stat().st_size == size
@@ -643,14 +651,14 @@ def test_a_drain_asks_each_dns_server_and_waits_for_the_ttl(service: Service, mo
     service.configured.client().write(f"operations/data/failover/lease/{NAME}", {"data": asdict(lease)})
     waits: list[float] = []
     monkeypatch.setattr(wait_for_site, "time", SimpleNamespace(sleep=waits.append))
-    with servers.DnsServer(saying(SITES["infn"])) as old, servers.DnsServer(saying(SITES["ifca"])) as new:
+    with servers.DnsServer(with_addresses(SITES["infn"])) as old, servers.DnsServer(with_addresses(SITES["ifca"])) as new:
         assert f"{NAME} still points to infn" in wait_for_infn(service, "drained", new.port, old.port).refused()
         assert "ns1 does not respond" in wait_for_infn(service, "drained", new.port, 9).succeeded().warnings
     assert waits == [61]
 
 
 def test_a_drain_waits_for_a_dns_server_that_is_slow(service: Service) -> None:
-    moved = saying(SITES["ifca"], ttl=0)
+    moved = with_addresses(SITES["ifca"], ttl=0)
     with servers.DnsServer(moved) as fast, servers.DnsServer(moved) as slow:
         slow.answer = lambda question: moved(question) if len(fast.questions) > 1 else None
         assert wait_for_infn(service, "drained", fast.port, slow.port, patience=90).succeeded()["warnings"] == []

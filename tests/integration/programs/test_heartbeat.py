@@ -21,8 +21,8 @@ RECORD = {"time": 5.0, "alarms": {"DiskFull on a": {"channel": "node", "since": 
 
 @pytest.fixture(scope="module")
 def node(tmp_path_factory):
-    with started(tmp_path_factory.mktemp("heartbeat")) as made:
-        yield made
+    with started(tmp_path_factory.mktemp("heartbeat")) as node:
+        yield node
 
 
 def test_nodes_read_each_others_records_and_skip_a_damaged_one(node, monkeypatch):

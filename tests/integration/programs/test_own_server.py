@@ -133,7 +133,7 @@ def nodes(started: Nodes) -> Iterator[Nodes]:
 def own_probe(nodes: Nodes, node: str, directory: Path, address: str = PUBLIC) -> ProbeStatus:
     """Return what the checker of a node finds out about its own site."""
     server, place = nodes[node], nodes.directory / "checker/approle"
-    with servers.DnsServer(servers.saying(address)) as dns:
+    with servers.DnsServer(servers.with_addresses(address)) as dns:
         run = Run(
             settings_of(
                 directory,
@@ -141,7 +141,7 @@ def own_probe(nodes: Nodes, node: str, directory: Path, address: str = PUBLIC) -
                 ca_file=str(server.ca_file),
                 sites={"iisas": Site(address, ("[::]:1", f"[::]:{server.port}"))},
                 cluster=ClusterLogin(str(place / "role-id"), str(place / "secret-id")),
-                rules=replace(RULES, timeout=servers.PATIENT),
+                rules=replace(RULES, timeout=servers.GENEROUS_TIMEOUT),
             ),
             dry_run=True,
         )

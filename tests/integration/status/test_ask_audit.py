@@ -91,8 +91,8 @@ def use(service: Configured) -> None:
 
     def wrap(ttl: str = "1s") -> str:
         """Read a secret, and return the wrapping token of the response."""
-        answer = session.get(f"{ada.node.url}/v1/{FOLDER}/web", headers={"X-Vault-Token": token, "X-Vault-Wrap-TTL": ttl})
-        return str(answer.json()["wrap_info"]["token"])
+        response = session.get(f"{ada.node.url}/v1/{FOLDER}/web", headers={"X-Vault-Token": token, "X-Vault-Wrap-TTL": ttl})
+        return str(response.json()["wrap_info"]["token"])
 
     access = {"jwt": service.provider.token(ADA), "role": "personal"}
     token = service.client().write("auth/jwt/login", access)["auth"]["client_token"]
@@ -113,11 +113,11 @@ def use(service: Configured) -> None:
 
 def search(log_dir: Path, **question: Any) -> list[str]:
     """Return the lines of the result, without the summary before its table."""
-    lines = answer_to(log_dir, **question)
+    lines = search_output(log_dir, **question)
     return lines[lines.index("") + 1 :] if lines[0].startswith("Found") else lines[:1]
 
 
-def answer_to(log_dir: Path, **question: Any) -> list[str]:
+def search_output(log_dir: Path, **question: Any) -> list[str]:
     """Search the log as the playbook does. Return the lines of the result."""
     wanted = run_plugin("audit_question", **question)["search"]
     found = run_plugin("audit_log", file=str(log_dir / "audit.log"), **wanted).succeeded()
@@ -152,17 +152,17 @@ def test_search_for_tokens_that_may_be_stolen(log_dir: Path) -> None:
     nowhere = {"ansible_host": "127.0.0.1", "ansible_port": 1, "vault_server_log_dir": str(log_dir)}
     here = {"vault-infn": {"ansible_connection": "local", "ansible_become": False}}
     (log_dir / "here.yml").write_text(json.dumps({"vault": {"hosts": here}}))
-    done = subprocess.run(
+    result = subprocess.run(
         [Path(sys.executable).with_name("ansible-playbook"), "-i", REPOSITORY / "inventories/lab", "-i", "here.yml",
          REPOSITORY / "playbooks/operate/ask_audit.yml", "-e", json.dumps(nowhere), "-e", "tokens=true"],
         cwd=log_dir, capture_output=True, text=True, check=False,
         env={**os.environ, "ANSIBLE_CONFIG": str(REPOSITORY / "ansible.cfg"), "ANSIBLE_SSH_RETRIES": "0"},
     )  # fmt: skip
-    assert done.returncode == 0, done.stdout + done.stderr
-    answer = done.stdout.partition("PLAY RECAP")[0]
-    assert "vault-ifca is missing from this result" in answer
-    assert "hmac" not in answer
-    rows = [line for line in answer.splitlines() if f" {ADA} " in line and "owner:" not in line]
+    assert result.returncode == 0, result.stdout + result.stderr
+    output = result.stdout.partition("PLAY RECAP")[0]
+    assert "vault-ifca is missing from this result" in output
+    assert "hmac" not in output
+    rows = [line for line in output.splitlines() if f" {ADA} " in line and "owner:" not in line]
     kinds = [(row.split()[3], " ".join(row.split()[4:6]), row.split()[-1]) for row in rows]
     assert sorted(kinds) == [
         ("locker", "opened twice", "cubbyhole/job"),
@@ -180,7 +180,7 @@ def test_search_for_failed_logins(log_dir: Path) -> None:
 
 def test_order_of_json_keys_does_not_change_the_result(log_dir: Path, tmp_path: Path) -> None:
     entries = map(json.loads, (log_dir / "audit.log").read_text().splitlines())
-    (tmp_path / "audit.log").write_text("".join(json.dumps(dict(reversed(each.items()))) + "\n" for each in entries))
+    (tmp_path / "audit.log").write_text("".join(json.dumps(dict(reversed(entry.items()))) + "\n" for entry in entries))
     assert search(tmp_path, path=FOLDER) == search(log_dir, path=FOLDER)
 
 
@@ -192,9 +192,9 @@ def test_a_log_that_is_not_understood_is_an_error(tmp_path: Path, log: str) -> N
     assert "is not an audit entry" in found.refused()
     empty = {"count": 0, "requests": []}
     nodes = [{"name": "one", "audit_log": found.values}, {"name": "two", "audit_log": empty}]
-    answer = run_plugin("audit_answer", nodes=nodes, search=wanted)
-    assert "one could not be read" in answer["error"]
-    assert "Nothing was found" not in answer["screen"]
+    result = run_plugin("audit_answer", nodes=nodes, search=wanted)
+    assert "one could not be read" in result["error"]
+    assert "Nothing was found" not in result["screen"]
 
 
 def test_a_date_from_a_yaml_file_is_accepted() -> None:
@@ -208,7 +208,7 @@ def write_log(folder: Path, paths: list[str], **more: Any) -> None:
     """Write a log in which SUBJECT reads these paths, all at the same moment."""
     entry = {"time": "2026-12-01T12:30:00.5Z", "type": "response", "auth": {"display_name": f"jwt-{SUBJECT}"}, **more}
     entries = [entry | {"request": {"id": path, "operation": "read", "path": path}} for path in paths]
-    (folder / "audit.log").write_text("".join(json.dumps(each, separators=(",", ":")) + "\n" for each in entries))
+    (folder / "audit.log").write_text("".join(json.dumps(entry, separators=(",", ":")) + "\n" for entry in entries))
 
 
 @pytest.mark.parametrize(
@@ -248,23 +248,25 @@ def test_paging_shows_all_matches_with_the_same_timestamp(tmp_path: Path) -> Non
 
 def test_the_summary_counts_the_lines_that_are_not_shown(tmp_path: Path) -> None:
     write_log(tmp_path, [f"secrets/vos/x/{number % 50}" for number in range(1200)], error="")
-    lines = answer_to(tmp_path, path="vos/x", since="2026-12-01T12:30", lines=15)
+    lines = search_output(tmp_path, path="vos/x", since="2026-12-01T12:30", lines=15)
     assert lines[0].startswith("Found 1200 from 2026-12-01 12:30:00")
     assert " ".join(lines[1].split()) == "person: 7d21c0aa… (1200)"
     assert lines[5].endswith("(24), and 47 more")
     assert len(lines) < 30
-    assert sum(line.endswith(" (24)") for line in answer_to(tmp_path, path="vos/x", since="2026-12-01", lines=1000)) == 50
+    assert (
+        sum(line.endswith(" (24)") for line in search_output(tmp_path, path="vos/x", since="2026-12-01", lines=1000)) == 50
+    )
 
 
 def test_result_says_that_older_entries_are_missing(tmp_path: Path) -> None:
     """Older entries are missing after a restore, for example."""
     (tmp_path / "audit.log").touch()
-    assert answer_to(tmp_path, path="secrets")[0].startswith("The result is unknown")
+    assert search_output(tmp_path, path="secrets")[0].startswith("The result is unknown")
     write_log(tmp_path, ["secrets/new"])
-    assert answer_to(tmp_path, path="secrets", since="2026-11-01", before="2026-11-30")[0].startswith(
+    assert search_output(tmp_path, path="secrets", since="2026-11-01", before="2026-11-30")[0].startswith(
         "The result is unknown"
     )
-    found, coverage, _ = answer_to(tmp_path, path="secrets/old", since="2026-11-01")
+    found, coverage, _ = search_output(tmp_path, path="secrets/old", since="2026-11-01")
     assert found.startswith("Nothing was found from 2026-12-01 12:30:00 to")
     assert coverage == Mentions("before 2026-12-01 12:30:00", ": one 2026-12-01 12:30:00.")
 

@@ -13,7 +13,7 @@ from ansible_collections.egi.secrets.plugins.module_utils.reconcile.policies imp
 from tests.integration.configured import OPERATOR, Configured
 from tests.integration.plugins import REPOSITORY, run_plugin
 from tests.integration.servers import Authority, Cluster
-from tests.integration.status.test_ask_audit import answer_to
+from tests.integration.status.test_ask_audit import search_output
 from tests.integration.teams.service import INFRA, INFRA2, JOB, TEAMS, Watch, accessors, members
 from tests.integration.test_access import play
 from tests.integration.test_monitoring import mtail_counters
@@ -113,7 +113,7 @@ def test_an_approved_read_causes_no_alert(teams, tmp_path):
     teams.apply()
     (tmp_path / "audit.log").write_bytes(teams.audit_file.read_bytes()[start:])
     assert [name for name, _, value in mtail_counters(tmp_path / "audit.log") if value] == []
-    assert "Nothing was found" in answer_to(tmp_path, tokens=True, since="2020-01-01", before="2100-01-01")[0]
+    assert "Nothing was found" in search_output(tmp_path, tokens=True, since="2020-01-01", before="2100-01-01")[0]
     assert watch.problems(PERMISSIONS_ALERT) == []
 
 
@@ -217,7 +217,7 @@ def test_a_former_member_loses_all_permissions_and_tokens_and_their_secrets_are_
     finally:
         teams.apply()
     for path in ("teams", "teams/gone"):
-        lines = answer_to(teams.directory, person="fay@egi.eu", path=path, rotate=True, lines=1)
+        lines = search_output(teams.directory, person="fay@egi.eu", path=path, rotate=True, lines=1)
         listed = [line.split()[-1].removeprefix("teams/data/gone/") for line in lines if "teams/data/gone/" in line[-40:]]
         assert (lines[0].startswith("Found 3 "), listed) == (True, ["all/read", "all/written", "top/released"]), lines
 

@@ -36,7 +36,7 @@ def with_last_reads(work: Sequence[Request]) -> list[Request]:
 
 
 WORK = [write(lane, BEGIN + number) for lane in LANES for number in range(31)]
-WHOLE = with_last_reads(WORK)
+COMPLETE_HISTORY = with_last_reads(WORK)
 
 
 def load(requests: Sequence[Request], status: int = 0, said: str = "") -> Load:
@@ -47,12 +47,12 @@ def load(requests: Sequence[Request], status: int = 0, said: str = "") -> Load:
 
 
 def test_a_load_that_worked_until_the_end_passes() -> None:
-    assert load(WHOLE).assert_sound().writes == len(LANES) * 31
+    assert load(COMPLETE_HISTORY).assert_sound().writes == len(LANES) * 31
 
 
 def test_crashed_programs_are_reported() -> None:
     with pytest.raises(AssertionError, match="ended with 1: one broke down"):
-        load(WHOLE, status=1, said="one broke down").assert_sound()
+        load(COMPLETE_HISTORY, status=1, said="one broke down").assert_sound()
 
 
 def test_a_lane_that_stopped_early_is_reported() -> None:
@@ -83,14 +83,16 @@ def test_a_target_that_is_down_at_the_end_does_not_count_as_stopped_early() -> N
 
 def test_a_key_that_a_lane_did_not_read_at_the_end_is_named() -> None:
     missing = [
-        request for request in WHOLE if (request.lane, request.key, request.last) != ("vault-b", "vault-a-at-once-2", True)
+        request
+        for request in COMPLETE_HISTORY
+        if (request.lane, request.key, request.last) != ("vault-b", "vault-a-at-once-2", True)
     ]
     with pytest.raises(AssertionError, match="Not read at the end, 1 in all: vault-a-at-once-2 by vault-b"):
         load(missing).assert_sound()
 
 
 def test_a_read_during_the_load_does_not_count_as_a_final_read() -> None:
-    early = [replace(request, last=False) if request.key == "vault-a-2" else request for request in WHOLE]
+    early = [replace(request, last=False) if request.key == "vault-a-2" else request for request in COMPLETE_HISTORY]
     with pytest.raises(AssertionError, match="vault-a-2 by vault-a, vault-a-2 by vault-b"):
         load(early).assert_sound()
 
@@ -123,18 +125,18 @@ def test_a_target_that_responded_only_once_is_reported() -> None:
         one.assert_sound()
 
 
-def seen(together: float, **places: float) -> Figures:
+def figures_with_gaps(together: float, **places: float) -> Figures:
     gaps = {place: Gap(0.0, length) for place, length in places.items()}
     return Figures(writes=1, reads=1, failed=0, failed_with_retry={}, gap=Gap(0.0, together), gaps=gaps)
 
 
 def test_an_outage_of_all_nodes_or_of_the_name_is_reported() -> None:
-    assert_served(seen(29, infn=50, name=29))
-    assert_served(seen(29, infn=50))
+    assert_served(figures_with_gaps(29, infn=50, name=29))
+    assert_served(figures_with_gaps(29, infn=50))
     with pytest.raises(AssertionError, match=r"anywhere for 31\.0 s"):
-        assert_served(seen(31, infn=31, name=31))
+        assert_served(figures_with_gaps(31, infn=31, name=31))
     with pytest.raises(AssertionError, match=r"through the name for 31\.0 s"):
-        assert_served(seen(1, infn=2, name=31))
+        assert_served(figures_with_gaps(1, infn=2, name=31))
 
 
 @pytest.mark.parametrize(

@@ -70,7 +70,7 @@ def service(authority: Authority) -> Iterator[Service]:
 
 
 @pytest.fixture(autouse=True)
-def hasty(monkeypatch: pytest.MonkeyPatch) -> None:
+def short_retry_delay(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr("bench.name_client.RETRY_AFTER", 0.05)
 
 

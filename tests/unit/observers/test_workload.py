@@ -149,7 +149,7 @@ def test_inserted_errors_are_found(seed: int, what: str) -> None:
     assert [each.read for each in violations([*history, late, newest, *reads])] == reads[-1:]
 
 
-def explained(history: list[Request]) -> bool:
+def has_valid_order(history: list[Request]) -> bool:
     """Return whether some order of the requests explains a history, by trying all orders."""
 
     def go_on(value: str | None, left: frozenset[Request]) -> bool:
@@ -177,7 +177,7 @@ def test_exactly_the_histories_without_a_valid_order_are_refused(seed: int) -> N
     for _ in range(chance.randrange(1, 6)):
         begin, end = sorted(chance.uniform(0, 10) for _ in range(2))
         history.append(read(chance.choice([None, "0", "1", "2"]), begin, end))
-    assert bool(violations(history)) == (not explained(history))
+    assert bool(violations(history)) == (not has_valid_order(history))
 
 
 def test_lanes_without_retries_measure_short_gaps() -> None:

@@ -77,7 +77,7 @@ def service(authority: Authority) -> Iterator[Service]:
 
 
 @pytest.fixture(autouse=True)
-def hasty(monkeypatch: pytest.MonkeyPatch) -> None:
+def short_retry_delay(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr("bench.workload.client.RETRY_AFTER", 0.05)
 
 
@@ -101,17 +101,19 @@ def lane(service: Service) -> Lane:
 
 
 @pytest.fixture
-def told(capsys: pytest.CaptureFixture[str]) -> Callable[[], list[Request]]:
+def recorded_results(capsys: pytest.CaptureFixture[str]) -> Callable[[], list[Request]]:
     def read() -> list[Request]:
         return parse(capsys.readouterr().out.splitlines())
 
     return read
 
 
-def test_a_second_attempt_writes_a_value_of_its_own(service: Service, lane: Lane, told: Callable[[], list[Request]]) -> None:
+def test_a_second_attempt_writes_a_value_of_its_own(
+    service: Service, lane: Lane, recorded_results: Callable[[], list[Request]]
+) -> None:
     service.faulty_responses = [(404, b""), (500, b"")]
     lane.work(0)
-    first, second = (each for each in told() if each.kind == "write")
+    first, second = (each for each in recorded_results() if each.kind == "write")
     assert (first.outcome, second.outcome, second.retry) == ("unknown", "done", True)
     assert first.value != second.value
 
@@ -214,31 +216,35 @@ def test_writes_lost_during_an_outage_are_found(monkeypatch: pytest.MonkeyPatch,
 
 
 def test_a_key_is_only_overwritten_after_a_successful_read(
-    service: Service, lane: Lane, told: Callable[[], list[Request]]
+    service: Service, lane: Lane, recorded_results: Callable[[], list[Request]]
 ) -> None:
     service.faulty_responses = [(503, b""), (503, b"")]
     lane.work(0)
-    assert [(each.kind, each.outcome, each.retry) for each in told()] == [
+    assert [(each.kind, each.outcome, each.retry) for each in recorded_results()] == [
         ("read", "refused", False), ("read", "refused", True), ("read", "done", False)]  # fmt: skip
 
 
-def test_at_the_end_every_key_is_read_by_retrying_lanes(service: Service, told: Callable[[], list[Request]]) -> None:
+def test_at_the_end_every_key_is_read_by_retrying_lanes(
+    service: Service, recorded_results: Callable[[], list[Request]]
+) -> None:
     both = workload(service, "one", "other")
     both.end()
     assert both.run() == []
-    history = told()
+    history = recorded_results()
     assert unread(history, ["one", "other"], keys(["one", "other"])) == []
     assert len(history) == 2 * 2 * KEYS
 
 
-def test_final_reads_of_a_target_that_is_down_end_at_the_deadline(lane: Lane, told: Callable[[], list[Request]]) -> None:
+def test_final_reads_of_a_target_that_is_down_end_at_the_deadline(
+    lane: Lane, recorded_results: Callable[[], list[Request]]
+) -> None:
     lane._port = free_port()
     lane.read_all(time.monotonic())
-    assert {(each.key, each.last, each.outcome) for each in told()} == {("one-0", True, "refused")}
+    assert {(each.key, each.last, each.outcome) for each in recorded_results()} == {("one-0", True, "refused")}
 
 
 def test_after_a_connection_was_closed_a_lane_connects_to_its_node_with_its_timeout(
-    service: Service, lane: Lane, told: Callable[[], list[Request]], monkeypatch: pytest.MonkeyPatch
+    service: Service, lane: Lane, recorded_results: Callable[[], list[Request]], monkeypatch: pytest.MonkeyPatch
 ) -> None:
     made: list[tuple[tuple[str, int], float | None]] = []
     connect = socket.create_connection
@@ -250,7 +256,7 @@ def test_after_a_connection_was_closed_a_lane_connects_to_its_node_with_its_time
     monkeypatch.setattr(socket, "create_connection", watched)
     service.closes = True
     lane.work(0)
-    assert [each.outcome for each in told()] == ["done"] * 3
+    assert [each.outcome for each in recorded_results()] == ["done"] * 3
     assert made == [(("127.0.0.1", service.server_address[1]), 60.0)] * 3
 
 
@@ -267,17 +273,17 @@ def test_a_lane_keeps_its_connection_and_never_reconnects_implicitly(service: Se
 
 @pytest.mark.parametrize("body", [b'{"data": {}}', b'{"data": null}', b"[]", b"<html>", b""])
 def test_a_response_without_a_value_is_reported_as_invented(
-    service: Service, lane: Lane, told: Callable[[], list[Request]], body: bytes
+    service: Service, lane: Lane, recorded_results: Callable[[], list[Request]], body: bytes
 ) -> None:
     service.faulty_responses = [(404, b""), (204, b""), (200, body)]
     lane.work(0)
-    history = told()
+    history = recorded_results()
     assert [each.outcome for each in history] == ["done"] * 3
     assert [violation.kind for violation in violations(history)] == ["invented"]
 
 
 def test_a_failed_lane_is_named_and_the_others_continue(
-    service: Service, told: Callable[[], list[Request]], monkeypatch: pytest.MonkeyPatch
+    service: Service, recorded_results: Callable[[], list[Request]], monkeypatch: pytest.MonkeyPatch
 ) -> None:
     both = workload(service, "one", "other", patient=False)
 
@@ -291,7 +297,7 @@ def test_a_failed_lane_is_named_and_the_others_continue(
     monkeypatch.setattr(both.lanes[0], "work", break_down)
     monkeypatch.setattr(both.lanes[1], "work", work_and_end)
     assert both.run() == ["one"]
-    assert len(told()) > 1
+    assert len(recorded_results()) > 1
 
 
 def test_the_exit_status_shows_a_failed_lane() -> None:

@@ -10,7 +10,7 @@ import pytest
 from ansible_collections.egi.secrets.plugins.module_utils.budgets.audit_log import Rotated, to_delete
 from ansible_collections.egi.secrets.plugins.module_utils.programs.backup import audit
 from ansible_collections.egi.secrets.plugins.module_utils.users import budgets
-from tests.status_parts import limits_todo
+from tests.status_parts import limit_findings
 
 SETTINGS = {"person": 100, "vo": "500", "hourly": 1, "reserve": 1, "audit": 1, "interval": 15, "exceptions": {"vos/a": 1}}
 
@@ -51,5 +51,5 @@ def test_a_wrong_setting_gives_one_message(wrong, expected):
 
 def test_a_failed_job_is_reported_but_a_node_without_the_job_is_not():
     jobs = {"budgets": {"checked": 1e9 - 1000, "problem": "a refused sys/mounts"}, "audit-limit": {"checked": 1e9}}
-    (finding,) = limits_todo({"a": {"now": 1e9, "limits": jobs}, "b": {"now": 1e9}, "c": None}, has_leader=True)
+    (finding,) = limit_findings({"a": {"now": 1e9, "limits": jobs}, "b": {"now": 1e9}, "c": None}, has_leader=True)
     assert (finding.alert, "a refused sys/mounts" in finding.what) == ("SecretsLimitsFail", True)

@@ -25,15 +25,17 @@ def node(name: str, role: str = "standby", version: str = "2.7.2") -> NodeState:
 
 NODES = [node("a", "active"), node("b"), node("c", version="2.7.1")]
 HEALTHY = AutopilotState(1, {name: Peer(name, healthy=True, voter=True, index=5000) for name in "abc"})
-LATE = {"a": 50_000, "b": 49_000, "c": 49_500}  # indexes in autopilot's report
-EVEN = {"a": 50_100, "b": 50_101, "c": 50_102}  # indexes reported by the nodes
+AUTOPILOT_INDEXES = {"a": 50_000, "b": 49_000, "c": 49_500}  # indexes in autopilot's report
+NODE_INDEXES = {"a": 50_100, "b": 50_101, "c": 50_102}  # indexes reported by the nodes
 
 
-@pytest.mark.parametrize(("indexes", "passed"), [(EVEN, True), ({}, False), ({"a": 50_100, "b": 50_101}, False)])
+@pytest.mark.parametrize(("indexes", "passed"), [(NODE_INDEXES, True), ({}, False), ({"a": 50_100, "b": 50_101}, False)])
 def test_the_health_gate_uses_the_raft_indexes_that_nodes_report(
     monkeypatch: pytest.MonkeyPatch, indexes: Any, passed: bool
 ) -> None:
-    autopilot = AutopilotState(1, {name: Peer(name, healthy=True, voter=True, index=at) for name, at in LATE.items()})
+    autopilot = AutopilotState(
+        1, {name: Peer(name, healthy=True, voter=True, index=at) for name, at in AUTOPILOT_INDEXES.items()}
+    )
     monkeypatch.setattr(health, "observe_nodes", lambda _: NODES)
     monkeypatch.setattr(ActiveNode, "read", lambda *_: (autopilot, standbys.Standbys(indexes=indexes)))
     assert (health.wait_until_healthy({}, [], {}, 0.0).problems == []) is passed
@@ -41,11 +43,11 @@ def test_the_health_gate_uses_the_raft_indexes_that_nodes_report(
 
 def test_membership_changes_use_the_raft_indexes_that_nodes_report(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(membership_server, "observe_nodes", lambda _: NODES)
-    monkeypatch.setattr(membership_server, "applied_indexes", lambda *_: EVEN)
+    monkeypatch.setattr(membership_server, "applied_indexes", lambda *_: NODE_INDEXES)
     active: Any = ActiveNode({})
-    monkeypatch.setattr(active, "read", lambda *_: [Peer(name, index=at) for name, at in LATE.items()])
+    monkeypatch.setattr(active, "read", lambda *_: [Peer(name, index=at) for name, at in AUTOPILOT_INDEXES.items()])
     _, peers = membership_server._read(membership_server.Inputs({}, [], [], membership.Request()), active)
-    assert {peer.name: peer.index for peer in peers or ()} == EVEN
+    assert {peer.name: peer.index for peer in peers or ()} == NODE_INDEXES
 
 
 def test_problems_of_an_absent_member_are_ignored() -> None:

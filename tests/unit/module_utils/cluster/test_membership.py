@@ -45,18 +45,18 @@ def request(*remove: str, wipe: bool = False) -> Request:
     return Request(remove, wipe, frozenset(FIVE))
 
 
-def words(steps: list[Step]) -> list[str]:
+def step_names(steps: list[Step]) -> list[str]:
     return [f"{step.kind} {step.name}".strip() for step in steps]
 
 
 def test_nothing_changes_if_the_members_match() -> None:
-    assert words(plan(hosts(*THREE), peers(*THREE), request())) == ["done"]
+    assert step_names(plan(hosts(*THREE), peers(*THREE), request())) == ["done"]
     assert describe(plan(hosts(*THREE), peers(*THREE), request())) == [Mentions("nothing to do")]
 
 
 def test_a_reinstalled_host_joins_as_a_new_member() -> None:
     found = hosts(*THREE, ifca=EMPTY)
-    assert words(plan(found, peers(*THREE, dead=("ifca",)), request("ifca"))) == ["remove ifca", "add ifca", "done"]
+    assert step_names(plan(found, peers(*THREE, dead=("ifca",)), request("ifca"))) == ["remove ifca", "add ifca", "done"]
 
 
 def test_no_member_is_removed_while_another_one_is_lost() -> None:
@@ -75,7 +75,7 @@ def test_a_host_with_an_empty_disk_does_not_rejoin_as_the_old_voter(role: str, d
 
 def test_the_old_member_is_removed_before_a_new_host_with_its_name_joins() -> None:
     found = hosts(*THREE, infn=EMPTY)
-    assert words(plan(found, peers(*THREE, leader="infn"), request("infn"))) == [
+    assert step_names(plan(found, peers(*THREE, leader="infn"), request("infn"))) == [
         "step down infn",
         "remove infn",
         "add infn",
@@ -85,13 +85,13 @@ def test_the_old_member_is_removed_before_a_new_host_with_its_name_joins() -> No
 
 def test_a_lost_host_is_removed_and_added_in_a_later_run() -> None:
     found = hosts(*THREE, ifca=LOST)
-    assert words(plan(found, peers(*THREE, dead=("ifca",)), request("ifca"))) == ["remove ifca", "done"]
+    assert step_names(plan(found, peers(*THREE, dead=("ifca",)), request("ifca"))) == ["remove ifca", "done"]
     assert "is not added in this run" in notes(found, peers(*THREE, dead=("ifca",)), request("ifca"))[0]
 
 
 def test_a_running_site_is_removed_after_its_successor_has_joined() -> None:
     found = hosts("iisas", "infn", "lip", lip=EMPTY)
-    assert words(plan(found, peers(*THREE, leader="ifca"), request("ifca"))) == [
+    assert step_names(plan(found, peers(*THREE, leader="ifca"), request("ifca"))) == [
         "add lip",
         "step down ifca",
         "remove ifca",
@@ -135,7 +135,7 @@ def test_a_server_that_is_not_stopped_is_reported() -> None:
 
 def test_a_dead_site_is_removed_before_its_successor_joins() -> None:
     found = hosts("iisas", "infn", "lip", lip=EMPTY)
-    assert words(plan(found, peers(*THREE, dead=("ifca",)), request("ifca"))) == ["remove ifca", "add lip", "done"]
+    assert step_names(plan(found, peers(*THREE, dead=("ifca",)), request("ifca"))) == ["remove ifca", "add lip", "done"]
 
 
 def test_no_removal_breaks_the_quorum() -> None:
@@ -146,8 +146,8 @@ def test_no_removal_breaks_the_quorum() -> None:
 
 def test_a_cluster_grows_to_five_sites_and_shrinks_to_three() -> None:
     grown = hosts(*FIVE, cesnet=EMPTY, lip=EMPTY)
-    assert words(plan(grown, peers(*THREE), request())) == ["add cesnet", "add lip", "done"]
-    assert words(plan(hosts(*THREE), peers(*FIVE, leader="lip"), request("cesnet", "lip"))) == [
+    assert step_names(plan(grown, peers(*THREE), request())) == ["add cesnet", "add lip", "done"]
+    assert step_names(plan(hosts(*THREE), peers(*FIVE, leader="lip"), request("cesnet", "lip"))) == [
         "remove cesnet",
         "step down lip",
         "remove lip",
@@ -200,13 +200,13 @@ def test_a_member_with_its_data_is_never_removed() -> None:
 
 def test_the_same_request_can_be_repeated() -> None:
     found = hosts("iisas", "infn", "lip", lip=EMPTY)
-    assert words(plan(found, peers("iisas", "infn"), request("paris"))) == ["add lip", "done"]
+    assert step_names(plan(found, peers("iisas", "infn"), request("paris"))) == ["add lip", "done"]
     assert "paris is neither a member of Raft (iisas, infn)" in notes(found, peers("iisas", "infn"), request("paris"))[0]
 
 
 def test_a_disk_is_emptied_only_with_wipe() -> None:
     found = hosts(*FIVE[:4], cesnet={"role": "unreachable"})
-    assert words(plan(found, peers(*THREE), request("cesnet", wipe=True))) == ["empty cesnet", "add cesnet", "done"]
+    assert step_names(plan(found, peers(*THREE), request("cesnet", wipe=True))) == ["empty cesnet", "add cesnet", "done"]
 
 
 def test_a_member_that_lags_is_waited_for() -> None:
@@ -218,7 +218,7 @@ def test_a_member_that_lags_is_waited_for() -> None:
 
 def test_an_interrupted_join_continues() -> None:
     found = hosts(*FIVE[:4], cesnet={"role": "sealed", "has_data": False})
-    assert words(plan(found, peers(*FIVE[:4], dead=("cesnet",), joining=("cesnet",)), request()))[0] == "add cesnet"
+    assert step_names(plan(found, peers(*FIVE[:4], dead=("cesnet",), joining=("cesnet",)), request()))[0] == "add cesnet"
 
 
 def test_server_responses_are_parsed() -> None:

@@ -9,14 +9,14 @@ import pytest
 from ansible_collections.egi.secrets.plugins.module_utils.failover import moves
 from ansible_collections.egi.secrets.plugins.module_utils.node.checker_reports import FRESH, freshest
 
-WELL = {"serving": True, "why": ""}
-ILL = {"serving": False, "why": "sealed"}
+HEALTHY = {"serving": True, "why": ""}
+UNHEALTHY = {"serving": False, "why": "sealed"}
 
 
 def report(candidates: dict[str, list[str]], at: dict[str, str], ill: tuple[str, ...] = ()) -> dict[str, Any]:
     return {
         "sites": {
-            site: {"hold": None, "names": dict.fromkeys(candidates, ILL if site in ill else WELL)}
+            site: {"hold": None, "names": dict.fromkeys(candidates, UNHEALTHY if site in ill else HEALTHY)}
             for site in ("iisas", "infn", "ifca")
         },
         "names": {name: {"candidates": sites, "servers": {"ns1": {"at": at[name]}}} for name, sites in candidates.items()},
@@ -58,13 +58,19 @@ def test_without_a_report_nothing_is_moved() -> None:
 ELSEWHERE, HERE, SILENT = {"at": "ifca", "error": ""}, {"at": "infn", "error": ""}, {"at": "", "error": "no answer"}
 
 
-def named(**servers: dict[str, str]) -> dict[str, Any]:
+def name_report(**servers: dict[str, str]) -> dict[str, Any]:
     """Return a name in a checker's report."""
     return {"candidates": ["infn", "ifca"], "servers": servers}
 
 
 def test_a_name_without_dns_answers_may_be_at_any_candidate() -> None:
-    seen = {"names": {"a": named(ns0=SILENT), "b": named(ns0=SILENT, ns1=ELSEWHERE), "c": named(ns0=HERE, ns1=ELSEWHERE)}}
+    seen = {
+        "names": {
+            "a": name_report(ns0=SILENT),
+            "b": name_report(ns0=SILENT, ns1=ELSEWHERE),
+            "c": name_report(ns0=HERE, ns1=ELSEWHERE),
+        }
+    }
     assert moves.at_site(seen, "infn") == ["a", "c"]
     assert moves.at_site(seen, "iisas") == []
 

@@ -17,7 +17,7 @@ from tests.unit.module_utils.status import test_report as healthy
 from tests.unit.module_utils.status.test_report import NODES, NOW
 
 FIRST, SECOND, LAST = NODES  # the first is active
-WELL = Peer(sealed=False, clock=(0.2, 0.5))
+HEALTHY_PEER = Peer(sealed=False, clock=(0.2, 0.5))
 
 
 def parts(node, *, state=(), checker=(), backups=(), units=(), member=(), updates=(), system=(), hold=None, **printed):
@@ -42,7 +42,7 @@ def parts(node, *, state=(), checker=(), backups=(), units=(), member=(), update
 
 
 def facts(node, *, peers=(), nodes=NODES, **changes):
-    others = {name: dict(peers).get(name, WELL) for name in nodes if name != node}
+    others = {name: dict(peers).get(name, HEALTHY_PEER) for name in nodes if name != node}
     return local.facts_of(node, {name: name[6:] for name in nodes}, parts(node, **changes), others)
 
 
@@ -60,7 +60,7 @@ def status(changes, nodes=NODES, peers=(), variables=(), *, mutes=(), unreachabl
                 "vault_server_report": {
                     "parts": parts(node, **changes.get(node, {})),
                     "api": {
-                        "clock": dict(peers).get(node, WELL).clock,
+                        "clock": dict(peers).get(node, HEALTHY_PEER).clock,
                         "unreachable_ports": dict(unreachable_ports).get(node, []),
                     },
                 },

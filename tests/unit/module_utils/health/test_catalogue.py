@@ -71,7 +71,7 @@ def test_a_node_gets_all_checks(program):
 def test_a_failed_check_appears_in_the_status(name):
     node, changes = on_node(name)
     around = {key: changes.pop(key) for key in ("nodes", "peers") if key in changes}
-    assert CHECKS[name] in [each.check for each in service.status({node: changes}, **around).todo]
+    assert CHECKS[name] in [finding.check for finding in service.status({node: changes}, **around).todo]
 
 
 @pytest.mark.parametrize("name", ON_NODES)
@@ -100,9 +100,9 @@ def test_the_status_begins_with_its_verdict_and_the_critical_problems():
 
 def test_a_stopped_unit_suppresses_the_problem_that_it_causes():
     stopped = {"units": {"faults": [{"unit": "cron.service", "state": "stopped", "reason": ""}]}}
-    todo = service.status({SECOND: stopped | CASES["CheckerSilent"], LAST: CASES["CheckerSilent"]}).todo
-    assert [(each.check.name, each.host) for each in todo] == [("CheckerSilent", LAST), ("UnitFailed", SECOND)]
-    assert "`systemctl start cron.service`" in todo[1].what
+    findings = service.status({SECOND: stopped | CASES["CheckerSilent"], LAST: CASES["CheckerSilent"]}).todo
+    assert [(finding.check.name, finding.host) for finding in findings] == [("CheckerSilent", LAST), ("UnitFailed", SECOND)]
+    assert "`systemctl start cron.service`" in findings[1].what
 
 
 def test_the_status_names_operators_and_the_last_move():

@@ -18,7 +18,7 @@ from tests.unit.module_utils.health.cases.users_path import reported
 from tests.unit.module_utils.health.service import FIRST, LAST, NODES, NOW, SECOND, url_of
 
 SAMPLES = Path(__file__).parents[3] / "samples"
-WARNING, OF_SERVICE, STOPPED = CASES["UpdatesOverdue"], CASES["WritesStopped"], on_node("ServerStopped")[1]
+WARNING, SERVICE_PROBLEM, STOPPED = CASES["UpdatesOverdue"], CASES["WritesStopped"], on_node("ServerStopped")[1]
 MISSED = [{"key": "site ifca vault.example", "text": "ifca does not serve."}, {"key": "observer ifca", "text": "Silent."}]
 
 
@@ -27,7 +27,7 @@ MISSED = [{"key": "site ifca vault.example", "text": "ifca does not serve."}, {"
 def test_warning_service_problem_and_node_failure_each_raise_a_new_alarm(nodes, seer, victim):
     nodes.changes[seer] = WARNING
     assert nodes.silent(2) == {url_of("warning", nodes)}
-    nodes.changes[seer] = WARNING | OF_SERVICE
+    nodes.changes[seer] = WARNING | SERVICE_PROBLEM
     before = nodes.silent(3)
     assert before == {url_of("warning", nodes), url_of("service", nodes)}
     nodes.dead.add(victim)
@@ -43,7 +43,7 @@ def test_a_warning_that_all_nodes_see_does_not_hide_a_crash(nodes, name):
 
 
 def test_the_alarms_of_a_dead_node_end_after_an_hour(nodes):
-    nodes.changes[LAST] = OF_SERVICE
+    nodes.changes[LAST] = SERVICE_PROBLEM
     nodes.silent(3)
     nodes.dead.add(LAST)
     assert "service" not in nodes.silent(), "that URL needs no takeover, and must be free for the next problem"
@@ -87,7 +87,7 @@ def test_a_node_that_cannot_share_its_report_warns_and_reports_critical_problems
     assert nodes.silent(1) == set(), "as in an election"
     assert nodes.silent() == {url_of("warning", nodes)}
     assert json.loads((nodes.home / SECOND).read_text())["not_shared"] == "HTTP 403"
-    nodes.changes[SECOND] = OF_SERVICE
+    nodes.changes[SECOND] = SERVICE_PROBLEM
     assert nodes.silent(1) == {url_of("warning", nodes), SECOND}
 
 
@@ -105,7 +105,7 @@ def test_heartbeat_ignores_the_failure_of_its_own_unit(nodes):
 
 
 def test_the_first_heartbeat_is_sent_and_succeeds_despite_a_service_problem(new):
-    new.everywhere = OF_SERVICE
+    new.everywhere = SERVICE_PROBLEM
     assert [new.beat(node) for node in NODES] == [0, 0, 0]
     assert new.receiver.called_since(0) == set(new.receiver.urls)
     assert new.silent(1) == {url_of("service", new)}
@@ -208,7 +208,7 @@ def test_uptime_kuma_gets_status_down_once_for_each_outage_of_a_shared_url(nodes
     for outages in (1, 2):
         nodes.everywhere = {}
         nodes.silent(2)
-        nodes.everywhere = OF_SERVICE
+        nodes.everywhere = SERVICE_PROBLEM
         nodes.silent(14)
         assert sum("status=down" in path for path in server.asked) == outages
 

@@ -15,7 +15,7 @@ from tests.unit.module_utils.health.service import FIRST, LAST, NODES, NOW, fact
 
 @pytest.mark.parametrize("name", CASES)
 def test_what_all_nodes_report_is_listed_once(name):
-    assert [each.check.name for each in status(dict.fromkeys(NODES, CASES[name])).todo] == [name]
+    assert [finding.check.name for finding in status(dict.fromkeys(NODES, CASES[name])).todo] == [name]
 
 
 @pytest.mark.parametrize(
@@ -37,8 +37,8 @@ def test_a_recovery_on_the_active_node_overrides_older_reports_of_standbys():
 
 
 def test_a_job_that_stops_does_not_end_an_alarm():
-    todo = status({FIRST: reported(failed=2, time=NOW - 3600)}).todo
-    assert [each.check.name for each in todo] == ["LoginMethodFails", "UsersPathNotChecked"]
+    findings = status({FIRST: reported(failed=2, time=NOW - 3600)}).todo
+    assert [finding.check.name for finding in findings] == ["LoginMethodFails", "UsersPathNotChecked"]
 
 
 @pytest.mark.parametrize(

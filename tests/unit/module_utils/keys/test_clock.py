@@ -13,14 +13,14 @@ offsets = st.floats(min_value=-5, max_value=5)
 network = st.floats(min_value=0.0001, max_value=0.08)
 
 
-def answer(offset: float, sent: float, there: float, back: float) -> Offset:
+def bounds_after_request(offset: float, sent: float, there: float, back: float) -> Offset:
     """Return the bounds after one request to a server whose clock is `offset` seconds ahead."""
     return observe(sent, sent + there + back, math.floor(sent + there + offset))
 
 
 @given(offset=offsets, sent=st.floats(min_value=1000, max_value=1001), there=network, back=network)
 def test_one_response_bounds_the_offset(offset: float, sent: float, there: float, back: float) -> None:
-    seen = answer(offset, sent, there, back)
+    seen = bounds_after_request(offset, sent, there, back)
     assert seen.low <= offset + 1e-6
     assert offset <= seen.high + 1e-6
 
@@ -30,7 +30,7 @@ def test_more_responses_never_widen_the_bounds(offset: float, moments: list[floa
     known = None
     width = math.inf
     for sent in sorted(moments):
-        known = narrow(known, answer(offset, sent, 0.01, 0.01))
+        known = narrow(known, bounds_after_request(offset, sent, 0.01, 0.01))
         assert known.low <= offset + 1e-6
         assert offset <= known.high + 1e-6
         assert known.high - known.low <= width + 1e-9

@@ -189,8 +189,8 @@ def test_the_last_share_is_the_recipients_with_any_set_of_shares(left: int, own:
 def test_attempts_are_restarted_with_a_reason(
     seen: Attempt, nonce: str, given_shares: list[int], expected: str | None
 ) -> None:
-    told = restart_reason(seen, REQUEST, nonce, given_shares)
-    assert told == expected if not expected else expected in (told or "")
+    message = restart_reason(seen, REQUEST, nonce, given_shares)
+    assert message == expected if not expected else expected in (message or "")
 
 
 def test_an_earlier_attempt_of_a_playbook_is_not_called_unknown() -> None:
@@ -200,11 +200,11 @@ def test_an_earlier_attempt_of_a_playbook_is_not_called_unknown() -> None:
 
 
 def test_previous_attempts_are_recorded() -> None:
-    answer = {"nonce": "o", "given": [], "message": "", "now": 120.0}
-    begun = root_shares.updated_record(RECORD, answer)
+    response = {"nonce": "o", "given": [], "message": "", "now": 120.0}
+    begun = root_shares.updated_record(RECORD, response)
     assert (begun.nonce, begun.earlier) == ("o", ())
-    assert root_shares.updated_record(begun, answer).earlier == ()
-    assert root_shares.updated_record(begun, {**answer, "nonce": "p"}).earlier == ("o",)
+    assert root_shares.updated_record(begun, response).earlier == ()
+    assert root_shares.updated_record(begun, {**response, "nonce": "p"}).earlier == ("o",)
 
 
 def test_a_record_of_an_earlier_release_is_read() -> None:
@@ -234,11 +234,11 @@ def test_a_damaged_record_is_ignored(field_name: str) -> None:
 
 
 def test_root_tokens_of_killed_runs_are_recognised() -> None:
-    made = {"policies": ["root"], "path": "auth/token/root", "creation_time": 150, "meta": None}
-    assert is_leftover(made, RECORD)
-    assert not is_leftover({**made, "creation_time": 50}, RECORD)
-    assert not is_leftover({**made, "path": "auth/token/create"}, RECORD)
-    assert is_leftover({**made, "path": "auth/token/create-orphan", "meta": {"made_by": "generate-root"}}, RECORD)
+    token_info = {"policies": ["root"], "path": "auth/token/root", "creation_time": 150, "meta": None}
+    assert is_leftover(token_info, RECORD)
+    assert not is_leftover({**token_info, "creation_time": 50}, RECORD)
+    assert not is_leftover({**token_info, "path": "auth/token/create"}, RECORD)
+    assert is_leftover({**token_info, "path": "auth/token/create-orphan", "meta": {"made_by": "generate-root"}}, RECORD)
 
 
 NEW_FOR_ALICE = replace(RECORD, since=400.0, written=400.0)
@@ -261,11 +261,11 @@ def test_after_a_rekey_the_previous_attempt_is_still_recorded() -> None:
 
 
 def test_an_unused_token_does_not_prevent_one_for_another_operator() -> None:
-    made = replace(RECORD, nonce="n", given=(2, 1), message="x")
-    on = next_record(made, NEW_FOR_BOB)
-    assert (on.operator, on.message, on.nonce, on.since) == ("bob", "", "", made.since)
-    assert is_leftover({"path": "auth/token/root", "creation_time": made.since + 50}, on)
-    assert next_record(made, NEW_FOR_ALICE) == made
+    record = replace(RECORD, nonce="n", given=(2, 1), message="x")
+    on = next_record(record, NEW_FOR_BOB)
+    assert (on.operator, on.message, on.nonce, on.since) == ("bob", "", "", record.since)
+    assert is_leftover({"path": "auth/token/root", "creation_time": record.since + 50}, on)
+    assert next_record(record, NEW_FOR_ALICE) == record
 
 
 def test_a_cancelled_attempt_stays_recorded_for_the_next_run() -> None:
@@ -367,24 +367,24 @@ class Tokens:
 @pytest.mark.parametrize(("status", "reason"), [(400, "invalid accessor"), (403, "bad token"), (404, "no such token")])
 def test_a_token_that_expires_during_the_search_is_skipped(status: int, reason: str) -> None:
     server = Tokens(RefusedError("n1", status, [reason], "n1 refused."))
-    told, swept = _revoke_leftovers(server, RECORD, set())  # type: ignore[arg-type]
+    messages, swept = _revoke_leftovers(server, RECORD, set())  # type: ignore[arg-type]
     assert (server.revoked, swept) == (["left"], True)
-    assert "that a killed run created" in told[0] and "is revoked" in told[0]
+    assert "that a killed run created" in messages[0] and "is revoked" in messages[0]
 
 
 def test_a_failed_search_is_reported_and_is_no_error() -> None:
     server = Tokens(RefusedError("n1", 500, ["storage is gone"], "n1: storage is gone."))
-    told, swept = _revoke_leftovers(server, RECORD, set())  # type: ignore[arg-type]
+    messages, swept = _revoke_leftovers(server, RECORD, set())  # type: ignore[arg-type]
     assert not swept
-    assert "Not all tokens could be checked (n1: storage is gone)" in told[0]
+    assert "Not all tokens could be checked (n1: storage is gone)" in messages[0]
 
 
-class Acting:
+class ServerWithoutTokenList:
     """A model of a server that cannot list its tokens."""
 
     def __init__(self, *_: object) -> None: ...
 
-    def __enter__(self) -> Acting:
+    def __enter__(self) -> ServerWithoutTokenList:
         return self
 
     def __exit__(self, *_: object) -> None: ...
@@ -404,7 +404,7 @@ class Acting:
 @pytest.fixture
 def made(monkeypatch: pytest.MonkeyPatch) -> Record:
     """A record with a token from the shares, which is decrypted without GnuPG, and a server that cannot list its tokens."""
-    monkeypatch.setattr(root_grant, "Server", Acting)
+    monkeypatch.setattr(root_grant, "Server", ServerWithoutTokenList)
     monkeypatch.setattr(root_grant, "_decrypt", lambda *_: Secret("s.shares"))
     monkeypatch.setattr(root_grant, "encrypt", lambda *_: "ciphertext")
     return replace(RECORD, nonce="n", given=(2, 1), message="bWVzc2FnZQ==")
@@ -454,7 +454,7 @@ def test_a_failed_search_is_recorded_when_the_token_is_discarded(made: Record, t
 def test_show_status_reports_attempts_and_tokens(
     record: Record | None, attempts: list[dict[str, object]], expected: list[str]
 ) -> None:
-    told = root_token_findings([record.render()] if record else [], attempts, 400.0)
-    assert len(told) == len(expected)
-    assert all(words in each.what for words, each in zip(expected, told, strict=True))
-    assert all((each.alert == "SecretsRootTokenUsed") == ("has a root token" in each.what) for each in told)
+    findings = root_token_findings([record.render()] if record else [], attempts, 400.0)
+    assert len(findings) == len(expected)
+    assert all(words in each.what for words, each in zip(expected, findings, strict=True))
+    assert all((each.alert == "SecretsRootTokenUsed") == ("has a root token" in each.what) for each in findings)

@@ -47,7 +47,7 @@ PEOPLE = ("alice", "bob", "carol")
 STEPS: tuple[rekey.Step, ...] = ("begin", "give", "verify", "close")
 
 
-class CutError(Exception):
+class KilledError(Exception):
     """The controller was killed."""
 
 
@@ -97,11 +97,11 @@ class Model:
     def request(self, method: str, path: str, body: Mapping[str, Any] | None = None) -> dict[str, Any]:
         """Respond as the active node. The controller may be killed before a request, or before its response arrives."""
         if self.fuse == 0:
-            raise CutError
+            raise KilledError
         response = self._answer(method, path.rpartition("/")[2], body or {})
         self.fuse -= 1
         if self.fuse == 0:
-            raise CutError
+            raise KilledError
         return {"data": response}
 
     def _answer(self, method: str, what: str, body: Mapping[str, Any]) -> dict[str, Any]:
@@ -206,7 +206,7 @@ class Model:
         behind = [node for node in NODES if self.copies[node] != text]
         self.copies |= dict.fromkeys(behind[: max(left, 0)], text)
         if left < len(behind):
-            raise CutError
+            raise KilledError
 
     def apis(self) -> list[Any]:
         return [Api(self, Node(name, f"https://{name}:8200")) for name in NODES]
@@ -226,14 +226,14 @@ class Api:
         return self.model.made
 
 
-class Rings:
+class MockKeyrings:
     """Keyrings of some operators."""
 
     def __init__(self, people: list[str]) -> None:
         self.homes = {name.upper(): name for name in people}
 
     @classmethod
-    def open(cls, homes: list[str]) -> Rings:
+    def open(cls, homes: list[str]) -> MockKeyrings:
         return cls(homes)
 
     def decrypt(self, ciphertext: bytes, fingerprint: str, _what: str) -> Secret:
@@ -272,7 +272,7 @@ def using(model: Model) -> Iterator[None]:
         patch.setattr(session, "as_operator", as_operator)
         patch.setattr(initialise, "load_keys", lambda *_: keys)
         patch.setattr(rekey, "check_keys", lambda *_: (keys, [], []))
-        patch.setattr(unseal, "Keyrings", Rings)
+        patch.setattr(unseal, "Keyrings", MockKeyrings)
         yield
 
 
@@ -338,7 +338,7 @@ def test_another_controller_continues_after_an_interruption_at_any_request(
         model = model_in(tmp_path / str(fuse))
         try:
             model.run("a", PEOPLE, threshold, fuse=fuse, anew=True)
-        except CutError:
+        except KilledError:
             cut += 1
         model.fuse = -1
         assert_safe(model)
@@ -355,7 +355,7 @@ def test_replaced_keys_reach_every_node_after_any_interruption(tmp_path: Path, r
     model = model_in(tmp_path)
     old, threshold = first_bundle(), 2 if "numbers" in then else 3
     model.run("a", PEOPLE, threshold, anew=True, steps=STEPS[:3])
-    with pytest.raises(CutError):
+    with pytest.raises(KilledError):
         model.run("a", PEOPLE, threshold, reached=reached)
     for text, retired in zip(model.copies.values(), model.retired.values(), strict=True):
         assert old.bundle_id in retired or key_id(text) == old.bundle_id
@@ -398,7 +398,7 @@ def test_no_sequence_of_events_loses_the_keys_or_blocks_the_rekey(history: list[
         model = model_in(Path(place))
         for event in history:
             then = event["then"]
-            with suppress(CutError):
+            with suppress(KilledError):
                 model.run(
                     event["controller"], event["people"], event["threshold"], fuse=event["fuse"], reached=event["reached"]
                 )
@@ -488,11 +488,11 @@ def closing_on_two_controllers(place: Path) -> Model:
     pending = model.newest().pending
     assert pending
     verified = PEOPLE[pending.verified[0] - 1]
-    with suppress(CutError):
+    with suppress(KilledError):
         model.run("b", (verified,), 2, reached=0)
     for fuse in range(1, 12):
         if model.truth == "k0":
-            with suppress(CutError):
+            with suppress(KilledError):
                 model.run("a", PEOPLE, 2, fuse=fuse)
             model.fuse = -1
     assert model.truth != "k0"
@@ -502,7 +502,7 @@ def closing_on_two_controllers(place: Path) -> Model:
 def test_another_controller_may_have_submitted_the_last_share(tmp_path: Path) -> None:
     model = closing_on_two_controllers(tmp_path)
     assert_safe(model)
-    with suppress(CutError):
+    with suppress(KilledError):
         model.run("b", ("alice",), 2)
     assert_safe(model)
     assert_converges(model, 2)

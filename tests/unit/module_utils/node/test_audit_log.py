@@ -32,7 +32,7 @@ def line(path: str, time: str = "2026-12-02T10:00:00.5Z", person: str = JO, numb
     return json.dumps(content, separators=(",", ":"), ensure_ascii=False).encode() + b"\n"
 
 
-def answered(*lines: bytes, **options: Any) -> str:
+def search_output(*lines: bytes, **options: Any) -> str:
     """Return the result of one node, when a second one is down."""
     question = audit_answer.question(defaultdict(str, options), OPERATORS, NOW)
     assert question["problem"] == ""
@@ -96,18 +96,18 @@ def test_search_for_a_user_includes_their_lockers() -> None:
 def test_the_options_for_the_next_page_keep_the_number_of_lines() -> None:
     """The default of the module is 200, but that of the playbook is not."""
     log = (line(f"secrets/{number}", "2026-12-02T10:00:00Z") for number in range(201))
-    assert "-e page=2 -e lines=200" in answered(*log, path="secrets", lines=200)
+    assert "-e page=2 -e lines=200" in search_output(*log, path="secrets", lines=200)
 
 
 def test_the_newest_lines_are_shown_with_the_number_of_others() -> None:
     log = (line(f"secrets/{number}", f"2026-12-02T10:00:0{number}Z") for number in range(5))
-    output = answered(*log, path="secrets", lines=2)
+    output = search_output(*log, path="secrets", lines=2)
     assert [row.split()[-1] for row in output.splitlines()[3:5]] == ["secrets/3", "secrets/4"]
     assert output == Mentions("3 older lines", "-e before=")
 
 
 def test_result_names_operators_and_missing_nodes() -> None:
-    output = answered(line(f"secrets/users/{JO}/\x1b[2Jx"), person="jo")
+    output = search_output(line(f"secrets/users/{JO}/\x1b[2Jx"), person="jo")
     assert "jo      read" in output
     assert "secrets/users/4b960000…/?[2Jx" in output
     assert f"jo is {JO}" in output
@@ -122,8 +122,8 @@ def test_normally_used_and_nonexistent_tokens_are_not_reported() -> None:
     opened = line("", "2026-12-02T10:00:01Z", request={**request, "id": "2", "client_token": "hmac-sha256:1"})
     invented: dict[str, Any] = {"type": "request", "error": "wrapping token is not valid", "auth": {}}
     refused = line("", "2026-12-02T10:00:02Z", request={**request, "id": "3", "client_token": "hmac-sha256:2"}, **invented)
-    assert "Nothing was found" in answered(line("secrets/x", **wrapped), opened, refused, tokens=True)
-    assert "never opened" in answered(line("secrets/x", **wrapped), refused, tokens=True)
+    assert "Nothing was found" in search_output(line("secrets/x", **wrapped), opened, refused, tokens=True)
+    assert "never opened" in search_output(line("secrets/x", **wrapped), refused, tokens=True)
 
 
 @pytest.mark.parametrize(

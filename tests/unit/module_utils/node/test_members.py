@@ -135,13 +135,15 @@ def test_a_running_member_missing_in_the_inventory_is_reported() -> None:
 
 def test_an_active_node_missing_in_the_inventory_is_reported() -> None:
     followers = [STANDBY, replace(STANDBY, name="vault-ifca")]
-    two = {each.name: ADDRESSES[each.name] for each in followers}
+    two = {follower.name: ADDRESSES[follower.name] for follower in followers}
     assert unlisted_members(followers, two) == ["https://a:8200"]
     just = replace(STANDBY, name="vault-iisas", leader=None)
     assert unlisted_members([*followers, just], ADDRESSES) == [], "iisas has just stepped down, or is sealed"
     silent = replace(STANDBY, name="vault-iisas", responds=False)
     assert unlisted_members([*followers, silent], ADDRESSES) == [], "the node that does not answer may be the active one"
-    assert unlisted_members([replace(each, leader=None) for each in followers], ADDRESSES) == [], "there is no active node"
+    assert unlisted_members([replace(follower, leader=None) for follower in followers], ADDRESSES) == [], (
+        "there is no active node"
+    )
     assert unlisted_members([replace(ACTIVE, autopilot=None), *followers], ADDRESSES) == [], "no autopilot report yet"
 
 

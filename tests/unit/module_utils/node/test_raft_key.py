@@ -11,7 +11,7 @@ NOW = 1_800_000_000  # 2027-01-15 08:00 UTC
 
 
 @pytest.mark.parametrize(
-    ("line", "told"),
+    ("line", "expected"),
     [
         ("2028-01-15T09:00:00.195+0100 [INFO]  core.raft: wrote new raft TLS config\n", ["2028-01-15 08:00 UTC"]),
         ("2027-01-15T08:00:01.195Z [INFO]  core.raft: wrote new raft TLS config\n", []),
@@ -20,6 +20,6 @@ NOW = 1_800_000_000  # 2027-01-15 08:00 UTC
         ("", []),
     ],
 )
-def test_only_a_key_that_is_not_valid_yet_is_a_problem(line, told):
+def test_only_a_key_that_is_not_valid_yet_is_a_problem(line, expected):
     state = {"time": NOW, "raft_key_written": written("openbao.service", lambda _: line)}
-    assert [each.what.partition("from ")[2][:20] for each in raft_key_findings("a", state)] == told
+    assert [each.what.partition("from ")[2][:20] for each in raft_key_findings("a", state)] == expected

@@ -112,9 +112,9 @@ def test_autopilot_is_read_only_on_the_active_node() -> None:
 
 
 def test_missing_server_response_is_null() -> None:
-    answers = {"sys/seal-status": '{"sealed": true}', "sys/leader": "not JSON"}
+    responses = {"sys/seal-status": '{"sealed": true}', "sys/leader": "not JSON"}
 
-    server = state.server_of(Path("/socket"), lambda _socket, path: answers.get(path))
+    server = state.server_of(Path("/socket"), lambda _socket, path: responses.get(path))
 
     assert server == {
         "health": None,
@@ -203,7 +203,7 @@ def test_a_listener_is_checked_at_the_address_that_it_binds_to(
 
     monkeypatch.setattr(listeners, "check", check)
     found: Any = state.tls_of(replace(node, listen_address=bound))
-    assert [each["errors"] for each in found["listeners"]] == [{"": connected}]
+    assert [listener["errors"] for listener in found["listeners"]] == [{"": connected}]
 
 
 def test_a_reload_is_pending_until_all_listeners_serve_the_certificate_on_disk(node: Node, tmp_path: Path) -> None:

@@ -20,7 +20,7 @@ FAR = {"behind": BEHIND + 1}
 CAUSES = [{"missed_rotation": True}, {"missing_key": 2}, {"changed_audit": "file"}, FAR]
 
 
-def named(obstacles):
+def node_names(obstacles):
     return [obstacle.node for obstacle in obstacles]
 
 
@@ -32,13 +32,13 @@ def test_unknown_facts_and_a_small_lag_are_no_obstacle():
 def test_only_the_affected_standbys_may_be_stopped(cause):
     standbys = [Standby("a", **cause), Standby("b", **cause), Standby("c")]
 
-    assert [named(takeover.against_stop(standbys, node)) for node in "abcd"] == [[], [], ["a", "b"], ["a", "b"]]
+    assert [node_names(takeover.against_stop(standbys, node)) for node in "abcd"] == [[], [], ["a", "b"], ["a", "b"]]
 
 
 @pytest.mark.parametrize("cause", CAUSES)
 def test_step_down_needs_a_ready_standby_and_none_that_would_fail_if_elected(cause):
-    assert named(takeover.against_step_down([Standby("a", **cause), Standby("b")])) == ([] if cause == FAR else ["a"])
-    assert named(takeover.against_step_down([Standby("a", **cause)])) == ["a"]
+    assert node_names(takeover.against_step_down([Standby("a", **cause), Standby("b")])) == ([] if cause == FAR else ["a"])
+    assert node_names(takeover.against_step_down([Standby("a", **cause)])) == ["a"]
 
 
 @pytest.mark.parametrize(("other", "stopped", "tolerance"), [(2, "a", 1), (0, "a", 0), (2, "c", 0)])

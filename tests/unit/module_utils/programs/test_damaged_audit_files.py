@@ -47,7 +47,7 @@ def logs(directory: Path, damage: str) -> Path:
     return first
 
 
-def watched(directory: Path) -> dict[str, Any]:
+def watch_report(directory: Path) -> dict[str, Any]:
     """Run the watch without a service, so that the reads stay in its report."""
 
     def connect() -> Api:
@@ -62,7 +62,7 @@ def watched(directory: Path) -> dict[str, Any]:
 @each_damage
 def test_the_teams_watch_reports_a_damaged_file_and_reads_the_rest(tmp_path: Path, damage: str) -> None:
     damaged = logs(tmp_path, damage)
-    report = watched(tmp_path)
+    report = watch_report(tmp_path)
     assert {"infra/root/later", "infra/root/now"} <= set(report["reads"])
     assert [problem["what"].split()[0] for problem in report["problems"]] == [str(damaged)]
     assert str(damaged) in (tmp_path / "prom").read_text()
@@ -72,11 +72,11 @@ def test_the_watch_reads_a_truncated_file_and_reports_it_for_an_hour(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     logs(tmp_path, "cut")
-    assert "infra/root/early3" in watched(tmp_path)["reads"]
+    assert "infra/root/early3" in watch_report(tmp_path)["reads"]
     start, shown = time.time(), []
     for minutes in (5, 10, 60, 70):
         monkeypatch.setattr(time, "time", lambda later=start + 60 * minutes: later)
-        shown.append(len(watched(tmp_path)["problems"]))
+        shown.append(len(watch_report(tmp_path)["problems"]))
     assert shown == [1, 1, 1, 0]
 
 
@@ -84,7 +84,7 @@ def test_the_watch_does_not_report_a_file_that_logrotate_is_compressing(tmp_path
     plain = logs(tmp_path, "cut").with_suffix("")
     plain.write_bytes(read_of("yesterday"))
     os.utime(plain, (100, 100))
-    assert watched(tmp_path)["problems"] == []
+    assert watch_report(tmp_path)["problems"] == []
 
 
 @each_damage

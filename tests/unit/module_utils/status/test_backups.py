@@ -9,7 +9,7 @@ import pytest
 from ansible_collections.egi.secrets.plugins.module_utils.backup_base.errors import BackupError
 from ansible_collections.egi.secrets.plugins.module_utils.status.backups import newest_backup, to_open
 from tests.messages import Mentions
-from tests.status_parts import backups_todo
+from tests.status_parts import backup_findings
 
 NOW, HOUR = 1_800_000_000.0, 3600.0  # 2027-01-15 08:00 UTC
 
@@ -27,36 +27,36 @@ def report(*ages: float, installed: float = 100, failed: str = "", **problems: s
     return {"now": NOW, "interval": HOUR, "installed": NOW - installed * HOUR, "backups": backups, "sent": sent}
 
 
-def todo(*, has_leader: bool = True, **reports: dict[str, Any] | None) -> list[str]:
-    return [finding.what for finding in backups_todo(reports, has_leader=has_leader)]
+def problem_messages(*, has_leader: bool = True, **reports: dict[str, Any] | None) -> list[str]:
+    return [finding.what for finding in backup_findings(reports, has_leader=has_leader)]
 
 
 def test_recent_backups_are_no_problem() -> None:
     reports: dict[str, dict[str, Any] | None] = {"iisas": report(30, 1.5), "infn": report(0.5), "ifca": report(0.5)}
-    assert backups_todo(reports, has_leader=True) == []
+    assert backup_findings(reports, has_leader=True) == []
     newest = newest_backup(reports)
     assert newest is not None
     assert (newest.age, newest.hosts) == (0.5 * HOUR, ("infn", "ifca"))
 
 
 def test_a_new_installation_has_time_for_its_first_backup() -> None:
-    assert todo(infn=report(installed=1)) == []
+    assert problem_messages(infn=report(installed=1)) == []
     assert newest_backup({"infn": report()}) is None
 
 
 def test_missing_backups_are_reported_with_the_reason() -> None:
     full = "ifca: The filesystem of /var/backups/secrets is full"
-    assert todo(iisas=report(0.5, ifca=full), infn=report(0.5, ifca=full), ifca=report(9)) == [
+    assert problem_messages(iisas=report(0.5, ifca=full), infn=report(0.5, ifca=full), ifca=report(9)) == [
         Mentions("No new verified backup", "9 h at ifca: The filesystem of /var/backups/secrets")
     ]
     refused = "vault-infn has no login."
-    assert todo(iisas=report(ifca=refused), ifca=report(iisas=refused)) == [
+    assert problem_messages(iisas=report(ifca=refused), ifca=report(iisas=refused)) == [
         Mentions("No verified backup", "at iisas, ifca: vault-infn has no login")
     ]
 
 
 def test_missing_backups_are_not_reported_without_an_active_node() -> None:
-    assert todo(infn=report(9), has_leader=False) == []
+    assert problem_messages(infn=report(9), has_leader=False) == []
 
 
 def test_a_backup_that_was_not_verified_does_not_count() -> None:
@@ -68,7 +68,7 @@ def test_a_backup_that_was_not_verified_does_not_count() -> None:
 
 
 def test_unrestorable_backup_is_reported_immediately() -> None:
-    assert todo(ifca=report(0.5, failed="The snapshot is old")) == [
+    assert problem_messages(ifca=report(0.5, failed="The snapshot is old")) == [
         Mentions("from infn at ifca", "cannot be restored", "The snapshot is old")
     ]
 
@@ -77,13 +77,13 @@ def test_missing_remote_copies_are_reported() -> None:
     host = report(0.5, 0.1) | {"copy_to": "s3:egi"}
     for backup, copied_to, problem in zip(host["backups"], ("s3:egi", ""), ("", "AccessDenied"), strict=True):
         backup.update(copied_to=copied_to, problem=problem)
-    assert todo(ifca=host) == []  # the newer one still has time
+    assert problem_messages(ifca=host) == []  # the newer one still has time
     host["backups"][0].update(copied_to="s3:old", problem="AccessDenied")
-    assert todo(ifca=host) == [Mentions("of ifca", "not copied to s3:egi", "AccessDenied")]
+    assert problem_messages(ifca=host) == [Mentions("of ifca", "not copied to s3:egi", "AccessDenied")]
 
 
 def test_hosts_without_the_program_are_named() -> None:
-    assert todo(infn=None, ifca=None) == [Mentions("infn, ifca cannot", "egi.secrets.deploy.backup")]
+    assert problem_messages(infn=None, ifca=None) == [Mentions("infn, ifca cannot", "egi.secrets.deploy.backup")]
 
 
 @pytest.mark.parametrize(
@@ -102,7 +102,7 @@ def test_a_restore_is_rehearsed_monthly_and_after_a_rekey(
     infn = report(0.5, installed=installed)
     if rehearsed:
         infn["rehearsed"] = {"time": NOW - rehearsed[0] * 24 * HOUR, "seal": rehearsed[1]}
-    found = todo(infn=infn, ifca=report(0.5, installed=installed))
+    found = problem_messages(infn=infn, ifca=report(0.5, installed=installed))
     assert [each.partition(". ")[0] for each in found] == ([expected] if expected else [])
 
 
@@ -134,7 +134,7 @@ def test_a_backup_that_another_operator_opened_is_used() -> None:
 def test_a_date_in_the_future_is_reported_and_is_not_the_newest() -> None:
     wrong = report(9, failed="gpg failed")
     wrong["backups"].append(report(-8760)["backups"][0] | {"taken": NOW - 10 * HOUR})
-    assert [finding[:44] for finding in todo(ifca=wrong)] == [
+    assert [finding[:44] for finding in problem_messages(ifca=wrong)] == [
         "The newest backup from infn at ifca cannot b",
         "Backups at ifca have a date in the future: 1",
     ]
@@ -144,17 +144,17 @@ def test_a_date_in_the_future_is_reported_and_is_not_the_newest() -> None:
 
 def test_a_rehearsal_in_the_future_does_not_count() -> None:
     infn = report(0.5, installed=36 * 24) | {"rehearsed": {"time": NOW + 8760 * HOUR, "seal": "new"}}
-    assert todo(infn=infn)[0].startswith("No restore was rehearsed for 36 days")
+    assert problem_messages(infn=infn)[0].startswith("No restore was rehearsed for 36 days")
 
 
 @pytest.mark.parametrize(("hours", "alerts"), [(24, []), (27, ["SecretsRaftKeyNotReplaced"])])
 def test_outdated_raft_key_is_reported_once(hours: int, alerts: list[str]) -> None:
     reports = dict.fromkeys("ab", report(0.5) | {"raft_key_unchanged": hours * HOUR})
-    assert [finding.alert for finding in backups_todo(reports, has_leader=True)] == alerts
+    assert [finding.alert for finding in backup_findings(reports, has_leader=True)] == alerts
 
 
 def test_the_same_reason_from_an_older_and_a_current_node_is_listed_once() -> None:
     older, current = report(0.5, ifca="ifca: Disk full"), report(0.5, ifca="Any other wording")
     current["sent"]["ifca"]["reason"] = "Disk full"
-    (message,) = todo(iisas=older, infn=current, ifca=report(9))
+    (message,) = problem_messages(iisas=older, infn=current, ifca=report(9))
     assert message.endswith(" at ifca: Disk full.")

@@ -13,7 +13,7 @@ import yaml
 from ansible_collections.egi.secrets.plugins.module_utils.status.report import status_of
 from ansible_collections.egi.secrets.plugins.module_utils.status.screen import screen
 from tests.messages import Mentions
-from tests.unit.module_utils.status.test_report import HEALTHY, REPORTS, REVOKED, SEALED, STOPPED, beside, hosts
+from tests.unit.module_utils.status.test_report import HEALTHY, REPORTS, REVOKED, SEALED, STOPPED, hosts, status_with_facts
 
 ROOT = Path(__file__).resolve().parents[4]
 RULES = yaml.safe_load((ROOT / "files/alerts/secrets.yml").read_text())["groups"][0]["rules"]
@@ -66,20 +66,20 @@ def test_a_node_that_a_rolling_restart_has_left_sealed_needs_an_operator():
     [({}, "the configuration"), ({"drift": [], "not_compared": ["A secret."]}, "a part of the configuration")],
 )
 def test_unchecked_configuration_is_not_reported_as_healthy(facts, left_out):
-    text = screen(beside(**facts))
+    text = screen(status_with_facts(**facts))
     assert f"No problem was found. Not checked: {left_out}." in text
     assert "Nothing needs doing" not in text
 
 
 def test_permission_outside_the_inventory_is_drift():
-    status = beside(drift=[], grants=["entity:1 is not in the inventory."])
+    status = status_with_facts(drift=[], grants=["entity:1 is not in the inventory."])
     assert status.configuration == "Configuration: differs from the inventory."
     assert [finding.what for finding in status.todo] == ["entity:1 is not in the inventory."]
 
 
 def test_blocked_users_are_listed_but_are_not_a_problem():
     person = {"subject": "m@egi.eu", "by": "alice", "since": "2026-12-01 10:00 UTC", "why": "stolen laptop"}
-    text = screen(beside(drift=[], blocked=[person]))
+    text = screen(status_with_facts(drift=[], blocked=[person]))
     assert "Blocked: m@egi.eu since 2026-12-01 10:00 UTC by alice (stolen laptop)." in text
     assert "Nothing needs doing." in text
 

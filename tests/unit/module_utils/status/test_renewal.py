@@ -26,11 +26,11 @@ def problems(left: float, lifetime: float) -> list[Finding]:
     [(14, 45, False), (11, 45, True), (2, 6, False), (1, 6, True), (31, 365, False), (29, 365, True)],
 )
 def test_the_warning_begins_in_the_last_quarter_and_the_last_30_days(left: int, lifetime: int, warns: bool) -> None:
-    assert [each.alert for each in problems(left, lifetime)] == ["SecretsCertificateExpires"] * warns
+    assert [problem.alert for problem in problems(left, lifetime)] == ["SecretsCertificateExpires"] * warns
 
 
 @pytest.mark.parametrize(
-    ("source", "error", "hours_later", "says"),
+    ("source", "error", "hours_later", "expected"),
     [
         ("acme", "", 2, ""),
         ("acme", "The CA is down.", 0, "vault-infn cannot renew its certificate. The CA is down."),
@@ -40,7 +40,7 @@ def test_the_warning_begins_in_the_last_quarter_and_the_last_30_days(left: int, 
     ],
 )
 def test_a_renewal_that_fails_or_does_not_run_is_reported(
-    tmp_path: Path, source: str, error: str | None, hours_later: int, says: str
+    tmp_path: Path, source: str, error: str | None, hours_later: int, expected: str
 ) -> None:
     (tmp_path / renewal_record.SETTINGS).write_text(json.dumps({"source": source, "interval": HOUR}))
     if error is not None:
@@ -49,4 +49,6 @@ def test_a_renewal_that_fails_or_does_not_run_is_reported(
     assert renewal
 
     found = changed(tls=tls(100) | {"renewal": renewal | {"time": NOW - hours_later * HOUR}}).todo
-    assert [(each.alert, says in each.what) for each in found] == [("SecretsCertificateNotRenewed", True)] * bool(says)
+    assert [(finding.alert, expected in finding.what) for finding in found] == [
+        ("SecretsCertificateNotRenewed", True)
+    ] * bool(expected)

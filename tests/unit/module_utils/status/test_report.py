@@ -34,13 +34,13 @@ def tls(*days: float | None, ca: float = 3000.0, trust: tuple[str, ...] = ("a",)
     listeners = [
         {"port": port, "certificate": None, "errors": {"": "Connection refused"}}
         if each is None
-        else {"port": port, "certificate": ends(each), "errors": errors}
+        else {"port": port, "certificate": expiring_in(each), "errors": errors}
         for port, each in enumerate(days, 8200)
     ]
     return {
-        "file": ends(150),
+        "file": expiring_in(150),
         "listeners": listeners,
-        "trust": [{**ends(ca), "sha256": each, "subject": f"CN={each}"} for each in trust],
+        "trust": [{**expiring_in(ca), "sha256": each, "subject": f"CN={each}"} for each in trust],
         "authorities": ["a"],
     }
 
@@ -58,12 +58,12 @@ def test_hosts_that_wait_for_updates_or_a_reboot_are_noted() -> None:
 
 
 def test_an_intermediate_that_expires_first_counts() -> None:
-    file = {**ends(300.0), **{key: ends(3.0)[key] for key in ("not_after", "not_after_seconds")}}
+    file = {**expiring_in(300.0), **{key: expiring_in(3.0)[key] for key in ("not_after", "not_after_seconds")}}
     state = {"running": True, "time": NOW, "tls": {**tls(300.0), "file": file}}
     assert "expires on in 3.0 days" in str(certificate_findings("vault-infn", state)[0])
 
 
-def ends(days: float) -> dict[str, Any]:
+def expiring_in(days: float) -> dict[str, Any]:
     times = {"not_after": f"in {days} days", "not_after_seconds": NOW + days * 86_400, "lifetime_seconds": 365 * 86_400}
     return {"sha256": f"ends-{days}", **times}
 
@@ -105,9 +105,9 @@ def hosts() -> list[dict[str, Any]]:
 
 def changed(**change: object) -> Status:
     """Return the status with these changes on the second node."""
-    those = hosts()
-    those[1]["state"] = copy.deepcopy(those[1]["state"]) | change
-    return status_of(those, REVOKED)
+    host_reports = hosts()
+    host_reports[1]["state"] = copy.deepcopy(host_reports[1]["state"]) | change
+    return status_of(host_reports, REVOKED)
 
 
 @pytest.mark.parametrize(
@@ -116,15 +116,15 @@ def changed(**change: object) -> Status:
 def test_damaged_server_is_reported_once_with_the_reason(kind: str, change: dict[str, Any]) -> None:
     status = changed(**change, damage={"kind": kind, "why": "has this reason"})
 
-    (todo,) = status.todo
+    (finding,) = status.todo
     assert status.nodes[1].state == kind
-    assert todo.what.startswith("The server on vault-infn has this reason.")
-    assert todo.runbook == "docs/runbooks/damaged-node.md"
+    assert finding.what.startswith("The server on vault-infn has this reason.")
+    assert finding.runbook == "docs/runbooks/damaged-node.md"
 
 
 def test_a_member_with_an_empty_disk_is_replaced_not_unsealed() -> None:
     found = changed(**BARE).todo
-    assert [(each.what, each.runbook) for each in found if "vault-infn" in each.what] == [
+    assert [(finding.what, finding.runbook) for finding in found if "vault-infn" in finding.what] == [
         (
             Mentions("vault-infn", "no Raft data", "mounted", "egi.secrets.operate.replace_site -e remove=vault-infn."),
             "docs/runbooks/replace-site.md",
@@ -136,23 +136,26 @@ WIPE = "egi.secrets.operate.replace_site -e remove=vault-infn -e wipe=true, whic
 
 
 @pytest.mark.parametrize(
-    ("change", "words"),
+    ("change", "expected"),
     [
         (STOPPED, f"removed member. Run {WIPE}"),
         ({"server": SEALED}, f"removed member. Run {WIPE}"),
         ({}, f"removed member. If this lasts for a minute, run {WIPE}"),
     ],
 )
-def test_a_removed_member_with_old_data_is_wiped_not_unsealed(change: dict[str, Any], words: str) -> None:
-    those = hosts()
-    those[0]["state"]["server"]["autopilot"] |= {"nodes": {"vault-iisas": True, "vault-ifca": True}, "failure_tolerance": 0}
-    those[1]["state"] |= {"has_raft_data": True, **change}
-    (todo,) = status_of(those, REVOKED).todo
-    assert todo.what == Mentions("vault-infn is not a member", "has the data")
-    assert words in todo.what
-    assert todo.runbook == "docs/runbooks/replace-site.md"
-    those[1]["state"]["has_raft_data"] = False
-    assert "wipe" not in problems(status_of(those, REVOKED)), "a new host needs no wipe"
+def test_a_removed_member_with_old_data_is_wiped_not_unsealed(change: dict[str, Any], expected: str) -> None:
+    host_reports = hosts()
+    host_reports[0]["state"]["server"]["autopilot"] |= {
+        "nodes": {"vault-iisas": True, "vault-ifca": True},
+        "failure_tolerance": 0,
+    }
+    host_reports[1]["state"] |= {"has_raft_data": True, **change}
+    (finding,) = status_of(host_reports, REVOKED).todo
+    assert finding.what == Mentions("vault-infn is not a member", "has the data")
+    assert expected in finding.what
+    assert finding.runbook == "docs/runbooks/replace-site.md"
+    host_reports[1]["state"]["has_raft_data"] = False
+    assert "wipe" not in problems(status_of(host_reports, REVOKED)), "a new host needs no wipe"
 
 
 WAITS = {
@@ -163,41 +166,47 @@ WAITS = {
 
 @pytest.mark.parametrize("change", [BARE, WAITS])
 def test_a_new_host_is_added_not_started_or_unsealed(change: dict[str, Any]) -> None:
-    those = hosts()
-    those[0]["state"]["server"]["autopilot"] |= {"nodes": {"vault-iisas": True, "vault-ifca": True}, "failure_tolerance": 0}
-    those[1]["state"] |= change
-    (todo,) = status_of(those, REVOKED).todo
-    assert todo.what == Mentions("vault-infn has not joined", "egi.secrets.operate.replace_site,")
-    assert todo.runbook == "docs/runbooks/replace-site.md"
+    host_reports = hosts()
+    host_reports[0]["state"]["server"]["autopilot"] |= {
+        "nodes": {"vault-iisas": True, "vault-ifca": True},
+        "failure_tolerance": 0,
+    }
+    host_reports[1]["state"] |= change
+    (finding,) = status_of(host_reports, REVOKED).todo
+    assert finding.what == Mentions("vault-infn has not joined", "egi.secrets.operate.replace_site,")
+    assert finding.runbook == "docs/runbooks/replace-site.md"
 
 
 def test_without_any_data_the_service_is_installed() -> None:
-    those = hosts()
-    for host, change in zip(those, (BARE, WAITS, BARE), strict=True):
+    host_reports = hosts()
+    for host, change in zip(host_reports, (BARE, WAITS, BARE), strict=True):
         host["state"] |= change
-    todo = status_of(those, None).todo
-    assert [each.runbook for each in todo] == ["docs/runbooks/stand-up.md"] * 3
-    assert "vault-infn has no Raft data" in todo[1].what
-    those[0]["state"] |= {"running": True, "server": SEALED, "has_raft_data": True}
-    todo = status_of(those, None).todo
-    assert [each.runbook.rpartition("/")[2] for each in todo] == ["replace-site.md", "unseal.md", "unseal.md"]
-    assert "When a node is active" in todo[0].what
+    findings = status_of(host_reports, None).todo
+    assert [finding.runbook for finding in findings] == ["docs/runbooks/stand-up.md"] * 3
+    assert "vault-infn has no Raft data" in findings[1].what
+    host_reports[0]["state"] |= {"running": True, "server": SEALED, "has_raft_data": True}
+    findings = status_of(host_reports, None).todo
+    assert [finding.runbook.rpartition("/")[2] for finding in findings] == ["replace-site.md", "unseal.md", "unseal.md"]
+    assert "When a node is active" in findings[0].what
 
 
 def test_a_joining_host_is_unsealed() -> None:
-    those = hosts()
-    those[1]["state"] |= {"server": SEALED, "has_raft_data": False}
-    those[0]["state"]["server"]["autopilot"] |= {"nodes": {"vault-iisas": True, "vault-ifca": True}, "failure_tolerance": 0}
-    assert "vault-infn is sealed" in problems(status_of(those, REVOKED))
+    host_reports = hosts()
+    host_reports[1]["state"] |= {"server": SEALED, "has_raft_data": False}
+    host_reports[0]["state"]["server"]["autopilot"] |= {
+        "nodes": {"vault-iisas": True, "vault-ifca": True},
+        "failure_tolerance": 0,
+    }
+    assert "vault-infn is sealed" in problems(status_of(host_reports, REVOKED))
 
 
 def test_ports_on_which_the_server_does_not_listen() -> None:
     own, other = {"pid": 7, "command": "bao"}, {"pid": 9, "command": "nginx"}
-    (todo,) = changed(ports={"8200": own, "8201": other}).todo
-    assert todo.what == Mentions("vault-infn", "port 8201: nginx (pid 9)")
-    assert todo.runbook == UNSEAL
-    (todo,) = changed(ports={"8200": own, "8201": None}).todo
-    assert todo.what == Mentions("vault-infn", "port 8201", "closed")
+    (finding,) = changed(ports={"8200": own, "8201": other}).todo
+    assert finding.what == Mentions("vault-infn", "port 8201: nginx (pid 9)")
+    assert finding.runbook == UNSEAL
+    (finding,) = changed(ports={"8200": own, "8201": None}).todo
+    assert finding.what == Mentions("vault-infn", "port 8201", "closed")
     pending = changed(ports={"8200": own, "8201": None, "443": None}, restart_pending=["openbao.hcl changed"])
     assert "does not listen" not in str(pending.todo), "the restart opens the port"
     assert changed(ports={"8200": own, "8201": {"pid": None, "command": None}}).todo == [], "the process is unknown"
@@ -207,26 +216,26 @@ def test_ports_on_which_the_server_does_not_listen() -> None:
 
 
 def test_a_wrong_firewall_and_a_disabled_unit_are_reported() -> None:
-    todo = changed(firewall_correct=False, starts_at_boot=False).todo
-    assert [each.runbook for each in todo] == ["docs/runbooks/stand-up.md"] * 2
-    assert todo[0].what == Mentions("firewall of vault-infn", "wrong list")
-    assert "vault-infn will not start" in todo[1].what
+    findings = changed(firewall_correct=False, starts_at_boot=False).todo
+    assert [finding.runbook for finding in findings] == ["docs/runbooks/stand-up.md"] * 2
+    assert findings[0].what == Mentions("firewall of vault-infn", "wrong list")
+    assert "vault-infn will not start" in findings[1].what
     assert changed(firewall_correct=None).todo == [], "it could not be compared"
 
 
 def test_unknown_addresses_are_reported_once() -> None:
-    those = [host | {"address_error": "vault-ifca.example: NXDOMAIN", "state": host["state"] | {"firewall_correct": None}}
+    nodes = [host | {"address_error": "vault-ifca.example: NXDOMAIN", "state": host["state"] | {"firewall_correct": None}}
              for host in hosts()]  # fmt: skip
-    (todo,) = status_of(those, REVOKED).todo
-    assert "Firewalls could not be compared" in todo.what
-    assert "vault-ifca.example: NXDOMAIN." in todo.what
+    (finding,) = status_of(nodes, REVOKED).todo
+    assert "Firewalls could not be compared" in finding.what
+    assert "vault-ifca.example: NXDOMAIN." in finding.what
 
 
 def test_a_cluster_of_two_is_reported() -> None:
     two = hosts()[:2]
     two[0]["state"]["server"]["autopilot"] |= {"nodes": {"vault-iisas": True, "vault-infn": True}, "failure_tolerance": 0}
-    (todo,) = status_of(two, REVOKED).todo
-    assert todo.what == Mentions("2 members", "Add a site")
+    (finding,) = status_of(two, REVOKED).todo
+    assert finding.what == Mentions("2 members", "Add a site")
 
 
 REPORT: dict[str, Any] = {
@@ -254,22 +263,22 @@ BACKUPS = {"vault-ifca": {"now": NOW, "interval": 3600, "installed": NOW - 1e6, 
 HEALTHY = ServiceFacts(CLOCKS, checkers=REPORTS, backups=BACKUPS, lock="", names=NAMES)
 
 
-def beside(**change: Any) -> Status:
+def status_with_facts(**change: Any) -> Status:
     """Return the status with these changes in the facts about the service."""
     return status_of(hosts(), REVOKED, (), replace(HEALTHY, **change))
 
 
 def reported(**change: Any) -> Status:
     """Return the status with these changes in the reports of all checkers."""
-    return beside(checkers=[each | change for each in REPORTS])
+    return status_with_facts(checkers=[report | change for report in REPORTS])
 
 
 def problems(status: Status) -> str:
-    return "\n".join(str(todo) for todo in status.todo)
+    return "\n".join(str(finding) for finding in status.todo)
 
 
 def test_a_healthy_service_has_no_problems() -> None:
-    status = beside(drift=[])
+    status = status_with_facts(drift=[])
     assert status.todo == []
     assert status.notes == []
     lines = screen(status).splitlines()
@@ -281,7 +290,7 @@ def test_a_healthy_service_has_no_problems() -> None:
 
 
 @pytest.mark.parametrize(
-    ("change", "words"),
+    ("change", "expected"),
     [
         (
             {"restart_pending": ["openbao.hcl changed"]},
@@ -307,101 +316,101 @@ def test_a_healthy_service_has_no_problems() -> None:
         ({"server": server(applied=None)}, ["It is not known how far vault-infn is behind", "Run this again"]),
     ],
 )
-def test_each_problem_has_its_remedy(change: dict[str, Any], words: list[str]) -> None:
-    (todo,) = changed(**change).todo
-    assert [word for word in words if word not in str(todo)] == []
+def test_each_problem_has_its_remedy(change: dict[str, Any], expected: list[str]) -> None:
+    (finding,) = changed(**change).todo
+    assert [word for word in expected if word not in str(finding)] == []
 
 
 def test_certificates_that_expire_or_are_not_trusted() -> None:
-    todo = problems(changed(tls=tls(100, 5, name="certificate has expired")))
-    assert "The certificate of vault-infn expires on in 5 days" in todo, "every port counts"
-    assert todo == Mentions("not trust", "vault-infn on ports 8200, 8201: certificate has expired")
+    text = problems(changed(tls=tls(100, 5, name="certificate has expired")))
+    assert "The certificate of vault-infn expires on in 5 days" in text, "every port counts"
+    assert text == Mentions("not trust", "vault-infn on ports 8200, 8201: certificate has expired")
 
 
 def test_unresponsive_listener_is_reported() -> None:
     status = changed(tls=tls(None, None))
-    (todo,) = status.todo
-    assert "not respond on ports 8200, 8201: Connection refused" in todo.what
+    (finding,) = status.todo
+    assert "not respond on ports 8200, 8201: Connection refused" in finding.what
     assert [node.tls_days for node in status.nodes] == [100, None, 100]
-    (todo,) = changed(tls=tls(100, None)).todo
-    assert todo.what == Mentions("vault-infn is running", "not respond on port 8201")
-    (todo,) = changed(**STOPPED, tls=tls(None)).todo
-    assert "is stopped" in todo.what, "the missing listener is a consequence"
+    (finding,) = changed(tls=tls(100, None)).todo
+    assert finding.what == Mentions("vault-infn is running", "not respond on port 8201")
+    (finding,) = changed(**STOPPED, tls=tls(None)).todo
+    assert "is stopped" in finding.what, "the missing listener is a consequence"
 
 
 def test_a_ca_that_expires_is_reported_early() -> None:
-    (todo,) = changed(tls=tls(100, ca=90)).todo
-    assert todo.what == Mentions("CA CN=a ", "vault-infn", "in 90 days")
-    assert todo.runbook == "docs/runbooks/rotate-tls.md"
+    (finding,) = changed(tls=tls(100, ca=90)).todo
+    assert finding.what == Mentions("CA CN=a ", "vault-infn", "in 90 days")
+    assert finding.runbook == "docs/runbooks/rotate-tls.md"
 
 
 def test_a_ca_that_is_being_replaced_is_a_note() -> None:
     status = changed(tls=tls(100, trust=("a", "old")))
     assert status.todo == []
-    assert any(each == Mentions("CA CN=old,", "no listener") for each in status.notes)
+    assert any(note == Mentions("CA CN=old,", "no listener") for note in status.notes)
     silent = [host | {"state": host["state"] | {"tls": tls(None) | {"authorities": []}}} for host in hosts()]
-    assert not any("change of the CA" in each for each in status_of(silent, REVOKED).notes), (
+    assert not any("change of the CA" in note for note in status_of(silent, REVOKED).notes), (
         "without a listener this is unknown"
     )
 
 
 def test_a_host_that_was_not_reached_is_shown() -> None:
-    those = hosts()
-    those[2]["state"] = None
-    status = status_of(those, REVOKED)
+    host_reports = hosts()
+    host_reports[2]["state"] = None
+    status = status_of(host_reports, REVOKED)
     assert "unreachable" in screen(status)
     assert "vault-ifca cannot be reached by SSH" in problems(status)
 
 
 def test_the_loss_of_two_of_three_sites_leads_to_its_runbook() -> None:
-    those = hosts()
-    for host in those[1:]:
+    host_reports = hosts()
+    for host in host_reports[1:]:
         host |= {"state": None, "missing": "unreachable", "why": "No route to host"}
-    first = status_of(those, REVOKED).todo[0]
+    first = status_of(host_reports, REVOKED).todo[0]
     assert first.runbook == "docs/runbooks/recover-quorum.md"
     assert "vault-infn, vault-ifca cannot be reached" in first.what
 
 
 def test_a_failed_host_is_not_called_unreachable() -> None:
-    those = hosts()
-    those[1] |= {"state": None, "missing": "failed", "why": "Missing sudo password"}
-    those[2] |= {"state": None, "missing": "unreachable", "why": "Permission denied (publickey)"}
-    status = status_of(those, REVOKED)
+    host_reports = hosts()
+    host_reports[1] |= {"state": None, "missing": "failed", "why": "Missing sudo password"}
+    host_reports[2] |= {"state": None, "missing": "unreachable", "why": "Permission denied (publickey)"}
+    status = status_of(host_reports, REVOKED)
     assert [node.state for node in status.nodes] == ["active", "failed", "unreachable"]
     assert problems(status) == Mentions("vault-infn could not be read: Missing sudo password", "about sudo")
     assert problems(status) == Mentions("vault-ifca cannot be reached", "Permission denied (publickey)", "host is running")
 
 
 def test_a_host_excluded_by_limit_is_a_note() -> None:
-    those = hosts()
-    those[0] |= {"state": None, "missing": "not asked"}
-    status = status_of(those, REVOKED, (), HEALTHY)
+    host_reports = hosts()
+    host_reports[0] |= {"state": None, "missing": "not asked"}
+    status = status_of(host_reports, REVOKED, (), HEALTHY)
     assert status.todo == []
     assert status.nodes[0].state == "not asked"
     assert "Only a part of the service was checked, without vault-iisas (--limit)." in status.notes
 
 
 def test_an_unreadable_bundle_is_reported() -> None:
-    those = hosts()
-    those[1]["why"] = "unseal-bundle.json is a directory"
-    (todo,) = status_of(those, REVOKED).todo
-    assert todo.what == Mentions("unseal bundle", "vault-infn", "unseal-bundle.json is a directory")
+    host_reports = hosts()
+    host_reports[1]["why"] = "unseal-bundle.json is a directory"
+    (finding,) = status_of(host_reports, REVOKED).todo
+    assert finding.what == Mentions("unseal bundle", "vault-infn", "unseal-bundle.json is a directory")
 
 
 def test_the_status_before_there_is_a_cluster() -> None:
     bare = state() | {"running": False, "process": None, "server": None, "audit": {"/log": None}}
-    those = [{"node_id": name, "site": name[6:], "state": bare} for name in NODES]
-    status = status_of(those, None)
+    host_reports = [{"node_id": name, "site": name[6:], "state": bare} for name in NODES]
+    status = status_of(host_reports, None)
     assert [node.state for node in status.nodes] == ["stopped"] * 3
     assert {node.voter for node in status.nodes} == {None}
     assert "No node that was reached is active." in screen(status)
 
 
 def test_lagging_and_non_voting_nodes_are_reported() -> None:
-    those = hosts()
-    those[0]["state"]["server"]["applied_index"] = 5000
-    those[0]["state"]["server"]["autopilot"] |= {"nodes": dict.fromkeys(NODES[:2], True), "failure_tolerance": 0}
-    status = status_of(those, REVOKED)
+    host_reports = hosts()
+    host_reports[0]["state"]["server"]["applied_index"] = 5000
+    host_reports[0]["state"]["server"]["autopilot"] |= {"nodes": dict.fromkeys(NODES[:2], True), "failure_tolerance": 0}
+    status = status_of(host_reports, REVOKED)
     assert [node.behind for node in status.nodes] == [0, 4958, 4958]
     assert [node.voter for node in status.nodes] == [True, True, False]
     assert "vault-infn is 4958 Raft entries behind the active node" in problems(status)
@@ -409,31 +418,31 @@ def test_lagging_and_non_voting_nodes_are_reported() -> None:
 
 
 @pytest.mark.parametrize(
-    ("audit", "words"),
+    ("audit", "expected"),
     [
         (None, "The audit file /log of the active node vault-iisas does not exist"),
         ({"modified": NOW, "open": False}, "The audit file /log on vault-iisas was replaced"),
         ({"modified": NOW - 600, "open": True}, "has written nothing to /log for 600 s"),
     ],
 )
-def test_an_audit_file_that_the_active_node_does_not_write(audit: object, words: str) -> None:
-    those = hosts()
-    those[0]["state"] = those[0]["state"] | {"audit": {"/log": audit}}
-    assert words in problems(status_of(those, REVOKED, (), HEALTHY))
+def test_an_audit_file_that_the_active_node_does_not_write(audit: object, expected: str) -> None:
+    host_reports = hosts()
+    host_reports[0]["state"] = host_reports[0]["state"] | {"audit": {"/log": audit}}
+    assert expected in problems(status_of(host_reports, REVOKED, (), HEALTHY))
     # A standby writes little, so its audit file is not checked.
-    those = hosts()
-    those[1]["state"] = those[1]["state"] | {"audit": {"/log": audit}}
-    assert problems(status_of(those, REVOKED, (), HEALTHY)) == ""
+    host_reports = hosts()
+    host_reports[1]["state"] = host_reports[1]["state"] | {"audit": {"/log": audit}}
+    assert problems(status_of(host_reports, REVOKED, (), HEALTHY)) == ""
 
 
 def test_clocks_are_reported_only_if_the_difference_is_certain() -> None:
     assert "clock of vault-infn is 2.0 s ahead of that of vault-iisas" in problems(
-        beside(clocks={"vault-iisas": (0.0, 0.3), "vault-infn": (2.0, 0.3)})
+        status_with_facts(clocks={"vault-iisas": (0.0, 0.3), "vault-infn": (2.0, 0.3)})
     )
-    assert problems(beside(clocks={"vault-iisas": (0.0, 0.6), "vault-infn": (2.0, 0.6)})) == ""
-    assert problems(beside(clocks={})) == ""
+    assert problems(status_with_facts(clocks={"vault-iisas": (0.0, 0.6), "vault-infn": (2.0, 0.6)})) == ""
+    assert problems(status_with_facts(clocks={})) == ""
     vague = {"vault-iisas": (0.0, 0.01), "vault-infn": (1.5, 0.01), "vault-ifca": (1.6, 5.0)}
-    assert "clock of vault-infn is 1.5 s ahead of that of vault-iisas" in problems(beside(clocks=vague))
+    assert "clock of vault-infn is 1.5 s ahead of that of vault-iisas" in problems(status_with_facts(clocks=vague))
     assert (clock(0.0123, 0.004), clock(-2.34, 0.1), clock(0.001, 0.004)) == ("+12 ms", "-2.3 s", "<4 ms")
 
 
@@ -442,24 +451,24 @@ def test_a_note_is_not_also_labelled_as_a_warning() -> None:
         *notifications.warnings({"vault": ["a"]}, {"a": {}}),
         *access.operator_client_notes("https://issuer.invalid", []),
     ]
-    text = screen(replace(beside(), notes=notes))
+    text = screen(replace(status_with_facts(), notes=notes))
     assert "Note: No notifications are configured." in text
     assert "Note: vault_config_operator_client_ids is empty" in text
     assert "WARNING" not in text
 
 
 def test_an_unreadable_clock_is_a_note() -> None:
-    (note,) = beside(clocks={"vault-iisas": (0.0, 0.01)}).notes
+    (note,) = status_with_facts(clocks={"vault-iisas": (0.0, 0.01)}).notes
     assert note == Mentions("clock of vault-infn, vault-ifca could not", "API does not respond")
-    (note,) = beside(clocks={}, clocks_error="The CA file is empty.").notes
+    (note,) = status_with_facts(clocks={}, clocks_error="The CA file is empty.").notes
     assert note == Mentions("clock of vault-iisas, vault-infn, vault-ifca", "The CA file is empty")
-    assert not any("clock" in each for each in changed(server=SEALED).notes if "vault-infn" in each), "it is sealed"
+    assert not any("clock" in note for note in changed(server=SEALED).notes if "vault-infn" in note), "it is sealed"
 
 
 def placed(at: str | None, *servers: tuple[str, str]) -> dict[str, Any]:
     """Names in a report: their location, and for each DNS server its answer or its error."""
-    said = {f"192.0.2.{number}": {"at": where, "error": error} for number, (where, error) in enumerate(servers, 1)}
-    here: dict[str, Any] = {**REPORT["names"]["vault.example"], "at": at, "servers": said}
+    dns_answers = {f"192.0.2.{number}": {"at": where, "error": error} for number, (where, error) in enumerate(servers, 1)}
+    here: dict[str, Any] = {**REPORT["names"]["vault.example"], "at": at, "servers": dns_answers}
     return {"vault.example": here}
 
 
@@ -471,7 +480,7 @@ def serving(value: bool | None, why: str = "") -> dict[str, Any]:
 
 
 @pytest.mark.parametrize(
-    ("change", "words"),
+    ("change", "expected"),
     [
         ({"names": placed(None, ("infn", ""), ("ifca", ""))}, "different records of vault.example"),
         ({"names": placed(None)}, "No checker has asked the DNS servers for vault.example yet"),
@@ -489,23 +498,23 @@ def serving(value: bool | None, why: str = "") -> dict[str, Any]:
         ({"names": {}}, "infn, iisas, ifca do not know vault.example"),
     ],
 )
-def test_misdirected_generic_names_are_reported(change: dict[str, Any], words: str) -> None:
-    (todo,) = reported(**change).todo
-    assert words in todo.what
-    assert todo.runbook == "docs/failover.md"
+def test_misdirected_generic_names_are_reported(change: dict[str, Any], expected: str) -> None:
+    (finding,) = reported(**change).todo
+    assert expected in finding.what
+    assert finding.runbook == "docs/failover.md"
 
 
 def test_equal_alarms_are_shown_once_with_their_checkers() -> None:
     mute = {"key": "dns vault.example 192.0.2.2", "text": "192.0.2.2 does not answer.", "told": True}
     deaf = REPORTS[1] | {"names": placed("infn", ("infn", ""), ("", "no answer")), "alarms": [mute, {"text": "No login."}]}
     full = [each | {"alarms": [{"text": "Its disk is full.", "for": 3}]} for each in (REPORTS[0], REPORTS[2])]
-    status = beside(checkers=[full[0], deaf, full[1]])
-    assert [todo.what for todo in status.todo] == [
+    status = status_with_facts(checkers=[full[0], deaf, full[1]])
+    assert [finding.what for finding in status.todo] == [
         "The checkers at infn, ifca report: Its disk is full.",
         "The checker at iisas reports: DNS server 192.0.2.2 does not respond for vault.example: no answer.",
         "The checker at iisas reports: No login.",
     ]
-    assert [todo.runbook for todo in status.todo] == ["docs/failover.md", "docs/dns.md", "docs/failover.md"]
+    assert [finding.runbook for finding in status.todo] == ["docs/failover.md", "docs/dns.md", "docs/failover.md"]
 
 
 def test_an_alarm_of_a_single_check_is_ignored() -> None:
@@ -517,7 +526,7 @@ def test_an_alarm_of_a_single_check_is_ignored() -> None:
 
 
 @pytest.mark.parametrize(
-    ("report", "words"),
+    ("report", "expected"),
     [
         (None, "iisas gives no report. Check `journalctl -t endpoint-failover`"),
         (
@@ -527,15 +536,15 @@ def test_an_alarm_of_a_single_check_is_ignored() -> None:
         (REPORTS[1] | {"age": None, "memory": "No disk."}, "The checker at iisas has made no check yet (No disk.). Check"),
     ],
 )
-def test_a_silent_checker_is_named(report: dict[str, Any] | None, words: str) -> None:
-    (todo,) = beside(checkers=[REPORTS[0], report, REPORTS[2]]).todo
-    assert words in todo.what
+def test_a_silent_checker_is_named(report: dict[str, Any] | None, expected: str) -> None:
+    (finding,) = status_with_facts(checkers=[REPORTS[0], report, REPORTS[2]]).todo
+    assert expected in finding.what
 
 
 def test_the_checker_of_an_unreachable_host_is_not_reported() -> None:
-    those = hosts()
-    those[0]["state"] = None
-    status = status_of(those, REVOKED, (), replace(HEALTHY, checkers=[None, *REPORTS[::2]]))
+    host_reports = hosts()
+    host_reports[0]["state"] = None
+    status = status_of(host_reports, REVOKED, (), replace(HEALTHY, checkers=[None, *REPORTS[::2]]))
     assert "checker at iisas" not in problems(status)
 
 
@@ -545,44 +554,46 @@ def test_holds_and_locks_are_shown_but_are_no_problems() -> None:
     status = reported(sites=sites)
     assert "iisas is held until 2027-01-15 08:00:00 UTC by alice (new disks)." in screen(status)
     assert status.todo == []
-    assert "alice has held the lock" in screen(beside(lock="alice has held the lock."))
+    assert "alice has held the lock" in screen(status_with_facts(lock="alice has held the lock."))
 
 
 def test_a_free_lock_is_shown_only_if_it_was_read() -> None:
-    assert "Nobody is changing the service." in screen(beside(lock=""))
-    assert "changing the service" not in screen(beside(lock=None))
-    refused = beside(lock=None, lock_error="permission denied.")
+    assert "Nobody is changing the service." in screen(status_with_facts(lock=""))
+    assert "changing the service" not in screen(status_with_facts(lock=None))
+    refused = status_with_facts(lock=None, lock_error="permission denied.")
     assert refused.notes == [Mentions("lock could not be read: permission denied")]
     assert refused.todo == []
 
 
 def test_silent_checkers_are_reported_only_if_there_are_any() -> None:
-    assert beside(checkers=[None, None], names=()).todo == []
-    assert "No checker made a check" in problems(beside(checkers=[REPORT | {"age": 90.0}]))
+    assert status_with_facts(checkers=[None, None], names=()).todo == []
+    assert "No checker made a check" in problems(status_with_facts(checkers=[REPORT | {"age": 90.0}]))
 
 
 def test_names_without_any_checker_report_are_a_problem() -> None:
-    (todo,) = beside(checkers=[None, None, None], names=NAMES).todo
-    assert "No checker made a check" in todo.what
-    assert "egi.secrets.deploy.failover" in todo.what
-    assert todo.runbook == "docs/failover.md"
+    (finding,) = status_with_facts(checkers=[None, None, None], names=NAMES).todo
+    assert "No checker made a check" in finding.what
+    assert "egi.secrets.deploy.failover" in finding.what
+    assert finding.runbook == "docs/failover.md"
 
 
 def test_the_audit_file_is_checked_if_there_are_names() -> None:
-    those = hosts()
-    those[0]["state"] = those[0]["state"] | {"audit": {"/log": {"modified": NOW - 600, "open": True}}}
+    host_reports = hosts()
+    host_reports[0]["state"] = host_reports[0]["state"] | {"audit": {"/log": {"modified": NOW - 600, "open": True}}}
     silent = replace(HEALTHY, checkers=[None, None, None], names=())
-    assert "has written nothing to /log for 600 s" in problems(status_of(those, REVOKED, (), replace(silent, names=NAMES)))
-    assert problems(status_of(those, REVOKED, (), silent)) == ""
+    assert "has written nothing to /log for 600 s" in problems(
+        status_of(host_reports, REVOKED, (), replace(silent, names=NAMES))
+    )
+    assert problems(status_of(host_reports, REVOKED, (), silent)) == ""
 
 
 def test_every_line_fits_the_screen() -> None:
-    those = hosts()
-    those[1]["state"] = None
-    those[0]["state"] |= {"restart_pending": ["a reason that is rather long " * 9]}
-    status = status_of(those, None, [DAMAGED.found("The unseal bundle on vault-infn is damaged.")], HEALTHY)
+    host_reports = hosts()
+    host_reports[1]["state"] = None
+    host_reports[0]["state"] |= {"restart_pending": ["a reason that is rather long " * 9]}
+    status = status_of(host_reports, None, [DAMAGED.found("The unseal bundle on vault-infn is damaged.")], HEALTHY)
     assert max(map(len, screen(status).splitlines())) <= WIDTH
-    assert all(isinstance(todo, Finding) and todo.runbook.startswith("docs/") for todo in status.todo)
+    assert all(isinstance(finding, Finding) and finding.runbook.startswith("docs/") for finding in status.todo)
 
 
 def test_the_first_root_token_is_a_note_until_it_is_revoked() -> None:
@@ -606,7 +617,7 @@ def test_durations_are_formatted() -> None:
 
 
 @pytest.mark.parametrize(
-    ("outcome", "says"),
+    ("outcome", "expected"),
     [
         (None, "Configuration: not compared. Set OIDC_ACCESS_TOKEN or VAULT_TOKEN"),
         ({"skipped": True}, "Configuration: not compared. Set OIDC_ACCESS_TOKEN"),
@@ -614,10 +625,10 @@ def test_durations_are_formatted() -> None:
         ({"plan": [], "foreign": []}, "Configuration: as in the inventory."),
     ],
 )
-def test_the_status_says_whether_the_configuration_was_compared(outcome: dict[str, Any] | None, says: str) -> None:
+def test_the_status_says_whether_the_configuration_was_compared(outcome: dict[str, Any] | None, expected: str) -> None:
     status = service_status(inventory(vault_config_outcome=outcome) if outcome else inventory())
     assert bool(status.todo) is bool(outcome and outcome.get("failed"))
-    assert says in " ".join(screen(status).split())
+    assert expected in " ".join(screen(status).split())
 
 
 def test_a_comparison_that_fails_without_a_result_is_a_problem() -> None:
@@ -630,9 +641,9 @@ def test_a_comparison_that_fails_without_a_result_is_a_problem() -> None:
 def test_a_changed_policy_is_a_problem() -> None:
     plan = [{"action": "update", "id": "policy:personal"}]
     status = service_status(inventory(vault_config_outcome={"plan": plan, "foreign": ["policy:by-hand"]}))
-    (todo,) = status.todo
-    assert todo.what.startswith("The configuration differs from the inventory: update policy:personal.")
-    assert todo.runbook == "docs/runbooks/show-drift.md"
+    (finding,) = status.todo
+    assert finding.what.startswith("The configuration differs from the inventory: update policy:personal.")
+    assert finding.runbook == "docs/runbooks/show-drift.md"
     assert "Nothing needs doing" not in screen(status)
     assert any("policy:by-hand" in note for note in status.notes)
 
@@ -668,7 +679,9 @@ STALLED = [
 ]
 
 
-def seen(*alarms: dict[str, Any], at: str = "ifca", by: tuple[str, ...] = ("iisas", "infn", "ifca")) -> ServiceFacts:
+def checker_reports(
+    *alarms: dict[str, Any], at: str = "ifca", by: tuple[str, ...] = ("iisas", "infn", "ifca")
+) -> ServiceFacts:
     """Reports of checkers about two names at a site, with alarms."""
     name = REPORT["names"]["vault.example"]
     servers = {"192.0.2.1": {"at": at, "error": ""}}
@@ -692,51 +705,57 @@ TWO = ("one.example", "two.example")
 
 def unhealthy(*names: str) -> list[dict[str, Any]]:
     """Hosts whose autopilot reports these members as unhealthy."""
-    those = copy.deepcopy(hosts())
-    those[0]["state"]["server"]["autopilot"] |= {"healthy": False, "failure_tolerance": 0,
+    host_reports = copy.deepcopy(hosts())
+    host_reports[0]["state"]["server"]["autopilot"] |= {"healthy": False, "failure_tolerance": 0,
                                                  "nodes": {name: name not in names for name in NODES}}  # fmt: skip
-    return those
+    return host_reports
 
 
-def one_todo(those: list[dict[str, Any]], beside: ServiceFacts) -> str:
-    (todo,) = status_of(those, REVOKED, (), beside).todo
-    return todo.what
+def only_problem(host_reports: list[dict[str, Any]], beside: ServiceFacts) -> str:
+    (finding,) = status_of(host_reports, REVOKED, (), beside).todo
+    return finding.what
 
 
 def test_a_sealed_node_is_one_problem() -> None:
-    those = unhealthy("vault-infn")
-    those[1]["state"]["server"] = SEALED
+    host_reports = unhealthy("vault-infn")
+    host_reports[1]["state"]["server"] = SEALED
     for at in ("ifca", "infn"):
-        assert one_todo(those, seen(*NOT_SERVED, at=at)).startswith("vault-infn is sealed. Unseal it")
+        assert only_problem(host_reports, checker_reports(*NOT_SERVED, at=at)).startswith("vault-infn is sealed. Unseal it")
 
 
 def test_a_host_that_is_down_is_one_problem() -> None:
-    those = unhealthy("vault-infn")
-    those[1]["state"] = None
-    assert "vault-infn cannot be reached by SSH" in one_todo(those, seen(*NOT_SERVED, SILENT, by=("iisas", "ifca")))
+    host_reports = unhealthy("vault-infn")
+    host_reports[1]["state"] = None
+    assert "vault-infn cannot be reached by SSH" in only_problem(
+        host_reports, checker_reports(*NOT_SERVED, SILENT, by=("iisas", "ifca"))
+    )
 
 
 def test_a_sealed_majority_is_one_problem() -> None:
-    those = copy.deepcopy(hosts())
-    those[0]["state"]["server"] = server(leader=None)
-    for host in those[1:]:
+    host_reports = copy.deepcopy(hosts())
+    host_reports[0]["state"]["server"] = server(leader=None)
+    for host in host_reports[1:]:
         host["state"]["server"] = SEALED
-    said = one_todo(those, seen(*NOT_SERVED, *STALLED, SILENT, at="infn"))
-    assert said == Mentions("vault-infn, vault-ifca are sealed", "egi.secrets.operate.unseal")
+    message = only_problem(host_reports, checker_reports(*NOT_SERVED, *STALLED, SILENT, at="infn"))
+    assert message == Mentions("vault-infn, vault-ifca are sealed", "egi.secrets.operate.unseal")
 
 
 def test_no_leader_among_unsealed_nodes_is_one_problem() -> None:
-    those = copy.deepcopy(hosts())
-    for host in those:
+    host_reports = copy.deepcopy(hosts())
+    for host in host_reports:
         host["state"]["server"] = server(leader=None)
-    assert one_todo(those, seen(*NOT_SERVED, *STALLED, SILENT, at="infn")).startswith("No node is active")
+    assert only_problem(host_reports, checker_reports(*NOT_SERVED, *STALLED, SILENT, at="infn")).startswith(
+        "No node is active"
+    )
 
 
 def test_a_stopped_checker_is_one_problem() -> None:
-    assert "The checker at infn gives no report" in one_todo(hosts(), seen(SILENT, by=("iisas", "ifca")))
+    assert "The checker at infn gives no report" in only_problem(hosts(), checker_reports(SILENT, by=("iisas", "ifca")))
 
 
 def test_a_site_that_fails_for_two_names_is_one_problem() -> None:
-    assert one_todo(hosts(), seen(*NOT_SERVED)).endswith("report: infn does not serve one.example, two.example: sealed.")
-    there = one_todo(hosts(), seen(*NOT_SERVED, at="infn"))
+    assert only_problem(hosts(), checker_reports(*NOT_SERVED)).endswith(
+        "report: infn does not serve one.example, two.example: sealed."
+    )
+    there = only_problem(hosts(), checker_reports(*NOT_SERVED, at="infn"))
     assert there == Mentions("users of one.example, two.example to infn", "(sealed)")

@@ -17,7 +17,7 @@ from ansible_collections.egi.secrets.plugins.module_utils.status.report import S
 from ansible_collections.egi.secrets.plugins.plugin_utils import notifications, units_status
 from tests.inventories import ROOT, Inventory
 from tests.status_parts import evaluated
-from tests.unit.module_utils.status.test_report import NODES, NOW, SEALED, beside, server, state
+from tests.unit.module_utils.status.test_report import NODES, NOW, SEALED, server, state, status_with_facts
 
 FAILED = {"unit": "secrets-budgets.service", "state": "failed", "reason": "No node is active", "ago": 20.0}
 DOWN = {"unreachable": True, "msg": "No route"}
@@ -32,8 +32,8 @@ def host(name, group="vault", *, faults=(), programs=(), report=None, **node):
 
 
 def status(*hosts):
-    parts = {each["inventory_hostname"]: each["vault_server_report"].get("parts", {}) for each in hosts}
-    nodes = [each["inventory_hostname"] for each in hosts if "vault" in each["group_names"]]
+    parts = {host["inventory_hostname"]: host["vault_server_report"].get("parts", {}) for host in hosts}
+    nodes = [host["inventory_hostname"] for host in hosts if "vault" in host["group_names"]]
     report = evaluated("units", {name: parts[name].get("state") for name in nodes}, parts=parts)
     return with_reports(Status([], "", ""), [report, *units_status.reports(hosts)])
 
@@ -46,8 +46,8 @@ def elected(seconds_ago):
 
 @pytest.mark.parametrize("group", units_status.GROUPS)
 def test_a_failed_job_is_named_with_its_reason_on_each_kind_of_host(group):
-    (todo,) = status(host("a", group, faults=[FAILED]), host("b", **elected(3600))).todo
-    assert todo.what.startswith("secrets-budgets.service on a has failed: No node is active.")
+    (finding,) = status(host("a", group, faults=[FAILED]), host("b", **elected(3600))).todo
+    assert finding.what.startswith("secrets-budgets.service on a has failed: No node is active.")
 
 
 @pytest.mark.parametrize(
@@ -56,14 +56,14 @@ def test_a_failed_job_is_named_with_its_reason_on_each_kind_of_host(group):
 def test_election_or_restart_suppresses_failed_jobs_but_not_services(other):
     crashed = {"unit": "mtail.service", "state": "failed", "reason": "Out of memory"}
     found = status(host("a", faults=[FAILED, crashed]), host("b", **other))
-    assert [each.what.split()[0] for each in found.todo] == ["mtail.service"]
+    assert [finding.what.split()[0] for finding in found.todo] == ["mtail.service"]
     assert "No node is active. Its timer tries again." in found.notes[0]
 
 
 @pytest.mark.parametrize("away", [{"server": SEALED}, {"report": DOWN}], ids=str)
 def test_absent_node_does_not_suppress_failed_jobs_of_other_nodes(away):
-    (todo,) = status(host("a", faults=[FAILED]), host("b", **elected(3600)), host("c", **away)).todo
-    assert todo.what.startswith("secrets-budgets.service on a has failed")
+    (finding,) = status(host("a", faults=[FAILED]), host("b", **elected(3600)), host("c", **away)).todo
+    assert finding.what.startswith("secrets-budgets.service on a has failed")
 
 
 def test_failed_jobs_of_a_sealed_node_are_not_a_problem():
@@ -89,7 +89,7 @@ def test_a_program_of_another_release_is_named(tmp_path, changed):
 
     found = status(*(host(name, programs=program_versions.installed(tmp_path)) for name in "ab")).todo
 
-    assert ["are on a, b: secrets-backup." in each.what for each in found] == [True] * bool(changed)
+    assert ["are on a, b: secrets-backup." in finding.what for finding in found] == [True] * bool(changed)
 
 
 @pytest.mark.parametrize("unit", [each.unit for each in PRODUCTS.values()])
@@ -108,8 +108,8 @@ def test_unit_start_refuses_the_servers_unit(unit):
     ],
 )
 def test_security_updates_are_a_problem_after_a_month(lines, overdue):
-    found = beside(updates={"a": HostUpdates.from_simulation(lines)})
-    assert [each.alert for each in found.todo] == ["SecretsUpdatesOverdue"] * overdue
+    found = status_with_facts(updates={"a": HostUpdates.from_simulation(lines)})
+    assert [finding.alert for finding in found.todo] == ["SecretsUpdatesOverdue"] * overdue
 
 
 URLS = {"monitoring_heartbeat_urls": dict.fromkeys(NODES, "https://example.org")}
@@ -117,7 +117,7 @@ MAIL = {"monitoring_server_mail_to": "a@example.org", "monitoring_server_smtp": 
 
 
 @pytest.mark.parametrize(
-    ("monitors", "variables", "words"),
+    ("monitors", "variables", "expected"),
     [
         ([], {}, "No notifications are configured"),
         ([], URLS, ""),
@@ -130,9 +130,9 @@ MAIL = {"monitoring_server_mail_to": "a@example.org", "monitoring_server_smtp": 
         (["m"], MAIL | URLS, ""),
     ],
 )
-def test_missing_notification_settings_cause_a_warning(monitors, variables, words):
+def test_missing_notification_settings_cause_a_warning(monitors, variables, expected):
     found = notifications.warnings({"vault": NODES, "monitoring": monitors}, dict.fromkeys([*NODES, *monitors], variables))
-    assert [words in each for each in found] == [True] * bool(words)
+    assert [expected in each for each in found] == [True] * bool(expected)
 
 
 def test_the_example_warns_until_heartbeat_urls_are_set_even_if_encrypted():

@@ -23,11 +23,11 @@ def test_default_notes_the_pypi_source_and_does_not_query_upstream():
 
 
 @pytest.mark.parametrize(
-    ("answer", "problems", "unknown"),
+    ("response", "problems", "unknown"),
     [('{"tag_name": "v2.10.0"}', 1, 0), ('{"tag_name": "v2.9.0"}', 0, 0), ('{"tag_name": "x"}', 0, 1), ("<html>", 0, 1)],
 )
-def test_the_running_release_is_compared_with_the_newest(tmp_path, answer, problems, unknown):
-    (tmp_path / "latest").write_text(answer)
+def test_the_running_release_is_compared_with_the_newest(tmp_path, response, problems, unknown):
+    (tmp_path / "latest").write_text(response)
     found = report(vault_newest_release_url=(tmp_path / "latest").as_uri())
     assert (len(found.findings), len(found.not_checked)) == (problems, unknown)
 

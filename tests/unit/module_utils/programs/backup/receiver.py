@@ -11,7 +11,7 @@ from ansible_collections.egi.secrets.plugins.module_utils.backup_base.settings i
 from ansible_collections.egi.secrets.plugins.module_utils.common.clocks import DAY, HOUR
 from ansible_collections.egi.secrets.plugins.module_utils.programs.backup import history, receive, retention, storage
 from tests.inventories import ROOT
-from tests.status_parts import backups_todo
+from tests.status_parts import backup_findings
 
 BEGIN, YEAR, MB, GB = 1_800_000_000, 365 * DAY, 10**6, 10**9
 MEMBERS = "abc"
@@ -99,4 +99,4 @@ class Host:
         }
 
     def alerts(self):
-        return {finding.alert for finding in backups_todo({"a": self.report()}, has_leader=True)}
+        return {finding.alert for finding in backup_findings({"a": self.report()}, has_leader=True)}

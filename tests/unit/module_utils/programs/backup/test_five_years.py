@@ -20,7 +20,7 @@ from ansible_collections.egi.secrets.plugins.module_utils.programs.backup.receiv
 from ansible_collections.egi.secrets.plugins.module_utils.programs.backup.storage import Stored
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.model import Hold
 from ansible_collections.egi.secrets.plugins.module_utils.status.backups import to_open
-from tests.status_parts import limits_todo
+from tests.status_parts import limit_findings
 from tests.unit.module_utils.programs.backup.receiver import BEGIN, GB, MB, MEMBERS, YEAR, Host, settings_of
 
 pytestmark = pytest.mark.long
@@ -133,7 +133,9 @@ class Years:
                 "budgets": {"checked": host.clock},
                 "audit-limit": {"checked": host.clock, "used": used, "room": AUDIT_LIMIT},
             }
-            if self.audit_warned is None and list(limits_todo({"a": {"now": host.clock, "limits": jobs}}, has_leader=True)):
+            if self.audit_warned is None and list(
+                limit_findings({"a": {"now": host.clock, "limits": jobs}}, has_leader=True)
+            ):
                 self.audit_warned = host.time
 
     def follow_hold(self):

@@ -32,6 +32,6 @@ def sites(tmp_path: Path, authority: Authority, certified: ssl.SSLContext) -> It
     sites.answers["auth/token/renew-self"] = (200, auth("s.first"))
     with ExitStack() as stack:
         for site, address in SITES.items():
-            server = TcpServer(servers.answering(certified, sites.handle), address, port)
+            server = TcpServer(servers.responding(certified, sites.handle), address, port)
             sites.servers[site] = stack.enter_context(server)
         yield sites

@@ -33,9 +33,9 @@ from cryptography.x509.oid import NameOID
 from tests.integration.servers import SIGNS
 
 # Timeout in seconds for everything that must succeed. It is generous, because the machine may be busy.
-PATIENT = 60.0
+GENEROUS_TIMEOUT = 60.0
 # Seconds for which a hanging server hangs. This is longer than any test may take.
-LONG = 2 * PATIENT
+HANG_SECONDS = 2 * GENEROUS_TIMEOUT
 
 
 class Authority:
@@ -193,7 +193,7 @@ def frozen(address: str = "127.0.0.1", port: int = 0) -> Iterator[int]:
 # --- behaviour of a server
 
 
-def answering(context: ssl.SSLContext, handler: Handler) -> Behaviour:
+def responding(context: ssl.SSLContext, handler: Handler) -> Behaviour:
     """Serve HTTPS, with one request for each connection."""
 
     def behave(server: TcpServer, connection: socket.socket) -> None:
@@ -209,7 +209,7 @@ def answering(context: ssl.SSLContext, handler: Handler) -> Behaviour:
 
 def silent(server: TcpServer, _: socket.socket) -> None:
     """Accept, and send nothing."""
-    server.stopped.wait(LONG)
+    server.stopped.wait(HANG_SECONDS)
 
 
 def resetting(_: TcpServer, connection: socket.socket) -> None:
@@ -225,7 +225,7 @@ def closing(_: TcpServer, connection: socket.socket) -> None:
     connection.close()
 
 
-def babbling(_: TcpServer, connection: socket.socket) -> None:
+def plain_http(_: TcpServer, connection: socket.socket) -> None:
     """Respond with plain HTTP instead of TLS."""
     connection.recv(100)
     connection.sendall(b"HTTP/1.1 400 Bad Request\r\nContent-Length: 0\r\n\r\n")
@@ -247,7 +247,7 @@ def half_open(context: ssl.SSLContext, seconds: float = 0.0) -> Behaviour:
             connection.send(bytes([byte]))
             if seconds and server.stopped.wait(seconds):
                 return
-        server.stopped.wait(LONG)
+        server.stopped.wait(HANG_SECONDS)
 
     return behave
 
@@ -263,8 +263,8 @@ def after_request(context: ssl.SSLContext, then: Callable[[TcpServer, ssl.SSLSoc
     return behave
 
 
-def never_answering(server: TcpServer, _: ssl.SSLSocket) -> None:
-    server.stopped.wait(LONG)
+def never_responding(server: TcpServer, _: ssl.SSLSocket) -> None:
+    server.stopped.wait(HANG_SECONDS)
 
 
 def dripping(text: bytes, seconds: float) -> Callable[[TcpServer, ssl.SSLSocket], None]:
@@ -298,7 +298,7 @@ def lingering(text: bytes) -> Callable[[TcpServer, ssl.SSLSocket], None]:
 
     def then(server: TcpServer, secure: ssl.SSLSocket) -> None:
         secure.sendall(text)
-        server.stopped.wait(LONG)
+        server.stopped.wait(HANG_SECONDS)
 
     return then
 
@@ -410,7 +410,7 @@ class DnsServer:
         return response.to_wire() if isinstance(response, dns.message.Message) else response
 
 
-def saying(*addresses: str, ttl: int = 60) -> Answerer:
+def with_addresses(*addresses: str, ttl: int = 60) -> Answerer:
     """Send an authoritative answer with these addresses."""
 
     def answer(question: dns.message.Message) -> dns.message.Message:
@@ -454,25 +454,25 @@ def in_time() -> Iterator[None]:
     began = time.monotonic()
     yield
     took = time.monotonic() - began
-    assert took < PATIENT, f"it took {took:.2f} s"
+    assert took < GENEROUS_TIMEOUT, f"it took {took:.2f} s"
 
 
 def eventually(condition: Callable[[], bool]) -> None:
     """Wait until a condition is true."""
-    deadline = time.monotonic() + PATIENT
+    deadline = time.monotonic() + GENEROUS_TIMEOUT
     while not condition():
-        assert time.monotonic() < deadline, f"not so within {PATIENT:g} s"
+        assert time.monotonic() < deadline, f"not so within {GENEROUS_TIMEOUT:g} s"
         time.sleep(0.01)
 
 
-def given_time(ask: Callable[[float], Result], expected: Result) -> Result:
+def with_growing_timeouts(ask: Callable[[float], Result], expected: Result) -> Result:
     """Call `ask` with growing timeouts until it returns the expected result, because the machine may be busy.
 
     Args:
         ask: takes the timeout in s.
         expected: the expected result.
     """
-    for timeout in (0.3, 3.0, PATIENT / 4):
+    for timeout in (0.3, 3.0, GENEROUS_TIMEOUT / 4):
         found = ask(timeout)
         if found == expected:
             break

@@ -63,7 +63,7 @@ class Environment(FakeEnvironment):
         return replace(super().shared(settings, effect), views=dict.fromkeys(settings.others, (self.view, self.reads)))
 
     def updates(self, checker: Checker, checks: int = 40) -> list[str]:
-        return [each.site for each in only(SendUpdate, self.pass_checks(checker, checks))]
+        return [effect.site for effect in only(SendUpdate, self.pass_checks(checker, checks))]
 
 
 def with_alias(env: Environment, *candidates: str) -> Checker:
@@ -115,8 +115,8 @@ def test_a_cname_gets_no_update_and_is_reported_with_its_remedy(tmp_path: Path) 
     checker = env.checker()
     assert env.updates(checker) == []
     report = report_of(checker, tmp_path, (DnsAnswer("primary", cname="other.test"),))
-    (todo,) = status_names.checker_findings([report], [NAME], ["iisas"], [], has_leader=True)
-    for text in (todo.what, status.table(report), *moves.move_problems(report, "ifca", [])):
+    (finding,) = status_names.checker_findings([report], [NAME], ["iisas"], [], has_leader=True)
+    for text in (finding.what, status.table(report), *moves.move_problems(report, "ifca", [])):
         assert f"{NAME} is a CNAME to other.test" in text
         assert "alias_of" in text
     assert f'endpoint_failover_name_is_cname{{name="{NAME}"}} 1' in metrics.lines(checker.settings, checker.memory, {})

@@ -226,7 +226,7 @@ def test_with_a_full_disk_the_token_is_used_and_not_stored(sites: Sites) -> None
 
 
 def test_the_next_site_is_used_if_one_fails(sites: Sites, certified: ssl.SSLContext) -> None:
-    broken = servers.answering(certified, lambda _: servers.http(500, {"errors": ["no leader"]}))
+    broken = servers.responding(certified, lambda _: servers.http(500, {"errors": ["no leader"]}))
     for behave in (broken, servers.resetting):
         sites.servers["iisas"].behave = behave
         cluster = sites.cluster()
@@ -414,7 +414,7 @@ def test_invalid_responses_do_not_end_the_run(sites: Sites, content: Any) -> Non
 
 def test_reading_takes_one_timeout_for_each_site_that_stops_responding(sites: Sites, certified: ssl.SSLContext) -> None:
     def behave(server: TcpServer, connection: Any) -> None:
-        answering: Behaviour = servers.answering(certified, sites.handle)
+        answering: Behaviour = servers.responding(certified, sites.handle)
         (servers.silent if server.requests else answering)(server, connection)
 
     for server in sites.servers.values():

@@ -157,7 +157,7 @@ OURS = lease(Phase.MOVING, "iisas", version=5, age=1.0)
 # --- probe history of a site
 
 
-def seen(*checks: Mapping[str, ProbeResult], rules: Rules = RULES) -> dict[str, Score]:
+def scores_after(*checks: Mapping[str, ProbeResult], rules: Rules = RULES) -> dict[str, Score]:
     found: dict[str, Score] = {}
     for number, outcomes in enumerate(checks):
         found = score(found, outcomes, rules, NOW + number)
@@ -169,55 +169,55 @@ def all_of(outcome: ProbeResult, **others: ProbeResult) -> dict[str, ProbeResult
 
 
 def test_a_site_is_up_after_rise_successes() -> None:
-    assert status_of(seen(*[all_of(OK)] * 2)["infn"], RULES) is SiteStatus.UNCLEAR
-    assert status_of(seen(*[all_of(OK)] * 3)["infn"], RULES) is SiteStatus.UP
+    assert status_of(scores_after(*[all_of(OK)] * 2)["infn"], RULES) is SiteStatus.UNCLEAR
+    assert status_of(scores_after(*[all_of(OK)] * 3)["infn"], RULES) is SiteStatus.UP
 
 
 @pytest.mark.parametrize("outcome", [LOCAL, WRITE])
 def test_a_site_is_down_after_fall_failures_while_another_serves(outcome: ProbeResult) -> None:
     failing = all_of(OK, infn=outcome)
 
-    assert status_of(seen(*[all_of(OK)] * 3, *[failing] * 2)["infn"], RULES) is SiteStatus.UNCLEAR
-    assert status_of(seen(*[all_of(OK)] * 3, *[failing] * 3)["infn"], RULES) is SiteStatus.DOWN
+    assert status_of(scores_after(*[all_of(OK)] * 3, *[failing] * 2)["infn"], RULES) is SiteStatus.UNCLEAR
+    assert status_of(scores_after(*[all_of(OK)] * 3, *[failing] * 3)["infn"], RULES) is SiteStatus.DOWN
 
 
 def test_a_success_resets_the_count_of_failures() -> None:
     failing = all_of(OK, infn=LOCAL)
 
-    found = seen(*[all_of(OK)] * 3, failing, failing, all_of(OK), failing, failing)["infn"]
+    found = scores_after(*[all_of(OK)] * 3, failing, failing, all_of(OK), failing, failing)["infn"]
 
     assert (found.fails, status_of(found, RULES)) == (2, SiteStatus.UNCLEAR)
 
 
 def test_a_site_that_was_down_is_up_only_after_rise_successes() -> None:
     back = [all_of(OK)] * 2
-    found = seen(*[all_of(OK, infn=LOCAL)] * 3, *back)
+    found = scores_after(*[all_of(OK, infn=LOCAL)] * 3, *back)
 
     assert status_of(found["infn"], RULES) is SiteStatus.UNCLEAR
     assert status_of(score(found, all_of(OK), RULES, NOW)["infn"], RULES) is SiteStatus.UP
 
 
 def test_http_403_in_time_counts_as_a_success() -> None:
-    found = seen(*[all_of(ProbeResult(ProbeStatus.FORBIDDEN, "HTTP 403"))] * 3)
+    found = scores_after(*[all_of(ProbeResult(ProbeStatus.FORBIDDEN, "HTTP 403"))] * 3)
 
     assert {status_of(each, RULES) for each in found.values()} == {SiteStatus.UP}
 
 
 def test_failed_writes_at_all_sites_are_not_counted() -> None:
-    found = seen(*[all_of(OK)] * 3, *[all_of(WRITE)] * 50)
+    found = scores_after(*[all_of(OK)] * 3, *[all_of(WRITE)] * 50)
 
     assert [each.fails for each in found.values()] == [0, 0, 0]
 
 
 def test_failures_of_all_sites_are_not_counted() -> None:
-    found = seen(*[all_of(OK)] * 3, *[all_of(LOCAL)] * 50)
+    found = scores_after(*[all_of(OK)] * 3, *[all_of(LOCAL)] * 50)
 
     assert [each.fails for each in found.values()] == [0, 0, 0]
 
 
 def test_during_an_election_a_fault_of_the_site_is_counted_up_to_a_limit() -> None:
     election = all_of(WRITE, infn=LOCAL)
-    found = seen(*[all_of(OK)] * 3, *[election] * 50)
+    found = scores_after(*[all_of(OK)] * 3, *[election] * 50)
 
     assert (found["infn"].fails, found["ifca"].fails) == (RULES.fall - 2, 0)
 
@@ -225,12 +225,14 @@ def test_during_an_election_a_fault_of_the_site_is_counted_up_to_a_limit() -> No
 def test_after_an_election_two_more_failures_are_enough() -> None:
     after = all_of(OK, infn=LOCAL)
 
-    assert status_of(seen(*[all_of(OK)] * 3, all_of(WRITE, infn=LOCAL), after)["infn"], RULES) is SiteStatus.UNCLEAR
-    assert status_of(seen(*[all_of(OK)] * 3, all_of(WRITE, infn=LOCAL), after, after)["infn"], RULES) is SiteStatus.DOWN
+    assert status_of(scores_after(*[all_of(OK)] * 3, all_of(WRITE, infn=LOCAL), after)["infn"], RULES) is SiteStatus.UNCLEAR
+    assert (
+        status_of(scores_after(*[all_of(OK)] * 3, all_of(WRITE, infn=LOCAL), after, after)["infn"], RULES) is SiteStatus.DOWN
+    )
 
 
 def test_a_site_stays_down_during_an_outage_of_all_sites() -> None:
-    found = seen(*[all_of(OK, infn=LOCAL)] * 3, all_of(WRITE), all_of(LOCAL))
+    found = scores_after(*[all_of(OK, infn=LOCAL)] * 3, all_of(WRITE), all_of(LOCAL))
 
     assert status_of(found["infn"], RULES) is SiteStatus.DOWN
 
@@ -240,7 +242,7 @@ def test_a_site_that_was_not_probed_keeps_its_history() -> None:
 
 
 def test_the_score_has_time_and_reason() -> None:
-    found = seen(*[all_of(OK)] * 3, *[all_of(OK, infn=LOCAL)] * 5)["infn"]
+    found = scores_after(*[all_of(OK)] * 3, *[all_of(OK, infn=LOCAL)] * 5)["infn"]
 
     assert (found.since, found.why) == (NOW + 5, "refused")
 
@@ -253,7 +255,7 @@ def test_after_an_outage_sites_that_were_up_are_unclear() -> None:
 
 @given(st.lists(st.fixed_dictionaries({site: st.sampled_from((OK, LOCAL, WRITE)) for site in SITES}), max_size=30))
 def test_down_means_that_it_failed_at_least_twice_while_another_served(checks: list[dict[str, ProbeResult]]) -> None:
-    for site, found in seen(*checks).items():
+    for site, found in scores_after(*checks).items():
         if status_of(found, RULES) is SiteStatus.DOWN:
             since = max((n for n, each in enumerate(checks) if each[site].serves), default=-1)
             proofs = [each for each in checks[since + 1 :] if any(outcome.serves for outcome in each.values())]
@@ -262,7 +264,7 @@ def test_down_means_that_it_failed_at_least_twice_while_another_served(checks: l
 
 @given(st.lists(st.fixed_dictionaries({site: st.sampled_from((OK, LOCAL, WRITE)) for site in SITES}), max_size=30))
 def test_up_means_that_it_served_in_the_last_rise_checks_that_count(checks: list[dict[str, ProbeResult]]) -> None:
-    for site, found in seen(*checks).items():
+    for site, found in scores_after(*checks).items():
         if status_of(found, RULES) is SiteStatus.UP and found.oks == RULES.rise:
             proofs = [each for each in checks if any(outcome.serves for outcome in each.values())]
             assert all(each[site].serves for each in proofs[-RULES.rise :])

@@ -14,25 +14,25 @@ from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_fail
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.model import DnsAnswer
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.settings import DnsServer
 from tests.unit.module_utils.programs.endpoint_failover import servers
-from tests.unit.module_utils.programs.endpoint_failover.servers import PATIENT, Answerer, in_time, saying
+from tests.unit.module_utils.programs.endpoint_failover.servers import GENEROUS_TIMEOUT, Answerer, in_time, with_addresses
 from tests.unit.module_utils.programs.endpoint_failover.sites import NAME
 
 TIMEOUT = 0.3
 
 
-def ask(answer: Answerer, by_tcp: Answerer | None = None, timeout: float = PATIENT) -> DnsAnswer:
+def ask(answer: Answerer, by_tcp: Answerer | None = None, timeout: float = GENEROUS_TIMEOUT) -> DnsAnswer:
     with servers.DnsServer(answer, by_tcp) as server, in_time():
         return dns_lookup.lookup(NAME, DnsServer("ns1", server.address, server.port), timeout)
 
 
 def test_the_answer_has_sorted_addresses_and_the_ttl() -> None:
-    assert ask(saying("127.0.0.13", "127.0.0.12", ttl=37)) == DnsAnswer("ns1", ("127.0.0.12", "127.0.0.13"), ttl=37)
+    assert ask(with_addresses("127.0.0.13", "127.0.0.12", ttl=37)) == DnsAnswer("ns1", ("127.0.0.12", "127.0.0.13"), ttl=37)
 
 
 def test_queries_do_not_ask_for_recursion() -> None:
-    with servers.DnsServer(saying("127.0.0.12")) as server:
+    with servers.DnsServer(with_addresses("127.0.0.12")) as server:
         for _ in range(3):
-            dns_lookup.lookup(NAME, DnsServer("ns1", server.address, server.port), PATIENT)
+            dns_lookup.lookup(NAME, DnsServer("ns1", server.address, server.port), GENEROUS_TIMEOUT)
 
     asked = [question for _, question in server.questions]
     assert {str(question.question[0]) for question in asked} == {f"{NAME}. IN A"}
@@ -40,7 +40,7 @@ def test_queries_do_not_ask_for_recursion() -> None:
     assert len({question.id for question in asked}) > 1  # random, so that answers cannot be forged
 
 
-@pytest.mark.parametrize("answer", [saying(), servers.refusing(dns.rcode.NXDOMAIN)])
+@pytest.mark.parametrize("answer", [with_addresses(), servers.refusing(dns.rcode.NXDOMAIN)])
 def test_no_record_is_an_answer_and_not_an_error(answer: Answerer) -> None:
     def with_authority(question: dns.message.Message) -> dns.message.Message:
         response = answer(question)
@@ -58,7 +58,7 @@ def test_a_refused_query_is_an_error(code: dns.rcode.Rcode) -> None:
 
 def test_an_answer_without_authority_is_an_error() -> None:
     def cached(question: dns.message.Message) -> dns.message.Message:
-        response = saying("127.0.0.12")(question)
+        response = with_addresses("127.0.0.12")(question)
         assert isinstance(response, dns.message.Message)
         response.flags &= ~dns.flags.AA
         return response
@@ -67,8 +67,8 @@ def test_an_answer_without_authority_is_an_error() -> None:
 
 
 def test_a_truncated_answer_is_requested_by_tcp() -> None:
-    with servers.DnsServer(servers.truncated, by_tcp=saying("127.0.0.12")) as server:
-        found = dns_lookup.lookup(NAME, DnsServer("ns1", server.address, server.port), PATIENT)
+    with servers.DnsServer(servers.truncated, by_tcp=with_addresses("127.0.0.12")) as server:
+        found = dns_lookup.lookup(NAME, DnsServer("ns1", server.address, server.port), GENEROUS_TIMEOUT)
 
     assert found.addresses == ("127.0.0.12",)
     assert [how for how, _ in server.questions] == ["udp", "tcp"]
@@ -95,13 +95,13 @@ def test_a_server_that_does_not_answer_takes_one_timeout(by_tcp: Answerer | None
 def _to_another_question(question: dns.message.Message) -> dns.message.Message:
     other = dns.message.make_query("other.test", "A")
     other.id = question.id
-    response = saying("127.0.0.66")(other)
+    response = with_addresses("127.0.0.66")(other)
     assert isinstance(response, dns.message.Message)
     return response
 
 
 def _with_another_id(question: dns.message.Message) -> dns.message.Message:
-    response = saying("127.0.0.66")(question)
+    response = with_addresses("127.0.0.66")(question)
     assert isinstance(response, dns.message.Message)
     response.id = question.id ^ 1
     return response
@@ -126,7 +126,7 @@ def test_an_invalid_answer_is_an_error(answer: Callable[[dns.message.Message], d
 
 def test_other_records_are_ignored() -> None:
     def more(question: dns.message.Message) -> dns.message.Message:
-        response = saying("127.0.0.12")(question)
+        response = with_addresses("127.0.0.12")(question)
         assert isinstance(response, dns.message.Message)
         response.answer.append(dns.rrset.from_text(question.question[0].name, 5, "IN", "TXT", "x"))
         response.answer.append(dns.rrset.from_text("other.test.", 5, "IN", "A", "127.0.0.66"))
@@ -149,7 +149,7 @@ def test_a_cname_is_only_followed_to_the_host_that_updates_change(same_zone: boo
 
     assert ask(alias) == DnsAnswer("ns1", cname="where.test")
     with servers.DnsServer(alias) as server:
-        found = dns_lookup.lookup(NAME, DnsServer("ns1", server.address, server.port), PATIENT, "where.test")
+        found = dns_lookup.lookup(NAME, DnsServer("ns1", server.address, server.port), GENEROUS_TIMEOUT, "where.test")
     assert found == DnsAnswer("ns1", ("127.0.0.12",), ttl=60)
 
 

@@ -13,7 +13,13 @@ from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_fail
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.model import UpdateReply, UpdateStatus
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.settings import Dyndns
 from tests.unit.module_utils.programs.endpoint_failover import servers
-from tests.unit.module_utils.programs.endpoint_failover.servers import PATIENT, Authority, Behaviour, TcpServer, in_time
+from tests.unit.module_utils.programs.endpoint_failover.servers import (
+    GENEROUS_TIMEOUT,
+    Authority,
+    Behaviour,
+    TcpServer,
+    in_time,
+)
 from tests.unit.module_utils.programs.endpoint_failover.sites import HOST_SECRET, NAME, SITES
 
 ADDRESS = SITES["infn"]
@@ -36,7 +42,7 @@ def account(tmp_path: Path) -> Dyndns:
 
 
 def update(
-    account: Dyndns, authority: Authority, behave: Behaviour, timeout: float = PATIENT
+    account: Dyndns, authority: Authority, behave: Behaviour, timeout: float = GENEROUS_TIMEOUT
 ) -> tuple[UpdateReply, TcpServer]:
     with TcpServer(behave) as server, in_time():
         there = replace(account, url=account.url.replace("dyndns.test", f"dyndns.test:{server.port}"))
@@ -48,7 +54,7 @@ def update(
 
 def test_the_request_follows_the_protocol(account: Dyndns, authority: Authority, certified: ssl.SSLContext) -> None:
     reply, server = update(
-        account, authority, servers.answering(certified, lambda _: servers.http(200, f"good {ADDRESS}\n"))
+        account, authority, servers.responding(certified, lambda _: servers.http(200, f"good {ADDRESS}\n"))
     )
 
     assert reply == UpdateReply(SENT, f"good {ADDRESS}")
@@ -112,9 +118,9 @@ def test_control_characters_in_responses_are_removed() -> None:
 
 def test_a_redirect_is_not_followed(account: Dyndns, authority: Authority, certified: ssl.SSLContext) -> None:
     """Otherwise the host secret would be sent to the new address."""
-    with TcpServer(servers.answering(certified, lambda _: servers.http(200, f"good {ADDRESS}"))) as elsewhere:
+    with TcpServer(servers.responding(certified, lambda _: servers.http(200, f"good {ADDRESS}"))) as elsewhere:
         moved = servers.http(301, "", Location=f"https://dyndns.test:{elsewhere.port}/nic/update")
-        reply, _ = update(account, authority, servers.answering(certified, lambda _: moved))
+        reply, _ = update(account, authority, servers.responding(certified, lambda _: moved))
     assert reply.status is RETRY
     assert elsewhere.requests == []
 
@@ -126,7 +132,7 @@ def test_the_host_secret_is_not_sent_without_verified_tls(
     good = servers.http(200, f"good {ADDRESS}")
     other = Authority(tmp_path_factory.mktemp("other"), "other CA") if how == "unknown authority" else authority
     context = other.context("dyndns.test" if how == "unknown authority" else "evil.test")
-    behave = servers.babbling if how == "plain HTTP" else servers.answering(context, lambda _: good)
+    behave = servers.plain_http if how == "plain HTTP" else servers.responding(context, lambda _: good)
 
     reply, server = update(account, authority, behave)
 
@@ -139,7 +145,7 @@ def test_a_hanging_server_takes_one_timeout(account: Dyndns, authority: Authorit
     for behave in (
         servers.silent,
         servers.half_open(certified),
-        servers.after_request(certified, servers.never_answering),
+        servers.after_request(certified, servers.never_responding),
         servers.after_request(certified, drips),
     ):
         reply, _ = update(account, authority, behave, TIMEOUT)
@@ -149,7 +155,7 @@ def test_a_hanging_server_takes_one_timeout(account: Dyndns, authority: Authorit
 def test_a_refused_connection_means_retry(account: Dyndns, authority: Authority) -> None:
     port = servers.free_port(["127.0.0.1"])
     gone = replace(account, url=f"https://dyndns.test:{port}/nic/update")
-    reply = dyndns.update(gone, ADDRESS, tls_context(authority.ca_file), PATIENT)
+    reply = dyndns.update(gone, ADDRESS, tls_context(authority.ca_file), GENEROUS_TIMEOUT)
     assert reply == UpdateReply(RETRY, "the DynDNS server: connection refused")
 
 
@@ -162,7 +168,7 @@ def test_without_a_host_secret_nothing_is_sent(
         file.mkdir()
     elif what == "binary":
         file.write_bytes(b"\xff\xfe\0")
-    behave = servers.answering(certified, lambda _: servers.http(200, f"good {ADDRESS}"))
+    behave = servers.responding(certified, lambda _: servers.http(200, f"good {ADDRESS}"))
     reply, server = update(replace(account, secret_file=str(file)), authority, behave)
 
     assert (reply.status, server.requests) == (REFUSED, [])

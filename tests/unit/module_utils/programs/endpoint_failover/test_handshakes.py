@@ -20,13 +20,19 @@ from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_fail
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.settings import Settings
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.trials import DAY
 from tests.unit.module_utils.programs.endpoint_failover import servers
-from tests.unit.module_utils.programs.endpoint_failover.servers import PATIENT, Authority, TcpServer, eventually, in_time
+from tests.unit.module_utils.programs.endpoint_failover.servers import (
+    GENEROUS_TIMEOUT,
+    Authority,
+    TcpServer,
+    eventually,
+    in_time,
+)
 from tests.unit.module_utils.programs.endpoint_failover.sites import NAME, RULES, SECOND, name_of, settings_of
 from tests.unit.module_utils.programs.endpoint_failover.test_main import run, write
 
 
 def with_certificate(authority: Authority, hours: float) -> servers.Behaviour:
-    return servers.answering(authority.context("dyndns.test", left=datetime.timedelta(hours=hours)), lambda _: b"")
+    return servers.responding(authority.context("dyndns.test", left=datetime.timedelta(hours=hours)), lambda _: b"")
 
 
 @pytest.fixture
@@ -40,7 +46,10 @@ def server(authority: Authority, monkeypatch: pytest.MonkeyPatch) -> Iterator[Tc
 def settings(tmp_path: Path, server: TcpServer, authority: Authority) -> Settings:
     names = [name_of(tmp_path, each, dyndns_port=server.port, dyndns_ca=authority.ca_file) for each in (NAME, SECOND)]
     return settings_of(
-        tmp_path, *names, ca_file=authority.ca_file, rules=replace(RULES, dyndns_timeout=PATIENT, lease_time=2 * PATIENT)
+        tmp_path,
+        *names,
+        ca_file=authority.ca_file,
+        rules=replace(RULES, dyndns_timeout=GENEROUS_TIMEOUT, lease_time=2 * GENEROUS_TIMEOUT),
     )
 
 

@@ -20,13 +20,13 @@ from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_fail
 )
 from tests.unit.module_utils.programs.endpoint_failover import servers
 from tests.unit.module_utils.programs.endpoint_failover.servers import (
-    PATIENT,
+    GENEROUS_TIMEOUT,
     Authority,
     Behaviour,
     TcpServer,
     eventually,
-    given_time,
     in_time,
+    with_growing_timeouts,
 )
 from tests.unit.module_utils.programs.endpoint_failover.sites import NAME
 
@@ -35,20 +35,20 @@ ANSWER = servers.http(200, {"well": True})
 
 
 def ask(
-    port: int, authority: Authority, *, name: str = NAME, address: str = "127.0.0.1", timeout: float = PATIENT
+    port: int, authority: Authority, *, name: str = NAME, address: str = "127.0.0.1", timeout: float = GENEROUS_TIMEOUT
 ) -> Response:
     connection = Connection(address, port, name, tls_context(authority.ca_file), timeout)
     return connection.request("PUT", "/v1/x", {"X-Some": "thing"}, b'{"a": 1}')
 
 
-def trouble(behave: Behaviour, authority: Authority, timeout: float = PATIENT) -> UnreachableError:
+def request_error(behave: Behaviour, authority: Authority, timeout: float = GENEROUS_TIMEOUT) -> UnreachableError:
     with TcpServer(behave) as server, in_time(), pytest.raises(UnreachableError) as caught:
         ask(server.port, authority, timeout=timeout)
     return caught.value
 
 
 def test_a_request_and_its_response(authority: Authority, certified: ssl.SSLContext) -> None:
-    with TcpServer(servers.answering(certified, lambda _: servers.http(204, ""))) as server:
+    with TcpServer(servers.responding(certified, lambda _: servers.http(204, ""))) as server:
         assert ask(server.port, authority) == Response(204, b"")
 
     request = server.requests[0]
@@ -67,7 +67,7 @@ def test_a_request_and_its_response(authority: Authority, certified: ssl.SSLCont
 def test_each_kind_of_response_body_is_read(
     authority: Authority, certified: ssl.SSLContext, encoding: bytes, body: bytes
 ) -> None:
-    with TcpServer(servers.answering(certified, lambda _: b"HTTP/1.1 200 OK\r\n" + encoding + body)) as server:
+    with TcpServer(servers.responding(certified, lambda _: b"HTTP/1.1 200 OK\r\n" + encoding + body)) as server:
         assert ask(server.port, authority).json == {"a": 1}
 
 
@@ -82,10 +82,10 @@ def test_a_body_without_a_json_object_is_an_empty_object(body: str) -> None:
         (lambda _: servers.silent, "tls"),
         (lambda _: servers.resetting, "tls"),
         (lambda _: servers.closing, "tls"),
-        (lambda _: servers.babbling, "tls"),
+        (lambda _: servers.plain_http, "tls"),
         (servers.half_open, "tls"),
         (lambda context: servers.half_open(context, 0.02), "tls"),
-        (lambda context: servers.after_request(context, servers.never_answering), "answer"),
+        (lambda context: servers.after_request(context, servers.never_responding), "answer"),
         (lambda context: servers.after_request(context, servers.dripping(ANSWER, 0.05)), "answer"),
         (lambda context: servers.after_request(context, servers.endless), "answer"),
         (lambda context: servers.after_request(context, servers.trickling), "answer"),
@@ -99,10 +99,10 @@ def test_each_fault_of_a_server_ends_in_time_with_its_stage(
     authority: Authority, certified: ssl.SSLContext, behave: Callable[[ssl.SSLContext], Behaviour], stage: str
 ) -> None:
     def failure_with(timeout: float) -> tuple[str, bool]:
-        error = trouble(behave(certified), authority, timeout)
+        error = request_error(behave(certified), authority, timeout)
         return error.stage, bool(error.why)
 
-    assert given_time(failure_with, (stage, True)) == (stage, True)
+    assert with_growing_timeouts(failure_with, (stage, True)) == (stage, True)
 
 
 def test_a_stopped_process_accepts_connections_and_times_out(authority: Authority) -> None:
@@ -112,7 +112,7 @@ def test_a_stopped_process_accepts_connections_and_times_out(authority: Authorit
         return caught.value.stage, caught.value.why
 
     expected = ("tls", "no answer in time")
-    assert given_time(failure_with, expected) == expected
+    assert with_growing_timeouts(failure_with, expected) == expected
 
 
 def test_a_host_that_drops_packets_takes_one_timeout() -> None:
@@ -149,7 +149,7 @@ def test_a_hanging_resolver_takes_one_timeout(authority: Authority, monkeypatch:
     def hang(*_: object, flags: int = 0, **__: object) -> list[object]:
         if flags & socket.AI_NUMERICHOST:
             raise socket.gaierror(socket.EAI_NONAME, "Name or service not known")
-        stopped.wait(servers.LONG)
+        stopped.wait(servers.HANG_SECONDS)
         return []
 
     with TcpServer(servers.silent) as server:
@@ -163,7 +163,7 @@ def test_a_hanging_resolver_takes_one_timeout(authority: Authority, monkeypatch:
 def test_all_addresses_of_a_name_are_tried(
     authority: Authority, certified: ssl.SSLContext, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    with TcpServer(servers.answering(certified, lambda _: ANSWER)) as server:
+    with TcpServer(servers.responding(certified, lambda _: ANSWER)) as server:
         closed_port = servers.free_port(["127.0.0.1"])
         found = [(socket.AF_INET, socket.SOCK_STREAM, 6, "", ("127.0.0.1", port)) for port in (closed_port, server.port)]
         monkeypatch.setattr(socket, "getaddrinfo", lambda *_, **__: found)
@@ -180,9 +180,9 @@ def test_a_complete_response_ends_the_request_although_the_connection_stays_open
 
 def test_responses_have_a_maximum_size(authority: Authority, certified: ssl.SSLContext) -> None:
     body = "x" * (MAX_RESPONSE - 1024)
-    with TcpServer(servers.answering(certified, lambda _: servers.http(200, body))) as server:
+    with TcpServer(servers.responding(certified, lambda _: servers.http(200, body))) as server:
         assert ask(server.port, authority).body == body.encode()
-    error = trouble(servers.answering(certified, lambda _: servers.http(200, "x" * MAX_RESPONSE)), authority)
+    error = request_error(servers.responding(certified, lambda _: servers.http(200, "x" * MAX_RESPONSE)), authority)
     assert error.why == "a response of more than 256 kB"
 
 
@@ -191,27 +191,27 @@ def test_responses_have_a_maximum_size(authority: Authority, certified: ssl.SSLC
 
 def test_an_expired_certificate_is_refused(authority: Authority) -> None:
     expired = authority.context(NAME, left=datetime.timedelta(hours=-1))
-    error = trouble(servers.answering(expired, lambda _: ANSWER), authority)
+    error = request_error(servers.responding(expired, lambda _: ANSWER), authority)
     assert (error.stage, error.why) == ("tls", "certificate: certificate has expired")
 
 
 def test_a_certificate_for_another_name_is_refused(authority: Authority) -> None:
     other = authority.context("other.test")
-    error = trouble(servers.answering(other, lambda _: ANSWER), authority)
+    error = request_error(servers.responding(other, lambda _: ANSWER), authority)
     assert error.stage == "tls"
     assert NAME in error.why
 
 
 def test_a_certificate_for_the_address_only_is_refused(authority: Authority) -> None:
     other = authority.context("127.0.0.1")
-    assert trouble(servers.answering(other, lambda _: ANSWER), authority).stage == "tls"
+    assert request_error(servers.responding(other, lambda _: ANSWER), authority).stage == "tls"
 
 
 def test_a_certificate_of_another_authority_is_refused(
     authority: Authority, tmp_path_factory: pytest.TempPathFactory
 ) -> None:
     other_ca = Authority(tmp_path_factory.mktemp("other"), "other CA").context(NAME)
-    error = trouble(servers.answering(other_ca, lambda _: ANSWER), authority)
+    error = request_error(servers.responding(other_ca, lambda _: ANSWER), authority)
     assert (error.stage, error.why) == ("tls", "certificate: unable to get local issuer certificate")
 
 
@@ -220,15 +220,15 @@ def test_tls_before_version_1_2_is_refused(authority: Authority) -> None:
     old = authority.context(NAME)
     old.minimum_version, old.maximum_version = ssl.TLSVersion.TLSv1, ssl.TLSVersion.TLSv1_1
     old.set_ciphers("ALL:@SECLEVEL=0")
-    assert trouble(servers.answering(old, lambda _: ANSWER), authority).stage == "tls"
+    assert request_error(servers.responding(old, lambda _: ANSWER), authority).stage == "tls"
 
 
 # --- invalid requests
 
 
 def test_a_token_with_a_line_break_is_not_sent(authority: Authority, certified: ssl.SSLContext) -> None:
-    with TcpServer(servers.answering(certified, lambda _: ANSWER)) as server:
-        connection = Connection("127.0.0.1", server.port, NAME, tls_context(authority.ca_file), PATIENT)
+    with TcpServer(servers.responding(certified, lambda _: ANSWER)) as server:
+        connection = Connection("127.0.0.1", server.port, NAME, tls_context(authority.ca_file), GENEROUS_TIMEOUT)
         with in_time(), pytest.raises(UnreachableError):
             connection.request("GET", "/v1/x", {"X-Vault-Token": "a\r\nX-Other: b"})
     assert server.requests == []
@@ -238,8 +238,8 @@ def test_no_file_descriptor_stays_open(authority: Authority, certified: ssl.SSLC
     """A run makes hundreds of connections in three minutes."""
     expired = authority.context(NAME, left=datetime.timedelta(hours=-1))
     ways = [
-        servers.answering(certified, lambda _: ANSWER),
-        servers.answering(expired, lambda _: ANSWER),
+        servers.responding(certified, lambda _: ANSWER),
+        servers.responding(expired, lambda _: ANSWER),
         servers.resetting,
         servers.after_request(certified, servers.cutting(b"HTTP/1.1")),
     ]
@@ -273,10 +273,10 @@ def test_an_address_that_drops_packets_leaves_time_for_the_others(
                 raise TimeoutError
             super().connect(where)
 
-    with TcpServer(servers.answering(certified, lambda _: ANSWER)) as server:
+    with TcpServer(servers.responding(certified, lambda _: ANSWER)) as server:
         found = [each for address in (dead, "127.0.0.1") for each in resolve(address, server.port, type=socket.SOCK_STREAM)]
         monkeypatch.setattr(socket, "getaddrinfo", lambda *_, **__: found)
         monkeypatch.setattr(socket, "socket", Dropping)
         assert ask(server.port, authority, address=NAME).status == 200
     assert [address for address, _ in tried] == (["127.0.0.1"] if ":" in dead else [dead, "127.0.0.1"])
-    assert tried[0][1] <= PATIENT / 2
+    assert tried[0][1] <= GENEROUS_TIMEOUT / 2

@@ -16,7 +16,7 @@ import pytest
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover import lock
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.errors import FailoverError
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.lock import Holder, Lock, start_time
-from tests.unit.module_utils.programs.endpoint_failover.servers import PATIENT, eventually, full_disk, in_time
+from tests.unit.module_utils.programs.endpoint_failover.servers import GENEROUS_TIMEOUT, eventually, full_disk, in_time
 
 PACKAGE = "ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover"
 PROGRAM = str(Path(__file__).resolve().parents[5] / "plugins")
@@ -39,7 +39,7 @@ RUN = """
         ended.wait()
         say("out")
 """
-DEAF = RUN.replace("lambda *_: ended.set()", "signal.SIG_IGN")
+IGNORES_SIGTERM = RUN.replace("lambda *_: ended.set()", "signal.SIG_IGN")
 
 
 @contextmanager
@@ -52,7 +52,7 @@ def started(directory: Path, text: str = RUN, *, timeout: float = 5.0) -> Iterat
         yield process
     finally:
         process.kill()
-        process.wait(PATIENT)
+        process.wait(GENEROUS_TIMEOUT)
 
 
 def journal(directory: Path) -> list[str]:
@@ -62,7 +62,7 @@ def journal(directory: Path) -> list[str]:
         return []
 
 
-def is_in(directory: Path) -> bool:
+def lock_is_taken(directory: Path) -> bool:
     events = journal(directory)
     return bool(events) and events[-1] == "in"
 
@@ -77,32 +77,32 @@ def test_a_free_lock_is_taken_and_shows_its_holder(tmp_path: Path) -> None:
 
 def test_a_new_run_takes_over_without_a_gap(tmp_path: Path) -> None:
     with started(tmp_path) as first:
-        eventually(lambda: is_in(tmp_path))
+        eventually(lambda: lock_is_taken(tmp_path))
         with Lock(tmp_path) as own_lock, in_time():
             assert own_lock.take()
-        assert (first.wait(PATIENT), journal(tmp_path)) == (0, ["in", "out"])
+        assert (first.wait(GENEROUS_TIMEOUT), journal(tmp_path)) == (0, ["in", "out"])
 
 
 def test_a_hanging_run_is_killed_after_the_timeout(tmp_path: Path) -> None:
-    with started(tmp_path, DEAF) as deaf:
-        eventually(lambda: is_in(tmp_path))
+    with started(tmp_path, IGNORES_SIGTERM) as deaf:
+        eventually(lambda: lock_is_taken(tmp_path))
         with Lock(tmp_path) as own_lock, in_time():
             assert own_lock.take(timeout=0.3)
-        assert deaf.wait(PATIENT) == -signal.SIGKILL
+        assert deaf.wait(GENEROUS_TIMEOUT) == -signal.SIGKILL
 
 
 def test_a_stopped_run_is_killed_too(tmp_path: Path) -> None:
     with started(tmp_path) as stopped:
-        eventually(lambda: is_in(tmp_path))
+        eventually(lambda: lock_is_taken(tmp_path))
         stopped.send_signal(signal.SIGSTOP)
         with Lock(tmp_path) as own_lock, in_time():
             assert own_lock.take(timeout=0.3)
-        assert stopped.wait(PATIENT) == -signal.SIGKILL
+        assert stopped.wait(GENEROUS_TIMEOUT) == -signal.SIGKILL
 
 
 def test_a_third_run_ends_at_once(tmp_path: Path) -> None:
-    with started(tmp_path, DEAF), ExitStack() as stack:
-        eventually(lambda: is_in(tmp_path))
+    with started(tmp_path, IGNORES_SIGTERM), ExitStack() as stack:
+        eventually(lambda: lock_is_taken(tmp_path))
         second = stack.enter_context(started(tmp_path))
         eventually(lambda: lock._locking_process(tmp_path / "next.lock") == second.pid)
         with Lock(tmp_path) as third, in_time():
@@ -114,11 +114,11 @@ def test_a_third_run_ends_at_once(tmp_path: Path) -> None:
 def test_of_many_runs_that_start_together_one_stays(tmp_path: Path) -> None:
     with ExitStack() as stack:
         runs = [stack.enter_context(started(tmp_path)) for _ in range(8)]
-        eventually(lambda: sum(run.poll() is None for run in runs) == 1 and is_in(tmp_path))
+        eventually(lambda: sum(run.poll() is None for run in runs) == 1 and lock_is_taken(tmp_path))
         (left,) = (run for run in runs if run.poll() is None)
         holder = Lock(tmp_path).holder()
         left.send_signal(signal.SIGTERM)
-        assert left.wait(PATIENT) == 0
+        assert left.wait(GENEROUS_TIMEOUT) == 0
     assert holder is not None and holder.pid == left.pid
     assert {run.returncode for run in runs} <= {0, -signal.SIGTERM}  # SIGTERM before its handler was installed
     events = [word for word in journal(tmp_path) if word != "not needed"]
@@ -137,10 +137,10 @@ def test_the_lock_holder_is_found_even_if_the_lock_file_is_empty(tmp_path: Path)
         sys.exit(0 if ended.wait(20) else 1)
     """
     with started(tmp_path, late) as other:
-        eventually(lambda: is_in(tmp_path))
+        eventually(lambda: lock_is_taken(tmp_path))
         with Lock(tmp_path) as own_lock, in_time():
             assert own_lock.take(timeout=10.0)
-        assert other.wait(PATIENT) == 0
+        assert other.wait(GENEROUS_TIMEOUT) == 0
 
 
 def test_the_content_of_the_lock_file_is_ignored(tmp_path: Path) -> None:
@@ -150,10 +150,10 @@ def test_the_content_of_the_lock_file_is_ignored(tmp_path: Path) -> None:
             (tmp_path / "run.lock").write_text(f'{{"pid": {unrelated.pid}, "began": {start_time(unrelated.pid)}}}')
             assert Lock(tmp_path).holder() is None
             with started(tmp_path) as run:
-                eventually(lambda: is_in(tmp_path))
+                eventually(lambda: lock_is_taken(tmp_path))
                 with Lock(tmp_path) as own_lock:
                     assert own_lock.take(timeout=2.0)
-                run.wait(PATIENT)
+                run.wait(GENEROUS_TIMEOUT)
             assert unrelated.poll() is None
         finally:
             unrelated.kill()
@@ -186,11 +186,11 @@ def test_a_process_name_may_contain_brackets() -> None:
 
 def test_the_lock_works_with_a_full_disk(tmp_path: Path) -> None:
     with started(tmp_path) as first:
-        eventually(lambda: is_in(tmp_path))
+        eventually(lambda: lock_is_taken(tmp_path))
         with Lock(tmp_path) as own_lock:
             with full_disk():
                 assert own_lock.take()
-            assert first.wait(PATIENT) == 0
+            assert first.wait(GENEROUS_TIMEOUT) == 0
             assert Lock(tmp_path).holder() == Holder(os.getpid(), start_time(os.getpid()))
 
 
@@ -225,8 +225,8 @@ def test_a_link_is_not_followed(tmp_path: Path) -> None:
 def test_a_run_that_does_not_end_gives_a_message(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     """For example a process of another user."""
     monkeypatch.setattr(f"{PACKAGE}.lock.KILL_TIMEOUT", 0.1)
-    with started(tmp_path, DEAF):
-        eventually(lambda: is_in(tmp_path))
+    with started(tmp_path, IGNORES_SIGTERM):
+        eventually(lambda: lock_is_taken(tmp_path))
         monkeypatch.setattr(Holder, "signal", lambda *_: None)
         with Lock(tmp_path) as own_lock, pytest.raises(FailoverError, match=r"Another run \(process \d+\) holds"):
             own_lock.take(timeout=0.1)

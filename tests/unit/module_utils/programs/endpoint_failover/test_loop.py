@@ -36,12 +36,12 @@ from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_fail
 from tests.messages import Mentions
 from tests.unit.module_utils.programs.endpoint_failover import servers
 from tests.unit.module_utils.programs.endpoint_failover.servers import (
-    PATIENT,
+    GENEROUS_TIMEOUT,
     Authority,
     DnsServer,
     TcpServer,
     in_time,
-    saying,
+    with_addresses,
 )
 from tests.unit.module_utils.programs.endpoint_failover.sites import HOST_SECRET, NAME, SITES, Sites, name_of
 
@@ -87,8 +87,8 @@ def env(
             {"data": {"data": view, "metadata": {"version": 7}}},
         )
     with ExitStack() as stack:
-        dns = [stack.enter_context(DnsServer(saying("127.0.0.12"))) for _ in range(2)]
-        behave = servers.answering(certified, lambda _: environment.answer)
+        dns = [stack.enter_context(DnsServer(with_addresses("127.0.0.12"))) for _ in range(2)]
+        behave = servers.responding(certified, lambda _: environment.answer)
         dyndns = stack.enter_context(TcpServer(behave))
         log = stack.enter_context(socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM))
         log.bind(str(tmp_path / "log"))
@@ -161,7 +161,7 @@ def test_an_unexpected_error_in_one_probe_does_not_stop_the_others(
 def test_a_refused_checker_logs_in_again_and_raises_an_alarm(env: Environment, capsys: pytest.CaptureFixture[str]) -> None:
     env.sites.answers[VIEW] = (403, {"errors": ["permission denied"]})
     env.sites.answers["auth/approle/login"] = (400, {"errors": ["invalid secret id"]})
-    env.sites.settings = replace(env.settings, rules=replace(env.settings.rules, timeout=PATIENT))
+    env.sites.settings = replace(env.settings, rules=replace(env.settings.rules, timeout=GENEROUS_TIMEOUT))
     run = Run(env.settings)
     run.cluster = env.sites.cluster()  # its clock stands still, so the next login is never due
     for _ in range(5):
@@ -205,7 +205,7 @@ def test_a_triggered_check_starts_at_once_and_reads_the_holds(env: Environment) 
         servers.eventually(lambda: len(env.sites.asked("metadata/holds")) > asked)
     finally:
         run.stop()
-        going.join(PATIENT)
+        going.join(GENEROUS_TIMEOUT)
     assert not going.is_alive()
 
 
@@ -224,7 +224,7 @@ def test_a_completed_request_is_removed(env: Environment) -> None:
     run.check()
     assert (run.checker.requested_sites, move_requests.read(env.settings.state_dir)) == ({NAME: "ifca"}, {NAME: "ifca"})
     for dns_server in env.dns:
-        dns_server.answer = saying("127.0.0.13")
+        dns_server.answer = with_addresses("127.0.0.13")
     run.check()
     assert move_requests.read(env.settings.state_dir) == {}
 
@@ -313,7 +313,7 @@ def test_setting_the_clock_has_no_effect(env: Environment, monkeypatch: pytest.M
 
 def test_a_dry_run_sends_no_updates_and_writes_no_files(env: Environment) -> None:
     for dns_server in env.dns:
-        dns_server.answer = saying()
+        dns_server.answer = with_addresses()
     Run(env.settings, dry_run=True).run(once=True)
     assert not (env.settings.state_dir / FILE).exists()
     assert not Path(env.settings.textfile).exists()

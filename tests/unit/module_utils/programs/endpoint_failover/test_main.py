@@ -26,7 +26,13 @@ from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_fail
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.settings import Rules, Settings
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.state import StateFile
 from tests.unit.module_utils.programs.endpoint_failover import servers
-from tests.unit.module_utils.programs.endpoint_failover.servers import PATIENT, DnsServer, eventually, in_time, saying
+from tests.unit.module_utils.programs.endpoint_failover.servers import (
+    GENEROUS_TIMEOUT,
+    DnsServer,
+    eventually,
+    in_time,
+    with_addresses,
+)
 from tests.unit.module_utils.programs.endpoint_failover.sites import NAME, SECOND, SITES, Sites, name_of, settings_of
 
 PACKAGE = "ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover"
@@ -50,7 +56,7 @@ def file(tmp_path: Path, authority: servers.Authority) -> Path:
     return write(tmp_path, settings_of(tmp_path, *names, ca_file=authority.ca_file))
 
 
-def well(directory: Path, ago: float = 0.0) -> None:
+def write_healthy_state(directory: Path, ago: float = 0.0) -> None:
     """Write a state file: the last check was `ago` seconds ago, and both names are at infn."""
     now = time.monotonic() - ago
     memory = Memory(
@@ -113,7 +119,7 @@ def test_valid_settings_give_no_output(file: Path, capsys: pytest.CaptureFixture
 
 def test_status_has_three_formats(file: Path, tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
     assert (run(file, "status", "--nagios"), capsys.readouterr().out[:7]) == (3, "UNKNOWN")
-    well(tmp_path)
+    write_healthy_state(tmp_path)
     assert (run(file, "status", "--nagios"), capsys.readouterr().out[:2]) == (0, "OK")
     assert run(file, "status") == 0
     assert re.match("The checker at iisas checked [0-9]+ s ago", capsys.readouterr().out)
@@ -125,7 +131,7 @@ def test_status_has_three_formats(file: Path, tmp_path: Path, capsys: pytest.Cap
 def test_status_of_a_checker_that_makes_no_checks_is_an_error(
     file: Path, tmp_path: Path, capsys: pytest.CaptureFixture[str], form: list[str]
 ) -> None:
-    well(tmp_path, ago=91.0)
+    write_healthy_state(tmp_path, ago=91.0)
     assert run(file, "status", *form) == 1
     assert "has made no check for 2 min" in capsys.readouterr().out
 
@@ -158,7 +164,7 @@ def test_a_move_without_a_running_checker_ends_with_a_reason(
     file: Path, tmp_path: Path, capsys: pytest.CaptureFixture[str]
 ) -> None:
     """An old state file is not used, even if it has the name at the requested site."""
-    well(tmp_path)
+    write_healthy_state(tmp_path)
     for site in ("ifca", "infn"):
         with in_time():
             assert run(file, "move", "--to", site, "--timeout", "0.5") == 1
@@ -176,7 +182,7 @@ def test_the_reach_command_reports_names_without_an_address(
     file: Path, tmp_path: Path, capsys: pytest.CaptureFixture[str]
 ) -> None:
     content = json.loads(file.read_text())
-    with DnsServer(saying("127.0.0.12")) as dns:
+    with DnsServer(with_addresses("127.0.0.12")) as dns:
         for name in content["names"]:
             name["servers"][0]["port"] = dns.port
         content["names"][1]["servers"][0]["port"] = servers.free_port(["127.0.0.1"])
@@ -224,7 +230,7 @@ def started(file: Path, *arguments: str) -> Iterator[subprocess.Popen[str]]:
         yield process
     finally:
         process.kill()
-        process.communicate(timeout=PATIENT)
+        process.communicate(timeout=GENEROUS_TIMEOUT)
 
 
 @pytest.fixture
@@ -237,7 +243,7 @@ def busy(sites: Sites, tmp_path: Path) -> Iterator[tuple[Sites, Path, list[float
         return {"data": {"created_time": "2026-11-23T18:00:47Z", "version": len(beats)}}
 
     sites.answers["operations/data/failover/views/iisas"] = (200, note)
-    with DnsServer(saying("127.0.0.12")) as dns:
+    with DnsServer(with_addresses("127.0.0.12")) as dns:
         name = name_of(tmp_path, port=sites.settings.names[0].port, dns_ports=(dns.port,))
         sites.settings = replace(sites.settings, names=(name,), rules=QUICK)
         yield sites, write(tmp_path, sites.settings), beats
@@ -250,7 +256,7 @@ def memory_of(sites: Sites, wanted: Callable[[Memory], bool]) -> Callable[[], bo
 def test_the_once_option_makes_a_single_check(busy: tuple[Sites, Path, list[float]]) -> None:
     sites, file, beats = busy
     with started(file, "--once") as once:
-        assert once.wait(PATIENT) == 0
+        assert once.wait(GENEROUS_TIMEOUT) == 0
         assert once.stdout is not None and once.stdout.read() == ""
     assert len(beats) >= len(SITES)
     assert StateFile(sites.settings.state_dir).load()[0].checked_at is not None
@@ -262,20 +268,20 @@ def test_runs_follow_each_other_without_a_gap(busy: tuple[Sites, Path, list[floa
     with started(file) as first:
         eventually(up)
         with started(file) as second:
-            assert first.wait(PATIENT) == 0
+            assert first.wait(GENEROUS_TIMEOUT) == 0
             seen = len(beats)
             eventually(lambda: len(beats) > seen + 6)
             gaps = [later - earlier for earlier, later in itertools.pairwise(beats)]
-            assert max(gaps) < PATIENT / 2, gaps  # without a takeover it would be up to 60 s
+            assert max(gaps) < GENEROUS_TIMEOUT / 2, gaps  # without a takeover it would be up to 60 s
             assert up()  # the new run has the state of the previous one
             second.send_signal(signal.SIGTERM)
-            assert second.wait(PATIENT) == 0
+            assert second.wait(GENEROUS_TIMEOUT) == 0
         assert first.stdout is not None and "Traceback" not in first.stdout.read()
     assert len(sites.asked("login")) == 1  # the token too
 
 
 @contextmanager
-def at_ease(sites: Sites, file: Path) -> Iterator[None]:
+def start_idle_run(sites: Sites, file: Path) -> Iterator[None]:
     """Start a run without faults that does not read the holds again by itself."""
     sites.settings = replace(sites.settings, rules=replace(QUICK, shared_interval=1000.0))
     write(file.parent, sites.settings)
@@ -289,7 +295,7 @@ def at_ease(sites: Sites, file: Path) -> Iterator[None]:
 
 def test_nudge_triggers_a_check(busy: tuple[Sites, Path, list[float]]) -> None:
     sites, file, _ = busy
-    with at_ease(sites, file):
+    with start_idle_run(sites, file):
         asked = len(sites.asked("metadata/holds"))
         assert run(file, "nudge") == 0
         eventually(lambda: len(sites.asked("metadata/holds")) > asked)
@@ -297,7 +303,7 @@ def test_nudge_triggers_a_check(busy: tuple[Sites, Path, list[float]]) -> None:
 
 def test_status_now_waits_for_a_new_check(busy: tuple[Sites, Path, list[float]], capsys: pytest.CaptureFixture[str]) -> None:
     sites, file, _ = busy
-    with at_ease(sites, file):
+    with start_idle_run(sites, file):
         for _ in range(2):
             asked, began = len(sites.asked("metadata/holds")), time.monotonic()
             assert run(file, "status", "--json", "--now") == 0
@@ -409,12 +415,12 @@ def test_expected_errors_give_no_traceback(tmp_path: Path, authority: servers.Au
     settings = settings_of(tmp_path, name_of(tmp_path, port=9), ca_file=authority.ca_file)
     file = write(tmp_path, settings)
     with started(file, "--once") as alone:
-        out, err = alone.communicate(timeout=PATIENT)
+        out, err = alone.communicate(timeout=GENEROUS_TIMEOUT)
     assert (alone.returncode, "Traceback" in out + err) == (0, False)
     for state_file in settings.state_dir.iterdir():
         state_file.unlink()
     settings.state_dir.rmdir()
     with started(file, "--once") as homeless:
-        out, err = homeless.communicate(timeout=PATIENT)
+        out, err = homeless.communicate(timeout=GENEROUS_TIMEOUT)
     assert homeless.returncode == 1
     assert "cannot be opened" in err and "Traceback" not in err

@@ -16,13 +16,13 @@ from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_fail
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.settings import Name, Site
 from tests.unit.module_utils.programs.endpoint_failover import servers
 from tests.unit.module_utils.programs.endpoint_failover.servers import (
-    PATIENT,
+    GENEROUS_TIMEOUT,
     Authority,
     Behaviour,
     Request,
     TcpServer,
-    given_time,
     in_time,
+    with_growing_timeouts,
 )
 from tests.unit.module_utils.programs.endpoint_failover.sites import NAME, SECOND, name_of
 
@@ -39,12 +39,12 @@ def vault(context: ssl.SSLContext, *, health: int = ACTIVE, write: int = 200, co
             return servers.http(health, {"sealed": health == SEALED})
         return servers.http(write, WRITTEN if content is None and write == 200 else content or {"errors": []})
 
-    return servers.answering(context, handle)
+    return servers.responding(context, handle)
 
 
 def hanging(context: ssl.SSLContext, health: Behaviour) -> Behaviour:
     """Never respond to writes. `health`: behaviour for sys/health."""
-    first = servers.after_request(context, servers.never_answering)
+    first = servers.after_request(context, servers.never_responding)
 
     def behave(server: TcpServer, connection: Any) -> None:
         # The write is the first request.
@@ -67,7 +67,7 @@ def site(*behaviours: Behaviour) -> Iterator[tuple[list[TcpServer], list[int]]]:
         yield site_servers, [each.port for each in site_servers]
 
 
-def look(directory: Path, authority: Authority, *ports: int, timeout: float = PATIENT) -> SiteProbe:
+def look(directory: Path, authority: Authority, *ports: int, timeout: float = GENEROUS_TIMEOUT) -> SiteProbe:
     names: list[Name] = [
         name_of(directory, name, port=port) for name, port in zip((NAME, SECOND)[: len(ports)], ports, strict=True)
     ]
@@ -76,7 +76,7 @@ def look(directory: Path, authority: Authority, *ports: int, timeout: float = PA
 
 
 def outcome_of(
-    directory: Path, authority: Authority, behave: Behaviour, timeout: float = PATIENT
+    directory: Path, authority: Authority, behave: Behaviour, timeout: float = GENEROUS_TIMEOUT
 ) -> tuple[ProbeStatus, str, str]:
     with site(behave) as (_, ports):
         found = look(directory, authority, *ports, timeout=timeout).outcomes[NAME]
@@ -88,7 +88,7 @@ def test_a_site_serves_if_the_write_is_committed(tmp_path: Path, authority: Auth
         found = look(tmp_path, authority, *ports)
 
     assert (found.outcomes[NAME].kind, found.outcomes[NAME].serves) == (ProbeStatus.OK, True)
-    assert 0 < found.outcomes[NAME].ms < PATIENT * 1000
+    assert 0 < found.outcomes[NAME].ms < GENEROUS_TIMEOUT * 1000
     assert found.answer is not None and found.answer.json == WRITTEN
     request = server.requests[0]
     assert (request.method, request.path, request.headers["x-vault-token"]) == ("PUT", WRITE.path, "s.token")
@@ -140,13 +140,13 @@ def test_a_standby_without_an_active_node_does_not_respond_to_the_write(
 ) -> None:
     cut_off = hanging(certified, vault(certified, health=STANDBY))
     expected = (ProbeStatus.WRITE_FAILED, "standby", "a write was not answered")
-    assert given_time(lambda timeout: outcome_of(tmp_path, authority, cut_off, timeout), expected) == expected
+    assert with_growing_timeouts(lambda timeout: outcome_of(tmp_path, authority, cut_off, timeout), expected) == expected
 
 
 def test_a_hanging_site_is_a_site_fault(tmp_path: Path, authority: Authority, certified: ssl.SSLContext) -> None:
     hung = hanging(certified, servers.silent)
     expected = (ProbeStatus.SITE_FAULT, "", "no answer in time")
-    assert given_time(lambda timeout: outcome_of(tmp_path, authority, hung, timeout), expected) == expected
+    assert with_growing_timeouts(lambda timeout: outcome_of(tmp_path, authority, hung, timeout), expected) == expected
 
 
 def test_a_response_that_is_too_slow_is_a_site_fault(
@@ -165,7 +165,7 @@ def test_a_stopped_process_and_a_closed_port_are_site_faults(tmp_path: Path, aut
     closed = look(tmp_path, authority, servers.free_port(["127.0.0.1"])).outcomes[NAME]
 
     expected = (ProbeStatus.SITE_FAULT, "TLS: no answer in time")
-    assert given_time(stopped, expected) == expected
+    assert with_growing_timeouts(stopped, expected) == expected
     assert (closed.kind, closed.why) == (ProbeStatus.SITE_FAULT, "connection refused")
 
 
@@ -221,7 +221,7 @@ def test_a_write_that_fails_fails_for_both_names(tmp_path: Path, authority: Auth
 def test_a_hanging_second_name_takes_no_additional_time_and_is_down(
     tmp_path: Path, authority: Authority, certified: ssl.SSLContext
 ) -> None:
-    hung = servers.after_request(certified, servers.never_answering)
+    hung = servers.after_request(certified, servers.never_responding)
     expected = (ProbeStatus.OK, ProbeStatus.SITE_FAULT)
 
     def kinds(timeout: float) -> tuple[ProbeStatus, ProbeStatus]:
@@ -229,7 +229,7 @@ def test_a_hanging_second_name_takes_no_additional_time_and_is_down(
             found = look(tmp_path, authority, *ports, timeout=timeout).outcomes
         return found[NAME].kind, found[SECOND].kind
 
-    assert given_time(kinds, expected) == expected
+    assert with_growing_timeouts(kinds, expected) == expected
 
 
 def test_a_sealed_node_is_a_site_fault_for_both_names(

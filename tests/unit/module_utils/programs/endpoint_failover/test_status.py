@@ -49,7 +49,7 @@ def stopped_clock(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(time, "monotonic", lambda: now)
 
 
-def well(**changes: Any) -> Memory:
+def healthy_memory(**changes: Any) -> Memory:
     """Return the memory of a checker without alarms. Both names are at infn."""
     now = time.monotonic()
     memory = Memory(
@@ -90,7 +90,7 @@ DOWN = Score(fails=3, serving=False, why="connection refused")
 
 @pytest.mark.usefixtures("stopped_clock")
 def test_the_report_is_complete_json(settings: Settings) -> None:
-    memory = well(holds={"ifca": Hold(EPOCH + 3600, "alice", "a new disk"), "iisas": Hold(EPOCH - 1, "bob")})
+    memory = healthy_memory(holds={"ifca": Hold(EPOCH + 3600, "alice", "a new disk"), "iisas": Hold(EPOCH - 1, "bob")})
     found = json.loads(json.dumps(report(settings, memory), allow_nan=False))
 
     assert (found["observer"], found["running"], found["identity"]) == ("iisas", False, True)
@@ -108,7 +108,7 @@ def test_the_report_is_complete_json(settings: Settings) -> None:
 def test_alarms_that_have_lasted_are_marked(settings: Settings) -> None:
     now = time.monotonic()
     alarms = {"old": AlarmState("Disk is full.", now - 60, seen=3, told_at=now), "new": AlarmState("ns2 is mute.", now)}
-    assert report(settings, well(alarms=alarms))["alarms"] == [
+    assert report(settings, healthy_memory(alarms=alarms))["alarms"] == [
         {"key": "old", "text": "Disk is full.", "for": pytest.approx(60, abs=10), "told": True},
         {"key": "new", "text": "ns2 is mute.", "for": pytest.approx(0, abs=10), "told": False},
     ]
@@ -129,7 +129,7 @@ def test_the_report_shows_whether_the_checker_runs(settings: Settings) -> None:
 
 
 def test_a_new_name_is_shown_before_its_first_check(settings: Settings, tmp_path: Path) -> None:
-    report(settings, well())
+    report(settings, healthy_memory())
     other = name_of(tmp_path, "other.test")
     found = status.report(replace(settings, names=(*settings.names, other)))
     assert found["names"]["other.test"]["at"] is None
@@ -141,7 +141,9 @@ def test_a_new_name_is_shown_before_its_first_check(settings: Settings, tmp_path
 
 @pytest.mark.usefixtures("stopped_clock")
 def test_the_table_shows_sites_names_and_alarms(settings: Settings) -> None:
-    memory = well(holds={"ifca": Hold(EPOCH + 3600, "alice", "a new disk")}, alarms={"x": AlarmState("Disk is full.", 0.0)})
+    memory = healthy_memory(
+        holds={"ifca": Hold(EPOCH + 3600, "alice", "a new disk")}, alarms={"x": AlarmState("Disk is full.", 0.0)}
+    )
     lines = status.table(report(settings, scored(memory, NAME, "ifca", DOWN))).splitlines()
 
     assert lines[0].startswith("The checker at iisas checked 1 s ago. It is not running.")
@@ -155,7 +157,7 @@ def test_the_table_shows_sites_names_and_alarms(settings: Settings) -> None:
 
 
 def test_the_table_without_alarms(settings: Settings) -> None:
-    assert status.table(report(settings, well())).endswith("\nNothing needs doing.\n")
+    assert status.table(report(settings, healthy_memory())).endswith("\nNothing needs doing.\n")
 
 
 def test_the_table_of_a_checker_that_never_ran(settings: Settings) -> None:
@@ -174,7 +176,7 @@ def test_an_unreadable_state_file_is_shown(settings: Settings) -> None:
 @pytest.mark.parametrize("at", [float("inf"), -1.0, 1.8e12 * 1000, 0.0])
 def test_invalid_times_are_shown(settings: Settings, at: float) -> None:
     lease = Lease("ifca", Phase.FAILED, "ifca", "infn", "x", at=at)
-    memory = well(leases={NAME: WatchedKey(lease, 3, 0.0, 0.0, 0.0)}, holds={"ifca": Hold(max(at, EPOCH * 2))})
+    memory = healthy_memory(leases={NAME: WatchedKey(lease, 3, 0.0, 0.0, 0.0)}, holds={"ifca": Hold(max(at, EPOCH * 2))})
     assert "failed to infn" in status.table(report(settings, memory))
 
 
@@ -182,22 +184,22 @@ def test_invalid_times_are_shown(settings: Settings, at: float) -> None:
 
 
 def test_nagios_ok(settings: Settings) -> None:
-    code, line = nagios(settings, well())
+    code, line = nagios(settings, healthy_memory())
     assert (code, line) == (OK, f"OK: {NAME} at infn, {SECOND} at infn | names_serving=2;;;0;2 alarms=0")
 
 
 def test_a_name_at_a_site_that_does_not_serve_is_critical(settings: Settings) -> None:
-    code, line = nagios(settings, scored(well(), SECOND, "infn", DOWN))
+    code, line = nagios(settings, scored(healthy_memory(), SECOND, "infn", DOWN))
     assert (code, line.split(" | ")) == (CRITICAL, [f"CRITICAL: {SECOND} is at infn", "names_serving=1;;;0;2 alarms=0"])
 
 
 @pytest.mark.parametrize("place", [Place(None, ()), Place("no record", ("no record",)), Place("10.9.9.9", ("10.9.9.9",))])
 def test_a_name_at_no_site_is_critical(settings: Settings, place: Place) -> None:
-    assert nagios(settings, well(places={NAME: place, SECOND: Place("infn", ("infn",))}))[0] == CRITICAL
+    assert nagios(settings, healthy_memory(places={NAME: place, SECOND: Place("infn", ("infn",))}))[0] == CRITICAL
 
 
 def test_a_name_at_two_sites_is_critical(settings: Settings) -> None:
-    memory = well(places={NAME: Place("infn", ("infn", "ifca")), SECOND: Place("infn", ("infn",))})
+    memory = healthy_memory(places={NAME: Place("infn", ("infn", "ifca")), SECOND: Place("infn", ("infn",))})
     code, line = status.nagios(report(settings, memory, answers(second="127.0.0.13")))
     assert (code, line.split(" | ")[0]) == (CRITICAL, f"CRITICAL: {NAME} is at ifca and infn")
 
@@ -205,10 +207,10 @@ def test_a_name_at_two_sites_is_critical(settings: Settings) -> None:
 @pytest.mark.parametrize(
     "memory",
     [
-        scored(well(), NAME, "ifca", DOWN),
-        well(holds={"ifca": Hold(0.0, "alice")}),
-        well(identity=True),
-        well(alarms={"x": AlarmState("The checker at ifca is silent.", 0.0)}),
+        scored(healthy_memory(), NAME, "ifca", DOWN),
+        healthy_memory(holds={"ifca": Hold(0.0, "alice")}),
+        healthy_memory(identity=True),
+        healthy_memory(alarms={"x": AlarmState("The checker at ifca is silent.", 0.0)}),
     ],
 )
 def test_other_problems_are_a_warning(settings: Settings, memory: Memory) -> None:
@@ -218,13 +220,13 @@ def test_other_problems_are_a_warning(settings: Settings, memory: Memory) -> Non
 
 
 def test_a_stopped_checker_is_unknown(settings: Settings) -> None:
-    assert nagios(settings, well(checked_at=time.monotonic() - 91))[0] == UNKNOWN
-    assert nagios(settings, well(checked_at=time.monotonic() - 60))[0] == OK
+    assert nagios(settings, healthy_memory(checked_at=time.monotonic() - 91))[0] == UNKNOWN
+    assert nagios(settings, healthy_memory(checked_at=time.monotonic() - 60))[0] == OK
 
 
 @pytest.mark.parametrize(("ago", "since"), [(None, "no check yet"), (7300.0, "no check for 2 h")])
 def test_each_format_has_a_message_about_a_stopped_checker(settings: Settings, ago: float | None, since: str) -> None:
-    found = report(settings, Memory() if ago is None else well(checked_at=time.monotonic() - ago))
+    found = report(settings, Memory() if ago is None else healthy_memory(checked_at=time.monotonic() - ago))
     (text,) = (alarm["text"] for alarm in found["alarms"])
     assert f"The checker at iisas has made {since}" in text
     assert "journalctl -t endpoint-failover" in text
@@ -234,7 +236,7 @@ def test_each_format_has_a_message_about_a_stopped_checker(settings: Settings, a
 
 
 def test_nagios_output_is_one_line_with_one_pipe_character(settings: Settings) -> None:
-    _, line = nagios(settings, well(alarms={"x": AlarmState("a|b\nc\x1b[2J", 0.0)}))
+    _, line = nagios(settings, healthy_memory(alarms={"x": AlarmState("a|b\nc\x1b[2J", 0.0)}))
     assert line.count("|") == 1
     assert line.isprintable()
 
@@ -245,7 +247,7 @@ def test_nagios_output_is_one_line_with_one_pipe_character(settings: Settings) -
 def test_metrics_are_complete_and_readable(settings: Settings, tmp_path: Path) -> None:
     file = tmp_path / "textfiles" / "failover.prom"
     file.parent.mkdir()
-    memory = scored(well(holds={"ifca": Hold()}, alarms={"x": AlarmState("x", 0.0)}), NAME, "ifca", DOWN)
+    memory = scored(healthy_memory(holds={"ifca": Hold()}, alarms={"x": AlarmState("x", 0.0)}), NAME, "ifca", DOWN)
     metrics.write(file, settings, memory, answers())
 
     values = dict(line.rsplit(" ", 1) for line in file.read_text().splitlines() if not line.startswith("#"))

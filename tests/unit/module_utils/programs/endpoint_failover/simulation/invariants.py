@@ -29,29 +29,29 @@ FENCE = "only a stalled leader that others can replace is fenced"
 STALLED = "a leader that cannot write is stopped"
 
 # A checker cannot be blamed for missing a change within this many seconds before its update.
-UNDER_WAY = 2.0
+DECISION_GRACE = 2.0
 # Checkers learn the active node's clock from their last write, so they may notice a change this many seconds late.
-STAMP = 4.0
+CLOCK_LAG = 4.0
 # A failure may move a name for this many seconds: the time for `fall` checks and for the exchange of reports.
-SEEN = 15.0
+FAILURE_WINDOW = 15.0
 # A site that was down for AWAY seconds while others served must serve in `rise` checks before it is a target. Clocks run at
 # different speeds, so only a SHARE of this time is required.
 AWAY, SHARE = 20.0, 0.9
 # In seconds. A site without a name is probed only every `idle_interval` (30 s). A checker can miss a shorter outage.
-UNSEEN = 35.0
+UNNOTICED_OUTAGE = 35.0
 # If nothing has changed for this many seconds, a name moves at most once.
-STILL = 20.0
+QUIET_PERIOD = 20.0
 # Seconds for which the DynDNS server refuses all updates of a locked domain.
 LOCKED = 120.0
 RATE_WINDOW = 600.0
 # Seconds without changes after which a name must point to a serving site: normally, after a domain lock or lost updates,
 # and after a refusal. The transfer to the secondary takes additional time.
-BOUND_WELL, BOUND_TROUBLE, BOUND_REFUSED = 60.0, 420.0, 1300.0
+BOUND_NORMAL, BOUND_TROUBLE, BOUND_REFUSED = 60.0, 420.0, 1300.0
 # At the end, the correct state must last for this many seconds.
-CALM = 12.0
+STABLE_PERIOD = 12.0
 
 
-class BrokenError(AssertionError):
+class InvariantError(AssertionError):
     """An invariant is broken.
 
     Args:
@@ -65,7 +65,7 @@ class BrokenError(AssertionError):
 
 
 @dataclass
-class Truth:
+class TimedCondition:
     """A condition, and when it was last true and last false."""
 
     now: bool
@@ -86,7 +86,7 @@ class Truth:
 
 @dataclass
 class Invariants:
-    """A Monitor that raises BrokenError.
+    """A Monitor that raises InvariantError.
 
     Attributes:
         only: the only invariant to check; empty: all.
@@ -105,9 +105,9 @@ class Invariants:
     trouble: bool = False
     refused: bool = False
     wiped: Sequence[Fault] = ()
-    _serves: dict[str, Truth] = field(default_factory=dict)
-    _sees: dict[tuple[str, str], Truth] = field(default_factory=dict)
-    _alive: dict[str, Truth] = field(default_factory=dict)
+    _serves: dict[str, TimedCondition] = field(default_factory=dict)
+    _sees: dict[tuple[str, str], TimedCondition] = field(default_factory=dict)
+    _alive: dict[str, TimedCondition] = field(default_factory=dict)
     _locked: dict[str, tuple[float, str]] = field(default_factory=dict)  # checker → when, and for which name
     _away: dict[str, tuple[float, float]] = field(default_factory=dict)
     _back: dict[str, float] = field(default_factory=dict)
@@ -121,7 +121,7 @@ class Invariants:
     _clock_at: float = float("-inf")
     _moved_at: dict[str, list[float]] = field(default_factory=lambda: defaultdict(list))
     _sent_at: dict[tuple[str, str], list[float]] = field(default_factory=lambda: defaultdict(list))
-    _fenceable: dict[str, Truth] = field(default_factory=dict)
+    _fenceable: dict[str, TimedCondition] = field(default_factory=dict)
     _bookings: dict[Booking, float] = field(default_factory=dict)  # booking → when it was cancelled
     _some_served: float = 0.0
     _at: float = 0.0
@@ -134,10 +134,10 @@ class Invariants:
         for site in service.sites:
             serves = service.serves(site)
             self._come_and_go(service, site, serves, now)
-            self._serves.setdefault(site, Truth(serves)).become(serves, now)
+            self._serves.setdefault(site, TimedCondition(serves)).become(serves, now)
             for observer in service.processes:
                 sees = service.sees(observer, site)
-                self._sees.setdefault((observer, site), Truth(sees)).become(sees, now)
+                self._sees.setdefault((observer, site), TimedCondition(sees)).become(sees, now)
             # The role of a node without a valid certificate is unknown. It is not fenced, and does not count as a standby.
             at = service.sites[site]
             stalled = service.leader == site and at.server in ("stalled", "slow") and at.certificate
@@ -147,7 +147,7 @@ class Invariants:
                 if other != site
             )
             fenceable = stalled and 2 * others > len(service.sites)
-            self._fenceable.setdefault(site, Truth(fenceable)).become(fenceable, now)
+            self._fenceable.setdefault(site, TimedCondition(fenceable)).become(fenceable, now)
         clock = (service.leader, service.clock_skew.get(service.leader, 0.0))
         if clock != self._clock:
             self._clock, self._clock_at = clock, now
@@ -158,7 +158,7 @@ class Invariants:
         for observer, process in service.processes.items():
             # A checker that the cluster refuses cannot report.
             alive = process.is_running and observer not in service.revoked
-            self._alive.setdefault(observer, Truth(alive)).become(alive, now)
+            self._alive.setdefault(observer, TimedCondition(alive)).become(alive, now)
         state = (
             *(truth.now for truth in (*self._sees.values(), *self._alive.values())),
             *((site, hold, service.is_held(site)) for site, hold in service.holds.items()),  # a hold can expire
@@ -181,7 +181,7 @@ class Invariants:
             self._named[site] = site in service.primary.records.values()
         elif self._some_served - self._away[site][1] >= AWAY:
             self._back[site] = now
-            can_be_missed = not self._named[site] and now - self._away[site][0] < UNSEEN
+            can_be_missed = not self._named[site] and now - self._away[site][0] < UNNOTICED_OUTAGE
             self._missed_by[site] = {
                 observer
                 for observer, process in service.processes.items()
@@ -195,9 +195,9 @@ class Invariants:
         now = service.now
         event = f"at {now:.2f} s {observer} sends {name} to {target}"
         hold = service.holds.get(target)
-        if hold is not None and service.is_held(target) and now - max(hold[1], self._clock_at) > STAMP:
+        if hold is not None and service.is_held(target) and now - max(hold[1], self._clock_at) > CLOCK_LAG:
             self._broken(HELD, event)
-        if not self._serves[target].within(True, now, UNDER_WAY):
+        if not self._serves[target].within(True, now, DECISION_GRACE):
             self._broken(SERVING, event)
         if target not in service.settings[observer].name(name).candidates:
             self._broken(CANDIDATE, event)
@@ -213,7 +213,7 @@ class Invariants:
             self._broken(LOCK, event)
         self._count(service, observer, name, event)
         place = service.primary.records[name]
-        calm = [at for at in self._moved_at[name] if at - self._changed_at > STILL]
+        calm = [at for at in self._moved_at[name] if at - self._changed_at > QUIET_PERIOD]
         if calm and place != target and not self.trouble:
             self._broken(FIGHTING, f"{event}, and nothing has happened since it was moved to {place}")
         if service.primary.up and self._may_stay(service, name, place):
@@ -223,7 +223,7 @@ class Invariants:
 
     def _broken(self, invariant: str, text: str) -> None:
         if self.only in ("", invariant):
-            raise BrokenError(invariant, text)
+            raise InvariantError(invariant, text)
 
     def _count(self, service: SimulatedService, observer: str, name: str, event: str) -> None:
         sent = self._sent_at[observer, name]
@@ -234,9 +234,11 @@ class Invariants:
             self._broken(RATE, f"{event}, the {len(lately)}th in ten minutes")
 
     def _is_booked(self, service: SimulatedService, site: str) -> bool:
-        now, unsure = service.cluster_now(), service.now - self._clock_at < STAMP
+        now, unsure = service.cluster_now(), service.now - self._clock_at < CLOCK_LAG
         return any(
-            each.site == site and service.now - cancelled < UNDER_WAY and (unsure or each.overlaps(now - STAMP, now + STAMP))
+            each.site == site
+            and service.now - cancelled < DECISION_GRACE
+            and (unsure or each.overlaps(now - CLOCK_LAG, now + CLOCK_LAG))
             for each, cancelled in self._bookings.items()
         )
 
@@ -244,17 +246,21 @@ class Invariants:
         now = service.now
         some = next(iter(service.settings.values()))
         hold, _ = service.holds.get(place, (None, 0.0))
-        held = hold is not None and (hold.until == 0 or hold.until > service.cluster_now() - UNDER_WAY)
-        held = held or (hold is not None and now - self._clock_at < STAMP) or self._is_booked(service, place)
-        if place not in some.name(name).candidates or held or now - self._released.get(place, float("-inf")) < UNDER_WAY:
+        held = hold is not None and (hold.until == 0 or hold.until > service.cluster_now() - DECISION_GRACE)
+        held = held or (hold is not None and now - self._clock_at < CLOCK_LAG) or self._is_booked(service, place)
+        if (
+            place not in some.name(name).candidates
+            or held
+            or now - self._released.get(place, float("-inf")) < DECISION_GRACE
+        ):
             return False
-        observers = [observer for observer, truth in self._alive.items() if truth.within(True, now, SEEN)]
+        observers = [observer for observer, truth in self._alive.items() if truth.within(True, now, FAILURE_WINDOW)]
         lost = [
             observer
             for observer in observers
-            if self._sees[observer, place].within(False, now, SEEN)
+            if self._sees[observer, place].within(False, now, FAILURE_WINDOW)
             # Sometimes so many requests are lost in a row that the site counts as down.
-            or sum(now - at <= SEEN for at in service.losses.get((observer, place), ())) >= some.rules.fall
+            or sum(now - at <= FAILURE_WINDOW for at in service.losses.get((observer, place), ())) >= some.rules.fall
         ]
         alive = [observer for observer, truth in self._alive.items() if truth.now]
         return 2 * len(lost) <= len(alive)
@@ -271,7 +277,7 @@ class Invariants:
         self._moved_at[name].append(service.now)
 
     def notified(self, service: SimulatedService, observer: str, event: Notify) -> None:
-        if event.event == "fence" and not self._fenceable[observer].within(True, service.now, SEEN):
+        if event.event == "fence" and not self._fenceable[observer].within(True, service.now, FAILURE_WINDOW):
             self._broken(FENCE, f"at {service.now:.2f} s {observer}: {event.text}")
 
     def at_rest(self, service: SimulatedService) -> None:
@@ -300,14 +306,14 @@ class Invariants:
             service.monitor.changed(service)
             try:
                 self.at_rest(service)
-            except BrokenError:
+            except InvariantError:
                 calm_since = None
-                bound = BOUND_REFUSED if self.refused else BOUND_TROUBLE if self.trouble else BOUND_WELL
+                bound = BOUND_REFUSED if self.refused else BOUND_TROUBLE if self.trouble else BOUND_NORMAL
                 if service.now - began >= bound + service.lag:
                     raise
             else:
                 calm_since = service.now if calm_since is None else calm_since
-                if service.now - calm_since >= CALM:
+                if service.now - calm_since >= STABLE_PERIOD:
                     return
 
     def _should_be(self, service: SimulatedService, observer: str, name: str) -> str:
@@ -355,7 +361,7 @@ def play(
         service_settings: fields of the SimulatedService.
 
     Raises:
-        BrokenError: an invariant is broken.
+        InvariantError: an invariant is broken.
     """
     rng = random.Random(seed)  # noqa: S311  # a simulation, not a secret
     judge = Invariants(most=most, only=only, wiped=[each for each in history if each.to == "started without memory"])

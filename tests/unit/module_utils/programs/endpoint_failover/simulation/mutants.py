@@ -125,7 +125,7 @@ def _no_lease(s: decide.Situation, target: str, why: str, lease: Any, alarms: An
     return Decision(Action.SEND_UPDATE, why, memory, target=target, alarms=alarms)
 
 
-def _believes(s: decide.Situation) -> Decision:
+def _trusts_dyndns(s: decide.Situation) -> Decision:
     """Trust the DynDNS server: assume that the last update took effect, and ignore DNS."""
     lease = s.lease.value if s.lease is not None else None
     assumed_target = (
@@ -258,7 +258,7 @@ MUTANTS = (
         history=directed.election,
     ),
     Mutant("moves without a lease", NEEDED, decide, "_next_step", _no_lease),
-    Mutant("trusts the DynDNS server", BOUND, decide, "decide", _believes, history=directed.there_and_back),
+    Mutant("trusts the DynDNS server", BOUND, decide, "decide", _trusts_dyndns, history=directed.there_and_back),
     Mutant("never ends a hold", BOUND, decide, "is_held", _held_for_ever, history=directed.hold_runs_out),
     Mutant(
         "never lets a lease expire",

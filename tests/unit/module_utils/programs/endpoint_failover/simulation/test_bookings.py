@@ -18,7 +18,7 @@ from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_fail
     DRAIN_AHEAD,
     SimulatedService,
 )
-from tests.unit.module_utils.programs.endpoint_failover.simulation.invariants import BrokenError, Invariants, play
+from tests.unit.module_utils.programs.endpoint_failover.simulation.invariants import InvariantError, Invariants, play
 from tests.unit.module_utils.programs.endpoint_failover.simulation.test_histories import CHUNKS, HISTORIES
 
 START = 150
@@ -129,5 +129,5 @@ def test_the_invariants_hold_in_random_histories_with_a_booking(chunk):
         booking = Fault(rng.uniform(1, 60), "booking", rng.choice(SITES), rng.choice(("60", "90")))
         try:
             play([*random_history(rng, 120), booking], default_settings(rng.choice((1, 2))), seed)
-        except BrokenError as broken:
+        except InvariantError as broken:
             raise AssertionError(f"seed {seed}: {broken}") from None

@@ -21,7 +21,7 @@ from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_fail
     random_history,
 )
 from tests.unit.module_utils.programs.endpoint_failover.simulation import directed, invariants, mutants
-from tests.unit.module_utils.programs.endpoint_failover.simulation.invariants import BrokenError, Invariants, play
+from tests.unit.module_utils.programs.endpoint_failover.simulation.invariants import InvariantError, Invariants, play
 
 HISTORIES = int(os.environ.get("FAILOVER_HISTORIES", "50"))
 CHUNKS = max(2, HISTORIES // 250)
@@ -54,7 +54,7 @@ def test_the_invariants_hold_in_directed_histories(kind: Callable[[random.Random
     for seed in range(max(2, HISTORIES // 50)):
         try:
             play_directed(kind, seed)
-        except BrokenError as broken:
+        except InvariantError as broken:
             raise AssertionError(f"seed {seed}: {broken}") from None
 
 
@@ -63,7 +63,7 @@ def test_the_invariants_hold_in_random_histories(chunk: int) -> None:
     for seed in range(chunk, HISTORIES, CHUNKS):
         try:
             play_seed(seed)
-        except BrokenError as broken:
+        except InvariantError as broken:
             raise AssertionError(f"seed {seed}: {broken}") from None
 
 
@@ -104,7 +104,7 @@ def test_each_mutant_breaks_its_invariant(mutant: mutants.Mutant) -> None:
                     play_seed(seed, mutant.breaks)
                 else:
                     play_directed(mutant.history, seed, mutant.breaks)
-            except BrokenError:
+            except InvariantError:
                 return
     pytest.fail(f"No history of {TRIES} breaks '{mutant.breaks}'.")
 
