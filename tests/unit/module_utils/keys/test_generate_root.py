@@ -457,4 +457,4 @@ def test_show_status_reports_attempts_and_tokens(
     findings = root_token_findings([record.render()] if record else [], attempts, 400.0)
     assert len(findings) == len(expected)
     assert all(words in each.what for words, each in zip(expected, findings, strict=True))
-    assert all((each.alert == "SecretsRootTokenUsed") == ("has a root token" in each.what) for each in findings)
+    assert all((finding.alert == "SecretsRootTokenUsed") == ("has a root token" in finding.what) for finding in findings)
