@@ -1101,15 +1101,15 @@
 - fault: A backup that was not verified is shown as the newest one.
   promise: show_status shows the age of the newest verified backup
   file: plugins/module_utils/health/checks/backups.py
-  old: 'past_backups(report, report["now"]) if each["verified"]]'
+  old: 'past_backups(report, report["now"]) if backup["verified"]]'
   new: 'past_backups(report, report["now"])]'
   test: tests/unit/module_utils/status/test_backups.py::test_a_backup_that_was_not_verified_does_not_count
 
 - fault: The status hides a backup that cannot be restored.
   promise: show_status tells a damaged or old backup
   file: plugins/module_utils/health/checks/backups.py
-  old: if failed and not failed["verified"]
-  new: if failed is None
+  old: if last_checked and not last_checked["verified"]
+  new: if last_checked is None
   test: tests/unit/module_utils/status/test_backups.py::test_unrestorable_backup_is_reported_immediately
 
 - fault: A killed run leaves a temporary server, which may be unsealed.
@@ -1239,20 +1239,20 @@
   promise: docs/runbooks/show-status.md
   file: plugins/module_utils/health/checks/cluster.py
   old: for name in members_without_data(members, empty)
-  new: for name in members_without_data(members, full)
+  new: for name in members_without_data(members, with_data)
   test: tests/unit/module_utils/status/test_report.py::test_a_member_with_an_empty_disk_is_replaced_not_unsealed
 
 - fault: show_status says to start or unseal a host that has never joined.
   promise: docs/runbooks/show-status.md
   file: plugins/module_utils/health/checks/cluster.py
   old: "        if has_leader:"
-  new: "        if has_leader and name not in found and running[name] is None:"
+  new: "        if has_leader and name not in findings and running[name] is None:"
   test: tests/unit/module_utils/status/test_report.py::test_a_new_host_is_added_not_started_or_unsealed
 
 - fault: show_status says to unseal a node that was removed from Raft.
   promise: docs/runbooks/show-status.md
   file: plugins/module_utils/health/checks/cluster.py
-  old: for name in removed_members(members, full)
+  old: for name in removed_members(members, with_data)
   new: for name in removed_members(members, [])
   test: tests/unit/module_utils/status/test_report.py::test_a_removed_member_with_old_data_is_wiped_not_unsealed
 
@@ -1266,7 +1266,7 @@
 - fault: show_status does not report another process on the cluster port.
   promise: docs/runbooks/show-status.md
   file: plugins/module_utils/health/checks/node.py
-  old: 'yield PORT.found(what, name)'
+  old: 'yield PORT.found(message, name)'
   new: 'yield from ()'
   test: tests/unit/module_utils/status/test_report.py::test_ports_on_which_the_server_does_not_listen
 
@@ -1280,8 +1280,8 @@
 - fault: A clock with a large measuring error hides two clocks that certainly differ.
   promise: docs/runbooks/show-status.md
   file: plugins/module_utils/health/checks/clocks.py
-  old: max(certain, key=certain.__getitem__, default=("", ""))
-  new: 'max(certain, key=lambda pair: clocks[pair[1]][0] - clocks[pair[0]][0], default=("", ""))'
+  old: max(lower_bounds, key=lower_bounds.__getitem__, default=("", ""))
+  new: 'max(lower_bounds, key=lambda pair: clocks[pair[1]][0] - clocks[pair[0]][0], default=("", ""))'
   test: tests/unit/module_utils/status/test_report.py::test_clocks_are_reported_only_if_the_difference_is_certain
 
 - fault: A host on which a task failed is shown as unreachable.
@@ -1308,8 +1308,8 @@
 - fault: An alarm of a single checker is not shown.
   promise: docs/runbooks/show-status.md
   file: plugins/module_utils/health/checks/names.py
-  old: return found + _alarms(current, known)
-  new: return found + _alarms([best], known)
+  old: return found + _alarms(current, suppressed)
+  new: return found + _alarms([best], suppressed)
   test: tests/unit/module_utils/status/test_report.py::test_equal_alarms_are_shown_once_with_their_checkers
 
 - fault: The status for scripts is not JSON.
@@ -1478,7 +1478,7 @@
   promise: docs/backup.md, show_status asks for a rehearsal after a rekey
   file: plugins/module_utils/health/checks/backups.py
   old: 'if last and newest and newest.get("seal") != last["seal"]:'
-  new: "if not known:"
+  new: "if not available:"
   test: tests/unit/module_utils/status/test_backups.py::test_a_restore_is_rehearsed_monthly_and_after_a_rekey
 
 - fault: The status hides that backups are not copied to S3.
@@ -1526,8 +1526,8 @@
 - fault: The status does not name hosts with security updates.
   promise: docs/runbooks/show-status.md, what it checks
   file: plugins/module_utils/health/checks/updates.py
-  old: "if each and each.security"
-  new: "if each and each.reboot"
+  old: "if pending and pending.security"
+  new: "if pending and pending.reboot"
   test: tests/unit/module_utils/status/test_report.py::test_hosts_that_wait_for_updates_or_a_reboot_are_noted
 
 - fault: A lock that another release wrote counts as free, so two runs change the service at the same time.

@@ -18,7 +18,7 @@ _RELEASED_SEVERITIES = {
     "info": "OperatorKeyExpires ReleaseUnknown RestartPending RestoreNotRehearsed TeamSecretDue",
 }
 _SELECTOR = re.compile(r"\b((?:vault|secrets|endpoint_failover|mtail|node)_\w+)(?:\{([^}]*)\})?")
-# It ends two minutes after the hold, because the metrics of a restarted server can arrive later than the end of its hold.
+# This alert ends two minutes after the hold, because the metrics of a restarted server can arrive late.
 # An old hold suppresses nothing, nor does the last report of a checker that has stopped.
 _SITE_HELD = f"""max by (site) (max_over_time(endpoint_failover_site_held[2m])
     unless on (instance) time() - endpoint_failover_last_check_timestamp_seconds > 600) == 1
@@ -26,10 +26,10 @@ _SITE_HELD = f"""max by (site) (max_over_time(endpoint_failover_site_held[2m])
 
 
 def rules() -> list[dict[str, Any]]:
-    """Return a rule for each check that Prometheus can see, and one that reports maintenance to Alertmanager."""
+    """Return a rule for each check that has an alert expression, and one that reports maintenance to Alertmanager."""
     held = {
         "alert": "SecretsSiteHeld",
-        "expr": _of_our_jobs(_SITE_HELD),
+        "expr": _with_job_label(_SITE_HELD),
         "labels": {"severity": "none", "check_severity": "none"},
         "annotations": {"summary": "{{ $labels.site }} is held for maintenance.", "runbook": RESTORE_SITE},
     }
@@ -43,22 +43,22 @@ def severity_label(check: Check) -> str:
 
 
 def _rule(check: Check) -> dict[str, Any]:
-    # All nodes can report a problem of the service, which must be one alert.
-    kept = "without (check, severity, scope)" if check.scope == HOST else f"by ({', '.join(check.labels)})"
-    found = f'max {kept} ({METRIC}{{check="{check.name}"}}) == 1'
-    details = "".join(f"{{{{ with $labels.{each} }}}} ({{{{ . }}}}){{{{ end }}}}" for each in check.labels)
+    # Several nodes can report the same problem of the service. Merge their results into one alert.
+    grouping = "without (check, severity, scope)" if check.scope == HOST else f"by ({', '.join(check.labels)})"
+    node_results = f'max {grouping} ({METRIC}{{check="{check.name}"}}) == 1'
+    details = "".join(f"{{{{ with $labels.{label} }}}} ({{{{ . }}}}){{{{ end }}}}" for label in check.labels)
     summary = "{{ $labels.what }}" if "what" in check.labels else check.summary + details
     return {
         "alert": check.alert,
-        "expr": _of_our_jobs(check.expression.replace(FOUND, found)),
+        "expr": _with_job_label(check.expression.replace(FOUND, node_results)),
         **({} if check.delay == "0m" else {"for": check.delay}),
         "labels": {"severity": severity_label(check), "check": check.name, "check_severity": check.severity},
         "annotations": {"summary": "{{ with $labels.instance }}{{ . }}: {{ end }}" + summary, "runbook": check.link},
     }
 
 
-def _of_our_jobs(expression: str) -> str:
-    """Add the nodes' job to each metric without one, because the same Prometheus may watch another Vault."""
+def _with_job_label(expression: str) -> str:
+    """Add `job="secrets"` to each metric without a job label, because this Prometheus may also monitor another Vault."""
 
     def with_job(match: re.Match[str]) -> str:
         name, labels = match[1], match[2] or ""

@@ -1,4 +1,4 @@
-"""All health checks, and their evaluation. It finds the files in checks/ by itself.
+"""Loads all health checks from the files in checks/, and evaluates them.
 
 Each of these files can have:
 
@@ -41,22 +41,22 @@ def _load() -> dict[str, ModuleType | Exception]:
 
 
 def checks_of(subject: ModuleType) -> list[Check]:
-    """Return the checks of one subject."""
-    return [each for each in vars(subject).values() if isinstance(each, Check)]
+    """Return the checks that a module in checks/ defines."""
+    return [value for value in vars(subject).values() if isinstance(value, Check)]
 
 
 def rules_of(subject: ModuleType) -> list[Rule]:
-    """Return the rules of one subject."""
-    return [each for each in vars(subject).values() if isinstance(each, Rule)]
+    """Return the rules that a module in checks/ defines."""
+    return [value for value in vars(subject).values() if isinstance(value, Rule)]
 
 
 def checks() -> dict[str, Check]:
     """Return all checks, by name."""
-    return {each.name: each for subject in subjects().values() for each in checks_of(subject)}
+    return {check.name: check for subject in subjects().values() for check in checks_of(subject)}
 
 
 def sources() -> dict[str, Source[object]]:
-    """Return the sources by name, except those whose name is already in use."""
+    """Return the data sources of the checks by name. Sources with a duplicate name are left out."""
     declared = [subject.SOURCE for subject in subjects().values() if hasattr(subject, "SOURCE")]
     names = [*BUILT_IN, *(source.name for source in declared)]
     return {source.name: source for source in declared if names.count(source.name) == 1}
@@ -91,11 +91,11 @@ def failure(what: str, error: Exception) -> list[Result]:
 
 def causes(findings: Sequence[Finding]) -> list[Finding]:
     """Return the findings with the critical ones first, and without warnings that a broken unit explains."""
-    broken = [(each.host, unit) for each in findings if (unit := dict(each.labels).get("unit"))]
+    broken = [(finding.host, unit) for finding in findings if (unit := dict(finding.labels).get("unit"))]
 
-    def is_explained(each: Finding) -> bool:
-        return any(unit in each.check.caused_by and each.host in ("", host) for host, unit in broken)
+    def is_explained(finding: Finding) -> bool:
+        return any(unit in finding.check.caused_by and finding.host in ("", host) for host, unit in broken)
 
-    critical = [each for each in findings if each.check.severity == CRITICAL]
-    warnings = [each for each in findings if each not in critical and not is_explained(each)]
-    return sorted(critical, key=lambda each: each.check.scope != SERVICE) + warnings
+    critical = [finding for finding in findings if finding.check.severity == CRITICAL]
+    warnings = [finding for finding in findings if finding not in critical and not is_explained(finding)]
+    return sorted(critical, key=lambda finding: finding.check.scope != SERVICE) + warnings

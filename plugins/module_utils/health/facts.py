@@ -1,4 +1,4 @@
-"""The input of the checks. The controller has the facts of all hosts. A node has its own, like a status with --limit."""
+"""The input of the checks. The controller has the facts of all hosts. A node has only its own facts."""
 
 from __future__ import annotations
 
@@ -49,7 +49,7 @@ class ServiceFacts:
         lock: message about the holder of the lock; empty if it is free; None if it could not be read.
         lock_error: why it could not be read although there is a login.
         names: generic names in the inventory that checkers move.
-        aliases: alias → its generic name, by the inventory.
+        aliases: alias → its generic name, according to the inventory.
         drift: changes that would make the configuration match the inventory; None if it was not compared.
         drift_error: why it was not compared although there is a login.
         not_compared: a message for each part that the comparison left out.
@@ -60,7 +60,7 @@ class ServiceFacts:
         open_blocks: a message for each block that is not complete.
         parts: node, or name of another host → what `node.report.read` has returned there.
         away: for a node's own evaluation, the other nodes that are down or under maintenance.
-        recipients: who must be able to decrypt new backups, by the inventory; None if that is not known.
+        recipients: who must be able to decrypt new backups, according to the inventory; None if that is not known.
     """
 
     clocks: Mapping[str, tuple[float, float]] = field(default_factory=dict)
@@ -125,18 +125,18 @@ class Facts(ServiceFacts):
 
     @cached_property
     def members(self) -> dict[str, Member]:
-        """What each node of the inventory says about itself."""
+        """The cluster state that each node of the inventory reports."""
         return {str(host["node_id"]): Member.from_node_state(host["node_id"], host["state"]) for host in self.hosts}
 
     @cached_property
     def nodes(self) -> list[NodeStatus]:
         """All nodes of the inventory, in its order."""
-        missed = {each.node: (MISSED_ROTATION,) for each in self.obstacles if each.cause is Cause.KEY}
+        missed = {obstacle.node: (MISSED_ROTATION,) for obstacle in self.obstacles if obstacle.cause is Cause.KEY}
         return [replace(node, restart_pending=missed.get(node.node, ()) + node.restart_pending) for node in self._nodes]
 
     @cached_property
     def obstacles(self) -> list[Obstacle]:
-        """Why standbys that were read cannot take over."""
+        """The reasons why standbys cannot become active."""
         printed = self.printed(takeover.SOURCE).items()
         copies = [copy for name, copy in printed if copy and abs(self.now(name) - copy["time"]) < takeover.FRESH]
         record = Record.from_text(max(copies, key=lambda copy: copy["time"])["record"]) if copies else Record()
@@ -168,7 +168,7 @@ class Facts(ServiceFacts):
     @cached_property
     def has_leader(self) -> bool:
         """Whether a node that was read is active, or follows an active one."""
-        return any(not each.sealed and (each.active or each.leader) for each in self.members.values())
+        return any(not member.sealed and (member.active or member.leader) for member in self.members.values())
 
     @cached_property
     def checker(self) -> CheckerReport | None:
@@ -177,12 +177,12 @@ class Facts(ServiceFacts):
 
     @cached_property
     def maintenance(self) -> dict[str, Hold]:
-        """Node → the hold of its site. A hold that has lasted too long may be forgotten, so it is left out."""
+        """Node → the maintenance hold of its site. Overdue holds are left out, because they may have been forgotten."""
         if not self.checker:
             return {}
         holds = {name: site["hold"] for name, site in self.checker["sites"].items() if site["hold"]}
         alarms = self.checker["alarms"]
-        current = {site for site in holds if not any(each.get("key") == f"hold {site}" for each in alarms)}
+        current = {site for site in holds if not any(alarm.get("key") == f"hold {site}" for alarm in alarms)}
         return {node.node: holds[node.site] for node in self.nodes if node.site in current}
 
     def printed(self, source: Source[T]) -> dict[str, T | None]:
@@ -195,13 +195,15 @@ class Facts(ServiceFacts):
         return self.states[node]["time"]
 
     def _role_for_checkers(self, node: NodeStatus) -> str:
-        """Return the role of a node that responds to the controller too slowly, if its API works for the checkers."""
+        """Infer `active` or `standby` for a node whose SSH timed out, if the checkers report that it serves."""
         report = self.checker
         if not (report and report["names"] and node.site in report["sites"] and _SLOW_SSH.search(node.why)):
             return ""
         if not all(checker_reports.serves(report, node.site, name) for name in report["names"]):
             return ""
-        others_follow = len(self.states) == len(self.members) - 1 and not any(each.active for each in self.members.values())
+        others_follow = len(self.states) == len(self.members) - 1 and not any(
+            member.active for member in self.members.values()
+        )
         return "active" if others_follow else "standby"
 
 

@@ -1,4 +1,4 @@
-"""The evaluation that a node makes by itself, for its heartbeat and its metrics."""
+"""Runs the health checks on a node, for its heartbeat and its metrics."""
 
 from __future__ import annotations
 
@@ -26,14 +26,16 @@ def read(settings: Mapping[str, Any], apt_cache: Path | None = None) -> Facts:
         apt_cache: see `report.read`.
     """
     node, members, options = settings["node"], settings["members"], dict(settings["options"])
-    # Both can change without a new deployment of these settings.
+    # The firewall and the version can change without a new deployment of these settings.
     options["firewall_definition"] = state.text_of(Path(settings["firewall_file"]))
     options["version"] = Path(options["install_dir"], "current").resolve().name
     installed = ("", *units.registered())
-    commands = {name: each.command for name, each in catalogue.sources().items() if each.unit in installed}
+    commands = {name: source.command for name, source in catalogue.sources().items() if source.unit in installed}
     parts = report.read(["vault"], options, settings["member"], commands, apt_cache=apt_cache)
-    others = {each["node"]: peers.ask(each, options["ca"], CLOCK_SECONDS) for each in members if each["node"] != node}
-    return facts_of(node, {each["node"]: each["site"] for each in members}, parts, others)
+    others = {
+        member["node"]: peers.ask(member, options["ca"], CLOCK_SECONDS) for member in members if member["node"] != node
+    }
+    return facts_of(node, {member["node"]: member["site"] for member in members}, parts, others)
 
 
 def facts_of(node: str, sites: Mapping[str, str], parts: Mapping[str, Any], others: Mapping[str, peers.Peer]) -> Facts:
@@ -52,7 +54,7 @@ def facts_of(node: str, sites: Mapping[str, str], parts: Mapping[str, Any], othe
     ]
     checker = report_in(parts["checker"])
     if checker is None and parts["checker"]["rc"] != report.NOT_INSTALLED:
-        checker = {"observer": sites[node], "age": None, "names": {}, "sites": {}, "alarms": []}  # it cannot start
+        checker = {"observer": sites[node], "age": None, "names": {}, "sites": {}, "alarms": []}  # installed but broken
     service = ServiceFacts(
         parts={node: parts},
         checkers=[checker],
@@ -65,7 +67,10 @@ def facts_of(node: str, sites: Mapping[str, str], parts: Mapping[str, Any], othe
     reporting = [site for site, observer in observers.items() if observer["fresh"]]
 
     def is_down(name: str, peer: peers.Peer) -> bool:
-        """A peer whose checker still reports may only be cut off from users. It cannot see that, so this node reports it."""
+        """Return whether a peer is sealed, or neither its API nor its checker responds.
+
+        If its checker still reports, only its API port may be blocked. The peer cannot detect that, so this node must.
+        """
         return bool(peer.sealed) or (peer.sealed is None and sites[name] not in reporting)
 
     away = [name for name, peer in others.items() if name in held or is_down(name, peer)]
@@ -79,4 +84,4 @@ def facts_of(node: str, sites: Mapping[str, str], parts: Mapping[str, Any], othe
 
 def findings(facts: Facts) -> list[Finding]:
     """Return the findings of the checks that one node can evaluate."""
-    return [each for each in catalogue.evaluate(facts).findings if not each.check.why_not_local]
+    return [finding for finding in catalogue.evaluate(facts).findings if not finding.check.why_not_local]

@@ -18,8 +18,8 @@ NODE, ROUTINE = "node", "routine"  # with SERVICE and WARNING, the values of `Ch
 
 PAGE = "docs/health-checks.md"
 METRIC = "secrets_health_check"
-FOUND = "$found"  # in `Check.promql`: the results that the nodes publish in METRIC
-ALL_HOSTS = 'job=~"secrets|secrets-backup|secrets-user-dns"'  # in `Check.promql`: not only the nodes
+FOUND = "$found"  # placeholder in `Check.promql` for the results that the nodes publish in METRIC
+ALL_HOSTS = 'job=~"secrets|secrets-backup|secrets-user-dns"'  # in `Check.promql`: nodes, backup and user DNS hosts
 
 # Values of `Check.why_not_local`.
 SILENCE = "the heartbeat stops by itself"
@@ -35,7 +35,7 @@ class Check:
     """A health check.
 
     Attributes:
-        name: stays the same in later releases.
+        name: a stable identifier that later releases keep.
         severity: how urgent it is.
         scope: whether it concerns one host or the whole service.
         runbook: the page with the full procedure.
@@ -43,8 +43,8 @@ class Check:
         remedy: what to do, in Markdown. The manual shows it under the name of the check.
         delay: how long it must last before its alert fires, such as `5m`.
         alert_name: its alert, if several checks share one. Default: `Secrets` and its name.
-        labels: labels of its metric and its alert. `what` is the message, which then must not change while it lasts.
-        why_not_local: why a node cannot evaluate it. Empty: the heartbeat and the metrics have its results.
+        labels: labels of its metric and its alert. With the label `what`, a problem's message must stay constant.
+        why_not_local: why a node cannot evaluate it. If empty, the heartbeat and the metrics report it.
         promql: the expression of its alert, if that is not only FOUND. Metrics without a job get `job="secrets"`.
         routine: it can last for days in a healthy service, so it never stops a node's heartbeat.
         caused_by: systemd units. While one of them does not work, the status lists only that unit.
@@ -67,7 +67,7 @@ class Check:
 
     @property
     def link(self) -> str:
-        """The heading with its name in the manual. An alert from the operators' own rules has only a runbook."""
+        """The link to this check in the manual. For an alert from the operators' own rules, the link to its runbook."""
         return f"{PAGE}#{self.name.lower()}" if self.remedy else self.runbook
 
     @property
@@ -82,7 +82,7 @@ class Check:
 
     @property
     def channel(self) -> str:
-        """The kind of heartbeat that it stops."""
+        """Which heartbeat stops when this check fails: NODE, SERVICE, WARNING or ROUTINE."""
         if self.severity == CRITICAL:
             return NODE if self.scope == HOST else SERVICE
         return ROUTINE if self.routine else WARNING
@@ -105,7 +105,7 @@ class Finding:
     """A problem that a check has found.
 
     Attributes:
-        check: that check.
+        check: the check that found the problem.
         what: what is wrong, and the smallest command that repairs it. It can name users, so no heartbeat sends it.
         host: the affected hosts, separated by commas; empty if there is no particular one.
         labels: name and value of each label of the check.
@@ -156,10 +156,10 @@ Result = Finding | Note | NotChecked
 
 @dataclass(frozen=True)
 class Source(Generic[T_co]):
-    """Where the facts of a subject come from, if a program on each node collects them.
+    """A command that prints the input of some health checks on each node.
 
     Attributes:
-        name: of its part in a host's report.
+        name: the key of its output in a host's report.
         command: a shell command that prints a JSON object and changes nothing.
         shape: the TypedDict of that object.
         variable: for an optional part, the variable that declares it in the inventory.
@@ -191,10 +191,10 @@ class Report:
 
     @classmethod
     def of(cls, results: Iterable[Result]) -> Report:
-        """Sort results by their kind. Equal ones are kept once."""
+        """Group results by their type, and remove duplicates."""
         unique = dict.fromkeys(results)
         return cls(
-            [each for each in unique if isinstance(each, Finding)],
-            [str(each) for each in unique if isinstance(each, Note)],
-            [str(each) for each in unique if isinstance(each, NotChecked)],
+            [result for result in unique if isinstance(result, Finding)],
+            [str(result) for result in unique if isinstance(result, Note)],
+            [str(result) for result in unique if isinstance(result, NotChecked)],
         )

@@ -69,15 +69,15 @@ def _parse(entry: object, hosts: Mapping[str, str], now: float) -> Mute | None:
         until = values.time(entry["until"]).timestamp()
     except ValueError as error:
         raise ValueError(f"until {error}") from None
-    if until <= now:  # its host may have left the inventory since
+    if until <= now:  # do not validate an expired mute, because its host may have left the inventory
         return None
     if until > (latest := now + MAX_DAYS * _DAY):
         raise ValueError(f"a mute can last at most {MAX_DAYS} days. Set until to {_date(latest)} or earlier.")
-    check = _warning(str(entry["check"]))
-    return Mute(check.name, _names(str(entry.get("host") or ""), check, hosts), until, str(entry["reason"]).strip())
+    check = _warning_check(str(entry["check"]))
+    return Mute(check.name, _host_names(str(entry.get("host") or ""), check, hosts), until, str(entry["reason"]).strip())
 
 
-def _warning(name: str) -> Check:
+def _warning_check(name: str) -> Check:
     checks = catalogue.checks()
     if name not in checks:
         raise ValueError(f"there is no health check {name}.{_suggestion(name, checks)}")
@@ -86,7 +86,7 @@ def _warning(name: str) -> Check:
     return checks[name]
 
 
-def _names(host: str, check: Check, hosts: Mapping[str, str]) -> frozenset[str]:
+def _host_names(host: str, check: Check, hosts: Mapping[str, str]) -> frozenset[str]:
     if not host:
         return frozenset()
     if check.scope != HOST:
@@ -97,8 +97,8 @@ def _names(host: str, check: Check, hosts: Mapping[str, str]) -> frozenset[str]:
     raise ValueError(f"the inventory has no host {host}.{_suggestion(host, hosts)}")
 
 
-def _suggestion(name: str, known: Iterable[str]) -> str:
-    return f" Did you mean {nearest}?" if (nearest := spelling.nearest(name, list(known))) else ""
+def _suggestion(name: str, candidates: Iterable[str]) -> str:
+    return f" Did you mean {nearest}?" if (nearest := spelling.nearest(name, list(candidates))) else ""
 
 
 def covering(finding: Finding, mutes: Sequence[Mute]) -> Mute | None:

@@ -1,4 +1,4 @@
-"""The state of each node in one word and a few numbers: a row of the status."""
+"""Summarises the state of each node, for its row in the status table."""
 
 from __future__ import annotations
 
@@ -59,8 +59,8 @@ class NodeStatus:
 
 def active_index(states: Mapping[str, NodeState], members: Mapping[str, Member]) -> int | None:
     """Return the Raft index of the active node; None if there is not exactly one."""
-    found = [_applied_index(states[name]) for name, member in members.items() if member.active]
-    return found[0] if len(found) == 1 else None
+    indexes = [_applied_index(states[name]) for name, member in members.items() if member.active]
+    return indexes[0] if len(indexes) == 1 else None
 
 
 def _applied_index(state: NodeState) -> int | None:
@@ -77,24 +77,24 @@ def node_status(
     """Return the state of an item of `Facts.hosts`. `newest` is the result of `active_index`."""
     name, site, state, api_role = str(host["node_id"]), str(host["site"]), host["state"], str(host.get("api_role", ""))
     if not state:
-        word, why = str(host.get("missing") or "unreachable"), str(host.get("why") or "")
-        return NodeStatus(name, site, word, why, voter=_is_voter(name, members, expected), api_role=api_role)
+        state_name, why = str(host.get("missing") or "unreachable"), str(host.get("why") or "")
+        return NodeStatus(name, site, state_name, why, voter=_is_voter(name, members, expected), api_role=api_role)
     process = state["process"]
     served = first_to_expire(served_by(state))
     free = [filesystem["free_percent"] for filesystem in state["filesystems"].values() if filesystem]
     written = [audit["modified"] for audit in state["audit"].values() if audit]
-    index, word = _applied_index(state), _state_word(members[name], running=bool(state["running"]))
+    index, state_name = _applied_index(state), _state_name(members[name], running=bool(state["running"]))
     broken = state.get("damage")
     return NodeStatus(
         node=name,
         site=site,
-        state=broken["kind"] if broken else word,
+        state=broken["kind"] if broken else state_name,
         why=broken["why"] if broken else "",
         version=state["versions"]["running"],
         up=state["time"] - process["started"] if process else None,
         voter=_is_voter(name, members, expected),
         # A node that was read after the active one may seem to be ahead of it.
-        behind=None if index is None or newest is None or word not in UNSEALED else max(0, newest - index),
+        behind=None if index is None or newest is None or state_name not in UNSEALED else max(0, newest - index),
         clock=clocks.get(name),
         tls_days=round(days_left(served, state["time"]), 1) if served else None,
         disk_free=min(free, default=None),
@@ -116,7 +116,7 @@ def _is_voter(name: str, members: Mapping[str, Member], expected: Sequence[str])
     return True if complete or autopilot.failure_tolerance == (len(autopilot.nodes) - 1) // 2 else None
 
 
-def _state_word(member: Member, *, running: bool) -> str:
+def _state_name(member: Member, *, running: bool) -> str:
     if not running:
         return "stopped"
     if not member.responds:
@@ -134,13 +134,13 @@ def served_by(state: NodeState) -> list[Certificate]:
     If a certificate is the one on disk, the result has the expiry of the whole file: an intermediate may expire earlier.
     """
     file = state["tls"]["file"]
-    served = [each["certificate"] for each in state["tls"]["listeners"] if each["certificate"]]
-    return [file if file and file["sha256"] == each["sha256"] else each for each in served]
+    served = [listener["certificate"] for listener in state["tls"]["listeners"] if listener["certificate"]]
+    return [file if file and file["sha256"] == certificate["sha256"] else certificate for certificate in served]
 
 
 def first_to_expire(certificates: Sequence[Certificate]) -> Certificate | None:
     """Return the certificate that expires first."""
-    return min(certificates, key=lambda each: float(each["not_after_seconds"]), default=None)
+    return min(certificates, key=lambda certificate: float(certificate["not_after_seconds"]), default=None)
 
 
 def days_left(certificate: Certificate | Authority, now: float) -> float:

@@ -18,12 +18,12 @@ from ..model import (
 )
 from ..reports.state import NodeState
 
-AUDIT_SECONDS = 120.0  # age of the active node's last audit entry: checkers write every few seconds
+AUDIT_SECONDS = 120.0  # maximum age of the active node's last audit entry. Checkers write every few seconds
 FAILED_LOGINS = 50  # in ten minutes
 
 # fmt: off
 # A request that its client cancels counts as a failure too. So failures must last, and be a quarter of all entries.
-# The third part: the active node has requests, but mtail reads nothing. Its counter exists only after the first line.
+# The third condition: the active node has requests, but mtail reads no lines. mtail creates its counter at the first line.
 FAILS = Check("AuditFails", CRITICAL, HOST, pages.FULL_DISK,
     f"The audit log cannot be written, or the active node has written nothing for {AUDIT_SECONDS:g} s.",
     "Free disk space for the audit log, or correct its permissions with `egi.secrets.site`. Then run `systemctl reload "
@@ -74,13 +74,13 @@ def findings(facts: Facts) -> Iterator[Finding]:
 
 
 def _audit_findings(name: str, state: NodeState, *, has_checkers: bool) -> list[Finding]:
-    found = []
+    messages = []
     for path, audit in state["audit"].items():
         if not audit:
-            found.append(f"The audit file {path} of the active node {name} does not exist.")
+            messages.append(f"The audit file {path} of the active node {name} does not exist.")
         elif audit.get("open") is False:
-            what = f"The audit file {path} on {name} was replaced, and the server still writes to the old one."
-            found.append(f"{what} Reload it (systemctl reload on that host).")
+            text = f"The audit file {path} on {name} was replaced, and the server still writes to the old one."
+            messages.append(f"{text} Reload it (systemctl reload on that host).")
         elif has_checkers and (age := state["time"] - audit["modified"]) > AUDIT_SECONDS:
-            found.append(f"The active node {name} has written nothing to {path} for {age:.0f} s.")
-    return [FAILS.found(each, name) for each in found]
+            messages.append(f"The active node {name} has written nothing to {path} for {age:.0f} s.")
+    return [FAILS.found(message, name) for message in messages]

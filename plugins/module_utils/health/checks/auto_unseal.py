@@ -32,33 +32,34 @@ SOURCE = Source(
     variable="auto_unseal_enabled",
     unit="auto-unseal.service",
 )
-_FRESH = 300  # seconds
-_REPEATED = 4  # in an hour. update_hosts causes two
+_MAX_REPORT_AGE = 300  # seconds
+_TOO_MANY_UNSEALS = 4  # per hour. A run of update_hosts causes two
 
 # fmt: off
-STOPPED = Check("AutoUnsealStopped", WARNING, HOST, pages.AUTO_UNSEAL, f"auto-unseal has not run for {_FRESH // 60} min.",
+STOPPED = Check("AutoUnsealStopped", WARNING, HOST, pages.AUTO_UNSEAL,
+    f"auto-unseal has not run for {_MAX_REPORT_AGE // 60} min.",
     "Read `journalctl -u auto-unseal` on the node. `egi.secrets.site` reinstalls and starts the service.",
     delay="5m", caused_by=(SOURCE.unit,))
 PROBLEM = Check("AutoUnsealProblem", WARNING, HOST, pages.AUTO_UNSEAL, "The node may stay sealed after its next restart.",
     "Fix the cause that the status gives. Until then, be ready to unseal the node manually.",
     delay="30m", labels=("what",))
 RESTARTS = Check("RepeatedRestarts", WARNING, HOST, pages.AUTO_UNSEAL,
-    f"The node has unsealed itself at least {_REPEATED} times in an hour. Find out why it restarts.",
+    f"The node has unsealed itself at least {_TOO_MANY_UNSEALS} times in an hour. Find out why it restarts.",
     "Look for crashes and a lack of memory in `journalctl -u openbao` and in the kernel log.",
-    promql=f"max_over_time(({FOUND})[10m:15s])")  # a host that reboots has gaps
+    promql=f"max_over_time(({FOUND})[10m:15s])")  # the metric has gaps while a host reboots
 # fmt: on
 
 
 @rule(STOPPED, PROBLEM, RESTARTS)
 def findings(facts: Facts) -> Iterator[Finding]:
     """Yield what would keep a node sealed, and the nodes that restart again and again."""
-    for name, found in facts.printed(SOURCE).items():
-        if not found or facts.now(name) - found["time"] > _FRESH:
-            what = f"auto-unseal does not run on {name}. See `journalctl -u auto-unseal` there, or run egi.secrets.site."
-            yield STOPPED.found(what, name)
+    for name, report in facts.printed(SOURCE).items():
+        if not report or facts.now(name) - report["time"] > _MAX_REPORT_AGE:
+            message = f"auto-unseal does not run on {name}. See `journalctl -u auto-unseal` there, or run egi.secrets.site."
+            yield STOPPED.found(message, name)
             continue
         if not facts.away:  # the Tang server of an absent node cannot respond
-            yield from (PROBLEM.found(each, name) for each in found["problems"])
-        if found["unseals"] >= _REPEATED:
-            what = f"{name} has unsealed itself {found['unseals']} times in the last hour. Find out why it restarts."
-            yield RESTARTS.found(what, name)
+            yield from (PROBLEM.found(problem, name) for problem in report["problems"])
+        if report["unseals"] >= _TOO_MANY_UNSEALS:
+            message = f"{name} has unsealed itself {report['unseals']} times in the last hour. Find out why it restarts."
+            yield RESTARTS.found(message, name)

@@ -89,13 +89,13 @@ def storage(facts: Facts) -> list[Finding]:
     without = ", ".join(host for host, report in reports.items() if report is None)
     findings = [NOT_STORED.found(f"{without} cannot take or store backups. {_DEPLOY}", without)] if without else []
     return findings + _by_cause(
-        NOT_STORED, facts, lambda host, own: _problem(host, own, reports, has_leader=facts.has_leader)
+        NOT_STORED, facts, lambda host, own: _storage_problem(host, own, reports, has_leader=facts.has_leader)
     )
 
 
 @rule(NOT_COPIED)
 def copies(facts: Facts) -> list[Finding]:
-    """Return the hosts that do not copy their backups to the remote."""
+    """Return the hosts that do not copy their backups to the remote storage."""
     return _by_cause(NOT_COPIED, facts, lambda _, report: _copy_problem(report))
 
 
@@ -112,7 +112,7 @@ def disk_space(facts: Facts) -> list[Finding]:
 
 
 def _by_cause(check: Check, facts: Facts, problem_of: Callable[[str, BackupReport], str]) -> list[Finding]:
-    """Return one finding for all hosts with the same problem, whose message has `{}` in place of the hosts."""
+    """Return one finding for all hosts with the same problem. `problem_of` returns a message with `{}` for the hosts."""
     problems: dict[str, list[str]] = {}
     for host, report in facts.backups.items():
         if report and (problem := problem_of(host, report)):
@@ -124,34 +124,34 @@ def _by_cause(check: Check, facts: Facts, problem_of: Callable[[str, BackupRepor
 def operator_keys(facts: Facts) -> list[Finding]:
     """Return the operators' PGP keys that cannot be used, or expire soon."""
     reports = facts.backups
-    found = []
+    findings = []
     for report in filter(None, reports.values()):
         for key in report.get("operator_keys", []):  # older releases do not report them
             name = key["operator"]
             if key["problem"]:
-                what = f"{key['problem']}, so {name} cannot decrypt new backups"
+                state = f"{key['problem']}, so {name} cannot decrypt new backups"
             elif key["expires"] and key["expires"] - report["now"] < KEY_WARNING:
-                what = f"expires on {dt.datetime.fromtimestamp(key['expires'], dt.UTC):%Y-%m-%d}"
+                state = f"expires on {dt.datetime.fromtimestamp(key['expires'], dt.UTC):%Y-%m-%d}"
             else:
                 continue
-            what = (
-                f"The PGP key of {name} {what}. Put an extended or new key into pgp_key_file. {_DEPLOY} "
+            message = (
+                f"The PGP key of {name} {state}. Put an extended or new key into pgp_key_file. {_DEPLOY} "
                 "A new key also needs egi.secrets.operate.rekey."
             )
-            found.append((KEY_UNUSABLE if key["problem"] else KEY_EXPIRES).found(what, operator=name))
-    return list(dict.fromkeys(found))
+            findings.append((KEY_UNUSABLE if key["problem"] else KEY_EXPIRES).found(message, operator=name))
+    return list(dict.fromkeys(findings))
 
 
 @rule(NOT_REHEARSED)
 def rehearsal(facts: Facts) -> list[Finding]:
     """Return a finding if a restore rehearsal is due."""
     reports = facts.backups
-    known = [report for report in reports.values() if report]
-    if not known:
+    available = [report for report in reports.values() if report]
+    if not available:
         return []
     last = last_rehearsal(reports)
-    since = last["time"] if last else min(report["installed"] for report in known)
-    backups = [each for report in known for each in past_backups(report, median_time(reports)) if each["verified"]]
+    since = last["time"] if last else min(report["installed"] for report in available)
+    backups = [backup for report in available for backup in past_backups(report, median_time(reports)) if backup["verified"]]
     newest = max(backups, key=arrival, default=None)
     if last and newest and newest.get("seal") != last["seal"]:
         why = "The key shares were replaced since a restore was last rehearsed"
@@ -168,14 +168,14 @@ def rehearsal(facts: Facts) -> list[Finding]:
 def audit_files(facts: Facts) -> list[Finding]:
     """Return the rotated audit files that differ from what other hosts have recorded."""
     reports = facts.backups
-    found: dict[tuple[str, str], set[str]] = {}
+    altered: dict[tuple[str, str], set[str]] = {}
     for report in filter(None, reports.values()):
         for sender, problems in report.get("audit", {}).items():
             for problem, files in problems.items():
-                found.setdefault((sender, problem), set()).update(files)
+                altered.setdefault((sender, problem), set()).update(files)
     return [
         AUDIT_ALTERED.found(f"Rotated audit files of {sender} are {problem}: {len(files)}. The newest is {max(files)}.")
-        for (sender, problem), files in found.items()
+        for (sender, problem), files in altered.items()
         if files
     ]
 
@@ -185,18 +185,18 @@ def raft_key(facts: Facts) -> list[Finding]:
     """Return a finding if the backups show that Raft's TLS key is no longer rotated. See node/raft_key.py."""
     reports = facts.backups
     age = max((report.get("raft_key_unchanged", 0) for report in reports.values() if report), default=0)
-    what = (
+    message = (
         f"The TLS key of Raft was not replaced for {age / _HOUR:.0f} h, so it is probably valid only from a date in the "
         "future. Do not restart any server: it could not join the others again."
     )
-    return [RAFT_KEY_OLD.found(what)] if age > RAFT_KEY else []
+    return [RAFT_KEY_OLD.found(message)] if age > RAFT_KEY else []
 
 
 def last_rehearsal(reports: Reports) -> Rehearsal | None:
     """Return the record of the last rehearsal on any host."""
-    found = [last for report in reports.values() if report and (last := report.get("rehearsed"))]
-    past = [each for each in found if not is_future(each["time"], median_time(reports))]
-    return max(past, key=lambda each: each["time"], default=None)
+    records = [last for report in reports.values() if report and (last := report.get("rehearsed"))]
+    past = [record for record in records if not is_future(record["time"], median_time(reports))]
+    return max(past, key=lambda record: record["time"], default=None)
 
 
 def median_time(reports: Reports) -> float:
@@ -206,7 +206,7 @@ def median_time(reports: Reports) -> float:
 
 def past_backups(report: BackupReport, now: float) -> list[Backup]:
     """Return the backups of a host in the order of their arrival, without those whose date is in the future."""
-    return [each for each in report["backups"] if not is_future(each["received"], now)]
+    return [backup for backup in report["backups"] if not is_future(backup["received"], now)]
 
 
 def arrival(backup: Backup) -> tuple[float, float]:
@@ -214,14 +214,17 @@ def arrival(backup: Backup) -> tuple[float, float]:
     return dates(backup["received"], backup.get("taken", 0))
 
 
-def _problem(host: str, report: BackupReport, reports: Reports, *, has_leader: bool) -> str:
+def _storage_problem(host: str, report: BackupReport, reports: Reports, *, has_leader: bool) -> str:
     """Return what is wrong with the backups that a host receives, with `{}` for its name; empty if nothing is."""
-    failed = next((each for each in reversed(past_backups(report, report["now"])) if each["verified"] is not None), None)
-    if failed and not failed["verified"]:
-        return f"The newest backup from {failed['sender']} at {{}} cannot be restored: {_sentence(failed['problem'])}"
-    unreached = {sender: why for sender, each in reports.items() if each and (why := each.get("unreached", {}).get(host))}
+    last_checked = next(
+        (backup for backup in reversed(past_backups(report, report["now"])) if backup["verified"] is not None), None
+    )
+    if last_checked and not last_checked["verified"]:
+        reason = _with_full_stop(last_checked["problem"])
+        return f"The newest backup from {last_checked['sender']} at {{}} cannot be restored: {reason}"
+    unreached = {sender: why for sender, other in reports.items() if other and (why := other.get("unreached", {}).get(host))}
     if unreached:
-        causes = _sentence("; ".join(sorted(set(unreached.values()))))
+        causes = _with_full_stop("; ".join(sorted(set(unreached.values()))))
         return f"{', '.join(unreached)} cannot send backups to {{}}: {causes} Check its backup_ssh_port, firewall and sshd."
     age = newest_age(report)
     since = abs(report["now"] - report["installed"]) if age is None else age
@@ -229,24 +232,25 @@ def _problem(host: str, report: BackupReport, reports: Reports, *, has_leader: b
         return ""
     reasons = {
         sent.get("reason") or sent["problem"].removeprefix(f"{host}: ")  # nodes before 1.4.0 report no reason
-        for each in reports.values()
-        if each and (sent := each["sent"].get(host)) and sent["problem"]
+        for other in reports.values()
+        if other and (sent := other["sent"].get(host)) and sent["problem"]
     }
     why = "; ".join(sorted(reasons)) or "no host has tried to send one"
-    what = "No verified backup" if age is None else f"No new verified backup for {age / _HOUR:.0f} h"
-    return what + " at {}: " + _sentence(why)
+    message = "No verified backup" if age is None else f"No new verified backup for {age / _HOUR:.0f} h"
+    return message + " at {}: " + _with_full_stop(why)
 
 
 def _copy_problem(report: BackupReport) -> str:
-    """Return why the newest verified backup is not at the remote, after some attempts."""
-    due = [each for each in report["backups"] if each["verified"] and each["received"] < report["now"] - GRACE]
+    """Return why the newest verified backup was not copied to the remote storage within `GRACE`; empty if it was."""
+    due = [backup for backup in report["backups"] if backup["verified"] and backup["received"] < report["now"] - GRACE]
     if not report.get("copy_to") or not due or due[-1].get("copied_to") == report["copy_to"]:
         return ""
-    return f"The backups of {{}} are not copied to {report['copy_to']}: {_sentence(due[-1]['problem'] or 'no attempt yet')}"
+    reason = _with_full_stop(due[-1]["problem"] or "no attempt yet")
+    return f"The backups of {{}} are not copied to {report['copy_to']}: {reason}"
 
 
 def _date_problem(report: BackupReport) -> str:
-    future = [each["name"] for each in report["backups"] if is_future(each["received"], report["now"])]
+    future = [backup["name"] for backup in report["backups"] if is_future(backup["received"], report["now"])]
     if not future:
         return ""
     return (
@@ -259,20 +263,20 @@ def _disk_space_problem(report: BackupReport) -> str:
     spaces = report.get("low_room", {}).values()  # older releases do not report it
     if not spaces:
         return ""
-    needed, size = max(each["needed"] for each in spaces) / 1e9, min(each["size"] for each in spaces) / 1e9
-    thinned = any(each["thinned"] is not None for each in spaces)
+    needed, size = max(space["needed"] for space in spaces) / 1e9, min(space["size"] for space in spaces) / 1e9
+    pruned = any(space["thinned"] is not None for space in spaces)
     return (
         f"The backups of a sender need {needed:.1f} GB at {{}}, and may use {size:.1f} GB. "
-        f"{'Older ones are pruned' if thinned else 'Near that size, older ones will be pruned'}. Raise "
+        f"{'Older ones are pruned' if pruned else 'Near that size, older ones will be pruned'}. Raise "
         "backup_limit, free disk space, or shorten the retention."
     )
 
 
-def _sentence(text: str) -> str:
+def _with_full_stop(text: str) -> str:
     return f"{text.rstrip('.')}."
 
 
 def newest_age(report: BackupReport) -> float | None:
     """Return the age of a host's newest verified backup in seconds; None if it has none."""
-    received = [arrival(each)[0] for each in past_backups(report, report["now"]) if each["verified"]]
+    received = [arrival(backup)[0] for backup in past_backups(report, report["now"]) if backup["verified"]]
     return report["now"] - max(received) if received else None

@@ -1,4 +1,4 @@
-"""The end of all backups.
+"""Detects that backups have stopped on all hosts.
 
 A node sees only the backups that it sends and receives. So the check counts only if all serving nodes agree.
 """

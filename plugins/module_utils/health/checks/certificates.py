@@ -35,7 +35,7 @@ EXPIRES = Check("CertificateExpires", WARNING, HOST, pages.ROTATE,
     "`egi.secrets.site`.")
 CA_EXPIRES = node_problem("CaExpires", WARNING, pages.ROTATE, f"The CA of the certificate expires within {CA_DAYS} days.",
     "Change to another CA. Start early, because users need time to trust the new CA.")
-# The node tries each hour, and a CA is often down for a short time.
+# The delay is long, because the node retries only once an hour, and a CA is often down for a short time.
 NOT_RENEWED = Check("CertificateNotRenewed", WARNING, HOST, pages.ACME, "The node cannot renew its certificate.",
     "Read `journalctl -u secrets-certificate` on the node, and fix the error that it shows.",
     delay="6h", routine=True)
@@ -63,13 +63,13 @@ def authorities(facts: Facts) -> Iterator[Finding | Note]:
     expiring: dict[tuple[str, str], list[str]] = {}
     for name, state in facts.states.items():
         # A CA may expire if the certificate is also valid under another trusted one.
-        issuers = [each for each in state["tls"]["trust"] if each["sha256"] in state["tls"]["authorities"]]
-        last = max(issuers, key=lambda each: float(each["not_after_seconds"]), default=None)
+        issuers = [ca for ca in state["tls"]["trust"] if ca["sha256"] in state["tls"]["authorities"]]
+        last = max(issuers, key=lambda ca: float(ca["not_after_seconds"]), default=None)
         if last and days_left(last, state["time"]) < CA_DAYS:
             expiring.setdefault((last["subject"], last["not_after"]), []).append(name)
     for (subject, end), names in expiring.items():
-        what = f"The CA {subject} of the certificate of {', '.join(names)} expires on {end}."
-        yield CA_EXPIRES.found(f"{what} Change to another CA, which takes three runs.", ", ".join(names))
+        message = f"The CA {subject} of the certificate of {', '.join(names)} expires on {end}."
+        yield CA_EXPIRES.found(f"{message} Change to another CA, which takes three runs.", ", ".join(names))
     yield from map(Note, unused_authorities(facts.hosts))
 
 
@@ -83,13 +83,15 @@ def certificate_findings(name: str, state: NodeState) -> list[Finding]:
     # If the server does not respond on its Unix socket either, that is reported instead.
     findings = _listener_findings(name, state["tls"]["listeners"]) if state["running"] and state.get("server") else []
     # If no listener responds, check the certificate on disk, because the server will load it.
-    first = first_to_expire(served_by(state)) or state["tls"]["file"]
-    if first and days_left(first, state["time"]) < min(TLS_DAYS, first["lifetime_seconds"] * WARNING_SHARE / _DAY):
-        what = f"The certificate of {name} expires on {first['not_after']}."
+    certificate = first_to_expire(served_by(state)) or state["tls"]["file"]
+    if certificate and days_left(certificate, state["time"]) < min(
+        TLS_DAYS, certificate["lifetime_seconds"] * WARNING_SHARE / _DAY
+    ):
+        message = f"The certificate of {name} expires on {certificate['not_after']}."
         advice = "Get a new one and run egi.secrets.operate.rotate_tls, or egi.secrets.site if it has expired already."
         if renewal_record.renews(state):
             advice = f"The node has not renewed it in time: {pages.ACME}."
-        findings.append(EXPIRES.found(f"{what} {advice}", name))
+        findings.append(EXPIRES.found(f"{message} {advice}", name))
     return findings
 
 
@@ -103,19 +105,19 @@ def _listener_findings(name: str, listeners: Sequence[Listener]) -> list[Finding
     for (responded, why), numbers in ports.items():
         where = f"port{'s' if numbers[1:] else ''} {', '.join(numbers)}"
         if responded:
-            what = f"Clients do not trust the certificate of {name} on {where}: {why}. Correct it and run egi.secrets.site."
-            findings.append(UNTRUSTED.found(what, name))
+            text = f"Clients do not trust the certificate of {name} on {where}: {why}. Correct it and run egi.secrets.site."
+            findings.append(UNTRUSTED.found(text, name))
         else:
-            what = f"The server on {name} is running but does not respond on {where}: {why}. Check its journal."
-            findings.append(LISTENER.found(what, name))
+            text = f"The server on {name} is running but does not respond on {where}: {why}. Check its journal."
+            findings.append(LISTENER.found(text, name))
     return findings
 
 
 def unused_authorities(hosts: Sequence[Host]) -> list[str]:
     """Return a note for each CA that nodes trust but no listener uses. Ignores nodes on which no listener responds."""
     tls = [host["state"]["tls"] for host in hosts if host["state"] and served_by(host["state"])]
-    trusted = {each["sha256"]: each["subject"] for one in tls for each in one["trust"]}
-    unused = sorted(name for sha, name in trusted.items() if not any(sha in one["authorities"] for one in tls))
+    trusted = {ca["sha256"]: ca["subject"] for node_tls in tls for ca in node_tls["trust"]}
+    unused = sorted(name for sha, name in trusted.items() if not any(sha in node_tls["authorities"] for node_tls in tls))
     return [
         f"The nodes trust the CA {name}, but no listener uses a certificate from it. A change of the CA is in progress: see "
         f"{pages.ROTATE}."

@@ -1,4 +1,4 @@
-"""Clocks, and the damage that a wrong one leaves."""
+"""Clock differences, and Raft keys that were created while a clock was wrong."""
 
 from __future__ import annotations
 
@@ -21,18 +21,18 @@ from ..model import (
 from ..reports.state import NodeState
 
 CLOCK_SECONDS = 1.0  # largest allowed difference between two nodes' clocks, after subtracting the measurement error
-OUTSIDE_SECONDS = 5.0  # the same between a host and Prometheus, whose measurement includes the time of its request
-_EARLY = 300.0  # seconds. A Raft key that is so little ahead becomes valid before anybody can act
+PROMETHEUS_SECONDS = 5.0  # largest allowed difference from Prometheus; it includes the duration of the scrape
+_KEY_DATE_TOLERANCE = 300.0  # seconds. A Raft key within this limit becomes valid before an operator could react
 
 # fmt: off
 DIFFER = Check("ClockWrong", WARNING, SERVICE, pages.CLOCK,
     f"The clocks of two nodes differ by more than {CLOCK_SECONDS:g} s.",
     "Run `timedatectl` on both nodes, and repair the time service. Do not restart any server before that.", delay="2m")
-OUTSIDE = Check("ClockDiffersFromPrometheus", WARNING, HOST, pages.CLOCK,
-    f"The clock differs from that of Prometheus by more than {OUTSIDE_SECONDS:g} s.",
+PROMETHEUS = Check("ClockDiffersFromPrometheus", WARNING, HOST, pages.CLOCK,
+    f"The clock differs from that of Prometheus by more than {PROMETHEUS_SECONDS:g} s.",
     "Run `timedatectl` on this host and on the Prometheus host, and repair the time service.",
     delay="2m", alert_name="SecretsClockWrong", why_not_local=ELSEWHERE,
-    promql=f"abs(node_time_seconds{{{ALL_HOSTS}}} - timestamp(node_time_seconds{{{ALL_HOSTS}}})) > {OUTSIDE_SECONDS:g}")
+    promql=f"abs(node_time_seconds{{{ALL_HOSTS}}} - timestamp(node_time_seconds{{{ALL_HOSTS}}})) > {PROMETHEUS_SECONDS:g}")
 RAFT_KEY = node_problem("RaftKeyFromFuture", WARNING, pages.CLOCK, "The node has written a Raft key with a future date.",
     "Do not restart any server. Correct the clock, and then choose one of the runbook's repairs.")
 # fmt: on
@@ -52,28 +52,28 @@ def raft_keys(facts: Facts) -> Iterator[Finding]:
 
 
 def clock_findings(clocks: Mapping[str, tuple[float, float]]) -> list[Finding]:
-    """Return the largest difference. `clocks` has the offset of each node and its possible error, in seconds."""
+    """Return a finding if two clocks differ too much. `clocks` has each node's offset and possible error, in seconds."""
     # The pair with the largest measured difference may be the one with the largest error.
-    certain = {
+    lower_bounds = {
         (behind, ahead): clocks[ahead][0] - clocks[ahead][1] - clocks[behind][0] - clocks[behind][1]
         for behind, ahead in permutations(clocks, 2)
     }
-    behind, ahead = max(certain, key=certain.__getitem__, default=("", ""))
-    if certain.get((behind, ahead), 0.0) <= CLOCK_SECONDS:
+    behind, ahead = max(lower_bounds, key=lower_bounds.__getitem__, default=("", ""))
+    if lower_bounds.get((behind, ahead), 0.0) <= CLOCK_SECONDS:
         return []
     difference = clocks[ahead][0] - clocks[behind][0]
-    what = f"The clock of {ahead} is {difference:.1f} s ahead of that of {behind}. Start time synchronisation on both."
-    return [DIFFER.found(what)]
+    message = f"The clock of {ahead} is {difference:.1f} s ahead of that of {behind}. Start time synchronisation on both."
+    return [DIFFER.found(message)]
 
 
 def raft_key_findings(name: str, state: NodeState) -> list[Finding]:
     """Return a finding if a node has written a Raft key with a future date."""
     date = state.get("raft_key_written")
-    if not date or date < state["time"] + _EARLY:
+    if not date or date < state["time"] + _KEY_DATE_TOLERANCE:
         return []
     valid = dt.datetime.fromtimestamp(date, dt.UTC)
-    what = (
+    message = (
         f"{name} has written a TLS key for Raft that is valid only from {valid:%Y-%m-%d %H:%M} UTC: its clock was wrong "
         "then, or is wrong now. Do not restart any server: it could not join the others again."
     )
-    return [RAFT_KEY.found(what, name)]
+    return [RAFT_KEY.found(message, name)]

@@ -109,19 +109,19 @@ _BY_STATE |= {damage.CRASHED: CRASHED, damage.DAMAGED: DAMAGED, "not joined": SE
 @rule(NO_QUORUM, NOT_INSTALLED, TWO_CLUSTERS, UNREACHABLE, STOPPED, SEALED, CRASHED, DAMAGED, NO_MEMBER, NOT_READ)
 def servers(facts: Facts) -> Iterator[Finding | Note]:
     """Yield the nodes that do not serve."""
-    outside = not_members(facts)
-    down = [node for node in facts.down if node.node not in outside]
+    non_members = not_members(facts)
+    down = [node for node in facts.down if node.node not in non_members]
     planned = [node for node in down if _is_planned(node, facts)]
-    yield from outside.values()
+    yield from non_members.values()
     yield from _down_findings([node for node in down if node not in planned], len(facts.nodes))
     yield from (_maintenance_note(node, facts.maintenance[node.node]) for node in planned)
 
 
 @rule(NO_ACTIVE, TWO_CLUSTERS, MEMBERS, CUT_OFF, NO_REDUNDANCY)
 def membership(facts: Facts) -> Iterator[Finding]:
-    """Yield the problems of the cluster that do not follow from a node that is down or lags."""
+    """Yield the problems of the cluster that are not caused by a node that is down or lagging."""
     lagging = [node.node for node in facts.nodes if (node.behind or 0) > BEHIND and node.voter is not False]
-    lagging += [name for name, member in facts.members.items() if member.missing_key]  # these send no heartbeats
+    lagging += [name for name, member in facts.members.items() if member.missing_key]  # they send no Raft heartbeats
     yield from _membership_findings(facts, {*not_members(facts), *(node.node for node in facts.down), *lagging, *facts.away})
 
 
@@ -130,13 +130,15 @@ def not_members(facts: Facts) -> dict[str, Finding]:
     states = facts.states
     disks = _new_host_findings(states, facts.members) | _disk_findings(states, list(facts.members.values()))
     damaged = [node.node for node in facts.nodes if node.state == damage.DAMAGED]  # their files must be moved away first
-    return {name: each for name, each in disks.items() if name not in damaged} | _left_behind_findings(states, facts.nodes)
+    return {name: finding for name, finding in disks.items() if name not in damaged} | _left_behind_findings(
+        states, facts.nodes
+    )
 
 
 def _membership_findings(facts: Facts, reported: Collection[str]) -> Iterator[Finding]:
     unsealed, size = [facts.members[node.node] for node in facts.nodes if node.state in UNSEALED], len(facts.nodes)
-    all_unsealed, active = len(unsealed) == size, sum(each.active for each in unsealed)
-    split = active > 1 or len({each.cluster_id for each in unsealed if each.cluster_id}) > 1
+    all_unsealed, active = len(unsealed) == size, sum(member.active for member in unsealed)
+    split = active > 1 or len({member.cluster_id for member in unsealed if member.cluster_id}) > 1
     check = TWO_CLUSTERS if split else MEMBERS if active else NO_ACTIVE
     yield from map(
         check.found, cluster_problems(unsealed, list(facts.members), all_unsealed=all_unsealed, reported=reported)
@@ -164,17 +166,17 @@ def lag(facts: Facts) -> Iterator[Finding]:
     """Yield the standbys that are behind the active node."""
     for node in facts.nodes:
         if node.state == "standby" and node.behind is None and active_index(facts.states, facts.members) is not None:
-            what = f"It is not known how far {node.node} is behind, because its metrics lack the Raft index."
-            yield NOT_READ.found(f"{what} Run this again.", node.node)
+            message = f"It is not known how far {node.node} is behind, because its metrics lack the Raft index."
+            yield NOT_READ.found(f"{message} Run this again.", node.node)
         elif (node.behind or 0) > BEHIND:
-            what = f"{node.node} is {node.behind} Raft entries behind the active node."
-            yield LAG.found(f"{what} If it does not catch up in a minute, check its journal.", node.node)
+            message = f"{node.node} is {node.behind} Raft entries behind the active node."
+            yield LAG.found(f"{message} If it does not catch up in a minute, check its journal.", node.node)
 
 
 def _is_planned(node: NodeStatus, facts: Facts) -> bool:
     """Return whether a node may be down, because an operator has drained its site and the others serve."""
     hold, broken = facts.maintenance.get(node.node), node.state in ("failed", damage.CRASHED, damage.DAMAGED)
-    has_active = any(each.active for each in facts.members.values())
+    has_active = any(member.active for member in facts.members.values())
     return hold is not None and hold["by"] != ROLLING_RESTART and has_active and not broken
 
 
@@ -190,8 +192,8 @@ def _down_findings(down: Sequence[NodeStatus], members: int) -> Iterator[Finding
     """Yield the problems of nodes that do not serve. Sealed nodes are one problem, because one run unseals them all."""
     lost = [node.node for node in down if node.state == "unreachable" and not node.api_role]
     if 2 * len(lost) > members > len(lost):
-        what = f"{', '.join(lost)} cannot be reached, so the cluster may have no quorum. Start one of them, and unseal it."
-        yield NO_QUORUM.found(f"{what} If they are permanently lost, run egi.secrets.operate.recover_quorum.")
+        text = f"{', '.join(lost)} cannot be reached, so the cluster may have no quorum. Start one of them, and unseal it."
+        yield NO_QUORUM.found(f"{text} If they are permanently lost, run egi.secrets.operate.recover_quorum.")
     for node in down:
         if node.state != "sealed":
             yield (NOT_READ if node.serves else _BY_STATE[node.state]).found(_down_message(node), node.node)
@@ -220,46 +222,49 @@ def _left_behind_findings(states: Mapping[str, NodeState], nodes: Sequence[NodeS
     """Return node → problem, for the nodes whose data is from before a quorum recovery."""
     roles = {node.node: node.api_role or node.state for node in nodes}
     all_states = {node.node: states.get(node.node) for node in nodes}
-    findings = [TWO_CLUSTERS.found(each) for each in recoveries.problems(all_states, roles)]
+    findings = [TWO_CLUSTERS.found(message) for message in recoveries.problems(all_states, roles)]
     return dict.fromkeys(recoveries.left_behind(all_states, roles), findings[0]) if findings else {}
 
 
 def _disk_findings(states: Mapping[str, NodeState], members: Sequence[Member]) -> dict[str, Finding]:
-    """Return node → problem, where its disk and Raft's members contradict each other. Unsealing would not help there."""
+    """Return node → problem, for members without Raft data and removed members that still have it.
+
+    Unsealing does not repair either case.
+    """
     empty = [name for name, state in states.items() if state.get("has_raft_data") is False]
-    full = [name for name, state in states.items() if state.get("has_raft_data") is True]
-    run = "egi.secrets.operate.replace_site -e remove={}"
+    with_data = [name for name, state in states.items() if state.get("has_raft_data") is True]
+    command = "egi.secrets.operate.replace_site -e remove={}"
     messages = {
         name: f"{name} is a member of Raft, but has no Raft data. Check that the filesystem with its data is mounted. If "
-        f"the data is lost, remove it and add it as a new member: run {run.format(name)}."
+        f"the data is lost, remove it and add it as a new member: run {command.format(name)}."
         for name in members_without_data(members, empty)
     }
     serving = {member.name for member in members if member.responds and not member.sealed}
     messages |= {
         name: f"{name} is not a member of Raft, but its disk has the data of a removed member. "
         f"{'If this lasts for a minute, run' if name in serving else 'Run'} "
-        f"{run.format(name)} -e wipe=true, which deletes that data and adds it as a new member."
-        for name in removed_members(members, full)
+        f"{command.format(name)} -e wipe=true, which deletes that data and adds it as a new member."
+        for name in removed_members(members, with_data)
     }
     return {name: NO_MEMBER.found(message, name) for name, message in messages.items()}
 
 
 def _new_host_findings(states: Mapping[str, NodeState], members: Mapping[str, Member]) -> dict[str, Finding]:
-    """Return node → problem, where a host has never joined. It cannot be started or unsealed yet."""
+    """Return node → problem, for hosts that have never joined the cluster. They cannot be started or unsealed yet."""
     has_leader = any(member.active for member in members.values())
-    found = {}
+    findings = {}
     for name in states:
         member, running = members[name], states[name]["running"]
         joining = running and (not member.responds or member.initialized)
         if states[name].get("has_raft_data") is not False or joining:
             continue
         if has_leader:
-            what = f"{name} has not joined the cluster. Run egi.secrets.operate.replace_site, which adds it."
-            found[name] = NO_MEMBER.found(what, name)
+            message = f"{name} has not joined the cluster. Run egi.secrets.operate.replace_site, which adds it."
+            findings[name] = NO_MEMBER.found(message, name)
         elif not any(state.get("has_raft_data") for state in states.values()):
-            what = f"{name} has no Raft data, and neither has any other node that was reached. Run egi.secrets.site."
-            found[name] = NOT_INSTALLED.found(what, name)
+            message = f"{name} has no Raft data, and neither has any other node that was reached. Run egi.secrets.site."
+            findings[name] = NOT_INSTALLED.found(message, name)
         elif not running:
-            what = f"{name} has not joined the cluster. When a node is active, run egi.secrets.operate.replace_site."
-            found[name] = NO_MEMBER.found(what, name)
-    return found
+            message = f"{name} has not joined the cluster. When a node is active, run egi.secrets.operate.replace_site."
+            findings[name] = NO_MEMBER.found(message, name)
+    return findings

@@ -1,4 +1,4 @@
-"""The configuration of the server, and what else the inventory declares."""
+"""Differences between the server's configuration and the inventory, and access that should be closed."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ from ..model import (
 )
 from .users_path import without_symptoms
 
-_SHOWN = 5  # differences that are listed
+_MAX_SHOWN = 5  # differences that are listed
 
 # fmt: off
 DRIFT = Check("ChangedByHand", WARNING, SERVICE, pages.DRIFT,
@@ -44,17 +44,17 @@ def findings(facts: Facts) -> Iterator[Finding]:
     facts = without_symptoms(facts)
     for host in facts.hosts:
         if host["state"] and (why := host.get("address_error")):
-            what = "Firewalls could not be compared with the members' addresses, so no playbook changes them"
-            yield ADDRESSES.found(f"{what}: {why}.")
+            message = "Firewalls could not be compared with the members' addresses, so no playbook changes them"
+            yield ADDRESSES.found(f"{message}: {why}.")
     if facts.drift_error:
         yield NOT_COMPARED.found(f"The configuration could not be compared with the inventory: {facts.drift_error}.")
     yield from map(INCOMPLETE_BLOCK.found, facts.open_blocks)
-    yield from map(DRIFT.found, facts.grants[:_SHOWN])
-    if more := len(facts.grants[_SHOWN:]):
+    yield from map(DRIFT.found, facts.grants[:_MAX_SHOWN])
+    if more := len(facts.grants[_MAX_SHOWN:]):
         yield DRIFT.found(f"{more} more permissions are not in the inventory. Run egi.secrets.operate.show_drift.")
     if drift := facts.drift:
-        rest = [f"{len(drift) - _SHOWN} more"] if drift[_SHOWN:] else []
+        rest = [f"{len(drift) - _MAX_SHOWN} more"] if drift[_MAX_SHOWN:] else []
         yield DRIFT.found(
-            f"The configuration differs from the inventory: {'; '.join([*map(str, drift[:_SHOWN]), *rest])}. "
+            f"The configuration differs from the inventory: {'; '.join([*map(str, drift[:_MAX_SHOWN]), *rest])}. "
             "egi.secrets.operate.show_drift shows the difference, and egi.secrets.deploy.config corrects it."
         )

@@ -21,7 +21,7 @@ from ..model import (
 )
 from ..reports.host import RootAttempt
 
-# The node's check also publishes these results with the label `what`, which the alert was released with.
+# These alerts use their own metric, because it has the label `what`, which operators' alert routes may match.
 _OPEN = 'max by (what) (secrets_ceremony_open{{what="{}"}}) == 1'
 
 # fmt: off
@@ -60,17 +60,17 @@ def unseal_bundles(facts: Facts) -> Iterator[Finding]:
     """Yield damaged bundles and an unfinished rekey."""
     for host in facts.hosts:
         if host["state"] and host.get("why"):
-            what = f"The unseal bundle and the root token records of {host['node_id']} could not be read: {host['why']}."
-            yield DAMAGED.found(what, host["node_id"])
+            message = f"The unseal bundle and the root token records of {host['node_id']} could not be read: {host['why']}."
+            yield DAMAGED.found(message, host["node_id"])
     members = facts.key_files
-    bundles = {node: bundle_in(each["bundle"]) for node, each in members.items() if each["bundle"].strip()}
+    bundles = {node: bundle_in(files["bundle"]) for node, files in members.items() if files["bundle"].strip()}
     for node in (node for node, bundle in bundles.items() if not bundle):
-        what = (
+        message = (
             f"The unseal bundle on {node} is damaged. Move {members[node].get('path', 'unseal-bundle.json')} away there, "
             "and run egi.secrets.operate.unseal, which copies an intact one."
         )
-        yield DAMAGED.found(what, node)
-    latest = max(bundles.values(), key=lambda each: (bool(each), each.get("serial", 0)), default={})
+        yield DAMAGED.found(message, node)
+    latest = max(bundles.values(), key=lambda bundle: (bool(bundle), bundle.get("serial", 0)), default={})
     yield from map(REKEY.found, open_rekey(latest))
 
 
@@ -80,7 +80,7 @@ def root_tokens(facts: Facts) -> Iterator[Finding]:
     roots = [root for files in facts.key_files.values() if (root := files.get("root"))]
     now = max((state["time"] for state in facts.states.values()), default=0.0)
     yield from root_token_findings(
-        [each["record"] for each in roots], [each["attempt"] for each in roots if each["attempt"]], now
+        [entry["record"] for entry in roots], [entry["attempt"] for entry in roots if entry["attempt"]], now
     )
 
 
@@ -90,13 +90,15 @@ def bundle_in(text: str) -> dict[str, Any]:
         content = json.loads(text)
     except ValueError:
         return {}
-    kinds: dict[str, Any] = {"root_token": dict, "serial": int, "pending": dict | None, "previous": dict | None}
-    fits = isinstance(content, dict) and all(isinstance(content[key], kinds[key]) for key in kinds.keys() & content.keys())
-    return content if fits else {}
+    field_types: dict[str, Any] = {"root_token": dict, "serial": int, "pending": dict | None, "previous": dict | None}
+    is_valid = isinstance(content, dict) and all(
+        isinstance(content[key], field_types[key]) for key in field_types.keys() & content.keys()
+    )
+    return content if is_valid else {}
 
 
 def open_rekey(bundle: Mapping[str, Any]) -> list[str]:
-    """Return what operators still have to do for a rekey, by the content of a bundle file."""
+    """Return what operators still have to do for a rekey, according to the unseal bundle."""
     if pending := bundle.get("pending"):
         return [
             f"A rekey is in progress since {pending.get('started')}. Continue it with egi.secrets.operate.rekey, or "

@@ -18,9 +18,9 @@ from ..model import (
 )
 from ..reports.backups import ExceededQuota, LimitsJob
 
-_STALE = 900  # seconds
-_AUDIT_SHARE = 0.7
-_DELETED = 3 * 86400  # seconds
+_MAX_JOB_AGE = 900  # seconds
+_AUDIT_FRACTION = 0.7
+_DELETION_WARNING = 3 * 86400  # seconds
 
 # fmt: off
 WRITES_STOPPED = Check("WritesStopped", CRITICAL, SERVICE, pages.BUDGETS,
@@ -31,18 +31,20 @@ OVER_BUDGET = Check("OverBudget", WARNING, SERVICE, pages.BUDGETS,
     "Ask the user or VO to delete data or write less, or raise their quota.",
     labels=("folder", "reason"), routine=True)
 JOB_FAILS = Check("LimitsFail", WARNING, HOST, pages.BUDGETS,
-    f"A job that limits disk usage has not worked for {_STALE // 60} min.",
+    f"A job that limits disk usage has not worked for {_MAX_JOB_AGE // 60} min.",
     "Read `journalctl -u secrets-budgets -u secrets-audit-limit` on the node. `egi.secrets.site` reinstalls both jobs.",
     delay="5m", labels=("part",),
     caused_by=tuple(f"secrets-{job}.{kind}" for job in ("budgets", "audit-limit") for kind in ("service", "timer")))
 AUDIT_LARGE = Check("AuditLarge", WARNING, HOST, pages.AUDIT,
-    f"The audit log has reached {100 * _AUDIT_SHARE:g} % of the size at which files are deleted. Copy those that you need.",
+    f"The audit log has reached {100 * _AUDIT_FRACTION:g} % of the size at which files are deleted. "
+    "Copy those that you need.",
     "Copy the rotated files to another host. Then find out who sends so many requests, or give the log more disk space.")
 AUDIT_DELETED = Check("AuditDeleted", WARNING, HOST, pages.AUDIT,
-    f"Audit files were deleted early in the last {_DELETED // 86400} days. Somebody may be flooding the log on purpose.",
+    f"Audit files were deleted early in the last {_DELETION_WARNING // 86400} days. "
+    "Somebody may be flooding the log on purpose.",
     "Search the audit log for the source of the requests, and block that user. If the load is normal, give the log more "
     "disk space.")
-# Users' data is on all nodes. A single node also grows when it joins.
+# Use the minimum, because users' data grows on all nodes. The data of a single node also grows when it joins.
 DATA_GROWS = Check("DataGrows", WARNING, SERVICE, pages.REMOVE_USER,
     "The data has grown by more than 200 MB in an hour. Run egi.secrets.operate.show_usage.",
     "Find the largest folders, and contact their owners. Block a user who abuses the service.",
@@ -54,7 +56,7 @@ DATA_LARGE = Check("DataLarge", WARNING, SERVICE, pages.REMOVE_USER,
     promql="max(secrets_data_bytes / (secrets_data_bytes + secrets_data_free_bytes) and secrets_data_bytes > 500e6) > 0.25")
 # fmt: on
 
-_SHOWN = 5  # folders
+_MAX_SHOWN = 5  # folders
 _STORED = "Writes to {folder} are refused: it stores {used}, and its storage quota is {budget}."
 _WRITTEN = "Writes of {folder} to {place} are refused: they count {used} {period}, and the limit is {budget}."
 _WRAPPED = "Reads and writes of {folder} are refused: wrapped responses count {used} {period}, and the limit is {budget}."
@@ -68,13 +70,13 @@ _PERIODS = {"hour": "in the last hour", "day": "in the last day", "life": "until
 
 @rule(JOB_FAILS)
 def jobs(facts: Facts) -> Iterator[Finding]:
-    """Yield the jobs that have not worked recently. Programs of earlier releases report none."""
+    """Yield the jobs that have not worked recently. Earlier releases do not report these jobs."""
     for host, report in facts.limits.items():
-        for job, found in report.get("limits", {}).items():
-            if facts.has_leader and report["now"] - found["checked"] > _STALE:
-                why = f" {found['problem'].rstrip('.')}." if "problem" in found else ""
-                what = f"The job secrets-{job} on {host} does not work, so a user could fill its disk.{why}"
-                yield JOB_FAILS.found(f"{what} See `journalctl -u secrets-{job}`, or run egi.secrets.site.", host, part=job)
+        for job, last_run in report.get("limits", {}).items():
+            if facts.has_leader and report["now"] - last_run["checked"] > _MAX_JOB_AGE:
+                why = f" {last_run['problem'].rstrip('.')}." if "problem" in last_run else ""
+                text = f"The job secrets-{job} on {host} does not work, so a user could fill its disk.{why}"
+                yield JOB_FAILS.found(f"{text} See `journalctl -u secrets-{job}`, or run egi.secrets.site.", host, part=job)
 
 
 @rule(WRITES_STOPPED, OVER_BUDGET)
@@ -95,27 +97,27 @@ def audit_logs(facts: Facts) -> Iterator[Finding]:
 
 def _blocked_writes(host: str, budgets: LimitsJob) -> Iterator[Finding]:
     if budgets.get("everybody"):
-        what = "The writes of all users are refused, because disks of nodes are nearly full. Free disk space."
-        stays = f" {host} does not step down: {budgets['stays_active']}." if budgets.get("stays_active") else ""
-        yield WRITES_STOPPED.found(what + stays)
-    # Release 1.1.0 reports one stop for each folder, without a place and a period.
+        message = "The writes of all users are refused, because disks of nodes are nearly full. Free disk space."
+        step_down_note = f" {host} does not step down: {budgets['stays_active']}." if budgets.get("stays_active") else ""
+        yield WRITES_STOPPED.found(message + step_down_note)
+    # Release 1.1.0 reports one exceeded quota for each folder, without a place and a period.
     by_folder: list[ExceededQuota] = [{"folder": folder, **stop} for folder, stop in budgets.get("stopped", {}).items()]
-    stopped = sorted(budgets.get("stops", by_folder), key=lambda each: -each["used"])
-    for stop in stopped[:_SHOWN]:
-        words = {"used": size_text(stop["used"]), "budget": size_text(stop["budget"])}
-        words["place"] = "their own folder" if stop.get("place") in (None, stop["folder"]) else stop["place"]
-        words["period"] = _PERIODS.get(stop.get("period", ""), "lately")
-        text = _GUESSED if stop.get("place") == "guessed" else _REASONS[stop["reason"]]
-        what = text.format(folder=stop["folder"], **words)
-        yield OVER_BUDGET.found(what, folder=stop["folder"], reason=stop["reason"])
-    if stopped[_SHOWN:]:
-        yield OVER_BUDGET.found(f"More folders exceed their quotas: {len(stopped) - _SHOWN}.")
+    exceeded = sorted(budgets.get("stops", by_folder), key=lambda quota: -quota["used"])
+    for stop in exceeded[:_MAX_SHOWN]:
+        fields = {"used": size_text(stop["used"]), "budget": size_text(stop["budget"])}
+        fields["place"] = "their own folder" if stop.get("place") in (None, stop["folder"]) else stop["place"]
+        fields["period"] = _PERIODS.get(stop.get("period", ""), "lately")
+        template = _GUESSED if stop.get("place") == "guessed" else _REASONS[stop["reason"]]
+        message = template.format(folder=stop["folder"], **fields)
+        yield OVER_BUDGET.found(message, folder=stop["folder"], reason=stop["reason"])
+    if exceeded[_MAX_SHOWN:]:
+        yield OVER_BUDGET.found(f"More folders exceed their quotas: {len(exceeded) - _MAX_SHOWN}.")
 
 
 def _audit_log(host: str, log: LimitsJob, now: float) -> Iterator[Finding]:
-    if log.get("used", 0) > _AUDIT_SHARE * log.get("room", 0):
-        what = f"The audit log of {host} takes {size_text(log['used'])}. Above {size_text(log['room'])}, files are deleted."
-        yield AUDIT_LARGE.found(what, host)
-    if now - log.get("deleted", 0) < _DELETED:
-        what = f"{host} has deleted audit files early to free disk space, {(now - log['deleted']) / 3600:.0f} h ago."
-        yield AUDIT_DELETED.found(what, host)
+    if log.get("used", 0) > _AUDIT_FRACTION * log.get("room", 0):
+        text = f"The audit log of {host} takes {size_text(log['used'])}. Above {size_text(log['room'])}, files are deleted."
+        yield AUDIT_LARGE.found(text, host)
+    if now - log.get("deleted", 0) < _DELETION_WARNING:
+        text = f"{host} has deleted audit files early to free disk space, {(now - log['deleted']) / 3600:.0f} h ago."
+        yield AUDIT_DELETED.found(text, host)

@@ -42,8 +42,8 @@ def recipients(facts: Facts) -> Iterator[Finding | Note]:
             by_reason.setdefault(reasons[node], []).append(node)
     for reason, nodes in by_reason.items():
         hosts = ", ".join(nodes)
-        what = f"The backup recipients on {hosts} are outdated: {reason}. Run egi.secrets.deploy.backup"
-        yield RECIPIENTS.found(f"{what} with the newest inventory.", hosts)
+        message = f"The backup recipients on {hosts} are outdated: {reason}. Run egi.secrets.deploy.backup"
+        yield RECIPIENTS.found(f"{message} with the newest inventory.", hosts)
 
 
 @rule(HOST_SECRET)
@@ -59,8 +59,8 @@ def host_secrets(facts: Facts) -> Iterator[Finding | Note]:
             else:
                 outdated.setdefault(node, []).append(name)
     for node, names in outdated.items():
-        what = f"The DynDNS host secrets on {node} are outdated, so it cannot move {', '.join(names)}."
-        yield HOST_SECRET.found(f"{what} Run egi.secrets.deploy.failover with the newest inventory.", node)
+        message = f"The DynDNS host secrets on {node} are outdated, so it cannot move {', '.join(names)}."
+        yield HOST_SECRET.found(f"{message} Run egi.secrets.deploy.failover with the newest inventory.", node)
 
 
 def _revisions(facts: Facts) -> dict[str, Revisions]:
@@ -76,8 +76,8 @@ def _missed(facts: Facts, revisions: Mapping[str, Revision]) -> dict[str, float]
     for node in facts.states:
         if own := revisions.get(node):
             comparable = [other for other in revisions.values() if other["key_id"] == own["key_id"]]
-            dated = [other for other in comparable if not is_future(other["written"], facts.now(node))]
-            newest = max(dated, key=lambda other: other["written"], default=own)
+            not_future = [other for other in comparable if not is_future(other["written"], facts.now(node))]
+            newest = max(not_future, key=lambda other: other["written"], default=own)
             if newest["digest"] != own["digest"]:
                 missed[node] = newest["written"]
     return missed

@@ -1,4 +1,4 @@
-"""The monitoring itself."""
+"""Checks that metrics, alerts, heartbeats and the health checks themselves work."""
 
 from __future__ import annotations
 

@@ -1,6 +1,6 @@
 """The generic names, and the checkers that move them.
 
-The best report of one checker says where the names are and which sites are held. Problems are collected from all checkers:
+The most reliable checker report says where the names are and which sites are held. Problems are collected from all checkers:
 a checker that is cut off from the others, or cannot log in, is often the only one that reports it.
 """
 
@@ -79,9 +79,9 @@ NO_RECORD = "no record"  # as in the checker's model.py
 _REINSTALL = "Check `journalctl -t endpoint-failover` on the {nodes}, and reinstall {them} with egi.secrets.deploy.failover."
 _NAMES = "\0"  # placeholder for the names in a message, so that equal messages can be merged
 _NOT_MOVED = ("nowhere", "stuck", "cname")  # first word of the keys of alarms about a name that cannot be moved
-# First word of the key of an alarm → its check, if that is not the general one.
-_KINDS = {"outage": OUTAGE, "dyndns": DYNDNS, "hold": OLD_HOLD, "cname": CNAME}
-_KINDS |= dict.fromkeys(("nowhere", "stuck", "cluster", "stalled"), STUCK)
+# First word of the key of an alarm → its check, if that is not PROBLEM.
+_CHECK_BY_ALARM = {"outage": OUTAGE, "dyndns": DYNDNS, "hold": OLD_HOLD, "cname": CNAME}
+_CHECK_BY_ALARM |= dict.fromkeys(("nowhere", "stuck", "cluster", "stalled"), STUCK)
 _MOVE = "The checkers move it to a site that serves it. If they do not, run egi.secrets.operate.move_endpoint."
 
 
@@ -93,7 +93,7 @@ def findings(facts: Facts) -> list[Finding]:
     down = [node.site for node in facts.nodes if node.node in absent]
     found = checker_findings(facts.checkers, facts.names, read, down, has_leader=facts.has_leader)
     node_at = {node.site: node.node for node in facts.nodes}  # checkers know only sites
-    return [replace(each, host=node_at.get(each.host, "")) for each in found]
+    return [replace(finding, host=node_at.get(finding.host, "")) for finding in found]
 
 
 def checker_findings(
@@ -104,7 +104,7 @@ def checker_findings(
     *,
     has_leader: bool,
 ) -> list[Finding]:
-    """Return the problems that the checkers report and the problems with the checkers, without consequences of others.
+    """Return the checkers' alarms and failures. Problems that are only a consequence of another one are left out.
 
     Args:
         reports: report of each checker; None if it gives none.
@@ -121,29 +121,29 @@ def checker_findings(
     raised = {str(alarm.get("key")) for report in current for alarm in _lasting_alarms(report)}
     # Keys of alarms that are consequences of other problems. Without an active node, no site serves and no checker can read
     # the reports of the others.
-    known = {f"observer {site}" for site in ({*sites, *down} if has_leader else best["sites"])}
+    suppressed = {f"observer {site}" for site in ({*sites, *down} if has_leader else best["sites"])}
     probed = [*best["names"], *best.get("aliases", {})]
-    held = holds(best).keys() - {each["at"] for each in best["names"].values()}  # no user is sent there
-    known |= {f"site {site} {name}" for name in probed for site in ({*down, *held} if has_leader else best["sites"])}
+    held = holds(best).keys() - {entry["at"] for entry in best["names"].values()}  # no user is sent there
+    suppressed |= {f"site {site} {name}" for name in probed for site in ({*down, *held} if has_leader else best["sites"])}
     if not has_leader:
-        known |= {"cluster", "login"} | {f"{kind} {name}" for kind in ("nowhere", "stuck") for name in best["names"]}
+        suppressed |= {"cluster", "login"} | {f"{kind} {name}" for kind in ("nowhere", "stuck") for name in best["names"]}
     misplaced: dict[str, list[str]] = {}
     found = []
     for name, location in best["names"].items():
-        at = f"site {location['at']} {name}"
+        site_key = f"site {location['at']} {name}"
         if cname := location.get("cname"):
             found.append(CNAME.found(cname_problem(name, cname), name=name))
-            known |= {at, f"cname {name}", f"dns {name} differ"}
-        if at in known or any(f"{kind} {name}" in raised for kind in _NOT_MOVED):  # the alarm has the reason
+            suppressed |= {site_key, f"cname {name}", f"dns {name} differ"}
+        if site_key in suppressed or any(f"{kind} {name}" in raised for kind in _NOT_MOVED):  # the alarm has the reason
             continue
         if problem := _location_problem(location, best, name):
             misplaced.setdefault(problem, []).append(name)
-            known |= {at, f"dns {name} differ"}
-    found += [NOT_SERVED.found(each.replace(_NAMES, ", ".join(affected))) for each, affected in misplaced.items()]
+            suppressed |= {site_key, f"dns {name} differ"}
+    found += [NOT_SERVED.found(message.replace(_NAMES, ", ".join(affected))) for message, affected in misplaced.items()]
     if names:
-        found += _silent(reports, current, [each for each in sites if each not in held])
+        found += _stale_checker_findings(reports, current, [site for site in sites if site not in held])
         found += map(UNKNOWN_NAME.found, _unknown_names(current, names))
-    return found + _alarms(current, known)
+    return found + _alarms(current, suppressed)
 
 
 def _location_problem(location: Name, report: CheckerReport, name: str) -> str:
@@ -152,7 +152,7 @@ def _location_problem(location: Name, report: CheckerReport, name: str) -> str:
     if at is None:
         if not responses:
             return f"No checker has asked the DNS servers for {_NAMES} yet. Run this again in a few seconds."
-        # If no DNS server answers, the checkers raise an alarm.
+        # If no DNS server responds, the checkers raise an alarm.
         return (
             ""
             if all(response["error"] for response in responses)
@@ -168,13 +168,13 @@ def _location_problem(location: Name, report: CheckerReport, name: str) -> str:
     return "" if state["serving"] else f"DNS sends users of {_NAMES} to {at}, which does not serve them ({state['why']})."
 
 
-def _silent(
+def _stale_checker_findings(
     reports: Sequence[CheckerReport | None], current: Sequence[CheckerReport], sites: Collection[str]
 ) -> Iterator[Finding]:
     """Return the problems with checkers that make no checks, although their host was reached."""
-    by_site = {each["observer"]: each for each in reports if each}
+    by_site = {entry["observer"]: entry for entry in reports if entry}
     for site in sites:
-        if site in {each["observer"] for each in current}:
+        if site in {entry["observer"] for entry in current}:
             continue
         report = by_site.get(site)
         if report is None:
@@ -189,10 +189,13 @@ def _silent(
 def _unknown_names(current: Sequence[CheckerReport], names: Collection[str]) -> Iterator[str]:
     """Return the names of the inventory that checkers do not know."""
     for name in names:
-        without = [each["observer"] for each in current if name not in each["names"]]
+        without = [entry["observer"] for entry in current if name not in entry["names"]]
         if without:
             do = "do" if without[1:] else "does"
-            yield (f"{_checkers(without)} {do} not know {name}, which is in the inventory. Run egi.secrets.deploy.failover.")
+            yield (
+                f"{_checkers_label(without)} {do} not know {name}, which is in the inventory. "
+                "Run egi.secrets.deploy.failover."
+            )
 
 
 def _lasting_alarms(report: CheckerReport) -> list[Alarm]:
@@ -201,8 +204,8 @@ def _lasting_alarms(report: CheckerReport) -> list[Alarm]:
     return [alarm for alarm in report["alarms"] if alarm.get("told", True)]
 
 
-def _alarms(current: Sequence[CheckerReport], known: Collection[str]) -> list[Finding]:
-    """Return the alarms of all checkers, except those with these keys.
+def _alarms(current: Sequence[CheckerReport], suppressed: Collection[str]) -> list[Finding]:
+    """Return the alarms of all checkers, except those whose key is in `suppressed`.
 
     Equal alarms of several checkers, or about several names, become one.
     """
@@ -211,31 +214,31 @@ def _alarms(current: Sequence[CheckerReport], known: Collection[str]) -> list[Fi
         dns_alarms = _dns_alarms(report)
         for alarm in _lasting_alarms(report):
             key = str(alarm.get("key"))
-            if key in known:
+            if key in suppressed:
                 continue
             name = next((name for name in report["names"] if key.startswith(("site ", "dns ")) and name in key.split()), "")
             text = str(dns_alarms.get(key, alarm["text"]))
             text = text.replace(name, _NAMES) if name else text
-            check = _KINDS.get(key.partition(" ")[0], DNS_SILENT if key in dns_alarms else PROBLEM)
+            check = _CHECK_BY_ALARM.get(key.partition(" ")[0], DNS_SILENT if key in dns_alarms else PROBLEM)
             names, observers = merged.setdefault((text, check), ([], []))
             names += [] if name in names else [name]
             observers += [] if report["observer"] in observers else [report["observer"]]
     return [
-        check.found(f"{_checkers(observers)} {'report' if observers[1:] else 'reports'}: "
+        check.found(f"{_checkers_label(observers)} {'report' if observers[1:] else 'reports'}: "
                     f"{text.replace(_NAMES, ', '.join(names))}")
         for (text, check), (names, observers) in merged.items()
     ]  # fmt: skip
 
 
 def _dns_alarms(report: CheckerReport) -> dict[str, str]:
-    """Return key of the alarm → text, for each DNS server that did not answer the checker."""
+    """Return key of the alarm → text, for each DNS server that did not respond to the checker."""
     return {
         f"dns {name} {server}": f"DNS server {server} does not respond for {name}: {response['error']}."
-        for name, each in report["names"].items()
-        for server, response in each["servers"].items()
+        for name, location in report["names"].items()
+        for server, response in location["servers"].items()
         if response["error"]
     }
 
 
-def _checkers(observers: Sequence[str]) -> str:
+def _checkers_label(observers: Sequence[str]) -> str:
     return f"The checker{'s' if observers[1:] else ''} at {', '.join(observers)}"

@@ -53,17 +53,17 @@ def settings(facts: Facts) -> Iterator[Finding]:
         if state["restart_pending"]:
             yield RESTART.found(f"Restart pending on {name}: {'; '.join(state['restart_pending'])}.", name)
         if state["reload_pending"]:
-            what = f"Reload pending on {name}: {'; '.join(state['reload_pending'])}. Run egi.secrets.operate.rotate_tls."
-            yield RELOAD.found(what, name)
+            message = f"Reload pending on {name}: {'; '.join(state['reload_pending'])}. Run egi.secrets.operate.rotate_tls."
+            yield RELOAD.found(message, name)
         if state["running"] and state["firewall_correct"] is False:  # None: it could not be compared
-            what = (
+            message = (
                 f"The firewall of {name} has a wrong list of members for the cluster port. Run "
                 "egi.secrets.deploy.vault. After an interrupted egi.secrets.operate.replace_site, run that again instead."
             )
-            yield FIREWALL.found(what, name)
+            yield FIREWALL.found(message, name)
         if state["running"] and not state["starts_at_boot"]:
-            what = f"The server on {name} will not start at the next boot. Run egi.secrets.deploy.vault."
-            yield DISABLED.found(what, name)
+            message = f"The server on {name} will not start at the next boot. Run egi.secrets.deploy.vault."
+            yield DISABLED.found(message, name)
 
 
 @rule(PORT)
@@ -86,26 +86,26 @@ def _port_findings(name: str, state: NodeState, *, unsealed: bool) -> Iterator[F
     if unsealed and not state["restart_pending"]:  # the restart may open a new port
         missing |= {port: "the port is closed" for port, holder in state["ports"].items() if not holder}
     for port, why in missing.items():
-        what = (
+        message = (
             f"The server on {name} does not listen on port {port}: {why}. If the port is new in the inventory, run "
             "egi.secrets.site, then egi.secrets.operate.upgrade_cluster. Otherwise free the port, restart the server "
             "(systemctl restart on that host) and unseal it."
         )
-        yield PORT.found(what, name)
+        yield PORT.found(message, name)
 
 
 def _filesystem_findings(name: str, filesystems: Mapping[str, Filesystem | None]) -> list[Finding]:
-    found = []
+    findings = []
     for path, filesystem in filesystems.items():
         if not filesystem:
-            what = (
+            message = (
                 f"The filesystem of {path} on {name} cannot be read. Check that {path} exists and that its disk is mounted."
             )
-            found.append(DISK_MISSING.found(what, name))
+            findings.append(DISK_MISSING.found(message, name))
         elif filesystem["free_percent"] < DISK_PERCENT:
-            what = (
+            message = (
                 f"The filesystem of {path} on {name} has only {filesystem['free_percent']} % free. If the audit log cannot "
                 "be written, the server stops responding."
             )
-            found.append(DISK_FULL.found(what, name, mountpoint=path))
-    return found
+            findings.append(DISK_FULL.found(message, name, mountpoint=path))
+    return findings

@@ -36,13 +36,13 @@ class TeamReport(TypedDict):
 SOURCE = Source(
     "teams", "cat /var/lib/team-watch/report.json", TeamReport, variable="team_secrets_teams", unit="team-watch.timer"
 )
-_FRESH = 1800  # seconds
+_MAX_REPORT_AGE = 1800  # seconds
 
 # fmt: off
 DUE = Check("TeamSecretDue", WARNING, SERVICE, pages.TEAMS, "A team's secret must be rotated soon.",
     "Ask the team to replace the secret that the status names.",
     labels=("what",), routine=True)
-# A new host stores its first password after the nodes have learnt of it.
+# The delay gives a newly declared host time to store its first password.
 ROOT = Check("TeamRootPasswordOld", WARNING, SERVICE, pages.TEAMS, "A team's host does not rotate its root password.",
     "Ask the team to check that the host is running and can reach the service.",
     delay="15m", labels=("what",))
@@ -50,7 +50,8 @@ PERMISSIONS = Check("TeamRightsChanged", WARNING, SERVICE, pages.TEAMS,
     "A team's permissions were changed, or an approval was bypassed, in the last hour.",
     "Ask the team and the operators whether the change was agreed. If not, treat this as a security incident.",
     labels=("what",))
-STOPPED = Check("TeamWatchStopped", WARNING, HOST, pages.TEAMS, f"team-watch has not worked for {_FRESH // 60} min.",
+STOPPED = Check("TeamWatchStopped", WARNING, HOST, pages.TEAMS,
+    f"team-watch has not worked for {_MAX_REPORT_AGE // 60} min.",
     "Read `journalctl -u team-watch` on the node. `egi.secrets.deploy.teams` reinstalls the job.",
     delay="5m", caused_by=(SOURCE.unit, "team-watch.service"), promql=f"""{FOUND} or on (instance)
     (up{{job="secrets"}} == 1 unless on (instance) secrets_team_watch_timestamp_seconds)
@@ -65,10 +66,10 @@ BYPASS = Check("TeamBypassPossible", WARNING, SERVICE, pages.TEAMS,
 @rule(DUE, ROOT, PERMISSIONS, STOPPED)
 def findings(facts: Facts) -> Iterator[Finding]:
     """Yield the problems that team-watch reports on the nodes."""
-    by_alert = {each.alert: each for each in (DUE, ROOT, PERMISSIONS)}
-    for name, found in facts.printed(SOURCE).items():
-        if found:
-            yield from (by_alert.get(each["alert"], PERMISSIONS).found(each["what"]) for each in found["problems"])
-        if not found or facts.now(name) - found["surveyed"] > _FRESH:
-            what = f"{name} does not watch the secrets of teams. See `journalctl -u team-watch` there"
-            yield STOPPED.found(f"{what}, or run egi.secrets.deploy.teams.", name)
+    by_alert = {check.alert: check for check in (DUE, ROOT, PERMISSIONS)}
+    for name, report in facts.printed(SOURCE).items():
+        if report:
+            yield from (by_alert.get(problem["alert"], PERMISSIONS).found(problem["what"]) for problem in report["problems"])
+        if not report or facts.now(name) - report["surveyed"] > _MAX_REPORT_AGE:
+            text = f"{name} does not watch the secrets of teams. See `journalctl -u team-watch` there"
+            yield STOPPED.found(f"{text}, or run egi.secrets.deploy.teams.", name)

@@ -45,20 +45,20 @@ _MESSAGES = {
 
 @rule(FAILED, TEST)
 def findings(facts: Facts) -> Iterator[Finding | Note | NotChecked]:
-    """Yield a problem for each unit that does not work, and a note for each job that `is_explained_by_restart`."""
-    cluster = stable_seconds(host["state"] for host in facts.hosts if host.get("missing") != NOT_ASKED)
-    for host, found in facts.units.items():
-        steady = min(cluster, stable_seconds([facts.states[host]])) if host in facts.states else None
-        for fault in found["faults"]:
-            if is_explained_by_restart(fault, steady):
-                what = f"{fault['unit']} on {host} has failed before or during a restart or an election: {fault['reason']}."
-                yield Note(f"{what} Its timer tries again.")
+    """Yield a problem for each unit that does not work, but only a note if a restart or an election explains it."""
+    cluster_stable = stable_seconds(host["state"] for host in facts.hosts if host.get("missing") != NOT_ASKED)
+    for host, report in facts.units.items():
+        stable = min(cluster_stable, stable_seconds([facts.states[host]])) if host in facts.states else None
+        for fault in report["faults"]:
+            if is_explained_by_restart(fault, stable):
+                text = f"{fault['unit']} on {host} has failed before or during a restart or an election: {fault['reason']}."
+                yield Note(f"{text} Its timer tries again.")
             else:
                 yield FAILED.found(fault_message(host, fault), host, unit=fault["unit"])
-        if found["test_alarm"]:
-            what = f"A test alarm is active on {host}. It ends by itself, or with `systemctl stop {TEST_ALARM}` there."
-            yield TEST.found(what, host)
-        if not found["registered"]:
+        if report["test_alarm"]:
+            text = f"A test alarm is active on {host}. It ends by itself, or with `systemctl stop {TEST_ALARM}` there."
+            yield TEST.found(text, host)
+        if not report["registered"]:
             yield NotChecked(f"the units of {host} (run egi.secrets.site)")
 
 
@@ -73,7 +73,7 @@ def stable_seconds(states: Iterable[NodeState | None]) -> float:
     A node that does not serve is left out while another one is active, because no job needs it. Otherwise the result is 0.
 
     Args:
-        states: results of the module node_state; None for a node that is away.
+        states: results of the module node_state; None for a node that is down.
     """
     ages, all_serve, one_is_active = [], True, False
     for state in states:
@@ -84,17 +84,17 @@ def stable_seconds(states: Iterable[NodeState | None]) -> float:
         one_is_active |= member.active
         ages.append(state["time"] - state["process"]["started"])
         leader = state["server"]["leader"] if state["server"] else None
-        with suppress(ValueError):  # a standby has no such time
+        with suppress(ValueError):  # a standby reports no `active_time`
             elected = datetime.fromisoformat(leader.get("active_time", "") if leader else "")
             ages += [state["time"] - elected.timestamp()] if member.active else []
     return max(0.0, min(ages, default=0.0)) if all_serve or one_is_active else 0.0
 
 
-def is_explained_by_restart(fault: Fault, steady: float | None) -> bool:
+def is_explained_by_restart(fault: Fault, stable: float | None) -> bool:
     """Return whether a job failed before or during the last restart or election. Its next run shows whether it works.
 
     Args:
-        fault: as `units.read` gives it.
-        steady: result of `stable_seconds`; None for a host that is not a node.
+        fault: a fault that `units.read` has found.
+        stable: result of `stable_seconds`; None for a host that is not a node.
     """
-    return steady is not None and "ago" in fault and fault["ago"] > steady - _SETTLING
+    return stable is not None and "ago" in fault and fault["ago"] > stable - _SETTLING

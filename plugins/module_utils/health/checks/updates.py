@@ -22,7 +22,7 @@ from ..model import (
 OVERDUE = Check("UpdatesOverdue", WARNING, HOST, pages.UPDATE,
     f"Security updates or a reboot are pending, and the last update was more than {OVERDUE_DAYS} days ago.",
     "Run `egi.secrets.operate.update_hosts`.", delay="1d")
-# Only successful responses count: without one, the exporter reports no failed comparison.
+# Use only probes with HTTP 200, because the exporter reports no version mismatch when the request fails.
 RELEASE_BEHIND = Check("ReleaseBehind", WARNING, SERVICE, pages.UPGRADE,
     "vault_version is not the newest release. OpenBao fixes security bugs only in its newest release.",
     "Set `vault_version`, and run `egi.secrets.operate.upgrade_cluster`. Then run `egi.secrets.deploy.monitoring`.",
@@ -43,18 +43,18 @@ OTHER_PROGRAMS = Check("ProgramsDiffer", WARNING, HOST, pages.UPGRADING,
 @rule(OVERDUE)
 def findings(facts: Facts) -> Iterator[Finding | Note]:
     """Yield one problem for all hosts whose updates are overdue, and notes on other updates."""
-    if hosts := ", ".join(host for host, each in facts.updates.items() if each and each.overdue):
-        what = f"Security updates or a reboot are waiting on {hosts}, and the last update was more than {OVERDUE_DAYS} days"
-        yield OVERDUE.found(f"{what} ago. Run egi.secrets.operate.update_hosts.", hosts)
+    if hosts := ", ".join(host for host, pending in facts.updates.items() if pending and pending.overdue):
+        text = f"Security updates or a reboot are waiting on {hosts}, and the last update was more than {OVERDUE_DAYS} days"
+        yield OVERDUE.found(f"{text} ago. Run egi.secrets.operate.update_hosts.", hosts)
     yield from map(Note, _updates_note(facts.updates))
 
 
 def _updates_note(updates: Mapping[str, HostUpdates | None]) -> list[str]:
-    unknown = [host for host, each in updates.items() if each is None]
-    security = [host for host, each in updates.items() if each and each.security and not each.overdue]
-    reboot = [host for host, each in updates.items() if each and each.reboot and not each.overdue]
-    found = [f"Security updates are available on {', '.join(security)}."] if security else []
-    found += [f"A reboot is needed on {', '.join(reboot)}."] if reboot else []
-    notes = [" ".join([*found, "Run egi.secrets.operate.update_hosts."])] if found else []
-    why = "Run `apt-get --simulate dist-upgrade` there to see why."
-    return notes + ([f"apt-get fails on {', '.join(unknown)}, so updates are not known. {why}"] if unknown else [])
+    unknown = [host for host, pending in updates.items() if pending is None]
+    security = [host for host, pending in updates.items() if pending and pending.security and not pending.overdue]
+    reboot = [host for host, pending in updates.items() if pending and pending.reboot and not pending.overdue]
+    messages = [f"Security updates are available on {', '.join(security)}."] if security else []
+    messages += [f"A reboot is needed on {', '.join(reboot)}."] if reboot else []
+    notes = [" ".join([*messages, "Run egi.secrets.operate.update_hosts."])] if messages else []
+    advice = "Run `apt-get --simulate dist-upgrade` there to see why."
+    return notes + ([f"apt-get fails on {', '.join(unknown)}, so updates are not known. {advice}"] if unknown else [])

@@ -1,6 +1,6 @@
 """The Dynamic DNS for users, if it is declared.
 
-Its host evaluates itself. plugin_utils/status_parts/user_dns.py reads the result for the status.
+Its host runs these checks. plugin_utils/status_parts/user_dns.py reads the result for the status.
 """
 
 from __future__ import annotations

@@ -16,8 +16,8 @@ from .units import stable_seconds
 SOURCE = Source("users_path", "cat /var/lib/secrets-users-path/report.json", PathReport)
 FAILED_PROBES = 2  # in a row
 OLD_MINUTES = 15  # the job runs each minute
-CHANGED_MINUTES = 5  # a playbook records its changes sooner
-_FIRST_RUN = 300.0  # s after a start or an election, in which an old result is no problem
+CHANGED_MINUTES = 5  # a playbook records its own changes within this time
+_STARTUP_GRACE = 300.0  # s after a start or an election, in which an old result is no problem
 
 # fmt: off
 LOGIN = Check("LoginMethodFails", CRITICAL, SERVICE, pages.LOGINS,
@@ -73,30 +73,30 @@ def age(facts: Facts) -> Iterator[Finding | NotChecked]:
     reports = _reports(facts)
     if old := [node for node, report in reports.items() if _is_old(report, facts.states[node])]:
         why = next(filter(None, (reports[node].get("error") for node in old)), "the job does not run on each node")
-        what = f"There is no recent check of {_SUBJECT} on {', '.join(old)}: {why}. Run egi.secrets.site."
-        yield OLD.found(what, ", ".join(old))
-    if reports and not _newest(facts):
+        message = f"There is no recent check of {_SUBJECT} on {', '.join(old)}: {why}. Run egi.secrets.site."
+        yield OLD.found(message, ", ".join(old))
+    if reports and not _newest_result(facts):
         yield NotChecked(_SUBJECT)
 
 
 @rule(MOUNT, POLICY)
 def secrets(facts: Facts) -> Iterator[Finding]:
     """Yield the lost mounts and missing policies in the newest result."""
-    if newest := _newest(facts):
-        yield from _secrets(newest)
+    if newest := _newest_result(facts):
+        yield from _mount_and_policy_findings(newest)
 
 
 @rule(LOGIN, REDIRECT)
 def logins(facts: Facts) -> Iterator[Finding | Note | NotChecked]:
     """Yield the failed probes in the newest result."""
-    if newest := _newest(facts):
-        yield from _logins(newest["logins"])
+    if newest := _newest_result(facts):
+        yield from _login_results(newest["logins"])
 
 
 @rule(BLOCKED, CHANGED)
 def access(facts: Facts) -> Iterator[Finding | Note | NotChecked]:
     """Yield the policies and rate limits that differ from what was last applied."""
-    newest = _newest(facts)
+    newest = _newest_result(facts)
     if not newest or "access" not in newest:
         return
     if error := newest["access"]["error"]:
@@ -105,7 +105,7 @@ def access(facts: Facts) -> Iterator[Finding | Note | NotChecked]:
     for ident, change in newest["access"]["changes"].items():
         kind, _, name = ident.partition(":")
         what = f"The {'policy' if kind == 'policy' else 'rate limit'} {name}"
-        if not _counts(change, newest):
+        if not _is_reportable(change, newest):
             yield Note(f"{what} has just changed. Unless a playbook did that, this becomes a warning.")
         elif not change["blocks"]:
             yield CHANGED.found(f"{what} differs from what was last applied. Review it, and run egi.secrets.deploy.config.")
@@ -118,42 +118,42 @@ def access(facts: Facts) -> Iterator[Finding | Note | NotChecked]:
             )
 
 
-def _counts(change: Change, result: PathResult) -> bool:
+def _is_reportable(change: Change, result: PathResult) -> bool:
     return change["blocks"] or result["time"] - change["since"] >= 60 * CHANGED_MINUTES
 
 
 def last_checked(facts: Facts) -> float:
     """Return the time of the newest result, in seconds since the epoch; 0 without one."""
-    return newest["time"] if (newest := _newest(facts)) else 0
+    return newest["time"] if (newest := _newest_result(facts)) else 0
 
 
 def without_symptoms(facts: Facts) -> Facts:
     """Return the facts without the drift and the failed login that these checks report with better advice."""
-    if not (newest := _newest(facts)):
+    if not (newest := _newest_result(facts)):
         return facts
     deleted = {Difference("create", f"mount:{path}") for path in newest["lost_mounts"]}
     deleted |= {Difference("create", f"policy:{name}") for name in newest["missing_policies"]}
     changes = newest["access"]["changes"] if "access" in newest else {}
-    changed = [ident for ident, change in changes.items() if _counts(change, newest)]
+    changed = [ident for ident, change in changes.items() if _is_reportable(change, newest)]
     reported = deleted | {Difference(action, ident) for ident in changed for action in ("create", "update")}
     probe = newest["logins"]
-    no_login = probe["failed"] >= FAILED_PROBES and any("jwt" in each["paths"] for each in probe["failures"])
-    drift = facts.drift and [each for each in facts.drift if each not in reported]
+    no_login = probe["failed"] >= FAILED_PROBES and any("jwt" in failure["paths"] for failure in probe["failures"])
+    drift = facts.drift and [difference for difference in facts.drift if difference not in reported]
     return replace(facts, drift=drift, drift_error="" if no_login else facts.drift_error)
 
 
 def _reports(facts: Facts) -> dict[str, PathReport]:
-    """A sealed node is left out, because it would never learn of a repair."""
+    """Return the report of each unsealed node. A sealed node cannot update its report, so it could be outdated."""
     never_run = PathReport(result=None, error="", errors=0)
     return {node: report or never_run for node, report in facts.printed(SOURCE).items() if not facts.members[node].sealed}
 
 
-def _newest(facts: Facts) -> PathResult | None:
+def _newest_result(facts: Facts) -> PathResult | None:
     """Return the newest result; None if there is none. The controller can see a deletion before the job does."""
-    results = [each["result"] for each in _reports(facts).values() if each["result"]]
+    results = [report["result"] for report in _reports(facts).values() if report["result"]]
     if not results:
         return None
-    newest = max(results, key=lambda each: each["time"])
+    newest = max(results, key=lambda result: result["time"])
     deleted = {"secrets": ""} if Difference("create", "mount:secrets") in (facts.drift or ()) else {}
     return {**newest, "lost_mounts": newest["lost_mounts"] | deleted}
 
@@ -161,10 +161,10 @@ def _newest(facts: Facts) -> PathResult | None:
 def _is_old(report: PathReport, state: NodeState) -> bool:
     result = report.get("result")
     minutes = abs(state["time"] - result["time"]) / 60 if result else report.get("errors", 0)
-    return bool(minutes > OLD_MINUTES and stable_seconds([state]) > _FIRST_RUN)
+    return bool(minutes > OLD_MINUTES and stable_seconds([state]) > _STARTUP_GRACE)
 
 
-def _secrets(result: PathResult) -> Iterator[Finding]:
+def _mount_and_policy_findings(result: PathResult) -> Iterator[Finding]:
     seen = (
         time.strftime(" It was last seen at %Y-%m-%d %H:%M UTC.", time.gmtime(result["intact"])) if result["intact"] else ""
     )
@@ -174,8 +174,8 @@ def _secrets(result: PathResult) -> Iterator[Finding]:
         yield POLICY.found(f"Users cannot reach their secrets without the policy {missing}. Run egi.secrets.deploy.config.")
 
 
-def _logins(probe: Logins) -> Iterator[Finding | Note | NotChecked]:
-    yield from (NotChecked(f"the {each}") for each in probe["not_checked"])
+def _login_results(probe: Logins) -> Iterator[Finding | Note | NotChecked]:
+    yield from (NotChecked(f"the {item}") for item in probe["not_checked"])
     yield from map(Note, probe.get("notes", ()))
     uris = probe.get("unregistered_uris")
     if uris and not any(failure["cause"] == "redirect" for failure in probe["failures"]):
@@ -185,11 +185,11 @@ def _logins(probe: Logins) -> Iterator[Finding | Note | NotChecked]:
         )
     for failure in probe["failures"]:
         paths = ", ".join(f"auth/{path}" for path in failure["paths"])
-        what = f"The probe of the logins at {paths} fails on {probe['node']}: {failure['detail']}."
+        message = f"The probe of the logins at {paths} fails on {probe['node']}: {failure['detail']}."
         if probe["failed"] >= FAILED_PROBES:
-            yield LOGIN.found(f"{what} {ADVICE.get(failure['cause'], '')}")
+            yield LOGIN.found(f"{message} {ADVICE.get(failure['cause'], '')}")
         else:
-            yield Note(f"{what} This is the first failure, and the probe is repeated within a minute.")
+            yield Note(f"{message} This is the first failure, and the probe is repeated within a minute.")
             yield NotChecked("the logins")
 
 
@@ -197,8 +197,8 @@ def lost_mount(path: str, accessor: str, seen: str = "") -> str:
     """Return the message about a deleted mount.
 
     Args:
-        path: of the mount.
-        accessor: of the mount in its place, or empty.
+        path: the path of the deleted mount.
+        accessor: the accessor of a new mount at that path, or empty.
         seen: a sentence that says when it still existed, or empty.
     """
     accept = f" To keep the new mount instead, run egi.secrets.deploy.config -e vault_config_accept_mount={accessor}."

@@ -21,7 +21,7 @@ class Backup(TypedDict):
 class Sent(TypedDict):
     """The last attempt to send a backup to one host."""
 
-    time: float  # of the last success; 0 without one
+    time: float  # time of the last success; 0 without one
     problem: str
     reason: NotRequired[str]  # `problem` without the receiver's name as a prefix
 
@@ -91,11 +91,11 @@ class LimitsJob(TypedDict):
 
     checked: float
     problem: NotRequired[str]
-    everybody: NotRequired[bool]  # this and the next three: secrets-budgets on the active node
+    everybody: NotRequired[bool]  # only secrets-budgets on the active node reports this and the next three fields
     stays_active: NotRequired[str]
     stops: NotRequired[list[ExceededQuota]]
     stopped: NotRequired[dict[str, ExceededQuota]]
-    used: NotRequired[float]  # this and the next two: secrets-audit-limit
+    used: NotRequired[float]  # only secrets-audit-limit reports this and the next two fields
     room: NotRequired[float]
     deleted: NotRequired[float]
 

@@ -13,8 +13,8 @@ class Host(TypedDict):
     node_id: str
     site: str
     state: NodeState | None
-    missing: NotRequired[str]  # without a state: unreachable, failed or not asked
-    why: NotRequired[str]  # the reason for that. With a state: why the unseal bundle could not be read
+    missing: NotRequired[str]  # if `state` is None: unreachable, failed or not asked
+    why: NotRequired[str]  # why the state is missing, or else why the unseal bundle could not be read
     address_error: NotRequired[str]  # why the members' addresses are not known
     api_role: NotRequired[str]  # what its API reports to the controller
     unreachable_ports: NotRequired[list[int]]  # API ports that the controller cannot connect to
@@ -30,7 +30,7 @@ class Fault(TypedDict):
 
 
 class Units(TypedDict):
-    """The part `units`."""
+    """The systemd units of a host (`units` in its report)."""
 
     registered: list[str]
     faults: list[Fault]
@@ -38,7 +38,7 @@ class Units(TypedDict):
 
 
 class System(TypedDict):
-    """The part `system`. A value is None or missing if it does not apply to the host."""
+    """Log rotation and time synchronisation (`system` in the report). A value that does not apply is None or missing."""
 
     rotates_logs: NotRequired[bool | None]
     clock_synchronised: NotRequired[bool | None]

@@ -6,7 +6,7 @@ from typing import TypedDict
 
 from ..model import Source
 
-FRESH = 900  # seconds for which a copy counts; the job runs every minute
+FRESH = 900  # maximum age of a copy in seconds; the job runs every minute
 
 
 class TakeoverReport(TypedDict):

@@ -18,13 +18,13 @@ class Logins(TypedDict):
 
     time: float
     node: str
-    failed: int  # probes in a row
+    failed: int  # number of consecutive failed probes
     failures: list[LoginFailure]
     not_checked: list[str]
     notes: NotRequired[list[str]]
     accepted_uris: NotRequired[list[str]]  # registered redirect URIs, the least recently tested first
     unregistered_uris: NotRequired[list[str]]
-    device_worked: NotRequired[bool]  # in this probe or an earlier one
+    device_worked: NotRequired[bool]  # a device login has worked in this probe or an earlier one
 
 
 class Change(TypedDict):
@@ -38,15 +38,15 @@ class Comparison(TypedDict):
     """The comparison of the users' policies and rate limits."""
 
     changes: dict[str, Change]  # by the id of the object, such as policy:personal
-    error: str  # why it was not made
+    error: str  # why the comparison was not possible
 
 
 class PathResult(TypedDict):
-    """What the active node has found."""
+    """The result of the active node's check of logins, mounts and policies."""
 
     time: float
     node: str
-    lost_mounts: dict[str, str]  # path → accessor of the mount in its place, or empty
+    lost_mounts: dict[str, str]  # path → accessor of a new mount at that path, or empty
     intact: float | None  # the last time at which no mount was lost
     missing_policies: list[str]
     logins: Logins
@@ -57,5 +57,5 @@ class PathReport(TypedDict):
     """A node's copy of the newest result."""
 
     result: PathResult | None
-    error: str  # of the last run
+    error: str  # why the last run failed; empty after a success
     errors: int  # failed runs in a row
