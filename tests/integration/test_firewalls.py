@@ -20,7 +20,7 @@ OURS = {"__vault_server_in_our_playbook": True}
 STATES = """
 import socket, sys
 from plugins.module_utils.node import connections
-connections._SECONDS = 0.3
+connections._TIMEOUT = 0.3
 listener = socket.create_server(("::", 1), family=socket.AF_INET6, dualstack_ipv6=True)
 print(*connections.states([(sys.argv[1:], port) for port in range(1, 6)]))
 """

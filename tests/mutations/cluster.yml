@@ -12,8 +12,8 @@
 - fault: A damaged certificate in a CA file is skipped in silence.
   promise: docs/runbooks/rotate-tls.md, what it refuses
   file: plugins/module_utils/node/pem.py
-  old: if _REST.search(
-  new: if not text and _REST.search(
+  old: if _STRAY_BOUNDARY.search(
+  new: if not text and _STRAY_BOUNDARY.search(
   test: tests/unit/module_utils/node/test_pem.py::test_damaged_files_are_refused
 
 - fault: A private key in a certificate file is accepted.
@@ -105,8 +105,8 @@
 - fault: An intermediate that ends before the certificate is noticed when users are locked out.
   promise: A certificate file expires with the first of its certificates
   file: plugins/module_utils/node/certificates.py
-  old: min(each.not_after for each in found)
-  new: found[0].not_after
+  old: min(certificate.not_after for certificate in chain)
+  new: chain[0].not_after
   test: tests/unit/module_utils/node/test_certificates.py::test_first_certificate_has_the_earliest_expiry
 
 # Another CA, and new certificates
@@ -327,8 +327,8 @@
 - fault: A configuration or firewall that its checker refuses is written all the same.
   promise: docs/architecture.md, one task for all files of a node
   file: plugins/module_utils/node/host_files.py
-  old: "if done.returncode != 0:"
-  new: "if done.returncode is None:"
+  old: "if result.returncode != 0:"
+  new: "if result.returncode is None:"
   test: tests/unit/module_utils/node/test_host_files.py::test_one_refused_file_leaves_all_others_unchanged
 
 - fault: A crash upgrades a node before its turn.
@@ -642,8 +642,8 @@
 - fault: A member with an empty disk is unsealed and votes with an empty log.
   promise: docs/architecture.md, a host with an empty disk joins as a new member
   file: plugins/module_utils/node/members.py
-  old: return [name for name in empty if name in known]
-  new: return [name for name in empty if name not in known]
+  old: return [name for name in empty if name in raft_members]
+  new: return [name for name in empty if name not in raft_members]
   test: tests/unit/module_utils/node/test_members.py::test_only_members_with_an_empty_disk_are_reported
 
 - fault: A disk that was never a member's is taken for one, and the other way round.
@@ -1547,7 +1547,7 @@
 - fault: Hosts that were declared lost are unsealed, and become a second cluster.
   promise: docs/runbooks/recover-quorum.md
   file: plugins/module_utils/node/recoveries.py
-  old: known[name].get("recovery", "") != last
+  old: reached[name].get("recovery", "") != last
   new: "False"
   test: tests/unit/module_utils/node/test_recoveries.py::test_nodes_left_out_of_a_recovery_are_detected
 

@@ -8,6 +8,6 @@
 - fault: A wrong DNS record leads to the wipe of another node
   promise: docs/runbooks/replace-site.md, "Host requirements"
   file: plugins/module_utils/node/identity.py
-  old: return found
+  old: return configured_id
   new: return ""
   test: tests/unit/module_utils/node/test_identity.py

@@ -542,14 +542,14 @@
 - fault: A report from before a checker stopped decides whether a name can be moved.
   promise: docs/runbooks/move-endpoint.md, What can go wrong
   file: plugins/module_utils/node/checker_reports.py
-  old: and each["age"] <= FRESH
+  old: and report["age"] <= FRESH
   new: ''
   test: tests/unit/module_utils/failover/test_moves.py::test_old_reports_are_ignored
 - fault: Planned work relies on a checker that the cluster refuses (403), which has old holds.
   promise: Planned work uses the report of a checker that the cluster accepts
   file: plugins/module_utils/node/checker_reports.py
-  old: return not report.get("identity", True), _unknown(report)
-  new: return False, _unknown(report)
+  old: return not report.get("identity", True), _unknown_count(report)
+  new: return False, _unknown_count(report)
   test: tests/unit/module_utils/failover/test_moves.py::test_the_report_of_a_refused_checker_is_used_last
 - fault: drain_site.yml takes the site that the cluster needs for its quorum.
   promise: docs/runbooks/drain-site.md, What can go wrong

@@ -36,7 +36,7 @@
 - fault: An audit log in an unknown format gives the answer that nothing was found.
   promise: docs/runbooks/ask-audit.md
   file: plugins/module_utils/node/audit_log.py
-  old: "if bad > 0 and not good:"
+  old: "if last_invalid > 0 and not last_valid:"
   new: "if False:"
   test: tests/integration/status/test_ask_audit.py::test_a_log_that_is_not_understood_is_an_error
 

@@ -27,33 +27,33 @@ from ..values import SHORTENED
 
 Json = Mapping[str, Any]
 
-MAX_TOKEN_USES = 50_000  # of one search. All are kept in memory, and sent to the controller
-_REMEMBERED = 10_000  # refused requests whose response may still follow, and damaged lines
+MAX_TOKEN_USES = 50_000  # per search. All are kept in memory, and sent to the controller
+_MAX_TRACKED = 10_000  # refused requests whose response may still follow, and damaged lines
 OTHERS = "(others)"
-_COUNTED = ("person", "operation", "address", "outcome", "path")
-_MOST_VALUES = 1000
-_OTHER_FORM = (ValueError, KeyError, TypeError, AttributeError, OverflowError, RecursionError)
+_COUNTED_FIELDS = ("person", "operation", "address", "outcome", "path")
+_MAX_VALUES = 1000
+_FORMAT_ERRORS = (ValueError, KeyError, TypeError, AttributeError, OverflowError, RecursionError)
 _TIME = rb'"time":"(\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d)(?:\.\d+)?Z","type":"re(?:quest|sponse)"'
 _TIME_FIRST, _TIME_LAST = re.compile(b"{" + _TIME), re.compile(_TIME + b"}$")
 _TAIL = 80  # bytes at the end of a line that are searched for `_TIME_LAST`
 _READS = ("read", "list", "scan", "help", "login")  # prefixes of the operations that change nothing
 _LOGINS = ("/login", "/oidc/callback")
 _POLL = "/oidc/poll"  # of the device flow. The log does not show whether it still waits, or was refused
-_OPENINGS = ("sys/wrapping/unwrap", "sys/wrapping/rewrap")
-_VALUES = ("secrets/", "teams/data/", "team_keys/decrypt/")
-_CERTIFICATE = re.compile("teams/data/[^/]+/keys/")  # of a signing key; it is public
-_APPROVALS = ("teams/data/", "team_keys/decrypt/")  # their wrapping tokens open more than once, which the log does not show
+_UNWRAP_PATHS = ("sys/wrapping/unwrap", "sys/wrapping/rewrap")
+_SECRET_PATHS = ("secrets/", "teams/data/", "team_keys/decrypt/")
+_CERTIFICATE = re.compile("teams/data/[^/]+/keys/")  # the certificate of a signing key, which is public
+_APPROVALS = ("teams/data/", "team_keys/decrypt/")  # their wrapping tokens are reusable, which the log does not show
 _TOKEN_MARKS = (b'"wrap_info":', b'"path":"cubbyhole/', b'"path":"sys/wrapping/', b'"path":"auth/token/')
 
 
 @dataclass(frozen=True)
 class Search:
-    """Requests to find.
+    """The filter for a search of the audit log.
 
     Attributes:
         paths: these paths and everything below them; empty: all.
         person: subject at Check-in, entity id, name of a service, or `root`; empty: all.
-        changes: without reads and logins.
+        changes: leave out reads and logins.
         refused: only requests that failed.
         rotate: only requests in which somebody got or sent the value of a secret, and only the first one for each secret.
     """
@@ -79,15 +79,15 @@ class Request:
 
 @dataclass(frozen=True)
 class Totals:
-    """The number of requests for each person, operation, address, outcome and path. Clients choose some of these freely."""
+    """The number of requests for each person, operation, address, outcome and path. Clients control some values."""
 
-    counts: dict[str, Counter[str]] = field(default_factory=lambda: {name: Counter() for name in _COUNTED})
+    counts: dict[str, Counter[str]] = field(default_factory=lambda: {name: Counter() for name in _COUNTED_FIELDS})
 
     def add(self, request: Request) -> None:
-        """Count a request. Values beyond the first `_MOST_VALUES` of a field count as `OTHERS`."""
+        """Count a request. Values beyond the first `_MAX_VALUES` of a field count as `OTHERS`."""
         for name, counter in self.counts.items():
             value = getattr(request, name)
-            counter[value if value in counter or len(counter) < _MOST_VALUES else OTHERS] += 1
+            counter[value if value in counter or len(counter) < _MAX_VALUES else OTHERS] += 1
 
 
 @dataclass(frozen=True)
@@ -99,7 +99,7 @@ class TokenUse:
         what: created, filled, opened, revoked or refused.
         kind: locker or wrapped; empty if unknown.
         ttl: lifetime in s, if the token was created.
-        alias: its second identifier with HashiCorp Vault, the only one that a refused use of a locker has.
+        alias: a second identifier that HashiCorp Vault logs. A refused use of a locker has only this one.
     """
 
     time: str
@@ -114,12 +114,12 @@ class TokenUse:
 
 
 def first_time(current: Path) -> str:
-    """Return the second in UTC of the oldest entry in the audit file and its rotated files; empty if there is none."""
+    """Return the UTC timestamp of the oldest entry in the audit file and its rotated files; empty if there is none."""
     for path in audit_files.since(current, 0):
         # A damaged file of another period must not prevent the search.
         with suppress(OSError, ValueError):
             for entry in lines([path], "", "9"):
-                return _dated(entry)[0].decode()
+                return _timestamp_and_entry(entry)[0].decode()
     return ""
 
 
@@ -127,7 +127,7 @@ def lines(files: Iterable[Path], since: str, until: str, damaged: list[str] | No
     """Yield the entries of a period.
 
     Args:
-        files: to read.
+        files: the audit files to read.
         since: start of the period in UTC, such as 2026-12-01T12:00:00.
         until: its end.
         damaged: collects the positions of single invalid lines, which a crash or a full disk can leave. Truncated or
@@ -146,70 +146,70 @@ def lines(files: Iterable[Path], since: str, until: str, damaged: list[str] | No
 
 def _lines_of(path: Path, first: bytes, last: bytes, damaged: list[str], *, verify: bool) -> Generator[bytes, None, bool]:
     """Yield the entries of a period in one file, and return whether the file has later ones."""
-    good, bad = 0, -1  # numbers of the last such lines
+    last_valid, last_invalid = 0, -1  # line numbers
     time = b""
     with audit_files.opened(path) as file:
         for number, line in enumerate(file, 1):
-            time, entry = _dated(line)
+            time, entry = _timestamp_and_entry(line)
             if time:
-                good = number
+                last_valid = number
                 if time > last:
                     break
                 if time >= first:
                     yield entry
             elif line.endswith(b"\n"):  # otherwise the server is still writing it
-                if bad == number - 1:
-                    good = 0
+                if last_invalid == number - 1:
+                    last_valid = 0
                     break
-                bad = number
-                if len(damaged) < _REMEMBERED:
+                last_invalid = number
+                if len(damaged) < _MAX_TRACKED:
                     damaged.append(f"line {number} of {path}")
         # Damage can give wrong lines and wrong times, and only the checksum at the end shows it.
-        if path.suffix == ".gz" and (verify or bad > 0):
+        if path.suffix == ".gz" and (verify or last_invalid > 0):
             file.seek(0, os.SEEK_END)
-    if bad > 0 and not good:
-        raise ValueError(f"line {bad} of {path} is not an audit entry in JSON")
+    if last_invalid > 0 and not last_valid:
+        raise ValueError(f"line {last_invalid} of {path} is not an audit entry in JSON")
     return time > last
 
 
-def _dated(line: bytes) -> tuple[bytes, bytes]:
-    """Return the second of an entry in UTC, and the entry in the form that is searched. Both are empty for other lines."""
+def _timestamp_and_entry(line: bytes) -> tuple[bytes, bytes]:
+    """Return the UTC timestamp of an entry, and the entry as compact JSON. Both are empty if the line is not an entry."""
     found = _TIME_FIRST.match(line) or _TIME_LAST.search(line[-_TAIL:])
     if found and line.startswith(b'{"') and line.endswith(b"}\n") and b'"request":{' in line:
         return found[1], line
-    try:  # slow, but for any order of keys and any time zone
+    try:  # slow, but works with any order of keys and any time zone
         entry = json.loads(line)
         time = datetime.fromisoformat(entry["time"])
         if entry["type"] not in ("request", "response") or "operation" not in entry["request"] or not time.tzinfo:
             return b"", b""
         entry["time"] = f"{time.astimezone(UTC):%Y-%m-%dT%H:%M:%S.%f}Z"
         return entry["time"][:19].encode(), _json(entry).encode(errors="replace")
-    except _OTHER_FORM:
+    except _FORMAT_ERRORS:
         return b"", b""
 
 
 @contextmanager
-def _known_form() -> Iterator[None]:
+def _report_format_errors() -> Iterator[None]:
     """Report an entry that is valid JSON, but has other fields or types than the server writes."""
     try:
         yield
-    except _OTHER_FORM[1:] as error:
+    except _FORMAT_ERRORS[1:] as error:
         raise ValueError(f"a line is not an audit entry of a known form ({type(error).__name__})") from None
 
 
-@_known_form()
+@_report_format_errors()
 def requests(log: Iterable[bytes], search: Search, limit: int, totals: Totals | None = None) -> tuple[list[Request], int]:
     """Return the newest `limit` requests that match, oldest first, and how many match. `totals` counts all of them."""
     paths = [f'"path":"{_escaped(path.partition(SHORTENED)[0])}'.encode() for path in search.paths]
     user_marks = [_escaped(search.person.partition(SHORTENED)[0]).encode()] if search.person else []
     person, below = _pattern([search.person], ""), _pattern(search.paths, "(/.*)?")
     newest: list[tuple[str, int, Request]] = []  # a heap: the log is not exactly in the order of time
-    count, known = 0, set[str]()
+    count, seen_paths = 0, set[str]()
 
     def may_match(line: bytes) -> bool:
         return all(not marks or any(mark in line for mark in marks) for marks in (paths, user_marks))
 
-    for entry in _finished(log, may_match):
+    for entry in _final_entries(log, may_match):
         request, entity = _request(entry), _entity(entry)
         if search.person:
             if not person.fullmatch(request.person) and entity.encode() not in user_marks:
@@ -223,9 +223,9 @@ def requests(log: Iterable[bytes], search: Search, limit: int, totals: Totals | 
         if search.paths and not below.fullmatch(request.path):
             continue
         if search.rotate:
-            if request.path in known or not _shows_value(entry):
+            if request.path in seen_paths or not _shows_value(entry):
                 continue
-            known.add(request.path)
+            seen_paths.add(request.path)
         (heapq.heappush if len(newest) < limit else heapq.heappushpop)(newest, (request.time, count, request))
         count += 1
         if totals:
@@ -236,7 +236,7 @@ def requests(log: Iterable[bytes], search: Search, limit: int, totals: Totals | 
 def _shows_value(entry: Json) -> bool:
     """Return whether a secret was read or written. A wrapped read counts, also one that may not have been approved."""
     request, response = entry["request"], entry.get("response") or {}
-    if entry.get("error") or not request["path"].startswith(_VALUES) or _CERTIFICATE.match(request["path"]):
+    if entry.get("error") or not request["path"].startswith(_SECRET_PATHS) or _CERTIFICATE.match(request["path"]):
         return False
     if request["operation"] == "read":
         return bool(response.get("data") or response.get("wrap_info"))
@@ -244,20 +244,20 @@ def _shows_value(entry: Json) -> bool:
 
 
 def _pattern(texts: Iterable[str], rest: str) -> re.Pattern[str]:
-    """Return the pattern of one of these texts, in which a subject may be shortened, followed by `rest`."""
+    """Return a regex that matches any of the texts, followed by `rest`. A shortened subject matches its full form."""
     either = "|".join("[^/]*".join(map(re.escape, text.split(SHORTENED))) for text in texts)
     return re.compile(f"({either}){rest}", re.DOTALL)
 
 
-@_known_form()
+@_report_format_errors()
 def token_uses(log: Iterable[bytes]) -> list[TokenUse]:
     """Return how lockers with limited uses and wrapping tokens were created and used.
 
     Raises:
         ValueError: there are more than `MAX_TOKEN_USES`.
     """
-    entries = _finished(log, lambda line: any(mark in line for mark in _TOKEN_MARKS))
-    uses = (use for entry in entries for use in (_created(entry), _used(entry)) if use)
+    entries = _final_entries(log, lambda line: any(mark in line for mark in _TOKEN_MARKS))
+    uses = (use for entry in entries for use in (_token_creation(entry), _token_use(entry)) if use)
     found = list(islice(uses, MAX_TOKEN_USES + 1))
     if len(found) > MAX_TOKEN_USES:
         raise ValueError(
@@ -267,7 +267,7 @@ def token_uses(log: Iterable[bytes]) -> list[TokenUse]:
     return found
 
 
-def _finished(log: Iterable[bytes], matches: Callable[[bytes], bool]) -> Iterator[Json]:
+def _final_entries(log: Iterable[bytes], matches: Callable[[bytes], bool]) -> Iterator[Json]:
     """Yield one entry for each request: the response, or the request itself if it was refused before there was one."""
     refused: OrderedDict[str, None] = OrderedDict()
     for line in log:
@@ -284,7 +284,7 @@ def _finished(log: Iterable[bytes], matches: Callable[[bytes], bool]) -> Iterato
             if not entry.get("error"):
                 continue
             refused[identifier] = None
-            if len(refused) > _REMEMBERED:
+            if len(refused) > _MAX_TRACKED:
                 refused.popitem(last=False)
         yield entry
 
@@ -315,7 +315,7 @@ def _request(entry: Json) -> Request:
         operation = "login begun"
     if response.get("wrap_info"):
         operation += ", wrapped"
-    return Request(_time(entry), _person(auth), operation, str(request.get("remote_address", "")), outcome, path)
+    return Request(_time(entry), _user_of(auth), operation, str(request.get("remote_address", "")), outcome, path)
 
 
 def _entity(entry: Json) -> str:
@@ -326,7 +326,7 @@ def _time(entry: Json) -> str:
     return str(entry["time"]).rstrip("Z")
 
 
-def _person(auth: Json) -> str:
+def _user_of(auth: Json) -> str:
     """Return the subject of a user, the name of a service, or the entity of a locker's owner."""
     name = str(auth.get("display_name") or "")
     service = (auth.get("metadata") or {}).get("role_name")
@@ -337,11 +337,11 @@ def _person(auth: Json) -> str:
     return name.partition("-")[2] or name  # such as jwt-<subject>
 
 
-def _token(hmac: object) -> str:
+def _token_id(hmac: object) -> str:
     return hashlib.sha256(str(hmac).encode()).hexdigest()[:16]
 
 
-def _created(entry: Json) -> TokenUse | None:
+def _token_creation(entry: Json) -> TokenUse | None:
     request, response = _request(entry), entry.get("response") or {}
     wrapped, created = response.get("wrap_info"), response.get("auth") or {}
     if wrapped and not request.path.startswith(_APPROVALS):
@@ -351,22 +351,22 @@ def _created(entry: Json) -> TokenUse | None:
     else:
         return None
     return TokenUse(
-        request.time, _token(hmac), "created", kind, request.person, request.address, path, min(max(int(ttl), 0), 1 << 32)
+        request.time, _token_id(hmac), "created", kind, request.person, request.address, path, min(max(int(ttl), 0), 1 << 32)
     )
 
 
-def _used(entry: Json) -> TokenUse | None:
+def _token_use(entry: Json) -> TokenUse | None:
     request, auth = _request(entry), entry.get("auth") or {}
-    given = entry["request"]
-    inner = given.get("client_token")
+    raw_request = entry["request"]
+    inner = raw_request.get("client_token")
     hmac = auth.get("client_token") or inner  # they differ with HashiCorp Vault
     if request.path.startswith("sys/wrapping/"):
-        hmac = (given.get("data") or {}).get("token") or hmac
-        if request.path == "sys/wrapping/lookup" and "waiting" in (given.get("data") or {}):  # `secrets-for-vm --wait`
+        hmac = (raw_request.get("data") or {}).get("token") or hmac
+        if request.path == "sys/wrapping/lookup" and "waiting" in (raw_request.get("data") or {}):  # `secrets-for-vm --wait`
             return None
         if request.outcome == "refused":  # the caller lacks permission, which says nothing about the wrapping token
             return None
-        what = "refused" if request.outcome == "failed" else "opened" if request.path in _OPENINGS else ""
+        what = "refused" if request.outcome == "failed" else "opened" if request.path in _UNWRAP_PATHS else ""
     elif request.outcome != "ok":
         what = "refused" if request.path.startswith("cubbyhole/") else ""
     elif not auth.get("remaining_uses"):
@@ -379,5 +379,5 @@ def _used(entry: Json) -> TokenUse | None:
         return None
     kind = "locker" if request.path.startswith("cubbyhole/") else "wrapped"
     path = request.path if kind == "locker" else ""
-    alias = _token(inner) if kind == "locker" and inner != hmac else ""
-    return TokenUse(request.time, _token(hmac), what, kind, request.person, request.address, path, alias=alias)
+    alias = _token_id(inner) if kind == "locker" and inner != hmac else ""
+    return TokenUse(request.time, _token_id(hmac), what, kind, request.person, request.address, path, alias=alias)

@@ -3,11 +3,11 @@
 from __future__ import annotations
 
 TOLERANCE = 900.0  # seconds by which a date may be ahead of a clock
-_TRANSFER = 3 * 3600  # seconds between the snapshot and the arrival of a backup
+_MAX_TRANSFER = 3 * 3600  # seconds between the snapshot and the arrival of a backup
 
 
 def is_future(date: float, now: float) -> bool:
-    """Return whether a date has not come yet. Both are in seconds since the epoch."""
+    """Return whether a date is more than `TOLERANCE` in the future. Both arguments are in seconds since the epoch."""
     return date > now + TOLERANCE
 
 
@@ -15,9 +15,9 @@ def dates(received: float, taken: float) -> tuple[float, float]:
     """Return the earliest and the latest time at which a backup may have arrived. They differ if a clock was wrong.
 
     Args:
-        received: by the receiver's clock, in seconds since the epoch.
-        taken: by the active node's clock; 0 if it is not known.
+        received: the time of arrival by the receiver's clock, in seconds since the epoch.
+        taken: the time of the snapshot by the active node's clock; 0 if it is not known.
     """
-    if not taken or abs(received - taken) < _TRANSFER:
+    if not taken or abs(received - taken) < _MAX_TRANSFER:
         return received, received
     return min(received, taken), max(received, taken)

@@ -1,4 +1,4 @@
-"""Reads X.509 certificates with the standard library, because hosts have no other one.
+"""Reads X.509 certificates with the standard library, because hosts have no other Python packages.
 
 It does not verify signatures: listeners.py does that with a TLS handshake, and tls.py with `cryptography` on the controller.
 """
@@ -12,7 +12,7 @@ import ssl
 from collections.abc import Iterator
 from dataclasses import dataclass, replace
 
-WARNING_SHARE = 1 / 4  # of its lifetime; a certificate with more left causes no warning. Renewals are due at a third
+WARNING_SHARE = 1 / 4  # warn only if less than this fraction of the lifetime is left. Renewal starts at a third
 _PEM = re.compile(r"-----BEGIN CERTIFICATE-----.+?-----END CERTIFICATE-----", re.DOTALL)
 _VERSION, _UTC_TIME, _BMP_STRING = 0xA0, 0x17, 0x1E  # DER tags (X.690): [0] EXPLICIT, UTCTime, BMPString
 _LONG_FORM = 0x80
@@ -58,7 +58,7 @@ class Certificate:
         return round((self.not_after.timestamp() - now) / 86_400, 2)
 
     def as_dict(self, now: float) -> dict[str, object]:
-        """Return it in the format of the modules' results.
+        """Return the certificate in the format of the modules' results.
 
         Args:
             now: seconds since the epoch.
@@ -124,8 +124,8 @@ def first(text: str) -> Certificate:
     Raises:
         ValueError, IndexError: there is no certificate, or one is not valid.
     """
-    found = [read(der) for der in from_pem(text)]
-    return replace(found[0], not_after=min(each.not_after for each in found))
+    chain = [read(der) for der in from_pem(text)]
+    return replace(chain[0], not_after=min(certificate.not_after for certificate in chain))
 
 
 def _time(tag: int, text: bytes) -> dt.datetime:
@@ -153,13 +153,13 @@ def _first(der: bytes) -> bytes:
 
 def _children(der: bytes) -> Iterator[tuple[int, bytes]]:
     """Yield tag and content of each element of a DER sequence (X.690, section 8.1)."""
-    at = 0
-    while at < len(der):
-        tag, length = der[at], der[at + 1]
-        at += 2
+    offset = 0
+    while offset < len(der):
+        tag, length = der[offset], der[offset + 1]
+        offset += 2
         if length & _LONG_FORM:
             octets = length & ~_LONG_FORM
-            length = int.from_bytes(der[at : at + octets], "big")
-            at += octets
-        yield tag, der[at : at + length]
-        at += length
+            length = int.from_bytes(der[offset : offset + octets], "big")
+            offset += octets
+        yield tag, der[offset : offset + length]
+        offset += length

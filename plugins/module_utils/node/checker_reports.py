@@ -9,9 +9,9 @@ from typing import Any, TypeVar
 Report = Mapping[str, Any]
 R = TypeVar("R", bound=Report)
 
-# s. A checker makes a check every few seconds. Older reports do not show the current state.
+# Maximum age of a report in seconds. A checker makes a check every few seconds.
 FRESH = 20.0
-ROLLING_RESTART = "the rolling restart"  # author of its holds. An interrupted rolling restart needs an operator
+ROLLING_RESTART = "the rolling restart"  # `by` of its holds. If such a restart is interrupted, an operator must act
 
 
 def report_in(result: Mapping[str, Any]) -> Report | None:
@@ -25,7 +25,7 @@ def report_in(result: Mapping[str, Any]) -> Report | None:
 
 def fresh(reports: Iterable[R | None]) -> list[R]:
     """Return the reports that show the current state."""
-    return [each for each in reports if each and each.get("age") is not None and each["age"] <= FRESH]
+    return [report for report in reports if report and report.get("age") is not None and report["age"] <= FRESH]
 
 
 def freshest(reports: Iterable[R | None]) -> R | None:
@@ -41,10 +41,10 @@ def freshest(reports: Iterable[R | None]) -> R | None:
 
 
 def _unreliability(report: Report) -> tuple[bool, int, float]:
-    return not report.get("identity", True), _unknown(report), float(report["age"])
+    return not report.get("identity", True), _unknown_count(report), float(report["age"])
 
 
-def _unknown(report: Report) -> int:
+def _unknown_count(report: Report) -> int:
     """Return for how many sites and names the report does not know whether they serve."""
     return sum(probe["serving"] is None for site in report["sites"].values() for probe in site["names"].values())
 
@@ -66,4 +66,4 @@ def cname_problem(name: str, target: str) -> str:
 def holds(report: Report | None) -> dict[str, dict[str, Any]]:
     """Return the held sites, each with `by`, `until` and `why`."""
     sites = report["sites"] if report else {}
-    return {site: dict(each["hold"]) for site, each in sites.items() if each["hold"]}
+    return {site: dict(state["hold"]) for site, state in sites.items() if state["hold"]}

@@ -1,4 +1,4 @@
-"""Finds firewalls between hosts, also before a server listens.
+"""Detects a firewall between two hosts, even if no server listens on the port yet.
 
 A host responds with a TCP reset if nothing listens on a port. A firewall drops the packet, or responds with ICMP.
 A firewall that responds with a reset is not found.
@@ -12,7 +12,7 @@ from collections.abc import Sequence
 from concurrent.futures import ThreadPoolExecutor
 
 OPEN, CLOSED, BLOCKED, UNKNOWN = "open", "closed", "blocked", "unknown"
-_SECONDS = 8.0  # Linux sends the first packet at least four times
+_TIMEOUT = 8.0  # seconds, in which Linux sends the SYN packet at least four times
 # IP_RECVERR and IPV6_RECVERR of Linux keep an ICMP error, for which connect() gives the same errno as for a reset: ip(7).
 _KEEP_ERRORS = {socket.AF_INET: (socket.IPPROTO_IP, 11), socket.AF_INET6: (socket.IPPROTO_IPV6, 25)}
 
@@ -49,7 +49,7 @@ def _connect(probe: socket.socket, address: tuple[object, ...]) -> str:
     linux = sys.platform == "linux"
     if linux:
         probe.setsockopt(*_KEEP_ERRORS[probe.family], 1)
-    probe.settimeout(_SECONDS)
+    probe.settimeout(_TIMEOUT)
     try:
         probe.connect(address)
     except ConnectionRefusedError:

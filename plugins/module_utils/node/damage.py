@@ -1,6 +1,6 @@
 """Distinguishes a server that cannot use its data, or cannot start, from a sealed or a stopped one.
 
-The API does not show the first: without vault.db, a server asks for shares like any sealed one, and then never joins. With
+The API does not show damage: without vault.db, a server asks for shares like any sealed one, and then never joins. With
 a truncated file, it can start, and crash when it reads the missing part.
 
 The files are those of bbolt. Their first page is described in https://github.com/etcd-io/bbolt, internal/common/meta.go.
@@ -16,13 +16,13 @@ from pathlib import Path
 from .pages import DAMAGED_NODE
 
 DAMAGED, CRASHED = "damaged", "crashed"
-Damage = Mapping[str, str]  # `kind`, one of the two, and `why`, the end of a sentence about the server
+Damage = Mapping[str, str]  # `kind` is DAMAGED or CRASHED. `why` continues the text "The server on <node> "
 
 _TERM, _KEYRING = b"CurrentTerm", b"core/keyring"
 _BLOCK = 1 << 20
 _META = struct.Struct("=16xI4xI28xQ")  # magic number, size of a page, number of pages
 _MAGIC = 0xED0CDAED
-# Results of a unit that was not stopped or killed by somebody.
+# systemd results that mean a failure, as opposed to a deliberate stop or kill.
 _FAILURES = ("exit-code", "core-dump", "oom-kill", "protocol", "resources", "start-limit-hit")
 _GO_CRASH = ("panic: ", "fatal error: ", "[signal ")
 _LOGGED = re.compile(r"\d{4}-\d\d-\d\dT|\{")  # the log and audit records, which can contain untrusted text
@@ -42,7 +42,7 @@ def damage_message(name: str, damage: Damage) -> str:
 
 
 def still_applies(damage: Damage | None, role: str) -> bool:
-    """Return whether a damage that was read earlier fits the role that the API of the node has now."""
+    """Return whether damage that was detected earlier is consistent with the role that the node's API reports now."""
     if not damage:
         return False
     return role == "unreachable" if damage["kind"] == CRASHED else role not in ("active", "standby")
@@ -70,7 +70,7 @@ def has_raft_data(log: Path) -> bool:
 def data_problem(log: Path) -> str:
     """Return why a server cannot be unsealed with its files; empty if no reason is known.
 
-    Only for a server that does not run Raft: one that joins has the log before it has the keyring.
+    Use the result only while the server does not run Raft, because a joining server writes the log before the keyring.
 
     Args:
         log: `raft/raft.db` in the server's data directory.

@@ -25,7 +25,7 @@ class Revision(TypedDict):
 
 
 class Revisions(TypedDict):
-    """What a node shares with the others."""
+    """The revisions of a node's backup recipients and host secrets, which it shares with the other nodes."""
 
     recipients: Revision | None
     host_secrets: dict[str, Revision]  # by generic name
@@ -61,24 +61,24 @@ class _CheckerSettings(TypedDict):
 
 
 def read() -> Deployed:
-    """Read this node, as root. A file that is missing or damaged is left out, because its own program reports that."""
-    found = Deployed(recipients=None, own=Revisions(recipients=None, host_secrets={}), shared={})
+    """Read the deployed values, which needs root. Skip a missing or damaged file, because its own program reports that."""
+    deployed = Deployed(recipients=None, own=Revisions(recipients=None, host_secrets={}), shared={})
     with suppress(OSError, ValueError):
-        found["recipients"], found["own"]["recipients"] = _recipients()
+        deployed["recipients"], deployed["own"]["recipients"] = _recipients()
     with suppress(OSError, ValueError):
-        found["own"]["host_secrets"] = _host_secrets()
+        deployed["own"]["host_secrets"] = _host_secrets()
     with suppress(OSError):
-        found["shared"] = _valid_entries(files.read_or_empty(SHARED))
-    return found
+        deployed["shared"] = _valid_entries(files.read_or_empty(SHARED))
+    return deployed
 
 
 def _valid_entries(record: Mapping[str, object]) -> dict[str, Revisions]:
     """Return the revisions of each node in a shared record, without damaged entries."""
-    found = {}
+    valid = {}
     for node, entry in record.items():
         with suppress(shapes.ShapeError):
-            found[node] = shapes.parse(Revisions, entry)
-    return found
+            valid[node] = shapes.parse(Revisions, entry)
+    return valid
 
 
 def key_digest(armored: str) -> str:

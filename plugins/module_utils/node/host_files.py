@@ -5,7 +5,7 @@ validation commands on private copies of the new contents, and `apply` replaces 
 Python's standard library, because new hosts have nothing else.
 
 The owner of a parent directory could replace it by a symbolic link, to make root write elsewhere. So each path is opened
-component by component, and only links of root are followed.
+component by component, and only links that root owns are followed.
 """
 
 from __future__ import annotations
@@ -174,19 +174,19 @@ def _accepted(entry: Entry, words: Sequence[str], copy: Path) -> bool:
     """Return whether a command accepts `copy`, or False if it is not installed.
 
     Raises:
-        HostFileError: it refused.
+        HostFileError: the command rejected the content, or could not run.
     """
     command = [word.replace("%s", str(copy)) for word in words]
     try:
-        done = commands.run(command, VALIDATION_TIMEOUT)
+        result = commands.run(command, VALIDATION_TIMEOUT)
     except FileNotFoundError:
         return False
     except OSError as error:
         raise HostFileError(
             f"{entry.path}: the validation command {command[0]} could not run: {error}. Nothing was replaced."
         ) from error
-    if done.returncode != 0:
-        output = HIDDEN if entry.secret else f"{done.stdout}{done.stderr}"
+    if result.returncode != 0:
+        output = HIDDEN if entry.secret else f"{result.stdout}{result.stderr}"
         raise HostFileError(
             f"{entry.path}: {command[0]} refuses the new content, so nothing was replaced. Its output: {output.strip()}"
         )

@@ -1,7 +1,7 @@
 """Identifies the node on this host from its server's configuration. Needs only the standard library.
 
-Host names prove nothing: cloud images choose their own. A deployment keeps the configuration true, because it makes the same
-check before it writes one.
+Host names are unreliable, because cloud images set their own. The configuration is reliable: each deployment makes this
+check before it writes the file.
 """
 
 from __future__ import annotations
@@ -14,7 +14,7 @@ from . import settings
 
 
 def another_node(node_id: str, members: Collection[str], root: Path = Path("/")) -> str:
-    """Return the id of the node that this host is, if that is not `node_id`. Empty: it is that node, or none yet.
+    """Return the node id in this host's configuration if it differs from `node_id`; otherwise an empty string.
 
     A former member without data can take a new name.
 
@@ -27,7 +27,9 @@ def another_node(node_id: str, members: Collection[str], root: Path = Path("/"))
         file = root / product.paths["config_dir"].lstrip("/") / product.config_file
         text = file.read_text(errors="replace") if file.is_file() else ""
         storage = settings.storage(text)
-        found, data_dir = storage.get("node_id", ""), storage.get("path", "")
-        if found not in ("", node_id) and (found in members or (root / data_dir.lstrip("/") / "raft/raft.db").is_file()):
-            return found
+        configured_id, data_dir = storage.get("node_id", ""), storage.get("path", "")
+        if configured_id not in ("", node_id) and (
+            configured_id in members or (root / data_dir.lstrip("/") / "raft/raft.db").is_file()
+        ):
+            return configured_id
     return ""

@@ -1,6 +1,6 @@
 """Finds servers on this host that no release of this collection installed. Needs only the standard library.
 
-The configuration is the first file of ours that a run writes, and nothing removes it. So a host on which a run was killed
+A deployment writes the configuration first, and nothing removes it. So a host on which a deployment was killed
 either has it, or has no unit and no data. A retired host keeps it.
 """
 
@@ -22,7 +22,7 @@ _DATA_DIRS = ("var/lib/{}", "opt/{}", "srv/{}", "{}")
 _UNIT_DIRS = ("etc/systemd/system", "usr/local/lib/systemd/system", "usr/lib/systemd/system", "lib/systemd/system")
 _DATA_FILES = ("vault.db", "raft/raft.db", "core/_keyring")  # the last one is of the storage backend `file`
 
-_STORAGE = re.compile(r'^[^#\n]*\b(storage|backend)"?\s*(["{:]|\w+\s*\{)', re.MULTILINE)  # HCL or JSON; an agent has none
+_STORAGE = re.compile(r'^[^#\n]*\b(storage|backend)"?\s*(["{:]|\w+\s*\{)', re.MULTILINE)  # HCL or JSON; only servers
 _RUNS_SERVER = re.compile(r"^\s*ExecStart\s*=.*\b(vault|bao)[\s\\]+server\b", re.MULTILINE)
 
 
@@ -31,8 +31,8 @@ class Found:
     """Paths that belong to another server.
 
     Attributes:
-        refused: those that forbid an installation.
-        beside: those on a host that has our server already. They are left alone, and must not stop its maintenance.
+        refused: paths that prevent the installation.
+        beside: paths on a host that already has our server. They are not changed, and must not block deployments.
     """
 
     refused: list[str]
@@ -48,19 +48,19 @@ def find(product: Product, data_dir: str, *, data_is_ours: bool = False, root: P
         data_is_ours: the operator says that our server wrote `data_dir`, before the host was reinstalled.
         root: the root of the filesystem.
     """
-    ours = {file for each in PRODUCTS.values() for file in _our_files(each, root)}
+    ours = {file for candidate in PRODUCTS.values() for file in _our_files(candidate, root)}
     overwritten = {file for file in _files(product, root) if _text(file).strip()} - ours
     installed = bool(_our_files(product, root))
     own_data = root / data_dir.lstrip("/")
 
     configurations = [
-        file for folder in _named(root, _CONFIG_DIRS) for kind in ("*.hcl", "*.json") for file in folder.glob(kind)
+        file for folder in _candidate_dirs(root, _CONFIG_DIRS) for kind in ("*.hcl", "*.json") for file in folder.glob(kind)
     ]
     units = [
         file for folder in _UNIT_DIRS for kind in ("*.service", "*.service.d/*.conf") for file in (root / folder).glob(kind)
     ]
-    bases = [own_data, *_named(root, _DATA_DIRS)]
-    folders = [each for base in bases for each in (base, *base.glob("*/"))]
+    bases = [own_data, *_candidate_dirs(root, _DATA_DIRS)]
+    folders = [folder for base in bases for folder in (base, *base.glob("*/"))]
 
     others = {file for file in configurations if _STORAGE.search(_text(file))}
     others |= {file for file in units if _RUNS_SERVER.search(_text(file))}
@@ -69,8 +69,8 @@ def find(product: Product, data_dir: str, *, data_is_ours: bool = False, root: P
     if installed or data_is_ours:
         others = {path for path in others if not path.is_relative_to(own_data)}
     if installed:
-        return Found(_listed(overwritten), _listed(others - overwritten))
-    return Found(_listed(others | overwritten), [])
+        return Found(_unique_paths(overwritten), _unique_paths(others - overwritten))
+    return Found(_unique_paths(others | overwritten), [])
 
 
 def _files(product: Product, root: Path) -> tuple[Path, Path]:
@@ -79,13 +79,13 @@ def _files(product: Product, root: Path) -> tuple[Path, Path]:
 
 
 def _our_files(product: Product, root: Path) -> list[Path]:
-    """Return those of the configuration and the unit that a release wrote, even if somebody has edited them."""
+    """Return the configuration file and the unit file if this collection wrote them, even if they were edited since."""
     configuration, unit = _files(product, root)
     marks = {configuration: _OUR_CONFIGURATION, unit: (f" -t {product.paths['started_dir']} ",)}
-    return [file for file, words in marks.items() if any(each in _text(file) for each in words)]
+    return [file for file, words in marks.items() if any(marker in _text(file) for marker in words)]
 
 
-def _named(root: Path, patterns: Iterable[str]) -> list[Path]:
+def _candidate_dirs(root: Path, patterns: Iterable[str]) -> list[Path]:
     return [root / pattern.format(name) for pattern in patterns for name in _NAMES]
 
 
@@ -93,6 +93,6 @@ def _text(file: Path) -> str:
     return file.read_text(errors="replace") if file.is_file() else ""
 
 
-def _listed(paths: Iterable[Path]) -> list[str]:
+def _unique_paths(paths: Iterable[Path]) -> list[str]:
     """Return each path once: /lib is often a link to /usr/lib."""
     return sorted({path.resolve(): str(path) for path in sorted(paths)}.values())

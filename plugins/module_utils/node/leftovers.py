@@ -27,7 +27,7 @@ class FormerMember:
     A host that has left the group vault has lost that group's variables, so its own files say where its directories are.
 
     Attributes:
-        product: of its server.
+        product: OpenBao or Vault.
         backup_dirs: where the inventory says that backups are.
         root: the root of the filesystem.
     """
@@ -46,19 +46,19 @@ class FormerMember:
 
     def backup_directories(self) -> list[str]:
         """Return the directories that may have backups. The settings are removed with the program."""
-        named = list(self.backup_dirs)
+        directories = list(self.backup_dirs)
         with suppress(FileNotFoundError, ValueError, KeyError, TypeError):
-            named.append(json.loads((self.root / _BACKUP_SETTINGS).read_text())["storage"])
-        return sorted(set(named))
+            directories.append(json.loads((self.root / _BACKUP_SETTINGS).read_text())["storage"])
+        return sorted(set(directories))
 
     def backup_files(self) -> list[Path]:
         """Return what `delete_backups` deletes, the key first."""
-        found = [file for each in self.backup_directories() for file in self._at(each).glob("*")]
+        found = [file for folder in self.backup_directories() for file in self._at(folder).glob("*")]
         received = [file for file in found if _RECEIVED.fullmatch(file.name) and file.is_file()]
         return [*sorted((self.root / _BACKUP_STATE).glob("*")), *received]
 
     def delete_backups(self) -> None:
-        """Delete the received backups, and the key that opens them."""
+        """Delete the received backups, and the key that decrypts them."""
         for path in self.backup_files():
             if path.is_dir() and not path.is_symlink():
                 shutil.rmtree(path)
@@ -67,17 +67,17 @@ class FormerMember:
 
     def left(self) -> dict[str, list[str]]:
         """Return the paths that are left, by kind: `server`, `copy`, `backups`, `backup_key` and `audit`."""
-        data = [self._at(each) for each in self._configured("path")]
-        copies = [each.with_name(f"{each.name}-before-recovery") for each in data]  # by recover_quorum
-        data = [each for each in data if any(each.glob("**/*.db"))]
+        data = [self._at(path) for path in self._configured("path")]
+        copies = [path.with_name(f"{path.name}-before-recovery") for path in data]  # recover_quorum creates these
+        data = [path for path in data if any(path.glob("**/*.db"))]
         keys = [*self._config_dir.glob("*/server.key"), *self._config_dir.glob("unseal-bundle*.json")]
-        logs = {self._at(each).parent for each in self._configured("file_path")} | {self._at(self.product.paths["log_dir"])}
+        logs = {self._at(path).parent for path in self._configured("file_path")} | {self._at(self.product.paths["log_dir"])}
         found: dict[str, Iterable[Path]] = {
             "server": [*data, *keys, *self.root.glob(_ACME_ACCOUNT)],
-            "copy": [each for each in copies if each.exists()],
+            "copy": [path for path in copies if path.exists()],
             "backups": {file.parent for file in self.backup_files() if file.suffix in (".backup", ".partial")},
             "backup_key": (self.root / _BACKUP_STATE).glob("gnupg"),
-            "audit": [each for each in logs if any(each.glob("*"))],
+            "audit": [folder for folder in logs if any(folder.glob("*"))],
         }
         return {kind: sorted(f"/{path.relative_to(self.root)}" for path in paths) for kind, paths in found.items()}
 
@@ -96,11 +96,11 @@ def describe(name: str, host: FormerMember, *, wiped: bool, unlisted: Collection
         name: its name in the inventory.
         host: the host.
         wiped: the operator has asked to wipe it.
-        unlisted: directories of backups that only the host's removed settings have named, so a later run misses them.
+        unlisted: backup directories that were only in the host's deleted settings. A later run cannot find them.
     """
     found = host.left()
-    found["unlisted"] = [each for each in found["backups"] if Path(each) in map(Path, unlisted)]
-    found["backups"] = [each for each in found["backups"] if each not in found["unlisted"]]
+    found["unlisted"] = [folder for folder in found["backups"] if Path(folder) in map(Path, unlisted)]
+    found["backups"] = [folder for folder in found["backups"] if folder not in found["unlisted"]]
     left = {kind: ", ".join(paths) for kind, paths in found.items() if paths}
     if not host.had_server() and not left:
         return [

@@ -44,7 +44,7 @@ class Listener:
 
 @dataclass(frozen=True)
 class ListenerState:
-    """Result of a check.
+    """The result of checking one listener.
 
     Attributes:
         listener: the listener.
@@ -68,7 +68,7 @@ class ListenerState:
         return self.status in SERVING
 
     def as_dict(self) -> dict[str, object]:
-        """Return it in the format of the modules' results."""
+        """Return the state in the format of the modules' results."""
         return {
             "node": self.listener.node,
             "port": self.listener.port,
@@ -90,14 +90,14 @@ def check(listener: Listener, ca: str) -> ListenerState:
     """
     roots = _roots(ca)
     try:
-        chain = _handshake(listener, _unverified())
+        chain = _handshake(listener, _unverified_context())
         return ListenerState(
             listener,
             certificates.read(chain[0]),
             chain=tuple(map(certificates.fingerprint, chain)),
             authorities=tuple(certificates.fingerprint(root) for root in roots if _is_valid_with(listener, root)),
             status=_health(listener, roots),
-            errors={name: reason for name in listener.names if (reason := _refusal(listener, ca, name))},
+            errors={name: reason for name in listener.names if (reason := _verification_error(listener, ca, name))},
         )
     except (OSError, ValueError, IndexError) as error:
         return ListenerState(listener, errors={"": _reason(error)})
@@ -106,7 +106,7 @@ def check(listener: Listener, ca: str) -> ListenerState:
 def served_chain(listener: Listener) -> tuple[str, ...]:
     """Return the SHA-256 of each certificate that a listener sends, or () if it does not respond."""
     try:
-        return tuple(map(certificates.fingerprint, _handshake(listener, _unverified())))
+        return tuple(map(certificates.fingerprint, _handshake(listener, _unverified_context())))
     except (OSError, ValueError):
         return ()
 
@@ -121,28 +121,28 @@ def problems(state: ListenerState, expected: str | None = None) -> list[str]:
     where = f"{state.listener} at {state.listener.address}"
     if state.certificate is None:
         return [f"{where} does not respond ({state.errors.get('', 'no reason given')})."]
-    found = [f"{where} is not accepted as {name}: {reason}." for name, reason in state.errors.items()]
+    messages = [f"{where} is not accepted as {name}: {reason}." for name, reason in state.errors.items()]
     if expected not in (None, state.certificate.sha256):
-        found.append(f"{where} still serves the certificate with the serial number {state.certificate.serial}.")
-    if not state.serves and not found:
-        found.append(f"{where} does not serve: sys/health returns {state.status or 'nothing'}.")
-    return found
+        messages.append(f"{where} still serves the certificate with the serial number {state.certificate.serial}.")
+    if not state.serves and not messages:
+        messages.append(f"{where} does not serve: sys/health returns {state.status or 'nothing'}.")
+    return messages
 
 
 def _roots(ca: str) -> list[bytes]:
     try:
         return certificates.from_pem(ca)
-    except ValueError:  # then the errors of the names contain the reason
+    except ValueError:  # `ListenerState.errors` will contain the reason
         return []
 
 
-def _unverified() -> ssl.SSLContext:
+def _unverified_context() -> ssl.SSLContext:
     context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
     context.check_hostname, context.verify_mode = False, ssl.CERT_NONE
     return context
 
 
-def _trusting(roots: Sequence[bytes]) -> ssl.SSLContext:
+def _context_trusting(roots: Sequence[bytes]) -> ssl.SSLContext:
     """Return a context that accepts certificates of these CAs with any name, also expired ones."""
     context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
     context.check_hostname = False
@@ -160,19 +160,19 @@ def _handshake(listener: Listener, context: ssl.SSLContext, name: str = "") -> l
     ):
         # Python 3.13 has a public method for this, which does the same.
         sent = secured._sslobj.get_unverified_chain() or ()  # type: ignore[attr-defined]
-        return [each.public_bytes(_DER) for each in sent]
+        return [certificate.public_bytes(_DER) for certificate in sent]
 
 
 def _is_valid_with(listener: Listener, root: bytes) -> bool:
     """Return whether the certificate is valid with this CA. Raises OSError if the listener does not respond."""
     try:
-        _handshake(listener, _trusting([root]))
+        _handshake(listener, _context_trusting([root]))
     except (ssl.SSLError, ValueError):
         return False
     return True
 
 
-def _refusal(listener: Listener, ca: str, name: str) -> str:
+def _verification_error(listener: Listener, ca: str, name: str) -> str:
     """Return why clients refuse the certificate, or "". Raises OSError if the listener does not respond."""
     try:
         context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
@@ -186,7 +186,7 @@ def _refusal(listener: Listener, ca: str, name: str) -> str:
 
 def _health(listener: Listener, roots: Sequence[bytes]) -> int | None:
     with suppress(*http_client.FAILURES):
-        name, trusted = listener.names[0], _trusting(roots)
+        name, trusted = listener.names[0], _context_trusting(roots)
         connection = http_client.TlsConnection(name, listener.port, trusted, TIMEOUT, address=listener.address)
         with http_client.request(connection, "GET", "/v1/sys/health") as response:
             return response.status

@@ -16,7 +16,7 @@ from .takeover import Standby
 
 @dataclass(frozen=True)
 class Autopilot:
-    """What the metrics of the active node's autopilot say.
+    """The health of the cluster according to the autopilot metrics of the active node.
 
     Attributes:
         healthy: every server is healthy.
@@ -212,7 +212,7 @@ def standby_problems(members: Sequence[Member], *, all_unsealed: bool) -> list[s
             f"or they are cut off from the others. {advice}"
         )
     if len(active) == 1 and (leader := active[0].leader):
-        others = [f"{each.name} ({each.leader})" for each in standbys if each.leader not in (None, leader)]
+        others = [f"{standby.name} ({standby.leader})" for standby in standbys if standby.leader not in (None, leader)]
         if others:
             problems.append(f"{active[0].name} is active, but these nodes follow another one: {', '.join(others)}. {advice}")
     return problems
@@ -228,8 +228,8 @@ def members_without_data(members: Sequence[Member], empty: Sequence[str]) -> lis
     Returns:
         Raft node ids; empty if there is no active node, which alone knows the members.
     """
-    known = {name for member in members if member.active and member.autopilot for name in member.autopilot.nodes}
-    return [name for name in empty if name in known]
+    raft_members = {name for member in members if member.active and member.autopilot for name in member.autopilot.nodes}
+    return [name for name in empty if name in raft_members]
 
 
 def removed_members(members: Sequence[Member], with_data: Sequence[str]) -> list[str]:
@@ -244,8 +244,10 @@ def removed_members(members: Sequence[Member], with_data: Sequence[str]) -> list
     Returns:
         Raft node ids; empty if there is no active node.
     """
-    known = [member.autopilot.nodes for member in members if member.active and member.autopilot and member.autopilot.nodes]
-    return [name for name in with_data if known and not any(name in nodes for nodes in known)]
+    member_lists = [
+        member.autopilot.nodes for member in members if member.active and member.autopilot and member.autopilot.nodes
+    ]
+    return [name for name in with_data if member_lists and not any(name in nodes for nodes in member_lists)]
 
 
 def unlisted_members(members: Sequence[Member], expected: Mapping[str, str]) -> list[str]:
@@ -263,12 +265,12 @@ def unlisted_members(members: Sequence[Member], expected: Mapping[str, str]) -> 
              for name, healthy in member.autopilot.nodes.items() if healthy}  # fmt: skip
     if nodes or not all(member.responds for member in members):
         return sorted(nodes - set(expected))
-    leaders = {member.leader for member in members if member.leader and not any(each.active for each in members)}
+    leaders = {member.leader for member in members if member.leader and not any(other.active for other in members)}
     return sorted(leaders - set(expected.values()))
 
 
 def is_settled(member: Member, expected: Sequence[str], absent: Collection[str] = ()) -> bool:
-    """Return whether waiting will not change the state of a node.
+    """Return whether a node has reached a stable state, so that further waiting is pointless.
 
     Args:
         member: the node's report.

@@ -59,12 +59,12 @@ def live(table: Table, runner: Runner = run) -> str:
     Raises:
         NftError: nft failed for another reason.
     """
-    done = runner(["nft", "--stateless", "list", "table", table.family, table.name], "")
-    if done.returncode == 0:
-        return done.stdout
-    if "No such file or directory" in done.stderr:
+    result = runner(["nft", "--stateless", "list", "table", table.family, table.name], "")
+    if result.returncode == 0:
+        return result.stdout
+    if "No such file or directory" in result.stderr:
         return ""
-    msg = f"nft cannot list table {table.family} {table.name}: {done.stderr.strip()}"
+    msg = f"nft cannot list table {table.family} {table.name}: {result.stderr.strip()}"
     raise NftError(msg)
 
 
@@ -75,11 +75,11 @@ def normalised(table: Table, definition: str, runner: Runner = run) -> str:
         NftError: nft refuses it, or it does not define the table.
     """
     command = ["unshare", "--net", "sh", "-c", _LOAD_AND_LIST, "sh", table.family, table.name]
-    done = runner(command, replacing(table, definition))
-    if done.returncode != 0:
-        msg = f"nft refuses the definition of table {table.family} {table.name}: {done.stderr.strip()}"
+    result = runner(command, replacing(table, definition))
+    if result.returncode != 0:
+        msg = f"nft refuses the definition of table {table.family} {table.name}: {result.stderr.strip()}"
         raise NftError(msg)
-    return done.stdout
+    return result.stdout
 
 
 def load(table: Table, definition: str, runner: Runner = run) -> None:
@@ -88,7 +88,7 @@ def load(table: Table, definition: str, runner: Runner = run) -> None:
     Raises:
         NftError: nft failed, and the table is unchanged.
     """
-    done = runner(["nft", "-f", "-"], replacing(table, definition))
-    if done.returncode != 0:
-        msg = f"nft cannot load table {table.family} {table.name}: {done.stderr.strip()}"
+    result = runner(["nft", "-f", "-"], replacing(table, definition))
+    if result.returncode != 0:
+        msg = f"nft cannot load table {table.family} {table.name}: {result.stderr.strip()}"
         raise NftError(msg)

@@ -13,7 +13,7 @@ from urllib.parse import urlsplit
 from ..common import http_client
 
 _TIMEOUT = 3.0  # s
-_REQUESTS, _PAUSE = 10, 0.1  # together a second, in which the server's time changes
+_REQUESTS, _PAUSE = 10, 0.1  # one second in total, so that the server's timestamp changes once
 
 
 @dataclass(frozen=True)
@@ -37,18 +37,18 @@ def ask(member: Mapping[str, str], ca_file: str, limit: float) -> Peer:
         ca_file: the CA of its certificate.
         limit: accepted difference of the clocks, in seconds.
     """
-    least, most = -math.inf, math.inf
+    lower, upper = -math.inf, math.inf
     try:
         for _ in range(_REQUESTS):
             sent, health = time.time(), _health(member, ca_file)
             second = health["server_time_utc"]
-            least, most = max(least, second - time.time()), min(most, second + 1 - sent)
-            if not (least < limit < most or least < -limit < most):
+            lower, upper = max(lower, second - time.time()), min(upper, second + 1 - sent)
+            if not (lower < limit < upper or lower < -limit < upper):
                 break
             time.sleep(_PAUSE)
     except (*http_client.FAILURES, KeyError, TypeError):
         return Peer()
-    return Peer(bool(health.get("sealed")), ((least + most) / 2, abs(most - least) / 2))
+    return Peer(bool(health.get("sealed")), ((lower + upper) / 2, abs(upper - lower) / 2))
 
 
 def _health(member: Mapping[str, str], ca_file: str) -> dict[str, Any]:

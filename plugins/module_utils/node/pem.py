@@ -16,7 +16,9 @@ from pathlib import Path
 from ..errors import PemError
 
 _BLOCK = re.compile(r"-----BEGIN ([A-Z0-9 ]+)-----(.*?)-----END \1-----", re.DOTALL)
-_REST = re.compile(r"\b(BEGIN|END) [A-Z0-9 ]*(CERTIFICATE|PRIVATE KEY)\b")  # first or last line of an incomplete block
+_STRAY_BOUNDARY = re.compile(
+    r"\b(BEGIN|END) [A-Z0-9 ]*(CERTIFICATE|PRIVATE KEY)\b"
+)  # first or last line of an incomplete block
 _CERTIFICATES = ("CERTIFICATE", "X509 CERTIFICATE")
 _KEYS = ("PRIVATE KEY", "RSA PRIVATE KEY", "EC PRIVATE KEY")  # supported by Go's crypto/tls
 _SECRET = "PRIVATE KEY"  # noqa: S105 - end of the labels of keys
@@ -71,12 +73,12 @@ def certificates(content: bytes) -> str:
             "file, run `openssl pkcs7 -print_certs -in FILE`."
         )
     parser = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
-    for place, der in enumerate(found, 1):
+    for number, der in enumerate(found, 1):
         try:
             parser.load_verify_locations(cadata=der)
         except ssl.SSLError:
             raise PemError(
-                f"contains a certificate that cannot be read ({place} of {len(found)}). Copy the file again, as PEM."
+                f"contains a certificate that cannot be read ({number} of {len(found)}). Copy the file again, as PEM."
             ) from None
     return "".join(_encode(_CERTIFICATES[0], der) for der in found)
 
@@ -118,7 +120,7 @@ def _blocks(content: bytes) -> list[tuple[str, str]]:
     text = text_of(content)
     if "\0" in text:
         raise PemError("mixes UTF-8 and UTF-16, as after `>>` in PowerShell. Save it as UTF-8.")
-    if _REST.search(_BLOCK.sub("", text)):
+    if _STRAY_BOUNDARY.search(_BLOCK.sub("", text)):
         raise PemError("is damaged: a first or last line (such as -----BEGIN …-----) is incomplete. Copy the file again.")
     return _BLOCK.findall(text)
 

@@ -32,12 +32,14 @@ def listening(address: str, ports: Sequence[int], proc: Path = PROC) -> dict[str
         process listens.
     """
     server_address = _address(address)
-    found: dict[int, str] = {}
+    inodes: dict[int, str] = {}
     for bound, port, inode in _sockets(proc):
         if port in ports and _conflict(bound, server_address):
-            found.setdefault(port, inode)
-    owners = _owners(set(found.values()), proc) if found else {}
-    return {str(port): owners.get(found[port], {"pid": None, "command": None}) if port in found else None for port in ports}
+            inodes.setdefault(port, inode)
+    owners = _owners(set(inodes.values()), proc) if inodes else {}
+    return {
+        str(port): owners.get(inodes[port], {"pid": None, "command": None}) if port in inodes else None for port in ports
+    }
 
 
 def taken(held: Mapping[str, Mapping[str, object] | None], process: Mapping[str, object] | None) -> dict[str, str]:
@@ -63,7 +65,7 @@ def connected(port: int, proc: Path = PROC) -> list[str]:
     suffix = f":{port:04X}"
     ends = (fields[1:3] for fields in _rows(proc, _TCP_ESTABLISHED))
     remote = {there.partition(":")[0] for here, there in ends if here.endswith(suffix) or there.endswith(suffix)}
-    return sorted({str(_decoded(each)) for each in remote})
+    return sorted({str(_decoded(address)) for address in remote})
 
 
 def _address(text: str) -> Address:
@@ -107,16 +109,16 @@ def _decoded(text: str) -> Address:
 
 def _owners(inodes: set[str], proc: Path) -> dict[str, Json]:
     """Return the owner of each socket, by inode."""
-    found: dict[str, Json] = {}
+    owners: dict[str, Json] = {}
     links = {f"socket:[{inode}]": inode for inode in inodes}
     for process in proc.glob("[0-9]*"):
         for target in _open_files(process):
             inode = links.get(target)
-            if inode is not None and inode not in found:
-                found[inode] = {"pid": int(process.name), "command": _command(process)}
-        if len(found) == len(inodes):
+            if inode is not None and inode not in owners:
+                owners[inode] = {"pid": int(process.name), "command": _command(process)}
+        if len(owners) == len(inodes):
             break
-    return found
+    return owners
 
 
 def _open_files(process: Path) -> Iterator[str]:

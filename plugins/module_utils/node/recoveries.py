@@ -1,4 +1,4 @@
-"""Finds nodes whose data is from before a recovery of the quorum. Unsealed, they would be a second cluster.
+"""Finds nodes whose data is from before a recovery of the quorum. If unsealed, they would form a second cluster.
 
 recover_quorum writes a record to the nodes that are left, and each node that joins later gets it before it has data.
 """
@@ -26,14 +26,14 @@ def left_behind(states: States, roles: Mapping[str, str]) -> list[str]:
         states: Raft node id → result of the module node_state, of all nodes in the inventory; None if it was not reached.
         roles: node → active, standby or sealed, as far as that is known now. The states can be from the start of a run.
     """
-    known = {name: state for name, state in states.items() if state}
-    last = newest(state.get("recovery", "") for state in known.values())
-    with_data = [name for name, state in known.items() if state.get("has_raft_data")]
+    reached = {name: state for name, state in states.items() if state}
+    last = newest(state.get("recovery", "") for state in reached.values())
+    with_data = [name for name, state in reached.items() if state.get("has_raft_data")]
     if last:
-        return [name for name in with_data if known[name].get("recovery", "") != last]
+        return [name for name in with_data if reached[name].get("recovery", "") != last]
     # Without a record: SSH does not reach the node that has it, or an earlier release has recovered the quorum. A node can
     # only be active without a majority of the inventory if that majority is not in its cluster.
-    members = [Member.from_node_state(name, state) for name, state in known.items()]
+    members = [Member.from_node_state(name, state) for name, state in reached.items()]
     voters = {name for member in members if member.active and member.autopilot for name in member.autopilot.nodes}
     waiting = [name for name in with_data if roles.get(name) == "sealed" and name not in voters]
     return waiting if "active" in roles.values() and 2 * len(waiting) > len(states) else []
@@ -45,11 +45,11 @@ def problems(states: States, roles: Mapping[str, str]) -> list[str]:
     if not old:
         return []
     last = newest((state or {}).get("recovery", "") for state in states.values())
-    witnesses = [name for name, state in states.items() if last and (state or {}).get("recovery") == last]
-    witnesses = witnesses or [name for name, role in roles.items() if role == "active"]
+    sources = [name for name, state in states.items() if last and (state or {}).get("recovery") == last]
+    sources = sources or [name for name, role in roles.items() if role == "active"]
     when = f" on {_time(last)}" if _time(last) else ""
     return [
-        f"The quorum was recovered{when} without {', '.join(old)}, according to {', '.join(witnesses)}. Do not unseal "
+        f"The quorum was recovered{when} without {', '.join(old)}, according to {', '.join(sources)}. Do not unseal "
         f"{'them' if old[1:] else 'it'}: with the old data there would be a second cluster. Get the current inventory, in "
         "which lost hosts are in the group spare, and stop their servers. To use them again, run "
         f"egi.secrets.operate.replace_site -e remove={','.join(old)} -e wipe=true."

@@ -17,7 +17,7 @@ _LONGEST_RUN = 900.0  # s, as in secrets-certificate.service
 
 
 class Renewal(TypedDict):
-    """The result of `read`."""
+    """The renewal settings of a node, and the result of its last renewal run."""
 
     source: str
     interval: float
@@ -37,18 +37,18 @@ def read(directory: Path) -> Renewal | None:
     """
     try:
         settings = files.read_json(directory / SETTINGS)
-        found = {"source": settings["source"], "interval": settings["interval"]}
-        found |= {"time": (directory / SETTINGS).stat().st_mtime, "error": ""}
-        renewal = shapes.parse(Renewal, found)
+        fields = {"source": settings["source"], "interval": settings["interval"]}
+        fields |= {"time": (directory / SETTINGS).stat().st_mtime, "error": ""}
+        renewal = shapes.parse(Renewal, fields)
     except (OSError, ValueError, KeyError):
         return None
     with suppress(OSError, ValueError):
-        renewal = shapes.parse(Renewal, found | files.read_json(directory / RESULT))
+        renewal = shapes.parse(Renewal, fields | files.read_json(directory / RESULT))
     return renewal
 
 
 def renews(state: Mapping[str, Any]) -> bool:
-    """Return whether a node renews its own certificate, by the result of the module node_state."""
+    """Return whether a node renews its own certificate. `state` is the result of the module node_state."""
     return bool((state["tls"].get("renewal") or {}).get("source", "files") != "files")
 
 

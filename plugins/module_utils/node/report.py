@@ -15,10 +15,10 @@ from . import deployed, member_state, program_versions, state, system_services, 
 
 Json = dict[str, Any]
 
-# No command may use these names.
+# The standard parts of a report. Optional parts must have other names.
 BUILT_IN = ("units", "system", "programs", "checker", "state", "member", "updates", "backups", "deployed")
 NOT_INSTALLED = 127  # the shell's exit code for an unknown command
-_TIMEOUT = 30.0  # s for a command
+_TIMEOUT = 30.0  # seconds per command
 _CHECKER = "/usr/local/bin/endpoint-failover status --json"
 _BACKUPS = "/usr/local/bin/secrets-backup status"
 
@@ -35,11 +35,11 @@ def read(
     """Return the parts of a host's report, as the module `host_report` documents them.
 
     Args:
-        groups: of the host.
+        groups: the inventory groups of the host.
         node: options of the module node_state, for a host of the group vault.
         member: `bundle`, `root_record` and `attempt_path` of the module member_state, for such a host.
         commands: name of an optional part → the shell command that prints its report.
-        wake: is called before the checker is asked.
+        wake: a function to call before the checker's report is read.
         apt_cache: cache file for the output of apt, if the caller cannot write to /run.
 
     Raises:
@@ -64,10 +64,10 @@ def _run(script: str) -> Json:
     """Return `rc`, `stdout` and `stdout_lines`, as the module `shell` does."""
     env = os.environ | {"PYTHON": sys.executable}
     try:
-        done = commands.run(["sh", "-c", script], _TIMEOUT, environment=env, directory="/")
+        result = commands.run(["sh", "-c", script], _TIMEOUT, environment=env, directory="/")
     except TimeoutError:
         return {"rc": 1, "stdout": "", "stdout_lines": []}
-    return {"rc": done.returncode, "stdout": done.stdout, "stdout_lines": done.stdout.splitlines()}
+    return {"rc": result.returncode, "stdout": result.stdout, "stdout_lines": result.stdout.splitlines()}
 
 
 def _checker(wake: Callable[[], None] | None) -> Json:
@@ -77,12 +77,12 @@ def _checker(wake: Callable[[], None] | None) -> Json:
 
 
 def _member(socket: Path, options: Mapping[str, str]) -> Json:
-    found: Json = {"bundle": "", "root": member_state.root_attempt(socket, options["attempt_path"], options["root_record"])}
-    found["path"] = options["bundle"]
+    member: Json = {"bundle": "", "root": member_state.root_attempt(socket, options["attempt_path"], options["root_record"])}
+    member["path"] = options["bundle"]
     try:
-        found["bundle"] = Path(options["bundle"]).read_text(errors="replace")
+        member["bundle"] = Path(options["bundle"]).read_text(errors="replace")
     except FileNotFoundError:
         pass
     except OSError as error:
-        found["error"] = str(error)
-    return found
+        member["error"] = str(error)
+    return member

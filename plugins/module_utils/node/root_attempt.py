@@ -22,10 +22,10 @@ from ..errors import WRONG_BUNDLE, NodeError, RefusedError, UnreachableError
 from ..products import AUDIT_LOG
 from ..raft import ELECTION
 
-MAX_ATTEMPTS = 5  # attempts that one run starts while somebody else replaces them
+MAX_ATTEMPTS = 5  # how often one run starts a new attempt if somebody else keeps replacing it
 _NO_LEADER = 500  # status of a standby that knows no active node
 _OK = range(200, 300)
-_AGAIN = "Operators who had submitted a share must run this again; their shares are still valid."
+_RESUBMIT_ADVICE = "Operators who had submitted a share must run this again; their shares are still valid."
 
 AnyShare = TypeVar("AnyShare")
 
@@ -42,15 +42,15 @@ class Attempt:
     message: str = ""
 
     @classmethod
-    def parse(cls, answer: Mapping[str, Any]) -> Attempt:
+    def parse(cls, response: Mapping[str, Any]) -> Attempt:
         """Return the attempt in a response from sys/generate-root."""
         return cls(
-            started=bool(answer.get("started")),
-            nonce=str(answer.get("nonce") or ""),
-            fingerprint=str(answer.get("pgp_fingerprint") or "").upper(),
-            progress=int(answer.get("progress") or 0),
-            required=int(answer.get("required") or 0),
-            message=str(answer.get("encoded_token") or "") if answer.get("complete") else "",
+            started=bool(response.get("started")),
+            nonce=str(response.get("nonce") or ""),
+            fingerprint=str(response.get("pgp_fingerprint") or "").upper(),
+            progress=int(response.get("progress") or 0),
+            required=int(response.get("required") or 0),
+            message=str(response.get("encoded_token") or "") if response.get("complete") else "",
         )
 
 
@@ -110,7 +110,7 @@ def restart_reason(attempt: Attempt, request: AttemptRequest, nonce: str, given:
             return ""
         return (
             "The attempt in progress was lost: another node became active, or somebody cancelled it. A new one was started. "
-            f"{_AGAIN}"
+            f"{_RESUBMIT_ADVICE}"
         )
     if attempt.nonce != nonce:
         return _other_attempt(attempt, request.earlier)
@@ -123,7 +123,7 @@ def restart_reason(attempt: Attempt, request: AttemptRequest, nonce: str, given:
         return (
             f"The attempt in progress has {attempt.progress} share{'' if attempt.progress == 1 else 's'}, but playbooks "
             f"submitted {len(given)}: somebody else sent a share, or a run was killed. It was cancelled, and a new one was "
-            f"started. {_AGAIN}"
+            f"started. {_RESUBMIT_ADVICE}"
         )
     return None
 
@@ -132,7 +132,7 @@ def _other_attempt(attempt: Attempt, earlier: Sequence[str]) -> str:
     if attempt.nonce in earlier:
         return (
             "The active node still had an earlier attempt, from the last time that it was active. It was cancelled, no "
-            f"share was sent to it, and a new one was started. {_AGAIN}"
+            f"share was sent to it, and a new one was started. {_RESUBMIT_ADVICE}"
         )
     key = f"PGP key {attempt.fingerprint}" if attempt.fingerprint else "no PGP key"
     return (
@@ -151,8 +151,8 @@ def shares_to_submit(missing: int, own: Sequence[AnyShare], others: Sequence[Any
 
     Args:
         missing: number of shares that the attempt still needs.
-        own: available shares of the recipient that it does not have.
-        others: those of other operators.
+        own: available shares of the recipient that were not submitted yet.
+        others: such shares of the other operators.
     """
     first = others[: missing - 1] if missing > 0 else []
     if own and len(first) + len(own) >= missing:
@@ -219,7 +219,7 @@ def _submit(
 
 
 def _is_wrong_key(error: RefusedError) -> bool:
-    """Return whether the server refused a complete set of shares because it is not its key. It keeps none of them then."""
+    """Return whether the server refused a complete set of shares as the wrong key. It then discards all of them."""
     reasons = " ".join(error.reasons)
     messages = ("aborted", "invalid key", "failed to compute", "message authentication failed")
     return any(message in reasons for message in messages)
@@ -275,8 +275,8 @@ class SocketApi:
     def _request(self, method: str, path: str, body: Mapping[str, str] | None = None) -> dict[str, Any]:
         connection = http_client.UnixConnection(self._path, self._timeout)
         try:
-            with http_client.request(connection, method, http_client.api_path(path), body) as answer:
-                text = answer.read()
+            with http_client.request(connection, method, http_client.api_path(path), body) as response:
+                text = response.read()
         except http_client.FAILURES as error:
             raise UnreachableError(
                 "",
@@ -287,15 +287,15 @@ class SocketApi:
             parsed = http_client.json_object(text)
         except ValueError:
             parsed = {}
-        if answer.status in _OK:
+        if response.status in _OK:
             return parsed
         # The part after the semicolon contains the correct nonce.
         reasons = [str(reason).partition(";")[0] for reason in parsed.get("errors") or []]
         raise RefusedError(
             "",
-            answer.status,
+            response.status,
             reasons,
-            f"The server refused {method} {path} on its Unix socket: HTTP {answer.status}, "
+            f"The server refused {method} {path} on its Unix socket: HTTP {response.status}, "
             f"{'; '.join(reasons) or 'no reason given'}.",
         )
 

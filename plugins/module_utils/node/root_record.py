@@ -59,7 +59,7 @@ class Record:
         return bool(self.nonce) and not self.message and not self.accessor
 
     def render(self) -> str:
-        """Return it as JSON. The same content gives the same text."""
+        """Return the record as JSON with sorted keys, so that equal records give equal text."""
         return json.dumps({"format": FORMAT, **asdict(self)}, indent=2, sort_keys=True) + "\n"
 
 

@@ -86,7 +86,7 @@ def audit_devices(configuration: str) -> dict[str, dict[str, Any]]:
 
 
 def _raft_address(url: str, data_dir: Path, port: int) -> str:
-    """Return the node's `host:port` in Raft. The stored members count, so that a wrong port can be set back."""
+    """Return the node's `host:port` in Raft. Raft's data overrides the configuration, so a wrong port can be reverted."""
     configured = urlsplit(url).netloc
     wanted = f"{configured.rpartition(':')[0]}:{port}"
     if configured not in ("", wanted):

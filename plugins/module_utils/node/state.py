@@ -33,7 +33,7 @@ Runner = Callable[[Sequence[str]], str]  # runs a command and returns its output
 
 _PROC = Path("/proc")
 _TIMEOUT = 5.0  # s
-_START = 4.0  # s, in which a server that cannot start has failed
+_START_TIMEOUT = 4.0  # seconds; a server that cannot start fails within this time
 _SAMPLE = re.compile(r"^(?P<name>[a-zA-Z_:][\w:]*)(?:\{(?P<labels>[^}]*)\})?\s+(?P<value>\S+)")
 _LABEL = re.compile(r'(\w+)="((?:[^"\\]|\\.)*)"')
 # With these parameters the status is always 200. The body has the node's state.
@@ -66,7 +66,7 @@ class Node:
 
     @classmethod
     def from_options(cls, options: Mapping[str, Any]) -> Node:
-        """Return what the options of the module `node_state` describe."""
+        """Create a `Node` from the options of the module `node_state`."""
         definition, record = options.get("firewall_definition"), options.get("recovery_record")
         return cls(
             unit=options["unit"],
@@ -155,16 +155,16 @@ def run(command: Sequence[str]) -> str:
 def unit_of(name: str, runner: Runner = run) -> Json:
     """Return the state of a systemd unit."""
     text = runner(["systemctl", "show", "--property", ",".join(_PROPERTIES), name])
-    found = dict(line.partition("=")[::2] for line in text.splitlines())
-    state: Json = {field: found.get(property_, "") for property_, field in _PROPERTIES.items()}
-    state["pid"] = int(found.get("MainPID") or 0)
-    state["need_daemon_reload"] = found.get("NeedDaemonReload") == "yes"
+    properties = dict(line.partition("=")[::2] for line in text.splitlines())
+    state: Json = {field: properties.get(property_, "") for property_, field in _PROPERTIES.items()}
+    state["pid"] = int(properties.get("MainPID") or 0)
+    state["need_daemon_reload"] = properties.get("NeedDaemonReload") == "yes"
     return state
 
 
 def unit_after_start(name: str, runner: Runner = run) -> Json:
     """Return the state of a unit. Wait briefly if it is starting, because systemd clears the failure at each retry."""
-    deadline = time.monotonic() + _START
+    deadline = time.monotonic() + _START_TIMEOUT
     while True:
         unit = unit_of(name, runner)
         if (unit["active"], unit["result"]) != ("activating", "success") or time.monotonic() > deadline:
@@ -241,7 +241,7 @@ def reload_reasons(node: Node, tls: Json, *, running: bool) -> list[str]:
     """Return why the server must reload its certificate. Empty if the listeners serve the one on disk."""
     if not running:
         return []
-    served = [each["chain"] for each in tls["listeners"] if each["chain"]]
+    served = [listener["chain"] for listener in tls["listeners"] if listener["chain"]]
     disk = _fingerprints(node.certificate)
     if any(chain[:1] != disk[:1] for chain in served if disk):
         return ["a listener serves another certificate than the one on disk"]
@@ -285,18 +285,18 @@ def pem_file_of(path: Path) -> Json | None:
 
     The checksum is that of the normalised content: the same certificates in another form count as the same file.
     """
-    found = binary_of(path)
-    if found is None:
+    info = binary_of(path)
+    if info is None:
         return None
     content = path.read_bytes()
     for read in (pem.certificates, pem.private_key):
         with suppress(PemError):
-            found["sha256"] = hashlib.sha256(read(content).encode()).hexdigest()
+            info["sha256"] = hashlib.sha256(read(content).encode()).hexdigest()
     try:
-        owner, group = pwd.getpwuid(found["uid"]).pw_name, grp.getgrgid(found["gid"]).gr_name
+        owner, group = pwd.getpwuid(info["uid"]).pw_name, grp.getgrgid(info["gid"]).gr_name
     except KeyError:
         owner = group = "unknown"
-    return {"sha256": found["sha256"], "owner": owner, "group": group, "mode": found["mode"]}
+    return {"sha256": info["sha256"], "owner": owner, "group": group, "mode": info["mode"]}
 
 
 def firewall_correct(name: str, definition: str) -> bool | None:
@@ -320,7 +320,7 @@ def damage_of(node: Node, unit: Json, server: Json | None, runner: Runner = run)
     if ((server or {}).get("health") or {}).get("sealed") is False:
         return None
     data = damage.data_problem(node.raft_log)
-    # After the files: a server that joins opens its cluster port before it writes them.
+    # Check the port after the files, because a joining server opens its cluster port before it writes them.
     if data and server and any(tcp_ports.listening(node.listen_address, [node.cluster_port]).values()):
         return None
     return damage.of_server(data, damage.crash_reason(unit, runner))
@@ -415,18 +415,18 @@ def autopilot_from(metrics: str) -> Json | None:
         "vault_autopilot_node_healthy",
     )
     active, healthy, tolerance, node = names
-    single: dict[str, float] = {}
+    gauges: dict[str, float] = {}
     nodes: dict[str, bool] = {}
     for name, labels, value in samples(metrics, names):
         if name == node:
             nodes[labels.get("node_id", "")] = value == 1
         else:
-            single[name] = value
-    if single.get(active) != 1 or healthy not in single:
+            gauges[name] = value
+    if gauges.get(active) != 1 or healthy not in gauges:
         return None
     return {
-        "healthy": single[healthy] == 1,
-        "failure_tolerance": int(single.get(tolerance, 0)),
+        "healthy": gauges[healthy] == 1,
+        "failure_tolerance": int(gauges.get(tolerance, 0)),
         "nodes": nodes,
     }
 
@@ -444,13 +444,13 @@ def tls_of(node: Node) -> Json:
     now = time.time()
     trust = text_of(node.ca)
     address = local_address(node.listen_address)
-    found = [listeners.check(Listener(node.name, address, port, (node.name,)), trust) for port in node.ports]
-    first = found[0]
+    states = [listeners.check(Listener(node.name, address, port, (node.name,)), trust) for port in node.ports]
+    first = states[0]
     return {
         "file": _certificate_on_disk(node.certificate, now),
         "served": first.certificate.as_dict(now) if first.certificate else None,
         "error": first.errors.get(node.name),
-        "listeners": [each.as_dict() for each in found],
+        "listeners": [state.as_dict() for state in states],
         "authorities": list(first.authorities),
         "trust": _trust(trust, now),
         "renewal": renewal_record.read(node.certificate.parent),

@@ -1,6 +1,6 @@
 """The services of the operating system that ours rely on: time and log rotation.
 
-They belong to the site, so they are not in the register of units, whose faults fail site.yml.
+The site manages these services. So they are not registered like our own units, whose failures make site.yml fail.
 """
 
 from __future__ import annotations
@@ -23,17 +23,19 @@ def read() -> dict[str, bool | None]:
     """Return `rotates_logs` and `clock_synchronised`. A value that is not known is None or missing."""
     facts: dict[str, bool | None] = {}
     with suppress(OSError):
-        found = {name: unit for name, unit in units.show([_LOGROTATE, *_TIME_SERVICES]).items() if unit["UnitFileState"]}
-        if timer := found.pop(_LOGROTATE, None):
+        installed = {name: unit for name, unit in units.show([_LOGROTATE, *_TIME_SERVICES]).items() if unit["UnitFileState"]}
+        if timer := installed.pop(_LOGROTATE, None):
             facts["rotates_logs"] = timer["ActiveState"] == "active" and timer["UnitFileState"] != "disabled"
-        facts["clock_synchronised"] = _is_synchronised([each for each in found.values() if each["LoadState"] == "loaded"])
+        facts["clock_synchronised"] = _is_synchronised(
+            [service for service in installed.values() if service["LoadState"] == "loaded"]
+        )
     return facts
 
 
 def _is_synchronised(services: list[units.Properties]) -> bool | None:
     if not services or _CONTAINER.exists():  # the site has masked it, or the clock belongs to another host
         return None
-    started = max(int(each["ExecMainStartTimestampMonotonic"]) for each in services) / 1e6
+    started = max(int(service["ExecMainStartTimestampMonotonic"]) for service in services) / 1e6
     if time.monotonic() - started < _SYNC_GRACE:
         return None
     output = commands.run(["timedatectl", "show", "--property=NTPSynchronized", "--value"], _TIMEOUT).stdout

@@ -57,7 +57,7 @@ class Standby:
 
     @property
     def obstacle(self) -> Obstacle | None:
-        """Why it cannot take over; None if no cause is known."""
+        """Why this standby cannot take over; None if no cause is known."""
         if self.missed_rotation or self.missing_key:
             return Obstacle(self.name, Cause.KEY, MISSED_ROTATION, "Restart it with egi.secrets.operate.upgrade_cluster.")
         if self.changed_audit:
@@ -81,10 +81,10 @@ def against_step_down(standbys: Sequence[Standby]) -> list[Obstacle]:
     A step-down cannot name its successor. So every standby that Raft can elect must be able to take over, and one is needed.
     """
     found = obstacles(standbys)
-    return found if len(found) == len(standbys) else [each for each in found if each.cause is not Cause.BEHIND]
+    return found if len(found) == len(standbys) else [obstacle for obstacle in found if obstacle.cause is not Cause.BEHIND]
 
 
 def against_stop(standbys: Sequence[Standby], node: str) -> list[Obstacle]:
     """Return why a node must not be stopped. A standby that cannot take over may always be stopped for repair."""
     found = obstacles(standbys)
-    return [] if any(each.node == node for each in found) else found
+    return [] if any(obstacle.node == node for obstacle in found) else found

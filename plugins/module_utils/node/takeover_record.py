@@ -1,4 +1,4 @@
-"""The record in the cluster with the facts for takeover.py that the server's API does not show.
+"""A record in the cluster of standbys that cannot become active, for reasons that the server's API does not show.
 
 Playbooks and all nodes write it, always with check-and-set.
 """
@@ -14,7 +14,7 @@ from .takeover import Standby
 
 KEY = "takeover/standbys"
 PATH = f"operations/data/{KEY}"
-AUDIT_VALID = 600.0  # seconds for which a standby's report of a changed audit device counts
+AUDIT_VALID = 600.0  # seconds for which a standby's report of a changed audit device is valid
 
 
 @dataclass(frozen=True)
@@ -25,7 +25,7 @@ class Position:
     term: int = 0
 
     def includes(self, rotation: Position) -> bool:
-        """Return whether data at this position has the key of a rotation. Either number proves it."""
+        """Return whether data at this position has the key of a rotation. The index or the term is enough."""
         return self.index >= rotation.index or self.term >= rotation.term
 
 
@@ -39,14 +39,14 @@ class ChangedAudit:
 
 @dataclass(frozen=True)
 class Record:
-    """The content of the record.
+    """The standbys that have missed a key rotation, or have a different audit device.
 
     Attributes:
         missed: node → the last rotation that it has missed.
         audit: audit device of the active node → SHA-256 of its settings.
         changed_audit: standby → its device that differs from `audit`.
         rotated: the term of the key that the last recorded rotation has added; 0 if there was none.
-        version: of the stored record; 0 if there is none.
+        version: the KV version of the stored record; 0 if there is none.
     """
 
     missed: Mapping[str, Position] = field(default_factory=dict)
@@ -65,12 +65,12 @@ class Record:
     def from_text(cls, text: str) -> Record:
         """Parse the result of `text`. A damaged record counts as empty, so that the next writer replaces it."""
         try:
-            found = json.loads(text)
+            data = json.loads(text)
             return cls(
-                {node: Position(int(each["index"]), int(each["term"])) for node, each in found["missed"].items()},
-                dict(found["audit"]),
-                {node: ChangedAudit(each["device"], float(each["time"])) for node, each in found["changed_audit"].items()},
-                int(found.get("rotated", 0)),
+                {node: Position(int(entry["index"]), int(entry["term"])) for node, entry in data["missed"].items()},
+                dict(data["audit"]),
+                {node: ChangedAudit(entry["device"], float(entry["time"])) for node, entry in data["changed_audit"].items()},
+                int(data.get("rotated", 0)),
             )
         except (AttributeError, KeyError, TypeError, ValueError):
             return cls()
@@ -85,15 +85,15 @@ class Record:
 
     @property
     def nodes(self) -> list[str]:
-        """The nodes that it has an entry for."""
+        """The nodes that have an entry in the record."""
         return sorted({*self.missed, *self.changed_audit})
 
     def without(self, *nodes: str) -> Record:
         """Return the record with the entries of these nodes removed."""
         return replace(
             self,
-            missed={node: each for node, each in self.missed.items() if node not in nodes},
-            changed_audit={node: each for node, each in self.changed_audit.items() if node not in nodes},
+            missed={node: position for node, position in self.missed.items() if node not in nodes},
+            changed_audit={node: change for node, change in self.changed_audit.items() if node not in nodes},
         )
 
     def standby(self, node: str, now: float) -> Standby:

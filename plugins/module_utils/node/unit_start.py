@@ -21,8 +21,8 @@ from .units import Properties
 SYSTEMD = Path("/etc/systemd/system")
 SERVERS = ("openbao", "vault")  # a restart would seal them
 _TIMEOUT = 2000.0  # s, enough for the longest time limit of a job, and to stop it
-_ELECTION = 10.0  # s until a job that has failed is tried again
-_RECORD = """\
+_RETRY_DELAY = 10.0  # seconds before a failed job is retried; long enough for an election
+_RESULT_DROP_IN = """\
 # Managed by Ansible. Records the end of each run, for the status.
 [Service]
 ExecStopPost=-+/bin/sh -c 'umask 022; echo $$SERVICE_RESULT $$INVOCATION_ID > {file}'
@@ -30,12 +30,12 @@ ExecStopPost=-+/bin/sh -c 'umask 022; echo $$SERVICE_RESULT $$INVOCATION_ID > {f
 
 
 class UnitError(Exception):
-    """A unit cannot be brought into its state."""
+    """A unit cannot be brought into the desired state."""
 
 
 @dataclass(frozen=True)
 class DesiredUnit:
-    """A unit. The module `units` documents the fields."""
+    """The desired state of a unit. The module `units` documents the fields."""
 
     name: str
     state: str = "started"
@@ -45,7 +45,7 @@ class DesiredUnit:
 
 
 def apply(wanted: Sequence[DesiredUnit], *, check: bool = False) -> list[str]:
-    """Bring units into their states, in their order. Return a line for each change.
+    """Bring the units into their desired states, in the given order. Return a line for each change.
 
     Args:
         wanted: the units.
@@ -55,34 +55,34 @@ def apply(wanted: Sequence[DesiredUnit], *, check: bool = False) -> list[str]:
         UnitError: it is the unit of a server, or does not exist, or has failed.
         OSError: systemd does not respond.
     """
-    if servers := [each.name for each in wanted if each.name.removesuffix(".service") in SERVERS]:
+    if servers := [unit.name for unit in wanted if unit.name.removesuffix(".service") in SERVERS]:
         raise UnitError(f"{servers[0]} is a server. To restart it, run egi.secrets.operate.upgrade_cluster.")
-    changes = [] if check else [f"{each.name} registered" for each in wanted if _register(each)]
-    if not check and any(each.state != "current" for each in wanted):
+    changes = [] if check else [f"{unit.name} registered" for unit in wanted if _register(unit)]
+    if not check and any(unit.state != "current" for unit in wanted):
         _systemctl("daemon-reload")
-    found = units.show(each.name for each in wanted)
-    for each in wanted:
-        for verb in list(_steps(each, found[each.name], check=check)):
+    properties = units.show(unit.name for unit in wanted)
+    for unit in wanted:
+        for verb in list(_steps(unit, properties[unit.name], check=check)):
             if not check:
-                _systemctl(verb, each.name)
-            changes += [] if verb == "reload" else [f"{each.name}: {verb}"]
-        if each.state == "started":
-            changes += _start_instances(each.name, found[each.name], check=check)
-        if each.state == "stopped" and not check:
-            _unregister(each.name)
-    for each in () if check else wanted:
-        job = units.job_of(each.name)
-        if each.run == "always" or (each.run == "once" and not last_run_succeeded(job)):
+                _systemctl(verb, unit.name)
+            changes += [] if verb == "reload" else [f"{unit.name}: {verb}"]
+        if unit.state == "started":
+            changes += _start_instances(unit.name, properties[unit.name], check=check)
+        if unit.state == "stopped" and not check:
+            _unregister(unit.name)
+    for unit in () if check else wanted:
+        job = units.job_of(unit.name)
+        if unit.run == "always" or (unit.run == "once" and not last_run_succeeded(job)):
             _systemctl("start", job)
     return changes
 
 
 def _start_instances(name: str, unit: Properties, *, check: bool) -> list[str]:
-    found = units.show(units.instances(name, unit))
-    down = [each for each in found if found[each]["ActiveState"] in ("inactive", "failed")]
+    properties = units.show(units.instances(name, unit))
+    down = [instance for instance in properties if properties[instance]["ActiveState"] in ("inactive", "failed")]
     if down and not check:
         _systemctl("start", *down)
-    return [f"{each}: start" for each in down]
+    return [f"{instance}: start" for instance in down]
 
 
 def last_run_succeeded(job: str) -> bool:
@@ -95,12 +95,12 @@ def run_jobs(unless_worked: Collection[str], last: Collection[str]) -> None:
 
     Args:
         unless_worked: jobs that are not run if their last run was a success.
-        last: jobs that report on the others.
+        last: jobs to run last, because they report on the others.
     """
     timers = {name: job for name in units.registered() if (job := units.job_of(name))}
     jobs = [timers[name] for name, timer in units.show(timers).items() if timer["ActiveState"] == "active"]
     waiting = sorted((job for job in jobs if job not in unless_worked or not last_run_succeeded(job)), key=last.__contains__)
-    for pause in (0.0, _ELECTION):
+    for pause in (0.0, _RETRY_DELAY):
         time.sleep(pause if waiting else 0.0)
         waiting = [job for job in waiting if commands.run(["systemctl", "start", "--", job], _TIMEOUT).returncode]
         waiting = [job for job, unit in units.show(waiting).items() if unit["Result"] != "timeout"]
@@ -108,18 +108,18 @@ def run_jobs(unless_worked: Collection[str], last: Collection[str]) -> None:
 
 def _steps(wanted: DesiredUnit, unit: Properties, *, check: bool) -> Iterator[str]:
     """Yield the commands of systemctl that a unit needs."""
-    runs, enabled = unit["ActiveState"] not in ("inactive", "failed"), unit["UnitFileState"] == "enabled"
+    running, enabled = unit["ActiveState"] not in ("inactive", "failed"), unit["UnitFileState"] == "enabled"
     if wanted.state == "stopped":
         yield from ["disable"] if enabled else []
-        yield from ["stop"] if runs else []
+        yield from ["stop"] if running else []
         return
     if wanted.state != "current":
         yield from ["enable"] if unit["UnitFileState"] in ("disabled", "enabled-runtime") else []
-        if not runs:
+        if not running:
             yield from ["reset-failed"] if unit["ActiveState"] == "failed" else []  # it may have reached its start limit
             yield "start"
             return
-    if runs and (unit["SubState"].startswith("auto-restart") or _is_outdated(wanted, unit, check=check)):
+    if running and (unit["SubState"].startswith("auto-restart") or _is_outdated(wanted, unit, check=check)):
         yield "restart"
     elif wanted.state == "reloaded":
         yield "reload"
@@ -132,10 +132,10 @@ def _is_outdated(wanted: DesiredUnit, unit: Properties, *, check: bool) -> bool:
         return True
     started = datetime.strptime(unit["ExecMainStartTimestamp"], "%a %Y-%m-%d %H:%M:%S.%f UTC").replace(tzinfo=UTC)
     for pattern in wanted.files:
-        paths = [Path(each) for each in glob.glob(pattern)]  # noqa: PTH207 - pathlib takes no absolute pattern
+        paths = [Path(match) for match in glob.glob(pattern)]  # noqa: PTH207 - pathlib takes no absolute pattern
         if not paths and not check:
             raise UnitError(f"{wanted.name} needs {pattern}, which does not exist.")
-        if any(modified > started.timestamp() for path in paths for modified in _times(path)):
+        if any(modified > started.timestamp() for path in paths for modified in _modification_times(path)):
             return True
     if not wanted.restart_if_logged:
         return False
@@ -148,11 +148,11 @@ def _is_outdated(wanted: DesiredUnit, unit: Properties, *, check: bool) -> bool:
     return bool(commands.run(search, _TIMEOUT).stdout)
 
 
-def _times(path: Path) -> Iterator[float]:
+def _modification_times(path: Path) -> Iterator[float]:
     """Yield when a file, a link and its target, or each file below a directory was changed. Bytecode does not count."""
     if path.is_dir() and not path.is_symlink():
         for child in path.iterdir():
-            yield from () if child.name == "__pycache__" else _times(child)
+            yield from () if child.name == "__pycache__" else _modification_times(child)
         return
     yield path.lstat().st_mtime
     if path.is_file():
@@ -168,7 +168,7 @@ def _register(wanted: DesiredUnit) -> bool:
     if wanted.state in ("stopped", "current"):
         return False
     job = units.job_of(wanted.name)
-    texts = {_drop_in(job): _RECORD.format(file=units.result_file(job))} if job else {}
+    texts = {_drop_in(job): _RESULT_DROP_IN.format(file=units.result_file(job))} if job else {}
     texts[units.REGISTER / wanted.name] = ""
     missing = {path: text for path, text in texts.items() if not path.is_file() or path.read_text() != text}
     for path, text in missing.items():
@@ -188,10 +188,10 @@ def _unregister(name: str) -> None:
 
 
 def _systemctl(verb: str, *names: str) -> None:
-    done = commands.run(["systemctl", verb, "--", *names], _TIMEOUT)
-    if not done.returncode:
+    result = commands.run(["systemctl", verb, "--", *names], _TIMEOUT)
+    if not result.returncode:
         return
-    why = " ".join(done.stderr.split()).rstrip(".")
+    why = " ".join(result.stderr.split()).rstrip(".")
     for unit in units.show(names).values():
         why = why if unit["Result"] == "success" else units.reason(unit["InvocationID"], unit["Result"])
     raise UnitError(f"`systemctl {' '.join([verb, *names])}` has failed: {why}.")

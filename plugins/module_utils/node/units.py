@@ -22,8 +22,8 @@ _PROPERTIES = (
     "Id,LoadState,ActiveState,SubState,UnitFileState,Result,NRestarts,InvocationID,ExecMainStartTimestamp,"
     "ExecMainStartTimestampMonotonic,TimeoutStartUSec,Wants"
 )
-_FIREWALL = "-connections.service"  # ends the name of each unit of the role connection_limit
-_STAYS_UP = 10.0  # s. A service that systemd has restarted works when it has run for this time
+_FIREWALL_SUFFIX = "-connections.service"  # ends the name of each unit of the role connection_limit
+_MIN_UPTIME = 10.0  # seconds that a service must run after an automatic restart to count as working
 _REASON_LINES, _REASON_LENGTH = 3, 400
 
 Properties = Mapping[str, str]
@@ -35,7 +35,7 @@ def job_of(unit: str) -> str:
 
 
 def result_file(job: str) -> Path:
-    """Return the file with the end of a job's last run: systemd's result, such as `success`, and the id of the run."""
+    """Return the file that records a job's last run: systemd's result, such as `success`, and the id of the run."""
     return REGISTER / f"{job}.result"
 
 
@@ -50,19 +50,25 @@ def show(names: Iterable[str]) -> dict[str, Properties]:
     Raises:
         OSError: systemd does not respond.
     """
-    if not (asked := list(names)):
+    if not (requested := list(names)):
         return {}
-    done = commands.run(["systemctl", "show", "--timestamp=us+utc", f"--property={_PROPERTIES}", "--", *asked], _TIMEOUT)
-    blocks = done.stdout.strip().split("\n\n")
-    if done.returncode or len(blocks) != len(asked):
-        raise OSError(f"systemctl show has failed: {' '.join(done.stderr.split())}")
-    found = [dict(line.partition("=")[::2] for line in block.splitlines()) for block in blocks]
-    return dict(zip(asked, found, strict=True))
+    result = commands.run(
+        ["systemctl", "show", "--timestamp=us+utc", f"--property={_PROPERTIES}", "--", *requested], _TIMEOUT
+    )
+    blocks = result.stdout.strip().split("\n\n")
+    if result.returncode or len(blocks) != len(requested):
+        raise OSError(f"systemctl show has failed: {' '.join(result.stderr.split())}")
+    properties = [dict(line.partition("=")[::2] for line in block.splitlines()) for block in blocks]
+    return dict(zip(requested, properties, strict=True))
 
 
 def instances(name: str, unit: Properties) -> list[str]:
     """Return the instances of an umbrella unit. postgresql.service stays active while postgresql@15-main.service is down."""
-    return [each for each in unit.get("Wants", "").split() if each.startswith(f"{name.removesuffix('.service')}@")]
+    return [
+        dependency
+        for dependency in unit.get("Wants", "").split()
+        if dependency.startswith(f"{name.removesuffix('.service')}@")
+    ]
 
 
 def read() -> dict[str, Any]:
@@ -76,15 +82,17 @@ def read() -> dict[str, Any]:
     """
     names = registered()
     jobs = [job for job in map(job_of, names) if job]
-    found = show([*names, *jobs, TEST_ALARM] if names else [])
-    faults = [_job_fault(name, found[name]) if name in jobs else _fault(name, found[name]) for name in [*names, *jobs]]
-    active = [name for name in names if found[name]["ActiveState"] == "active"]
-    faults += [_fault(*each) for name in active for each in show(instances(name, found[name])).items()]
-    faults += [_firewall_fault(name) for name in active if name.endswith(_FIREWALL)]
+    properties = show([*names, *jobs, TEST_ALARM] if names else [])
+    faults = [
+        _job_fault(name, properties[name]) if name in jobs else _fault(name, properties[name]) for name in [*names, *jobs]
+    ]
+    active = [name for name in names if properties[name]["ActiveState"] == "active"]
+    faults += [_fault(*instance) for name in active for instance in show(instances(name, properties[name])).items()]
+    faults += [_firewall_fault(name) for name in active if name.endswith(_FIREWALL_SUFFIX)]
     return {
         "registered": names,
-        "faults": [each for each in faults if each],
-        "test_alarm": found.get(TEST_ALARM, {}).get("ActiveState") == "active",
+        "faults": [fault for fault in faults if fault],
+        "test_alarm": properties.get(TEST_ALARM, {}).get("ActiveState") == "active",
     }
 
 
@@ -108,10 +116,10 @@ def reason(run: str, result: str) -> str:
 
 
 def _fault(name: str, unit: Properties) -> dict[str, Any] | None:
-    if unit["LoadState"] == "not-found":  # removed by a release that does not know the register
+    if unit["LoadState"] == "not-found":  # an older release has removed the unit without unregistering it
         return None
     running_for = time.monotonic() - int(unit.get("ExecMainStartTimestampMonotonic") or 0) / 1e6
-    crashes = unit["SubState"].startswith("auto-restart") or (int(unit.get("NRestarts") or 0) and running_for < _STAYS_UP)
+    crashes = unit["SubState"].startswith("auto-restart") or (int(unit.get("NRestarts") or 0) and running_for < _MIN_UPTIME)
     if unit["ActiveState"] == "failed" or crashes:
         result = "repeated restarts" if unit["Result"] == "success" else unit["Result"]
         return {"unit": name, "state": "failed", "reason": reason(unit["InvocationID"], result)}
@@ -121,9 +129,9 @@ def _fault(name: str, unit: Properties) -> dict[str, Any] | None:
 
 
 def _firewall_fault(name: str) -> dict[str, Any] | None:
-    """The unit that has loaded a table stays active when somebody flushes the rules."""
+    """Return a fault if a unit's firewall rules are gone. The unit stays active when somebody flushes the rules."""
     try:
-        rules = nft.live(nft.Table("inet", f"{name.removesuffix(_FIREWALL)}_connections"))
+        rules = nft.live(nft.Table("inet", f"{name.removesuffix(_FIREWALL_SUFFIX)}_connections"))
     except nft.NftError:  # only root can list them
         return None
     is_loaded = "dport" in rules and "reject" in rules

@@ -7,8 +7,8 @@ from dataclasses import dataclass
 
 OVERDUE_DAYS = 30
 _OLD_REBOOT, _OLD_PACKAGES = "Old reboot", "Old packages"  # markers in the output of SCRIPT; the status does not show them
-# As read-updates.yml of the role rolling_restart. apt takes a second, so its output is cached in the file $kept until the
-# packages change.
+# The same checks as in read-updates.yml of the role rolling_restart. apt takes a second, so its output is cached in the file
+# $kept until the packages change.
 SCRIPT = rf"""
 booted=$(systemctl show --timestamp=us+utc --property=UserspaceTimestamp --value)
 find /boot -maxdepth 1 -name 'vmlinu*' -newerct "$booted" -print -ctime +{OVERDUE_DAYS - 1} -printf '{_OLD_REBOOT}\n'

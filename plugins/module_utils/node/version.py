@@ -5,14 +5,14 @@ from __future__ import annotations
 import re
 from pathlib import Path
 
-VERSION = "1.4.0"  # that of galaxy.yml, which an installed collection does not have
+VERSION = "1.4.0"  # must match galaxy.yml, which is not part of an installed collection
 FILE = Path("/etc/egi-secrets-version")
 
 
 def numbers(version: str) -> tuple[int, ...]:
     """Return major, minor and patch of a version such as v2.7.2; nothing for any other text."""
-    found = re.match(r"v?(\d+)\.(\d+)\.(\d+)", version)
-    return tuple(map(int, found.groups())) if found else ()
+    match = re.match(r"v?(\d+)\.(\d+)\.(\d+)", version)
+    return tuple(map(int, match.groups())) if match else ()
 
 
 def deployed() -> str:
