@@ -11,7 +11,7 @@ from typing import Any, TypeVar
 from .. import values
 from ..node.audit_log import OTHERS, Request, TokenUse
 
-LIMIT = 200  # lines of a page, unless the question has `lines`
+LIMIT = 200  # default number of lines per page
 MOST_LINES = 20_000
 _TOP = 3  # most frequent values in the summary, unless a page has more than `LIMIT` lines
 LAST_PAGE = 100
@@ -27,15 +27,15 @@ The period is the last 24 hours, or -e since=2026-12-01 -e before=2026-12-02T12:
 
 Value = TypeVar("Value")
 _FORMAT = "%Y-%m-%dT%H:%M:%S"
-_SUBJECT = re.compile(r"\b([0-9a-f]{8})[0-9a-f]{56}@[\w.-]*\w")  # at Check-in
+_SUBJECT = re.compile(r"\b([0-9a-f]{8})[0-9a-f]{56}@[\w.-]*\w")  # a user's subject at Check-in
 
 
 def question(options: Mapping[str, Any], operators: Iterable[Mapping[str, str]], now: datetime) -> dict[str, Any]:
-    """Return `search`, the options of the module `audit_log` without `file`, and `problem`, a message or empty.
+    """Validate a query. Return `problem` (an error message, or empty) and `search` (options for the module `audit_log`).
 
     Args:
         options: path, person, policy, since and before, texts or empty; changes, refused, rotate and tokens; page, lines.
-        operators: `name` and `subject` of each, for `person`.
+        operators: `name` and `subject` of each operator, so that `person` can be an operator's name.
         now: the current time in UTC.
     """
     path, person, policy = (str(options[name]).strip().strip("/") for name in ("path", "person", "policy"))
@@ -54,15 +54,15 @@ def question(options: Mapping[str, Any], operators: Iterable[Mapping[str, str]],
             raise ValueError(f"lines is {lines}. Write 1 to {MOST_LINES // max(page, 1)}, or ask for a shorter period.")
         if not 1 <= page <= LAST_PAGE:
             raise ValueError(f"page is {page}. Write 1 to {LAST_PAGE}, or ask for a shorter period.")
-        path = _read(values.path, "path", path) if path else ""
-        until = _read(values.time, "before", options["before"]) if options["before"] else now
+        path = _parse_option(values.path, "path", path) if path else ""
+        until = _parse_option(values.time, "before", options["before"]) if options["before"] else now
         earliest = datetime.fromtimestamp(0, UTC) if rotate else until - timedelta(days=1)
-        since = _read(values.time, "since", options["since"]) if options["since"] else earliest
+        since = _parse_option(values.time, "since", options["since"]) if options["since"] else earliest
     except (ValueError, OverflowError) as error:
         return {"problem": str(error)}
     if since >= until:
         return {"problem": f"The period is empty: it begins at {since:{_FORMAT}} and ends at {until:{_FORMAT}} (UTC)."}
-    subjects = {each["name"]: each["subject"] for each in operators}
+    subjects = {operator["name"]: operator["subject"] for operator in operators}
     search = {
         "paths": [f"sys/policies/acl/{policy}", f"sys/policy/{policy}"] if policy else _api_paths(path),
         "person": values.subject(subjects.get(person, person.removeprefix("entity "))),
@@ -86,7 +86,7 @@ def _api_paths(path: str) -> list[str]:
     return [*([path] if path else []), *(f"{mount}/{kind}/{rest}" for kind in kinds if rest.split("/")[0] not in kinds)]
 
 
-def _read(reader: Callable[[object], Value], name: str, value: object) -> Value:
+def _parse_option(reader: Callable[[object], Value], name: str, value: object) -> Value:
     try:
         return reader(value)
     except ValueError as error:
@@ -103,62 +103,70 @@ def screen(
 
     Args:
         results: node → result of the module `audit_log`, or of its failure.
-        search: as `question` returned it.
-        operators: `name` and `subject` of each.
-        lines: of a page, as in the question.
+        search: the field `search` of the result of `question`.
+        operators: `name` and `subject` of each operator.
+        lines: the number of lines per page.
     """
-    names = {each["subject"].strip(): each["name"] for each in operators}
-    lines = search["limit"] if search.get("rotate") else lines  # the list is of use only if it is complete
+    names = {operator["subject"].strip(): operator["name"] for operator in operators}
+    lines = search["limit"] if search.get("rotate") else lines  # the list of secrets to rotate must be complete
     top = lines if lines > LIMIT and not search.get("rotate") else _TOP
     page = slice(-search["limit"], lines - search["limit"] or None)  # `limit` reaches to the end of the page
-    found = [result for result in results.values() if "count" in result]
+    searched = [result for result in results.values() if "count" in result]
     if search["tokens"]:
-        uses = [TokenUse(**use) for result in found for use in result["token_uses"]]
+        uses = [TokenUse(**use) for result in searched for use in result["token_uses"]]
         rows = _token_rows(uses, search["until"], names)
         count = len(rows)
         totals = {"problem": Counter(row[3] for row in rows), "owner": Counter(row[1] for row in rows)}
         table = [("CREATED", "OWNER", "TOKEN", "PROBLEM", "OPENED FROM", "REFUSED TO", "PATH"), *rows[page]]
     else:
-        requests = sorted((Request(**each) for result in found for each in result["requests"]), key=lambda one: one.time)
-        count, totals = sum(result["count"] for result in found), _totals(found, names)
+        requests = sorted(
+            (Request(**fields) for result in searched for fields in result["requests"]), key=lambda request: request.time
+        )
+        count, totals = sum(result["count"] for result in searched), _totals(searched, names)
         if search.get("rotate"):  # several nodes can have found the same secret
-            repeated = len(requests) - len(first := {one.path: one for one in reversed(requests)})
-            requests, count, totals = sorted(first.values(), key=lambda one: one.path), count - repeated, {}
+            repeated = len(requests) - len(first := {request.path: request for request in reversed(requests)})
+            requests, count, totals = sorted(first.values(), key=lambda request: request.path), count - repeated, {}
         table = [("TIME (UTC)", "PERSON", "OPERATION", "ADDRESS", "RESULT", "PATH")]
         table += [
             (
-                _second(one.time),
-                names.get(one.person, one.person),
-                one.operation,
-                one.address or "the node",
-                one.outcome,
-                one.path,
+                _format_time(request.time),
+                names.get(request.person, request.person),
+                request.operation,
+                request.address or "the node",
+                request.outcome,
+                request.path,
             )
-            for one in requests[page]
+            for request in requests[page]
         ]
-    begins = min(filter(None, (result.get("begins") for result in found)), default="")
-    period = f"from {_second(min(max(search['since'], begins), search['until']))} to {_second(search['until'])} UTC"
+    begins = min(filter(None, (result.get("begins") for result in searched)), default="")
+    period = (
+        f"from {_format_time(min(max(search['since'], begins), search['until']))} to {_format_time(search['until'])} UTC"
+    )
     damaged = [
         f"{node}: {place} is damaged, and was not searched."
         for node, result in results.items()
         for place in result.get("damaged", [])
     ]
-    nothing = f"{'No readable entry matches' if damaged else 'Nothing was found'} {period}. {_searched(search)}"
-    if all(result.get("begins") == "" for result in found) or begins > search["until"]:
-        nothing = f"The result is unknown, because the audit files have nothing from that period. {_searched(search)}"
+    no_match = f"{'No readable entry matches' if damaged else 'Nothing was found'} {period}. {_search_description(search)}"
+    if all(result.get("begins") == "" for result in searched) or begins > search["until"]:
+        no_match = (
+            f"The result is unknown, because the audit files have nothing from that period. {_search_description(search)}"
+        )
     summary = (
-        [f"Found {count} {period}. {_searched(search)}", *_summary(totals, top)] if count else [error(results) or nothing]
+        [f"Found {count} {period}. {_search_description(search)}", *_summary(totals, top)]
+        if count
+        else [error(results) or no_match]
     )
     text = [*summary, *_coverage(results, search["since"]), *(["", *_aligned(table)] if count else [])]
     if count > search["limit"]:
-        further = f"-e before={search['until']} -e page={search['limit'] // lines + 1} -e lines={lines}"
-        text.append(f"{count - search['limit']} older lines are not shown. To see them, add {further}")
+        next_page = f"-e before={search['until']} -e page={search['limit'] // lines + 1} -e lines={lines}"
+        text.append(f"{count - search['limit']} older lines are not shown. To see them, add {next_page}")
     cells = [
         *(cell for row in table for cell in row),
-        *(value for each in totals.values() for value, _ in each.most_common(top)),
+        *(value for counter in totals.values() for value, _ in counter.most_common(top)),
     ]
-    subjects = sorted({match[0] for cell in cells for match in _SUBJECT.finditer(cell)} | _named(table, names))
-    text += ["", *(f"{names.get(each, _short(each))} is {each}" for each in subjects)] if subjects else []
+    subjects = sorted({match[0] for cell in cells for match in _SUBJECT.finditer(cell)} | _subjects_in(table, names))
+    text += ["", *(f"{names.get(subject, _short(subject))} is {subject}" for subject in subjects)] if subjects else []
     missing = [
         f"{node} is missing from this result: {_reason(result)}."
         for node, result in results.items()
@@ -167,10 +175,10 @@ def screen(
     return "\n".join([*text, *([""] if missing or damaged else []), *missing, *damaged])
 
 
-def _totals(found: Iterable[Mapping[str, Any]], names: Mapping[str, str]) -> dict[str, Counter[str]]:
+def _totals(results: Iterable[Mapping[str, Any]], names: Mapping[str, str]) -> dict[str, Counter[str]]:
     """Return the totals of all nodes, with the names of operators."""
     totals: dict[str, Counter[str]] = defaultdict(Counter)
-    for result in found:
+    for result in results:
         for field, pairs in result.get("totals", {}).items():
             for value, count in pairs:
                 empty = "the node" if field == "address" else "-"
@@ -191,19 +199,19 @@ def _coverage(results: Mapping[str, Mapping[str, Any]], since: str) -> list[str]
     begins = {node: result["begins"] for node, result in results.items() if "begins" in result}
     if not begins:
         return []
-    listed = ", ".join(f"{node} {_second(time) or 'empty'}" for node, time in begins.items())
+    listed = ", ".join(f"{node} {_format_time(time) or 'empty'}" for node, time in begins.items())
     first = min(filter(None, begins.values()), default="")
     if first and first <= since:
         return [f"The audit files begin: {listed}."]
-    unknown = f"Nothing is known before {_second(first)}" if first else "Nothing is known"
+    unknown = f"Nothing is known before {_format_time(first)}" if first else "Nothing is known"
     return [
         f"{unknown}. The audit files begin: {listed}.",
         "Earlier entries are not in backups: see docs/audit.md for other copies.",
     ]
 
 
-def _searched(search: Mapping[str, Any]) -> str:
-    """Return what was searched, because a mistake in a path or a subject finds nothing too."""
+def _search_description(search: Mapping[str, Any]) -> str:
+    """Describe the query, so that the operator can see whether a typo has caused an empty result."""
     if search["tokens"]:
         return "Searched: tokens that were opened twice, late or never."
     what = " ".join(["refused"] * search["refused"] + ["changes" if search["changes"] else "requests"])
@@ -221,7 +229,7 @@ def error(results: Mapping[str, Mapping[str, Any]]) -> str:
     return "" if any("count" in result for result in results.values()) else "No node could be searched."
 
 
-def _named(table: Sequence[Sequence[str]], names: Mapping[str, str]) -> set[str]:
+def _subjects_in(table: Sequence[Sequence[str]], names: Mapping[str, str]) -> set[str]:
     return {subject for subject, name in names.items() if any(row[1] == name for row in table)}
 
 
@@ -234,10 +242,10 @@ def _aligned(table: Sequence[Sequence[str]]) -> Iterator[str]:
 
 def _short(text: str) -> str:
     """Return a text with short subjects, and without control characters, which a client may have sent in a path."""
-    return _SUBJECT.sub(r"\1…", "".join(each if each.isprintable() else "?" for each in text))
+    return _SUBJECT.sub(r"\1…", "".join(char if char.isprintable() else "?" for char in text))
 
 
-def _second(time: str) -> str:
+def _format_time(time: str) -> str:
     return time[:19].replace("T", " ")
 
 
@@ -249,7 +257,7 @@ def _token_rows(uses: Sequence[TokenUse], until: str, names: Mapping[str, str]) 
     """Return a row for each token with a problem, oldest first."""
     tokens = defaultdict(list)
     aliases = {use.alias: use.token for use in uses if use.alias}
-    for use in sorted(uses, key=lambda one: one.time):
+    for use in sorted(uses, key=lambda request: request.time):
         tokens[aliases.get(use.token, use.token)].append(use)
     rows: list[tuple[str, ...]] = []
     for history in tokens.values():
@@ -258,7 +266,7 @@ def _token_rows(uses: Sequence[TokenUse], until: str, names: Mapping[str, str]) 
             first = history[0]
             path = next((use.path for use in history if use.path), "")
             opened, refused = (_addresses(history, what) for what in ("opened", "refused"))
-            created = _second(first.time) if first.what == "created" else "earlier"
+            created = _format_time(first.time) if first.what == "created" else "earlier"
             rows.append((created, names.get(first.person, first.person), first.kind, problem, opened, refused, path))
     return rows
 
@@ -268,7 +276,7 @@ def _addresses(history: Iterable[TokenUse], what: str) -> str:
     first: dict[str, str] = {}
     for use in history:
         if use.what == what:
-            first.setdefault(use.address or "the node", _second(use.time))
+            first.setdefault(use.address or "the node", _format_time(use.time))
     return ", ".join(f"{address} ({time})" for address, time in first.items())
 
 

@@ -1,4 +1,4 @@
-"""The newest backup, and the one that operators open, from what `secrets-backup status` prints on each host."""
+"""Selects the newest backup, or the one to restore, from the output of `secrets-backup status` on each host."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ class NewestBackup:
 
     Attributes:
         age: seconds since it was received.
-        hosts: the hosts that have a verified backup of this age, or newer than the one before it.
+        hosts: the hosts whose newest verified backup is less than half an interval older.
         rehearsed: seconds since the operators' shares last opened a backup; None: never.
     """
 
@@ -64,8 +64,8 @@ def to_open(reports: Reports, folder: str, before: str) -> dict[str, Any]:
     """Choose the backup that the operators open with their shares.
 
     Args:
-        reports: of the cluster's members, as above.
-        folder: whose secrets they want back; empty: they only rehearse a restore.
+        reports: member → the output of `secrets-backup status` there.
+        folder: the folder whose secrets are restored; empty for a rehearsal.
         before: the newest backup before this time, in UTC, such as `2026-12-18T12:00`. Empty: the newest.
 
     Returns:
@@ -75,14 +75,14 @@ def to_open(reports: Reports, folder: str, before: str) -> dict[str, Any]:
         BackupError: another backup is open, or there is no such backup.
     """
     for host, report in reports.items():
-        copy = report.get("open") if report else None
-        if copy and copy["folder"] == folder and (not before or _until(before) == _until(copy.get("before", ""))):
-            return {"host": host, "name": copy["backup"], "started": True}
-        if copy:
-            what = places.shown(copy["folder"]) if copy["folder"] else "a rehearsal"
+        opened = report.get("open") if report else None
+        if opened and opened["folder"] == folder and (not before or _until(before) == _until(opened.get("before", ""))):
+            return {"host": host, "name": opened["backup"], "started": True}
+        if opened:
+            what = places.shown(opened["folder"]) if opened["folder"] else "a rehearsal"
             raise BackupError(
-                f"Operators have the backup {copy['backup']} open on {host}, for {what}. Finish that first, or end it there "
-                "with `systemctl stop secrets-backup-open`"
+                f"Operators have the backup {opened['backup']} open on {host}, for {what}. Finish that first, or end it "
+                "there with `systemctl stop secrets-backup-open`"
             )
     _, host, name = _newest(reports, before)
     return {"host": host, "name": name, "started": False}
@@ -98,16 +98,16 @@ def _until(before: str) -> float:
 def _newest(reports: Reports, before: str) -> tuple[float, str, str]:
     """Return when the newest verified backup from before a time was received, its host and its name."""
     until = _until(before)
-    found = [
-        (arrival(each)[0], host, each["name"])
+    candidates = [
+        (arrival(backup)[0], host, backup["name"])
         for host, report in reports.items()
         if report
-        for each in past_backups(report, median_time(reports))
-        if each["verified"] and arrival(each)[1] <= until
+        for backup in past_backups(report, median_time(reports))
+        if backup["verified"] and arrival(backup)[1] <= until
     ]
-    if not found:
+    if not candidates:
         raise BackupError(
             f"No member of the cluster has a verified backup{f' from before {before}' if before else ''}. To find out why, "
             "run egi.secrets.operate.show_status"
         )
-    return max(found)
+    return max(candidates)

@@ -15,30 +15,30 @@ def locations(report: CheckerReport | None) -> dict[str, dict[str, str]]:
     if report is None:
         return {}
     return {
-        name: {server: response["error"] or response["at"] or NO_RECORD for server, response in each["servers"].items()}
-        for name, each in report["names"].items()
+        name: {server: response["error"] or response["at"] or NO_RECORD for server, response in entry["servers"].items()}
+        for name, entry in report["names"].items()
     }
 
 
 def last_accepted(reports: Sequence[CheckerReport | None]) -> dict[str, float | None]:
     """Return name → when its DynDNS server last accepted an update, s since the epoch; None if that is not known."""
-    found: dict[str, float | None] = {}
+    accepted: dict[str, float | None] = {}
     for report in fresh(reports):
-        for name, each in report["names"].items():
-            found[name] = max(found.get(name) or 0, each.get("last_accepted") or 0) or None
-    return found
+        for name, entry in report["names"].items():
+            accepted[name] = max(accepted.get(name) or 0, entry.get("last_accepted") or 0) or None
+    return accepted
 
 
 def served(report: CheckerReport | None, down: Collection[str]) -> bool | None:
     """Return whether each name is at a site that serves it, and that is not in `down`; None without a report."""
     if report is None:
         return None
-    places = {name: each["at"] for name, each in report["names"].items()}
+    places = {name: entry["at"] for name, entry in report["names"].items()}
     return all(at and at in report["sites"] and at not in down and serves(report, at, name) for name, at in places.items())
 
 
 def last_moves(reports: Sequence[CheckerReport | None]) -> dict[str, dict[str, Any]]:
     """Return name → `at`, `source`, `target`, `why` and `phase` of its last move, if it has ever moved."""
-    moves = [(name, each.get("last_change")) for report in fresh(reports) for name, each in report["names"].items()]
-    in_order = sorted(((name, move) for name, move in moves if move), key=lambda each: each[1]["at"])
+    moves = [(name, entry.get("last_change")) for report in fresh(reports) for name, entry in report["names"].items()]
+    in_order = sorted(((name, move) for name, move in moves if move), key=lambda item: item[1]["at"])
     return {name: {key: move.get(key) for key in ("at", "source", "target", "why", "phase")} for name, move in in_order}

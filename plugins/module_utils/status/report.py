@@ -19,7 +19,7 @@ from .backups import NewestBackup, newest_backup
 from .names import last_accepted, last_moves, locations, served
 
 if TYPE_CHECKING:
-    from ..keys.bundle import RootToken  # slow to load, and the filters of each task import this file
+    from ..keys.bundle import RootToken  # slow to import, and every task loads this file through the filters
 
 
 @dataclass(frozen=True)
@@ -67,12 +67,14 @@ class Status:
     @property
     def verdict(self) -> str:
         """The highest severity of its problems, or `ok`."""
-        return CRITICAL if any(each.check.severity == CRITICAL for each in self.todo) else WARNING if self.todo else "ok"
+        return (
+            CRITICAL if any(finding.check.severity == CRITICAL for finding in self.todo) else WARNING if self.todo else "ok"
+        )
 
     def as_json(self) -> dict[str, Any]:
-        """Return it with the types of JSON."""
+        """Return the status as data that can be serialised to JSON."""
         muted = [{**finding.as_json(), "until": mute.until, "reason": mute.reason} for finding, mute in self.muted]
-        return asdict(self) | {"verdict": self.verdict, "todo": [each.as_json() for each in self.todo], "muted": muted}
+        return asdict(self) | {"verdict": self.verdict, "todo": [finding.as_json() for finding in self.todo], "muted": muted}
 
 
 def status_of(
@@ -90,7 +92,7 @@ def status_of(
         service: what else is known about the service.
     """
     facts = parsing.parse(hosts, service or ServiceFacts())
-    nodes, report, found = facts.nodes, facts.checker, catalogue.evaluate(facts)
+    nodes, report, results = facts.nodes, facts.checker, catalogue.evaluate(facts)
     unreachable = ports.report(facts)
     return Status(
         nodes=nodes,
@@ -105,39 +107,39 @@ def status_of(
         lock=facts.lock,
         backup=newest_backup(facts.backups),
         moves=last_moves(facts.checkers),
-        todo=[*found.findings, *more],
+        todo=[*results.findings, *more],
         notes=[
             *_limit_note(nodes),
             *unreachable.notes,
-            *found.notes,
+            *results.notes,
             *_clock_note(nodes, facts),
             *_notes(root_token, facts),
         ],
         blocked=None if facts.drift is None else list(map(dict, facts.blocked)),
-        not_checked=_not_checked(nodes, facts) + unreachable.not_checked + found.not_checked,
+        not_checked=_not_checked(nodes, facts) + unreachable.not_checked + results.not_checked,
     )
 
 
 def with_reports(status: Status, reports: Sequence[Report], muted: Sequence[mutes.Mute] = ()) -> Status:
     """Return the status with what the optional parts report. Each cause is listed once, critical ones first."""
-    todo = status.todo + [each for report in reports for each in report.findings]
-    explained = {each.alert for each in todo}
-    symptoms = [each for report in reports for each in report.symptoms if each.alert not in explained]
-    covered = [(finding, mutes.covering(finding, muted)) for finding in todo + symptoms]
+    findings = status.todo + [finding for report in reports for finding in report.findings]
+    explained = {finding.alert for finding in findings}
+    symptoms = [symptom for report in reports for symptom in report.symptoms if symptom.alert not in explained]
+    covered = [(finding, mutes.covering(finding, muted)) for finding in findings + symptoms]
     return replace(
         status,
         todo=catalogue.causes([finding for finding, mute in covered if not mute]),
         muted=[(finding, mute) for finding, mute in covered if mute],
-        notes=status.notes + [each for report in reports for each in report.notes],
-        not_checked=status.not_checked + [each for report in reports for each in report.not_checked],
+        notes=status.notes + [note for report in reports for note in report.notes],
+        not_checked=status.not_checked + [part for report in reports for part in report.not_checked],
     )
 
 
 def _not_checked(nodes: Sequence[NodeStatus], facts: ServiceFacts) -> list[str]:
-    found = [node.node for node in nodes if node.state == "not asked"]
+    skipped = [node.node for node in nodes if node.state == "not asked"]
     if facts.drift is None:
-        return [*found, "the configuration"]
-    return [*found, "a part of the configuration"] if facts.not_compared else found
+        return [*skipped, "the configuration"]
+    return [*skipped, "a part of the configuration"] if facts.not_compared else skipped
 
 
 def _cluster(facts: Facts) -> str:
@@ -158,7 +160,7 @@ def _cluster(facts: Facts) -> str:
     else:
         health = f"{working} of {size} members work" if working < size else f"Not all of {size} members are healthy"
         tolerance = min(autopilot.failure_tolerance, working - size // 2 - 1)
-    if unable := [each.node for each in facts.obstacles]:
+    if unable := [obstacle.node for obstacle in facts.obstacles]:
         health += f". {' and '.join(unable)} cannot take over"
         able = working - sum(autopilot.nodes.get(name, False) for name in unable)
         tolerance = min(tolerance, able - size // 2 - 1)

@@ -34,7 +34,7 @@ def screen(status: Status, operators: Mapping[str, str] | None = None) -> str:
     """Return the status as text. `operators` maps subjects to names, because a hold stores only its author's subject."""
 
     def lines(*messages: str) -> list[str]:
-        return [line for each in messages for line in _wrapped(_named(each, operators or {})) or [""]]
+        return [line for message in messages for line in _wrapped(_with_operator_names(message, operators or {})) or [""]]
 
     table = [list(HEADINGS), *(_row(node) for node in status.nodes)]
     widths = [max(len(row[column]) for row in table) for column in range(len(HEADINGS))]
@@ -50,7 +50,7 @@ def screen(status: Status, operators: Mapping[str, str] | None = None) -> str:
     return "\n".join([*lines(*_problems(status), *muted, ""), *rows, *facts])
 
 
-def _named(text: str, operators: Mapping[str, str]) -> str:
+def _with_operator_names(text: str, operators: Mapping[str, str]) -> str:
     for subject, name in operators.items():
         text = name.join(re.split(rf"\b(?:jwt|oidc)-{re.escape(subject)}(?![\w@-])", text))
     return text
@@ -60,12 +60,14 @@ def _problems(status: Status) -> Iterator[str]:
     if not status.todo:
         yield _no_problem(status)
         return
-    critical, warnings = ([each for each in status.todo if each.check.severity == kind] for kind in (CRITICAL, WARNING))
+    critical, warnings = (
+        [finding for finding in status.todo if finding.check.severity == kind] for kind in (CRITICAL, WARNING)
+    )
     counts = {"critical problem": len(critical), "warning": len(warnings)}
     listed = " and ".join(f"{count} {word}{'s' * (count > 1)}" for word, count in counts.items() if count)
     left_out = f" Not checked: {', '.join(status.not_checked)}." if status.not_checked else ""
     yield f"{status.verdict.upper()}: The service has {listed}.{left_out}"
-    yield from (f"To do: {each} [{each.check.severity}: {each.check.name}]" for each in (*critical, *warnings))
+    yield from (f"To do: {finding} [{finding.check.severity}: {finding.check.name}]" for finding in (*critical, *warnings))
 
 
 def _no_problem(status: Status) -> str:
@@ -81,7 +83,7 @@ def _no_problem(status: Status) -> str:
 
 def _facts(status: Status) -> Iterator[str]:
     if deployed := {node.deployed_with for node in status.nodes if node.deployed_with is not None}:
-        versions = " and ".join(each or "before 1.1.0" for each in sorted(deployed))
+        versions = " and ".join(version or "before 1.1.0" for version in sorted(deployed))
         advice = "" if deployed == {VERSION} else " See docs/upgrading.md."
         yield f"The nodes were deployed with egi.secrets {versions}. This controller has {VERSION}.{advice}"
     if status.served is False:
@@ -93,10 +95,10 @@ def _facts(status: Status) -> Iterator[str]:
         yield f"{site} is held {_hold(hold)}."
     for booking in status.bookings:
         yield _booking(booking)
-    blocked = sorted(status.blocked or (), key=lambda each: each["since"], reverse=True)
-    for each in blocked[:_BLOCKED_SHOWN]:
-        reason = f" since {each['since']} by {each['by']} ({each['why']})" if each["since"] else ""
-        yield f"Blocked: {each['subject']}{reason}."
+    blocked = sorted(status.blocked or (), key=lambda user: user["since"], reverse=True)
+    for user in blocked[:_BLOCKED_SHOWN]:
+        reason = f" since {user['since']} by {user['by']} ({user['why']})" if user["since"] else ""
+        yield f"Blocked: {user['subject']}{reason}."
     if more := len(blocked[_BLOCKED_SHOWN:]):
         yield f"{more} more users are blocked. -e output=json lists all."
     if status.lock is not None:
