@@ -11,7 +11,7 @@ from urllib.parse import parse_qsl, urlencode, urlsplit
 
 from ...common import http_client
 
-KUMA_DOWN_DELAY = 600  # s, enough for a reboot. Uptime Kuma accepts a reason only with `down`, and then notifies at once
+KUMA_DOWN_DELAY = 600  # s, enough for a reboot. Uptime Kuma accepts a reason only with `down`, which notifies at once
 _TIMEOUT = 10.0  # s
 _ACCEPTED = range(200, 300)
 _METHOD_REFUSED = (403, 404, 405, 501)
@@ -43,7 +43,7 @@ def _request(url: str, proxy: str, body: bytes | None = None) -> tuple[int, str]
             status, start = response.status, response.read(len(_UNKNOWN_CHECK))
     except OSError as error:
         return 0, f"{host} does not respond{' through the proxy' if proxy else ''}: {getattr(error, 'reason', error)}"
-    except http_client.FAILURES as error:  # their messages can have the URL
+    except http_client.FAILURES as error:  # their messages can contain the secret URL
         return 0, f"the request to {host} has failed: {type(error).__name__}"
     if status not in _ACCEPTED:
         return status, f"{host} responds with HTTP {status}"
@@ -51,7 +51,7 @@ def _request(url: str, proxy: str, body: bytes | None = None) -> tuple[int, str]
 
 
 def log_reason(url: str, reason: str, proxy: str = "") -> None:
-    """Send Healthchecks the reason why a URL is silent. Another receiver could take any request for a heartbeat."""
+    """Log at Healthchecks why a heartbeat is withheld. Skip other receivers, which could count this as a heartbeat."""
     if _is_healthchecks(url):
         # Unlike /fail, this keeps the operator's grace time. The notification shows the body of the last request.
         parts = urlsplit(url)

@@ -24,82 +24,84 @@ _OWN_JOB = ("unit", "secrets-heartbeat.service")
 
 
 def beat(facts: Facts, settings: Mapping[str, Any], report_file: Path) -> int:
-    """Call the URLs that are due, and write the report. Return 1 if the receiver does not watch this node.
+    """Call the URLs that are due, and write the report. Return 1 if a heartbeat was refused, or none was ever sent.
 
     Args:
-        facts: of this node.
+        facts: the health facts of this node.
         settings: `node`, `members` (each with `node` and `url`), `service_url`, `warning_url`, `proxy`, `interval` (s),
             `mutes` and `node_ids` (the first arguments of `mutes.read`).
-        report_file: also keeps what the next run needs.
+        report_file: the file for the report, which also stores the state for the next run.
     """
     node, now, proxy = settings["node"], time.time(), settings["proxy"]
-    node_urls = {each["node"]: each["url"] for each in settings["members"] if each["url"]}
+    node_urls = {member["node"]: member["url"] for member in settings["members"] if member["url"]}
     urls = routing.Urls(node_urls, settings["service_url"], settings["warning_url"])
     names = {url: name for name, url in (*node_urls.items(), ("the service", urls.service), ("the warnings", urls.warning))}
-    kept = report.read(report_file)
-    kept.update({"time": now, "refused": [], "mutes": settings.get("mutes", [])})
-    findings = [each for each in local.findings(facts) if _OWN_JOB not in each.labels]
-    record = kept["record"] = routing.record_of(node, findings, kept["record"], now)
-    due = _due(facts, settings, urls, record, kept)
-    is_healthy = facts.has_leader and not any(each.check.channel == NODE for each in findings)
-    silent_before, kept["silent_since"] = kept["silent_since"], {}
-    reported_before, kept["reported_down"] = kept["reported_down"], []
+    state = report.read(report_file)
+    state.update({"time": now, "refused": [], "mutes": settings.get("mutes", [])})
+    findings = [finding for finding in local.findings(facts) if _OWN_JOB not in finding.labels]
+    record = state["record"] = routing.record_of(node, findings, state["record"], now)
+    due = _due(facts, settings, urls, record, state)
+    is_healthy = facts.has_leader and not any(finding.check.channel == NODE for finding in findings)
+    silent_before, state["silent_since"] = state["silent_since"], {}
+    reported_before, state["reported_down"] = state["reported_down"], []
     for url, reasons in due.items():
         key = hashlib.sha256(url.encode()).hexdigest()[:16]
         # A receiver raises no alarm before the first call.
-        is_new = key not in kept["known_urls"] and is_healthy and (url == node_urls[node] or url not in node_urls.values())
+        is_new = key not in state["known_urls"] and is_healthy and (url == node_urls[node] or url not in node_urls.values())
         if reasons and not is_new:
             print(f"The heartbeat of {names[url]} is silent: {'; '.join(reasons)}.")
-            since = kept["silent_since"][key] = silent_before.get(key, now)
+            since = state["silent_since"][key] = silent_before.get(key, now)
             calls.log_reason(url, "; ".join(reasons), proxy)
             if now - since >= calls.KUMA_DOWN_DELAY:
                 must_report = key not in reported_before and (url == node_urls[node] or facts.members[node].active)
                 error = calls.report_down(url, "; ".join(reasons), proxy) if must_report else ""
-                kept["reported_down"] += [] if error else [key]
+                state["reported_down"] += [] if error else [key]
         elif error := calls.call(url, proxy):
-            kept["refused"].append(f"The heartbeat of {names[url]} was not accepted: {error}. Check its URL, and the proxy.")
+            state["refused"].append(
+                f"The heartbeat of {names[url]} was not accepted: {error}. Check its URL, and the proxy."
+            )
         else:
-            kept["known_urls"] = sorted({*kept["known_urls"], key})
-            kept["called"] = now if url == node_urls[node] else kept["called"]
-    checks = routing.checks_by_reason(record, *kept["others"].values())
-    kept["problems"] = _messages(due.get(node_urls[node], []), checks, findings)
-    files.write(report_file, json.dumps(kept), durable=False)
-    for line in (*(f"Silent: {each}" for each in kept["problems"]), *kept["refused"]):
+            state["known_urls"] = sorted({*state["known_urls"], key})
+            state["called"] = now if url == node_urls[node] else state["called"]
+    checks = routing.checks_by_reason(record, *state["others"].values())
+    state["problems"] = _messages(due.get(node_urls[node], []), checks, findings)
+    files.write(report_file, json.dumps(state), durable=False)
+    for line in (*(f"Silent: {problem}" for problem in state["problems"]), *state["refused"]):
         print(line)
-    if kept["problems"] and not kept["called"]:
+    if state["problems"] and not state["called"]:
         print("No heartbeat was ever sent, and a receiver waits for the first one before it raises alarms.")
-    return int(bool(kept["refused"]) or not kept["called"])
+    return int(bool(state["refused"]) or not state["called"])
 
 
 def _due(
-    facts: Facts, settings: Mapping[str, Any], urls: routing.Urls, record: routing.Record, kept: HeartbeatReport
+    facts: Facts, settings: Mapping[str, Any], urls: routing.Urls, record: routing.Record, state: HeartbeatReport
 ) -> dict[str, list[str]]:
-    """Share this node's record, and return URL → reasons not to call it. The others' records are updated in `kept`."""
+    """Share this node's record, and return URL → reasons not to call it. The others' records are updated in `state`."""
     node, held, interval = settings["node"], facts.maintenance, settings["interval"]
-    if not facts.has_leader:  # the other nodes call for one that is under maintenance
-        own = [reason for reason, each in record["alarms"].items() if each["channel"] == NODE]
+    if not facts.has_leader:  # during maintenance, the other nodes send this node's heartbeat
+        own = [reason for reason, alarm in record["alarms"].items() if alarm["channel"] == NODE]
         return {} if node in held else {urls.nodes[node]: own or [f"{node} does not serve"]}
     try:
         others = sharing.exchange(node, record, [name for name in urls.nodes if name != node])
-        kept.update({"others": others, "shared": record["time"], "not_shared": ""})
+        state.update({"others": others, "shared": record["time"], "not_shared": ""})
     except OSError as error:
-        if not routing.is_fresh(kept["shared"], record["time"], interval):  # an election takes less time
-            kept["not_shared"] = str(error).rstrip(".")
+        if not routing.is_fresh(state["shared"], record["time"], interval):  # tolerate an election
+            state["not_shared"] = str(error).rstrip(".")
             return routing.due_without_sharing(
                 node, record, urls, held=held, away=facts.away, active=facts.members[node].active
             )
-    muted, _ = mutes.read(kept["mutes"], settings.get("node_ids", {}), record["time"])
-    members = {name: other for name, other in kept["others"].items() if name in urls.nodes}
+    muted, _ = mutes.read(state["mutes"], settings.get("node_ids", {}), record["time"])
+    members = {name: other for name, other in state["others"].items() if name in urls.nodes}
     records, checked = routing.without_muted(members | {node: record}, muted), users_path.last_checked(facts)
     return routing.due(node, records, urls, held=held, away=facts.away, interval=interval, path_checked=checked)
 
 
 def _messages(reasons: list[str], checks: Mapping[str, str], findings: list[Finding]) -> list[str]:
     """Return this node's full messages for these reasons. Of another node's problem, only the reason is known."""
-    found = []
+    messages = []
     for reason in reasons:
-        found += [each.what for each in findings if each.check.name == checks.get(reason)] or [f"{reason}."]
-    return list(dict.fromkeys(found))
+        messages += [finding.what for finding in findings if finding.check.name == checks.get(reason)] or [f"{reason}."]
+    return list(dict.fromkeys(messages))
 
 
 if __name__ == "__main__":

@@ -14,9 +14,9 @@ class HeartbeatReport(TypedDict):
 
     time: float
     called: float | None  # the last successful call of this node's URL
-    problems: list[str]  # why this node's URL is silent
+    problems: list[str]  # why this node withholds its heartbeat
     refused: list[str]
-    known_urls: list[str]  # were called at least once
+    known_urls: list[str]  # URLs that were called at least once
     silent_since: dict[str, float]
     reported_down: list[str]  # silent URLs for which Uptime Kuma needs no further `down`
     record: Record | None
@@ -28,7 +28,7 @@ class HeartbeatReport(TypedDict):
 
 def read(file: Path) -> HeartbeatReport:
     """Return the report, with defaults for what an earlier release did not write. A damaged one counts as missing."""
-    first = HeartbeatReport(
+    defaults = HeartbeatReport(
         time=0,
         called=None,
         problems=[],
@@ -42,4 +42,4 @@ def read(file: Path) -> HeartbeatReport:
         not_shared="",
         mutes=[],
     )
-    return shapes.parse_or_none(HeartbeatReport, {**first, **files.read_or_empty(file)}) or first
+    return shapes.parse_or_none(HeartbeatReport, {**defaults, **files.read_or_empty(file)}) or defaults

@@ -14,8 +14,8 @@ from ...health.checks import backups_stopped, users_path
 from ...health.model import HOST, NODE, ROUTINE, SERVICE, WARNING, Finding
 from ...health.mutes import Mute
 
-# If a node dies, its lasting alarms count for this many seconds more. Its URL may have been silent for a problem that only
-# this node saw. Another URL must then take that problem over, or the death would change nothing at the receiver.
+# How long the alarms of a dead node stay active. Its heartbeat may already have stopped for a problem that only this node
+# saw. That problem must then stop another URL, because otherwise the node's failure would cause no new notification.
 DEAD_NODE_ALARM_SECONDS = 3600
 # Such an alarm ends earlier if a newer result replaces it. But if the dead node's own URL was silent for it, the next URL
 # stays silent for this many seconds after the death: longer than the receiver's recommended delay.
@@ -25,7 +25,7 @@ _UNITS = {"m": 60, "h": 3600, "d": 86400}
 
 
 class Alarm(TypedDict):
-    """A `Check.channel`, and the time from which the alarm counts, in seconds since the epoch."""
+    """A failed check: which heartbeat it stops (`Check.channel`), and from when, in seconds since the epoch."""
 
     channel: str
     since: float
@@ -33,7 +33,7 @@ class Alarm(TypedDict):
 
 
 class Record(TypedDict):
-    """What a node shares: when it has checked itself, and its alarms by their reason."""
+    """The result that a node shares with the others: the time of its last check, and its alarms by reason."""
 
     time: float
     alarms: dict[str, Alarm]
@@ -56,13 +56,13 @@ class Urls:
 
 def record_of(node: str, findings: Iterable[Finding], before: Record | None, now: float) -> Record:
     """Return the record of a node. A reason has only the check and the node, because a message can name a user."""
-    alarms, known = {}, before["alarms"] if before else {}
-    for check in (each.check for each in findings):
+    alarms, previous = {}, before["alarms"] if before else {}
+    for check in (finding.check for finding in findings):
         # Nodes of 1.3.0 read the check from the first word.
         reason = f"{check.name} {'on' if check.scope == HOST else 'seen by'} {node}"
         since = now + (int(check.delay[:-1]) * _UNITS[check.delay[-1]] if check.routine else 0)
-        if reason in known:
-            since = min(since, known[reason]["since"])
+        if reason in previous:
+            since = min(since, previous[reason]["since"])
         alarms[reason] = Alarm(channel=check.channel, since=since, check=check.name)
     return Record(time=now, alarms=alarms)
 
@@ -121,26 +121,28 @@ def due(
     healthy = [name for name in urls.nodes if name in (*held, *working)] or [node]
     alarms = {}
     for name, record in records.items():
-        disproved = _not_unanimous(records[other] for other in fresh)
+        resolved = _not_unanimous(records[other] for other in fresh)
         if name not in fresh and record["time"] < path_checked:
-            carried = _shared_urls(urls, [*healthy, name]) if now - record["time"] < HANDOVER_SECONDS else {}
-            disproved += [check.name for check in users_path.SHARED_CHECKS if carried.get(check.channel) != urls.nodes[name]]
-        alarms[name] = _active_alarms(_without(record, disproved), now, interval)
+            previous_urls = _shared_urls(urls, [*healthy, name]) if now - record["time"] < HANDOVER_SECONDS else {}
+            resolved += [
+                check.name for check in users_path.SHARED_CHECKS if previous_urls.get(check.channel) != urls.nodes[name]
+            ]
+        alarms[name] = _active_alarms(_without(record, resolved), now, interval)
 
     def reasons(channel: str, nodes: Iterable[str] = alarms) -> list[str]:
-        return sorted(reason for name in nodes for reason, each in alarms[name].items() if each["channel"] == channel)
+        return sorted(reason for name in nodes for reason, alarm in alarms[name].items() if alarm["channel"] == channel)
 
     not_sharing = [_NOT_SHARED.format(name) for name in urls.nodes if name not in (*fresh, *away)]
     shared = {SERVICE: reasons(SERVICE, fresh if urls.service else alarms), WARNING: reasons(WARNING) + not_sharing}
 
-    found: dict[str, list[str]] = {urls.nodes[node]: reasons(NODE, [node])}
-    found |= {url: [] for name, url in urls.nodes.items() if name in held}
-    found |= {urls.service: []} if urls.service else {}
-    found |= {urls.warning: reasons(ROUTINE)} if urls.warning else {}
+    by_url: dict[str, list[str]] = {urls.nodes[node]: reasons(NODE, [node])}
+    by_url |= {url: [] for name, url in urls.nodes.items() if name in held}
+    by_url |= {urls.service: []} if urls.service else {}
+    by_url |= {urls.warning: reasons(ROUTINE)} if urls.warning else {}
     for channel, url in _shared_urls(urls, healthy).items():
-        if url in found:
-            found[url] += shared[channel]
-    return found
+        if url in by_url:
+            by_url[url] += shared[channel]
+    return by_url
 
 
 def _shared_urls(urls: Urls, healthy: Collection[str]) -> dict[str, str]:
@@ -150,7 +152,7 @@ def _shared_urls(urls: Urls, healthy: Collection[str]) -> dict[str, str]:
 
 
 def _not_unanimous(records: Iterable[Record]) -> list[str]:
-    """Return the checks that count only if all these nodes report them, and that one node does not report."""
+    """Return the checks to ignore, because they need the agreement of all nodes and one node does not report them."""
     check = backups_stopped.STOPPED.name
     return [] if all(check in checks_by_reason(record).values() for record in records) else [check]
 
@@ -160,11 +162,11 @@ def due_without_sharing(
 ) -> dict[str, list[str]]:
     """Return the URLs and reasons, as `due` does, for a node that cannot share its record.
 
-    That failure is a warning, which stands for the node's other warnings. Its critical problems stop its own URL.
+    That failure is a warning, and replaces the node's other warnings. Its critical problems stop its own URL.
     It must not call the shared URLs, because that would hide the others' problems. They go silent if no node can share, so
     the `active` node sends the reason.
     """
-    own = sorted(reason for reason, each in record["alarms"].items() if each["channel"] in (NODE, SERVICE))
+    own = sorted(reason for reason, alarm in record["alarms"].items() if alarm["channel"] in (NODE, SERVICE))
     if not urls.warning and node == [name for name in urls.nodes if name not in away][-1]:
         own.append(_NOT_SHARED.format(node))
     shared = {url: [_NOT_SHARED.format(node)] for url in (urls.service, urls.warning) if url and active}
@@ -178,4 +180,4 @@ def _active_alarms(record: Record, now: float, interval: float) -> dict[str, Ala
         latest = record["time"] - 2 * interval
     else:
         return {}
-    return {reason: each for reason, each in record["alarms"].items() if each["since"] <= latest}
+    return {reason: alarm for reason, alarm in record["alarms"].items() if alarm["since"] <= latest}

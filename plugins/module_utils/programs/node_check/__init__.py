@@ -1,1 +1,1 @@
-"""The check that a node makes of itself, for monitoring."""
+"""Runs the health checks on a node, and publishes the results as metrics."""

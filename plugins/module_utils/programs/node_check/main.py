@@ -32,22 +32,29 @@ def metrics(facts: Facts) -> Iterator[str]:
     all_have_run = all(finding.check != monitoring.FAILED for finding in findings)
     for check in catalogue.checks().values():
         if not check.why_not_local:
-            found = dict.fromkeys(each.labels for each in findings if each.check == check)
-            for labels in found or ([()] if all_have_run else []):
+            label_sets = dict.fromkeys(finding.labels for finding in findings if finding.check == check)
+            for labels in label_sets or ([()] if all_have_run else []):
                 yield line(
-                    METRIC, int(bool(found)), check=check.name, severity=check.severity, scope=check.scope, **dict(labels)
+                    METRIC,
+                    int(bool(label_sets)),
+                    check=check.name,
+                    severity=check.severity,
+                    scope=check.scope,
+                    **dict(labels),
                 )
     for node in facts.states.keys() & facts.key_files.keys():
-        yield from dict.fromkeys(_single_metrics(findings, facts.states[node], facts.key_files[node]["bundle"]))
+        yield from dict.fromkeys(_additional_metrics(findings, facts.states[node], facts.key_files[node]["bundle"]))
 
 
-def _single_metrics(findings: list[Finding], state: NodeState, bundle: str) -> Iterator[str]:
+def _additional_metrics(findings: list[Finding], state: NodeState, bundle: str) -> Iterator[str]:
     """Yield the metrics that Prometheus compares between nodes, and those that the rules of release 1.2.0 read."""
-    failing = {each.check for each in findings}
-    for each in findings:
-        if each.alert == "SecretsNodeProblem":
-            yield line("secrets_node_problem", 1, **dict(each.labels), runbook=each.runbook)
-    yield from (line("secrets_unit_failed", 1, **dict(each.labels)) for each in findings if each.check == units.FAILED)
+    failing = {finding.check for finding in findings}
+    for finding in findings:
+        if finding.alert == "SecretsNodeProblem":
+            yield line("secrets_node_problem", 1, **dict(finding.labels), runbook=finding.runbook)
+    yield from (
+        line("secrets_unit_failed", 1, **dict(finding.labels)) for finding in findings if finding.check == units.FAILED
+    )
     yield line("secrets_test_alarm", int(units.TEST in failing))
     yield line("secrets_updates_overdue", int(updates.OVERDUE in failing))
     if certificate := first_to_expire(served_by(state)) or state["tls"]["file"]:

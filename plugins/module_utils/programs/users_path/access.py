@@ -26,11 +26,11 @@ class RateLimit(TypedDict):
 
 
 class Applied(TypedDict):
-    """What the server had after the last run of the configuration."""
+    """The policies and rate limits that the server had after the configuration was last applied."""
 
     policies: dict[str, str]  # see `digests`
     rate_limits: dict[str, RateLimit]  # those of the inventory
-    other_rate_limits: dict[str, RateLimit]  # such as those of a migrated service. They may be deleted at any time
+    other_rate_limits: dict[str, RateLimit]  # not in the inventory, such as after a migration; may be deleted at any time
 
 
 def digests(policies: Mapping[str, str]) -> dict[str, str]:

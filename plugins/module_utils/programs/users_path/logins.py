@@ -30,7 +30,7 @@ from .provider import NotCheckedError, ProbeError
 from .records import Login
 
 HANG_SECONDS = 40.0  # one login can need two requests to a slow provider
-_START_SECONDS = 120.0  # no request starts later, so that the job does not end while one hangs
+_START_SECONDS = 120.0  # start no request after this time, so that the job does not end while one hangs
 _POLL_SECONDS = 1.0
 _LEADER_SECONDS = 4.0  # a busy server must not look like one whose step-down is blocked
 _NAMES = {"token": "logins with an access token", "browser": "web logins", "device": "device logins"}
@@ -40,10 +40,10 @@ def probe(api: Api, logins: Sequence[Login], last: Logins | None, *, every_uri: 
     """Probe the auth methods. In the result, `failed` counts only this probe.
 
     Args:
-        api: of this node.
+        api: the API client of this node.
         logins: what to probe.
         last: the previous result, if there is one.
-        every_uri: test all redirect URIs. Otherwise, those that the provider has accepted take turns.
+        every_uri: test all redirect URIs. Otherwise, each probe retests only one of the accepted URIs.
     """
     uris = [uri for login in logins for uri in login.get("web_uris", ())]
     accepted = [uri for uri in last.get("accepted_uris", ()) if uri in uris] if last and not every_uri else []
@@ -82,7 +82,7 @@ class _Probe:
         self.unregistered_uris: list[str] = []
         self.notes: list[str] = []
         self._api, self._last_start = api, time.monotonic() + _START_SECONDS
-        self._discoveries = cache(lambda issuer, ca: start(partial(provider.discover, issuer, ca)))  # also keeps a failure
+        self._discoveries = cache(lambda issuer, ca: start(partial(provider.discover, issuer, ca)))  # caches errors too
 
     def check(self, login: Login) -> None:
         """Probe one auth method. Raise ProbeError or NotCheckedError unless it works."""
@@ -102,18 +102,18 @@ class _Probe:
         if not url:
             raise _server_error(reasons)
         uris = login.get("web_uris", [])
-        known = [uri for uri in self.accepted_uris if uri in uris]
+        accepted = [uri for uri in self.accepted_uris if uri in uris]
         for uri in uris:
-            if uri not in known:
+            if uri not in accepted:
                 self._test_uri(login, url, uri)
-        if known and not self._test_uri(login, url, known[0]):  # the registration has changed
-            for uri in known[1:]:
+        if accepted and not self._test_uri(login, url, accepted[0]):  # the registration has changed
+            for uri in accepted[1:]:
                 self._test_uri(login, url, uri)
         if uris and set(uris) <= set(self.unregistered_uris):
             raise ProbeError("redirect", f"{login['issuer']} refuses every redirect URI, such as {uris[0]}")
 
     def _test_uri(self, login: Login, url: str, uri: str) -> bool:
-        """With `prompt=none`, the provider validates the request, but does not begin a sign-in."""
+        """Return whether the provider accepts a redirect URI. With `prompt=none`, it does not begin a sign-in."""
         self._require_time()
         endpoint, _, query = url.partition("?")
         fields = dict(parse_qsl(query)) | {"redirect_uri": uri, "prompt": "none"}
@@ -124,7 +124,7 @@ class _Probe:
         return accepted
 
     def _device(self, login: Login) -> None:
-        """Device logins are optional, so a missing grant is a failure only if they have worked before."""
+        """Probe the device login. It is optional, so a missing grant is a failure only if it has worked before."""
         try:
             self._begin_device(login)
         except ProbeError as error:
@@ -170,7 +170,7 @@ class _Probe:
             raise BackupError(f"{api.node} is no longer active")
         path, deadline = f"auth/{login['path']}/{action}", time.monotonic() + HANG_SECONDS
         request = start(partial(api.anonymous, "POST", path, {"role": login["role"], **body}, timeout=2 * HANG_SECONDS))
-        while not wait([request], _POLL_SECONDS).done and time.monotonic() < deadline and not _steps_down(api):
+        while not wait([request], _POLL_SECONDS).done and time.monotonic() < deadline and not _is_stepping_down(api):
             pass
         if not request.done():
             provider.disconnect(document)
@@ -192,8 +192,8 @@ def _server_error(reasons: str) -> ProbeError:
     return ProbeError("refused", f"the server responds: {reasons}")
 
 
-def _steps_down(api: Api) -> bool:
-    """While a step-down waits for a request, the server does not report which node is active."""
+def _is_stepping_down(api: Api) -> bool:
+    """Return whether this node is stepping down. If a request blocks the step-down, the query for the leader hangs."""
     try:
         return start(api.active_since).result(_LEADER_SECONDS) is None
     except TimeoutError:

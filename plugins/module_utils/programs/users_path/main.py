@@ -23,15 +23,15 @@ from . import access, logins, revisions, standby
 from .records import EXPECTED, RESULT, Expected
 
 REPORT = Path("/var/lib/secrets-users-path/report.json")
-_SECONDS = 180.0  # for a run; less than the time limit of its unit
-_GAP = 600.0  # s by which a probe may be late and still count as consecutive. A restored result is usually older
+_RUN_TIMEOUT = 180.0  # seconds; less than the time limit of the systemd unit
+_MAX_PROBE_DELAY = 600.0  # s by which a probe may be late and still count as consecutive. A restored result is usually older
 
 
 def check(api: Api, interval: float) -> dict[str, Any]:
     """Return the newest result, with the fields of `PathResult`; empty if there is none yet.
 
     Args:
-        api: of this node.
+        api: the API client of this node.
         interval: seconds between two probes of the logins.
 
     Raises:
@@ -77,21 +77,21 @@ def _logins(api: Api, expected: Expected, last: Logins | None, interval: float) 
     now = time.time()
     if last and 0 <= now - last["time"] < interval and last["failed"] != 1:  # the next run confirms a first failure
         return last
-    found = logins.probe(api, expected["logins"], last, every_uri=not interval)
-    if found["failed"] and last and now - last["time"] < interval + _GAP:
-        found["failed"] += last["failed"]
-    return found
+    probe = logins.probe(api, expected["logins"], last, every_uri=not interval)
+    if probe["failed"] and last and now - last["time"] < interval + _MAX_PROBE_DELAY:
+        probe["failed"] += last["failed"]
+    return probe
 
 
 def report(run_check: Callable[[], dict[str, Any]], file: Path) -> dict[str, Any]:
     """Write and return the report: the last `result`, and the `error` of this run with the number of `errors` in a row."""
     last = files.read_or_empty(file)
     try:
-        found = {"result": start(run_check).result(_SECONDS), "error": "", "errors": 0}
+        content = {"result": start(run_check).result(_RUN_TIMEOUT), "error": "", "errors": 0}
     except Exception as error:  # such as a damaged record. A failed unit would fail site.yml
-        found = {"result": last.get("result", {}), "error": str(error) or "timed out", "errors": last.get("errors", 0) + 1}
-    files.write(file, json.dumps(found), durable=False)
-    return found
+        content = {"result": last.get("result", {}), "error": str(error) or "timed out", "errors": last.get("errors", 0) + 1}
+    files.write(file, json.dumps(content), durable=False)
+    return content
 
 
 def _check_and_share(interval: float) -> dict[str, Any]:
@@ -106,20 +106,20 @@ def _check_and_share(interval: float) -> dict[str, Any]:
 
 
 def main() -> int:
-    """Run the check. What it finds does not fail the unit, because that would fail site.yml."""
+    """Run the check. Return 0 even if it finds a problem, because a failed unit would make site.yml fail."""
     parser = argparse.ArgumentParser(prog="secrets-users-path", description=__doc__)
     parser.add_argument(
         "--interval", type=int, default=0, help="seconds between two probes of the logins; default: probe now"
     )
     parser.add_argument("--quiet", action="store_true", help="do not print the report")
-    given = parser.parse_args()
+    arguments = parser.parse_args()
     try:
-        found = report(lambda: _check_and_share(given.interval), REPORT)
+        content = report(lambda: _check_and_share(arguments.interval), REPORT)
     except OSError as error:
         print(error, file=sys.stderr)
         return 1
-    if not given.quiet:
-        print(json.dumps(found, indent=2))
+    if not arguments.quiet:
+        print(json.dumps(content, indent=2))
     return 0
 
 

@@ -1,4 +1,4 @@
-"""Asks the identity provider, such as EGI Check-in, from this node and without the server.
+"""Sends requests directly from this node to the identity provider, such as EGI Check-in.
 
 Protocol: https://openid.net/specs/openid-connect-discovery-1_0.html
 """
@@ -18,8 +18,8 @@ from ...common import commands, http_client
 from ...common.background import start
 
 DEVICE_ENDPOINT = "device_authorization_endpoint"
-_STEP_SECONDS, _SECONDS = 20.0, 40.0  # for one address or one read, and for a whole request
-_LARGEST = 1 << 20  # bytes
+_STEP_SECONDS, _REQUEST_SECONDS = 20.0, 40.0  # timeouts for one connect or read, and for a whole request
+_MAX_RESPONSE = 1 << 20  # bytes
 
 
 class ProbeError(Exception):
@@ -56,7 +56,7 @@ def discover(issuer: str, ca: str) -> dict[str, Any]:
     Raises:
         ProbeError: the server could not use the provider now.
     """
-    trusted = _trust(ca)
+    trusted = _tls_context(ca)
     document = _get(f"{issuer.rstrip('/')}/.well-known/openid-configuration", trusted)
     if document.get("issuer") != issuer:
         raise ProbeError("unreachable", f"the discovery document of {issuer} has the issuer {document.get('issuer')}")
@@ -74,14 +74,14 @@ def authorize(url: str, ca: str) -> Response:
 
     def read() -> Response:
         opener = OpenerDirector()
-        for handler in (ProxyHandler(), HTTPHandler(), HTTPSHandler(context=_trust(ca))):
+        for handler in (ProxyHandler(), HTTPHandler(), HTTPSHandler(context=_tls_context(ca))):
             opener.add_handler(handler)
         with opener.open(_request(url), timeout=_STEP_SECONDS) as response:
-            text = response.read(_LARGEST).decode(errors="replace")
+            text = response.read(_MAX_RESPONSE).decode(errors="replace")
             return Response(response.status, response.headers.get("Location", ""), text)
 
     try:
-        return start(read).result(_SECONDS)
+        return start(read).result(_REQUEST_SECONDS)
     except http_client.FAILURES as error:
         raise NotCheckedError(f"{url.partition('?')[0]} cannot be read: {str(error) or 'timed out'}") from None
 
@@ -89,7 +89,7 @@ def authorize(url: str, ca: str) -> Response:
 def disconnect(document: Mapping[str, Any]) -> None:
     """Close this host's TCP connections to the provider of a discovery document. It needs CAP_NET_ADMIN.
 
-    Nothing else ends a request of the server that the provider leaves unanswered. If this fails, the next probe hangs too.
+    This is the only way to end a hanging request from the server to the provider. If this fails, the next probe hangs too.
     """
     for endpoint in _endpoints(str(document[key]) for key in ("issuer", "jwks_uri", DEVICE_ENDPOINT) if key in document):
         with suppress(OSError):
@@ -97,22 +97,22 @@ def disconnect(document: Mapping[str, Any]) -> None:
 
 
 def _endpoints(urls: Iterable[str]) -> set[str]:
-    found = set()
+    endpoints = set()
     for url in urls:
         with suppress(OSError, ValueError):
             parts = urlsplit(url)
             port = parts.port or (443 if parts.scheme == "https" else 80)
-            found |= {f"[{address}]:{port}" for address in http_client.addresses(parts.hostname or "", "")}
-    return found
+            endpoints |= {f"[{address}]:{port}" for address in http_client.addresses(parts.hostname or "", "")}
+    return endpoints
 
 
 def _one_line(text: str) -> str:
     return "".join(filter(str.isprintable, " ".join(text.split())))[:300].rstrip(".")
 
 
-def _trust(ca: str) -> ssl.SSLContext:
+def _tls_context(ca: str) -> ssl.SSLContext:
     trusted = ssl.create_default_context(cadata=ca.encode("ascii", "ignore").decode() or None)
-    trusted.verify_flags = ssl.VERIFY_X509_PARTIAL_CHAIN  # as the server, which also trusts an intermediate CA alone
+    trusted.verify_flags = ssl.VERIFY_X509_PARTIAL_CHAIN  # like the server, trust an intermediate CA without its root
     return trusted
 
 
@@ -125,10 +125,10 @@ def _request(url: str) -> Request:
 def _get(url: str, trusted: ssl.SSLContext) -> dict[str, Any]:
     def read() -> dict[str, Any]:  # with urllib, which follows redirects and uses a proxy as the server does
         with urlopen(_request(url), timeout=_STEP_SECONDS, context=trusted) as response:  # noqa: S310 - HTTP only
-            return http_client.json_object(response.read(_LARGEST))
+            return http_client.json_object(response.read(_MAX_RESPONSE))
 
     try:
-        return start(read).result(_SECONDS)
+        return start(read).result(_REQUEST_SECONDS)
     except HTTPError as error:
         error.close()
         raise ProbeError("unreachable", f"{url} responds with HTTP {error.code}") from None

@@ -16,14 +16,14 @@ class Login(TypedDict):
     path: str
     kind: str  # token, browser or device
     role: str
-    redirect_uri: str  # one that the role allows
+    redirect_uri: str  # a redirect URI that the role allows
     issuer: str
     ca: str  # PEM; empty: the system's CAs
     web_uris: NotRequired[list[str]]  # redirect URIs that must be registered at the provider
 
 
 class Expected(TypedDict):
-    """What to check."""
+    """The mounts, policies and auth methods that users need."""
 
     mounts: dict[str, str]  # path → accessor
     policies: list[str]

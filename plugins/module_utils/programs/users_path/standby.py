@@ -45,10 +45,10 @@ class _Report:
 
 
 def update(api: Api, file: Path = REPORT, started: Path | None = None) -> None:
-    """Run once. If the cluster is unavailable or another node writes first, the next run continues.
+    """Update the record and the report. If the cluster is unavailable or another node writes first, the next run retries.
 
     Args:
-        api: of this node.
+        api: the API client of this node.
         file: the report.
         started: the copy of the configuration from the server's last start.
     """
@@ -56,7 +56,7 @@ def update(api: Api, file: Path = REPORT, started: Path | None = None) -> None:
     report = _read(file)
     with suppress(BackupError, OSError):
         _, leader = api.anonymous("GET", "sys/leader")
-        # After the request, so that data which a new process has received is never noted for the previous one.
+        # Detect a restart after the request, so that the position of a new process is never recorded for the previous one.
         if (start := started.stat().st_mtime_ns) != report.start:
             report = replace(report, start=start, started_with=report.applied)
         applied = Position(int(leader.get("raft_applied_index") or 0), missing_key.term_in(leader.get("errors")))
@@ -100,11 +100,9 @@ def _audit_digests(configuration: str) -> dict[str, str]:
 
 
 def _read(file: Path) -> _Report:
-    found = files.read_or_empty(file)
+    data = files.read_or_empty(file)
     try:
-        applied, started_with = (
-            Position(int(found[k]["index"]), int(found[k]["term"])) for k in ("applied", "started_with")
-        )
-        return _Report(int(found["start"]), applied, started_with, str(found["record"]), float(found["time"]))
+        applied, started_with = (Position(int(data[k]["index"]), int(data[k]["term"])) for k in ("applied", "started_with"))
+        return _Report(int(data["start"]), applied, started_with, str(data["record"]), float(data["time"]))
     except (KeyError, TypeError, ValueError):
         return _Report()
