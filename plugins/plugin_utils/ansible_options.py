@@ -16,7 +16,7 @@ _PREFIX = "egi.secrets."
 def findings() -> Iterator[Finding]:
     """Find options that skip tasks.
 
-    Our tasks have no tags. In a playbook that imports ours, tags select all of ours or nothing, as its author means it.
+    Our tasks have no tags. If another playbook imports ours, its tags select all our tasks or none, which is safe.
     """
     options, named = context.CLIARGS, bool(_named_playbooks())
     only, skipped = set(options.get("tags") or ("all",)), set(options.get("skip_tags") or ())

@@ -25,7 +25,7 @@ def connection(params: Mapping[str, Any]) -> list[Api]:
 
 def operators(params: Mapping[str, Any]) -> list[Operator]:
     """Return the operation's `operators`."""
-    return [Operator(each["name"], each["pgp_key_file"], each["shares"]) for each in params["operators"]]
+    return [Operator(operator["name"], operator["pgp_key_file"], operator["shares"]) for operator in params["operators"]]
 
 
 def bundle(params: Mapping[str, Any], *, check_mode: bool) -> Bundle:
@@ -34,8 +34,8 @@ def bundle(params: Mapping[str, Any], *, check_mode: bool) -> Bundle:
     Raises:
         BundleError: there is none, or it is damaged.
     """
-    found = str(params.get("bundle") or "") if check_mode else ""
-    return bundles.parse(found, "on the nodes") if found else bundles.require(params["bundle_file"])
+    text = str(params.get("bundle") or "") if check_mode else ""
+    return bundles.parse(text, "on the nodes") if text else bundles.require(params["bundle_file"])
 
 
 def diff(before: object, after: object, header: str) -> dict[str, str]:

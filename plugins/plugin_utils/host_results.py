@@ -17,7 +17,7 @@ def is_left_out(host: HostVars) -> bool:
 
 def read_error(host: HostVars) -> dict[str, str]:
     """Return `missing` and `why` of a host, as `status_of` expects them; empty if the host was read."""
-    results = [host[each] for each in ("vault_server_state_result", "vault_cluster_member") if host.get(each)]
+    results = [host[variable] for variable in ("vault_server_state_result", "vault_cluster_member") if host.get(variable)]
     for result in results:
         if result.get("unreachable"):
             return {"missing": "unreachable", "why": one_line(str(result.get("msg") or "").rpartition(_SSH)[2])}

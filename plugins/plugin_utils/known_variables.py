@@ -1,4 +1,4 @@
-"""The variables that the collection knows, and how each is read."""
+"""The variables of the collection, and the parser for each type of value."""
 
 from __future__ import annotations
 
@@ -24,9 +24,9 @@ READERS: dict[str, Callable[[Any], object]] = {
     "secret": values.path,
 }
 # Argument specs have no type for durations, so they are recognised by the suffix of the name.
-_DURATIONS = ("_ttl", "_retention", "_hold", "_duration")
+_DURATION_SUFFIXES = ("_ttl", "_retention", "_hold", "_duration")
 # Templates loop over these lists. Given a string, they would loop over its characters.
-_LOOPED = ("_addresses", "_ports", "_exempt", "_clients", "_ipv4", "_ipv6", "_names")
+_LIST_SUFFIXES = ("_addresses", "_ports", "_exempt", "_clients", "_ipv4", "_ipv6", "_names")
 # The variables of docs/variables.intro.md that have neither an argument spec nor a default.
 _SHARED: dict[str, dict[str, Any]] = {
     "service_zone": {},
@@ -59,7 +59,7 @@ class KnownVariables:
 def load() -> KnownVariables:
     """Read the collection's files."""
     defaults = yaml_load((ROOT / "files/inventory-defaults.yml").read_text())
-    specs = {name: {"type": "list"} if name.endswith(_LOOPED) else {} for name in defaults} | _SHARED
+    specs = {name: {"type": "list"} if name.endswith(_LIST_SUFFIXES) else {} for name in defaults} | _SHARED
     for file in ROOT.glob("roles/*/meta/argument_specs.yml"):
         for entry_point in yaml_load(file.read_text())["argument_specs"].values():
             specs |= entry_point.get("options") or {}
@@ -74,30 +74,30 @@ def load() -> KnownVariables:
 def kind(name: str, spec: Mapping[str, Any]) -> str:
     """Return the type of a variable, or `duration`."""
     declared = str(spec.get("type", "str"))
-    return "duration" if declared == "str" and name.endswith(_DURATIONS) else declared
+    return "duration" if declared == "str" and name.endswith(_DURATION_SUFFIXES) else declared
 
 
 def is_validated(name: str, spec: Mapping[str, Any]) -> bool:
-    """Return whether `problems` looks at a variable. The others are not rendered: that could decrypt or resolve them."""
+    """Return whether `problems` validates a variable. Others are not rendered, to avoid decryption and DNS lookups."""
     fields = (spec.get("options") or {}).items()
-    return kind(name, spec) in READERS or name.endswith(_LOOPED) or any(is_validated(*field) for field in fields)
+    return kind(name, spec) in READERS or name.endswith(_LIST_SUFFIXES) or any(is_validated(*field) for field in fields)
 
 
 def problems(name: str, value: object, spec: Mapping[str, Any]) -> Iterator[str]:
-    """Yield a message for each part of a value that its reader refuses. The roles' argument specs check the rest."""
-    wanted = kind(name, spec)
-    if wanted in READERS and not (value == "" and wanted in ("duration", "time", "secret")):  # empty: not given
+    """Yield a message for each part of a value that cannot be parsed. The roles' argument specs check the rest."""
+    type_name = kind(name, spec)
+    if type_name in READERS and not (value == "" and type_name in ("duration", "time", "secret")):  # empty: not given
         try:
-            READERS[wanted](value)
+            READERS[type_name](value)
         except ValueError as error:
             yield f"{name} {error}"
-    elif wanted == "list" and isinstance(value, str) and name.endswith(_LOOPED):
+    elif type_name == "list" and isinstance(value, str) and name.endswith(_LIST_SUFFIXES):
         yield f"""{name} is a string, but must be a list. With -e, write -e '{{"{name}": [...]}}'."""
-    elif wanted == "list" and isinstance(value, list):
-        for each in value:
-            if isinstance(each, Mapping):
-                for field, inner in (spec.get("options") or {}).items():
-                    if is_validated(field, inner) and each.get(field) is not None:
-                        yield from problems(f"{name}.{field}", each[field], inner)
+    elif type_name == "list" and isinstance(value, list):
+        for item in value:
+            if isinstance(item, Mapping):
+                for field, field_spec in (spec.get("options") or {}).items():
+                    if is_validated(field, field_spec) and item.get(field) is not None:
+                        yield from problems(f"{name}.{field}", item[field], field_spec)
             elif spec.get("elements") in READERS:
-                yield from problems(f"An element of {name}", each, {"type": spec["elements"]})
+                yield from problems(f"An element of {name}", item, {"type": spec["elements"]})

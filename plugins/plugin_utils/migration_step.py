@@ -46,10 +46,10 @@ class MigrationStep(Operation):
 
     def call_key_holder(self, request: dict[str, Any]) -> dict[str, Any]:
         """Return the response of the program that keeps the old keys on the task's host. Needs `_requires_connection`."""
-        done = self.run_on_host("egi.secrets.old_keys", {"request": request})
-        if done.get("failed") or done.get("unreachable"):
-            raise MigrationError(done["msg"])
-        return done
+        result = self.run_on_host("egi.secrets.old_keys", {"request": request})
+        if result.get("failed") or result.get("unreachable"):
+            raise MigrationError(result["msg"])
+        return result
 
 
 def _old_token() -> str:

@@ -15,13 +15,17 @@ _PAGE = "See docs/monitoring.md."
 def warnings(groups: Mapping[str, Sequence[str]], hostvars: Mapping[str, HostVars]) -> list[str]:
     """Return a warning for each kind of problem that would cause no notification."""
     nodes, monitors = groups.get("vault", ()), groups.get("monitoring", ())
-    without = [node for node in nodes if not has_heartbeat(node, hostvars[node])]
+    no_heartbeat = [node for node in nodes if not has_heartbeat(node, hostvars[node])]
     if monitors:
-        return [each for name in monitors if (each := _monitor_warning(name, hostvars[name], all_nodes_call=not without))]
-    if not without or any(_is_set(hostvars[node], "monitoring_clients") for node in nodes):
+        return [
+            warning
+            for name in monitors
+            if (warning := _monitor_warning(name, hostvars[name], all_nodes_call=not no_heartbeat))
+        ]
+    if not no_heartbeat or any(_is_set(hostvars[node], "monitoring_clients") for node in nodes):
         return []
-    if len(without) < len(nodes):
-        return [f"Nobody is notified if {' or '.join(without)} fails. Add it to monitoring_heartbeat_urls. {_PAGE}"]
+    if len(no_heartbeat) < len(nodes):
+        return [f"Nobody is notified if {' or '.join(no_heartbeat)} fails. Add it to monitoring_heartbeat_urls. {_PAGE}"]
     return [f"No notifications are configured. Set monitoring_heartbeat_urls, or add a monitoring host. {_PAGE}"]
 
 
@@ -29,12 +33,12 @@ def has_heartbeat(name: str, host: HostVars) -> bool:
     """Return whether the inventory has a heartbeat URL for a node."""
     try:
         return name in (host.get("monitoring_heartbeat_urls") or {})
-    except AnsibleError:  # they are encrypted
+    except AnsibleError:  # the URLs are encrypted with ansible-vault
         return True
 
 
 def _monitor_warning(name: str, host: HostVars, *, all_nodes_call: bool) -> str:
-    mail, webhook = (_is_set(host, f"monitoring_server_{each}") for each in ("mail_to", "webhook"))
+    mail, webhook = (_is_set(host, f"monitoring_server_{setting}") for setting in ("mail_to", "webhook"))
     if not mail and not webhook:
         what = f"Nobody gets the alerts of {name}. Set monitoring_server_mail_to or monitoring_server_webhook."
     elif not webhook and not _is_set(host, "monitoring_server_smtp"):
@@ -52,5 +56,5 @@ def _monitor_warning(name: str, host: HostVars, *, all_nodes_call: bool) -> str:
 def _is_set(host: HostVars, name: str) -> bool:
     try:
         return bool(host.get(name))
-    except AnsibleError:  # it is encrypted
+    except AnsibleError:  # the value is encrypted with ansible-vault
         return True

@@ -1,4 +1,4 @@
-"""Variables, module options and a key of the status that the release 3a9f7d2 had. docs/upgrading.md lists them.
+"""Supports the old variables, module options and status key of release 3a9f7d2. docs/upgrading.md lists them.
 
 The warnings are not deprecations: these names stay, and our ansible.cfg hides deprecation warnings.
 """
@@ -11,7 +11,7 @@ from collections.abc import Callable, Container, Mapping
 from pathlib import Path
 from typing import Any
 
-# Old variable → what to use. Those that this file does not read further down are read by their role, or have no effect.
+# Old variable → its replacement. Each old variable is read in this file, or by its role, or has no effect.
 VARIABLES = {
     "vault_cluster_jwt": "the environment variable OIDC_ACCESS_TOKEN",
     "vault_config_jwt": "the environment variable OIDC_ACCESS_TOKEN",
@@ -88,26 +88,26 @@ def translated(module: str, arguments: Mapping[str, Any]) -> tuple[dict[str, Any
 
     Args:
         module: the old name.
-        arguments: those of the task.
+        arguments: the arguments of the task.
 
     Returns:
         The arguments for the operation, and the options that it would otherwise take from the inventory and the
         environment: `nodes`, `token`, `jwt`.
     """
     names = _OPTIONS.get(module, {})
-    given = {new: value for old, value in arguments.items() if (new := names.get(old, old))}
-    if given.get("login_path") == "jwt":  # any other path is refused as an unknown option
-        del given["login_path"]
-    if given.get("state") == "told":
-        given["state"] = "read"
-    if isinstance(given.get("node_bundles"), list):
-        given["node_bundles"] = {copy["node"]: copy.get("content", "") for copy in given["node_bundles"]}
+    renamed = {new: value for old, value in arguments.items() if (new := names.get(old, old))}
+    if renamed.get("login_path") == "jwt":  # any other path is refused as an unknown option
+        del renamed["login_path"]
+    if renamed.get("state") == "told":
+        renamed["state"] = "read"
+    if isinstance(renamed.get("node_bundles"), list):
+        renamed["node_bundles"] = {copy["node"]: copy.get("content", "") for copy in renamed["node_bundles"]}
     direct: dict[str, Any] = {}
-    if given.keys() & _LOGIN.keys():
-        direct |= {kind: str(given.pop(kind, None) or "").strip() for kind in _LOGIN}
-    if "nodes" in given:
-        direct["nodes"] = [{"connect_address": "", **node} for node in given.pop("nodes")]
-    return given, direct
+    if renamed.keys() & _LOGIN.keys():
+        direct |= {kind: str(renamed.pop(kind, None) or "").strip() for kind in _LOGIN}
+    if "nodes" in renamed:
+        direct["nodes"] = [{"connect_address": "", **node} for node in renamed.pop("nodes")]
+    return renamed, direct
 
 
 def newest_snapshot(directory: Path) -> tuple[str, float] | None:
@@ -116,4 +116,4 @@ def newest_snapshot(directory: Path) -> tuple[str, float] | None:
         ages = {file.name: time.time() - file.stat().st_mtime for file in directory.glob("[!.]*.snap")}
     except OSError:
         return None
-    return min(ages.items(), key=lambda each: each[1], default=None)
+    return min(ages.items(), key=lambda item: item[1], default=None)

@@ -50,7 +50,7 @@ VARIABLES = {
     "dns_servers": "endpoint_failover_dns_servers",
     "checker_settings": "endpoint_failover_check",
 }
-_CONTACTS = ("__reachability_contact", "vault_server_state_result", "vault_server_report")  # results of such tasks
+_SSH_RESULTS = ("__reachability_contact", "vault_server_state_result", "vault_server_report")  # registered by tasks
 
 
 class Operation(ActionBase):
@@ -80,16 +80,16 @@ class Operation(ActionBase):
 
     @property
     def check_mode(self) -> bool:
-        """Whether nothing may be changed."""
+        """Whether the task runs in check mode (--check)."""
         return bool(self._task.check_mode)
 
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
-        """Run the task."""
+        """Validate the options, call `operate`, and return its result with secrets masked."""
         result: dict[str, Any] = super().run(tmp, task_vars)
         self.variables = task_vars or {}
         options = self._options()
         secrets = {options["token"], options["jwt"], *self.secrets(options)} - {""}
-        with contextlib.redirect_stderr(_Progress()), _ended_by_interrupt():
+        with contextlib.redirect_stderr(_Progress()), _raising_on_interrupt():
             try:
                 result |= self.operate(options)
             except SecretsError as error:
@@ -100,7 +100,7 @@ class Operation(ActionBase):
         return masked
 
     def hosts(self, names: Iterable[str] | None = None) -> list[Mapping[str, Any]]:
-        """Return the variables of the hosts with these inventory names; without any, of the group vault."""
+        """Return the variables of the hosts with these inventory names. The default is the group vault."""
         return [self.variables["hostvars"][name] for name in names or self.variables["groups"]["vault"]]
 
     def variable(self, name: str) -> Any:  # noqa: ANN401
@@ -117,7 +117,7 @@ class Operation(ActionBase):
         Args:
             module: its full name.
             options: its options.
-            secret: whether they have key shares, which must never be in a file there.
+            secret: whether the options contain key shares, which must never be written to a file on the host.
 
         Raises:
             CeremonyError: Ansible would write them to a file.
@@ -125,7 +125,7 @@ class Operation(ActionBase):
         if secret and (problem := pipelining.turn_on(self._connection)):
             raise CeremonyError(f"No share was sent: {problem}")
         result: dict[str, Any] = self._execute_module(module, dict(options), task_vars=self.variables)
-        result.pop("exception", None)  # an object of Ansible's own; `msg` has the reason
+        result.pop("exception", None)  # an internal Ansible object; `msg` has the reason
         return result
 
     def _options(self) -> dict[str, Any]:
@@ -165,9 +165,9 @@ class Operation(ActionBase):
         ]
 
     def is_lost(self, name: str, host: Mapping[str, Any]) -> bool:
-        """Return whether a host has left the play, or a task that continues without it has not reached it."""
+        """Return whether a host has dropped out of the play, or was unreachable for a task with `ignore_unreachable`."""
         left = name in self.variables.get("ansible_play_hosts_all", ()) and name not in self.variables["ansible_play_hosts"]
-        return left or any(host.get(result, {}).get("unreachable") for result in _CONTACTS)
+        return left or any(host.get(result, {}).get("unreachable") for result in _SSH_RESULTS)
 
 
 def _documented_options(documentation: str) -> dict[str, Any]:
@@ -183,7 +183,7 @@ def _documented_options(documentation: str) -> dict[str, Any]:
 
 
 def _specification(options: Mapping[str, Any]) -> dict[str, Any]:
-    """Return documented options as Ansible validates arguments."""
+    """Convert documented options to an Ansible argument spec."""
     return {
         name: {key: value for key, value in option.items() if key not in ("description", "suboptions")}
         | ({"options": _specification(option["suboptions"])} if "suboptions" in option else {})
@@ -199,9 +199,9 @@ def _plain(value: Any) -> Any:  # noqa: ANN401
 def _masked(value: Any, secrets: list[str]) -> Any:  # noqa: ANN401
     """Return a plain value without the secrets in its texts. A secret that contains another one must come first."""
     if isinstance(value, dict):
-        return {key: _masked(each, secrets) for key, each in value.items()}
+        return {key: _masked(item, secrets) for key, item in value.items()}
     if isinstance(value, list):
-        return [_masked(each, secrets) for each in value]
+        return [_masked(item, secrets) for item in value]
     if isinstance(value, str):
         for secret in secrets:
             value = value.replace(secret, "********")
@@ -218,11 +218,11 @@ class _Progress(io.StringIO):
 
 
 @contextlib.contextmanager
-def _ended_by_interrupt() -> Iterator[None]:
+def _raising_on_interrupt() -> Iterator[None]:
     """Make Ctrl-C raise KeyboardInterrupt, so that an operation revokes its token. An Ansible worker would end at once."""
 
     def interrupt(_number: int, _frame: FrameType | None) -> None:
-        signal.signal(signal.SIGTERM, signal.SIG_IGN)  # which ansible-playbook sends next
+        signal.signal(signal.SIGTERM, signal.SIG_IGN)  # ansible-playbook sends SIGTERM next
         raise KeyboardInterrupt
 
     before = signal.signal(signal.SIGINT, interrupt)

@@ -28,11 +28,11 @@ Variable = Callable[[str], Any]  # returns the value of a variable of one host; 
 
 @dataclass(frozen=True)
 class PartInput:
-    """What the tasks of the status have read, for one part.
+    """The task results from which one optional part builds its report.
 
     Attributes:
         part: name of its file.
-        variables: of the task, with the registered results.
+        variables: the variables of the task, with the registered results.
         blocked: `subject` and `why` of each blocked user; None if that could not be read.
     """
 
@@ -50,33 +50,35 @@ class PartInput:
         if result is None:
             return None
         try:
-            found = json.loads(result["stdout"])
+            data = json.loads(result["stdout"])
         except ValueError:
             return {}
-        return found if isinstance(found, dict) else {}
+        return data if isinstance(data, dict) else {}
 
 
 def commands(variable: Variable) -> dict[str, str]:
     """Return the command of each part that is declared for a host."""
-    found = {name: part.command(variable) for name, part in _parts().items() if hasattr(part, "command")}
+    by_part = {name: part.command(variable) for name, part in _parts().items() if hasattr(part, "command")}
     if "vault" in variable("group_names"):
         sources = catalogue.sources().items()
-        found |= {name: each.command for name, each in sources if not each.variable or _is_on(variable(each.variable))}
-    return {name: command for name, command in found.items() if command}
+        by_part |= {
+            name: source.command for name, source in sources if not source.variable or _is_enabled(variable(source.variable))
+        }
+    return {name: command for name, command in by_part.items() if command}
 
 
 def reports(variables: Mapping[str, Any], blocked: Sequence[Mapping[str, str]] | None) -> list[Report]:
     """Return the report of each part. The arguments are those of `PartInput`."""
-    found = []
+    results = []
     for name, part in _parts().items():
         try:
-            found.append(part.report(PartInput(name, variables, blocked)))
+            results.append(part.report(PartInput(name, variables, blocked)))
         except Exception as error:
-            found.append(Report.of(catalogue.failure(f"the part {name}", error)))
-    return found
+            results.append(Report.of(catalogue.failure(f"the part {name}", error)))
+    return results
 
 
-def _is_on(value: object) -> bool:
+def _is_enabled(value: object) -> bool:
     return bool(value) and (not isinstance(value, str) or values.boolean(value))
 
 

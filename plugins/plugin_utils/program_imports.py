@@ -7,18 +7,18 @@ from collections.abc import Iterator
 from pathlib import Path
 
 MODULE_UTILS = Path(__file__).resolve().parents[1] / "module_utils"
-# The module `ast` would take ten times as long, in each task and for each host.
+# A regex is ten times faster than the module `ast`, and this runs in each task for each host.
 _RELATIVE_IMPORT = re.compile(r"^ *from (\.+)([\w.]*) import (\([^)]*\)|.*)", re.MULTILINE)
 
 
 def files_of(program: str) -> list[Path]:
     """Return the files that the `main.py` of a program reaches by relative imports, relative to module_utils."""
     found: set[Path] = set()
-    waiting = [MODULE_UTILS / "programs" / program / "main.py"]
-    while waiting:
-        if (file := waiting.pop()) not in found:
+    pending = [MODULE_UTILS / "programs" / program / "main.py"]
+    while pending:
+        if (file := pending.pop()) not in found:
             found.add(file)
-            waiting += [each for each in _imported_by(file) if each not in found and each.is_file()]
+            pending += [imported for imported in _imported_by(file) if imported not in found and imported.is_file()]
     return sorted(file.relative_to(MODULE_UTILS) for file in found)
 
 

@@ -21,14 +21,14 @@ def rolling_nodes(hosts: Iterable[HostVars], report: Mapping[str, Any] | None = 
         hosts: variables of the hosts, with vault_server_state and, once it is known, rolling_restart_takeover.
         report: report of a checker, which says where the generic names are; None if there are no names.
     """
-    found = []
+    nodes = []
     for host in hosts:
         state = host["vault_server_state"]
         server = state["server"] or {}
         takeover, node = host.get("rolling_restart_takeover", {}), host.get("vault_node_id")
         missed = [MISSED_ROTATION] if node in takeover.get("missed_rotation", ()) else []
         repairs = list(takeover.get("repairs", ()))
-        found.append(
+        nodes.append(
             rolling.Node(
                 name=host["inventory_hostname"],
                 running=state["versions"]["running"],
@@ -36,11 +36,13 @@ def rolling_nodes(hosts: Iterable[HostVars], report: Mapping[str, Any] | None = 
                 pending=(*missed, *state["restart_pending"], *_host_updates(host)),
                 active=bool((server.get("leader") or {}).get("is_self")),
                 names=tuple(moves.at_site(report, host["site_name"])) if report else (),
-                free_space={path: each["free_percent"] for path, each in state["filesystems"].items() if each},
+                free_space={
+                    path: filesystem["free_percent"] for path, filesystem in state["filesystems"].items() if filesystem
+                },
                 repair=repairs.index(node) if node in repairs else None,
             )
         )
-    return found
+    return nodes
 
 
 def host_facts(hosts: Iterable[HostVars]) -> list[HostFacts]:

@@ -59,7 +59,7 @@ def _parts(host: HostVars) -> dict[str, Any]:
     return ({"member": member} if "bundle" in member else {}) | dict(host.get("vault_server_report", {}).get("parts", {}))
 
 
-def _stored(hosts: Iterable[HostVars]) -> dict[str, tuple[int, int]]:
+def _seal_configs(hosts: Iterable[HostVars]) -> dict[str, tuple[int, int]]:
     """Return the threshold and the number of shares that the active node and sealed nodes report."""
     servers = {host["vault_node_id"]: (host.get("vault_server_state") or {}).get("server") or {} for host in hosts}
     return {
@@ -81,10 +81,12 @@ def _backup_host_findings(backups: Iterable[HostVars]) -> list[Finding]:
 def _clocks(hosts: Iterable[HostVars], result: Mapping[str, Any]) -> dict[str, Any]:
     """Return the fields of `ServiceFacts` about clocks, from the hosts' reports or the result of the module clocks."""
     responses = {host["vault_node_id"]: host.get("vault_server_report", {}).get("api", {}) for host in hosts}
-    found = {name: each["clock"] for name, each in responses.items() if "clock" in each} | dict(result.get("clocks") or {})
+    offsets = {name: response["clock"] for name, response in responses.items() if "clock" in response} | dict(
+        result.get("clocks") or {}
+    )
     errors = [responses[host["vault_node_id"]].get("error") for host in hosts if host.get("vault_server_state")]
     return {
-        "clocks": {name: (float(offset), float(error)) for name, (offset, error) in found.items()},
+        "clocks": {name: (float(offset), float(error)) for name, (offset, error) in offsets.items()},
         "clocks_error": str(result.get("msg") or next(filter(None, errors), "")),
     }
 
@@ -111,8 +113,8 @@ def _configuration(result: Mapping[str, Any]) -> dict[str, Any]:
     if result.get("failed"):
         return {"drift_error": one_line(str(result.get("msg") or "no reason given"))}
     changes = [Difference(step["action"], step["id"]) for step in result["plan"]]
-    found = {name: result.get(name, ()) for name in ("not_compared", "grants", "blocked", "open_blocks")}
-    return {"drift": changes, "foreign": result["foreign"], **found}
+    details = {name: result.get(name, ()) for name in ("not_compared", "grants", "blocked", "open_blocks")}
+    return {"drift": changes, "foreign": result["foreign"], **details}
 
 
 def service_status(
@@ -132,8 +134,8 @@ def service_status(
         backups: variables of the hosts that store backups, with their reports.
         others: variables of all hosts that are not nodes.
     """
-    known, backups, copies, problems = list(hosts), list(backups), {}, []
-    for host in known:
+    nodes, backups, copies, problems = list(hosts), list(backups), {}, []
+    for host in nodes:
         node, content = host["vault_node_id"], host.get("vault_cluster_member", {}).get("bundle", "")
         try:
             if keys.bundle_in(content):  # the catalogue reports a file that is not even JSON
@@ -147,7 +149,9 @@ def service_status(
         bundle = next(iter(copies.values()))
     findings = [*map(keys.DIFFER.found, problems), *_backup_host_findings(backups)]
     findings += (
-        [keys.OLD_THRESHOLD.found(each) for each in stored_numbers.problems(bundle, _stored(known))] if bundle else []
+        [keys.OLD_THRESHOLD.found(problem) for problem in stored_numbers.problems(bundle, _seal_configs(nodes))]
+        if bundle
+        else []
     )
     states = [
         {
@@ -159,26 +163,26 @@ def service_status(
             "address_error": one_line(host.get("vault_server_firewall_error") or ""),
         }
         | read_error(host)
-        for host in known
+        for host in nodes
     ]
-    simulations = {host["vault_node_id"]: host.get("rolling_restart_updates", {}) for host in known}
+    simulations = {host["vault_node_id"]: host.get("rolling_restart_updates", {}) for host in nodes}
     facts = ServiceFacts(
-        parts={host["vault_node_id"]: _parts(host) for host in known}
+        parts={host["vault_node_id"]: _parts(host) for host in nodes}
         | {host["inventory_hostname"]: _parts(host) for host in others},
-        checkers=checker_reports(known),
+        checkers=checker_reports(nodes),
         backups=backup_reports(backups),
-        recipients=_recipients([*known, *backups]),
+        recipients=_recipients([*nodes, *backups]),
         lock=next(iter((lock or {}).get("messages") or []), None),
         lock_error=_lock_error(lock or {}),
-        names=sorted({each["name"] for host in known for each in _movable_names(host)}),
-        aliases=generic_names.aliases(each for host in known for each in host.get("endpoint_failover_names") or []),
+        names=sorted({entry["name"] for host in nodes for entry in _movable_names(host)}),
+        aliases=generic_names.aliases(entry for host in nodes for entry in host.get("endpoint_failover_names") or []),
         updates={
-            name: HostUpdates.from_simulation(each["stdout_lines"]) if each["rc"] == 0 else None
-            for name, each in simulations.items()
-            if "rc" in each
+            name: HostUpdates.from_simulation(result["stdout_lines"]) if result["rc"] == 0 else None
+            for name, result in simulations.items()
+            if "rc" in result
         },
-        **_configuration(_comparison(known)),
-        **_clocks(known, clocks or {}),
+        **_configuration(_comparison(nodes)),
+        **_clocks(nodes, clocks or {}),
     )
     status = status_of(states, bundle.root_token if bundle else None, findings, facts)
     left_out = [host["inventory_hostname"] for host in backups if is_left_out(host)]

@@ -44,8 +44,8 @@ class SiteOperation(Operation):
                     errors_of(service, site) if service else [str(active.refusal or active.read_error or NO_ACTIVE_NODE)]
                 )
                 warnings = warnings_of(service, site) if service else []
-                missing = " ".join(errors or warnings)
-                if not missing or active.login_expired or wait.is_over(missing, possible=bool(errors)):
+                problems = " ".join(errors or warnings)
+                if not problems or active.login_expired or wait.is_over(problems, possible=bool(errors)):
                     break
                 time.sleep(PAUSE)
         if errors or not service:
@@ -55,13 +55,13 @@ class SiteOperation(Operation):
         return service
 
     def require_drainable(self, options: dict[str, Any]) -> None:
-        """Raise HoldError if the service needs the site."""
+        """Raise HoldError if the site cannot be drained safely."""
         service = self.wait_for(options, drain.drain_problems, lambda *_: [], "The site was not drained.")
         for message in drain.takeover_warnings(service, options["site"]):
             self.warn(f"While {options['site']} is stopped, the service is at risk. {message}")
 
     def with_sites(self, given: dict[str, Any]) -> dict[str, Any]:
-        """Return the options as the other methods need them. Raise HoldError if the site is not in the inventory."""
+        """Return the options with `sites`, `aliases` and the movable names. Raise HoldError if the site is unknown."""
         options, site = dict(given), given["site"]
         options["sites"] = {
             str(host["site_name"]): {"node": str(host["vault_node_id"]), "address": host.get("endpoint_address")}

@@ -12,6 +12,6 @@ HAS_PROGRESS = "EGI_SECRETS_PROGRESS_LINE"
 
 
 def say(text: str, color: str | None = None) -> None:
-    """Print text. It can have parts from any client, such as paths, which must not control the operator's terminal."""
-    printable = "".join(each if each.isprintable() or each == "\n" else ascii(each)[1:-1] for each in text)
+    """Print text with control characters escaped, because it can contain untrusted input such as paths from clients."""
+    printable = "".join(char if char.isprintable() or char == "\n" else ascii(char)[1:-1] for char in text)
     Display().display((ERASE_LINE if os.environ.get(HAS_PROGRESS) else "") + printable, color=color)

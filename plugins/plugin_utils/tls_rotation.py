@@ -24,20 +24,20 @@ def external_services(services: Iterable[Mapping[str, str]]) -> list[dict[str, A
     Returns:
         For each service with a CA file: `variable`, `ca` (content of the file) and `listener`.
     """
-    found = []
-    for each in services:
-        parts = urlsplit(each["url"])
-        if parts.hostname and each["ca_file"]:
-            to, port = each["address"] or parts.hostname, parts.port or 443
-            listener = {"node": each["name"], "address": to, "port": port, "names": [parts.hostname]}
-            found.append(
+    listeners = []
+    for service in services:
+        parts = urlsplit(service["url"])
+        if parts.hostname and service["ca_file"]:
+            address, port = service["address"] or parts.hostname, parts.port or 443
+            listener = {"node": service["name"], "address": address, "port": port, "names": [parts.hostname]}
+            listeners.append(
                 {
-                    "variable": each["variable"],
-                    "ca": pem.certificates_in(each["ca_file"], each["variable"]),
+                    "variable": service["variable"],
+                    "ca": pem.certificates_in(service["ca_file"], service["variable"]),
                     "listener": listener,
                 }
             )
-    return found
+    return listeners
 
 
 def external_problems(results: Iterable[Mapping[str, Any]], phase: str) -> list[str]:
@@ -74,7 +74,7 @@ def next_step(
     older: bool,
     absent: Sequence[str] = (),
 ) -> dict[str, Any]:
-    """Decide on the next step of a rotation; see `trust.decide`.
+    """Decide on the next step of a rotation; see `rotation.decide`.
 
     Args:
         hosts: variables of the nodes, with vault_server_state, tls_rotation_pending and tls_rotation_checker_ca.
@@ -86,7 +86,7 @@ def next_step(
         absent: names of the members that are not in this run.
 
     Returns:
-        The attributes of `trust.Plan`; `nodes`: the nodes that get a certificate, in order; `wanted`: SHA-256 of the
+        The attributes of `rotation.Plan`; `nodes`: the nodes that get a certificate, in order; `wanted`: SHA-256 of the
         certificate that each node must serve after the step. In the step `trust`, it can be any.
     """
     nodes, cas = list(hosts), _Authorities()
@@ -107,12 +107,12 @@ def next_step(
             *([] if older else older_certificate_problems(nodes, new)),
         ],
         "nodes": renewed,
-        "wanted": {} if plan.phase == "trust" else {node: each["sha256"] for node, each in new.items()},
+        "wanted": {} if plan.phase == "trust" else {node: certificate["sha256"] for node, certificate in new.items()},
     }
 
 
 def skips_steps(host: HostVars, new: Mapping[str, Any]) -> bool:
-    """Return whether a node would change to another CA in one step; see `trust.skips_steps`.
+    """Return whether a node would change to another CA in one step; see `rotation.skips_steps`.
 
     This is allowed if its current certificate or CA has expired, because no client accepts it any more.
 
@@ -123,7 +123,7 @@ def skips_steps(host: HostVars, new: Mapping[str, Any]) -> bool:
     tls = host["vault_server_state"]["tls"]
     if not _is_in_use(tls):
         return False
-    trusts, declared = (frozenset(each["sha256"] for each in source["trust"]) for source in (tls, new))
+    trusts, declared = (frozenset(ca["sha256"] for ca in source["trust"]) for source in (tls, new))
     node = rotation.Client(host["inventory_hostname"], "vault_server_tls_ca_file", trusts, declared)
     return rotation.skips_steps(node, frozenset(tls["authorities"]), frozenset(new["authorities"]))
 
@@ -136,13 +136,13 @@ def removes_valid_ca(host: HostVars) -> bool:
     """
     tls = host["vault_server_state"]["tls"]
     declared = _Authorities().in_file("vault_server_tls_ca_file", host["vault_server_tls_ca_file"])
-    return _is_in_use(tls) and any(each["sha256"] not in declared and each["days_left"] >= 0 for each in tls["trust"])
+    return _is_in_use(tls) and any(ca["sha256"] not in declared and ca["days_left"] >= 0 for ca in tls["trust"])
 
 
 def self_renewal_ca_problems(host: HostVars) -> list[str]:
     """Refuse to change the CAs of a running node that renews its own certificate, except to remove an unused one.
 
-    It installs a certificate as soon as it trusts its CA, which only rotate_tls gives to all clients at the same time.
+    Such a node installs a new certificate as soon as it trusts the CA. Only rotate_tls gives that CA to all clients too.
 
     Args:
         host: variables of the node, with vault_server_state.
@@ -161,8 +161,8 @@ def _is_in_use(tls: Mapping[str, Any]) -> bool:
     """Return whether a node serves a certificate, and neither that nor its CA has expired."""
     if not tls["served"] or tls["served"]["days_left"] < 0:
         return False
-    issuers = [each for each in tls["trust"] if each["sha256"] in tls["authorities"]]
-    return not issuers or any(each["days_left"] >= 0 for each in issuers)
+    issuers = [ca for ca in tls["trust"] if ca["sha256"] in tls["authorities"]]
+    return not issuers or any(ca["days_left"] >= 0 for ca in issuers)
 
 
 def unresponsive_listener_problems(listeners: Iterable[Mapping[str, Any]]) -> list[str]:
@@ -172,10 +172,10 @@ def unresponsive_listener_problems(listeners: Iterable[Mapping[str, Any]]) -> li
         listeners: state of all listeners, from the module tls_listeners.
     """
     return [
-        f"{each['node']} does not respond to this controller on port {each['port']}, so its certificate is unknown. If a "
-        "restart is pending for a new port, run egi.secrets.operate.upgrade_cluster. Otherwise check the firewalls."
-        for each in listeners
-        if each["certificate"] is None
+        f"{listener['node']} does not respond to this controller on port {listener['port']}, so its certificate is unknown. "
+        "If a restart is pending for a new port, run egi.secrets.operate.upgrade_cluster. Otherwise check the firewalls."
+        for listener in listeners
+        if listener["certificate"] is None
     ]
 
 
@@ -215,11 +215,11 @@ class _Authorities:
             found = [certificates.read(der) for der in certificates.from_pem(pem)]
         except (ValueError, IndexError):
             return frozenset()
-        return self._add({each.sha256: each.subject for each in found})
+        return self._add({ca.sha256: ca.subject for ca in found})
 
     def in_result(self, found: Iterable[Mapping[str, str]]) -> frozenset[str]:
         """Return the SHA-256 of certificates in the result of a module."""
-        return self._add({each["sha256"]: each["subject"] for each in found})
+        return self._add({ca["sha256"]: ca["subject"] for ca in found})
 
     def in_file(self, variable: str, path: str) -> frozenset[str]:
         """Return the SHA-256 of the certificates in a file of the inventory."""
@@ -256,18 +256,18 @@ def _vm_clients(host: HostVars, cas: _Authorities) -> Iterable[rotation.Client]:
 def _served(nodes: Iterable[HostVars], listeners: Iterable[Mapping[str, Any]]) -> list[rotation.Served]:
     """Return the served certificates, with the CAs that the controller knows and those that the node itself knows."""
     own = {
-        (host["inventory_hostname"], each["port"]): each["authorities"]
+        (host["inventory_hostname"], listener["port"]): listener["authorities"]
         for host in nodes
-        for each in host["vault_server_state"]["tls"]["listeners"]
+        for listener in host["vault_server_state"]["tls"]["listeners"]
     }
     return [
         rotation.Served(
-            f"{each['node']}:{each['port']}",
-            each["node"],
-            frozenset(each["authorities"]) | frozenset(own.get((each["node"], each["port"]), [])),
+            f"{listener['node']}:{listener['port']}",
+            listener["node"],
+            frozenset(listener["authorities"]) | frozenset(own.get((listener["node"], listener["port"]), [])),
         )
-        for each in listeners
-        if each["certificate"]
+        for listener in listeners
+        if listener["certificate"]
     ]
 
 

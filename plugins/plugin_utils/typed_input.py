@@ -1,4 +1,4 @@
-"""Finds mistakes in the command line and the inventory that Ansible lets pass. docs/input.md has the rules."""
+"""Finds mistakes in the command line and the inventory that Ansible does not report. docs/input.md has the rules."""
 
 from __future__ import annotations
 
@@ -15,8 +15,8 @@ from ansible_collections.egi.secrets.plugins.module_utils import spelling, value
 from ansible_collections.egi.secrets.plugins.plugin_utils.known_variables import OWN, KnownVariables
 
 _LOADER = getattr(yaml, "CSafeLoader", yaml.SafeLoader)
-# Roles of others also have names such as backup_hour or site_names, so only a mistake in one of these stops a run.
-_ONLY_OURS = ("vault_", "endpoint_", "egi_secrets_", "auto_unseal_", "fedcloud_client_", "team_secrets_", "user_dns_")
+# Only a typo with one of these prefixes stops a run, because third-party roles also use names such as backup_hour.
+_OUR_PREFIXES = ("vault_", "endpoint_", "egi_secrets_", "auto_unseal_", "fedcloud_client_", "team_secrets_", "user_dns_")
 # Other words for the options of the playbooks.
 _SYNONYMS = {
     "before": ("until", "time", "at"),
@@ -51,7 +51,7 @@ def leftover_words(arguments: Iterable[str], options: Collection[str]) -> Iterat
         options: names of the playbook's options. The values of other names may be secret, and are not shown.
     """
     seen: set[str] = set()
-    for argument in (each for each in arguments if each and each[0] not in "@{["):
+    for argument in (text for text in arguments if text and text[0] not in "@{["):
         parsed = parse_kv(argument)
         if parsed.pop("_raw_params", None) is not None:
             name, equals, value = argument.partition("=")
@@ -72,23 +72,23 @@ def unknown_options(
 
     Args:
         given: all names in -e.
-        options: those of the playbook.
+        options: the names of the playbook's options.
         known: the collection's variables.
         own: names and patterns of the operator's own variables.
         arguments: each -e of the command line. Other roles may share a file that is given with @.
     """
-    typed = {word for each in arguments if not each.startswith("@") for word in re.findall(r"\w+", each)}
-    for name in _others(given, {*options, *known.words, "_raw_params"}, own):
+    typed = {word for text in arguments if not text.startswith("@") for word in re.findall(r"\w+", text)}
+    for name in _unknown_names(given, {*options, *known.words, "_raw_params"}, own):
         similar = [*spelling.meant(name, [*options, *known.specs])]
-        similar += [each for each in options if name in _SYNONYMS.get(each, ())]
+        similar += [option for option in options if name in _SYNONYMS.get(option, ())]
         unknown = f"-e {name}= is not an option of this playbook or a variable of its roles."
-        if meant := next((each for each in similar if each not in given), ""):
-            fatal = meant in options or meant.startswith(_ONLY_OURS) or name in typed
-            yield Finding(f"{unknown} Did you mean -e {meant}=? {_if_own(name)}", fatal)
+        if meant := next((candidate for candidate in similar if candidate not in given), ""):
+            fatal = meant in options or meant.startswith(_OUR_PREFIXES) or name in typed
+            yield Finding(f"{unknown} Did you mean -e {meant}=? {_own_variable_hint(name)}", fatal)
         else:
             nearest = spelling.nearest(name, known.specs) if name.startswith(known.prefixes) else ""
             hint = f"The nearest name is {nearest}." if nearest else f"The options are: {', '.join(options)}."
-            yield Finding(f"{unknown} {hint} {_if_own(name)}", fatal=False)
+            yield Finding(f"{unknown} {hint} {_own_variable_hint(name)}", fatal=False)
 
 
 def unknown_variables(
@@ -97,22 +97,26 @@ def unknown_variables(
     """Find variables of a host that look like ours, but that no role knows.
 
     Args:
-        variables: those of the host, not rendered.
+        variables: the variables of the host, not rendered.
         known: the collection's variables.
         own: names and patterns of the operator's own variables.
         seen: cache of the spelling suggestions for each name, shared between hosts.
     """
-    for name in _others(variables, known.words, own):
+    for name in _unknown_names(variables, known.words, own):
         if name not in seen:
             seen[name] = spelling.meant(name, known.specs)
-        unset = [each for each in seen[name] if each not in variables or variables[each] == known.defaults.get(each, ...)]
+        unset = [
+            candidate
+            for candidate in seen[name]
+            if candidate not in variables or variables[candidate] == known.defaults.get(candidate, ...)
+        ]
         if unset:
-            fatal = unset[0].startswith(_ONLY_OURS)
-            yield Finding(f"No role knows the variable {name}. Did you mean {unset[0]}? {_if_own(name)}", fatal)
+            fatal = unset[0].startswith(_OUR_PREFIXES)
+            yield Finding(f"No role knows the variable {name}. Did you mean {unset[0]}? {_own_variable_hint(name)}", fatal)
         elif name.startswith(known.prefixes):
             nearest = spelling.nearest(name, known.specs)
             hint = f" The nearest name is {nearest}." if nearest else ""
-            yield Finding(f"No role knows the variable {name}.{hint} {_if_own(name)}", fatal=False)
+            yield Finding(f"No role knows the variable {name}.{hint} {_own_variable_hint(name)}", fatal=False)
 
 
 def used_in_templates(value: object) -> set[str]:
@@ -120,7 +124,7 @@ def used_in_templates(value: object) -> set[str]:
     if isinstance(value, str):
         return set(re.findall(r"\w+", value)) if "{{" in value or "{%" in value else set()
     inner = value.values() if isinstance(value, Mapping) else value if isinstance(value, list) else ()
-    return {word for each in inner for word in used_in_templates(each)}
+    return {word for item in inner for word in used_in_templates(item)}
 
 
 def repeated_keys(place: str, text: str, ours: Collection[str]) -> Iterator[Finding]:
@@ -141,7 +145,7 @@ def repeated_keys(place: str, text: str, ours: Collection[str]) -> Iterator[Find
             continue
         visited.add(id(node))
         if isinstance(node, yaml.SequenceNode):
-            queue += [(each, in_ours) for each in node.value]
+            queue += [(child, in_ours) for child in node.value]
         elif isinstance(node, yaml.MappingNode):
             lines: dict[str, int] = {}
             for key, value in node.value:
@@ -154,13 +158,13 @@ def repeated_keys(place: str, text: str, ours: Collection[str]) -> Iterator[Find
                 queue.append((value, fatal))
 
 
-def _others(names: Iterable[str], known: Collection[str], own: Iterable[str]) -> list[str]:
+def _unknown_names(names: Iterable[str], known: Collection[str], own: Iterable[str]) -> list[str]:
     """Return the names that belong neither to us, nor to Ansible, nor to the operator."""
     listed = set(own)
-    patterns = ["ansible_*", "__*", *(each for each in listed if "*" in each)]
+    patterns = ["ansible_*", "__*", *(entry for entry in listed if "*" in entry)]
     unknown = sorted(name for name in map(str, names) if name not in known and name not in listed)
     return [name for name in unknown if not any(fnmatch.fnmatchcase(name, pattern) for pattern in patterns)]
 
 
-def _if_own(name: str) -> str:
+def _own_variable_hint(name: str) -> str:
     return f"If {name} is your own, add it to {OWN}."

@@ -28,16 +28,16 @@ _NOT_UPDATED = ("migration",)  # site.yml leaves this program as it is until the
 
 
 def reports(hosts: Sequence[HostVars]) -> Iterator[Report]:
-    """Yield the problems of the hosts of `GROUPS`, each of which has the result of read-report.yml, or else was left out."""
-    foreign: dict[str, list[str]] = {}
+    """Report the hosts of `GROUPS` that read-report.yml could not read, or that have programs of another release."""
+    hosts_by_programs: dict[str, list[str]] = {}
     for host in hosts:
         name, parts = host["inventory_hostname"], host.get("vault_server_report", {}).get("parts", {})
         if "units" not in parts:
             yield _not_read(host)
             continue
-        if others := [command for command, each in parts["programs"].items() if _is_foreign(**each)]:
-            foreign.setdefault(", ".join(others), []).append(name)
-    yield Report([_other_release_finding(commands, names) for commands, names in foreign.items()])
+        if others := [command for command, program in parts["programs"].items() if _is_from_other_release(**program)]:
+            hosts_by_programs.setdefault(", ".join(others), []).append(name)
+    yield Report([_other_release_finding(commands, names) for commands, names in hosts_by_programs.items()])
 
 
 def _not_read(host: HostVars) -> Report:
@@ -46,11 +46,11 @@ def _not_read(host: HostVars) -> Report:
         return Report()
     if is_left_out(host) or not groups & {"dns", "dyndns"}:  # operators need no access to the hosts of teams
         return Report(not_checked=[name])
-    what = f"{name} could not be read: {read_error(host).get('why')}. Check that it runs: failover may not work without it."
-    return Report([DNS_HOST.found(what, name)])
+    text = f"{name} could not be read: {read_error(host).get('why')}. Check that it runs: failover may not work without it."
+    return Report([DNS_HOST.found(text, name)])
 
 
-def _is_foreign(package: str, digest: str) -> bool:
+def _is_from_other_release(package: str, digest: str) -> bool:
     return package not in _NOT_UPDATED and digest != _own_digest(package)
 
 
@@ -58,13 +58,13 @@ def _is_foreign(package: str, digest: str) -> bool:
 def _own_digest(package: str) -> str:
     if not (program_imports.MODULE_UTILS / "programs" / package).is_dir():
         return ""
-    files = [_LAUNCHER, *(program_imports.MODULE_UTILS / each for each in program_imports.files_of(package))]
+    files = [_LAUNCHER, *(program_imports.MODULE_UTILS / path for path in program_imports.files_of(package))]
     return digest(file.read_bytes() for file in files)
 
 
 def _other_release_finding(commands: str, hosts: Sequence[str]) -> Finding:
-    what = (
+    message = (
         f"Programs of another release than this controller's are on {', '.join(hosts)}: {commands}. Run egi.secrets.site "
         "from the newer release. If the inventory no longer declares one, run egi.secrets.operate.remove_part."
     )
-    return OTHER_PROGRAMS.found(what, ", ".join(hosts))
+    return OTHER_PROGRAMS.found(message, ", ".join(hosts))

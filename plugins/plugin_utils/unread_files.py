@@ -16,7 +16,7 @@ _PLUGIN = re.compile(rb"""(?m)^plugin: *["']?egi\.secrets\.defaults\b""")
 
 def defaults(sources: Iterable[str]) -> Iterator[str]:
     """Yield a message if -i names one file of a folder, and leaves out the file with the plugin egi.secrets.defaults."""
-    paths = [Path(each) for each in sources]
+    paths = [Path(source) for source in sources]
     if any(_is_plugin(file) for path in paths for file in (path, *path.glob("*.y*ml"))):
         return
     for folder in dict.fromkeys(path.parent for path in paths if path.is_file()):
@@ -32,17 +32,17 @@ def variables(sources: Iterable[str], groups: Mapping[str, Collection[str]]) -> 
 
     Of `name`, `name.yml`, `name.yaml` and `name.json`, Ansible reads only the first that exists, even an empty folder.
     """
-    endings = ["", *constants.config.get_config_value("YAML_FILENAME_EXTENSIONS")]
+    extensions = ["", *constants.config.get_config_value("YAML_FILENAME_EXTENSIONS")]
     for folder in dict.fromkeys(path if path.is_dir() else path.parent for path in map(Path, sources)):
         for kind, names in (("group_vars", groups), ("host_vars", groups["all"])):
             for name in names:
-                found = [path for ending in endings if (path := folder / kind / f"{name}{ending}").exists()]
-                for hidden in found[1:]:
-                    into = f"the folder {found[0]}" if found[0].is_dir() else found[0]
-                    what = "it" if found[0].is_dir() else "its variables"
-                    yield f"Ansible ignores {hidden}, because {found[0].name} is beside it. Move {what} into {into}."
+                existing = [path for ending in extensions if (path := folder / kind / f"{name}{ending}").exists()]
+                for hidden in existing[1:]:
+                    into = f"the folder {existing[0]}" if existing[0].is_dir() else existing[0]
+                    what = "it" if existing[0].is_dir() else "its variables"
+                    yield f"Ansible ignores {hidden}, because {existing[0].name} is beside it. Move {what} into {into}."
         for path in sorted(folder.glob("group_vars/*")):
-            if path.suffix in endings and path.stem not in groups and (meant := spelling.meant(path.stem, groups)):
+            if path.suffix in extensions and path.stem not in groups and (meant := spelling.meant(path.stem, groups)):
                 yield f"Ansible ignores {path}, because there is no group {path.stem}. Did you mean {meant[0]}?"
 
 

@@ -191,8 +191,8 @@
 - fault: A new certificate is blamed for a listener that did not answer before.
   promise: docs/runbooks/rotate-tls.md, what it refuses
   file: plugins/plugin_utils/tls_rotation.py
-  old: if each["certificate"] is None
-  new: if each["certificate"] == {}
+  old: if listener["certificate"] is None
+  new: if listener["certificate"] == {}
   test: tests/unit/test_tls_rotation.py::test_listener_that_does_not_respond
 
 - fault: The active node gets its new certificate before the standbys.

@@ -578,7 +578,7 @@
 - fault: drain_site.yml does not wait for a DNS server that is slow to answer.
   promise: docs/runbooks/drain-site.md, What it does
   file: plugins/plugin_utils/site_operation.py
-  old: 'if not missing'
+  old: 'if not problems'
   new: 'if not errors'
   test: tests/integration/programs/test_endpoint_failover.py::test_a_drain_waits_for_a_dns_server_that_is_slow
 - fault: drain_site.yml does not name a DNS server that may still send users to the drained site.

@@ -60,7 +60,7 @@
 - fault: The status does not mention old stored numbers
   promise: docs/runbooks/rekey.md, "The cluster stores an outdated threshold"
   file: plugins/plugin_utils/service_status.py
-  old: "stored_numbers.problems(bundle, _stored(known))"
+  old: "stored_numbers.problems(bundle, _seal_configs(nodes))"
   new: "[]"
   test: tests/unit/module_utils/keys/test_stored_numbers.py::test_the_status_says_what_to_do
 - fault: A migration goes on with a copy that stores the old numbers

@@ -8,6 +8,6 @@
 - fault: The status is silent although a blocked person can use the Dynamic DNS
   promise: docs/runbooks/block-user.md
   file: plugins/plugin_utils/status_parts/user_dns.py
-  old: if each.lower() not in found.get("blocked", ())
+  old: if subject.lower() not in output.get("blocked", ())
   new: if False
   test: tests/unit/module_utils/status/test_access.py::test_missing_block_is_a_problem_and_unverified_blocks_are_a_note

@@ -21,8 +21,14 @@ from ansible_collections.egi.secrets.plugins.plugin_utils.host_results import is
 from ansible_collections.egi.secrets.plugins.plugin_utils.part_reports import PartInput, Variable
 
 _READER = Path(__file__).parents[3] / "roles/monitoring_server/files/read_alerts.py"
-# The status sees the causes of these alerts at once. Monitoring sees their end a little later.
-_LATE = ("SecretsNoActiveNode", "SecretsHostUnreachable", "SecretsServerStopped", "SecretsNodeSealed", "SecretsNoRedundancy")
+# After a repair, these alerts keep firing for a short time, although the status already finds no problem.
+_SLOW_TO_RESOLVE = (
+    "SecretsNoActiveNode",
+    "SecretsHostUnreachable",
+    "SecretsServerStopped",
+    "SecretsNodeSealed",
+    "SecretsNoRedundancy",
+)
 
 
 def command(variable: Variable) -> str:
@@ -33,17 +39,17 @@ def command(variable: Variable) -> str:
 
 
 def report(part_input: PartInput) -> Report:
-    """Return the alerts that are sent now, and the hosts whose alerts are not known."""
+    """Return the alerts that are firing, and the hosts whose alerts are not known."""
     hosts, findings, alerts = part_input.hosts("monitoring"), [], set[Finding]()
     for host in hosts:
-        found, why = part_input.printed(host), read_error(host).get("why")
-        if found and "alerts" in found:
-            alerts.update(_finding(each) for each in found["alerts"] if each["labels"].get("severity") != "none")
-        elif found is not None:
-            why = one_line(found.get("error", "Alertmanager does not respond"))
+        output, why = part_input.printed(host), read_error(host).get("why")
+        if output and "alerts" in output:
+            alerts.update(_finding(alert) for alert in output["alerts"] if alert["labels"].get("severity") != "none")
+        elif output is not None:
+            why = one_line(output.get("error", "Alertmanager does not respond"))
         if why:
-            what = f"The alerts of {host['inventory_hostname']} could not be read: {why}. Alerts may not be delivered."
-            findings.append(NOT_READ.found(f"{what} Start the host, and run egi.secrets.deploy.monitoring."))
+            message = f"The alerts of {host['inventory_hostname']} could not be read: {why}. Alerts may not be delivered."
+            findings.append(NOT_READ.found(f"{message} Start the host, and run egi.secrets.deploy.monitoring."))
     return Report(
         findings,
         not_checked=[host["inventory_hostname"] for host in hosts if is_left_out(host)],
@@ -53,13 +59,13 @@ def report(part_input: PartInput) -> Report:
 
 def _finding(alert: Mapping[str, Any]) -> Finding:
     """Read an item of Alertmanager's /api/v2/alerts. An edited or older copy of the rules may not name a known check."""
-    labels, texts = alert["labels"], alert.get("annotations") or {}
-    name, summary = labels["alertname"], texts.get("summary", "")
-    short, runbook = name.removeprefix("Secrets"), texts.get("runbook", NOT_READ.runbook)
-    other = Check(
+    labels, annotations = alert["labels"], alert.get("annotations") or {}
+    name, summary = labels["alertname"], annotations.get("summary", "")
+    short, runbook = name.removeprefix("Secrets"), annotations.get("runbook", NOT_READ.runbook)
+    fallback = Check(
         name, CRITICAL if labels.get("severity") == CRITICAL else WARNING, SERVICE, runbook, summary, "", alert_name=name
     )
-    what = f"Alert {name}: {summary}"
-    if name in _LATE:
-        what = f"The alert {name} still fires ({summary.rstrip('.')}). After a repair, it ends in two minutes."
-    return catalogue.checks().get(labels.get("check", short), other).found(what, labels.get("instance", ""))
+    message = f"Alert {name}: {summary}"
+    if name in _SLOW_TO_RESOLVE:
+        message = f"The alert {name} still fires ({summary.rstrip('.')}). After a repair, it ends in two minutes."
+    return catalogue.checks().get(labels.get("check", short), fallback).found(message, labels.get("instance", ""))

@@ -1,4 +1,4 @@
-"""The Dynamic DNS for users in the status: its problems, its size, and the blocks that it lacks."""
+"""The Dynamic DNS for users in the status: its problems, its number of hosts, and users that it has not blocked."""
 
 from __future__ import annotations
 
@@ -15,31 +15,31 @@ _COPY = "Run egi.secrets.deploy.user_dns with an operator's access token."
 
 
 def command(variable: Variable) -> str:
-    """Return the command that asks the service."""
+    """Return the command that prints the status of the Dynamic DNS for users."""
     return "/usr/local/sbin/user-dns-status" if "user_dns" in variable("group_names") else ""
 
 
 def report(part_input: PartInput) -> Report:
-    """Return what its hosts report, and compare their blocks with those of the cluster."""
+    """Return what its hosts report, and compare their blocked users with those of the cluster."""
     findings, notes, left_out = [], [], []
-    subjects = [each["subject"] for each in part_input.blocked or () if each["why"] != REMOVAL]
+    subjects = [user["subject"] for user in part_input.blocked or () if user["why"] != REMOVAL]
     for host in part_input.hosts("user_dns"):
-        name, found = f"The Dynamic DNS for users on {host['inventory_hostname']}", part_input.printed(host)
+        name, output = f"The Dynamic DNS for users on {host['inventory_hostname']}", part_input.printed(host)
         if is_left_out(host):
             left_out.append(host["inventory_hostname"])
             continue
-        if not found:
+        if not output:
             why = read_error(host).get("why") or "it is not installed. Run egi.secrets.deploy.user_dns"
             findings.append(SILENT.found(f"{name} could not be read: {why}.", host["inventory_hostname"]))
             continue
         findings += [
-            PROBLEM.found(f"Dynamic DNS for users: {each}", host["inventory_hostname"]) for each in found["problems"]
+            PROBLEM.found(f"Dynamic DNS for users: {problem}", host["inventory_hostname"]) for problem in output["problems"]
         ]
-        if found["hosts"] is None:  # it does not respond, which is one of these problems
+        if output["hosts"] is None:  # it does not respond, which is one of these problems
             continue
-        notes.append(f"Hosts in the Dynamic DNS for users: {found['hosts']}.")
-        if missing := [each for each in subjects if each.lower() not in found.get("blocked", ())]:
+        notes.append(f"Hosts in the Dynamic DNS for users: {output['hosts']}.")
+        if missing := [subject for subject in subjects if subject.lower() not in output.get("blocked", ())]:
             findings.append(INCOMPLETE_BLOCK.found(f"{name} is still open to blocked users: {', '.join(missing)}. {_COPY}"))
-        elif part_input.blocked is None and not found.get("blocks_copied"):
+        elif part_input.blocked is None and not output.get("blocks_copied"):
             notes.append(f"{name} has never received the list of blocked users. {_COPY}")
     return Report(findings, notes, left_out)
