@@ -1146,7 +1146,7 @@
   promise: docs/runbooks/replace-site.md, what can go wrong
   file: plugins/module_utils/cluster/membership.py
   old: if healthy >= len(voters) // 2 + 1
-  new: if alive
+  new: if healthy
   test: tests/unit/module_utils/cluster/test_membership.py::test_no_removal_breaks_the_quorum
 
 - fault: A reinstalled host votes with an empty log, and written data is lost.
