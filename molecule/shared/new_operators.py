@@ -40,7 +40,7 @@ def controller_with_inventory(
 def last_words(run: Run) -> str:
     """Return the last line that a run has printed before its recap, without the lines of Ansible itself."""
     lines = run.output.rpartition("PLAY RECAP")[0].splitlines()
-    return [line for line in lines if line and not line.startswith(("ok: ", "skipping: "))][-1]
+    return [line for line in lines if line and not line.startswith(("PLAY [", "TASK [", "ok: ", "skipping: "))][-1]
 
 
 def stand_up(lab: Lab, controller: Controller, receiver: Receiver) -> None:
