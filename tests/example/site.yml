@@ -1,5 +1,5 @@
 ---
-# The whole service, as the collection stands it up.
+# The whole service, as the collection installs it.
 - name: Secret management service
   ansible.builtin.import_playbook: egi.secrets.site
 

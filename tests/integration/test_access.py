@@ -470,7 +470,7 @@ def test_former_members_lose_access_with_the_next_login(service: Service) -> Non
         service.login("ben", VO, entitlements=[])
 
 
-def test_account_without_entitlements(service: Service) -> None:
+def test_an_account_without_entitlements_can_use_its_own_folder(service: Service) -> None:
     own = f"secrets/users/{PEOPLE['dan']}/web"
     client = service.server.client(service.web("dan", "personal", entitlements=None))
     client.write(own, {"a": "1"})

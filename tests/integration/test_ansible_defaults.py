@@ -98,7 +98,7 @@ def test_programs_get_ansibles_interpreter_by_a_path_that_survives_an_upgrade(tm
     assert used == [f"uses {sys.executable}", "uses /usr/bin/python3"]
 
 
-def test_no_task_has_one_template_as_its_arguments() -> None:
+def test_no_task_takes_all_its_arguments_from_one_template() -> None:
     """Ansible warns of each such task, unless inject_facts_as_vars is off."""
     whole = re.compile(r"""^ *(args|egi\.secrets\.\w+): +("\{\{|'\{\{|[>|])""", re.MULTILINE)
     files = [*ROOT.glob("roles/*/tasks/*.yml"), *ROOT.glob("playbooks/**/*.yml")]

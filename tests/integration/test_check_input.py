@@ -119,7 +119,7 @@ vault_server_afresh: "no"
         ),
     ],
 )
-def test_our_inventories_pass(tmp_path, inventory):
+def test_our_inventories_pass_the_input_check(tmp_path, inventory):
     code, output = play(tmp_path, "{}", "-i", str(REPOSITORY / inventory), "-e", "lab_state_dir=lab")
     assert code == 0, output
     assert "No role knows" not in output or inventory.startswith("tests/"), "only those of earlier releases may warn"

@@ -114,7 +114,7 @@ def test_no_secret_id_of_an_interrupted_run_stays_valid(service: Configured, cha
 
 
 @pytest.mark.parametrize("changes", [1, 2, 3, 4, 5])
-def test_the_next_restore_removes_the_login_of_an_interrupted_one(service: Configured, changes: int) -> None:
+def test_the_next_restore_removes_the_temporary_login_of_an_interrupted_restore(service: Configured, changes: int) -> None:
     client = service.client()
 
     def restore() -> None:

@@ -1,19 +1,19 @@
 # Who may do what: policies, logins, secrets, lockers, services, the declared configuration, the EGI client on VMs.
 
-# --- people and lockers
-- fault: A person reads everybody's secrets
+# --- users and lockers
+- fault: A user reads everybody's secrets
   promise: docs/access.md
   file: files/policies/personal.hcl
   old: "{{identity.entity.aliases.${jwt_accessor}.name}}/*"
   new: "*"
   test: tests/integration/test_access.py::test_access_matrix[ben]
-- fault: A person reaches the folder of another whose subject begins with theirs
+- fault: A user reaches the folder of another whose subject begins with theirs
   promise: docs/access.md, "a folder whose name has ada's folder name as a prefix"
   file: files/policies/personal.hcl
   old: .name}}/*
   new: .name}}*
   test: tests/integration/test_access.py::test_access_matrix[ada]
-- fault: People make tokens with policies of their own choice
+- fault: Users make tokens with policies of their own choice
   promise: docs/access.md, "create any other token"
   file: files/policies/personal.hcl
   old: '[["default"]]'
@@ -49,13 +49,13 @@
   old: 'token_max_ttl: "{{ vault_config_locker_max_ttl }}"'
   new: 'token_max_ttl: "{{ vault_config_login_ttl }}"'
   test: tests/integration/test_access.py::test_lifetimes_of_logins
-- fault: A blocked person could be given policies by whoever configures
+- fault: A blocked user could be given policies by whoever configures
   promise: docs/runbooks/block-user.md
   file: files/policies/configurator.hcl
   old: policies = [""]
   new: policies = []
   test: tests/integration/reconcile/test_vault_config.py::test_role_configurator_blocks_a_user
-- fault: Operators cannot block a person
+- fault: Operators cannot block a user
   promise: docs/runbooks/block-user.md
   file: files/policies/configurator.hcl
   old: identity/entity/id/+
@@ -179,13 +179,13 @@
   old: 'template["claim"]: entitlements}'
   new: '**({template["claim"]: entitlements} if login is template else {})}'
   test: tests/integration/test_access.py::test_device_logins_of_others_are_refused
-- fault: A blocked person can log in for a VO
+- fault: A blocked user can log in for a VO
   promise: docs/runbooks/block-user.md
   file: plugins/module_utils/users/blocks.py
   old: _LOGIN_TYPES = ("jwt", "oidc")
   new: _LOGIN_TYPES = ("jwt",)
   test: tests/integration/users/test_people.py::test_a_block_covers_every_auth_method_including_unused_ones
-- fault: A wrapped answer from the folder of a blocked person still opens
+- fault: A wrapped response from the folder of a blocked user still opens
   promise: docs/runbooks/block-user.md
   file: plugins/module_utils/users/tokens.py
   old: for each in (*tokens, *own)]
@@ -210,38 +210,38 @@
   new: "vault_config_login_rate: 20000\n"
   test: tests/integration/test_access.py::test_rate_limit_of_logins
 
-# --- the web page
-- fault: A person in the web page reads everybody's secrets
+# --- the web UI
+- fault: A user in the web UI reads everybody's secrets
   promise: docs/web-ui.md
   file: files/policies/web.hcl
   old: "{{identity.entity.aliases.${oidc_accessor}.name}}/*"
   new: "*"
   test: tests/integration/test_access.py::test_access_matrix[dan-web]
-- fault: Lockers that were made in the web page read the secrets of its VOs
+- fault: Lockers that were made in the web UI read the secrets of its VOs
   promise: docs/access.md, "These tokens cannot create lockers"
   file: files/policies/web.hcl
   old: auth/token/renew-self
   new: auth/token/+
   test: tests/integration/test_access.py::test_access_matrix[dan-web]
-- fault: People do not see their VOs in the web page
+- fault: Users do not see their VOs in the web UI
   promise: docs/web-ui.md, "You have access to all your VOs at the same time"
   file: roles/vault_config/vars/main/roles.yml
   old: "combine({'groups_claim': vault_config_claim})"
   new: combine({})
   test: tests/integration/test_access.py::test_access_matrix[ada-web]
-- fault: An account that is in no VO cannot sign in to the web page at all
+- fault: An account that is in no VO cannot sign in to the web UI at all
   promise: docs/web-ui.md
   file: roles/vault_config/vars/main/roles.yml
   old: 'settings: "{{ __vault_config_web_settings }}"'
   new: "settings: \"{{ __vault_config_web_settings | combine({'groups_claim': 'entitlements'}) }}\""
-  test: tests/integration/test_access.py::test_account_without_entitlements
-- fault: A login in the web page can be kept for a month
+  test: tests/integration/test_access.py::test_an_account_without_entitlements_can_use_its_own_folder
+- fault: A login in the web UI can be kept for a month
   promise: docs/web-ui.md, "after twelve hours in any case"
   file: roles/vault_config/vars/main/roles.yml
   old: 'token_max_ttl: "{{ vault_config_web_max_ttl }}"'
   new: "token_max_ttl: 768h"
   test: tests/integration/test_access.py::test_lifetimes_of_logins
-- fault: Nobody signs in to the web page on port 443
+- fault: Nobody signs in to the web UI on port 443
   promise: docs/runbooks/stand-up.md
   file: plugins/filter/hosts.py
   old: '"" if int(port) == _HTTPS else '
@@ -309,7 +309,7 @@
   old: "data/holds/*\" {\n  capabilities = [\"read\"]"
   new: "data/holds/*\" {\n  capabilities = [\"read\", \"update\"]"
   test: tests/integration/test_access.py::test_access_matrix[checker]
-- fault: Services can do what every person's token can
+- fault: Services can do what every user's token can
   promise: docs/access.md, "Each has the permissions for one task"
   file: plugins/module_utils/reconcile/settings.py
   old: '"token_no_default_policy": True'
@@ -328,7 +328,7 @@
   new: if listed is None
   test: tests/unit/module_utils/reconcile/test_config.py::test_invalid_addresses_are_refused
 
-# --- the inventory is the truth
+# --- drift from the inventory
 - fault: What others made on the service is removed
   promise: docs/runbooks/show-drift.md, "Objects that this project did not create"
   file: plugins/module_utils/reconcile/plan.py
@@ -430,13 +430,13 @@
   file: plugins/module_utils/reconcile/candidate.py
   old: if DEFAULT in self.changed
   new: if DEFAULT not in self.changed
-  test: tests/integration/reconcile/test_vault_config.py::test_policy_default_that_locks_operators_out_is_not_written
+  test: tests/integration/reconcile/test_vault_config.py::test_a_default_policy_that_locks_operators_out_is_not_written
 - fault: A policy with which the next run could not even begin is written
   promise: docs/architecture.md, "Login changes are tested on a copy"
   file: plugins/module_utils/reconcile/candidate.py
   old: ("sys/mounts", "sys/auth")
   new: ()
-  test: tests/integration/reconcile/test_vault_config.py::test_policy_without_a_required_path_is_not_written
+  test: tests/integration/reconcile/test_vault_config.py::test_configurator_policy_without_a_required_path_is_not_written
 - fault: An auth method with a / in its path ends every later run
   promise: An auth method with a / in its path is refused
   file: plugins/module_utils/reconcile/declare.py
@@ -562,13 +562,13 @@
   file: files/client/egi_secrets_client/formats/variables.py
   old: PREFIX = "SECRET_"
   new: PREFIX = ""
-  test: tests/integration/fedcloud_client/test_run.py::test_values_get_a_prefix_and_tokens_are_removed
+  test: tests/integration/fedcloud_client/test_run.py::test_run_prefixes_variable_names_and_removes_tokens_from_the_environment
 - fault: The command of `run` gets the user's tokens
   promise: docs/client.md, Run a command with secrets
   file: files/client/egi_secrets_client/commands/run.py
   old: name.upper() not in TOKENS
   new: name
-  test: tests/integration/fedcloud_client/test_run.py::test_values_get_a_prefix_and_tokens_are_removed
+  test: tests/integration/fedcloud_client/test_run.py::test_run_prefixes_variable_names_and_removes_tokens_from_the_environment
 - fault: The VM's settings win over the user's own
   promise: docs/runbooks/install-client.md, Installed files
   file: roles/fedcloud_client/templates/profile.sh.j2
@@ -637,27 +637,27 @@
   old: '  min_wrapping_ttl = "1s"'
   new: ""
   test: tests/integration/test_delivery.py::test_an_orchestrator_may_do_nothing_else
-- fault: An orchestrator can be given the secrets of all VOs, or of people
+- fault: An orchestrator can be given the secrets of all VOs, or of users
   promise: docs/orchestrators.md, "The members of the VO decide"
   file: plugins/module_utils/reconcile/settings.py
   old: if not _VO_SECRET.fullmatch(path)
   new: if not path
   test: tests/unit/module_utils/reconcile/test_config.py::test_orchestrators_get_secrets_of_named_vos_only
 
-# --- questions to the audit logs
+# --- searches in the audit logs
 - fault: Who used a VO's folder also lists the use of folders whose names begin the same
   promise: docs/runbooks/ask-audit.md, "this path, or a path below it"
   file: plugins/module_utils/node/audit_log.py
   old: '"(/.*)?")'
   new: '".*")'
   test: tests/unit/module_utils/node/test_audit_log.py::test_a_path_includes_what_is_below_it_and_nothing_else
-- fault: What a thief did with somebody's lockers is missing among what this person did
+- fault: What a thief did with somebody's lockers is missing among what this user did
   promise: docs/runbooks/ask-audit.md, "What did this person do?"
   file: plugins/module_utils/node/audit_log.py
   old: user_marks.append(entity.encode())
   new: user_marks.append(user_marks[0])
   test: tests/unit/module_utils/node/test_audit_log.py::test_search_for_a_user_includes_their_lockers
-- fault: A wrapped answer that a thief opened first is not reported
+- fault: A wrapped response that a thief opened first is not reported
   promise: docs/runbooks/ask-audit.md, "opened twice"
   file: plugins/module_utils/node/audit_log.py
   old: '"refused" if request.outcome == "failed" else'

@@ -1,6 +1,6 @@
 # The life of the cluster: releases, TLS files, keys, unsealing, root tokens, lock, upgrades, snapshots, members, status.
 
-# Certificates and keys as people save them
+# Certificates and keys as users save them
 
 - fault: A CA file to which a certificate was appended without a line break is refused.
   promise: docs/architecture.md, one parser for certificates and keys
@@ -37,7 +37,7 @@
   new: content = Path(path).read_bytes()
   test: tests/unit/module_utils/keys/test_pgp.py::test_a_key_is_read_in_every_encoding
 
-# TLS files that would not do
+# Unusable TLS files
 
 - fault: A certificate with the key of another one is accepted.
   promise: docs/runbooks/rotate-tls.md, what it refuses
@@ -158,7 +158,7 @@
   file: plugins/module_utils/tls/rotation.py
   old: return not (served & node.declared and new & node.trusts)
   new: return not (served or new)
-  test: tests/unit/module_utils/tls/test_rotation.py::test_change_to_another_ca_in_one_step
+  test: tests/unit/module_utils/tls/test_rotation.py::test_a_ca_change_that_skips_steps_is_detected
 
 - fault: site.yml puts a new certificate on all nodes at once, untried.
   promise: docs/runbooks/stand-up.md
@@ -232,7 +232,7 @@
   file: plugins/module_utils/node/listeners.py
   old: context.verify_flags |= ssl.VERIFY_X509_STRICT
   new: context.verify_flags |= ssl.VERIFY_DEFAULT
-  test: tests/integration/tls/test_tls.py::test_certificate_that_strict_clients_refuse
+  test: tests/integration/tls/test_tls.py::test_a_certificate_that_strict_clients_refuse_is_reported
 
 - fault: A listener that does not answer in time is taken for one that nobody trusts.
   promise: A listener that times out does not count as untrusted
@@ -674,7 +674,7 @@
   file: plugins/module_utils/keys/root_token.py
   old: "if policies is None:"
   new: "if policies:"
-  test: tests/integration/keys/test_ceremony.py::test_first_root_token_is_revoked_once
+  test: tests/integration/keys/test_ceremony.py::test_the_first_root_token_is_revoked_once
 
 - fault: show_status does not mention that the first root token is still valid.
   promise: docs/key-ceremony.md, the first ceremony
@@ -790,7 +790,7 @@
   file: plugins/module_utils/keys/root_token.py
   old: if error.status != FORBIDDEN
   new: if error.status
-  test: tests/integration/keys/test_ceremony.py::test_first_root_token_is_revoked_once
+  test: tests/integration/keys/test_ceremony.py::test_the_first_root_token_is_revoked_once
 
 - fault: Right after leadership has moved an operator's run ends with "HTTP 307".
   promise: Playbooks wait until a new active node accepts logins
@@ -804,7 +804,7 @@
   file: roles/vault_cluster/vars/main.yml
   old: "{{ 'would be' if ansible_check_mode else 'is' }}"
   new: is
-  test: tests/unit/test_told.py::test_discarding_reports_a_cancelled_attempt
+  test: tests/unit/test_role_messages.py::test_discard_root_reports_a_cancelled_attempt
 
 - fault: Ansible writes unseal shares to a file on the node.
   promise: docs/runbooks/generate-root.md, what can go wrong
@@ -1096,7 +1096,7 @@
   new: |-
     with suppress(OSError, SnapshotError):
                 self.keep(1)
-  test: tests/integration/cluster/test_rolling.py::test_a_snapshot_that_fails_the_test_replaces_no_older_one
+  test: tests/integration/cluster/test_rolling.py::test_a_snapshot_that_fails_its_test_restore_does_not_replace_an_older_one
 
 - fault: A backup that was not verified is shown as the newest one.
   promise: show_status shows the age of the newest verified backup
@@ -1268,14 +1268,14 @@
   file: plugins/module_utils/health/checks/node.py
   old: 'yield PORT.found(message, name)'
   new: 'yield from ()'
-  test: tests/unit/module_utils/status/test_report.py::test_ports_on_which_the_server_does_not_listen
+  test: tests/unit/module_utils/status/test_report.py::test_ports_on_which_the_server_does_not_listen_are_reported
 
 - fault: show_status does not report an audit file that the active node does not write.
   promise: docs/runbooks/show-status.md
   file: plugins/module_utils/health/checks/audit.py
   old: 'if facts.members[name].active:'
   new: 'if False:'
-  test: tests/unit/module_utils/status/test_report.py::test_an_audit_file_that_the_active_node_does_not_write
+  test: tests/unit/module_utils/status/test_report.py::test_an_audit_file_that_the_active_node_does_not_write_is_reported
 
 - fault: A clock with a large measuring error hides two clocks that certainly differ.
   promise: docs/runbooks/show-status.md
@@ -1453,7 +1453,7 @@
   new: if target
   test: tests/integration/programs/test_backup.py::test_lost_secrets_of_one_folder_are_written_back
 
-- fault: A folder with a wildcard gives the login rights on other users' secrets.
+- fault: A folder with a wildcard gives the login permissions on other users' secrets.
   promise: docs/runbooks/restore-secrets.md, the login is for this folder
   file: plugins/module_utils/recovery/lost_secrets.py
   old: not _PLAIN.fullmatch(parts[1])
@@ -1474,7 +1474,7 @@
   new: ":"
   test: tests/integration/test_delivery_input.py::test_an_unusable_key_is_reported_before_wrapping_or_else_on_the_vm[tls_key]
 
-- fault: Nobody is told that a restore was not rehearsed since a rekey.
+- fault: Nobody is notified that a restore was not rehearsed since a rekey.
   promise: docs/backup.md, show_status asks for a rehearsal after a rekey
   file: plugins/module_utils/health/checks/backups.py
   old: 'if last and newest and newest.get("seal") != last["seal"]:'
@@ -1502,7 +1502,7 @@
   new: 'first = record.get("first", {}) | {name: digest for name, digest in sent.items() if digest}'
   test: tests/integration/programs/test_backup.py::test_altered_and_removed_audit_files_are_found
 
-- fault: Nobody is told that an audit file was removed too early.
+- fault: Nobody is notified that an audit file was removed too early.
   promise: docs/audit.md, altered and missing files
   file: plugins/module_utils/programs/backup/audit.py
   old: now) < retention_days - 1

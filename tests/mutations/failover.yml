@@ -293,7 +293,7 @@
   old: ALARM_CHECKS = 3
   new: ALARM_CHECKS = 1
   test: tests/unit/module_utils/programs/endpoint_failover/test_cycle.py::test_short_faults_raise_no_alarm
-- fault: Nobody is told that an alarm is over.
+- fault: Nobody is notified that an alarm is over.
   promise: docs/failover.md, Alarms
   file: plugins/module_utils/programs/endpoint_failover/steps/alarms.py
   old: if old.told_at is not None
@@ -465,7 +465,7 @@
   old: triggered = move_requests.trigger_check(settings.state_dir)
   new: triggered = False
   test: tests/unit/module_utils/programs/endpoint_failover/test_main.py::test_status_now_waits_for_a_new_check
-- fault: A user without rights who runs endpoint-failover status is told to deploy the checker again.
+- fault: A user without permissions who runs endpoint-failover status is told to deploy the checker again.
   promise: docs/failover.md, When it raises an alarm
   file: plugins/module_utils/programs/endpoint_failover/settings.py
   old: except PermissionError
@@ -805,7 +805,7 @@
   old: memory.futile >= MAX_FUTILE
   new: "False"
   test: tests/unit/module_utils/programs/endpoint_failover/test_aliases.py::test_updates_without_effect_stop_until_an_operator_acts
-- fault: A trial update is sent although the name has moved since the last lookup
+- fault: A test update is sent although the name has moved since the last lookup
   promise: docs/failover.md, "it does not cross a move"
   file: plugins/module_utils/programs/endpoint_failover/steps/trial_update.py
   old: if in_time and memory.places[name.name] == place

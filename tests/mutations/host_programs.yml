@@ -4,7 +4,7 @@
   file: plugins/module_utils/programs/teams/certificates.py
   old: certificate = "".join(chain)
   new: certificate = data["certificate"]
-  test: tests/integration/teams/test_hosts.py::test_a_key_in_the_field_of_the_certificate_is_left_out
+  test: tests/integration/teams/test_hosts.py::test_a_private_key_in_the_certificate_field_is_not_installed_with_the_certificate
 - fault: A private key stays in an installed certificate file
   promise: docs/teams.md, "it removes the key"
   file: plugins/module_utils/programs/teams/certificates.py
@@ -65,7 +65,7 @@
   old: policy = ${default_texts}
   new: policy = []
   test: tests/integration/budgets/test_limits.py::test_the_job_cannot_grant_permissions
-- fault: The lockers of a stopped person can read that person's secrets
+- fault: The lockers of a user over quota can read that user's secrets
   promise: docs/budgets.md, How it works
   file: files/policies/egi-secrets-stopped.hcl
   old: capabilities      = []

@@ -1,4 +1,4 @@
-# Faults in the move from an old Vault. See play.py.
+# Faults in the migration from an old Vault. See play.py.
 - fault: The children of an old root token are revoked with it.
   promise: docs/migration.md, What it does
   file: plugins/module_utils/programs/migration/convert.py

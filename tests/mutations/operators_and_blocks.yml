@@ -11,13 +11,13 @@
   old: __vault_config_operator_clients if __vault_config_program_clients else vault_config_operator_client_ids
   new: "[]"
   test: tests/integration/reconcile/test_operator_clients.py::test_preflight_refuses_bypasses_of_the_client_list
-- fault: A blocked person's access token registers names and gets certificates
+- fault: A blocked user's access token registers names and gets certificates
   promise: docs/runbooks/block-user.md
   file: roles/user_dns/files/user_dns/logins.py
   old: if blocks.is_blocked(subject)
   new: if subject in config().blocked_users
   test: tests/integration/users/test_user_dns.py::test_a_block_removes_all_access_and_unblocking_restores_no_credentials
-- fault: The secrets of a blocked person's hosts work until the next repair
+- fault: The secrets of a blocked user's hosts work until the next repair
   promise: docs/runbooks/block-user.md
   file: roles/user_dns/files/user_dns/models.py
   old: " or blocks.is_blocked(self.host.created_by.username)"
@@ -35,7 +35,7 @@
   old: "  ansible.builtin.fail:\n"
   new: "  ansible.builtin.meta: end_host\n  when: __user_dns_person.rc is not defined\n- ansible.builtin.fail:\n"
   test: tests/integration/users/test_user_dns.py::test_an_unreachable_host_fails_the_run_and_the_cluster_has_the_block
-- fault: A new host of the Dynamic DNS serves blocked people
+- fault: A new host of the Dynamic DNS serves blocked users
   promise: docs/runbooks/user-dns.md
   file: roles/user_dns/tasks/copy-blocks.yml
   old: " + __user_dns_cluster.subjects"

@@ -1,4 +1,4 @@
-# A rekey stores its numbers, and auto-unseal notices damage.
+# A rekey stores its threshold and share count, and auto-unseal notices damage.
 - fault: A node joins by API, and a later rekey on it leaves shares that open nothing
   promise: docs/runbooks/rekey.md, "Which node does the rekey"
   file: plugins/module_utils/keys/unseal.py
@@ -74,7 +74,7 @@
   file: plugins/module_utils/programs/auto_unseal/shares.py
   old: "return matching + fallbacks"
   new: "return matching"
-  test: tests/unit/module_utils/programs/test_auto_unseal.py::test_the_shares_that_a_node_tries
+  test: tests/unit/module_utils/programs/test_auto_unseal.py::test_a_node_selects_the_shares_that_match_the_stored_threshold
 - fault: Auto-unseal takes a damaged file for a missing one
   promise: docs/auto-unseal.md, "A damaged file"
   file: plugins/module_utils/common/files.py
@@ -92,4 +92,4 @@
   file: plugins/module_utils/programs/auto_unseal/main.py
   old: "while all(thread.is_alive() for thread in threads):"
   new: "while True:"
-  test: tests/integration/auto_unseal/test_damage.py::test_an_unexpected_error_in_a_thread_ends_the_watch
+  test: tests/integration/auto_unseal/test_damage.py::test_an_unexpected_error_in_a_thread_ends_the_watch_process

@@ -1,11 +1,11 @@
 ---
-- fault: The status is silent although each client of users gives an operator's rights
+- fault: The status is silent although each client of users gives an operator's permissions
   promise: docs/runbooks/operators.md
   file: plugins/module_utils/status/access.py
   old: if issuer and not operator_client_ids
   new: if False
   test: tests/integration/status/test_show_status.py::test_operators_without_their_own_clients_are_a_note_and_no_problem
-- fault: The status is silent although a blocked person can use the Dynamic DNS
+- fault: The status is silent although a blocked user can use the Dynamic DNS
   promise: docs/runbooks/block-user.md
   file: plugins/plugin_utils/status_parts/user_dns.py
   old: if subject.lower() not in output.get("blocked", ())

@@ -95,7 +95,7 @@ def test_active_node_is_last(old: Authority) -> None:
     assert plan["wanted"] == {"a": "a", "b": "b"}
 
 
-def test_unreadable_ca_file(old: Authority, tmp_path: Path) -> None:
+def test_an_unreadable_ca_file_is_reported(old: Authority, tmp_path: Path) -> None:
     with pytest.raises(PemError, match=r"vault_cluster_ca_file .*cannot be read"):
         node = host("a", old.ca_file, old) | {"vault_cluster_ca_file": str(tmp_path / "gone")}
         tls.next_step([node], [], {}, [], [], older=True)

@@ -120,7 +120,7 @@ def test_the_status_of_a_sealed_node_names_the_cause(sites, server):
     assert "n1 stays sealed. The server needs 4 of 5 shares" in sealed_reason(sites["n1"])
 
 
-def test_an_unexpected_error_in_a_thread_ends_the_watch(sites, server):
+def test_an_unexpected_error_in_a_thread_ends_the_watch_process(sites, server):
     server.answer |= {"t": 4, "Gauges": [{"without": "a name"}]}
 
     sites["n1"].start("watch")

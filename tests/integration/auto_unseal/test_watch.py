@@ -251,7 +251,7 @@ def test_a_new_member_that_restarts_before_it_is_listed_unseals_itself(service):
     service.await_unsealed(new)
 
 
-def test_a_member_list_from_before_a_reboot_keeps_no_node_sealed(service):
+def test_an_outdated_member_list_from_before_a_reboot_does_not_block_auto_unseal(service):
     """Without the two new members there is no quorum, so no active node would ever correct the list."""
     service.power_off("n1", "n2", "n3")
     (service.sites["n1"].state / "raft.json").write_text(json.dumps({"time": time.time(), "members": ["n1"]}))

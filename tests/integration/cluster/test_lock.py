@@ -187,7 +187,7 @@ def test_without_an_active_node_recovery_works_without_the_lock(service: Configu
     assert not lock(service, nodes=nowhere, required=False).succeeded()["held"]
 
 
-def test_no_token_is_left_and_check_mode_writes_nothing(service: Configured) -> None:
+def test_the_lock_leaves_no_token_behind_and_check_mode_writes_nothing(service: Configured) -> None:
     before = service.client().read("operations/metadata/lock/run")
     assert not lock(service, check_mode=True).succeeded()["held"]
     assert service.client().read("operations/metadata/lock/run") == before

@@ -180,5 +180,5 @@ def test_a_removal_continues_after_each_interruption(cluster: Ceremony) -> None:
     assert sorted(membership(cluster, staying).succeeded()["peers"]) == staying
 
 
-def test_a_login_is_needed(cluster: Ceremony) -> None:
+def test_membership_changes_need_a_login(cluster: Ceremony) -> None:
     assert "OIDC_ACCESS_TOKEN" in membership(cluster, THREE, token="", patience=0.0).refused()

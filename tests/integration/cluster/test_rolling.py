@@ -181,7 +181,7 @@ def test_a_killed_run_leaves_no_server_and_the_next_run_cleans_up(
     assert not unproven.exists()
 
 
-def test_a_snapshot_that_fails_the_test_replaces_no_older_one(healthy: Ceremony, tmp_path: Path) -> None:
+def test_a_snapshot_that_fails_its_test_restore_does_not_replace_an_older_one(healthy: Ceremony, tmp_path: Path) -> None:
     before = Path(snapshot(healthy, "alice", label="good").succeeded()["path"])
     time.sleep(1.1)  # snapshot names have a resolution of one second
     broken = tmp_path / "bao"
@@ -192,7 +192,7 @@ def test_a_snapshot_that_fails_the_test_replaces_no_older_one(healthy: Ceremony,
     assert f"was removed from {before.parent}" in refused
 
 
-def test_errors_during_the_test_are_reported(healthy: Ceremony, tmp_path: Path) -> None:
+def test_errors_during_the_test_restore_are_reported(healthy: Ceremony, tmp_path: Path) -> None:
     broken = tmp_path / "bao"
     broken.write_text("#!/bin/sh\necho no such thing >&2\nexit 1\n")
     broken.chmod(0o755)
@@ -213,7 +213,7 @@ def test_a_snapshot_of_another_cluster_is_refused(healthy: Ceremony) -> None:
         prove(server_binary(), taken, kept, box, "another-cluster")
 
 
-def test_the_wait_ends_when_the_cluster_can_lose_a_node(healthy: Ceremony) -> None:
+def test_the_health_wait_ends_when_the_cluster_can_lose_a_node(healthy: Ceremony) -> None:
     leader = gate(healthy).succeeded()["leader"]
     victim = next(server for server in healthy.cluster.servers if server.name != leader)
     wrong = gate(healthy, patience=0, versions={"n2": "9.9.9"}).refused()
@@ -229,7 +229,7 @@ def test_the_wait_ends_when_the_cluster_can_lose_a_node(healthy: Ceremony) -> No
     assert gate(healthy).succeeded()["leader"] == leader
 
 
-def test_the_wait_continues_with_a_new_active_node(healthy: Ceremony) -> None:
+def test_the_health_wait_continues_with_a_new_active_node(healthy: Ceremony) -> None:
     before = gate(healthy).succeeded()["leader"]
     waiting = start_plugin("wait_until_healthy", voter_timeout=40.0, versions={}, **connection_options(healthy))
     healthy.cluster[before].restart()

@@ -140,7 +140,7 @@ def test_an_empty_value_is_accepted_if_it_is_explicit_or_the_secret_is_new(user)
     assert user.stored("db") == user.stored("new") == {"password": ""}
 
 
-def test_the_checks_spend_no_use_of_a_locker(user):
+def test_the_overwrite_checks_spend_no_use_of_a_locker(user):
     user.caches_login()
     locker = user.locker()
     codes = [

@@ -83,7 +83,7 @@ def test_a_failed_revocation_changes_no_result(user, relay):
 
 
 @pytest.mark.parametrize("fault", ["unsent", "lost"])
-def test_a_copy_survives_a_dropped_connection(user, relay, fault):
+def test_an_undo_copy_survives_a_dropped_connection(user, relay, fault):
     user.caches_login()
     relay.fault_on, relay.fault = "POST /v1/cubbyhole/", fault
     assert (user.tries("put", "db", "k=new").stderr, relay.fault_on) == ("", "")

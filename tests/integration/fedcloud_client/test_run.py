@@ -13,7 +13,7 @@ def environment(user, *arguments, **variables):
     return dict(line.split("=", 1) for line in lines)
 
 
-def test_values_get_a_prefix_and_tokens_are_removed(user):
+def test_run_prefixes_variable_names_and_removes_tokens_from_the_environment(user):
     values = {"PATH": "/theirs", "BASH_ENV": "x", "db-password": "a b\né", "port": 5432}
     user.runs("put", "app", "-", stdin=json.dumps(values).encode())
     others = dict.fromkeys(("VAULT_TOKEN", "BAO_TOKEN", "VAULT_SECRET_ID", "FEDCLOUD_MYTOKEN"), "a-token")
@@ -25,7 +25,7 @@ def test_values_get_a_prefix_and_tokens_are_removed(user):
     assert seen == user.variables | {"LANG": "C.UTF-8"} | new
 
 
-def test_the_caller_names_a_value_and_gets_only_that(user):
+def test_run_passes_only_the_values_that_the_caller_selects(user):
     user.runs("put", "app/db", "password=horse", "other=x", "-e", "passphrase")
 
     seen = environment(user, "PGPASSWORD=app/db:password", "-d", "passphrase")

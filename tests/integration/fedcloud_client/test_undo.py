@@ -246,7 +246,7 @@ def test_a_revoked_locker_gets_one_request_so_that_the_theft_alert_is_not_repeat
 
 
 @pytest.mark.parametrize("case", ["expired", "readable by others", "login revoked"])
-def test_a_locker_that_cannot_be_used_gets_no_request(user, case):
+def test_an_unusable_undo_locker_gets_no_request(user, case):
     user.runs("put", "db", "k=1")
     (file,) = journals(user)
     if case == "expired":

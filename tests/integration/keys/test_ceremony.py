@@ -331,7 +331,7 @@ def test_check_mode_uses_the_nodes_bundle_if_the_controller_has_none(ceremony: C
     assert "egi.secrets.operate.unseal" in ceremony.unseal(bundle=found).refused()
 
 
-def test_first_root_token_is_revoked_once(ceremony: Ceremony) -> None:
+def test_the_first_root_token_is_revoked_once(ceremony: Ceremony) -> None:
     ceremony.stand_up()
     token = ceremony.root_token()
     active = ceremony.api(ceremony.cluster["n1"])

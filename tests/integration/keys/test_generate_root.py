@@ -363,7 +363,7 @@ def test_a_token_is_generated_although_the_active_node_changes_between_two_runs(
     turns.restart_standbys()
 
 
-def test_a_node_that_is_active_again_still_has_its_attempt(turns: Turns) -> None:
+def test_a_re_elected_node_still_has_its_root_token_attempt(turns: Turns) -> None:
     """OpenBao keeps an attempt in the memory of a node that steps down. It must not be reported as unknown."""
     turns.turn("bob")
     before, nonce = turns.active, json.loads(turns.record)["nonce"]

@@ -273,7 +273,7 @@ def test_the_rekey_restarts_when_another_node_becomes_active(rekey: Rekey) -> No
     assert rekey.bundle["pending"] is None
 
 
-def test_a_node_that_is_active_again_still_has_its_attempt(rekey: Rekey) -> None:
+def test_a_re_elected_node_still_has_its_rekey_attempt(rekey: Rekey) -> None:
     """OpenBao keeps an attempt with its shares in the memory of a node that steps down."""
     first = rekey.leader()
     rekey.run("alice", anew=True)

@@ -159,7 +159,7 @@ def test_the_rekey_runs_on_a_node_that_was_started_with_data(crossed: Rekey) -> 
     assert cut_power(crossed) == [(3, 3), (3, 3)]
 
 
-def test_no_share_goes_to_another_node_that_has_become_active(crossed: Rekey) -> None:
+def test_no_share_is_sent_if_the_active_node_has_changed(crossed: Rekey) -> None:
     crossed.step("begin", threshold=3).succeeded()
 
     assert "no share was sent" in crossed.step("give", "alice", "bob", threshold=3, safe_nodes=["n1"]).refused()

@@ -84,7 +84,7 @@ def test_the_survey_changes_nothing_and_needs_no_permission_to_read_a_secret(old
     assert "lose these paths" not in report
 
 
-def test_a_snapshot_gives_the_same_survey(old, holder):
+def test_the_survey_of_a_snapshot_matches_that_of_the_server(old, holder):
     with old_service.logged_in(old.apis, old.tokens["reader"]) as server:
         live = old_service.survey(server, content=True)
 
@@ -202,7 +202,7 @@ def test_old_access_works_after_the_first_configuration_until_it_is_closed(old, 
     assert records.compare(new.root, snapshot).changes == "1 written in secrets/"
 
 
-def test_the_last_uses_are_read_from_a_real_audit_log(old, tmp_path):
+def test_the_last_uses_of_legacy_access_are_read_from_a_real_audit_log(old, tmp_path):
     moved = int(time.time()) + 1
     wait_for(lambda: time.time() > moved, 5)
     client(old.cluster, "none").write("auth/jwt/login", {"jwt": old.provider.token("dan@egi.eu")})

@@ -156,7 +156,7 @@ def test_a_dead_raft_peer_is_named_with_the_command_that_removes_it(untidy, auth
     assert "vault auth disable ldap" in run_plugin("check_old_service", **options).succeeded().warnings
 
 
-def test_a_server_that_does_not_start_is_not_blamed_on_the_keys(untidy):
+def test_a_server_start_failure_is_not_reported_as_wrong_keys(untidy):
     holder = Holder(Path("/bin/false"), untidy.holder.snapshot)
 
     *_, failed = (holder.answer({"do": "key", "key": key}) for key in untidy.old.keys[:3])

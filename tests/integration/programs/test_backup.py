@@ -534,7 +534,7 @@ def opened_backup(
         process.wait()
 
 
-def test_the_shares_open_a_backup_without_users_secrets(
+def test_a_rehearsal_opens_a_backup_without_users_secrets(
     sites: Sites, service: Configured, opened_backup: Callable[[str], Callable[..., dict[str, Any]]]
 ) -> None:
     ask = opened_backup("")
@@ -671,7 +671,7 @@ def test_a_restore_continues_after_a_failed_secret_and_lists_it(service: Configu
     ]
 
 
-def test_one_secret_of_a_user_with_a_shortened_subject(service: Configured, opened_backup) -> None:
+def test_one_secret_is_restored_for_a_shortened_subject(service: Configured, opened_backup) -> None:
     client, own = service.client(), f"users/{'7d21c0aa' * 8}@egi.eu"
     for name in ("db", "db2"):
         client.write(f"secrets/{own}/{name}", {"v": name})
@@ -815,7 +815,7 @@ def test_a_receiver_with_a_wrong_ssh_port_is_reported_until_it_is_reachable(site
     assert todo() == []
 
 
-def test_a_request_during_a_backup_gets_a_backup_of_its_own(sites: Sites) -> None:
+def test_a_request_during_a_running_backup_causes_another_backup(sites: Sites) -> None:
     request, take, pending = sites.infn.state / main.REQUESTED, send.run, []
     request.touch()
 

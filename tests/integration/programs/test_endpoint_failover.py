@@ -308,7 +308,7 @@ def test_an_uninitialised_server_is_a_site_fault(
     assert (found.kind, found.role, found.why) == (ProbeStatus.SITE_FAULT, "uninitialised", "uninitialised")
 
 
-def test_a_write_returns_the_servers_time(service: Service) -> None:
+def test_a_probe_write_returns_the_servers_time(service: Service) -> None:
     checker, began = service.checker(), time.time()
     stamp = checker.publish(View(), ["infn"])
     assert stamp is not None and began - 1 < stamp < time.time() + 1
@@ -615,7 +615,7 @@ def test_an_operator_moves_a_name_from_the_command_line(
         output = capsys.readouterr().out
         assert dns_zone.at == SITES["ifca"]
         assert f"{NAME}: all DNS servers have ifca after" in output
-        assert main(["--settings", str(file), "move", "--to", "ifca", "--timeout", "60"]) == 0  # and again
+        assert main(["--settings", str(file), "move", "--to", "ifca", "--timeout", "60"]) == 0  # the command can be repeated
     assert [address for address, _ in dns_zone.updates] == [SITES["ifca"]]
     assert StateFile(given.state_dir).load()[0].names[NAME].target == ""
 

@@ -363,7 +363,7 @@ def test_a_deleted_mount_is_reported_until_it_is_restored(node):
 
 
 @pytest.mark.parametrize("has_record", [True, False])
-def test_the_option_accepts_one_new_mount_and_no_later_one(node, has_record):
+def test_accept_mount_accepts_one_recreated_mount_but_no_later_one(node, has_record):
     if not has_record:  # as under release 1.2.0
         node.root.delete(EXPECTED)
     accepted = ""

@@ -95,7 +95,7 @@ def test_a_renewed_web_token_restores_vo_access_until_the_user_is_blocked(servic
     assert not any(writes(service, each) for each in (first, second, service.web("ada", entitlements=[READER])))
 
 
-def test_agents_are_told_to_read_a_secret_again_after_five_minutes(service, apply):
+def test_agents_are_configured_to_read_a_secret_again_after_five_minutes(service, apply):
     member = service.server.client(service.login("ben", VO))
     member.write(SHARED, {"a": "b"})
     assert member.request("GET", SHARED)["lease_duration"] == 300

@@ -64,7 +64,7 @@ def test_a_list_that_would_lock_out_the_operator_is_not_applied(service, clients
     assert roles_of(service, used) == ["personal", *ROLES]
 
 
-def test_a_root_token_replaces_a_client_that_is_gone(service):
+def test_a_root_token_can_replace_an_oidc_client_that_no_longer_exists(service):
     apply(service, [CLIENT]).succeeded()
     apply(service, ["new"], token=service.server.root, jwt=token_of(service, "new")).succeeded()
     assert (roles_of(service, "new"), roles_of(service, CLIENT)) == (ROLES, ["personal"])

@@ -52,7 +52,7 @@ def test_without_a_change_the_plan_is_empty(service):
     assert as_job(service, service.declared).succeeded()["markdown"].startswith("## Logins, policies and VOs: no changes")
 
 
-def test_a_new_vo_is_one_line(service):
+def test_a_new_vo_is_one_line_in_the_plan(service):
     vos = [*service.declared["vos"], {"name": "vo.new", "entitlement": "urn:new"}]
     assert access(service, service.declared | {"vos": vos}) == [
         f"entitlements = urn:new gains {WRITE} on secrets/vos/vo.new/*"
@@ -100,7 +100,7 @@ def test_the_plan_shows_that_a_rule_in_the_default_policy_applies_to_every_locke
     assert "`every token and locker` **gains** `read` on `secrets/*`" in plan
 
 
-def test_a_new_role_is_shown_with_its_settings_also_if_nobody_gains_a_path(service):
+def test_the_plan_shows_a_new_role_even_if_it_grants_no_new_access(service):
     settings = {
         "role_type": "jwt",
         "user_claim": "email",

@@ -259,7 +259,9 @@ def test_policy_that_prevents_the_next_run_is_not_written(configured: Configured
 @pytest.mark.parametrize(
     "path", ["sys/auth", "sys/mounts", "auth/+/role/", "identity/group-alias"], ids=lambda path: str(path).replace("/", "-")
 )
-def test_policy_without_a_required_path_is_not_written(configured: Configured, tmp_path: Path, path: str) -> None:
+def test_configurator_policy_without_a_required_path_is_not_written(
+    configured: Configured, tmp_path: Path, path: str
+) -> None:
     policies = Path(shutil.copytree(configured.policy_dir, tmp_path / "lacking"))
     whole = (policies / "configurator.hcl").read_text()
     lacking = re.sub(rf'path "{re.escape(path)}" {{[^}}]*}}\n', "", whole)
@@ -399,7 +401,7 @@ def test_tuning_that_makes_logins_too_short_is_not_written(configured: Configure
     assert not configured.run(jwt=configured.operator_token).succeeded()["changed"]
 
 
-def test_policy_default_that_locks_operators_out_is_not_written(configured: Configured, tmp_path: Path) -> None:
+def test_a_default_policy_that_locks_operators_out_is_not_written(configured: Configured, tmp_path: Path) -> None:
     policies = Path(shutil.copytree(configured.policy_dir, tmp_path / "deny"))
     denial = 'path "sys/policies/acl/*" {\n  capabilities = ["deny"]\n}\n'
     (policies / "default.hcl").write_text((policies / "default.hcl").read_text() + denial)

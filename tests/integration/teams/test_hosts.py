@@ -245,7 +245,7 @@ def readable_keys(host):
 
 
 @pytest.mark.parametrize("form", ["{chain}{key}", "{key}{chain}", "Bag Attributes\n{chain}{key}{chain}"])
-def test_a_key_in_the_field_of_the_certificate_is_left_out(teams, host, form):
+def test_a_private_key_in_the_certificate_field_is_not_installed_with_the_certificate(teams, host, form):
     chain, key = pair(teams)
     store(teams, form.format(chain=chain, key=key), key)
     assert (host.run("certificates"), readable_keys(host)) == (0, [])

@@ -92,7 +92,7 @@ def test_a_new_key_may_take_longer_than_other_requests(teams):
     assert len(teams.upkeep([INFRA, slow], login_role="configurator", timeout=1).succeeded()["messages"]) == 4
 
 
-def test_a_writer_cannot_make_the_server_drop_versions(teams):
+def test_a_writer_cannot_lower_max_versions(teams):
     with pytest.raises(RefusedError, match="403"):
         teams.member("ada").write("teams/metadata/infra/portals/any", {"max_versions": 1})
 

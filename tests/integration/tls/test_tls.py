@@ -150,7 +150,9 @@ def test_certificate_without_its_key_is_not_loaded(node: Node, authority: Author
     assert node.check(authority.ca_file, wanted={"n1": node.sha256}, patience=5)["problems"] == []
 
 
-def test_interrupted_rollback_of_an_unusable_key(node: Node, authority: Authority, tmp_path: Path) -> None:
+def test_an_interrupted_rollback_of_an_unusable_key_can_be_completed(
+    node: Node, authority: Authority, tmp_path: Path
+) -> None:
     before = node.sha256
     ownership = {"owner": pwd.getpwuid(os.geteuid()).pw_name, "group": grp.getgrgid(os.getegid()).gr_name}
     where: dict[str, Any] = {"certificate": str(node.certificate), "directory": str(tmp_path / "kept"), **ownership}
@@ -189,7 +191,7 @@ def test_the_cas_of_the_served_certificate_are_found(
     assert node.state(bundle).authorities == (new_root,)
 
 
-def test_expired_certificate_still_has_its_ca(node: Node, authority: Authority) -> None:
+def test_the_ca_of_an_expired_certificate_is_still_identified(node: Node, authority: Authority) -> None:
     node.write(*authority.issue(node.server.fqdn, GENERIC, ended=True))
     node.reload()
     checked = node.check(authority.ca_file)
@@ -208,7 +210,7 @@ def test_a_name_missing_from_the_certificate_is_reported(node: Node, authority: 
     assert f"is not accepted as {GENERIC}" in checked["problems"][0]
 
 
-def test_certificate_that_strict_clients_refuse(node: Node, authority: Authority) -> None:
+def test_a_certificate_that_strict_clients_refuse_is_reported(node: Node, authority: Authority) -> None:
     node.write(*authority.issue(node.server.fqdn, GENERIC, strict=False))
     node.reload()
     checked = node.check(authority.ca_file)

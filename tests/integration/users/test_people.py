@@ -145,7 +145,7 @@ def test_the_status_lists_a_block_and_reports_no_undeclared_permission(person, s
         assert (found["open_blocks"], found["grants"], found["foreign"]) == ([], [], [])
 
 
-def test_a_block_by_the_commands_of_an_earlier_release_is_completed_or_ended(person, service):
+def test_a_manual_block_from_an_earlier_release_is_reported_and_can_be_lifted(person, service):
     tokens, root = person.use("jwt"), service.server.client()
     entity = service.server.client(tokens[0]).read("auth/token/lookup-self")["entity_id"]
     root.write(f"identity/entity/id/{entity}", {"disabled": True})

@@ -267,13 +267,13 @@ def test_a_new_or_upgraded_host_gets_the_blocks_of_the_cluster_or_a_warning(dns,
     by_hand.change_in_cluster("unblocked")
 
 
-def test_a_block_that_the_cluster_has_lost_stays_and_is_named(dns, user):
+def test_a_dns_block_that_is_missing_in_the_cluster_is_kept_and_reported(dns, user):
     dns.call("block", user.subject)
     assert f"{user.subject} is blocked in the Dynamic DNS, but not in the cluster" in dns.copy_blocks()
     assert user.working_access_methods() == []
 
 
-def test_a_block_of_the_inventory_stays_and_is_named(dns, user):
+def test_a_block_declared_in_the_inventory_cannot_be_lifted_by_command(dns, user):
     dns.configure(blocked_users=[user.subject])
     try:
         assert "stays blocked in the Dynamic DNS by user_dns_blocked_users" in dns.call("unblock", user.subject)

@@ -214,7 +214,7 @@ def test_the_pages_show_the_user_the_last_update_and_form_errors(dns, user):
         assert re.search(rf"{heading}</h2>\s*<p[^>]*>224.0.0.1 is a multicast", response.text)
 
 
-def test_a_common_name_that_the_ca_refuses_gets_an_option_that_works(dns, user, tmp_path):
+def test_the_error_for_a_refused_common_name_suggests_a_working_openssl_option(dns, user, tmp_path):
     assert order(user, user.fqdn, f"*.{user.fqdn}").status_code == 400
     response = order(user, user.fqdn)
     assert response.status_code == 400, response.text

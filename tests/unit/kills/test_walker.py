@@ -239,7 +239,7 @@ LOSES_A_RESPONSE = "[ -e lost ] && echo empty it && exit 2; [ -e seen ] || touch
 REMEDY = Remedy("initialise", "empty it", lambda lab: (lab.state / "lost").unlink())
 
 
-def test_a_single_kill_leaves_the_later_runs_alone(lab: ShellLab) -> None:
+def test_a_single_kill_does_not_interrupt_later_runs(lab: ShellLab) -> None:
     verdict = make_walker(lab, ABC).single("x", NthChange(2))
     assert (tasks(verdict), verdict.runs, verdict.problems, len(lab.runs)) == (["b"], 1, [], 3)
 

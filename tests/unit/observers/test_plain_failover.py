@@ -115,7 +115,7 @@ def test_the_name_moves_after_one_check_and_back_again(plain: Plain) -> None:
     assert plain.run() == [FIRST, SECOND, FIRST]
 
 
-def test_when_none_is_healthy_nothing_moves(plain: Plain) -> None:
+def test_no_name_moves_if_no_site_is_healthy(plain: Plain) -> None:
     plain.run()
     plain.first.health = plain.second.health = 503
     assert plain.run() == [FIRST]

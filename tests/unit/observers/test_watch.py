@@ -67,7 +67,7 @@ def test_another_of_several_allowed_addresses_is_settled_once_all_agree_on_it() 
     assert settled_at(seen, [OLD, NEW], [ONE, TWO]) == 6
 
 
-def test_silence_between_two_equal_answers_is_no_move() -> None:
+def test_a_missing_dns_response_between_equal_ones_is_not_a_move() -> None:
     seen = changes((0, ONE, OLD), (0, TWO, OLD), (3, ONE, SILENT), (5, ONE, OLD), (6, TWO, NEW), (7, TWO, OLD))
     assert moves(seen, [ONE, TWO]) == {ONE: 0, TWO: 2}
 

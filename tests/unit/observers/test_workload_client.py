@@ -108,9 +108,7 @@ def recorded_results(capsys: pytest.CaptureFixture[str]) -> Callable[[], list[Re
     return read
 
 
-def test_a_second_attempt_writes_a_value_of_its_own(
-    service: Service, lane: Lane, recorded_results: Callable[[], list[Request]]
-) -> None:
+def test_a_retry_writes_a_new_value(service: Service, lane: Lane, recorded_results: Callable[[], list[Request]]) -> None:
     service.faulty_responses = [(404, b""), (500, b"")]
     lane.work(0)
     first, second = (each for each in recorded_results() if each.kind == "write")

@@ -71,7 +71,7 @@ def test_a_new_log_dir_needs_a_new_audit_device_name(host):
 
 
 @pytest.mark.parametrize("device", [{"name": "new", "type": "syslog"}, {"options": {}}, SYSLOG | {"options": None}])
-def test_an_incomplete_device_is_left_to_the_validation_of_the_role(host, device):
+def test_an_incomplete_audit_device_is_left_to_the_roles_validation(host, device):
     assert host.problems(audit_devices=[*devices(LOGS), device]) == ""
 
 
@@ -136,13 +136,13 @@ def test_a_wrong_cluster_port_can_be_set_back(host):
     assert host.problems() == ""
 
 
-def test_another_name_gives_a_warning(host):
+def test_a_changed_raft_address_causes_a_warning(host):
     wanted, states = replace(host.wanted, raft_address="new.lab.test:8201"), {"a": host.state()}
     assert settings.problems(wanted, states) == []
     assert "Do not remove vault-iisas.lab.test from DNS" in settings.warnings(wanted, states)[0]
 
 
-def test_the_api_port_must_be_open_already(host):
+def test_a_new_api_port_must_already_be_a_listening_port(host):
     assert "vault_server_extra_ports first" in host.problems(api_port=8300)
     assert host.problems(api_port=443) == ""
     assert host.problems(host.state(running=False), api_port=8300) == ""

@@ -31,7 +31,7 @@ def test_each_check_has_an_example_or_says_why_only_the_controller_sees_it():
     assert {check.why_not_local for check in CHECKS.values() if not check.alert} <= {model.CONTROLLER, model.NO_METRIC}
 
 
-def test_each_check_has_a_name_of_its_own_and_a_runbook():
+def test_each_check_has_a_unique_name_and_a_runbook():
     assert len({each for subject in catalogue.subjects().values() for each in catalogue.checks_of(subject)}) == len(CHECKS)
     assert [each.name for each in CHECKS.values() if not (ROOT / each.runbook.partition("#")[0]).is_file()] == []
 

@@ -147,7 +147,7 @@ def test_an_active_node_missing_in_the_inventory_is_reported() -> None:
     assert unlisted_members([replace(ACTIVE, autopilot=None), *followers], ADDRESSES) == [], "no autopilot report yet"
 
 
-def test_waiting_ends_when_it_cannot_help() -> None:
+def test_waiting_ends_for_a_node_state_that_will_not_change_by_itself() -> None:
     assert is_settled(replace(STANDBY, sealed=True), EXPECTED)
     assert not is_settled(replace(STANDBY, leader=None), EXPECTED)
     assert not is_settled(replace(STANDBY, responds=False), EXPECTED)

@@ -53,7 +53,7 @@ def keys(name, holders="ppnn"):
         (keys("a", "ppp") | {"pending": keys("b") | {"attempt": {"threshold": 2}, "closing": True}}, None, [["b2", "b3"]]),
     ],
 )
-def test_the_shares_that_a_node_tries(bundle, numbers, expected):
+def test_a_node_selects_the_shares_that_match_the_stored_threshold(bundle, numbers, expected):
     assert shares.own(bundle, "n", numbers) == expected
 
 

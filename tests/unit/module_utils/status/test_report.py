@@ -200,7 +200,7 @@ def test_a_joining_host_is_unsealed() -> None:
     assert "vault-infn is sealed" in problems(status_of(host_reports, REVOKED))
 
 
-def test_ports_on_which_the_server_does_not_listen() -> None:
+def test_ports_on_which_the_server_does_not_listen_are_reported() -> None:
     own, other = {"pid": 7, "command": "bao"}, {"pid": 9, "command": "nginx"}
     (finding,) = changed(ports={"8200": own, "8201": other}).todo
     assert finding.what == Mentions("vault-infn", "port 8201: nginx (pid 9)")
@@ -321,7 +321,7 @@ def test_each_problem_has_its_remedy(change: dict[str, Any], expected: list[str]
     assert [word for word in expected if word not in str(finding)] == []
 
 
-def test_certificates_that_expire_or_are_not_trusted() -> None:
+def test_expiring_and_untrusted_certificates_are_reported() -> None:
     text = problems(changed(tls=tls(100, 5, name="certificate has expired")))
     assert "The certificate of vault-infn expires on in 5 days" in text, "every port counts"
     assert text == Mentions("not trust", "vault-infn on ports 8200, 8201: certificate has expired")
@@ -425,7 +425,7 @@ def test_lagging_and_non_voting_nodes_are_reported() -> None:
         ({"modified": NOW - 600, "open": True}, "has written nothing to /log for 600 s"),
     ],
 )
-def test_an_audit_file_that_the_active_node_does_not_write(audit: object, expected: str) -> None:
+def test_an_audit_file_that_the_active_node_does_not_write_is_reported(audit: object, expected: str) -> None:
     host_reports = hosts()
     host_reports[0]["state"] = host_reports[0]["state"] | {"audit": {"/log": audit}}
     assert expected in problems(status_of(host_reports, REVOKED, (), HEALTHY))

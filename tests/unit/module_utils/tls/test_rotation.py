@@ -145,7 +145,7 @@ def test_no_ca_is_removed_while_the_ca_of_a_listener_is_unknown() -> None:
         (OLD, NEW, frozenset(), NEW, True),  # its certificate could be of the old CA
     ],
 )
-def test_change_to_another_ca_in_one_step(
+def test_a_ca_change_that_skips_steps_is_detected(
     trusts: frozenset[str], declared: frozenset[str], by: frozenset[str], new: frozenset[str], refused: bool
 ) -> None:
     assert skips_steps(Client("vault-infn", "", trusts, declared), by, new) is refused

@@ -309,7 +309,7 @@ def test_a_key_in_der_is_refused_as_such() -> None:
         (b"\x0c\x04node", b"\x08\x04node"),  # a name that is no text
     ],
 )
-def test_damage_in_lazily_parsed_fields(part: bytes, damaged: bytes) -> None:
+def test_damage_in_lazily_parsed_certificate_fields_is_reported(part: bytes, damaged: bytes) -> None:
     """Found by fuzzing."""
     certificate, key = ROOT.issue()
 

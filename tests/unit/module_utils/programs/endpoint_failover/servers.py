@@ -424,7 +424,7 @@ def with_addresses(*addresses: str, ttl: int = 60) -> Answerer:
 
 
 def refusing(code: dns.rcode.Rcode) -> Answerer:
-    """Answer with an error code."""
+    """Respond with a DNS error code."""
 
     def answer(question: dns.message.Message) -> dns.message.Message:
         response = dns.message.make_response(question)
@@ -435,14 +435,14 @@ def refusing(code: dns.rcode.Rcode) -> Answerer:
 
 
 def truncated(question: dns.message.Message) -> dns.message.Message:
-    """Answer with the flag for a truncated answer."""
+    """Send a DNS response with the truncation flag."""
     response = dns.message.make_response(question)
     response.flags |= dns.flags.AA | dns.flags.TC
     return response
 
 
 def mute(_: dns.message.Message) -> None:
-    """Do not answer."""
+    """Send no DNS response."""
 
 
 # --- measuring

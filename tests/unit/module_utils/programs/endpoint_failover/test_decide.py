@@ -247,7 +247,7 @@ def test_the_score_has_time_and_reason() -> None:
     assert (found.since, found.why) == (NOW + 5, "refused")
 
 
-def test_after_an_outage_sites_that_were_up_are_unclear() -> None:
+def test_after_an_outage_the_status_of_sites_that_were_up_is_unknown() -> None:
     found = decide.reset_after_outage({"infn": UP, "ifca": DOWN})
 
     assert (status_of(found["infn"], RULES), status_of(found["ifca"], RULES)) == (SiteStatus.UNCLEAR, SiteStatus.DOWN)
@@ -763,7 +763,7 @@ def test_a_move_by_another_checker_is_not_reported() -> None:
     assert (decision.completed, decision.action, decision.memory.target) == (None, Action.STAY, "")
 
 
-def test_the_update_of_an_earlier_move_is_no_reason_to_report_this_one() -> None:
+def test_an_update_of_an_earlier_move_does_not_count_as_completing_this_move() -> None:
     decision = decide.decide(situation(["infn"], memory=moving(sends=(NOW - 300,)), lease=OURS, place=at("ifca")))
 
     assert (decision.completed, decision.action) == (None, Action.RELEASE_LEASE)

@@ -183,7 +183,7 @@ def test_invalid_times_are_shown(settings: Settings, at: float) -> None:
 # --- for Nagios
 
 
-def test_nagios_ok(settings: Settings) -> None:
+def test_nagios_status_is_ok_without_problems(settings: Settings) -> None:
     code, line = nagios(settings, healthy_memory())
     assert (code, line) == (OK, f"OK: {NAME} at infn, {SECOND} at infn | names_serving=2;;;0;2 alarms=0")
 

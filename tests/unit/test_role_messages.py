@@ -59,7 +59,7 @@ def test_check_mode_reports_the_key_without_rotating_it() -> None:
 
 
 @pytest.mark.parametrize(("interval", "expected"), [("2160h0m0s", " or 2160h0m0s."), (0, "."), (None, "."), ("", ".")])
-def test_automatic_rotation(interval: object, expected: str) -> None:
+def test_the_message_describes_the_automatic_key_rotation(interval: object, expected: str) -> None:
     """The interval is a duration in Go's format. 0 or nothing: there is none."""
     message = f"The server rotates the key automatically after 3865470566 operations{expected}"
     assert rotation(interval=interval)[1] == message
@@ -73,11 +73,11 @@ def test_automatic_rotation(interval: object, expected: str) -> None:
         (False, True, []),
     ],
 )
-def test_discarding_reports_a_cancelled_attempt(cancelled: bool, check_mode: bool, expected: list[str]) -> None:
+def test_discard_root_reports_a_cancelled_attempt(cancelled: bool, check_mode: bool, expected: list[str]) -> None:
     assert discarded(cancelled=cancelled, check_mode=check_mode) == expected
 
 
-def test_discarding_reports_what_the_next_run_will_revoke() -> None:
+def test_discard_root_reports_what_the_next_run_will_revoke() -> None:
     message = discarded(cancelled=False, check_mode=False)[0]
     assert "To revoke the token, run egi.secrets.operate.generate_root" in message
 
