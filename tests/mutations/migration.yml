@@ -54,7 +54,8 @@
   file: plugins/module_utils/migration/closing.py
   old: "        except SecretsError as error:"
   new: "        except MigrationError as error:"
-  test: tests/integration/migration/test_untidy_vault.py::test_close_old_access_completes_everything_else_if_an_auth_method_cannot_be_deleted
+  test:
+    tests/integration/migration/test_untidy_vault.py::test_close_old_access_completes_everything_else_if_an_auth_method_cannot_be_deleted
 
 - fault: A repeated rollback replaces the kept data with an empty directory.
   promise: docs/migration.md, Roll back
