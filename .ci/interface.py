@@ -56,7 +56,7 @@ def _code(files: Iterable[Path]) -> str:
 
 
 def _strings(file: Path) -> dict[str, str]:
-    """Return the variables of a Python file that are set to a text, such as DOCUMENTATION."""
+    """Return the string constants of a Python file, such as DOCUMENTATION."""
     return dict(re.findall(r'(?ms)^ *([A-Z_]+) = r?"""(.*?)"""', _text(file)))
 
 

@@ -1,6 +1,6 @@
 """Runs the parts of `make test-full` in a frozen copy of the checkout, and remembers which have passed.
 
-A part is skipped if it has passed with the same files. After a failure, the other parts go on.
+A part is skipped if it has passed with the same files. After a failure, the other parts continue.
 """
 
 from __future__ import annotations
@@ -32,7 +32,7 @@ READ_BY_STORIES = (
     "tests/samples/",
     "docs/runbooks/damaged-node.md",
 )
-FIRST_SUBNET = 21  # of 10.213.x; `make test-on-hosts` has 20
+FIRST_SUBNET = 21  # the third octet in 10.213.x; `make test-on-hosts` uses 20
 
 
 @dataclass(frozen=True)
@@ -84,7 +84,8 @@ def frozen(checkout: Path) -> Iterator[Path]:
         _git(checkout, "clone", "--quiet", "--shared", "--no-checkout", ".", folder)
         for name in files_of(checkout):
             (copy / name).parent.mkdir(parents=True, exist_ok=True)
-            shutil.copy2(checkout / name, copy / name, follow_symlinks=False)  # with its time, or make would install again
+            # Keeps the modification time, so that make does not reinstall.
+            shutil.copy2(checkout / name, copy / name, follow_symlinks=False)
         # The scenario `installed` installs the last commit.
         _git(copy, "add", "--all")
         identity = ("-c", "user.name=test-full", "-c", "user.email=test-full@lab.test", "-c", "commit.gpgsign=false")
@@ -112,7 +113,7 @@ class Ledger:
         return [run.passed for run in self.runs(part) if run.inputs == inputs][-1:] == [True]
 
     def add(self, result: Result) -> None:
-        """Remember a result."""
+        """Append a result to the file."""
         with self._file.open("a") as file:
             file.write(json.dumps(asdict(result)) + "\n")
 
@@ -143,11 +144,11 @@ class Ledger:
 
 
 def run_parts(checkout: Path, parts: Sequence[str], lanes: int, command: Sequence[str]) -> bool:
-    """Run the parts that have no pass, and print the table. Return whether all have passed.
+    """Run the parts that have not passed yet, and print the table. Return whether all have passed.
 
     Args:
-        checkout: what is tested.
-        parts: in the order in which they start.
+        checkout: the directory to test.
+        parts: their names, in the order in which they start.
         lanes: how many parts run at the same time. Each lane has its own lab.
         command: runs the part that the variable PART names.
     """
@@ -183,7 +184,7 @@ def _environment(copy: Path, part: str, lane: int) -> dict[str, str]:
     inherited = {name: value for name, value in os.environ.items() if name not in ("MAKEFLAGS", "MAKELEVEL")}
     return inherited | {
         "PART": part,
-        "PYTHONPATH": f"{copy}:{copy}/molecule",  # before those of the checkout, which the shared environment has
+        "PYTHONPATH": f"{copy}:{copy}/molecule",  # overrides the checkout's paths in the shared Python environment
         "STORY_NAME": f"lane{first + lane}",
         "STORY_SUBNET": f"10.213.{FIRST_SUBNET + first + lane}",
         "LAB_KEEP_IMAGES": "1",  # another lane may be creating hosts from them
