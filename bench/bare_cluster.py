@@ -1,4 +1,4 @@
-"""Three bare servers on the lab's nodes, beside the service: Raft, TLS, one audit file, and no reads on standbys."""
+"""A plain three-node cluster on the lab's nodes, as a baseline: Raft, TLS, one audit file, and no reads on standbys."""
 
 from __future__ import annotations
 
@@ -38,7 +38,7 @@ _SYSLOG = 'audit "syslog" "syslog" {\n  options { facility = "AUTHPRIV" }\n}\n'
 
 
 def client(lab: Lab, node: str, port: int, token: str = "") -> Server:
-    """Return the API of a node, with open connections."""
+    """Return an API client for a node. It keeps its connections open."""
     place = Node(name=node, url=f"https://{node}.lab.test:{port}", connect_address=lab.addresses[node])
     server = Server(place, str(lab.state / "ca/ca.crt"), 30.0, 8)
     server.act_with(Secret(token or "none"))

@@ -1,6 +1,6 @@
 """Measure requests a second and latencies of a running lab with wrk, beside a bare OpenBao on the same hosts.
 
-The measurements take turns, and each figure is a median with its spread. A row without "standby" is of the active node.
+The measurements alternate, and each figure is a median with its range. Rows without "standby" measure the active node.
 It lifts the rate limits for the time of the run. Its users and their secrets stay in the lab.
 """
 
@@ -26,13 +26,13 @@ from shared.personas import Personas
 from shared.sign_in import claims_of
 
 CONNECTIONS = 16
-PLAIN = "bench-plain"  # a policy without templates, and a role with only that
+PLAIN = "bench-plain"  # the name of a policy without templates, and of a role that has only this policy
 
 Row = dict[str, Any]
 
 
 def load(lab: Lab, node: str, port: int, tokens: Mapping[str, str], seconds: int) -> Row:
-    """Send the requests of capacity.lua as fast as a node answers."""
+    """Send the requests of capacity.lua as fast as a node responds."""
     with tempfile.NamedTemporaryFile("w", dir=lab.state) as users:
         users.writelines(f"{subject} {token}\n" for subject, token in tokens.items())
         users.flush()
@@ -83,7 +83,7 @@ def prepared(people: Personas) -> Iterator[None]:
 
 
 def footprint(lab: Lab) -> Row:
-    """Return the MB that the active node uses. The memory is without the files that it maps."""
+    """Return the active node's memory and disk usage in MB. Memory-mapped files are not counted."""
     script = """awk '/RssAnon/ {print $2}' /proc/$(systemctl show --property=MainPID --value openbao)/status
         du --summarize --block-size=1k /var/lib/openbao/vault.db /var/lib/openbao/raft | cut -f1"""
     sizes = (round(int(each) * 1024 / 1e6) for each in lab.ssh(lab.active(), script).split())
@@ -91,7 +91,7 @@ def footprint(lab: Lab) -> Row:
 
 
 def compare(cases: Mapping[str, Callable[[], Run]], references: Mapping[str, str], rounds: int) -> list[Row]:
-    """Measure the cases in turns. Print and return a row for each; `references` names the case that it is divided by."""
+    """Measure the cases alternately. Print and return a row for each. `references` maps a case to its baseline."""
     runs, rows = alternate(cases, rounds), []
     for what in cases:
         reference = references.get(what)
@@ -130,7 +130,7 @@ def main() -> None:
         with bare_cluster(lab) as root:
             store(root, few)
             bare = {each: root.write("auth/token/create", {"policies": ["plain"]})["auth"]["client_token"] for each in few}
-            cases = {  # each is beside its reference
+            cases = {  # each case runs next to its baseline
                 "service, bare policy": through(active, 8200, plain),
                 "bare": through(lab.nodes[0], PORT, bare),
                 "service": through(active, 8200, own),

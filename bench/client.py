@@ -51,7 +51,7 @@ def install(source: Path, home: Path) -> Commands:
 
 
 def run(one: Service, command: list[str], round_trip: float, failover: bool) -> Run:
-    """Run a command with an access token, over a link with a round trip in ms. `failover`: only a node answers."""
+    """Run a command with an access token, over a link with a round trip in ms. With `failover`, the generic name hangs."""
     with link(int(one.url.rpartition(":")[2]), round_trip / 1000) as slow, silent() as dead:
         url = f"https://localhost:{dead if failover else slow.port}"
         variables = {

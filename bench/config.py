@@ -37,7 +37,7 @@ HOST = {
 
 @dataclass
 class Size:
-    """Seconds of each run, and requests, with one number of VOs."""
+    """The durations in seconds and the request counts for one number of VOs."""
 
     vos: int
     objects: int = 0
@@ -50,7 +50,7 @@ class Size:
 
 @dataclass
 class Figures:
-    """All measurements, in s. `floor`: a playbook with one task that does nothing."""
+    """All measurements, in seconds. `floor`: a playbook with one task that does nothing."""
 
     floor: list[float] = field(default_factory=list)
     sizes: dict[int, Size] = field(default_factory=dict)
@@ -172,7 +172,7 @@ class Playbooks:
         ]
 
     def _declare(self) -> None:
-        # As in the role, where the declaration refers to the operator's variable.
+        # The declaration refers to the operator's variable, as it does in the role.
         (self.one.directory / "vos.yml").write_text(yaml.safe_dump({"vos": self.declared["vos"]}))
         (self.one.directory / "declared.yml").write_text(yaml.safe_dump({"declared": {**self.declared, "vos": "{{ vos }}"}}))
 

@@ -62,13 +62,13 @@ PLAIN_TIMEOUT = 5.0
 
 @dataclass
 class Figures:
-    """All measurements, in s unless the name has a unit."""
+    """All measurements, in seconds unless the name has a unit."""
 
     checkers: list[Round] = field(default_factory=list)
     other_kinds: list[Round] = field(default_factory=list)
     plain: list[Round] = field(default_factory=list)
     moves: list[Move] = field(default_factory=list)
-    clients: list[dict[str, Served]] = field(default_factory=list)  # for each of `checkers`
+    clients: list[dict[str, Served]] = field(default_factory=list)  # one entry for each round in `checkers`
     clients_idle: dict[str, Served] = field(default_factory=dict)
     load_average: list[float] = field(default_factory=list)
     ttl: int = 0
@@ -80,8 +80,8 @@ class Move:
     """A planned move.
 
     Args:
-        target: site.
-        took: duration of the command, which waits for all DNS servers, in s.
+        target: the site to which the name was moved.
+        took: duration of the command, which waits for all DNS servers, in seconds.
         operations: number of the user's operations until the new site served them.
         failed: number of failed first attempts.
     """
@@ -93,7 +93,7 @@ class Move:
 
 
 def spread(number: int, count: int, whole: float) -> float:
-    """Return one of `count` times spread evenly over `whole` s. Neighbours in `number` are far apart."""
+    """Return one of `count` times that are spread evenly over `whole` seconds. Consecutive numbers give distant times."""
     step = next(each for each in range(count * 5 // 8, 2 * count) if _coprime(each, count))
     return whole * ((number * step) % count + 0.5) / count
 
@@ -111,7 +111,7 @@ def measure_checkers(stage: Stage, count: int, users: int, clients: NodeClients 
         stage: the lab.
         count: number of failures.
         users: number of failures, from the first on, that last until the user is served again.
-        clients: are measured in the same failures.
+        clients: further clients to measure during the same failures.
     """
     print(f"\nthe checkers\n{HEADER}", flush=True)
     for number in range(count):
@@ -129,7 +129,7 @@ def measure_checkers(stage: Stage, count: int, users: int, clients: NodeClients 
 
 @contextmanager
 def with_ttl(lab: Lab, ttl: int | None) -> Iterator[None]:
-    """Give the generic names a TTL in s, and afterwards the one that they had. None: no change."""
+    """Temporarily set the TTL of the generic names, in seconds. None changes nothing."""
     stage = Stage(lab)
     before = stage.ttl
     if ttl in (None, before):
@@ -223,12 +223,12 @@ def await_moment(stage: Stage, second: float, ttl: float) -> None:
 
 
 def dns_times(rounds: Sequence[Round]) -> list[float]:
-    """Return (a) of each round."""
+    """Return for each round the seconds until both DNS servers pointed to an available site."""
     return [one.dns_after for one in rounds]
 
 
 def user_times(rounds: Sequence[Round]) -> list[float]:
-    """Return (b) of each round: the time until the first success after the last failure."""
+    """Return for each round the seconds until the user's first success after the last failure."""
     return [one.user.settled_after for one in rounds if one.waited and one.user.settled_after is not None]
 
 

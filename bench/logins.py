@@ -8,7 +8,7 @@ from typing import Any
 from bench.service import Service, declaration, service
 
 PEOPLE = 100
-TTL = 60  # s
+TTL = 60  # seconds
 LEASES = "sys/leases/lookup/auth/jwt/login"
 
 

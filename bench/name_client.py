@@ -29,11 +29,11 @@ class Operation:
     """Result of an operation.
 
     Args:
-        at: monotonic time when it started, in s.
-        took: duration of the first attempt, in s.
+        at: monotonic time when it started, in seconds.
+        took: duration of the first attempt, in seconds.
         address: server of the first attempt. Empty: the name was not resolved.
         error: error of the first attempt. Empty: it succeeded.
-        retried: s from the start of the operation to the end of the second attempt. 0: there was none.
+        retried: seconds from the start of the operation to the end of the second attempt. 0: there was none.
         retry_address: server of the second attempt.
         retry_error: error of the second attempt. Empty: it succeeded, or there was none.
     """
@@ -52,15 +52,15 @@ class FailedError(Exception):
 
 
 class Client:
-    """The program.
+    """Writes and reads a secret through the generic name.
 
     Args:
         name: the generic name.
         port: TCP port.
         ca: CA of the servers' certificates, as PEM.
-        path: of the secret, below /v1/. Each operation appends a number.
+        path: the secret's path below /v1/. Each operation appends a number.
         token: token of the user.
-        timeout: s for a whole attempt.
+        timeout: seconds for a whole attempt.
     """
 
     def __init__(self, *, name: str, port: int, ca: str, path: str, token: str, timeout: float) -> None:
@@ -157,7 +157,7 @@ def main() -> None:
         thread.start()
         running = [each for each in running if each.is_alive()] + [thread]
         number += 1
-    for each in running:  # those begun are told too
+    for each in running:  # operations that have started must still print their result
         each.join(2 * client.timeout + RETRY_AFTER + 1)
 
 

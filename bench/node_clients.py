@@ -1,4 +1,4 @@
-"""The clients that try the nodes, on the lab's VM: how long each takes until it is served. For bench/failover.py."""
+"""Measures for bench/failover.py how long the clients on the lab's VM take to fall back to another node."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ from shared.user_vm import Account
 
 VM = "vm"
 SECRET = "bench/db"  # noqa: S105 - a path
-PATIENCE = 120  # s
+PATIENCE = 120  # seconds
 REMOVE = (
     "systemctl stop egi-secrets; rm -rf /etc/egi-secrets* /usr/local/sbin/open-secrets "
     "/etc/systemd/system/egi-secrets.service; systemctl daemon-reload"
@@ -28,7 +28,7 @@ class Served:
     """The result of a client.
 
     Args:
-        after: s from the failure to the end of its first successful run.
+        after: seconds from the failure to the end of its first successful run.
         failed: number of runs that failed before.
     """
 
@@ -41,7 +41,7 @@ class NodeClients:
 
     Attributes:
         idle: client → result without a failure, which is the time that the programs and SSH need by themselves.
-        rounds: the same for each failure.
+        rounds: client → result, for each failure.
     """
 
     def __init__(self, lab: Lab) -> None:
@@ -88,7 +88,7 @@ class NodeClients:
         self._login = {"OIDC_ACCESS_TOKEN": Checkin(self.lab).token("ada")}
 
     def _open_tokens(self) -> None:
-        """A token that nobody opens would cause an alert."""
+        """Unwrap the tokens, because a token that expires unused would cause an alert."""
         self.lab.ssh(VM, "/usr/local/sbin/open-secrets -", stdin=self._tokens)
 
     def _fedcloud(self) -> bool:

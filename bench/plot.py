@@ -16,9 +16,9 @@ def strips(title: str, series: Mapping[str, Sequence[float]], unit: str) -> str:
     """Draw each series as a row of dots on a logarithmic axis, with its median and worst value.
 
     Args:
-        title: of the plot.
+        title: the plot's title.
         series: label → values. Values beyond the axis are drawn at its end.
-        unit: of the values.
+        unit: the unit of the values.
 
     Returns:
         An SVG document.

@@ -36,11 +36,11 @@ class Figures:
 
     Args:
         secrets: number of secrets.
-        backup: s that the run took that sent a backup to the other nodes and verified it there.
-        size: of the encrypted backup, in MB.
-        write_before: longest wait for a write before the backup, in s.
+        backup: seconds to send a backup to the other nodes and verify it there.
+        size: size of the encrypted backup, in MB.
+        write_before: longest wait for a write before the backup, in seconds.
         write_meanwhile: the same during the backup.
-        restore: s from bare hosts until a user read a secret.
+        restore: seconds from bare hosts until a user read a secret.
     """
 
     secrets: int
@@ -89,12 +89,12 @@ class Writer:
         self.longest = 0.0
 
     def __enter__(self) -> Writer:
-        """Begin."""
+        """Start the writing thread."""
         self._thread.start()
         return self
 
     def __exit__(self, *_: object) -> None:
-        """End."""
+        """Stop the writing thread."""
         self._end.set()
         self._thread.join()
 
@@ -106,7 +106,7 @@ class Writer:
 
 
 def back_up(lab: Lab) -> tuple[str, str, float]:
-    """Take a backup. Return the node that stores it, its name, and the s that the run on the sender took."""
+    """Take a backup. Return the node that stores it, its name, and the duration of the sender's job in seconds."""
     took, since = 0.0, f"{dt.datetime.now(dt.UTC):%Y%m%dT%H%M%SZ}"
     for _ in range(10):
         for node in lab.nodes:

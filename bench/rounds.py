@@ -1,4 +1,4 @@
-"""Compare measurements on a machine whose speed changes: take them in turns, and give the median with its spread."""
+"""Compare measurements on a machine whose speed varies: alternate them, and report the median and the range."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ def spread(values: Sequence[float]) -> dict[str, float]:
 
 
 def summary(runs: Sequence[Run], reference: Sequence[Run] = ()) -> dict[str, Any]:
-    """Return the spread of each figure, and as `ratio` that of `rate` divided by the reference's in the same round."""
+    """Return the median and range of each figure. `ratio` is `rate` divided by the reference's rate in the same round."""
     found = {figure: spread([run[figure] for run in runs]) for figure in runs[0]}
     if reference:
         found["ratio"] = spread([run["rate"] / other["rate"] for run, other in zip(runs, reference, strict=True)])

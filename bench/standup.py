@@ -40,7 +40,7 @@ class Figures:
 
 
 def timed(lab: Lab, playbook: str, *arguments: str, operator: str = "alice") -> tuple[float, Run]:
-    """Run a playbook. Return its duration in s and its result."""
+    """Run a playbook. Return its duration in seconds and its result."""
     start = time.monotonic()
     run = lab.play(playbook, *arguments, operator=operator)
     return time.monotonic() - start, run

@@ -51,7 +51,7 @@ def seconds(lab: Lab, playbook: str, runs: int, *, login: bool = False, code: in
 
 @contextmanager
 def fault(lab: Lab, node: str, name: str) -> Iterator[None]:
-    """Cut a host off for a block."""
+    """Disconnect a host for the duration of the `with` block."""
     begin, end = FAULTS[name]
     lab.podman("exec", f"{lab.resource}-{node}", "sh", "-c", begin)
     try:
@@ -68,7 +68,7 @@ def main() -> None:
     node = next(each for each in lab.nodes if each != lab.active())
     with lab.brief(), tempfile.TemporaryDirectory() as place:
         Path(place, "ping.yml").write_text(json.dumps(PING))
-        lab.run(STATUS)  # the first run asks apt on each host
+        lab.run(STATUS)  # warm up, because the first run queries apt on each host
         figures = {"ping": seconds(lab, f"{place}/ping.yml", runs)}
         for name in ("all is well", *FAULTS):
             with fault(lab, node, name) if name in FAULTS else nullcontext():

@@ -34,8 +34,8 @@ class Upgrade:
     """One run of the playbook.
 
     Args:
-        took: duration in s.
-        waited: s of it that were waits for the TTL.
+        took: duration in seconds.
+        waited: how many of these seconds were spent waiting for the TTL.
         figures: results of the load. None: there was no load.
     """
 

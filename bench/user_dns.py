@@ -1,7 +1,7 @@
 """Measure the Dynamic DNS for users with 10,000 hosts, and a failover of the generic names during its load.
 
 Needs a running lab (`make lab-full`), and takes about a quarter of an hour. LAB_NAME and LAB_SUBNET select another one.
-Clients send updates as fast as the service answers. Failures with and without that load alternate; each kills the active
+Clients send updates as fast as the service responds. Failures with and without that load alternate; each kills the active
 node, which has the generic name. Removes its hosts at the end. Writes bench/results/user-dns.json.
 """
 

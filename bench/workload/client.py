@@ -39,7 +39,7 @@ KEYS = 4
 SEALED, NOT_FOUND, INTERNAL = 503, 404, 500
 OK = range(200, 300)
 NO_VALUE = "no value: "  # no lane writes values with this prefix
-LAST_READS = 60.0  # s for all reads at the end, because nodes may still be starting
+LAST_READS = 60.0  # seconds for all reads at the end, because nodes may still be starting
 
 
 @dataclass
@@ -50,15 +50,15 @@ class Result:
         lane: label of the lane.
         kind: write or read.
         key: key of the secret.
-        value: the value that was written or read. None: no such secret, or no answer.
-        begin: monotonic time of the request, in s.
-        end: monotonic time of its answer or timeout, in s.
+        value: the value that was written or read. None: no such secret, or no response.
+        begin: monotonic time of the request, in seconds.
+        end: monotonic time of its response or timeout, in seconds.
         outcome: done; refused: certainly not carried out; unknown.
-        address: of the server.
+        address: the server's IP address.
         error: reason why it was not done.
         retry: whether it is the second attempt.
         place: node or generic name that the lane uses.
-        patient: whether the lane is patient.
+        patient: whether the lane retries failed requests.
         last: whether it is one of the reads at the end.
     """
 
@@ -78,7 +78,7 @@ class Result:
 
 
 def keys(labels: Iterable[str]) -> list[str]:
-    """Return the keys of all lanes. Neighbours belong to different lanes."""
+    """Return the keys of all lanes, ordered so that consecutive keys belong to different lanes."""
     return [f"{label}-{number}" for number, label in product(range(KEYS), labels)]
 
 
@@ -89,7 +89,7 @@ class Lane:
         label: name of the lane, and prefix of its keys.
         host: name in the server's certificate.
         port: TCP port.
-        address: of the server. Empty: `host` is resolved for each request.
+        address: the server's IP address. If empty, `host` is resolved for each request.
         place: name of the node or generic name in the results. Empty: the label.
         patient: whether it repeats failed requests, and reads the keys of other lanes.
     """
@@ -125,7 +125,7 @@ class Lane:
         if not written:
             time.sleep(RETRY_AFTER)
             self._write_over(key, f"{value}:again", retry=True)
-        # Every second turn, and in the next round the turns between: so it reads each of its keys right after writing it.
+        # Read back every second write. The pattern shifts in each round, so that every key gets its turn.
         self.read(key if (turn + turn // KEYS) % 2 else self._common.keys[turn // 2 % len(self._common.keys)])
 
     def _write_over(self, key: str, value: str, *, retry: bool = False) -> bool:
@@ -181,7 +181,7 @@ class Lane:
             self._connection = http.client.HTTPSConnection(
                 self._host, self._port, timeout=self._common.timeout, context=self._common.trust
             )
-            self._connection.auto_open = 0  # it would resolve the name
+            self._connection.auto_open = 0  # an automatic reconnect would resolve the name again
             self._connection.sock = secured
         return self._connection
 
@@ -210,7 +210,7 @@ class Lane:
 
 
 def value_in(text: bytes) -> str:
-    """Return the value in an answer. If there is none, return a text that the check reports as invented."""
+    """Return the value in a response. If there is none, return a text that the check reports as invented."""
     try:
         return str(json.loads(text)["data"]["value"])
     except (ValueError, LookupError, TypeError):
@@ -223,10 +223,10 @@ class Workload:
     Args:
         lanes: keyword arguments of each `Lane`.
         ca: CA of the servers' certificates, as PEM.
-        path: of the folder, below /v1/.
+        path: the folder's path below /v1/.
         token: token of the user.
         rate: writes per second and lane.
-        timeout: s for a request.
+        timeout: seconds for a request.
     """
 
     def __init__(

@@ -73,12 +73,12 @@ class _Value:
 
 @dataclass(frozen=True)
 class Violation:
-    """An impossible read.
+    """A read whose result contradicts the history of writes.
 
     Attributes:
         kind: stale; lost: stale, and no later read returned a newer value; invented: never written.
         read: the request.
-        sentence: what is wrong.
+        sentence: a description of the violation.
     """
 
     kind: str
@@ -116,7 +116,7 @@ def _written(writes: Iterable[Request]) -> dict[str | None, _Value]:
 
 
 def _judge(reads: Sequence[Request], values: Mapping[str | None, _Value]) -> list[Violation]:
-    """Check the reads of a key in the order of their ends. Possible reads are evidence for the later ones."""
+    """Check the reads of a key in the order in which they ended. Each valid read constrains the later ones."""
     names, begins = list(values), [each.begin for each in values.values()]
     found: list[Violation] = []
     sound: list[Request] = []
@@ -155,7 +155,7 @@ def _name(read: Request) -> str:
 
 @dataclass(frozen=True)
 class Gap:
-    """A time without an acknowledged write: start and length in s."""
+    """A time without an acknowledged write: start and length in seconds."""
 
     begin: float
     length: float
@@ -167,7 +167,7 @@ class Figures:
 
     Attributes:
         writes: number of acknowledged writes.
-        reads: number of answered reads.
+        reads: number of successful reads.
         failed: number of requests of patient lanes whose first attempt failed.
         failed_with_retry: lane → number of requests whose second attempt failed too. Lanes without any are missing. The
             lanes of a node fail as long as it is down.
