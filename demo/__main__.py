@@ -24,7 +24,7 @@ FOREIGN = ("VAULT_", "BAO_", "FEDCLOUD_", "OIDC_", "ANSIBLE_")
 
 
 def is_running(lock: IO[str]) -> bool:
-    """Tell whether a demo has the lock. If none has, take it."""
+    """Return whether a demo holds the lock. If none does, take the lock."""
     try:
         fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
     except BlockingIOError:
@@ -42,7 +42,7 @@ def end_processes() -> None:
 
 
 def is_ready() -> bool:
-    """Tell whether a demo has started, and none of its servers has stopped since."""
+    """Return whether a demo has started, and none of its servers has stopped since."""
     try:
         with LOCK.open() as lock:
             if not (is_running(lock) and USAGE.exists()):
@@ -72,7 +72,7 @@ def start() -> None:
     with LOCK.open("a") as lock:
         fcntl.flock(lock, fcntl.LOCK_EX)
         lock.truncate(0)
-        for left in set(STATE.iterdir()) - {LOCK}:  # of a demo that has ended
+        for left in set(STATE.iterdir()) - {LOCK}:  # files of an earlier demo
             shutil.rmtree(left) if left.is_dir() else left.unlink()
         environment = {name: value for name, value in os.environ.items() if not name.startswith(FOREIGN)}
         environment |= {"PYTHONPATH": f"{ROOT}:{ROOT}/collections", "ANSIBLE_CONFIG": str(ROOT / "ansible.cfg")}

@@ -1,4 +1,4 @@
-"""The files with which a shell uses the demo: commands, access tokens, and the variables that lead to it."""
+"""Writes the commands, access tokens and environment variables with which a shell uses the demo."""
 
 from __future__ import annotations
 
@@ -45,7 +45,7 @@ def write_tokens(checkin: Checkin, until: int) -> None:
 
 
 def confirm_codes(checkin: Checkin) -> None:
-    """Sign in as ada for each `fedcloud secret login` that waits. The stand-in has no page for that."""
+    """Confirm each pending `fedcloud secret login` as ada, because the mock Check-in has no login page."""
     for code, claims in list(checkin.devices.items()):
         if not claims:
             checkin.confirm(f"?user_code={code}", ADA, entitlements=MEMBER)

@@ -6,8 +6,8 @@ import re
 import sys
 from html import escape
 
-COLUMNS, WIDTH, HEIGHT, MARGIN = 102, 7.9, 17, 14  # of the terminal; then in pixels: a character, a line, the border
-COLOURS = {r" *\$ | {4}": "#7ee787", r" ": "#c9d1d9", r"": "#79c0ff"}  # commands, their output, the demo's own words
+COLUMNS, WIDTH, HEIGHT, MARGIN = 102, 7.9, 17, 14  # terminal columns; character width, line height and border in pixels
+COLOURS = {r" *\$ | {4}": "#7ee787", r" ": "#c9d1d9", r"": "#79c0ff"}  # commands, their output, explanations
 
 
 def picture(output: str) -> str:

@@ -21,7 +21,7 @@ from tests.integration.configured import OPERATOR, Configured
 from tests.integration.servers import LOOPBACK, Authority, Cluster, Server, wait_for
 
 NODES = ["vault-iisas", "vault-infn", "vault-ifca"]
-PATIENCE = 120  # s
+PATIENCE = 120  # seconds
 
 
 def _variable(file: str, name: str) -> dict[str, dict[str, str]]:
@@ -84,7 +84,7 @@ class Service:
             sys.exit("demo/configure.yml has failed. Its settings are in demo/inventory/hosts.yml.")
 
     def active(self) -> Server:
-        """Wait until all servers vote, so that any two can go on. Return the active one."""
+        """Wait until all servers are voters, so that any two form a quorum. Return the active one."""
 
         def members() -> list[dict[str, object]]:
             with self.first.client() as client:

@@ -1,4 +1,4 @@
-"""What `make demo` shows. Afterwards this process stays, as the stand-in for Check-in."""
+"""The steps that `make demo` shows. Afterwards, this process keeps running as the mock Check-in."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ from demo.service import Service, address_of, obtain_server
 from tests.integration.checkin import checkin
 from tests.integration.servers import Authority, free_ports
 
-LIFETIME = 23 * 3600  # s; the certificates last a day
+LIFETIME = 23 * 3600  # seconds; the certificates last a day
 HOW_TO_USE = """\
 The demo runs at {address}, for 23 hours. Test data only. In a new shell:
     . .demo/env
