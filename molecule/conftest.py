@@ -1,4 +1,4 @@
-"""Fixtures of all stories."""
+"""Fixtures of all scenarios."""
 
 from __future__ import annotations
 
@@ -9,9 +9,9 @@ import pytest
 from shared.checkin import Checkin
 from shared.lab import Lab
 
-# Stories and files that can follow each other on the same hosts, as in the story `short`.
+# Scenarios and files that can follow each other on the same hosts, as in the scenario `short`.
 ORDER = {"cluster": 1, "test_00_hand_over.py": 2, "test_00_deploy.py": 3, "access": 4, "failover": 5, "short": 6}
-# The story `short` runs the short tests of these files, and no later test needs them.
+# The scenario `short` runs the short tests of these files, and no later test needs them.
 INDEPENDENT = {
     "access/tests/test_attacks.py",
     "access/tests/test_limits.py",
@@ -22,7 +22,7 @@ INDEPENDENT = {
 
 
 def is_left_out(item: pytest.Item) -> bool:
-    """Long tests need LONG=1. With WITHOUT_SHORT=1, independent tests are left to the story `short`."""
+    """Long tests need LONG=1. With WITHOUT_SHORT=1, independent tests are left to the scenario `short`."""
     if item.get_closest_marker("long"):
         return not os.environ.get("LONG")
     return bool(os.environ.get("WITHOUT_SHORT")) and "/".join(item.path.parts[-3:]) in INDEPENDENT
@@ -37,13 +37,13 @@ def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item
 
 @pytest.fixture(scope="session")
 def lab() -> Lab:
-    """The lab of the story."""
+    """The lab of the scenario."""
     return Lab()
 
 
 @pytest.fixture
 def jwt(lab: Lab) -> str:
-    """Alice's access token. Each test gets a new one: it lasts for an hour, and a story can take longer."""
+    """Alice's access token. Each test gets a new one: it lasts for an hour, and a scenario can take longer."""
     return Checkin(lab).token("alice")
 
 

@@ -19,7 +19,7 @@ def _address(name: str) -> str:
 
     checkout = Path(__file__).parents[1]
     hosts = checkout / ".lab" / os.environ.get("LAB_NAME", "lab") / "hosts"
-    if hosts.exists():  # stories add hosts, and move them
+    if hosts.exists():  # scenarios add hosts, and move them
         return next((words[0] for words in map(str.split, hosts.read_text().splitlines()) if name in words[1:]), name)
     # Tests render the inventory without a lab.
     variables = checkout / "inventories/lab/host_vars" / f"{name.removesuffix(_ZONE)}.yml"

@@ -1,5 +1,5 @@
 ---
-# Tests logins with EGI Check-in, access rights of users and operators, and attacks on them.
+# Tests logins with EGI Check-in, permissions of users and operators, and attacks on them.
 prerun: false
 ansible:
   env:

@@ -1,5 +1,5 @@
 ---
-# The checkers themselves would need three more hosts, for DNS.
+# Only this unit is installed, because real failover checkers would need three more hosts for DNS.
 - name: Install the unit with which a checker stops its server
   hosts: vault
   gather_facts: false

@@ -1,6 +1,6 @@
 # Prepares a user's VM. The tests deploy the cluster.
 ---
-- name: Add the generic name to the hosts file, because this story has no DNS servers
+- name: Add the generic name to the hosts file, because this scenario has no DNS servers
   hosts: localhost
   gather_facts: false
   tasks:

@@ -1,5 +1,5 @@
 ---
-# Tests the DNS and DynDNS servers of the generic names: updates, access rights, limits, and the loss of a server.
+# Tests the DNS and DynDNS servers of the generic names: updates, permissions, limits, and the loss of a server.
 prerun: false
 ansible:
   env:

@@ -1,4 +1,4 @@
-# What others run, beside Check-in and DynDNS of the snapshot: DNS, and users' VMs. The three nodes stay bare.
+# Prepares DNS and the users' VMs. Check-in and DynDNS come from the snapshot. Nothing is installed on the three nodes.
 ---
 - name: Make the second generic name a CNAME
   ansible.builtin.import_playbook: ../../playbooks/deploy/dns.yml

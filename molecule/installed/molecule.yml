@@ -1,5 +1,5 @@
 ---
-# The collection, installed outside the checkout, stands up the service from a copy of the example.
+# The collection, installed outside the checkout, deploys the service from a copy of the example.
 prerun: false
 ansible:
   env:

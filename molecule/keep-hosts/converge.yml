@@ -2,4 +2,4 @@
 - name: Install the old Vault on the hosts that will be the nodes
   ansible.builtin.import_playbook: ../migration/converge.yml
   vars:
-    story_old_group: vault
+    scenario_old_group: vault

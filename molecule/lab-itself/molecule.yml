@@ -1,5 +1,5 @@
 ---
-# Checks that the lab is no kinder than production (docs/lab.md). Deploys nothing.
+# Checks that the lab has the difficulties of production (docs/lab.md). Deploys nothing.
 prerun: false
 ansible:
   env:

@@ -1,7 +1,7 @@
-# Prepares what exists before the move. The tests set up the old cluster's keys and content.
+# Prepares the hosts of the old service. The tests set up its keys and its content.
 ---
 - name: Install the old Vault with a script
-  hosts: "{{ story_old_group | default('old_vault') }}"
+  hosts: "{{ scenario_old_group | default('old_vault') }}"
   gather_facts: false
   become: true
   tasks:

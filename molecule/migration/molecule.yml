@@ -1,5 +1,5 @@
 ---
-# Takes over a HashiCorp Vault that was installed without this project: docs/migration.md. Needs .cache/vault, as the story `product`.
+# Migrates a HashiCorp Vault that was installed without this project: docs/migration.md. Needs .cache/vault, like the scenario `product`.
 prerun: false
 ansible:
   env:

@@ -1,5 +1,5 @@
 ---
-# Tests the alerts: each is caused on hosts, and comes alone.
+# Tests the alerts: each is caused on real hosts, and no other alert is sent with it.
 prerun: false
 ansible:
   env:

@@ -1,1 +1,1 @@
-"""What the stories, the benchmarks and the tests share. Its name is `shared`, because `molecule` is Molecule's own."""
+"""Helpers of the scenarios, benchmarks and tests. The package is called `shared`, because `molecule` is taken."""

@@ -10,7 +10,7 @@ from shared.lab import Lab, wait_for
 
 SETTINGS = "/etc/secrets-backup/settings.json"
 REQUEST = "runuser -u secrets-backup -- touch /var/lib/secrets-backup/requested && systemctl start secrets-backup"
-# Also for earlier releases: makes it this host's turn in each interval, for one run of the unit.
+# Takes a backup now, also with earlier releases: for one run of the unit, every interval is this host's turn.
 TAKE = f"""
 cp -p {SETTINGS} /run/backup-settings.json
 sed -i -E 's/"turn": [0-9]+/"turn": 0/; s/"turns": [0-9]+/"turns": 1/' {SETTINGS}

@@ -17,7 +17,7 @@ ISSUER = f"https://{HOST}.lab.test/auth/realms/egi"
 COMMAND_LINE = "fedcloud-cli"  # client id of EGI's command line
 WITH_ENTITLEMENTS = "entitlements-in-token"  # client id whose tokens have the entitlements, as at other issuers
 OTHER_CLIENT = "other-service"  # client id of an unrelated service
-PORTAL = "portal"  # client id of a portal, which acts for people
+PORTAL = "portal"  # client id of a portal, which acts for users
 SERVICE_ACCOUNT = "pipeline"  # client id of a service account
 SERVICE_SUBJECT = "5e7c1a90-3b2d-4f68-9a41-c07d2e8b6f13@egi.eu"
 
@@ -39,7 +39,7 @@ class Checkin:
 
     @property
     def people(self) -> dict[str, str]:
-        """Each person's subject.
+        """User name → subject.
 
         Raises:
             SignInError: the lab has no Check-in.
@@ -47,7 +47,7 @@ class Checkin:
         return {name: account["subject"] for name, account in self._accounts().items()}
 
     def token(self, person: str, client: str = COMMAND_LINE) -> str:
-        """Return an access token of a person."""
+        """Return an access token of a user."""
         return self.tokens(person, client).access
 
     def service_token(self) -> str:
@@ -65,7 +65,7 @@ class Checkin:
         return self.client(client).by_device(person, password)
 
     def refresh(self, tokens: Tokens, client: str = COMMAND_LINE) -> Tokens:
-        """Return new tokens for the refresh token of others."""
+        """Use the refresh token in `tokens` to get new tokens."""
         return self.client(client).by_refresh(tokens.refresh)
 
     def authorize(self, url: str, person: str) -> str:
@@ -74,20 +74,20 @@ class Checkin:
         return Browser(*self._where).sign_in(url, person, password).left
 
     def confirm_device(self, url: str, person: str) -> None:
-        """Confirm a device code as a person, at the URL that the device shows.
+        """Confirm a device code as a user, at the URL that the device shows.
 
         Raises:
-            SignInError: Check-in refuses the code or the person.
+            SignInError: Check-in refuses the code or the user.
         """
         page = Browser(*self._where).sign_in(url, person, self.password(person))
         if "Your device is connected" not in page.text:
             raise SignInError(f"Check-in did not confirm the device of {person}: it ended at {page.url}")
 
     def password(self, person: str) -> str:
-        """Return a person's password.
+        """Return a user's password.
 
         Raises:
-            SignInError: there is no such person.
+            SignInError: there is no such user.
         """
         accounts = self._accounts()
         if person not in accounts:
@@ -95,7 +95,7 @@ class Checkin:
         return accounts[person]["password"]
 
     def client(self, client: str = COMMAND_LINE) -> CommandLine:
-        """Return a client."""
+        """Return an OIDC client with this client ID."""
         return CommandLine(*self._where, client)
 
     # --- settings ------------------------------------------------------------------------------------------------------
@@ -121,7 +121,7 @@ class Checkin:
         self.lab.ssh(HOST, "checkin-rotate-keys" + (" --drop-old" if drop_old else ""))
 
     def set_entitlements(self, person: str, entitlements: Sequence[str] | None) -> list[str] | None:
-        """Change the entitlements of a person in new tokens, without a restart.
+        """Change the entitlements of a user in new tokens, without a restart.
 
         Args:
             person: name.
@@ -145,7 +145,7 @@ class Checkin:
         self.lab.ssh(HOST, "systemctl stop checkin")
 
     def start(self) -> None:
-        """Start Check-in, and wait until it answers."""
+        """Start Check-in, and wait until it responds."""
         self.lab.ssh(HOST, "systemctl start checkin")
 
     # -------------------------------------------------------------------------------------------------------------------

@@ -1,4 +1,4 @@
-"""The network of a cloud, made inside the hosts of a lab: IPv6, and a site behind a floating address."""
+"""Simulates a cloud's network inside the lab's hosts: IPv6, and a site behind a floating address."""
 
 from __future__ import annotations
 
@@ -6,7 +6,7 @@ from shared.lab import Lab
 
 PRIVATE = "192.168.77.10"
 JUMP_HOST = "vm"
-# The host's interface moves into a router, with the floating address. The host gets a new one behind that. IPv6 is routed.
+# Moves the host's interface and address into a router namespace, and gives the host a private address. IPv6 is routed.
 ROUTER = """
 set -e
 ip netns add router
@@ -55,7 +55,7 @@ class CloudLab(Lab):
         return f"2001:db8::{self.addresses[node].rpartition('.')[2]}"
 
     def move_to_a_cloud(self, behind_nat: str) -> None:
-        """Give the nodes IPv6 addresses, which their names have for the hosts. Put one behind 1:1 NAT without hairpin.
+        """Give the nodes IPv6 addresses, and add these to their /etc/hosts. Put one node behind 1:1 NAT without hairpinning.
 
         That one keeps its address as the floating one, and refuses SSH from this machine, but not from JUMP_HOST.
         """

@@ -15,7 +15,7 @@ write_files:
       RemainAfterExit=yes
       ExecStart=/bin/cp ${CREDENTIALS_DIRECTORY}/db_password /run/app-has
 """
-# A container needs the first two. cloud-init would replace the host keys of the lab.
+# A container needs shared mounts and the NoCloud data source. By default, cloud-init would replace the SSH host keys.
 SEED = """
 cat > /etc/systemd/system/shared-mounts.service << END
 [Unit]
@@ -35,7 +35,7 @@ cat > /var/lib/cloud/seed/nocloud/user-data
 
 
 def install(lab: Lab, vm: str = VM) -> None:
-    """Make the VM one of a cloud image."""
+    """Install cloud-init, as in a cloud image."""
     lab.ssh(vm, "apt-get update -qq && apt-get install -qq --yes --no-install-recommends cloud-init > /dev/null")
 
 

@@ -27,7 +27,7 @@ UserKnownHostsFile {state}/ssh/known_hosts
 
 
 def newest_python() -> Path:
-    """Return a Python for the newest ansible-core. With that of Debian 12, pip gives 2.19."""
+    """Return a Python that supports the newest ansible-core. With Debian 12's Python, pip installs 2.19."""
     python = PROJECT / ".cache/python-3.13/bin/python"
     if not python.exists():
         pytest.skip(f"needs micromamba, and then: make {python.parents[1]}")
@@ -133,7 +133,7 @@ class Controller:
         return Encrypted(self._call("ansible-vault", "encrypt", password, "--output", "-", stdin=secret))
 
     def warnings(self) -> list[str]:
-        """Return what all runs so far have called deprecated, and Ansible's warnings about groups and templates."""
+        """Return the deprecation warnings of all runs so far, and Ansible's warnings about groups and templates."""
         log = ANSI.sub("", (self.home / "runs.log").read_text())
         return sorted(
             {*re.findall(rf"(?:{re.escape(DEPRECATED)}|Could not match|Using a template).*(?:\nOrigin: .*)?", log)}
@@ -156,7 +156,7 @@ class Controller:
         names = ["sh", "-c", 'mount --bind "$0" /etc/hosts && exec "$@"', str(self.home / "hosts")]
         done = subprocess.run(
             [*private, *names, *command], cwd=self.service, text=True, check=False,
-            input=typed, start_new_session=bool(typed),  # or passwords are read from the terminal
+            input=typed, start_new_session=bool(typed),  # otherwise, passwords are read from the terminal
             stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
             env=self._environment | {"GNUPGHOME": str(self.lab.state / "gpg" / operator)} | variables,
         )  # fmt: skip

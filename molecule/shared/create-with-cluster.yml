@@ -3,7 +3,7 @@
 - name: Create the hosts from the snapshot
   ansible.builtin.import_playbook: create-with-services.yml
   vars:
-    story_with_cluster: true
+    scenario_with_cluster: true
 
 - name: Unseal the nodes as two operators
   ansible.builtin.import_playbook: egi.secrets.operate.unseal

@@ -1,6 +1,6 @@
 # Like create.yml. But Check-in, and the DNS and DynDNS servers if LAB_HOSTS has them, are deployed already: they come from a snapshot.
 ---
-- name: Remove the hosts of an earlier story
+- name: Remove the hosts of an earlier scenario
   ansible.builtin.import_playbook: ../../playbooks/lab/destroy.yml
 
 - name: Use the snapshot
@@ -9,9 +9,9 @@
   tasks:
     - name: Put back the lab's keys, and choose the images (3 minutes after a change of the product)
       ansible.builtin.command:
-        argv: "{{ [playbook_dir ~ '/snapshot', 'use'] + query('ansible.builtin.inventory_hostnames', story_deployed_hosts) }}"
+        argv: "{{ [playbook_dir ~ '/snapshot', 'use'] + query('ansible.builtin.inventory_hostnames', scenario_deployed_hosts) }}"
       vars:
-        story_deployed_hosts: "identity_provider:dns:dyndns{{ ':vault' if story_with_cluster | default(false) else '' }}"
+        scenario_deployed_hosts: "identity_provider:dns:dyndns{{ ':vault' if scenario_with_cluster | default(false) else '' }}"
       changed_when: true
 
 - name: Create the hosts

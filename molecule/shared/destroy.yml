@@ -1,3 +1,3 @@
 ---
-- name: Remove the story's hosts, network and keys
+- name: Remove the scenario's hosts, network and keys
   ansible.builtin.import_playbook: ../../playbooks/lab/destroy.yml

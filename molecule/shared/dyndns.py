@@ -16,7 +16,7 @@ DYNDNS, DYNDNS_NAME = "dyndns-iisas", "dyndns-iisas.lab.test"
 
 @dataclass(frozen=True)
 class Said:
-    """Answer of the DynDNS server."""
+    """Response of the DynDNS server."""
 
     status: int
     body: str

@@ -1,6 +1,6 @@
-"""Test server in place of the DynDNS server: sends a given answer to each request, and writes the same access log.
+"""A mock DynDNS server. It sends a given response to each request, and writes the same access log as the real one.
 
-Usage: dyndns_standin.py ANSWER CERTIFICATE KEY, where ANSWER is a file with JSON {"status": …, "body": …}, read for each
+Usage: dyndns_standin.py RESPONSE CERTIFICATE KEY. RESPONSE is a file with JSON {"status": …, "body": …}, read for each
 request. Standard library only.
 """
 
@@ -18,7 +18,7 @@ class StandIn(http.server.BaseHTTPRequestHandler):
     timeout = 10
 
     def do_GET(self) -> None:
-        """Send the answer in ANSWER, and log the request."""
+        """Send the response from the file RESPONSE, and log the request."""
         began = time.monotonic()
         answer = json.loads(Path(sys.argv[1]).read_text(encoding="utf-8"))
         body = answer["body"].encode()

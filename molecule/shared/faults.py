@@ -43,7 +43,7 @@ CHECKER = "endpoint-failover"
 TLS = "/etc/openbao/tls/server.crt"
 AUDIT_DIR = "/var/log/openbao"
 DYNDNS_HOST = "dyndns-iisas"
-DYNDNS = "nginx"  # listens on the port
+DYNDNS = "nginx"  # the unit that listens on the DynDNS port
 DYNDNS_TLS = "/etc/dyndns/server"
 STAND_IN = "dyndns-standin"
 DEV_LOG = "/run/systemd/journal/dev-log"
@@ -364,7 +364,7 @@ class Faults:
 
     @contextmanager
     def dyndns_hangs(self) -> Iterator[float]:
-        """The DynDNS server accepts connections but sends no answers."""
+        """The DynDNS server accepts connections but sends no responses."""
         with self.unit_hangs(DYNDNS_HOST, DYNDNS) as struck:
             assert self.dyndns_answer("/", timeout=1)[0] == 0, "The DynDNS server still answers."
             yield struck
@@ -375,7 +375,7 @@ class Faults:
         """A test server takes the place of the DynDNS server, with its certificate.
 
         Yields:
-            A function that sets the status and body of all further answers.
+            A function that sets the status and body of all further responses.
         """
         program, answer = f"/run/{STAND_IN}.py", f"/run/{STAND_IN}.json"
         script = (PROJECT / "molecule/shared/dyndns_standin.py").read_text()
@@ -402,7 +402,7 @@ class Faults:
         wait_for(lambda: self.dyndns_answer("/nic/update") == (401, "badauth"), 30, "the DynDNS server to answer")
 
     def dyndns_answer(self, path: str, timeout: float = 3.0) -> tuple[int, str]:
-        """Return status and body of the DynDNS server's answer over verified TLS. Status 0: no answer in time."""
+        """Return status and body of the DynDNS server's response over verified TLS. Status 0: no response in time."""
         host = f"{DYNDNS_HOST}.lab.test"
         connection = http.client.HTTPSConnection(host, context=self.lab.trust, timeout=timeout)
         try:
@@ -418,11 +418,11 @@ class Faults:
     # --- repair
 
     def health(self, node: str) -> int:
-        """Return the status of sys/health over verified TLS. 0: no answer in time."""
+        """Return the status of sys/health over verified TLS. 0: no response in time."""
         return self.lab.api(node, "GET", "sys/health").status
 
     def serves(self, node: str) -> bool:
-        """Whether a node answers requests that only the active node can handle: an invalid token is refused in time."""
+        """Return whether a node serves requests that need the active node: it must refuse an invalid token in time."""
         return self.lab.api(node, "PUT", "secrets/nobody", {"value": ""}, token="nobody").status == FORBIDDEN  # noqa: S106
 
     def recover(self, host: str) -> None:
@@ -475,7 +475,7 @@ class Faults:
         Args:
             host: inventory name.
             script: for sh, with the arguments as $0, $1 …
-            arguments: of the script.
+            arguments: the script's arguments.
             check: whether it must succeed.
             stdin: standard input.
         """
@@ -588,7 +588,7 @@ def ruleset(table: str, direction: Direction, peers: Sequence[str] | None, contr
 
     Args:
         table: its name.
-        direction: of the dropped packets, from the view of the host.
+        direction: which packets are dropped, as seen from the host.
         peers: addresses. None: all.
         controller: its address, which is exempt if there are no `peers`.
     """

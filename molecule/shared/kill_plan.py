@@ -1,4 +1,4 @@
-"""Choose the kills of a walk from the environment. molecule/every-kill/molecule.yml lists the variables."""
+"""Choose where to kill the playbooks, from the environment variables that molecule/every-kill/molecule.yml lists."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ SINGLE_KILLS = 2
 
 
 def verdicts(walker: Walker, environment: Mapping[str, str]) -> Iterator[Verdict]:
-    """Yield the verdict on the chain and, if it has passed, those on the single kills."""
+    """Yield the result of the chain of kills and, if it has passed, the results of the single kills."""
     if at := environment.get("KILLS_AT"):
         yield from _killed(_point(walker, int(at)))
         return
@@ -42,7 +42,7 @@ def _killed(results: Iterable[Verdict]) -> Iterator[Verdict]:
 
 def _sample(walker: Walker, points: int, count: int, seed: str) -> Iterator[Verdict]:
     """Kill at random points. `points` is an estimate: a chain also kills tasks that only repair something."""
-    numbers = list(range(2, points + 1))  # the chain's first kill was from the untouched state
+    numbers = list(range(2, points + 1))  # the chain has already tested point 1 from the initial state
     random.Random(f"{seed} {walker.walk.name}").shuffle(numbers)  # noqa: S311  # nothing secret
     while count and numbers:
         trigger = NthChange(numbers.pop())

@@ -1,4 +1,4 @@
-"""The results of walks: artefacts/kills-<walk>.json, and as text."""
+"""The results of the kill tests, as text and in artefacts/kills-<walk>.json."""
 
 from __future__ import annotations
 
@@ -36,12 +36,12 @@ class Verdict:
     """Result of a chain or of a single kill.
 
     Attributes:
-        label: which of them it was.
-        kills: in their order.
+        label: "chain", or the KILLS_AT value of a single kill.
+        kills: where the runs were killed, in order.
         runs: runs after the last kill, without the one that only shows that nothing is left to do.
-        seconds: from the reset to the last check.
+        seconds: duration from the reset to the last check.
         remedy: message that made a manual step necessary.
-        problems: sentences. Empty if the test passes.
+        problems: error messages. Empty if the test passes.
     """
 
     label: str

@@ -15,7 +15,7 @@ from typing import Any
 
 
 def main() -> int:
-    """Return the exit status of the program, if it has fewer steps."""
+    """Run the program. Return its exit status if it ends before the step at which it would be killed."""
     fatal, steps = int(sys.argv.pop(1)), count()
 
     def step() -> None:

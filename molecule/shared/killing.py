@@ -25,11 +25,11 @@ EVENT_CALLBACK: Mapping[str, str] = {
 
 @dataclass(frozen=True)
 class TaskEvent:
-    """A line of the callback.
+    """An event that the callback plugin task_events has printed.
 
     Attributes:
-        name: of the task, as Ansible shows it.
-        module: of the task, without the collection.
+        name: the task's name, as Ansible shows it.
+        module: the task's module, without the collection.
         host: the host that the task has changed. Empty: the task starts.
     """
 
@@ -67,9 +67,9 @@ class Halfway:
     """Kills while a task runs. If the task is faster than expected, the kill comes at its first change or its end.
 
     Attributes:
-        name: of the task.
+        name: the task's name.
         occurrence: number among the tasks with this name in all steps, from 1.
-        seconds: from its start to the kill.
+        seconds: the delay between the task's start and the kill.
     """
 
     name: str
@@ -90,7 +90,7 @@ class NthChange:
     """Kills after the first change of the n-th task that changes something. A repeated task counts each time.
 
     Attributes:
-        number: of that task in all steps, from 1.
+        number: n, counted from 1 across all steps.
         changes: tasks that have changed something so far.
         halfway: a trigger for the middle of the same task. It is set at the kill.
     """

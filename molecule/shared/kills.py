@@ -1,4 +1,4 @@
-"""The walks of the story `every-kill`: for each playbook its runs, its first state, and the checks at its end."""
+"""The kill tests (walks) of the scenario `every-kill`: each playbook's runs, initial state and final checks."""
 
 from __future__ import annotations
 
@@ -38,7 +38,7 @@ def restore_service(lab: Lab) -> None:
 
 
 def other_level(lab: Lab) -> Sequence[str]:
-    """Return a change of the log level. No generic names, because each run would wait for their TTLs."""
+    """Return options that change the log level. They disable the generic names, whose TTLs would delay each run."""
     restore_service(lab)
     level = "info" if "debug" in lab.ssh("vault-infn", "grep log_level /etc/openbao/openbao.hcl") else "debug"
     return ("-e", json.dumps({"vault_server_log_level": level, "endpoint_failover_names": []}))
@@ -63,7 +63,7 @@ def lost_host(lab: Lab) -> Sequence[str]:
 
 
 def lost_answer(lab: Lab) -> None:
-    """Empty the Raft directories, as docs/key-ceremony.md says if the answer of sys/init was lost."""
+    """Empty the Raft directories, as docs/key-ceremony.md says if the response of sys/init was lost."""
     for node in lab.nodes:
         lab.ssh(
             node,

@@ -1,4 +1,4 @@
-"""The lab of a story: its hosts, its operators, the API of its nodes, and its playbooks."""
+"""The lab of a scenario: its hosts, its operators, the API of its nodes, and its playbooks."""
 
 from __future__ import annotations
 
@@ -21,13 +21,13 @@ from pathlib import Path
 from typing import Any
 
 PROJECT = Path(__file__).resolve().parents[2]
-# The part of site.yml for nodes, for stories without DNS.
+# The part of site.yml for nodes, for scenarios without DNS.
 NODES = ("deploy/vault.yml", str(PROJECT / "playbooks/deploy/config.yml"))
 VAULT_PASSWORD = PROJECT / "playbooks/lab/files/vault-password"
 RECAP = re.compile(r"^(?P<host>[\w.-]+)\s+: ok=(?P<ok>\d+)\s+changed=(?P<changed>\d+)\s+unreachable=(?P<unreachable>\d+)"
                    r"\s+failed=(?P<failed>\d+)", re.MULTILINE)  # fmt: skip
 ANSI = re.compile(r"\x1b\[[0-9;]*m")
-# s. No limit of `wait_for` is shorter: a limit only guards against hanging, and the machine may be busy.
+# The minimum timeout of `wait_for`, in seconds. Timeouts only guard against hangs, and the machine may be busy.
 PATIENCE = 60
 # Prints the median time in ms until a closed port of a host refuses a connection.
 ROUND_TRIP = """
@@ -43,7 +43,7 @@ print(round(1000 * statistics.median(once() for _ in range(15)), 1))
 
 @dataclass(frozen=True)
 class Answer:
-    """Answer of a node's API. `status` is 0 if there was none in time."""
+    """Response of a node's API. `status` is 0 if there was none in time."""
 
     status: int
     body: dict[str, Any] = field(default_factory=dict)
@@ -80,7 +80,7 @@ class Run:
 
     @property
     def printed(self) -> list[str]:
-        """The lines of a run within `Lab.brief`, without those of progress, whose number depends on the machine."""
+        """The output lines under `Lab.brief`, without the progress lines, whose number depends on the machine's speed."""
         return [line for line in self.output.splitlines() if not line.startswith(("... ", "Waiting for "))]
 
     @property
@@ -178,7 +178,7 @@ class Lab:
 
     @contextmanager
     def brief(self) -> Iterator[None]:
-        """Let playbooks print what operators see."""
+        """Use the output callback that operators see, instead of Ansible's default one."""
         before, self.callback = self.callback, "egi.secrets.brief"
         try:
             yield
@@ -191,7 +191,7 @@ class Lab:
         """Run a playbook. Kill it and its child processes when a task starts.
 
         Args:
-            playbook: below playbooks/.
+            playbook: a path below playbooks/.
             wanted: returns whether to kill at a task, given its header and its number from 0. Skipped tasks count.
             arguments: further arguments of ansible-playbook.
             operator: whose keyring is used.
@@ -262,7 +262,7 @@ class Lab:
 
     def install(self, node: str) -> None:
         """Create a host without any installation."""
-        for control in (self.state / "cp").iterdir():  # an open connection would lead to the host that had the name before
+        for control in (self.state / "cp").iterdir():  # an open SSH connection would still go to the old host
             subprocess.run(["ssh", "-O", "stop", "-o", f"ControlPath={control}", "lab"], capture_output=True, check=False)
         environment = os.environ | {"LAB_HOSTS": node, "ANSIBLE_CONFIG": str(PROJECT / "ansible.cfg")}
         done = subprocess.run(
@@ -289,7 +289,7 @@ class Lab:
 
     @contextmanager
     def delayed(self, on: bool = True) -> Iterator[dict[str, float]]:
-        """Switch the delay on or off for a block. Yield the round trips."""
+        """Switch the delay on or off during a `with` block. Yield the round-trip times."""
         changed = self.delay(on)
         try:
             yield self.round_trips()
@@ -329,7 +329,7 @@ class Lab:
             path: below /v1/.
             body: sent as JSON.
             token: token of the request.
-            wrap: lifetime of a wrapped answer. Empty: the answer is not wrapped.
+            wrap: lifetime of a wrapped response. Empty: the response is not wrapped.
         """
         try:
             connection = self.connect(node)
@@ -484,7 +484,7 @@ def _send(pid: int, number: signal.Signals) -> None:
 
 
 def happens_within(condition: Callable[[], bool], seconds: float) -> bool:
-    """Return whether a condition comes to hold in this time. For callers that go on if it does not."""
+    """Return whether a condition becomes true within this time. Unlike `wait_for`, it does not fail."""
     start = time.monotonic()
     # Many conditions start SSH and Python, and would keep a core busy. Benchmarks need the exact time.
     longest_pause = 1.0 if "PYTEST_CURRENT_TEST" in os.environ else 0.1

@@ -22,13 +22,13 @@ NAME = ("name", "vault.services.lab.test", 8200)
 
 
 class Load:
-    """Programs on the VM: two for each node, and two for the generic name. One of each pair is patient (see client.py).
+    """Clients on the VM: two for each node, and two for the generic name. One of each pair retries (see client.py).
 
     Args:
         lab: the lab.
         name: whether to use the generic name too.
-        rate: writes per second of each program. Each reads before a write, and the patient one also after it.
-        timeout: s for a request.
+        rate: writes per second of each client. Each reads before a write, and the retrying one also after it.
+        timeout: seconds for a request.
         ca: CA that the programs trust, as PEM. Empty: the lab's CA.
         keep: file in artefacts/ for the history. Empty: no file.
         nodes: nodes that the programs use. Empty: all.
@@ -90,7 +90,7 @@ class Load:
             stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True,
         )  # fmt: skip
         assert self._process.stdin
-        self._process.stdin.write(json.dumps(task) + "\n")  # with the token, which a process list would show
+        self._process.stdin.write(json.dumps(task) + "\n")  # through stdin, because the process list would show the token
         self._process.stdin.flush()
         self._reader = threading.Thread(target=self._read, daemon=True)
         self._reader.start()
@@ -146,7 +146,7 @@ class Load:
         """Assert that no acknowledged write was lost, no read returned an old or unknown value, and all programs ran.
 
         Args:
-            longest_down: longest time in s without an acknowledged write at a node or the name. None: no limit.
+            longest_down: longest time in seconds without an acknowledged write at a node or the name. None: no limit.
         """
         assert self.status == 0, f"The programs ended with {self.status}: {self.said[-2000:]}"
         found = violations(self.requests)
@@ -154,7 +154,7 @@ class Load:
         moments = dict(self.marks)
         begin, ended = moments["begin"], moments["end"]
         work = [each for each in self.requests if not each.last]
-        # Connecting, TLS, the request and its answer may take a timeout each.
+        # Connecting, TLS, the request and its response may take a timeout each.
         quiet = silent(work, self._labels, ended - RETRY_AFTER - 4 * self._timeout)
         assert not quiet, f"These programs stopped before the end: {', '.join(quiet)}."
         idle = unserved(work, self._places, begin, ended)
@@ -169,7 +169,7 @@ class Load:
         return seen
 
     def turned_away(self) -> list[Request]:
-        """Return the second attempts that failed while the cluster served: it had acknowledged a write since the first.
+        """Return the retries that failed although the cluster had acknowledged another write since the first attempt.
 
         Timeouts do not count, because a busy machine causes them too. Neither do the attempts during an election.
         """
@@ -199,7 +199,7 @@ class Load:
 
 
 def timed_out(error: str) -> bool:
-    """Whether the error of a user's program says that an answer came too late."""
+    """Return whether the error of a user's program is a timeout."""
     return error.startswith("TimeoutError")
 
 
@@ -208,8 +208,8 @@ def assert_served(seen: Figures, together: float = 30, name: float = 30) -> None
 
     Args:
         seen: the figures of the load.
-        together: limit in s for all nodes and the name together.
-        name: limit in s for the name.
+        together: limit in seconds for all nodes and the name together.
+        name: limit in seconds for the name.
     """
     assert seen.gap.length < together, f"No write was acknowledged anywhere for {seen.gap.length:.1f} s."
     through = seen.gaps.get(NAME[0])

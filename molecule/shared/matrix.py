@@ -23,7 +23,7 @@ class Row:
     Attributes:
         what: name of the row.
         kind: `kv`: keys below a folder. `api`: one path.
-        path: the path. {person} is replaced by the person's subject.
+        path: the path. A user's name in braces is replaced by that user's subject.
         allowed: persona → capabilities. Other personas have none.
         body: body of requests to an `api` path.
         untried: capabilities that tests must not use, because they do damage.
@@ -31,7 +31,7 @@ class Row:
         refused_body: whether the body is refused, not the path.
         unauthenticated: whether requests need no token, so that a token's capabilities say nothing.
         version: version of the KV mount.
-        stopped: persona → capabilities that it has, but whose requests are refused because of a budget.
+        stopped: persona → capabilities that it has, but cannot use because a storage quota is exceeded.
     """
 
     what: str
@@ -65,7 +65,7 @@ class Row:
         return self.allowed.get(persona, "")
 
     def told(self, persona: str) -> str:
-        """Return the capabilities that the server tells of a persona."""
+        """Return the capabilities that sys/capabilities should report for a persona."""
         return self.may(persona) + self.stopped.get(persona, "")
 
     def key(self, subjects: Mapping[str, str], name: str) -> str:

@@ -1,4 +1,4 @@
-"""A mirror in the form of OpenBao's releases, signed with a key that is made for it."""
+"""A mirror with the layout of OpenBao's releases, signed with a temporary key."""
 
 import hashlib
 import re

@@ -25,7 +25,7 @@ def controller_with_inventory(
         service_zone="lab.test",
         endpoint_names=[{"name": NAME, "candidates": ["infn", "ifca"]}, {"name": ALIAS, "alias_of": NAME, "port": 443}],
         vault_config_issuer=ISSUER,
-        vault_config_issuer_ca_file="{{ vault_cluster_ca_file }}",  # the lab's CA is no public one
+        vault_config_issuer_ca_file="{{ vault_cluster_ca_file }}",  # the lab's CA is not publicly trusted
         vault_config_client_ids=["fedcloud-cli"],
         vault_config_operator_client_ids=["fedcloud-cli"],
         vault_config_web_client_id="vault-web",
@@ -44,7 +44,7 @@ def last_words(run: Run) -> str:
 
 
 def stand_up(lab: Lab, controller: Controller, receiver: Receiver) -> None:
-    """The three runs of the README. Each says who does the next one."""
+    """Install the service with the three runs of the README. Each run must say who does the next one."""
     controller.set(monitoring_heartbeat_urls={node: controller.encrypt(url) for node, url in receiver.urls.items()})
     first = controller.play("site", password=True)
     second = controller.play("operate.unseal", operator="bob")
@@ -61,7 +61,7 @@ def stand_up(lab: Lab, controller: Controller, receiver: Receiver) -> None:
 
 
 def assert_all_is_well(lab: Lab, controller: Controller) -> None:
-    """The status needs no password of ansible-vault, and says what it then leaves out. With it, all is checked."""
+    """Assert that the status finds no problem. Without the ansible-vault password, it must say what it has not checked."""
     jwt, output = Checkin(lab).token("alice"), [""]
 
     def well() -> bool:

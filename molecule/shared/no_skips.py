@@ -1,4 +1,4 @@
-"""A plugin of pytest for `make test-full`: a test that is skipped there has failed."""
+"""A pytest plugin for `make test-full` that treats a skipped test as failed."""
 
 from __future__ import annotations
 

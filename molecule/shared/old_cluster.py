@@ -68,7 +68,7 @@ class OldCluster:
         return first["keys_base64"], tokens, stored
 
     def update(self, name, secret, host):
-        """Send an update, as the old cron script does. Return the answer."""
+        """Send an update, as the old cron script does. Return the response."""
         trust = ssl.create_default_context(cafile=self.ca)
         trust.check_hostname = False  # this machine cannot resolve the lab's names
         url = f"https://{self.lab.addresses['dyndns-iisas']}/nic/update?hostname={name}&myip={self.lab.addresses[host]}"

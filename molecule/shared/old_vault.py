@@ -13,7 +13,7 @@ ENTITLEMENT = f"urn:mace:egi.eu:group:{VO}:role=member#aai.egi.eu"
 ALL = '["create", "read", "update", "delete", "list"]'
 ADMINISTRATOR = "olga@egi.eu"
 MANY_KEYS = "secrets/users/user1@egi.eu/many"
-LEFTOVER_SECRETS = 3  # that `add_leftovers` writes to secrets/
+LEFTOVER_SECRETS = 3  # the number of secrets that `add_leftovers` writes to secrets/
 PLUGIN = b"#!/bin/sh\n"  # the file `unused` in the server's plugin_directory
 
 
@@ -21,8 +21,8 @@ def fill(api, login_settings, audit_file, count):
     """Configure an empty server. Return path → value of its secrets.
 
     Args:
-        api: takes method, path and body, and returns the answer. It has a root token.
-        login_settings: of the JWT login.
+        api: takes method, path and body, and returns the response. It has a root token.
+        login_settings: the configuration of the JWT auth method.
         audit_file: path on the servers.
         count: number of secrets.
     """

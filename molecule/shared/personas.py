@@ -51,7 +51,7 @@ class Personas:
             "locker-once": lambda: self.locker(self.token("ada"), uses=1),
             "locker-portal": lambda: self.locker(self.token("ada-portal"), renewable=True, explicit_max_ttl="1h"),
             "locker-account": lambda: self.locker(self.token("account")),
-            "stopped": lambda: self.login("eve"),  # the test of the matrix stops her
+            "stopped": lambda: self.login("eve"),  # test_matrix.py blocks her writes
             "locker-stopped": lambda: self.locker(self.token("stopped")),
             "operator": lambda: self.login("alice", "operator"),
             "configurator": lambda: self.login("alice", "configurator"),
@@ -81,7 +81,7 @@ class Personas:
         return self.lab.api(NODE, "POST", "auth/jwt/login", {"jwt": jwt, "role": role})
 
     def login(self, person: str, role: str = "", client: str = COMMAND_LINE) -> str:
-        """Log a person in on the command line. Return the token."""
+        """Log a user in on the command line. Return the token."""
         return _token(self.try_login(self.checkin.token(person, client), role))
 
     def try_device_login(self, person: str, role: str) -> Answer:
@@ -102,7 +102,7 @@ class Personas:
         """Log in as the web UI does, with the authorization code flow.
 
         Args:
-            person: name of the person.
+            person: name of the user.
             role: role of the auth method `oidc`.
             before_the_answer: called after the redirect from Check-in, before the server contacts Check-in.
         """
@@ -114,7 +114,7 @@ class Personas:
         return self.lab.api(NODE, "GET", f"auth/oidc/oidc/callback?state={state}&code={code}")
 
     def web_login(self, person: str, role: str = "web") -> str:
-        """Log a person in to the web UI. Return the token."""
+        """Log a user in to the web UI. Return the token."""
         return _token(self.try_web_login(person, role))
 
     def locker(self, owner: str, *, uses: int = 1000, ttl: str = "1h", **more: object) -> str:

@@ -1,4 +1,4 @@
-"""The requests of programs that use EGI's service, after their public source. Most use the library hvac, as these do."""
+"""Imitates the requests of programs that use EGI's service, based on their public source. Most of them use hvac."""
 
 from __future__ import annotations
 
@@ -43,11 +43,11 @@ class Programs:
     """The programs, pointed at one server.
 
     Attributes:
-        url: of the server, with its address.
-        name: in its certificate.
+        url: the server's URL, with its IP address.
+        name: the host name in its certificate.
         ca_file: its CA.
-        person: a person's access token from the command line.
-        portal: the same person's access token, issued to a portal.
+        person: a user's access token from the command line.
+        portal: the same user's access token, issued to a portal.
         account: a service account's access token.
     """
 

@@ -19,7 +19,7 @@ from shared.watch import AS_THE_CHECKER, Checkers, DnsWatch, Experience, Update,
 
 DNS_SERVERS = ("ns-iisas", "ns-ifca")
 PERSON, ROLE = "ada", "personal"
-# s; longer than the TTL, for which the user's resolver can keep the old address.
+# seconds; longer than the TTL, for which the user's resolver can keep the old address.
 CLIENT_PATIENCE = 90.0
 ACTIVE = 200
 
@@ -39,7 +39,7 @@ class Name:
     candidates: tuple[str, ...]
 
 
-# s. After a step-down, a node does not become active for 10 s, even if Raft elects it. A fault in that time lasts longer.
+# Seconds after a step-down in which a node cannot become active, even if Raft elects it. A fault would then last longer.
 STEPPED_DOWN = 10.5
 
 NAMES = (
@@ -53,15 +53,15 @@ class Round:
     """Effects of a fault.
 
     Args:
-        kind: of fault.
+        kind: the name of the fault.
         site: where the fault was.
         led: whether its node was the active node.
         needed: names that were at that site and had to move.
-        dns_after: s from the fault until all DNS servers that answer had a serving site for each of them.
+        dns_after: seconds from the fault until all DNS servers that respond had a serving site for each of them.
         changes: name → number of changes of its address, at the DNS server with the most.
         updates: number of updates that the DynDNS server received.
         user: results of the user of the first name until the end of the round.
-        ttl_left: s for which the VM's resolver still had the old address at the fault. None: it had no address.
+        ttl_left: seconds for which the VM's resolver still had the old address at the fault. None: it had no address.
         waited: whether the round lasted until the user was served again.
     """
 
@@ -112,7 +112,7 @@ class Stage:
             yield self
 
     def login(self, person: str, role: str) -> str:
-        """Log a person in. Return the token."""
+        """Log a user in. Return the token."""
         node = self.lab.active()
         answer = self.lab.api(node, "POST", "auth/jwt/login", {"jwt": self.checkin.token(person), "role": role})
         assert answer.status == 200, f"login of {person} as {role}: {answer.status} {answer.body.get('errors')}"
@@ -121,7 +121,7 @@ class Stage:
     # --- location of names
 
     def site_of(self, name: Name) -> str:
-        """Return the site of a name according to all DNS servers that answer. Empty: they do not agree."""
+        """Return the site of a name according to all DNS servers that respond. Empty: they do not agree."""
         said = {self._site_of.get(each, each) for each in self.dns.says(name.name).values() if each != "silent"}
         return said.pop() if len(said) == 1 else ""
 
@@ -131,12 +131,12 @@ class Stage:
 
     @property
     def ttl(self) -> int:
-        """TTL of the first name, in s."""
+        """TTL of the first name, in seconds."""
         question = dns.message.make_query(self.names[0].name, "A")
         return dns.query.udp(question, self.lab.addresses[DNS_SERVERS[0]], timeout=10).answer[0].ttl
 
     def ttl_left(self, name: Name) -> int | None:
-        """Return the remaining TTL of a name in the VM's resolver, in s. None: it has no address."""
+        """Return the remaining TTL of a name in the VM's resolver, in seconds. None: it has no address."""
         # The user sends queries all the time, so this one changes nothing.
         told = self.lab.ssh("vm", f"dig +noall +answer +time=1 +tries=1 @127.0.0.1 {name.name} A", check=False)
         found = [int(line.split()[1]) for line in told.splitlines() if line.split()[3:4] == ["A"]]
@@ -191,7 +191,7 @@ class Stage:
         return site, [name for name in self.names if self.site_of(name) == site]
 
     def await_elsewhere(self, names: Iterable[Name], site: str, seconds: float) -> float:
-        """Wait until all DNS servers that answer have another candidate, which serves, for each name.
+        """Wait until all DNS servers that respond have another candidate, which serves, for each name.
 
         Args:
             names: generic names.
@@ -250,7 +250,7 @@ class Stage:
         return [update for update in self.updates(since) if update.name == name.name]
 
     def dyndns_answered(self, word: str, since: float) -> bool:
-        """Whether a checker has logged this answer of the DynDNS server."""
+        """Whether a checker has logged this response of the DynDNS server."""
         lines = [line for node in self.lab.nodes for line in self.checkers.journal(node, since)]
         return any("event=update" in line and word in line for line in lines)
 
@@ -271,9 +271,9 @@ class Stage:
         Args:
             kind: name of the fault in the table.
             fault: causes it at a node.
-            within: time limit for all DNS servers to have the new site, in s.
+            within: time limit for all DNS servers to have the new site, in seconds.
             wait_for_user: continue until the user is served again, not only until the names have moved.
-            ttl: remaining TTL in the VM's resolver at the fault, in s. None: the full TTL.
+            ttl: remaining TTL in the VM's resolver at the fault, in seconds. None: the full TTL.
             as_it_is: cause the fault now, without any preparation.
 
         Returns:

@@ -16,7 +16,7 @@ import subprocess
 import sys
 import zlib
 
-# Finds any token of the server, in variables, URLs, sentences, and in JSON, where a line break is `\\n`. A short token must
+# Finds any token of the server, in variables, URLs, messages, and in JSON, where a line break is `\\n`. A short token must
 # have a digit, as 69 of 70 random ones have. Otherwise s.getOwnPropertyDescriptor would match. BEFORE is a separate
 # expression, because a search that begins with it is five times slower.
 TOKEN = re.compile(rb"[sbr]\.(?=[A-Za-z]*[0-9])[A-Za-z0-9]{24}(?![A-Za-z0-9])|(?:b|hv[sbr])\.[A-Za-z0-9_-]{60}")

@@ -16,8 +16,9 @@ from shared.lab import PROJECT, Lab
 
 CONTROLLER = "controller"
 HOST_PLACES = ["/etc", "/var", "/root", "/home", "/tmp", "/run", "/usr/local", "/srv", "/dev/shm"]
-COMMON_PLACES = sorted({tempfile.gettempdir(), "/tmp", "/var/tmp", "/var/log", "/dev/shm"})  # of the controller
-# Files of the tests, also of other stories.
+# Shared directories on the controller.
+COMMON_PLACES = sorted({tempfile.gettempdir(), "/tmp", "/var/tmp", "/var/log", "/dev/shm"})
+# Files of the tests, also of other scenarios.
 TESTS_OWN = (f"{tempfile.gettempdir()}/pytest-of-",)
 PROGRAM = Path(scanner.__file__)
 
@@ -29,7 +30,7 @@ class Secret:
     Attributes:
         label: name in reports, which never contain the value.
         value: the secret in clear text.
-        homes: prefixes of the paths where it belongs: on any host, or after `host:` on one.
+        homes: path prefixes where it may be stored. The form `host:prefix` allows it on one host only.
     """
 
     label: str
@@ -85,7 +86,7 @@ TOKEN_HOMES = ("/var/lib/endpoint-failover/",)
 
 
 def misplaced(found: Iterable[tuple[int, str]], secrets: Sequence[Secret], host: str) -> list[str]:
-    """Return a sentence for each secret in a wrong place.
+    """Return a message for each secret in a wrong place.
 
     Args:
         found: results of the scanner.
@@ -102,7 +103,7 @@ def misplaced(found: Iterable[tuple[int, str]], secrets: Sequence[Secret], host:
 
 
 def left(lab: Lab, secrets: Sequence[Secret], since: float, hosts: Sequence[str] = Lab.nodes) -> list[str]:
-    """Search the controller and hosts for secrets in wrong places. Return a sentence for each.
+    """Search the controller and hosts for secrets in wrong places. Return a message for each.
 
     Args:
         lab: the lab.

@@ -24,17 +24,17 @@ from urllib3.connectionpool import ConnectionPool
 REDIRECT = "http://localhost:43985/"  # nothing listens there; the browser stops at this redirect
 SCOPES = "openid profile email offline_access voperson_id entitlements eduperson_entitlement"
 SECONDS = 10  # timeout of a request
-MOST_PAGES = 10  # of a login
+MOST_PAGES = 10  # the maximum number of pages and redirects in one login
 DEVICE_GRANT = "urn:ietf:params:oauth:grant-type:device_code"
 
 
 class SignInError(Exception):
-    """A login failed. The message contains the person and the reason."""
+    """A login failed. The message contains the user and the reason."""
 
 
 @dataclass(frozen=True)
 class Tokens:
-    """The tokens of a person."""
+    """The tokens of a user."""
 
     access: str = field(repr=False)
     id: str = field(repr=False)
@@ -226,7 +226,7 @@ class CommandLine:
         """Get tokens with the device flow: the user opens the verification page, and the client polls.
 
         Raises:
-            SignInError: Check-in refuses, or does not answer in time.
+            SignInError: Check-in refuses, or does not respond in time.
         """
         question = {"client_id": self.client, "scope": scope}
         device = self._answer("POST", self._metadata["device_authorization_endpoint"], question)
@@ -244,7 +244,7 @@ class CommandLine:
         raise SignInError(f"The device flow of {self.client} did not end within {SECONDS} s of {name}'s consent.")
 
     def userinfo(self, access_token: str) -> dict[str, Any]:
-        """Return the answer of the userinfo endpoint for an access token.
+        """Return the response of the userinfo endpoint for an access token.
 
         Raises:
             SignInError: Check-in refuses the token.
@@ -296,7 +296,7 @@ def ask(
     """Send a request. Redirects are not followed.
 
     Raises:
-        SignInError: there was no answer.
+        SignInError: there was no response.
     """
     try:
         return through.request(method, url, data=fields, headers=headers, timeout=SECONDS, allow_redirects=False)

@@ -1,4 +1,4 @@
-"""Send requests from a host of the lab, and print the answers. Needs only the standard library.
+"""Send requests from a host of the lab, and print the responses. Needs only the standard library.
 
 Input: JSON {"host": …, "port": …, "ca": …, "chains": [[[method, path, body, token], …], …]}. The requests of a chain
 are sent in order, chains in parallel. Output: JSON, a list of lists of [status, JSON body].

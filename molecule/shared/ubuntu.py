@@ -1,4 +1,4 @@
-"""Makes a Debian host differ as Ubuntu 24.04 does. AppArmor's rules are compiled, and not enforced."""
+"""Makes a Debian host imitate Ubuntu 24.04. AppArmor's rules are compiled, but not enforced."""
 
 from __future__ import annotations
 

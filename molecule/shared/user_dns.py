@@ -1,4 +1,4 @@
-"""Users of the lab's Dynamic DNS, and what its DNS servers answer."""
+"""Users of the lab's Dynamic DNS, and queries to its DNS servers."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ def connect(lab: Lab) -> requests.Session:
 
 
 def values(lab: Lab, name: str, kind: str = "A", servers: tuple[str, ...] = SERVERS) -> set[str]:
-    """Return the values of a record. The first server is asked once, and the others must come to have the same."""
+    """Return the values of a record at the first server, and wait until the other servers have the same."""
 
     def at(server: str) -> set[str]:
         answer = dns.query.tcp(dns.message.make_query(name, kind), lab.addresses[server], timeout=30).answer
@@ -58,7 +58,7 @@ class Host:
     secret: str
 
     def update(self, myip: str, **more: str) -> str:
-        """Send a DynDNS2 update, and return the answer."""
+        """Send a DynDNS2 update, and return the response."""
         return connect(self.lab).get(f"{URL}/nic/update", params={"myip": myip, **more}, auth=(self.fqdn, self.secret)).text
 
     def challenge(self, action: str, value: object, name: str = "") -> requests.Response:
@@ -68,7 +68,7 @@ class Host:
 
 
 class User:
-    """A person of the lab's Check-in, with an access token of a declared client. It lasts for an hour."""
+    """A user of the lab's Check-in, with an access token of a declared client. It lasts for an hour."""
 
     def __init__(self, lab: Lab, name: str) -> None:
         self.lab, self.name, self.checkin = lab, name, Checkin(lab)
@@ -90,11 +90,11 @@ class User:
         return Host(self.lab, answer.json()["host"]["fqdn"], answer.json()["host"]["update_secret"])
 
     def hosts(self) -> dict[str, dict[str, Any]]:
-        """Return the person's hosts by their full names."""
+        """Return the user's hosts by their full names."""
         return {each["fqdn"]: each for each in self.nic("hosts").json()["hosts"]}
 
     def signed_in(self) -> requests.Session:
-        """Sign in on the web page. The session sends its CSRF token with each request."""
+        """Sign in to the web UI. The session sends its CSRF token with each request."""
         web = connect(self.lab)
         web.headers["Origin"] = URL
         form = Form(web.get(URL).text)

@@ -25,7 +25,7 @@ class Account:
     Args:
         lab: the lab.
         host: inventory name of the VM.
-        name: of the account, which is created if it does not exist.
+        name: the account's name. The account is created if it does not exist.
     """
 
     def __init__(self, lab: Lab, host: str, name: str = "ada") -> None:
@@ -60,7 +60,7 @@ class Account:
         return done.output
 
     def try_device_login(self, command: str, person: str, variables: Mapping[str, str] | None = None) -> Done:
-        """Run a command that shows a device code, and confirm the code at Check-in as a person.
+        """Run a command that shows a device code, and confirm the code at Check-in as a user.
 
         Returns:
             The command's standard output if it succeeds, otherwise its standard error.

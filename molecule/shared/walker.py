@@ -22,7 +22,7 @@ from shared.secrets_left import Secret, empty_audit_logs, known, left, now
 RATE = 2
 # A chain would not end if the name of a task were new in each run.
 MOST_KILLS = 40
-# A kill after these modules leaves a package or an account more, and no work that is half done.
+# These modules are not killed, because an installed package or a created account leaves no half-finished work.
 INSTALLERS = ("packages", "apt", "user")
 
 
@@ -31,7 +31,7 @@ class Step:
     """A run of an operator. If it is killed, the same operator repeats it.
 
     Attributes:
-        playbook: below playbooks/.
+        playbook: a path below playbooks/.
         operators: whose keyrings are used. The first one logs in.
         arguments: further arguments of ansible-playbook.
         also: further playbooks of the same run.
@@ -45,11 +45,11 @@ class Step:
 
 @dataclass(frozen=True)
 class Remedy:
-    """A manual step that is allowed once, and only after a kill in the middle of a task, which can lose an answer.
+    """A manual step that is allowed once, and only after a kill in the middle of a task, which can lose a response.
 
     Attributes:
-        module: of that task.
-        sentence: part of the message of the next run.
+        module: the module of that task.
+        sentence: a part of the error message with which the next run asks for this step.
         do: the manual step.
     """
 
@@ -60,10 +60,10 @@ class Remedy:
 
 @dataclass(frozen=True)
 class Walk:
-    """A sequence of runs that are killed.
+    """The kill test of one procedure: the playbook runs to kill, and the checks afterwards.
 
     Attributes:
-        name: of its report.
+        name: the name in KILLS and in the report.
         steps: runs that bring the lab from its state after `reset` to one where nothing is left to do.
         reset: brings the lab to the first state, and returns arguments for all steps.
         check: returns problems found at the end. Its arguments are the lab and the arguments of all steps.
@@ -73,7 +73,7 @@ class Walk:
         again_on_active: a chain kills a task once on a standby, and once on the node that was active at the beginning.
         remedy: a manual step that a killed run can make necessary.
         load: number of nodes that users work with during the runs.
-        longest_down: longest time in s without an acknowledged write at a node. None: no limit.
+        longest_down: longest time in seconds without an acknowledged write at a node. None: no limit.
     """
 
     name: str
@@ -125,7 +125,7 @@ class Walker:
         with ExitStack() as stack:
             load = stack.enter_context(self._load()) if self.walk.load else None
             finished = self._steps(verdict, trigger(), once=once)
-        # From the beginning again: a secret may have been written before the bundle had it.
+        # Search the whole period again, because a secret may have been written before it was in the bundle.
         verdict.problems += [f"{each}, at the end" for each in self._search(since)]
         if finished:
             verdict.problems += self._history(load) + self.walk.check(self.lab, self._given)
@@ -144,7 +144,7 @@ class Walker:
                     verdict.problems.append(f"the chain does not end after {MOST_KILLS} kills")
                     return False
                 if not event.host and len(self.walk.steps) > 1:
-                    # If an answer was lost, the shares of the earlier operators may be needed again.
+                    # If a response was lost, the shares of the earlier operators may be needed again.
                     todo += enumerate(self.walk.steps, 1)
             elif run.returncode == 0:
                 verdict.runs += bool(verdict.kills)
@@ -193,7 +193,7 @@ class Walker:
         homes = {"vault_cluster_gnupg_homes": [str(self.lab.state / "gpg" / name) for name in step.operators]}
         also = [str(PROJECT / "playbooks" / playbook) for playbook in step.also]
         arguments = [*also, "-e", json.dumps(homes), *step.arguments, *self._given]
-        temporary = self.lab.state / "tmp"  # where the search finds any token
+        temporary = self.lab.state / "tmp"  # the search reports even unknown tokens in this directory
         temporary.mkdir(parents=True, exist_ok=True)
         variables = {**EVENT_CALLBACK, "TMPDIR": str(temporary)}
         process = self.lab.start(step.playbook, *arguments, operator=operator, jwt=self._tokens[-1], variables=variables)

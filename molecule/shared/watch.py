@@ -1,6 +1,6 @@
 """Observe DNS servers, a user's program, updates and checkers during faults.
 
-All times are in s of the machine's monotonic clock, which its containers share.
+All times are in seconds of the machine's monotonic clock, which its containers share.
 """
 
 from __future__ import annotations
@@ -31,7 +31,7 @@ PROGRAM = PROJECT / "bench/name_client.py"
 AS_THE_CHECKER = "runuser -u endpoint-failover --"
 CRON = "/etc/cron.d/endpoint-failover"
 CRON_ASIDE = "/etc/endpoint-failover/cron-aside"  # outside the directory that cron reads
-OLD = 15.0  # s: a checker writes its state at least every 10 s
+OLD = 15.0  # seconds: a checker writes its state at least every 10 s
 UPDATE = re.compile(r'(?:::ffff:)?(?P<by>[0-9.]+) "GET /nic/update\?(?P<query>\S+) HTTP/[0-9.]+" (?P<status>[0-9]+) ')
 SILENT = "silent"
 NOTHING = "no record"
@@ -42,13 +42,13 @@ NOTHING = "no record"
 
 @dataclass(frozen=True)
 class Change:
-    """A changed answer of a DNS server.
+    """A changed response of a DNS server.
 
     Args:
         at: monotonic time.
         server: inventory name.
         name: generic name.
-        said: addresses, separated by commas. NOTHING: no record. SILENT: no answer.
+        said: addresses, separated by commas. NOTHING: no record. SILENT: no response.
     """
 
     at: float
@@ -64,8 +64,8 @@ class DnsWatch:
         lab: the lab.
         names: generic names.
         servers: inventory names.
-        interval: s between two queries to a server.
-        timeout: s to wait for an answer.
+        interval: seconds between two queries to a server.
+        timeout: seconds to wait for a response.
     """
 
     def __init__(
@@ -88,29 +88,29 @@ class DnsWatch:
         ]
 
     def __enter__(self) -> DnsWatch:
-        """Start, and wait for the first answers."""
+        """Start, and wait for the first responses."""
         for thread in self._threads:
             thread.start()
         wait_for(lambda: len(self._now) == len(self._threads), 5, "the first answers of the DNS servers")
         return self
 
     def __exit__(self, kind: type[BaseException] | None, value: BaseException | None, trace: TracebackType | None) -> None:
-        """Stop."""
+        """Stop the query threads."""
         self._ended.set()
         for thread in self._threads:
             thread.join()
 
     def says(self, name: str) -> dict[str, str]:
-        """Return the current answer of each server for a name."""
+        """Return the current response of each server for a name."""
         with self._lock:
             return {server: self._now[server, name] for server in self.servers}
 
     def agree(self, name: str, allowed: Iterable[str]) -> bool:
-        """Whether all servers that answer have the same, allowed address, and at least one answers."""
+        """Whether all servers that respond have the same, allowed address, and at least one responds."""
         return agreed(self.says(name), allowed)
 
     def await_agreement(self, name: str, allowed: Iterable[str], seconds: float) -> float:
-        """Wait until all servers that answer have the same, allowed address. Return since when."""
+        """Wait until all servers that respond have the same, allowed address. Return since when."""
         wanted = tuple(allowed)
         wait_for(
             lambda: self.agree(name, wanted), seconds,
@@ -119,7 +119,7 @@ class DnsWatch:
         return settled_at(self.changes_of(name), wanted, self.servers)
 
     def changes_of(self, name: str, since: float = float("-inf")) -> list[Change]:
-        """Return the changes of a name, oldest first. They begin with the first answers."""
+        """Return the changes of a name, oldest first. They begin with the first responses."""
         with self._lock:
             return [change for change in self.changes if change.name == name and change.at >= since]
 
@@ -136,12 +136,12 @@ class DnsWatch:
 
 
 def ask(address: str, name: str, timeout: float) -> str:
-    """Query one DNS server for a name. An answer without authority counts as no answer.
+    """Query one DNS server for a name. A response that is not authoritative counts as no response.
 
     Args:
-        address: of the server.
+        address: the server's IP address.
         name: fully qualified.
-        timeout: s.
+        timeout: seconds to wait for the response.
 
     Returns:
         Addresses, separated by commas; NOTHING or SILENT.
@@ -158,13 +158,13 @@ def ask(address: str, name: str, timeout: float) -> str:
 
 
 def agreed(says: Mapping[str, str], allowed: Iterable[str]) -> bool:
-    """Whether all servers that answer have the same, allowed address, and at least one answers."""
+    """Whether all servers that respond have the same, allowed address, and at least one responds."""
     said = {each for each in says.values() if each != SILENT}
     return len(said) == 1 and said <= set(allowed)
 
 
 def settled_at(changes: Sequence[Change], allowed: Iterable[str], servers: Iterable[str]) -> float:
-    """Return since when all servers that answer have had the same, allowed address.
+    """Return since when all servers that respond have had the same, allowed address.
 
     Args:
         changes: all changes of one name, oldest first.
@@ -187,7 +187,7 @@ def settled_at(changes: Sequence[Change], allowed: Iterable[str], servers: Itera
 
 
 def moves(changes: Sequence[Change], servers: Sequence[str]) -> dict[str, int]:
-    """Return the number of changes of the address at each server. Missing answers do not count."""
+    """Return the number of changes of the address at each server. Missing responses do not count."""
     counted = dict.fromkeys(servers, 0)
     last: dict[str, str] = {}
     for change in changes:
@@ -233,9 +233,9 @@ class Experience:
         operations: number of operations.
         failed: number of failed first attempts.
         failed_with_retry: number of operations that failed in both attempts.
-        first_failure: s until the first operation that failed. None: no failure.
-        back_after: s until the first success after the first failure. 0: no failure. None: no success.
-        settled_after: s until the first success after the last failure. 0 and None as above.
+        first_failure: seconds until the first operation that failed. None: no failure.
+        back_after: seconds until the first success after the first failure. 0: no failure. None: no success.
+        settled_after: seconds until the first success after the last failure. 0 and None as above.
         served_by: address → number of successful operations.
         errors: error of the first attempt → number of operations.
     """
@@ -254,7 +254,7 @@ def experience(operations: Iterable[Operation], since: float, until: float = flo
     """Summarise operations.
 
     Args:
-        operations: of a user, in any order.
+        operations: a user's operations, in any order.
         since: monotonic time. Operations that started earlier do not count.
         until: monotonic time. Operations that started later do not count.
     """
@@ -291,10 +291,10 @@ class UserClient:
         lab: the lab.
         name: generic name.
         port: TCP port.
-        path: of a secret that the token may write, below /v1/.
+        path: the path below /v1/ of a secret that the token may write.
         token: token of the user.
-        interval: s between the starts of two operations.
-        timeout: s for an attempt.
+        interval: seconds between the starts of two operations.
+        timeout: seconds for an attempt.
         host: inventory name of the VM.
     """
 
@@ -339,7 +339,8 @@ class UserClient:
             stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True,
         )  # fmt: skip
         assert self._process.stdin
-        self._process.stdin.write(json.dumps(self._task) + "\n")  # with the token, which a process list would show
+        # Through stdin, because the process list would show the token.
+        self._process.stdin.write(json.dumps(self._task) + "\n")
         self._process.stdin.flush()
         self._reader = threading.Thread(target=self._read, daemon=True)
         self._reader.start()
@@ -405,11 +406,11 @@ class Update:
     """A request to the DynDNS server to move a name.
 
     Args:
-        at: monotonic time of the answer.
+        at: monotonic time of the response.
         by: host that sent it.
         name: the generic name.
         address: the new address.
-        status: HTTP status of the answer.
+        status: HTTP status of the response.
     """
 
     at: float
@@ -442,7 +443,7 @@ def read_update(line: str, at: float, hosts: Mapping[str, str]) -> Update | None
     """Return the update in a line of the access log. None: the line has no update.
 
     Args:
-        line: of the log.
+        line: a line of the access log.
         at: monotonic time when it was written.
         hosts: name → address.
     """
@@ -544,7 +545,7 @@ def await_quiet(condition: Callable[[], bool], quiet: float, seconds: float, wha
 
     Args:
         condition: the condition.
-        quiet: s for which it must hold.
+        quiet: seconds for which it must hold.
         seconds: time limit.
         what: description for the error message.
     """

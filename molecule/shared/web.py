@@ -46,7 +46,7 @@ class Browser:
         self.driver.get(self.origin + path)
 
         def loaded(driver: webdriver.Chrome) -> bool:
-            # Chromium ends its requests when an interface of this machine comes or goes, such as one of another lab.
+            # Chromium aborts its requests when a network interface is added or removed, for example by another lab.
             text = self.text()
             if "ERR_NETWORK_CHANGED" in text + str(driver.get_log("browser")):
                 driver.get(self.origin + path)

@@ -1,5 +1,5 @@
 ---
-# For `make test-on-hosts`: the life of one service, told by the short tests of three other stories. The cluster is installed and
+# For `make test-on-hosts`: runs the short tests of three other scenarios on one service. The cluster is installed and
 # configured. Then users work with it, sites fail, and the rest of site.yml adds backups and monitoring.
 prerun: false
 ansible:
@@ -10,7 +10,7 @@ ansible:
     args:
       ansible_playbook:
         - --inventory=${MOLECULE_PROJECT_DIRECTORY}/inventories/lab
-        - --extra-vars=lab_release=bookworm  # a second image takes two minutes. The other stories have Debian 13 too
+        - --extra-vars=lab_release=bookworm  # a second image takes two minutes. The other scenarios have Debian 13 too
   playbooks:
     create: ../shared/create.yml
     converge: converge.yml
@@ -23,6 +23,6 @@ verifier:
   options:
     v: true
     m: not long
-    k: not test_client.py and not test_web.py  # they need EGI's client and a browser: see the story `access`
+    k: not test_client.py and not test_web.py  # they need EGI's client and a browser: see the scenario `access`
 scenario:
   test_sequence: [create, converge, verify, destroy]

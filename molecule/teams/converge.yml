@@ -23,6 +23,6 @@
 
     - name: Start that service
       ansible.builtin.systemd_service:
-        name: story-web
+        name: scenario-web
         state: started
         daemon_reload: true

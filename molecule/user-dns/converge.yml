@@ -1,4 +1,4 @@
-# Prepares the service with all that it needs from others, its monitoring, and two VMs with the users' programs.
+# Prepares the Dynamic DNS, the external services that it needs, and two VMs with the users' programs.
 ---
 - name: Install the test identity provider
   ansible.builtin.import_playbook: egi.secrets.lab.checkin
@@ -36,6 +36,6 @@
         dest: /usr/local/share/ca-certificates/lab.crt
         mode: "0644"
 
-    - name: Trust it
+    - name: Trust the lab's CA
       ansible.builtin.command: update-ca-certificates
       changed_when: true

@@ -75,7 +75,7 @@ def test_root_token_is_revoked(lab: Lab) -> None:
 
 
 def test_no_other_root_token_exists(lab: Lab, personas: Personas) -> None:
-    # No role may list tokens, but a configurator can create one. This is visible in the audit log.
+    # No role may list tokens, but a configurator can create such a role. The audit log shows that.
     active, token = lab.active(), personas.fresh("configurator")
     policy = 'path "auth/token/*" { capabilities = ["list", "update", "sudo"] }'
     role = lab.api(active, "GET", "auth/jwt/role/operator", token=token).body["data"]

@@ -1,4 +1,4 @@
-"""Attacks: forged tokens, odd subjects, lockers with too many rights, and ended memberships."""
+"""Attacks: forged tokens, unusual subjects, lockers with too many permissions, and withdrawn memberships."""
 
 from __future__ import annotations
 
@@ -98,7 +98,7 @@ def test_people_without_the_claim_have_their_own_space_and_no_vo(personas: Perso
     assert personas.try_login(jwt, VO).status in REFUSED
 
 
-# --- subjects with special characters---------------------------------------------------------------------------------------
+# --- subjects with special characters --------------------------------------------------------------------------------------
 
 
 ODD_SUBJECTS = [
@@ -122,12 +122,12 @@ def test_an_odd_subject_reaches_nobody_elses_folder(lab: Lab, personas: Personas
         "sys/policies/acl/default",
     ):
         for method in ("GET", "PUT", "DELETE", "LIST"):
-            # 400: a policy with such a subject in it is none, so nothing at all is allowed.
+            # Status 400 means that the subject makes the policy invalid, so that nothing is allowed.
             assert lab.api(NODE, method, path, {"a": "2"} if method == "PUT" else None, token=token).status in REFUSED, path
     assert lab.api(NODE, "LIST", "secrets/users/", token=token).status in (*REFUSED, 404)  # 404: an empty list
 
 
-# --- paths that would be others --------------------------------------------------------------------------------------------
+# --- path traversal --------------------------------------------------------------------------------------------------------
 
 
 @pytest.mark.parametrize(
@@ -175,7 +175,7 @@ def test_a_subject_that_begins_with_anothers_reaches_nothing_of_theirs(lab: Lab,
 
 @pytest.fixture(scope="module")
 def locker(lab: Lab, personas: Personas) -> str:
-    """A locker of somebody who is logged in for a VO, in which there is something to find."""
+    """A locker whose owner is logged in for a VO, and has secrets in her own folder and in the VO's folder."""
     owner = personas.token("ada-vo")
     for path in (f"secrets/users/{personas.checkin.people['ada']}/mine", f"secrets/vos/{VO}/ours"):
         assert lab.api(NODE, "PUT", path, {"a": "1"}, token=owner).status == 204
@@ -200,7 +200,7 @@ def locker(lab: Lab, personas: Personas) -> str:
         ("GET", "auth/jwt/role", None),
     ],
 )
-def test_a_locker_opens_nothing_but_itself(  # noqa: PLR0917 - three of them are the case
+def test_a_locker_opens_nothing_but_itself(  # noqa: PLR0917 - three arguments are test parameters
     lab: Lab, personas: Personas, locker: str, method: str, path: str, body: dict[str, Any] | None
 ) -> None:
     ada = personas.checkin.people["ada"]
@@ -285,7 +285,7 @@ def test_withdrawn_membership_ends_with_the_next_login(lab: Lab, personas: Perso
         assert personas.try_device_login("ben", VO).status in REFUSED
         again = personas.web_login("ben")
         assert lab.api(NODE, "GET", f"secrets/vos/{VO}/ours", token=again).status == 403
-        # Groups belong to the person, not to the login, so older tokens lose them too.
+        # Groups belong to the user, not to the login, so older tokens lose them too.
         assert lab.api(NODE, "GET", f"secrets/vos/{VO}/ours", token=web).status == 403
     finally:
         personas.checkin.set_entitlements("ben", had)

@@ -21,7 +21,7 @@ from shared.user_vm import Account
 SERVICE = "https://vault.services.lab.test:8200"
 VO = "vo.access.egi.eu"
 NODE = "https://vault-infn.lab.test:8200"  # for the job's VM, which has no resolver
-# EGI's own `secret`, which is installed for the other subcommands.
+# Runs the `secret` command of EGI's unpatched package, which is installed for the other subcommands.
 UNMENDED = r"""
 unpatched() {
   REQUESTS_CA_BUNDLE=/etc/ssl/certs/ca-certificates.crt /opt/fedcloudclient/current/bin/python -c '
@@ -224,7 +224,7 @@ def test_a_users_own_settings_win(ada: Account, signed_in: dict[str, str]) -> No
 
 
 def test_a_certificate_of_an_unknown_ca_is_refused(lab: Lab, ada: Account, signed_in: dict[str, str]) -> None:
-    address = f"https://{lab.addresses['vault-infn']}:8200"  # the certificate has no address
+    address = f"https://{lab.addresses['vault-infn']}:8200"  # the certificate is not valid for an IP address
     done = ada.try_run("fedcloud secret list", signed_in | {"FEDCLOUD_VAULT_ENDPOINT": address})
     assert (done.code, "CERTIFICATE_VERIFY_FAILED" in done.output) == (1, True)
 
@@ -239,7 +239,7 @@ def test_a_command_runs_with_secrets_and_with_the_callers_umask_and_python_path(
     assert (done.code, done.output) == (7, "0002\nv /own none\n")
 
 
-# --- with a kept login ----------------------------------------------------------------------------------------------------
+# --- with a cached token --------------------------------------------------------------------------------------------------
 
 
 @pytest.mark.long

@@ -1,4 +1,4 @@
-"""Manual changes of access rights are shown and corrected."""
+"""Manual changes of permissions are shown and corrected."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ def jwt(lab: Lab) -> str:
 
 @pytest.fixture
 def by_hand(lab: Lab, personas: Personas) -> Iterator[str]:
-    """A configurator's token. The manually created policy is deleted at the end."""
+    """A configurator's token for manual changes. The policy that a test creates is deleted afterwards."""
     token = personas.fresh("configurator")
     yield token
     lab.api(NODE, "DELETE", "sys/policies/acl/by-hand", token=token)
@@ -61,7 +61,7 @@ def test_drift_is_shown_and_corrected(lab: Lab, personas: Personas, jwt: str, by
 def test_vo_is_added_and_removed_but_keeps_its_secrets(lab: Lab, personas: Personas, jwt: str) -> None:
     new = {"name": "new.egi.eu", "entitlement": "urn:mace:egi.eu:group:new.egi.eu:role=member#aai.egi.eu"}
     stays = {key: value.replace("new.egi.eu", "vo.access.egi.eu") for key, value in new.items()}
-    declared = extra(vault_config_vos=[stays, new])  # a run that takes the login from all VOs is refused
+    declared = extra(vault_config_vos=[stays, new])  # one VO stays, because removing all VOs is refused
     shown = lab.run("operate/show_drift.yml", *declared, jwt=jwt)
     assert "create role:jwt/new.egi.eu" in shown.text
     assert "remove role:jwt/training.egi.eu" in shown.text
@@ -86,7 +86,7 @@ def test_vo_is_added_and_removed_but_keeps_its_secrets(lab: Lab, personas: Perso
     assert lab.play("operate/show_drift.yml", jwt=jwt).returncode == 0
 
 
-# Only a login shows that these are wrong. tests/unit/module_utils/reconcile has the settings that are invalid in themselves.
+# Settings that only a test login shows to be wrong. tests/unit/module_utils/reconcile covers invalid values.
 LOCKING_OUT: list[dict[str, Any]] = [
     {"vault_config_issuer": "https://checkin.lab.test/auth/realms/elsewhere"},
     {"vault_config_operators": [{"name": "nobody", "subject": "nobody@egi.eu"}]},

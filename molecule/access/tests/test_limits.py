@@ -42,7 +42,7 @@ def test_the_rate_limit_of_logins_applies_to_each_address(lab: Lab, personas: Pe
     jwt, limited = personas.checkin.token("ben"), threading.Event()
 
     def guess(number: int) -> list[tuple[int, str]]:
-        """Try what is no token, as fast as one connection goes: that costs a slow machine little, and is counted alike."""
+        """Send invalid tokens as fast as possible. They count towards the limit, but need little CPU time."""
         connection, answers = lab.connect(NODE), []
         for turn in range(1000):
             connection.request("POST", "/v1/auth/jwt/login", json.dumps({"jwt": f"guess-{number}-{turn}", "role": ""}))
@@ -63,7 +63,7 @@ def test_the_rate_limit_of_logins_applies_to_each_address(lab: Lab, personas: Pe
     statuses = {status for status, _ in answers}
     assert statuses == {400, 429}
     assert json.loads(next(text for status, text in answers if status == 429))["errors"]
-    time.sleep(1.1)  # a standby counts, and so does the leader: each lets in what its own second allows
+    time.sleep(1.1)  # wait for the next one-second window of both the standby and the active node
     assert personas.try_login(jwt).status == 200
 
 

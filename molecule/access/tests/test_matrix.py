@@ -12,7 +12,7 @@ from shared.matrix import Row, read_matrix
 from shared.personas import NODE, Personas, Request
 
 MATRIX = read_matrix(PROJECT / "files/access-matrix.yml")
-DENIED = (403, 405)  # not allowed to you; not there for anyone
+DENIED = (403, 405)  # forbidden for this token; not supported for any token
 METHODS = {"c": "PUT", "r": "GET", "u": "PUT", "d": "DELETE", "l": "LIST"}
 SEEDER = "matrix-seeder"  # made for this test and removed after it
 
@@ -38,7 +38,7 @@ def seeder(lab: Lab, personas: Personas) -> Iterator[str]:
 
 @pytest.fixture(scope="module", autouse=True)
 def stopped(lab: Lab, personas: Personas) -> Iterator[None]:
-    """Give eve the policies of those who are over their budgets. The job of the budgets would take her out of its groups."""
+    """Give eve the policies of users over their quota. Use a separate group, from which the quota job won't remove her."""
     personas.token("locker-stopped")
     entity = lab.api(NODE, "GET", "auth/token/lookup-self", token=personas.token("stopped")).body["data"]["entity_id"]
     group, content = (
@@ -56,7 +56,7 @@ def test_the_table_names_all_personas_and_no_other(personas: Personas) -> None:
 
 @pytest.mark.parametrize("every", [False, pytest.param(True, marks=pytest.mark.long)])
 def test_every_cell_is_as_declared_when_it_is_tried(lab: Lab, personas: Personas, seeder: str, every: bool) -> None:
-    """By default only what the server does not tell when it is asked, as in the next test."""
+    """Unless `every` is set, try only the cells that sys/capabilities cannot show. The next test checks the others."""
     subjects = personas.checkin.people | {"account": SERVICE_SUBJECT}
     rows = [row for row in MATRIX.rows if every or row.refused_body or row.unauthenticated or row.stopped]
     chains, cells = [], []
@@ -84,7 +84,7 @@ def test_every_cell_is_as_declared_when_the_server_is_asked(lab: Lab, personas: 
     asker, wrong = personas.token("configurator"), []
     for persona in MATRIX.personas:
         if persona == "anonymous":
-            continue  # sys/capabilities is about tokens
+            continue  # sys/capabilities needs a token to examine
         token = personas.fresh(persona) if persona == "locker-once" else personas.token(persona)
         rows = [row for row in MATRIX.rows if not (row.refused_body or row.unauthenticated)]
         places = [place for row in rows for place in (row.place(subjects), row.list_place(subjects))]
@@ -117,7 +117,7 @@ def chain_of(
 
     def token() -> str:
         # Some rows need a new token: a single-use locker allows one request, and a token may revoke itself.
-        # A stopped person gets no new locker.
+        # A user who is over the quota cannot create a new locker.
         single = persona == "locker-once" or (row.path == "auth/token/revoke-self" and persona != "locker-stopped")
         return personas.fresh(persona) if single else personas.token(persona)
 

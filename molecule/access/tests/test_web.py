@@ -111,7 +111,7 @@ def test_users_manage_their_own_secrets_only(browser: Browser, lab: Lab, persona
     browser.picture("list")
     browser.open(f"{SHOW}/{own}a-web")
     browser.wait_for_text("password")
-    assert VALUE not in browser.text()  # until it is asked for
+    assert VALUE not in browser.text()  # the value is masked until the user reveals it
     browser.click("button[data-test-button=toggle-masked]")
     browser.wait_for_text(VALUE)
     browser.picture("read")

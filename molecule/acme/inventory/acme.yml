@@ -1,6 +1,6 @@
 all:
   vars:
-    story_binding: "{{ (lab_transfer_key ~ 'acme') | hash('sha256') }}"  # different in each lab, and valid base64url
+    scenario_binding: "{{ (lab_transfer_key ~ 'acme') | hash('sha256') }}"  # different in each lab, and valid base64url
 vault:
   vars:
     vault_server_tls_source: acme
@@ -9,5 +9,5 @@ vault:
     node_certificate_acme_directory: https://checkin.lab.test:14000/dir
     node_certificate_acme_ca_file: "{{ lab_state_dir }}/ca/ca.crt"
     node_certificate_acme_eab_kid: nodes
-    node_certificate_acme_eab_key: "{{ story_binding }}"
+    node_certificate_acme_eab_key: "{{ scenario_binding }}"
     node_certificate_interval: 20

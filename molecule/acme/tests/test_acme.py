@@ -24,7 +24,7 @@ from shared.watch import Checkers, ask
 ACME = ("-i", str(Path(__file__).parents[1] / "inventory/acme.yml"))
 NAMES = ("vault.services.lab.test", "secrets.egi.lab.test")
 PORTS = (8200, 443)
-TIMER_RUN = 400  # s; longer than the timer's pause and the time limit of an order
+TIMER_RUN = 400  # seconds; longer than the timer's pause and the time limit of an order
 STATE = "/var/lib/secrets-certificate"
 CHALLENGES = "/.well-known/acme-challenge"
 WEBROOT = "/var/lib/secrets-certificate-http"
@@ -48,7 +48,7 @@ def serials(lab: Lab, nodes: Sequence[str] = Lab.nodes) -> set[int]:
 
 
 def by_acme(lab: Lab) -> list[str]:
-    """Return the nodes that serve a certificate of the story's CA."""
+    """Return the nodes that serve a certificate of the scenario's CA."""
     return [node for node in lab.nodes if "Pebble" in served(lab, node).issuer.rfc4514_string()]
 
 
@@ -163,7 +163,7 @@ def test_nodes_revoke_and_order_again_beside_a_certbot_of_the_site(lab: Lab) -> 
 
 
 def test_nodes_renew_during_a_failover(lab: Lab) -> None:
-    """The server under the name hangs, so the name moves while the others order."""
+    """The server behind the generic name hangs, so the name moves while the other nodes order certificates."""
     failing = node_of(lab, NAMES[0])
     others = [node for node in lab.nodes if node != failing]
     with Load(lab, rate=2, nodes=others, keep="acme-failover.json") as load, Faults(lab).hung(failing):
@@ -173,7 +173,7 @@ def test_nodes_renew_during_a_failover(lab: Lab) -> None:
 
 
 def test_nodes_renew_while_a_site_is_cut_off(lab: Lab) -> None:
-    """Requests to the first member that a node asks time out."""
+    """A node forwards a challenge request to the other members, and the first of them does not respond."""
     named = {node_of(lab, name) for name in NAMES}
     lost = next(node for node in ("vault-iisas", *lab.nodes) if node not in named)
     with Faults(lab).cut_from_sites(lost):
@@ -195,7 +195,7 @@ def test_rsyslog_is_restarted_once_for_a_new_certificate(lab: Lab) -> None:
     node, started = "vault-infn", "systemctl show --property MainPID --value rsyslog"
     play(lab, "deploy/monitoring.yml", "--limit", node, "-e", "monitoring_audit_host=checkin.lab.test")
     before = lab.ssh(node, started)
-    make_due(lab, [node])  # the timer's unit must be able to restart it
+    make_due(lab, [node])  # tests that the timer's unit may restart rsyslog
     wait_for(lambda: lab.ssh(node, started) not in (before, "0\n"), TIMER_RUN, "a restart of rsyslog")
     after = lab.ssh(node, started)
     lab.ssh(node, "systemctl start secrets-certificate")
@@ -204,7 +204,7 @@ def test_rsyslog_is_restarted_once_for_a_new_certificate(lab: Lab) -> None:
 
 
 def test_rotate_tls_gives_the_ca_to_the_vm_and_leaves_the_certificates(lab: Lab) -> None:
-    """The next test needs that, because each run takes one step."""
+    """The next test depends on this one, because each run of rotate_tls performs only one step of a CA change."""
     run = play(lab, ROTATE)
     assert [each for each in run.changes if not each.endswith(": vm")] == []
     assert "Pebble" in lab.ssh(
@@ -214,7 +214,7 @@ def test_rotate_tls_gives_the_ca_to_the_vm_and_leaves_the_certificates(lab: Lab)
 
 
 def test_the_cluster_changes_to_files_and_back_without_a_restart(lab: Lab, tmp_path: Path) -> None:
-    """On the way back, one site has a client of its own."""
+    """When the cluster returns to ACME, one site uses its own ACME client."""
     running, own, jwt = processes(lab), "vault-iisas", Checkin(lab).token("alice")
     mixed = {
         "vault_server_tls_source": "node",
@@ -223,7 +223,7 @@ def test_the_cluster_changes_to_files_and_back_without_a_restart(lab: Lab, tmp_p
     }
     (tmp_path / "own.yml").write_text(json.dumps({"vault": {"hosts": {own: mixed}}}))
     with Load(lab, rate=1, timeout=30, keep="acme-sources.json") as load:
-        lab.play(ROTATE, jwt=jwt)  # the lab's own inventory has files
+        lab.play(ROTATE, jwt=jwt)  # the lab's default inventory uses certificate files
         assert by_acme(lab) == []
         for node in lab.nodes:
             left = "ls -d /etc/systemd/system/secrets-certificate* /etc/secrets-certificate /etc/openbao/tls/renewal*"

@@ -18,7 +18,7 @@ from shared.lab import Lab, Run, wait_for
 
 REKEY, RECOVER, STATUS = "operate/rekey.yml", "operate/recover_quorum.yml", "operate/show_status.yml"
 ON = {"auto_unseal_enabled": True, "auto_unseal_risk_accepted": True, "endpoint_failover_dyndns_url": ""}
-NO_BACKUP = ("-e", "vault_cluster_rekey_backup=false")  # the restored data may lack the logins of the backups
+NO_BACKUP = ("-e", "vault_cluster_rekey_backup=false")  # the restored data may lack the backup job's credentials
 SURVIVOR, *LOST = "vault-infn", "vault-iisas", "vault-ifca"
 SECRET = {"password": "written before the reboots"}
 KEY = "/var/lib/auto-unseal/key.json"
@@ -50,7 +50,7 @@ class Story:
         return run
 
     def power(self, command: str, *nodes: str) -> float:
-        """Kill or start hosts at once. Return the time before that."""
+        """Kill or start several hosts together. Return the monotonic time just before the command."""
         began = time.monotonic()
         self.lab.podman(command, *map(self.faults.container, nodes))
         for node in nodes if command == "start" else ():
@@ -89,7 +89,7 @@ class Story:
         self.lab.podman("cp", source, str(self.lab.state / f"{name}.backup"))
 
     def opens(self, node: str, key: str) -> bool:
-        """Return whether a key file opens at the address of a node."""
+        """Return whether a key file can be decrypted from the address of a node."""
         with_key = f"cp {KEY} /run/own.json && cat > {KEY} && auto-unseal test; mv /run/own.json {KEY}"
         return "can decrypt" in self.lab.ssh(node, with_key, stdin=key)
 

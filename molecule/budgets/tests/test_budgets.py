@@ -1,4 +1,4 @@
-"""One user writes as fast as she can, one floods the audit log, and a third works. Then a VO has a loop, and disks fill."""
+"""Storage quotas: a fast writer, a flood of the audit log, a write loop in a VO, and disks that fill up."""
 
 from __future__ import annotations
 
@@ -38,7 +38,7 @@ def report(lab: Lab, node: str, job: str) -> dict:
 
 
 def report_of_stops(lab: Lab, node: str) -> list[dict]:
-    """The job writes its report after it has changed the groups."""
+    """Return the write blocks in the quota job's report. Wait for them, because the job reports after it has blocked."""
     wait_for(lambda: bool(report(lab, node, "budgets")["stops"]), 60, "a stop in the report")
     return report(lab, node, "budgets")["stops"]
 
@@ -60,7 +60,7 @@ def write(people: Personas, name: str) -> int:
 
 
 def step_down(lab: Lab, people: Personas) -> None:
-    """Make another node active, and wait until it has counted."""
+    """Make another node active, and wait until its quota job has counted the usage."""
     old = lab.active()
 
     def moved() -> bool:
@@ -86,7 +86,7 @@ def test_a_third_user_is_served_beside_a_writer_and_a_reader_at_full_speed(lab: 
                 refused.add(login)
 
     def flood() -> None:
-        while not end.is_set():  # the log has the names of parameters, and cannot compress these
+        while not end.is_set():  # the audit log stores parameter names, and random ones cannot be compressed
             lab.api(active, "GET", f"{folder(people, 'ben')}/a?{secrets.token_hex(20_000)}=1", token=ben)
 
     def work() -> dict[str, int]:
@@ -123,7 +123,7 @@ def test_a_third_user_is_served_beside_a_writer_and_a_reader_at_full_speed(lab: 
 def test_the_journal_stays_within_a_tenth_of_the_disk(lab: Lab, people: Personas) -> None:
     node = lab.active()
     lab.ssh(node, "head -c 200000000 /dev/urandom | base64 -w 40000 | systemd-cat -t openbao-audit; journalctl --sync")
-    assert 100 * MB < size(lab, node, "/var/log/journal") < 180 * MB  # and the file that it writes
+    assert 100 * MB < size(lab, node, "/var/log/journal") < 180 * MB  # a tenth of the disk, plus the active journal file
 
 
 def test_the_status_and_the_metrics_name_the_folder_and_the_deleted_files(lab: Lab, people: Personas, jwt: str) -> None:
@@ -160,7 +160,7 @@ def test_a_loop_in_a_vo_stops_its_writer_there_and_nobody_else(lab: Lab, people:
 def test_many_accounts_stop_only_the_writes_of_users(lab: Lab, people: Personas, jwt: str) -> None:
     claims, node = claims_of(people.checkin.token("dan")), lab.active()
     assert write(people, "ben") == 204
-    for each in lab.nodes:  # stands for the first hundred accounts
+    for each in lab.nodes:  # simulates the data of the first hundred accounts
         lab.ssh(each, f"fallocate --length {free(lab, each) - (LIMITS['reserve'] + 30) * MB} /srv/disk/ballast")
     for number in itertools.count():
         assert free(lab, node) > 100 * MB

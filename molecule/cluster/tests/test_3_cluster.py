@@ -15,13 +15,13 @@ FOLDER = "story"
 
 @pytest.fixture(scope="module")
 def token(lab: Lab) -> str:
-    """The first root token. The story `access` tests the operators' logins."""
+    """The first root token. The scenario `access` tests the operators' logins."""
     return lab.root_token()
 
 
 @pytest.fixture(scope="module", autouse=True)
 def folder(lab: Lab, token: str) -> Iterator[None]:
-    """A key-value mount for the story."""
+    """A key-value mount for the scenario."""
     node = lab.active()
     assert lab.api(node, "POST", f"sys/mounts/{FOLDER}", {"type": "kv"}, token=token).status == 204
     yield
@@ -37,7 +37,7 @@ def read(lab: Lab, node: str, key: str, token: str) -> object:
 
 
 def unseal(lab: Lab) -> None:
-    """Two operators in turn."""
+    """Unseal the nodes as bob, and then as carol."""
     lab.play("operate/unseal.yml", operator="bob")
     lab.play("operate/unseal.yml", operator="carol")
 
@@ -122,7 +122,7 @@ def test_a_node_connects_to_the_cluster_port_of_members_only(lab: Lab, node: str
         assert [lab.ssh(node, reach.format(controller, port)).strip() for port in ports] == ["closed", "open"]
 
 
-# Status of requests without a login, by the node's role. A standby answers some of them (docs/security.md).
+# Status of requests without a login, by the node's role. A standby accepts some of them (docs/security.md).
 WITHOUT_LOGIN = {
     "active": {("GET", "attempt"): {405}, ("PUT", "attempt"): {405}, ("DELETE", "attempt"): {405},
                ("GET", "init"): {405}, ("PUT", "init"): {405}, ("DELETE", "init"): {405}},
@@ -150,7 +150,7 @@ def test_requests_without_a_login_are_answered_as_documented(lab: Lab, node: str
 def test_an_attempt_without_a_login_gives_no_token(lab: Lab, token: str, node: str) -> None:
     """Anybody can start an attempt on a standby, but needs a threshold of shares to get a token."""
     if node == lab.active():
-        return  # refuses such requests
+        return  # the active node refuses such requests
     started = lab.api(node, "PUT", PATHS["attempt"], {})
     assert started.status == 200
     other = lab.api(node, "PUT", "sys/generate-root/update", {"nonce": "of another attempt", "key": "00" * 33})
@@ -226,7 +226,7 @@ DRIFT = {
 
 @pytest.mark.long
 def test_manual_changes_are_found_and_corrected(lab: Lab) -> None:
-    """The next test shows that a further run has none of them left to correct."""
+    """The next test checks that a further run changes nothing."""
     for by_hand, _ in DRIFT.values():
         lab.ssh("vault-infn", by_hand)
     status = lab.run("operate/show_status.yml").text

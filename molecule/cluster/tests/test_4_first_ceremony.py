@@ -1,6 +1,6 @@
-"""The first ceremony: a node that is down, and a run that is killed while the server answers.
+"""The first ceremony: a node that is down, and a run that is killed while the server responds.
 
-The story `every-kill` kills it after each change. tests/integration/keys/test_ceremony.py has the other refusals.
+The scenario `every-kill` kills it after each change. tests/integration/keys/test_ceremony.py has the other refusals.
 """
 
 from __future__ import annotations

@@ -1,4 +1,4 @@
-"""A new VM gets its secrets from cloud-init. A thief who is faster, and a VM that never comes, cause an alert."""
+"""A new VM gets its secrets from cloud-init. A stolen token and an unused token each cause an alert."""
 
 from __future__ import annotations
 
@@ -133,7 +133,7 @@ def test_a_service_gets_its_secrets_with_systemd_247_also_after_their_keys_have_
 
 
 def test_a_vm_gets_its_secret_without_the_generic_name_while_a_node_hangs(lab: Lab) -> None:
-    """The command has the role's settings. No DNS server has the generic name in this story."""
+    """The command has the role's settings. No DNS server has the generic name in this scenario."""
     ca = "/usr/local/share/ca-certificates/secret-management-service*.crt"
     command = f"secrets-for-vm app/db --service app --cloud-config /dev/stdin --ca-file {ca}"
     login = f". /etc/profile.d/fedcloudclient.sh; export OIDC_ACCESS_TOKEN={Checkin(lab).token('ada')}"

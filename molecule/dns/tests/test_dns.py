@@ -65,7 +65,7 @@ def key(lab: Lab, name: str, file: str) -> str:
 
 @pytest.fixture
 def unlocked(lab: Lab) -> Callable[[], None]:
-    """Return a function that removes the lock of two minutes after a failed update of the primary."""
+    """Return a function that ends the two-minute lock which follows a failed update of the primary."""
 
     def unlock() -> None:
         code = (
@@ -80,7 +80,7 @@ def unlocked(lab: Lab) -> Callable[[], None]:
 
 
 def test_update_reaches_servers_and_resolvers_at_once(lab: Lab) -> None:
-    """The primary tells the secondary of each change, so that it does not wait for its next refresh."""
+    """The primary notifies the secondary of each change, so that the secondary does not wait for its next refresh."""
 
     def notified() -> int:
         return lab.ssh(SECONDARY, "journalctl --no-pager --output cat").count(f"zone {ZONE}/IN: notify from ")
@@ -89,7 +89,7 @@ def test_update_reaches_servers_and_resolvers_at_once(lab: Lab) -> None:
         before = notified()
         move(lab, f"192.0.2.{number}")
         wait_for(lambda before=before: notified() > before, 30, "a NOTIFY in the journal of the secondary")
-    lab.ssh("vm", "systemctl restart unbound")  # it may keep what it was told for as long as the TTL
+    lab.ssh("vm", "systemctl restart unbound")  # clear the resolver's cache
     assert lab.ssh("vm", f"getent ahostsv4 {NAME}").split()[0] == "192.0.2.5"
     answer = ask(lab, PRIMARY)
     assert answer.answer[0].ttl == TTL
@@ -215,7 +215,7 @@ def test_rate_limit_of_equal_answers(lab: Lab) -> None:
         "s = socket.socket(socket.AF_INET, socket.SOCK_DGRAM); s.settimeout(5); got = 0\n"
         f"for _ in range({count}): s.sendto(q, ('{lab.addresses[PRIMARY]}', 53))\n"
         "try:\n"
-        "  while True: got += not s.recv(512)[2] & 2\n"  # one that is cut short tells to come back by TCP
+        "  while True: got += not s.recv(512)[2] & 2\n"  # do not count truncated responses, which ask for a retry over TCP
         "except TimeoutError: print(got)\nE"
     )
     answered = int(lab.ssh("vm", flood))
@@ -247,7 +247,7 @@ while True:
     time.sleep(0.5)
 """
 
-# Tries passwords until the answer is not 401, and prints the answer.
+# Tries passwords until the HTTP status is not 401, and prints that status.
 GUESS = """
 import base64, http.client, ssl, sys
 address, host, name = sys.argv[1:]
@@ -311,7 +311,7 @@ def test_nochg_if_the_secondary_is_behind(lab: Lab, unlocked: Callable[[], None]
     try:
         assert update(lab, "192.0.2.51").body == "good 192.0.2.51"
         assert (at(lab, PRIMARY), at(lab, SECONDARY)) == ("192.0.2.51", "192.0.2.50")
-        assert update(lab, "192.0.2.50").body == "nochg 192.0.2.50"  # and the primary has another
+        assert update(lab, "192.0.2.50").body == "nochg 192.0.2.50"  # although the primary has a different address
         assert at(lab, PRIMARY) == "192.0.2.51"
     finally:
         lab.ssh(SECONDARY, "nft delete table inet trap")
@@ -348,11 +348,11 @@ def test_updates_work_without_the_secondary(lab: Lab, unlocked: Callable[[], Non
 def test_the_server_waits_less_for_the_secondary_than_checkers_wait_for_it(lab: Lab) -> None:
     environment = lab.ssh(DYNDNS, "systemctl show --property=Environment --value dyndns")
     (seconds,) = re.findall(r"DNS_RESOLVER_TIMEOUT=(\S+)", environment)
-    assert float(seconds) < 5  # checkers wait for six
+    assert float(seconds) < 5  # the checkers' timeout is 6 seconds
 
 
 def test_flagged_hosts_are_reported_and_cleared(lab: Lab) -> None:
-    """The periodic jobs of upstream delete records of flagged hosts. Here the records stay."""
+    """The periodic jobs of nsupdate.info delete the records of flagged hosts. We do not install these jobs."""
     move(lab, "192.0.2.56")
     for _ in range(25):
         assert update(lab, "192.0.2.56").body == "nochg 192.0.2.56"
@@ -364,7 +364,7 @@ def test_flagged_hosts_are_reported_and_cleared(lab: Lab) -> None:
     lab.ssh(DYNDNS, "systemctl start dyndns-dump.service")
     assert agreed(lab, "192.0.2.56")
 
-    lab.ssh(DYNDNS, f"{MANAGE} -m django faults --flag-abuse 20")  # what upstream recommends to run every day
+    lab.ssh(DYNDNS, f"{MANAGE} -m django faults --flag-abuse 20")  # the daily job that nsupdate.info recommends
     wait_for(lambda: agreed(lab, ""), 5, "that job to delete the record")
     assert update(lab, "192.0.2.56").body == "abuse"
 
@@ -403,7 +403,7 @@ def test_new_primary_needs_the_secondary(lab: Lab) -> None:
 
 
 def test_role_keeps_dynamic_records(lab: Lab) -> None:
-    """Its single change also shows that the run for the new primary has left nothing to do."""
+    """Expecting exactly one change also checks that the earlier deployment of the new primary was complete."""
     move(lab, "192.0.2.65")
     record = json.dumps({"dns_server_zones": [
         {"name": ZONE, "names": [NAME], "records": [{"name": "status", "type": "TXT", "value": ["hello"]}]},
@@ -430,7 +430,7 @@ def test_settings_of_an_interrupted_run_are_applied_by_the_next(lab: Lab) -> Non
     try:
         lab.play("deploy/dyndns.yml", *other)
         assert ":8443" in lab.ssh(DYNDNS, "ss -Hltn")
-        assert ask(lab, PRIMARY).answer[0].ttl == 20  # of a record that was there
+        assert ask(lab, PRIMARY).answer[0].ttl == 20  # the existing record has the new TTL too
     finally:
         lab.play("deploy/dyndns.yml")
 
@@ -457,7 +457,7 @@ def test_invalid_dump_changes_nothing(lab: Lab) -> None:
 
 
 def test_new_host_secret(lab: Lab) -> None:
-    """Its single change also shows that the interrupted run and the restore have left nothing to do."""
+    """Expecting exactly one change also checks that the interrupted run and the restore have left no drift."""
     file = lab.state / f"dyndns/{NAME}.secret"
     old = lab.secret(file).strip()
     file.write_text(token_hex(12))

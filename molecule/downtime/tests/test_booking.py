@@ -59,7 +59,7 @@ def test_a_user_is_always_served_and_the_site_is_used_again(lab, stage, jwt):
     began = time.monotonic()
     lab.play("operate/drain_site.yml", "--check", "-e", f"site={site} start={at(time.time() + 3600)} for=1h", jwt=jwt)
     assert checker(lab)["bookings"] == []
-    ahead = 60 + 2 * (time.monotonic() - began)  # a minute, and the playbook on a busy machine
+    ahead = 60 + 2 * (time.monotonic() - began)  # one minute, plus time for the playbook on a busy machine
     start = int(time.time() + ahead)
     lab.play("operate/drain_site.yml", "-e", f"site={site} start={at(start)} for=1h", jwt=jwt)
     wait_for(lambda: time.time() >= start, ahead + 10, "the downtime to start")
@@ -71,7 +71,7 @@ def test_a_user_is_always_served_and_the_site_is_used_again(lab, stage, jwt):
         stage.user.await_success(time.monotonic(), 60)
     operations = [each for each in stage.user.operations if each.at >= began]
     assert stage.address(site) not in {each.address for each in operations if each.at >= struck}
-    # At a site that runs, a timeout comes from the load of the machine.
+    # Ignore timeouts, because at a running site they only mean that this machine is overloaded.
     assert [each for each in operations if not each.ok_with_retry and not timed_out(each.retry_error)] == []
 
     lab.play("operate/restore_site.yml", "-e", f"site={site}", jwt=jwt)

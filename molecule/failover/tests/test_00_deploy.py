@@ -47,7 +47,7 @@ def secrets_of(lab: Lab) -> list[str]:
 
 @pytest.mark.long
 def test_without_a_login_the_checkers_without_credentials_are_listed(lab: Lab) -> None:
-    move = "cd /etc/endpoint-failover && mv {} {}"  # after the story `upgrade`, they have credentials
+    move = "cd /etc/endpoint-failover && mv {} {}"  # after the scenario `upgrade`, they have credentials
     lab.ssh("vault-iisas", move.format("secret-id", "secret-id.kept"), check=False)
     try:
         run = lab.play("deploy/failover.yml")
@@ -115,7 +115,7 @@ def test_a_removed_secret_id_is_replaced_and_revoked(lab: Lab, jwt: str) -> None
 @on_deployed
 @pytest.mark.long
 def test_invalid_settings_are_refused_before_anything_changes(lab: Lab) -> None:
-    """tests/unit/module_utils/programs/endpoint_failover/test_settings.py has the other mistakes."""
+    """tests/unit/module_utils/programs/endpoint_failover/test_settings.py covers the other invalid settings."""
     run = lab.run("deploy/failover.yml", "-e", '{"endpoint_failover_check": {"fall": 1}}')
     assert run.returncode != 0
     assert "check.fall is 1, and must be at least 2" in run.text, run.text[-2000:]

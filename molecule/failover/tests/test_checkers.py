@@ -1,4 +1,4 @@
-"""Checkers on faulty hosts: stepping clocks and read-only disks. Only with LONG=1."""
+"""Checkers on faulty hosts: clocks that jump, and read-only disks. Only with LONG=1."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ def stepping_clock(stage: Stage, node: str) -> Iterator[Callable[[str], None]]:
     """Run only the checker of a node with a wall clock that tests can set.
 
     Yields:
-        What sets it, to an offset such as +3600 (s).
+        A function that sets the clock's offset in seconds, such as +3600.
     """
     lab = stage.lab
     lab.ssh(node, f"[ -e {FAKETIME} ] || apt-get install -qq --yes --no-install-recommends libfaketime > /dev/null")

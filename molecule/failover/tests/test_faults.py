@@ -51,9 +51,9 @@ SITE_FAULTS: dict[str, Fault] = {
     "one-way cut: nothing gets out": lambda f: lambda node: f.cut_from_everyone(node, "out"),
     "certificate expired": lambda f: f.expired,
 }
-# Here the test waits for the user, up to 60 s: so long the resolver can keep the old address.
+# After these faults, the test also waits until the user is served. The resolver can cache the old address for 60 s.
 WAIT_FOR_USER = {"server hangs", "server killed, stays down"}
-# Here the fault is at the active node, so there is also an election.
+# These faults hit the active node, so there is also an election.
 AT_ACTIVE_NODE = {"server killed, stays down", "host cut from the other sites"}
 
 
@@ -188,7 +188,7 @@ def test_the_secondary_is_down_while_a_site_fails(stage: Stage) -> None:
     assert_moved_once(one)
 
 
-# Answers of the DynDNS server, as status and body. After a temporary error each of the three checkers tries again after 2 s,
+# DynDNS responses, as status and body. After a temporary error, each of the three checkers tries again after 2 s,
 # so there are at most 6 requests in 3 s. After a refusal each checker stops, so there are at most 3.
 TEMPORARY = {
     "not a word of the protocol": (200, "<html><body>Service unavailable</body></html>"),
@@ -254,7 +254,7 @@ def test_errors_of_the_dyndns_server_are_not_taken_for_success(
 
 @pytest.mark.long
 def test_names_move_although_the_dyndns_server_answers_nochg(stage: Stage) -> None:
-    """The DynDNS server compares with the secondary. If that is out of date, it answers `nochg` and changes nothing."""
+    """The DynDNS server compares with the secondary. If that is out of date, it returns `nochg` and changes nothing."""
     stage.checkers.forget()  # the earlier tests have used up the limit of updates in ten minutes
     stage.move_all("infn")
     with ExitStack() as undo:

@@ -13,7 +13,7 @@ from shared.lab import Run
 from shared.load import timed_out
 from shared.rounds import Stage
 
-TTL = 10  # s, the default of dyndns_server_ttl
+TTL = 10  # seconds, the default of dyndns_server_ttl
 
 pytestmark = pytest.mark.long
 

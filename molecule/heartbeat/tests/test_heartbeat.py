@@ -1,4 +1,4 @@
-"""The example, without a monitoring host. Parts break in turn, and the receiver of the heartbeats notices each."""
+"""The example inventory, without a monitoring host. Components fail in turn, and the heartbeat receiver notices each."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ from shared.heartbeats import Receiver, receiving
 from shared.lab import Lab, Run, leaks, wait_for
 from shared.new_operators import NAME, assert_all_is_well, controller_with_inventory
 
-GRACE = 60  # s. The nodes call every 10 s, and the machine may be busy
+GRACE = 60  # seconds. The nodes send a heartbeat every 10 s, but the machine may be busy
 NOBODY = "WARNING: No notifications are configured"
 KEYS = "/etc/secrets-backup/.ssh/authorized_keys"
 CERTIFICATE = "/etc/dyndns/server"
@@ -68,7 +68,7 @@ class Service:
 
 @pytest.fixture(scope="module")
 def service(lab: Lab, tmp_path_factory: pytest.TempPathFactory) -> Iterator[Service]:
-    """The three runs of the README. The URLs come after the first one."""
+    """Install the service with the three runs of the README. The heartbeat URLs are added after the first run."""
     with receiving(f"{lab.subnet}.1", lab.nodes) as receiver:
         for controller in controller_with_inventory(lab, tmp_path_factory, "package"):
             controller.set(
@@ -94,7 +94,7 @@ def service(lab: Lab, tmp_path_factory: pytest.TempPathFactory) -> Iterator[Serv
 
 @pytest.fixture
 def undo(service: Service) -> Iterator[ExitStack]:
-    """Repairs what a test has broken. Afterwards all nodes must call again."""
+    """Repairs what a test has broken. Afterwards, all nodes must send heartbeats again."""
     with ExitStack() as stack:
         yield stack
     repaired = time.monotonic()
@@ -148,7 +148,7 @@ def test_backups_that_fail_and_a_test_alarm(lab: Lab, service: Service, undo: Ex
 
 
 def test_the_program_of_an_older_release_is_named_and_replaced(lab: Lab, service: Service, undo: ExitStack) -> None:
-    """Before 1.1.0 it had no command limit-audit."""
+    """Before 1.1.0, secrets-backup had no subcommand limit-audit."""
     node, older = "vault-ifca", "#!/bin/sh\necho \"invalid choice: '$1'\" >&2\nexit 2\n"
     undo.callback(service.play, "deploy.verify")
     undo.callback(service.play, "deploy.backup")
@@ -287,7 +287,7 @@ def test_a_user_over_the_quota_does_not_hide_the_end_of_all_backups(lab: Lab, se
     for node in lab.nodes:
         undo.callback(lab.ssh, node, f"mv {KEYS}.on {KEYS}")
         lab.ssh(node, f"mv {KEYS} {KEYS}.on")
-    for node in lab.nodes:  # as if they had failed for a day
+    for node in lab.nodes:  # simulate that backups have failed for a day
         storage = json.loads(lab.ssh(node, f"cat {backups.SETTINGS}"))["storage"]
         lab.ssh(node, f"flock /var/lib/secrets-backup/lock sh -c 'rm -f {storage}/2* /var/lib/secrets-backup/sent.json'")
         lab.ssh(node, "touch --date=yesterday /etc/secrets-backup/ssh/id_ed25519")
@@ -300,7 +300,7 @@ def test_a_user_over_the_quota_does_not_hide_the_end_of_all_backups(lab: Lab, se
 
 
 def test_a_warning_hides_neither_the_loss_of_checkin_nor_a_death(lab: Lab, service: Service, undo: ExitStack) -> None:
-    """The worst case: the node dies whose URL is already silent, for a warning that no other node sees."""
+    """The worst case: a node dies while its URL is already silent because of a warning that no other node sees."""
     first, second, last = service.order
     start_warning(lab, last, undo)
     service.expect_silence_of(last)

@@ -1,4 +1,4 @@
-"""Hosts as a cloud gives them, and a receiver for the heartbeats that the example asks for."""
+"""Fixtures: a lab with a cloud's network, and a receiver for the heartbeats that the example inventory configures."""
 
 from __future__ import annotations
 

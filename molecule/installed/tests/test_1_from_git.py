@@ -1,4 +1,4 @@
-"""The collection from git stands up the service without a DynDNS service. One node imitates Ubuntu."""
+"""Install the collection from git, and deploy the service without a DynDNS service. One node imitates Ubuntu."""
 
 from __future__ import annotations
 

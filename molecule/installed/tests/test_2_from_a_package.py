@@ -1,4 +1,4 @@
-"""The collection from a package stands up the service with failover and the newest ansible-core. Users work with it.
+"""Install the collection from a package, and deploy the service with failover and the newest ansible-core.
 
 The nodes' names have AAAA records. One node is behind a floating address that it cannot reach, and behind a jump host.
 """

@@ -1,4 +1,4 @@
-"""docs/migration.md for those who keep their hosts. The commands are taken from the page, and none may fail."""
+"""Follow docs/migration.md as operators who keep their hosts. The commands come from that page, and none may fail."""
 
 from __future__ import annotations
 
@@ -33,7 +33,7 @@ class Operators:
         self.old_token = ""
 
     def paste(self, words, options="", *, operator="alice", typed="", **variables):
-        """Run a block of the page, and answer the questions for the passwords of sudo and ansible-vault."""
+        """Run a code block of docs/migration.md, and enter the passwords of sudo and ansible-vault."""
         commands = f'oidc-token() {{ echo "$FROM_AGENT"; }}\n{block(words).rstrip()}{options}\n'
         variables |= {"FROM_AGENT": self.old.checkin.token(operator), "OLD_VAULT_TOKEN": self.old_token}
         typed += "\n" + self.lab.secret("vault-password")

@@ -64,7 +64,7 @@ def records(lab: Lab) -> set[str]:
 
 @dataclass(frozen=True)
 class Story:
-    """The runs of the operators, and what they left. `unknown`: nonces of the attempts of somebody else."""
+    """The operators' runs and their results. `unknown` has the nonces of the attempts that somebody else started."""
 
     turns: list[Run]
     status: Run

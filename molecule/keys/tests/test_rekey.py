@@ -52,7 +52,8 @@ def assert_settled(lab: Lab, threshold: int = 2) -> None:
 def assert_opens(lab: Lab, *operators: str, threshold: int = 2) -> None:
     """Restart a node, and unseal it with the shares of these operators."""
     node = follower(lab)
-    lab.ssh(node, "systemctl reset-failed openbao; systemctl restart openbao")  # tests restart it more often than people
+    # Frequent restarts reach systemd's start limit.
+    lab.ssh(node, "systemctl reset-failed openbao; systemctl restart openbao")
     wait_for(lambda: status(lab, node) == 503, 60, f"{node} to start, sealed")
     assert lab.api(node, "GET", "sys/seal-status").body["t"] == threshold
     unseal(lab, *operators, threshold=threshold)
@@ -127,7 +128,7 @@ def test_a_node_that_was_down_is_unsealed_with_the_shares_that_it_needs(lab: Lab
 
 
 def test_killed_before_the_nodes_have_the_new_shares_and_continued_without_the_bundle(lab: Lab, jwt: str) -> None:
-    """As on another controller. The story `every-kill` kills the rekey after each change, and keeps the bundle."""
+    """Simulates a second controller. The scenario `every-kill` kills the rekey after each change, but keeps the bundle."""
     old = lab.bundle()["bundle_id"]
     headers: list[str] = []
 

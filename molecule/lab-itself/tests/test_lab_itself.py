@@ -1,4 +1,4 @@
-"""The lab has what real sites have, so that the other stories meet it too."""
+"""The lab has the difficulties of real sites, so that the other scenarios are tested against them."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ SHORTEST_ROUND_TRIP_MS = 25
 
 
 def await_delay(lab: Lab) -> None:
-    """Only the lower bound is checked, because a busy machine adds to the time."""
+    """Wait for the delay between all sites. Only its lower bound is checked, because a busy machine adds to it."""
     wait_for(lambda: min(lab.round_trips().values()) >= SHORTEST_ROUND_TRIP_MS, 30, "the delay between all sites")
 
 

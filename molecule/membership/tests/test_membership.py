@@ -27,7 +27,7 @@ RUNBOOK = "docs/runbooks/damaged-node.md"
 BOOKINGS = "operations/data/bookings/all"
 DATABASE = "/var/lib/openbao/vault.db"
 BACKUP, BACKUP_KEY = "/srv/received/20270101T000000Z-vault-infn.backup", "/var/lib/secrets-backup/gnupg"
-# What the optional parts have on a member.
+# Creates the files and units that the optional components install on a member.
 PARTS = f"""set -e
 mkdir -p /srv/received {BACKUP_KEY} /etc/secrets-backup /etc/secrets-heartbeat /etc/team-watch
 touch {BACKUP} /srv/received/of-the-site {BACKUP_KEY}/key /etc/secrets-heartbeat/settings.json /etc/team-watch/secret-id
@@ -230,7 +230,7 @@ def test_a_wrong_address_does_not_lead_to_the_wipe_of_another_node(lab: Lab, sit
 def test_a_host_that_leaves_is_the_one_that_is_wiped(
     lab: Lab, sites: Sites, jwt: str, ansible_host: str, *, wipe_backups: bool
 ) -> None:
-    """With the ansible_host of the example, and with that of the first releases. An earlier run has removed the host."""
+    """Covers the example's ansible_host and that of the first releases. The host was already removed from Raft."""
     former, before = SPARE[0], server_pids(lab)
     lab.ssh(former, "mkdir -p /etc/openbao /var/lib/openbao/raft; touch /var/lib/openbao/raft/raft.db")
     configuration = lab.ssh("vault-iisas", "cat /etc/openbao/openbao.hcl").replace("vault-iisas", former)
@@ -285,7 +285,7 @@ def assert_told(run: Run, node: str, *reasons: str) -> None:
 
 @pytest.mark.long
 def test_a_damaged_member_is_not_unsealed_and_the_runbook_replaces_its_data(lab: Lab, sites: Sites, jwt: str) -> None:
-    """One member has one damage after the other, so that one replacement is enough."""
+    """All kinds of damage are applied to the same member, so that the test needs only one replacement."""
     node, both = standby(sites), sites.homes("alice", "bob")
     restart_after(lab, node, "mkdir /srv/kept; mv /var/lib/openbao/* /srv/kept")
     assert_empty_disk_is_refused(lab, jwt, node, both)

@@ -1,4 +1,4 @@
-"""The old service, its users, and the operators who move it."""
+"""The old service, its users, and the operators who migrate it."""
 
 from __future__ import annotations
 
@@ -28,7 +28,7 @@ class Story(OldCluster):
     # --- operators -----------------------------------------------------------------------------------------------------
 
     def run(self, playbook, *arguments, kill_at="", fails=False, jwt=""):
-        """Run a playbook as alice. `kill_at`: a part of a task's name."""
+        """Run a playbook as alice. Kill it at the first task whose name contains `kill_at`, if that is given."""
         os.environ["OLD_VAULT_TOKEN"] = self.tokens["reader"]
         if kill_at:
             run = self.lab.kill_at(playbook, lambda task, _: kill_at in task, *INVENTORY, *arguments, jwt=jwt)

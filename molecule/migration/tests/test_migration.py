@@ -215,7 +215,8 @@ def test_no_old_key_is_left_on_a_disk(story):
     keys = [*story.keys, *(base64.b64decode(key).hex() for key in story.keys), story.tokens["reader"]]
 
     assert story.lab.host_keeps("vault-iisas", keys) == ""
-    assert set(story.lab.controller_keeps(keys)) == {str(story.lab.state / "old-vault.json")}  # the holders' memory
+    # The test's own copy of the keys.
+    assert set(story.lab.controller_keeps(keys)) == {str(story.lab.state / "old-vault.json")}
 
 
 def test_after_a_write_the_way_back_is_refused(story):

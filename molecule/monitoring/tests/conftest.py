@@ -37,10 +37,10 @@ def shortened(rules: str) -> str:
 
 
 def seconds_for(rule: str) -> int:
-    """A job stays failed until its next run, which takes minutes. So one test shortens that alert for itself."""
+    """Return a rule's shortened delay. SecretsUnitFailed keeps a long one, because a job stays failed until its next run."""
     if "SecretsUnitFailed" in rule:
         return 900
-    if 'check="' in rule:  # longer than one result of a node's check stands
+    if 'check="' in rule:  # longer than the interval of a node's health check
         return 75 if any(map(rule.__contains__, CONSEQUENCES)) else 50
     return 30 if any(map(rule.__contains__, CONSEQUENCES)) else 15
 
@@ -99,7 +99,7 @@ def service(lab: Lab, receiver: Receiver, tmp_path_factory: pytest.TempPathFacto
 
 @pytest.fixture
 def quiet(service: Service) -> Service:
-    """The service without an alert. So each test also shows that the alerts of the one before have ended."""
+    """The service, once no alert is sent. So each test also checks that the previous test's alerts have ended."""
     service.expect()
     return service
 

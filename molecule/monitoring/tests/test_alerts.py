@@ -1,6 +1,6 @@
-"""Each alert is caused on hosts, comes alone, and ends. The installation and planned work cause none.
+"""Each alert is caused on real hosts, is sent alone, and ends. The installation and planned work cause no alert.
 
-Causes that do not depend on each other come at the same time, to keep the story short.
+Causes that do not depend on each other come at the same time, to keep the scenario short.
 """
 
 from __future__ import annotations
@@ -37,7 +37,7 @@ def standbys(lab: Lab) -> list[str]:
 
 
 def security_alerts(service) -> list[str]:
-    """Return those that have ever fired."""
+    """Return the security alerts that have fired at any time."""
     return [
         each["metric"]["alertname"]
         for each in service.alerts.query(f"last_over_time(ALERTS{{alertname=~'{SECURITY}'}}[1d])")
@@ -132,7 +132,7 @@ def test_what_only_the_audit_log_shows_and_what_fills_disks(lab: Lab, quiet, und
             lab.ssh(host, cause)
         for _ in range(60):
             lab.api(active, "POST", "auth/approle/login", {"role_id": "unknown", "secret_id": "wrong"})
-            time.sleep(0.05)  # the rate limit
+            time.sleep(0.05)  # stay below the rate limit
         login = {"jwt": Checkin(lab).token("alice"), "role": "configurator"}
         token = lab.api(active, "POST", "auth/jwt/login", login).body["auth"]["client_token"]
         policy = "sys/policies/acl/made-by-hand"
@@ -162,7 +162,7 @@ def test_what_only_the_audit_log_shows_and_what_fills_disks(lab: Lab, quiet, und
 
 
 def test_what_takes_days_and_what_stops_beside_the_server(lab: Lab, quiet, undo) -> None:
-    """All hosts share one clock, so one reports another time."""
+    """All containers share one clock, so a wrong clock is simulated with a fake metric."""
     active, (one, other) = lab.active(), standbys(lab)
 
     def certificate(days: int) -> None:

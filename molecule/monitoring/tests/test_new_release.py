@@ -1,4 +1,4 @@
-"""The monitoring host compares the server with its newest release. A file on that host stands for GitHub's answer."""
+"""The monitoring host compares the server with its newest release. A file on that host simulates GitHub's response."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ def test_a_newer_release_causes_an_alert_that_outlasts_a_missing_answer(lab: Lab
     version = lab.api(lab.active(), "GET", "sys/health").body["version"]
 
     def publish(tag: str) -> None:
-        """The last release is a back-port."""
+        """Write the list of releases. The most recently published one is a backport to an older version."""
         answer = json.dumps([{"tag_name": each, "body": f"Compare with v{version}."} for each in ("v2.0.9", tag)], indent=2)
         lab.ssh("monitor", f"mkdir -p {FOLDER} && cd {FOLDER} && cat > new && mv new latest", stdin=answer)
 

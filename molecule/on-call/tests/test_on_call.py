@@ -18,7 +18,7 @@ Operate = Callable[..., Run]
 
 @pytest.fixture(scope="module")
 def personas(lab: Lab) -> Personas:
-    if not lab.ssh("vault-ifca", "command -v endpoint-failover", check=False):  # the story monitoring has done this
+    if not lab.ssh("vault-ifca", "command -v endpoint-failover", check=False):  # the scenario monitoring has done this
         for part in ("config", "backup", "failover", "monitoring"):
             lab.play(f"deploy/{part}.yml", jwt=Checkin(lab).token("alice"))
     return Personas(lab)

@@ -1,4 +1,4 @@
-"""Faults behind units that stay active. The status names each, and its advice repairs it. The hosts are deployed by now."""
+"""Faults that leave all units active. The status names each, and its advice repairs it. Runs after test_on_call.py."""
 
 from __future__ import annotations
 

@@ -32,7 +32,7 @@ def product(version: str) -> tuple[str, str]:
         "vault_version": version,
         "vault_server_source": "file",
         "vault_server_file": str(BINARY),
-        "endpoint_failover_names": [],  # this story has no checkers and no DNS
+        "endpoint_failover_names": [],  # this scenario has no checkers and no DNS
         "vault_server_checksum": hashlib.sha256(BINARY.read_bytes()).hexdigest(),
     }
     return ("-e", json.dumps(variables))

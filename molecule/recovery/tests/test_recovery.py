@@ -125,7 +125,7 @@ def working_jobs(lab: Lab, revoked: Revoked) -> list[str]:
 
 @pytest.fixture(scope="module")
 def revoked(lab: Lab, inventory: Path, personas: Personas, tmp_path_factory: pytest.TempPathFactory) -> Revoked:
-    """Ben is blocked, Dan is removed, and so are the logins of two jobs. Only the last of these has no backup."""
+    """Block Ben, remove Dan, and remove the AppRoles of two jobs. A backup follows each change except the last."""
     people = personas.checkin.people
     lab.play(*NODES, "-e", jobs("honest", "stolen", "stolen-later"), jwt=personas.checkin.token("alice"))
     lab.play(BACKUP, jwt=personas.checkin.token("alice"))
@@ -319,7 +319,7 @@ def test_a_backup_and_a_key_of_raft_from_the_future_are_found(lab: Lab) -> None:
         lab.ssh(STORAGE, f"rm {BACKUPS}/{future}.*")
 
     def written(*lines: str) -> float | None:
-        """Let a unit log what a server logs, and read it as the status does."""
+        """Write these lines to a unit's journal, and return the date of the Raft key that the status finds there."""
         script, marker = shlex.join(["printf", "%s\\n", *lines, "end"]), token_hex(4)
         lab.ssh(SURVIVOR, shlex.join(["systemd-run", f"--unit={marker}", "sh", "-c", f"{script}; sleep 60"]))
         wait_for(lambda: "end" in lab.ssh(SURVIVOR, f"journalctl -o cat -u {marker}").split(), 60, "the journal")
@@ -336,14 +336,14 @@ def recovered(lab: Lab, restored: Run, inventory: Path, keyrings: str) -> Run:
     assert restored.returncode == 0
     write_inventory(lab, SURVIVOR)
     options = ("-e", keyrings, "-e", f"lost={','.join(LOST)}")
-    refused = lab.run(RECOVER, *options).text  # all three work
+    refused = lab.run(RECOVER, *options).text  # all three nodes are still running
     assert "so the cluster has a quorum" in refused or "can be reached and has the data of a member" in refused
     lab.podman("kill", f"{lab.resource}-{LOST[1]}")  # its disk stays
     lab.ssh(LOST[0], "systemctl restart openbao")  # it is sealed now
     wait_for(lambda: lab.api(SURVIVOR, "GET", "sys/health").status != 200, 60, "the loss of the quorum")
     alive = f"{LOST[0]} can be reached and has the data of a member"
     lab.podman("exec", f"{lab.resource}-{LOST[0]}", "sh", "-c", "systemctl stop ssh; pkill sshd", check=False)
-    assert alive in lab.run(RECOVER, *options).text  # its server answers
+    assert alive in lab.run(RECOVER, *options).text  # its server responds
     lab.podman("exec", f"{lab.resource}-{LOST[0]}", "sh", "-c", "systemctl stop openbao; systemctl start ssh")
     assert alive in lab.run(RECOVER, *options).text  # its disk has the data
     assert "Then name them: -e lost=" in lab.run(RECOVER, "-e", keyrings).text
@@ -399,7 +399,7 @@ def test_lost_hosts_that_return_are_not_unsealed_with_the_old_inventory(lab: Lab
         lab.podman(
             "exec", f"{lab.resource}-{SURVIVOR}", "sh", "-c", "systemctl stop ssh.socket ssh; pkill sshd", check=False
         )
-        runs.append(lab.run(UNSEAL, "-e", keyrings))  # only its API answers
+        runs.append(lab.run(UNSEAL, "-e", keyrings))  # only its API responds
         for run in runs:
             assert (run.returncode != 0, run.changes) == (True, []), run.output[-3000:]
             assert f"without {', '.join(LOST)}, according to {SURVIVOR}" in run.text, run.output[-3000:]

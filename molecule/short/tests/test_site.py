@@ -12,14 +12,14 @@ from shared.lab import PROJECT, Lab, wait_for
 from shared.upgrades import server_pids
 
 IMPORT = "ansible.builtin.import_playbook"
-# By converge.yml and the tests before. A second run of them would take three minutes.
+# converge.yml and the earlier tests have run these playbooks. Repeating them would take three minutes.
 DEPLOYED = {f"deploy/{part}.yml" for part in ("dns", "dyndns", "vault", "config", "failover")}
 
 
 def test_the_rest_of_site_adds_backups_and_monitoring_and_restarts_no_server(lab: Lab, jwt: str, tmp_path: Path) -> None:
     """The tests below need this one."""
     site = [part for part in yaml.safe_load((PROJECT / "playbooks/site.yml").read_text()) if IMPORT in part]
-    # With their variables, which keep the parts from repeating the checks.
+    # Keep the variables of each import, which prevent the playbooks from repeating the checks.
     rest = [part | {IMPORT: str(PROJECT / "playbooks" / part[IMPORT])} for part in site if part[IMPORT] not in DEPLOYED]
     (tmp_path / "rest.yml").write_text(yaml.safe_dump(rest))
     before = server_pids(lab)
@@ -30,7 +30,7 @@ def test_the_rest_of_site_adds_backups_and_monitoring_and_restarts_no_server(lab
 
 
 def test_each_node_takes_a_backup_that_another_verifies(lab: Lab) -> None:
-    """Also the node whose name is 127.0.1.1 in its /etc/hosts."""
+    """This includes the node whose name resolves to 127.0.1.1 in its /etc/hosts."""
 
     def verified() -> set[str]:
         return {each["sender"] for each in backups.verified(lab)}

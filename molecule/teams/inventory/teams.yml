@@ -1,9 +1,9 @@
 all:
   vars:
-    story_members: [ada, ben, cleo]
+    scenario_members: [ada, ben, cleo]
     team_secrets_teams:
       - name: infra
-        members: "{{ lab_people | selectattr('name', 'in', story_members) | community.general.keep_keys(target=['name', 'subject']) }}"
+        members: "{{ lab_people | selectattr('name', 'in', scenario_members) | community.general.keep_keys(target=['name', 'subject']) }}"
         folders:
           - { name: portals }
           - { name: master, approve: [ada, ben] }
@@ -19,4 +19,4 @@ team_hosts:
   vars:
     team_host_service: https://vault-infn.lab.test:8200  # the generic names have no DNS server here
     team_host_read_minutes: 0
-    team_host_certificates: [{ name: web, service: story-web, group: www-data }]
+    team_host_certificates: [{ name: web, service: scenario-web, group: www-data }]

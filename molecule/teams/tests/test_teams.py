@@ -1,4 +1,4 @@
-"""A team moves in from pass, and uses each part of docs/teams.md on Debian 12 and 13. Then a member and the team leave."""
+"""A team migrates from `pass`, and follows docs/teams.md on Debian 12 and 13. Then a member and the team leave."""
 
 from __future__ import annotations
 
@@ -31,7 +31,7 @@ def deployed(lab: Lab) -> list[Run]:
 
 
 def shell(lab: Lab, name: str, command: str, host: str = "vm", *, check: bool = True) -> str:
-    """Log in as the page says, and run a command. Return all that it prints."""
+    """Log in as docs/teams.md describes, and run a command. Return its standard output and standard error."""
     script = f"""
         export BAO_ADDR=https://{NODE}.lab.test:8200 BAO_CACERT=/etc/team-host/ca.crt
         export BAO_TOKEN=$(printf %s {Checkin(lab).token(name)} | bao write -field=token auth/team/login role={name} jwt=-)
@@ -225,7 +225,7 @@ def test_a_member_who_leaves_loses_their_tokens_and_the_change_is_an_alert(lab: 
     login, subject = token(lab, "cleo"), Checkin(lab).people["cleo"]
     assert not {"SecretsTeamRightsChanged", "SecretsTokenProblem"} & {each.split()[0] for each in Alerts(lab).sent()}
 
-    run = play(lab, "deploy/config.yml", "-e", json.dumps({"story_members": ["ada", "ben"]}))
+    run = play(lab, "deploy/config.yml", "-e", json.dumps({"scenario_members": ["ada", "ben"]}))
 
     assert (f"-e person={subject}" in run.text, lab.api(NODE, "LIST", "teams/metadata/infra/", token=login).status) == (
         True,

@@ -194,7 +194,7 @@ def test_older_certificates_are_refused(lab: Lab, first_pairs: dict[Path, bytes]
 
 @pytest.mark.long
 def test_a_certificate_that_the_server_cannot_read_is_rolled_back_although_runs_are_killed(lab: Lab) -> None:
-    """Each run continues the one before. The last kill comes after a whole rollback, so the last run begins anew."""
+    """Each run continues the previous one. The last kill follows a complete rollback, so the last run starts over."""
     before = served(lab)
     with a_pair_that_the_server_cannot_read(lab, "vault-infn"):
         for task in (

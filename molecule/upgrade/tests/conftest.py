@@ -30,7 +30,7 @@ def old_service(lab: Lab) -> None:
     os.environ.pop("LAB_VERSION", None)
     if lab.bundle()["root_token"]["revoked_at"] is None:
         lab.play("deploy/config.yml", jwt=jwt)
-    lab.play("deploy/backup.yml", jwt=jwt)  # a member without backups is an alert
+    lab.play("deploy/backup.yml", jwt=jwt)  # a member without backups would cause an alert
     lab.play("deploy/failover.yml", "-e", f"vault_version={OLD}", "-e", json.dumps(names_with_all_candidates()), jwt=jwt)
     lab.play("deploy/monitoring.yml")
 

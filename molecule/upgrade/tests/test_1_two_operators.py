@@ -127,7 +127,7 @@ def elsewhere(lab: Lab, jwt: str) -> None:
 
 
 def change_lock(lab: Lab, jwt: str, change: Callable[[dict[str, Any]], dict[str, Any]]) -> None:
-    """Replace the content of the lock by a function of it."""
+    """Apply a function to the content of the lock."""
     node = lab.active()
     token = lab.api(node, "POST", "auth/jwt/login", {"jwt": jwt, "role": "operator"}).body["auth"]["client_token"]
     content = lab.api(node, "GET", LOCK, token=token).body["data"]["data"]

@@ -65,7 +65,7 @@ def test_another_build_under_the_same_number_is_refused(lab: Lab, jwt: str, brok
 def test_the_running_release_must_accept_the_configuration(lab: Lab, jwt: str, broken_release: str) -> None:
     running, written = versions(lab)[0], "/etc/openbao/openbao.hcl"
     before = server_pids(lab), checksums(lab, written)
-    too_long = "vault_server_telemetry_retention=9999999h"  # a duration for the controller, but not for the server
+    too_long = "vault_server_telemetry_retention=9999999h"  # passes the controller's validation, but not the server's
     text = refusal(lab, jwt, "-e", broken_release, "-e", too_long)
     assert f"/opt/openbao/{running}/bao refuses the new content, so nothing was replaced" in text
     assert (server_pids(lab), checksums(lab, written)) == before

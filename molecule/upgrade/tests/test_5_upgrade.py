@@ -80,7 +80,7 @@ def test_only_the_operator_can_read_snapshots(lab: Lab) -> None:
     kept = list((lab.state / "snapshots").iterdir())
     assert kept
     assert {stat.S_IMODE(path.stat().st_mode) for path in kept} == {0o600}
-    # Another story may be testing a snapshot at the same time.
+    # Another scenario may be testing a snapshot at the same time.
     wait_for(lambda: not list(Path("/tmp").glob("snapshot-trial-*")), 60, "the end of all snapshot tests")
 
 

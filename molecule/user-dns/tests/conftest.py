@@ -1,4 +1,4 @@
-"""The people of the story. They get new access tokens for each test, and their hosts are deleted after it."""
+"""The users of the scenario. They get new access tokens for each test, and their hosts are deleted after it."""
 
 from __future__ import annotations
 
@@ -29,7 +29,7 @@ def eve(lab: Lab) -> Iterator[User]:
 
 @pytest.fixture
 def undo() -> Iterator[ExitStack]:
-    """Repairs what a test has broken. Name it after the people, so that it runs before their hosts are deleted."""
+    """Repairs what a test has broken. List it after the user fixtures, so that it runs before their hosts are deleted."""
     with ExitStack() as stack:
         yield stack
 

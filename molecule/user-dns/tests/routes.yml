@@ -1,10 +1,10 @@
 # What others get on each route of the Dynamic DNS for users. {host} is ada's. tests/test_2_doors.py sends each request, and checks
-# that no answer shows her host, and that the host stays as it is. A route without a row fails the test.
+# that no response shows her host, and that the host stays as it is. A route without a row fails the test.
 #
 # The statuses are those of:
 #   stranger  no login
 #   token     ben's access token
-#   session   ben, signed in on the web page
+#   session   ben, signed in to the web UI
 #   secret    the secret of ben's host
 #   client    ada's own access token, but issued for another service
 ---

@@ -1,4 +1,4 @@
-"""What users do, with their own programs. The commands are those of the web page and of docs/user-dns.md."""
+"""What users do, with their own programs. The commands are those of the web UI and of docs/user-dns.md."""
 
 from __future__ import annotations
 
@@ -26,13 +26,13 @@ MARKUP = '<b>web</b> & "mail" {{ 1 }} Košice'
 
 
 def on_the_page(user: User, name: str) -> dict[str, str]:
-    """Register a name on the web page, and return the blocks that it then shows."""
+    """Register a name in the web UI, and return the code blocks that the page then shows."""
     page = user.signed_in().post(URL, data={"name": name, "domain": DOMAIN}).text
     return {key: html.unescape(text) for key, text in re.findall(r'<pre id="(.+?)".*?>(.*?)</pre>', page, re.DOTALL)}
 
 
 def in_the_docs(beginning: str, host: Host) -> str:
-    """Return a block of the users' page, pointed at the lab."""
+    """Return a code block of docs/user-dns.md, with the names and the secret of a lab host."""
     blocks = re.findall(r"```\w*\n(.*?)```", (PROJECT / "docs/user-dns.md").read_text(), re.DOTALL)
     (block,) = (each for each in blocks if each.startswith(beginning))
     for theirs, ours in (
@@ -58,7 +58,7 @@ def tab_to(driver: Chrome, words: str) -> None:
 
 
 def test_from_the_sign_in_to_a_name_with_a_keyboard_on_a_phone(lab: Lab, eve: User, tmp_path: Path) -> None:
-    """Eve has never used the service. After Check-in's page, no key but Tab, Space and Enter moves her."""
+    """Eve has never used the service. Except on Check-in's page, she navigates only with Tab, Space and Enter."""
     fqdn = f"shop.{DOMAIN}"
     with web.chromium(lab, URL, tmp_path) as browser:
         driver = browser.driver
@@ -167,7 +167,7 @@ def test_inadyn(lab: Lab, ada: User) -> None:
 def test_dyndns2_as_routers_speak_it(lab: Lab, ada: User) -> None:
     host = ada.register("router", ip="192.0.2.1")
     assert host.update("192.0.2.1") == "nochg 192.0.2.1"
-    # nsupdate.info alone would say `nochg` to the last one, and keep the address before it.
+    # Unmodified nsupdate.info would respond `nochg` to the last update, and keep the previous address.
     assert [host.update(f"192.0.2.{each}") for each in (2, 3, 2)] == [f"good 192.0.2.{each}" for each in (2, 3, 2)]
     assert host.update("192.0.2.4,2001:db8::4") == "good 192.0.2.4,2001:db8::4"
     assert host.update("192.0.2.5", myipv6="2001:db8::5/64", system="dyndns", wildcard="NOCHG").startswith("good")
@@ -177,7 +177,7 @@ def test_dyndns2_as_routers_speak_it(lab: Lab, ada: User) -> None:
     assert [host.update(each) for each in ("192.0.2.256", "<ipaddr>", "192.0.2.7,192.0.2.8", "fe80::1%eth0")] == [
         "dnserr"
     ] * 4
-    odd = {"Content-Type": "text/plain; charset=utf-7"}  # in it, +AAA- is a NUL byte
+    odd = {"Content-Type": "text/plain; charset=utf-7"}  # in UTF-7, +AAA- is a NUL byte
     assert (
         connect(lab).get(f"{URL}/nic/update?hostname=%2BAAA-.a", auth=(host.fqdn, host.secret), headers=odd).text == "nohost"
     )

@@ -140,13 +140,13 @@ def test_the_limits_hold_for_requests_at_the_same_time(ada: User, ben: User) -> 
 def test_a_user_cannot_use_up_the_limits_of_the_ca(lab: Lab, ben: User, undo) -> None:
     fqdn = ben.register("many-orders").fqdn
     undo.callback(sql, lab, "DELETE FROM user_dns_order")
-    orders = f"SELECT id, now() FROM auth_user, generate_series(1, 18) WHERE username = '{ben.subject}'"  # noqa: S608 - the lab's own
+    orders = f"SELECT id, now() FROM auth_user, generate_series(1, 18) WHERE username = '{ben.subject}'"  # noqa: S608 - test data
     sql(lab, f"INSERT INTO user_dns_order (user_id, created) {orders}")
 
     def order(*names: str) -> int:
         return ben.ask(f"/api/hosts/{fqdn}/certificate", "POST", json={"csr": request_for(*names)}).status_code
 
-    assert [order(fqdn, fqdn), order(fqdn), order(fqdn, fqdn)] == [200, 400, 429]  # pebble refuses one with a CN only
+    assert [order(fqdn, fqdn), order(fqdn), order(fqdn, fqdn)] == [200, 400, 429]  # pebble refuses a CSR with only a CN
     sql(lab, "UPDATE user_dns_order SET created = created - interval '61 minutes'")
     assert [order(fqdn, fqdn), order(fqdn, fqdn)] == [200, 429]
 
@@ -212,7 +212,7 @@ def test_the_keys_of_the_host_change_nothing_but_users_records(lab: Lab) -> None
 
 
 def test_one_address_cannot_flood_the_service(lab: Lab, undo) -> None:
-    """Without the app, nginx answers 502 at once. A slow app would keep the requests below the limit."""
+    """Without the app, nginx returns 502 immediately. A slow app would keep the request rate below the limit."""
     socket = "/run/dyndns/gunicorn.sock"
     lab.ssh(HOST, f"mv {socket} {socket}.away")
     undo.callback(lab.ssh, HOST, f"mv {socket}.away {socket}")

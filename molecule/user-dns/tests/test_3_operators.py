@@ -199,7 +199,7 @@ def test_names_expire_only_where_the_domain_says_so(lab: Lab, ada: User) -> None
 
 
 def test_a_change_that_dns_has_and_the_database_has_not_is_undone(lab: Lab, ada: User, undo) -> None:
-    """So it is when the disk is full, or the service is killed between the two."""
+    """This happens if the disk is full, or if the service is killed between the DNS update and the commit."""
     host = ada.register("halfway", ip="192.0.2.1")
     undo.callback(sql, lab, "ALTER TABLE user_dns_entry DROP CONSTRAINT refuses")
     sql(lab, "ALTER TABLE user_dns_entry ADD CONSTRAINT refuses CHECK (ipv4 != '192.0.2.2')")
@@ -220,7 +220,7 @@ def test_lost_zones_are_rebuilt_from_the_database(lab: Lab, ada: User) -> None:
 
 @pytest.fixture
 def damaged(lab: Lab, tmp_path: Path) -> Path:
-    """A dump without its end, on the controller."""
+    """A truncated dump on the controller."""
     text = lab.ssh(HOST, "f=$(ls /var/backups/dyndns/*.dump | tail -n 1); head -c -300 $f | base64")
     (tmp_path / "damaged.dump").write_bytes(base64.b64decode(text))
     return tmp_path / "damaged.dump"
