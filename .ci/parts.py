@@ -31,6 +31,7 @@ READ_BY_STORIES = (
     "tests/odd_keys.py",
     "tests/samples/",
     "docs/runbooks/damaged-node.md",
+    "docs/runbooks/full-disk.md",
 )
 FIRST_SUBNET = 21  # the third octet in 10.213.x; `make test-on-hosts` uses 20
 
