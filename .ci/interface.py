@@ -175,10 +175,10 @@ def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--add", action="store_true", help="add new names to the list; none is removed")
     parser.add_argument("--root", type=Path, default=ROOT, help="the collection to read (default: this checkout)")
-    given = parser.parse_args()
+    options = parser.parse_args()
     listed = {line for line in _text(ROOT / LIST).splitlines() if line and not line.startswith("#")}
-    found = interface(given.root, listed)
-    if given.add:
+    found = interface(options.root, listed)
+    if options.add:
         listed |= found
         (ROOT / LIST).write_text(HEADER + "".join(f"{line}\n" for line in sorted(listed)), encoding="utf-8")
     gone, new = listed - found - {name + REQUIRED for name in found}, found - listed

@@ -22,9 +22,9 @@ from dataclasses import asdict, dataclass
 from pathlib import Path
 
 CHECKOUT = Path(__file__).resolve().parents[1]
-# Scenarios read nothing below these paths, except the files in READ_BY_STORIES.
-NOT_FOR_STORIES = ("docs/", "tests/", ".github/", "README.md", "CHANGELOG.md", "CONTRIBUTING.md", "meta/interface.txt")
-READ_BY_STORIES = (
+# Scenarios read nothing below these paths, except the files in READ_BY_SCENARIOS.
+NOT_FOR_SCENARIOS = ("docs/", "tests/", ".github/", "README.md", "CHANGELOG.md", "CONTRIBUTING.md", "meta/interface.txt")
+READ_BY_SCENARIOS = (
     "docs/audit.md",
     "docs/migration.md",
     "docs/user-dns.md",
@@ -62,7 +62,7 @@ def is_input(file: str, part: str) -> bool:
         return not is_scenario_test
     if is_scenario_test:
         return folders[1] in (["every-kill"] if part.startswith("kill-") else part.split("+"))
-    return file.startswith(READ_BY_STORIES) or not file.startswith(NOT_FOR_STORIES)
+    return file.startswith(READ_BY_SCENARIOS) or not file.startswith(NOT_FOR_SCENARIOS)
 
 
 def digests(tree: Path, parts: Sequence[str]) -> dict[str, str]:
@@ -128,12 +128,12 @@ class Ledger:
                 rows.append(f"{part:<22}not run")
                 continue
             last = (same or runs)[-1]
-            said = "passed" if last.passed else "FAILED"
+            status = "passed" if last.passed else "FAILED"
             if not same:
-                said += ", files have changed since"
+                status += ", files have changed since"
             elif last.passed and not all(run.passed for run in same):
-                said += ", after a failure"
-            rows.append(f"{part:<22}{said:<34}{last.minutes:7.1f}")
+                status += ", after a failure"
+            rows.append(f"{part:<22}{status:<34}{last.minutes:7.1f}")
         return "\n".join(rows)
 
     def verdict(self, inputs: dict[str, str]) -> str:
@@ -202,12 +202,12 @@ def main() -> int:
     parser.add_argument("--lanes", type=int, default=2, help="parts at the same time; default: %(default)s")
     parser.add_argument("--results", action="store_true", help="only print the results")
     parser.add_argument("parts", nargs="+")
-    given = parser.parse_args()
-    if given.results:
-        ledger, inputs = Ledger(CHECKOUT), digests(CHECKOUT, given.parts)
+    options = parser.parse_args()
+    if options.results:
+        ledger, inputs = Ledger(CHECKOUT), digests(CHECKOUT, options.parts)
         print(ledger.table(inputs), ledger.verdict(inputs), sep="\n\n")
         return 0
-    return 0 if run_parts(CHECKOUT, given.parts, given.lanes, ["make", "test-part"]) else 1
+    return 0 if run_parts(CHECKOUT, options.parts, options.lanes, ["make", "test-part"]) else 1
 
 
 if __name__ == "__main__":

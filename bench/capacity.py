@@ -50,10 +50,10 @@ def store(server: Server, subjects: list[str]) -> None:
     server.each(paths, lambda path: server.write(path, {"value": "x" * 200}))
 
 
-def log_in(people: Personas, subjects: list[str], role: str) -> dict[str, str]:
+def log_in(personas: Personas, subjects: list[str], role: str) -> dict[str, str]:
     """Return a token of the service for each subject."""
-    claims, server = claims_of(people.checkin.token("dan")), client(people.lab, people.lab.active(), 8200)
-    signed = people.checkin.sign_all([claims | {"sub": each} for each in subjects])
+    claims, server = claims_of(personas.checkin.token("dan")), client(personas.lab, personas.lab.active(), 8200)
+    signed = personas.checkin.sign_all([claims | {"sub": each} for each in subjects])
     tokens = server.each(
         signed, lambda jwt: server.write("auth/jwt/login", {"jwt": jwt, "role": role})["auth"]["client_token"]
     )
@@ -61,10 +61,10 @@ def log_in(people: Personas, subjects: list[str], role: str) -> dict[str, str]:
 
 
 @contextmanager
-def prepared(people: Personas) -> Iterator[None]:
+def prepared(personas: Personas) -> Iterator[None]:
     """Lift the rate limits, and add the role PLAIN."""
-    lab = people.lab
-    server = client(lab, lab.active(), 8200, people.fresh("configurator"))
+    lab = personas.lab
+    server = client(lab, lab.active(), 8200, personas.fresh("configurator"))
     paths = [f"sys/quotas/rate-limit/{name}" for name in ("requests-secrets", "logins-jwt")]
     quotas = {path: {key: (server.read(path) or {})[key] for key in ("path", "rate")} for path in paths}
     role = {"role_type": "jwt", "user_claim": "sub", "bound_claims_type": "glob", "bound_claims": {"sub": "*@egi.eu"}}
@@ -77,7 +77,7 @@ def prepared(people: Personas) -> Iterator[None]:
             server.write(path, content)
         yield
     finally:
-        server = client(lab, lab.active(), 8200, people.fresh("configurator"))
+        server = client(lab, lab.active(), 8200, personas.fresh("configurator"))
         server.each(list(quotas), lambda path: server.write(path, quotas[path]))
         server.each(list(added), server.delete)
 
@@ -107,24 +107,24 @@ def main() -> None:
     parser.add_argument("--users", type=int, default=200, help="then ten times as many; default: %(default)s")
     parser.add_argument("--seconds", type=int, default=5, help="of each run; default: %(default)s")
     parser.add_argument("--rounds", type=int, default=6, help="runs of each measurement; default: %(default)s")
-    given = parser.parse_args()
-    if min(given.users, given.seconds, given.rounds) < 1:
+    options = parser.parse_args()
+    if min(options.users, options.seconds, options.rounds) < 1:
         parser.error("--users, --seconds and --rounds must be 1 or more")
     lab = Lab()
-    people, rows = Personas(lab), list[Row]()
-    many = [f"{number:064x}@egi.eu" for number in range(10 * given.users)]
-    few, active = many[: given.users], lab.active()
+    personas, rows = Personas(lab), list[Row]()
+    many = [f"{number:064x}@egi.eu" for number in range(10 * options.users)]
+    few, active = many[: options.users], lab.active()
     standby = next(node for node in lab.nodes if node != active)
 
     def through(node: str, port: int, tokens: Mapping[str, str]) -> Callable[[], Run]:
-        return lambda: load(lab, node, port, tokens, given.seconds)
+        return lambda: load(lab, node, port, tokens, options.seconds)
 
     def note_footprint(users: int) -> None:
         rows.append({"what": f"footprint, {users} users", **footprint(lab)})
         print(json.dumps(rows[-1]), flush=True)
 
-    with prepared(people):
-        plain, own = (log_in(people, few, role) for role in (PLAIN, "personal"))
+    with prepared(personas):
+        plain, own = (log_in(personas, few, role) for role in (PLAIN, "personal"))
         writer = client(lab, active, 8200, plain[few[0]])
         store(writer, few)
         with bare_cluster(lab) as root:
@@ -138,19 +138,19 @@ def main() -> None:
                 "service, standby": through(standby, 8200, own),
             }
             references = {"service": "bare", "service, bare policy": "bare", "service, standby": "bare, standby"}
-            rows += compare(cases, references, given.rounds)
+            rows += compare(cases, references, options.rounds)
             add_syslog(lab, root)
             cases = {"bare, two audit devices": cases["bare"], "service, again": cases["service"]}
-            rows += compare(cases, {"service, again": "bare, two audit devices"}, given.rounds)
+            rows += compare(cases, {"service, again": "bare, two audit devices"}, options.rounds)
             assert (root.request("GET", "sys/leader") or {})["is_self"], "another bare server has become active"
         note_footprint(len(few))
-        store(writer, many[given.users :])
-        own |= log_in(people, many[given.users :], "personal")
+        store(writer, many[options.users :])
+        own |= log_in(personas, many[options.users :], "personal")
         cases = {
             f"service, {len(many)} users": through(active, 8200, own),
             f"service, {len(many)} users, standby": through(standby, 8200, own),
         }
-        rows += compare(cases, {}, given.rounds)
+        rows += compare(cases, {}, options.rounds)
         note_footprint(len(many))
     assert lab.active() == active, "another node has become active"
     (PROJECT / "bench/results").mkdir(exist_ok=True)

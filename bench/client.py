@@ -50,17 +50,17 @@ def install(source: Path, home: Path) -> Commands:
     }
 
 
-def run(one: Service, command: list[str], round_trip: float, failover: bool) -> Run:
+def run(server: Service, command: list[str], round_trip: float, failover: bool) -> Run:
     """Run a command with an access token, over a link with a round trip in ms. With `failover`, the generic name hangs."""
-    with link(int(one.url.rpartition(":")[2]), round_trip / 1000) as slow, silent() as dead:
+    with link(int(server.url.rpartition(":")[2]), round_trip / 1000) as slow, silent() as dead:
         url = f"https://localhost:{dead if failover else slow.port}"
         variables = {
-            "HOME": str(one.directory),
+            "HOME": str(server.directory),
             "PATH": os.defpath,
-            "SSL_CERT_FILE": str(one.directory / "all.crt"),
+            "SSL_CERT_FILE": str(server.directory / "all.crt"),
             "VAULT_ADDR": url,
             "EGI_SECRETS_NODES": f"{url}=https://localhost:{slow.port}",
-            "OIDC_ACCESS_TOKEN": one.configured.provider.token(SUBJECT),
+            "OIDC_ACCESS_TOKEN": server.configured.provider.token(SUBJECT),
         }
         before, began = resource.getrusage(resource.RUSAGE_CHILDREN), time.monotonic()
         subprocess.run(command, env=variables, capture_output=True, check=True)
@@ -70,10 +70,12 @@ def run(one: Service, command: list[str], round_trip: float, failover: bool) -> 
 
 
 def medians(
-    one: Service, commands: Commands, rounds: int, round_trip: float = 0, *, failover: bool = False
+    server: Service, commands: Commands, rounds: int, round_trip: float = 0, *, failover: bool = False
 ) -> dict[str, Run]:
     """Run the commands in turns, and return the median of each figure."""
-    runs = alternate({name: partial(run, one, command, round_trip, failover) for name, command in commands.items()}, rounds)
+    runs = alternate(
+        {name: partial(run, server, command, round_trip, failover) for name, command in commands.items()}, rounds
+    )
     return {
         name: {key: round(statistics.median(each[key] for each in own), 2) for key in own[0]} for name, own in runs.items()
     }
@@ -88,17 +90,17 @@ def main() -> None:
     parser.add_argument("--release", default="cd0d1bbc", metavar="COMMIT", help="to compare with (default: 1.2.0)")
     parser.add_argument("--other", metavar="FEDCLOUD", help="also measure the CPU time of this command")
     options = parser.parse_args()
-    with service() as one:
-        one.configured.run(declaration(one, 0)).succeeded()
-        root = one.configured.client()
+    with service() as server:
+        server.configured.run(declaration(server, 0)).succeeded()
+        root = server.configured.client()
         for number in range(SECRETS):
             root.write(f"secrets/users/{SUBJECT}/app{number}", {"password": "bench"})
-        (one.directory / "all.crt").write_text(
-            Path(ssl.get_default_verify_paths().cafile).read_text() + one.ca_file.read_text()
+        (server.directory / "all.crt").write_text(
+            Path(ssl.get_default_verify_paths().cafile).read_text() + server.ca_file.read_text()
         )
         archive = subprocess.check_output(["git", "archive", options.release, "files/client", "files/delivery"], cwd=PROJECT)
-        subprocess.run(["tar", "--extract"], input=archive, cwd=one.directory, check=True)
-        new, old = install(PROJECT, one.directory / "new"), install(one.directory, one.directory / "old")
+        subprocess.run(["tar", "--extract"], input=archive, cwd=server.directory, check=True)
+        new, old = install(PROJECT, server.directory / "new"), install(server.directory, server.directory / "old")
 
         commands = {
             BASE: old[BASE],
@@ -108,14 +110,14 @@ def main() -> None:
         }
         if options.other:
             commands[f"get of {options.other}"] = [options.other, "secret", "get", "app0", "password"]
-        cpu = {name: round(each["cpu_ms"]) for name, each in medians(one, commands, options.runs).items()}
+        cpu = {name: round(each["cpu_ms"]) for name, each in medians(server, commands, options.runs).items()}
         for name, took in cpu.items():
             print(f"{took:6} ms of CPU{took / cpu[BASE]:6.2f} x  {name}")
 
         slow = {}
         for command, failover in (("get", False), ("get", True), ("secrets-for-vm", False), ("usage", False)):
             name, both = command + ", with failover" * failover, {"release": old[command], "checkout": new[command]}
-            slow[name] = medians(one, both, options.slow_runs, options.round_trip, failover=failover)
+            slow[name] = medians(server, both, options.slow_runs, options.round_trip, failover=failover)
             then, now = slow[name].values()
             print(
                 f"{name}: {then['connections']} -> {now['connections']} connections, "

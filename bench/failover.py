@@ -224,12 +224,12 @@ def await_moment(stage: Stage, second: float, ttl: float) -> None:
 
 def dns_times(rounds: Sequence[Round]) -> list[float]:
     """Return for each round the seconds until both DNS servers pointed to an available site."""
-    return [one.dns_after for one in rounds]
+    return [result.dns_after for result in rounds]
 
 
 def user_times(rounds: Sequence[Round]) -> list[float]:
     """Return for each round the seconds until the user's first success after the last failure."""
-    return [one.user.settled_after for one in rounds if one.waited and one.user.settled_after is not None]
+    return [result.user.settled_after for result in rounds if result.waited and result.user.settled_after is not None]
 
 
 def report(figures: Figures) -> None:
@@ -251,7 +251,7 @@ def report(figures: Figures) -> None:
             ratios = [f(series["simple design"]) / f(series["checkers"]) for f in (statistics.median, max)]
             print(f"{title:42} simple / checkers: median {ratios[0]:.1f}, worst {ratios[1]:.1f}")
     report_clients(figures)
-    sent, needed = sum(one.updates for one in figures.checkers), sum(len(one.needed) for one in figures.checkers)
+    sent, needed = sum(result.updates for result in figures.checkers), sum(len(result.needed) for result in figures.checkers)
     print(f"updates sent / needed: {sent} / {needed}")
     if figures.moves:
         failed, all_of_them = sum(each.failed for each in figures.moves), sum(each.operations for each in figures.moves)
@@ -262,12 +262,12 @@ def report(figures: Figures) -> None:
 def report_clients(figures: Figures) -> None:
     """Print the times of the clients that try the nodes. (b) is the client that only follows DNS, in the same failures."""
     for client, idle in figures.clients_idle.items():
-        results = [one[client] for one in figures.clients]
-        if values := [one.after for one in results]:
+        results = [result[client] for result in figures.clients]
+        if values := [result.after for result in results]:
             print(
                 f"{'(c) served again, TTL ' + str(figures.ttl) + ' s':41} {client:14} "
                 f"median {statistics.median(values):6.1f} s   worst {max(values):6.1f} s   ({len(values)} failures; "
-                f"{sum(one.failed for one in results)} runs failed; {idle.after:.1f} s without a failure)"
+                f"{sum(result.failed for result in results)} runs failed; {idle.after:.1f} s without a failure)"
             )
 
 
@@ -296,28 +296,28 @@ def main() -> None:
     parser.add_argument("--no-delay", action="store_true", help="without delay and loss between the sites")
     parser.add_argument("--clients", action="store_true", help="also fedcloud, secrets-for-vm and the unit on the VM")
     parser.add_argument("--ttl", type=int, help="of the generic names during the run, in s (default: that of the lab)")
-    given = parser.parse_args()
+    options = parser.parse_args()
     lab = Lab()
-    with with_ttl(lab, given.ttl), lab.delayed(not given.no_delay) as round_trips:
+    with with_ttl(lab, options.ttl), lab.delayed(not options.no_delay) as round_trips:
         print(f"round trips in ms: {round_trips}", flush=True)
         stage = Stage(lab)
         figures = Figures(ttl=stage.ttl, round_trips_ms=round_trips)
         with stage.watched():
             stage.ready()
-            clients = NodeClients(lab) if given.clients else None
+            clients = NodeClients(lab) if options.clients else None
             with clients.installed() if clients else nullcontext():
-                figures.checkers = measure_checkers(stage, given.rounds, min(given.users, given.rounds), clients)
+                figures.checkers = measure_checkers(stage, options.rounds, min(options.users, options.rounds), clients)
             if clients:
                 figures.clients, figures.clients_idle = clients.rounds, clients.idle
             figures.other_kinds = [stage.strike(kind, make(stage.faults), within=120) for kind, make in OTHER_KINDS.items()]
             figures.load_average.append(os.getloadavg()[0])
-            figures.moves = measure_moves(stage, given.moves)
+            figures.moves = measure_moves(stage, options.moves)
         figures.load_average.append(os.getloadavg()[0])
-        if given.plain:
-            figures.plain = measure_plain(lab, given.plain)
+        if options.plain:
+            figures.plain = measure_plain(lab, options.plain)
             figures.load_average.append(os.getloadavg()[0])
     report(figures)
-    if given.plain and given.users:  # the pictures compare both designs
+    if options.plain and options.users:  # the pictures compare both designs
         draw(figures)
     results = PROJECT / "bench/results"
     results.mkdir(exist_ok=True)

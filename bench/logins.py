@@ -15,23 +15,23 @@ LEASES = "sys/leases/lookup/auth/jwt/login"
 def measure_logins(logins: int) -> list[dict[str, Any]]:
     """Log in `logins` times and wait until all logins have expired, three times. Print and return the measurements."""
     rows: list[dict[str, Any]] = []
-    with service() as one:
-        content = declaration(one, 10)
+    with service() as server:
+        content = declaration(server, 10)
         for role in content["roles"]:
             if role["name"] == "personal":
                 role["settings"] = {**role["settings"], "token_ttl": f"{TTL}s"}
-        one.configured.run(content).succeeded()
+        server.configured.run(content).succeeded()
         print("moment               seconds   leases  entities  database MB  Raft log MB  audit MB  memory MB", flush=True)
-        _note(one, rows, "before logins", 0)
+        _note(server, rows, "before logins", 0)
         for series in ("first", "second", "third"):
-            _note(one, rows, f"{series} logins", _log_in(one, logins))
-            _note(one, rows, f"{series} all expired", _wait_until_expired(one))
+            _note(server, rows, f"{series} logins", _log_in(server, logins))
+            _note(server, rows, f"{series} all expired", _wait_until_expired(server))
     return rows
 
 
-def _log_in(one: Service, logins: int) -> float:
-    client = one.configured.client()
-    tokens = [one.configured.provider.token(f"{number:064x}@egi.eu") for number in range(PEOPLE)]
+def _log_in(server: Service, logins: int) -> float:
+    client = server.configured.client()
+    tokens = [server.configured.provider.token(f"{number:064x}@egi.eu") for number in range(PEOPLE)]
     start = time.monotonic()
     client.each(
         range(logins), lambda number: client.write("auth/jwt/login", {"jwt": tokens[number % PEOPLE], "role": "personal"})
@@ -39,16 +39,16 @@ def _log_in(one: Service, logins: int) -> float:
     return time.monotonic() - start
 
 
-def _wait_until_expired(one: Service) -> float:
-    client, start = one.configured.client(), time.monotonic()
+def _wait_until_expired(server: Service) -> float:
+    client, start = server.configured.client(), time.monotonic()
     while client.names(LEASES):
         assert time.monotonic() - start < 20 * TTL, "logins do not expire"
         time.sleep(1)
     return time.monotonic() - start
 
 
-def _note(one: Service, rows: list[dict[str, Any]], moment: str, seconds: float) -> None:
-    client, (database, log) = one.configured.client(), one.stored()
+def _note(server: Service, rows: list[dict[str, Any]], moment: str, seconds: float) -> None:
+    client, (database, log) = server.configured.client(), server.stored()
     row = {
         "moment": moment,
         "seconds": round(seconds, 1),
@@ -56,8 +56,8 @@ def _note(one: Service, rows: list[dict[str, Any]], moment: str, seconds: float)
         "entities": len(client.names("identity/entity/id")),
         "database_mb": round(database, 1),
         "log_mb": round(log, 1),
-        "audit_mb": round(one.audit.stat().st_size / 1e6, 1),
-        "memory_mb": round(one.memory()),
+        "audit_mb": round(server.audit.stat().st_size / 1e6, 1),
+        "memory_mb": round(server.memory()),
     }
     rows.append(row)
     print(

@@ -70,21 +70,21 @@ class Client:
         self.path = path
         self.token = token
         self.timeout = timeout
-        self._said = threading.Lock()
+        self._output_lock = threading.Lock()
 
     def operate(self, number: int, at: float) -> None:
         """Carry out an operation with its retry, and print the result."""
-        told = Operation(at)
-        told.address, told.error = self._attempt(number)
-        told.took = time.monotonic() - at
-        if told.error:
+        operation = Operation(at)
+        operation.address, operation.error = self._attempt(number)
+        operation.took = time.monotonic() - at
+        if operation.error:
             time.sleep(RETRY_AFTER)
-            told.retry_address, told.retry_error = self._attempt(number)
-            told.retried = time.monotonic() - at
+            operation.retry_address, operation.retry_error = self._attempt(number)
+            operation.retried = time.monotonic() - at
         line = json.dumps(
-            {key: round(value, 4) if isinstance(value, float) else value for key, value in asdict(told).items()}
+            {key: round(value, 4) if isinstance(value, float) else value for key, value in asdict(operation).items()}
         )
-        with self._said:
+        with self._output_lock:
             sys.stdout.write(line + "\n")
             sys.stdout.flush()
 

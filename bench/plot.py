@@ -50,8 +50,8 @@ def strips(title: str, series: Mapping[str, Sequence[float]], unit: str) -> str:
     for number, (label, values) in enumerate(shown.items()):
         colour, middle = COLOURS[number % len(COLOURS)], TOP + ROW * number + ROW // 2
         median, worst = statistics.median(values), max(values)
-        said = f"{label}: median {median:.1f} {unit}, worst {worst:.1f} {unit} ({len(values)} times)"
-        parts.append(f'<text x="{LEFT}" y="{middle - 20}" fill="{colour}">{escape(said)}</text>')
+        caption = f"{label}: median {median:.1f} {unit}, worst {worst:.1f} {unit} ({len(values)} times)"
+        parts.append(f'<text x="{LEFT}" y="{middle - 20}" fill="{colour}">{escape(caption)}</text>')
         for at, value in enumerate(sorted(values)):
             y = middle + 4 + (at % 3) * 8  # so that equal values do not hide each other
             parts.append(f'<circle cx="{x(value):.1f}" cy="{y}" r="4" fill="{colour}" fill-opacity="0.55"/>')

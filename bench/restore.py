@@ -58,9 +58,9 @@ def write(connection: http.client.HTTPSConnection, path: str, token: str) -> Non
         AssertionError: the server refused it.
     """
     connection.request("PUT", f"/v1/{path}", json.dumps(VALUE), {"X-Vault-Token": token})
-    answer = connection.getresponse()
-    text = answer.read()
-    assert answer.status == 204, text
+    response = connection.getresponse()
+    text = response.read()
+    assert response.status == 204, text
 
 
 def fill(lab: Lab, folder: str, token: str, count: int) -> None:
@@ -68,12 +68,12 @@ def fill(lab: Lab, folder: str, token: str, count: int) -> None:
 
     def part(number: int) -> None:
         connection = lab.connect(lab.active())
-        for each in range(number, count, WRITERS):
+        for index in range(number, count, WRITERS):
             try:
-                write(connection, f"{folder}/{each:06}", token)
+                write(connection, f"{folder}/{index:06}", token)
             except (OSError, http.client.HTTPException):  # so much load can cause an election
                 connection = lab.connect(lab.active())
-                write(connection, f"{folder}/{each:06}", token)
+                write(connection, f"{folder}/{index:06}", token)
 
     with ThreadPoolExecutor(WRITERS) as pool:
         list(pool.map(part, range(WRITERS)))
@@ -112,8 +112,8 @@ def back_up(lab: Lab) -> tuple[str, str, float]:
         for node in lab.nodes:
             began, now = time.monotonic(), time.time()
             lab.ssh(node, "systemctl start secrets-backup", check=False)
-            said = lab.ssh(node, f"journalctl --unit secrets-backup --since @{now:.0f} --output cat")
-            if "backup sent" in said:
+            journal = lab.ssh(node, f"journalctl --unit secrets-backup --since @{now:.0f} --output cat")
+            if "backup sent" in journal:
                 took = max(took, time.monotonic() - began)
         for node in lab.nodes:
             backups = json.loads(lab.ssh(node, "secrets-backup status"))["backups"]
@@ -129,7 +129,7 @@ def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__.splitlines()[0] if __doc__ else None)
     parser.add_argument("--secrets", type=int, default=100_000, help="number of secrets (default: %(default)s)")
     parser.add_argument("--no-delay", action="store_true", help="without delay and loss between the sites")
-    given = parser.parse_args()
+    options = parser.parse_args()
     lab = Lab()
     personas = Personas(lab)
     jwt, token = personas.checkin.token("alice"), personas.token("ada")
@@ -137,9 +137,9 @@ def main() -> None:
     lab.play("deploy/config.yml", "-e", "vault_config_request_rate=100000", jwt=jwt)
     lab.play("deploy/backup.yml", "-e", "backup_interval=1", jwt=jwt)
     began = time.monotonic()
-    fill(lab, folder, token, given.secrets)
-    print(f"{given.secrets} secrets written in {time.monotonic() - began:.0f} s", flush=True)
-    with lab.delayed(not given.no_delay) as round_trips:
+    fill(lab, folder, token, options.secrets)
+    print(f"{options.secrets} secrets written in {time.monotonic() - began:.0f} s", flush=True)
+    with lab.delayed(not options.no_delay) as round_trips:
         print(f"round trips in ms: {round_trips}", flush=True)
         with Writer(lab, f"{folder}/now", token) as before:
             time.sleep(15)
@@ -159,7 +159,9 @@ def main() -> None:
             read = lab.api(lab.active(), "GET", f"{folder}/000007", token=personas.fresh("ada"))
             restored = time.monotonic() - began
             assert read.body["data"] == VALUE, read
-    figures = Figures(given.secrets, *(round(each, 2) for each in (took, size, before.longest, meanwhile.longest, restored)))
+    figures = Figures(
+        options.secrets, *(round(each, 2) for each in (took, size, before.longest, meanwhile.longest, restored))
+    )
     print(figures)
     results = PROJECT / "bench/results"
     results.mkdir(exist_ok=True)

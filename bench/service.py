@@ -114,11 +114,11 @@ def service() -> Iterator[Service]:
         shutil.rmtree(directory)
 
 
-def declaration(one: Service, vos: int) -> dict[str, Any]:
+def declaration(server: Service, vos: int) -> dict[str, Any]:
     """Return the tests' declaration with this number of VOs. Members of every tenth VO can only read."""
     many = [_vo(number) for number in range(vos)]
     return declared(
-        one.configured.provider,
+        server.configured.provider,
         vos=many,
         quotas=[{"name": "logins", "settings": {"path": "auth/jwt/login", "rate": 100000}}],
     )

@@ -80,7 +80,7 @@ def main() -> None:
     parser.add_argument("--runs", type=int, default=2, help="number of runs under load (default: %(default)s)")
     parser.add_argument("--no-delay", action="store_true", help="without delay and loss between the sites")
     parser.add_argument("--no-idle-run", action="store_true", help="leave out the last run, which has no load")
-    given = parser.parse_args()
+    options = parser.parse_args()
     lab = Lab()
     jwt = Checkin(lab).token("alice")
     runs = []
@@ -89,10 +89,10 @@ def main() -> None:
         if "debug" in lab.ssh("vault-infn", "grep log_level /etc/openbao/openbao.hcl")
         else ["debug", "info"]
     )
-    with lab.delayed(not given.no_delay) as round_trips:
+    with lab.delayed(not options.no_delay) as round_trips:
         print(f"round trips in ms: {round_trips}", flush=True)
-        for number in range(given.runs + (0 if given.no_idle_run else 1)):
-            runs.append(measure(lab, jwt, levels[number % 2], loaded=number < given.runs))
+        for number in range(options.runs + (0 if options.no_idle_run else 1)):
+            runs.append(measure(lab, jwt, levels[number % 2], loaded=number < options.runs))
             print(runs[-1], flush=True)
     print(f"load average at the end: {os.getloadavg()[0]:.1f}")
     results = PROJECT / "bench/results"

@@ -87,13 +87,15 @@ def main() -> None:
     parser.add_argument("--other", default=RELEASE_1_2_0, help="the commit to compare with (default: that of 1.2.0)")
     parser.add_argument("--rounds", type=int, default=2, help="runs of each (default: %(default)s)")
     parser.add_argument("--names", action="store_true", help="also move the generic names; the number of moves varies")
-    given = parser.parse_args()
+    options = parser.parse_args()
     with tempfile.TemporaryDirectory() as other:
-        unpack(given.other, Path(other))
+        unpack(options.other, Path(other))
         checkouts = {"this": PROJECT, "other": Path(other)}
-        runs = alternate({name: partial(measure, path, names=given.names) for name, path in checkouts.items()}, given.rounds)
+        runs = alternate(
+            {name: partial(measure, path, names=options.names) for name, path in checkouts.items()}, options.rounds
+        )
     ratio = spread([new["total"] / old["total"] for new, old in zip(runs["this"], runs["other"], strict=True)])
-    print(f"this checkout / {given.other}: {ratio}")
+    print(f"this checkout / {options.other}: {ratio}")
     results = PROJECT / "bench/results"
     results.mkdir(exist_ok=True)
     figures = {name: summary(each) for name, each in runs.items()} | {"ratio": ratio}

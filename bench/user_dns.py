@@ -66,10 +66,10 @@ class Load:
         while not ended.is_set():
             number, began = next(self._numbers), time.monotonic()
             name, address = f"bench{number % self.count}.{DOMAIN}", str(IPv4Address("198.18.0.0") + number)
-            said = session.get(f"{URL}/nic/update", params={"myip": address}, auth=(name, self.secret), timeout=30).text
-            assert said == f"good {address}", said
-            question = dns.message.make_query(name, "A")
-            while address not in str(dns.query.udp(question, self.lab.addresses["ns-ifca"], timeout=5).answer[0][0]):
+            response = session.get(f"{URL}/nic/update", params={"myip": address}, auth=(name, self.secret), timeout=30).text
+            assert response == f"good {address}", response
+            query = dns.message.make_query(name, "A")
+            while address not in str(dns.query.udp(query, self.lab.addresses["ns-ifca"], timeout=5).answer[0][0]):
                 time.sleep(0.01)
             times.append(time.monotonic() - began)
 
@@ -93,11 +93,11 @@ def main() -> None:
     parser.add_argument("--hosts", type=int, default=10_000, help="default: %(default)s")
     parser.add_argument("--clients", type=int, default=8, help="default: %(default)s")
     parser.add_argument("--rounds", type=int, default=8, help="failures without and with the load (default: %(default)s)")
-    given, lab = parser.parse_args(), Lab()
-    load, figures = Load(lab, given.hosts, given.clients), dict[str, object]()
+    options, lab = parser.parse_args(), Lab()
+    load, figures = Load(lab, options.hosts, options.clients), dict[str, object]()
     lab.ssh(HOST, "systemctl stop user-dns-repair.timer")
     try:
-        django(lab, CREATE.format(domain=DOMAIN, secret=load.secret, count=given.hosts))
+        django(lab, CREATE.format(domain=DOMAIN, secret=load.secret, count=options.hosts))
         for what in ("rebuild of the zone, s", "comparison of the zone, s"):
             began = time.monotonic()
             lab.ssh(HOST, "user-dns repair")
@@ -110,8 +110,8 @@ def main() -> None:
             round(each, 3) for each in (statistics.median(times), statistics.quantiles(times, n=100)[98], max(times))
         ]
         print(json.dumps(figures, indent=1), flush=True)
-        if given.rounds:
-            found = failovers(lab, load, given.rounds)
+        if options.rounds:
+            found = failovers(lab, load, options.rounds)
             idle, busy = map(statistics.median, found.values())
             figures |= {"failovers, s": found, "medians, s": [idle, busy], "load / idle": round(busy / idle, 2)}
     finally:

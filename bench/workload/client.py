@@ -135,11 +135,11 @@ class Lane:
 
     def read(self, key: str, *, last: bool = False) -> Result:
         """Read a key. If that fails, repeat it after a second."""
-        told = self._request("read", key, None, last=last)
-        if told.outcome != "done":
+        result = self._request("read", key, None, last=last)
+        if result.outcome != "done":
             time.sleep(RETRY_AFTER)
-            told = self._request("read", key, None, retry=True, last=last)
-        return told
+            result = self._request("read", key, None, retry=True, last=last)
+        return result
 
     def read_all(self, deadline: float) -> None:
         """Read the keys of all lanes. Repeat failed reads until the deadline."""
@@ -149,29 +149,29 @@ class Lane:
                     return
 
     def _request(self, kind: str, key: str, value: str | None, *, retry: bool = False, last: bool = False) -> Result:
-        told = Result(self.label, kind, key, value, time.monotonic(), retry=retry, last=last)
-        told.place, told.patient = self._place, self.patient
+        result = Result(self.label, kind, key, value, time.monotonic(), retry=retry, last=last)
+        result.place, result.patient = self._place, self.patient
         sent = False
         try:
-            connection = self._connected(told)
+            connection = self._connected(result)
             sent = True
-            told.outcome, told.value, told.error = self._exchange(connection, key, value)
+            result.outcome, result.value, result.error = self._exchange(connection, key, value)
             if not self._address or connection.sock is None:  # the server has closed it
                 self._drop()
         except (OSError, http.client.HTTPException, ValueError) as error:
             self._drop()
-            told.error = f"{type(error).__name__}: {error}"[:120]
-            told.outcome = "unknown" if sent else "refused"
-        told.end = time.monotonic()
-        self._common.tell(told)
-        return told
+            result.error = f"{type(error).__name__}: {error}"[:120]
+            result.outcome = "unknown" if sent else "refused"
+        result.end = time.monotonic()
+        self._common.print_result(result)
+        return result
 
-    def _connected(self, told: Result) -> http.client.HTTPSConnection:
-        told.address = self._address or str(
+    def _connected(self, result: Result) -> http.client.HTTPSConnection:
+        result.address = self._address or str(
             socket.getaddrinfo(self._host, self._port, socket.AF_INET, socket.SOCK_STREAM)[0][4][0]
         )
         if self._connection is None:
-            raw = socket.create_connection((told.address, self._port), timeout=self._common.timeout)
+            raw = socket.create_connection((result.address, self._port), timeout=self._common.timeout)
             try:
                 raw.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
                 secured = self._common.trust.wrap_socket(raw, server_hostname=self._host)
@@ -192,15 +192,15 @@ class Lane:
             connection.request("GET", path, headers=headers)
         else:
             connection.request("PUT", path, json.dumps({"value": value}), headers)
-        answer = connection.getresponse()
-        text = answer.read()
-        if answer.status in OK:
+        response = connection.getresponse()
+        text = response.read()
+        if response.status in OK:
             return "done", value if value is not None else value_in(text), ""
-        if value is None and answer.status == NOT_FOUND:
+        if value is None and response.status == NOT_FOUND:
             return "done", None, ""
         # After an internal error, the write may or may not have taken effect.
-        outcome = "refused" if answer.status < INTERNAL or answer.status == SEALED else "unknown"
-        return outcome, value, f"HTTP {answer.status}"
+        outcome = "refused" if response.status < INTERNAL or response.status == SEALED else "unknown"
+        return outcome, value, f"HTTP {response.status}"
 
     def _drop(self) -> None:
         if self._connection is not None:
@@ -237,15 +237,15 @@ class Workload:
         self.token = token
         self.timeout = timeout
         self._interval = 1 / rate
-        self._said = threading.Lock()
+        self._output_lock = threading.Lock()
         self._ended = threading.Event()
         self.keys = keys(str(each["label"]) for each in lanes)
         self.lanes = [Lane(self, **each) for each in lanes]  # type: ignore[arg-type]
 
-    def tell(self, told: Result) -> None:
+    def print_result(self, result: Result) -> None:
         """Print the result of a request."""
-        line = json.dumps(asdict(told))
-        with self._said:
+        line = json.dumps(asdict(result))
+        with self._output_lock:
             sys.stdout.write(line + "\n")
             sys.stdout.flush()
 

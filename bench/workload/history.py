@@ -108,10 +108,12 @@ def violations(requests: Sequence[Request]) -> list[Violation]:
 def _written(writes: Iterable[Request]) -> dict[str | None, _Value]:
     """Return the values of a key, oldest first. The first one is None, no secret."""
     values: dict[str | None, _Value] = {None: _Value(-NEVER, -NEVER, -NEVER)}
-    for each in sorted(writes, key=lambda each: each.begin):
-        if each.value in values:
-            raise ValueError(f"{each.value} was written twice: such a history cannot be checked.")
-        values[each.value] = _Value(each.begin, each.end if each.done else NEVER, each.begin, each.outcome == "refused")
+    for write in sorted(writes, key=lambda write: write.begin):
+        if write.value in values:
+            raise ValueError(f"{write.value} was written twice: such a history cannot be checked.")
+        values[write.value] = _Value(
+            write.begin, write.end if write.done else NEVER, write.begin, write.outcome == "refused"
+        )
     return values
 
 
@@ -119,21 +121,23 @@ def _judge(reads: Sequence[Request], values: Mapping[str | None, _Value]) -> lis
     """Check the reads of a key in the order in which they ended. Each valid read constrains the later ones."""
     names, begins = list(values), [each.begin for each in values.values()]
     found: list[Violation] = []
-    sound: list[Request] = []
+    valid_reads: list[Request] = []
     for read in reads:
         value = values.get(read.value)
         if value is None or value.refused or value.begin > read.end:
             why = "was never written" if value is None else "was refused" if value.refused else "had not been written"
             found.append(Violation("invented", read, f"{_name(read)} gave {read.value}, which {why}."))
             continue
-        with_it = replace(value, first=min(value.first, read.end), last=max(value.last, read.begin))
+        with_read = replace(value, first=min(value.first, read.end), last=max(value.last, read.begin))
         # Only values that were written or read since can contradict it.
-        written = names[bisect_left(begins, with_it.first) : bisect_right(begins, with_it.last)]
-        others = (name for name in chain(reversed(written), _read_since(with_it.first, sound)) if name != read.value)
-        newer = next((name for name in others if values[name].precedes(with_it) and with_it.precedes(values[name])), None)
+        written = names[bisect_left(begins, with_read.first) : bisect_right(begins, with_read.last)]
+        others = (name for name in chain(reversed(written), _read_since(with_read.first, valid_reads)) if name != read.value)
+        newer = next(
+            (name for name in others if values[name].precedes(with_read) and with_read.precedes(values[name])), None
+        )
         if newer is None:
-            value.first, value.last = with_it.first, with_it.last
-            sound.append(read)
+            value.first, value.last = with_read.first, with_read.last
+            valid_reads.append(read)
             continue
         later = any(
             each.begin > read.end and each.value in values and values[each.value].begin >= values[newer].begin
@@ -188,22 +192,22 @@ class Figures:
 def figures(requests: Sequence[Request], begin: float = -NEVER, end: float = NEVER) -> Figures:
     """Summarise the requests between two monotonic times."""
     within = _begun_within(requests, begin, end)
-    done = [each for each in within if each.done]
+    done = [request for request in within if request.done]
     errors: dict[str, int] = {}
-    for each in within:
-        if each.patient and not each.done and not each.retry:
-            words = f"{each.kind}: {each.error}"
+    for request in within:
+        if request.patient and not request.done and not request.retry:
+            words = f"{request.kind}: {request.error}"
             errors[words] = errors.get(words, 0) + 1
-    acknowledged = [each for each in requests if each.kind == "write" and each.done]
+    acknowledged = [request for request in requests if request.kind == "write" and request.done]
     return Figures(
-        writes=sum(each.kind == "write" for each in done),
-        reads=sum(each.kind == "read" for each in done),
-        failed=sum(each.patient and not each.done and not each.retry for each in within),
-        failed_with_retry=dict(Counter(each.lane for each in within if not each.done and each.retry)),
-        gap=longest_gap((each.end for each in acknowledged), begin, end),
+        writes=sum(request.kind == "write" for request in done),
+        reads=sum(request.kind == "read" for request in done),
+        failed=sum(request.patient and not request.done and not request.retry for request in within),
+        failed_with_retry=dict(Counter(request.lane for request in within if not request.done and request.retry)),
+        gap=longest_gap((request.end for request in acknowledged), begin, end),
         gaps={
-            place: longest_gap((each.end for each in acknowledged if _place(each) == place), begin, end)
-            for place in sorted({_place(each) for each in requests})
+            place: longest_gap((request.end for request in acknowledged if _place(request) == place), begin, end)
+            for place in sorted({_place(request) for request in requests})
         },
         errors=errors,
     )
@@ -213,11 +217,11 @@ def _begun_within(requests: Sequence[Request], begin: float, end: float) -> list
     """Return the requests whose first attempt started between two times, with their second attempts."""
     begun: dict[str, float] = {}
     found = []
-    for each in sorted(requests, key=lambda each: each.begin):
-        if not each.retry:
-            begun[each.lane] = each.begin
-        if begin <= begun.get(each.lane, each.begin) <= end:
-            found.append(each)
+    for request in sorted(requests, key=lambda request: request.begin):
+        if not request.retry:
+            begun[request.lane] = request.begin
+        if begin <= begun.get(request.lane, request.begin) <= end:
+            found.append(request)
     return found
 
 

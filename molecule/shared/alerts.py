@@ -28,8 +28,8 @@ class Alerts:
 
     def query(self, expression: str) -> list[Any]:
         """Return the result of a PromQL expression."""
-        answer = self._get(9090, f"/api/v1/query?{urllib.parse.urlencode({'query': expression})}")
-        return answer["data"]["result"]  # type: ignore[no-any-return]
+        response = self._get(9090, f"/api/v1/query?{urllib.parse.urlencode({'query': expression})}")
+        return response["data"]["result"]  # type: ignore[no-any-return]
 
     def wait_for_firing(self, alert: str) -> None:
         """Wait until an alert fires in Prometheus, whether it is sent or not."""
@@ -68,5 +68,5 @@ class Alerts:
         seen.update(self.sent())
 
     def _get(self, port: int, path: str) -> Any:
-        with urllib.request.urlopen(f"http://{self._address}:{port}{path}", timeout=60) as answer:
-            return json.load(answer)
+        with urllib.request.urlopen(f"http://{self._address}:{port}{path}", timeout=60) as response:
+            return json.load(response)

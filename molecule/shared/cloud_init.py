@@ -39,9 +39,9 @@ def install(lab: Lab, vm: str = VM) -> None:
     lab.ssh(vm, "apt-get update -qq && apt-get install -qq --yes --no-install-recommends cloud-init > /dev/null")
 
 
-def first_boot(lab: Lab, given: str, vm: str = VM) -> str:
+def first_boot(lab: Lab, user_data: str, vm: str = VM) -> str:
     """Boot the VM with this user data. Return the state of the application."""
-    lab.ssh(vm, SEED, stdin=given)
+    lab.ssh(vm, SEED, stdin=user_data)
     lab.reboot(vm)
     lab.ssh(vm, "cloud-init status --wait", check=False)
 

@@ -15,7 +15,7 @@ DYNDNS, DYNDNS_NAME = "dyndns-iisas", "dyndns-iisas.lab.test"
 
 
 @dataclass(frozen=True)
-class Said:
+class DynDnsResponse:
     """Response of the DynDNS server."""
 
     status: int
@@ -24,7 +24,7 @@ class Said:
 
 def update(
     lab: Lab, address: str, *, name: str = NAME, user: str = NAME, secret: str = "", path: str = "/nic/update"
-) -> Said:
+) -> DynDnsResponse:
     """Send an update like a checker."""
     secret = secret or lab.secret(f"dyndns/{user}.secret").strip()
     raw = socket.create_connection((lab.addresses[DYNDNS], 443), timeout=30)
@@ -33,5 +33,5 @@ def update(
     credentials = base64.b64encode(f"{user}:{secret}".encode()).decode()
     query = urlencode({"hostname": name, "myip": address})
     connection.request("GET", f"{path}?{query}", headers={"Authorization": f"Basic {credentials}"})
-    answer = connection.getresponse()
-    return Said(answer.status, answer.read().decode())
+    response = connection.getresponse()
+    return DynDnsResponse(response.status, response.read().decode())

@@ -20,16 +20,16 @@ class StandIn(http.server.BaseHTTPRequestHandler):
     def do_GET(self) -> None:
         """Send the response from the file RESPONSE, and log the request."""
         began = time.monotonic()
-        answer = json.loads(Path(sys.argv[1]).read_text(encoding="utf-8"))
-        body = answer["body"].encode()
-        self.send_response(answer["status"])
+        response = json.loads(Path(sys.argv[1]).read_text(encoding="utf-8"))
+        body = response["body"].encode()
+        self.send_response(response["status"])
         self.send_header("Content-Type", "text/plain")
         self.send_header("Content-Length", str(len(body)))
         self.end_headers()
         self.wfile.write(body)
         took = (time.monotonic() - began) * 1000
         agent = self.headers.get("User-Agent", "-")
-        line = f'{self.client_address[0]} "{self.requestline}" {answer["status"]} {len(body)} {took:.0f}ms "{agent}"'
+        line = f'{self.client_address[0]} "{self.requestline}" {response["status"]} {len(body)} {took:.0f}ms "{agent}"'
         print(line, flush=True)
 
     def log_message(self, *_: object) -> None:

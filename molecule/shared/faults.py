@@ -120,8 +120,8 @@ class Faults:
             if self.health(node) == ACTIVE:
                 token = stack.enter_context(self._seal_token())
                 struck = time.monotonic()
-                answer = self.lab.api(node, "PUT", "sys/seal", {}, token=token)
-                assert answer.status == NO_CONTENT, f"{node} refused to be sealed: {answer}"
+                response = self.lab.api(node, "PUT", "sys/seal", {}, token=token)
+                assert response.status == NO_CONTENT, f"{node} refused to be sealed: {response}"
             else:
                 struck = self.strike(node, f"systemctl restart {SERVER}")
             stack.callback(self.recover, node)
@@ -161,7 +161,7 @@ class Faults:
             stack.callback(self._after_disk_full, node, pid, undo)
             self.inside(node, reopen)
             if self.health(node) == ACTIVE:
-                self._poke(node)
+                self._send_audited_request(node)
                 wait_for(
                     lambda: "audit.log" in self.inside(node, f"ls {place}"),
                     5,
@@ -186,7 +186,7 @@ class Faults:
             self.inside(node, undo)
         self.recover(node)
 
-    def _poke(self, node: str) -> None:
+    def _send_audited_request(self, node: str) -> None:
         """Send a request that is audited."""
         self.lab.api(node, "GET", "secrets/nobody", token="nobody")  # noqa: S106
 
@@ -366,42 +366,42 @@ class Faults:
     def dyndns_hangs(self) -> Iterator[float]:
         """The DynDNS server accepts connections but sends no responses."""
         with self.unit_hangs(DYNDNS_HOST, DYNDNS) as struck:
-            assert self.dyndns_answer("/", timeout=1)[0] == 0, "The DynDNS server still answers."
+            assert self.dyndns_response("/", timeout=1)[0] == 0, "The DynDNS server still answers."
             yield struck
         self.await_dyndns()
 
     @contextmanager
-    def dyndns_stand_in(self) -> Iterator[Callable[[int, str], None]]:
+    def dyndns_mock(self) -> Iterator[Callable[[int, str], None]]:
         """A test server takes the place of the DynDNS server, with its certificate.
 
         Yields:
             A function that sets the status and body of all further responses.
         """
-        program, answer = f"/run/{STAND_IN}.py", f"/run/{STAND_IN}.json"
+        program, response = f"/run/{STAND_IN}.py", f"/run/{STAND_IN}.json"
         script = (PROJECT / "molecule/shared/dyndns_standin.py").read_text()
 
         def say(status: int, body: str) -> None:
             self.inside(
-                DYNDNS_HOST, "cat > $0.part && mv $0.part $0", answer, stdin=json.dumps({"status": status, "body": body})
+                DYNDNS_HOST, "cat > $0.part && mv $0.part $0", response, stdin=json.dumps({"status": status, "body": body})
             )
-            wait_for(lambda: self.dyndns_answer("/") == (status, body), 10, f"the stand-in to answer {status} {body!r}")
+            wait_for(lambda: self.dyndns_response("/") == (status, body), 10, f"the stand-in to answer {status} {body!r}")
 
         with self.unit_down(DYNDNS_HOST, DYNDNS):
             self.inside(DYNDNS_HOST, "cat > $0", program, stdin=script)
-            self.inside(DYNDNS_HOST, "cat > $0", answer, stdin='{"status": 500, "body": ""}')
-            command = f"python3 {program} {answer} {DYNDNS_TLS}.crt {DYNDNS_TLS}.key"
+            self.inside(DYNDNS_HOST, "cat > $0", response, stdin='{"status": 500, "body": ""}')
+            command = f"python3 {program} {response} {DYNDNS_TLS}.crt {DYNDNS_TLS}.key"
             self.inside(DYNDNS_HOST, f"systemd-run --quiet --collect --unit={STAND_IN} {command}")
             try:
                 yield say
             finally:
-                self.inside(DYNDNS_HOST, f"systemctl stop {STAND_IN}; rm -f {program} {answer}", check=False)
+                self.inside(DYNDNS_HOST, f"systemctl stop {STAND_IN}; rm -f {program} {response}", check=False)
         self.await_dyndns()
 
     def await_dyndns(self) -> None:
         """Wait until the DynDNS server refuses a request without a login, which shows that it works."""
-        wait_for(lambda: self.dyndns_answer("/nic/update") == (401, "badauth"), 30, "the DynDNS server to answer")
+        wait_for(lambda: self.dyndns_response("/nic/update") == (401, "badauth"), 30, "the DynDNS server to answer")
 
-    def dyndns_answer(self, path: str, timeout: float = 3.0) -> tuple[int, str]:
+    def dyndns_response(self, path: str, timeout: float = 3.0) -> tuple[int, str]:
         """Return status and body of the DynDNS server's response over verified TLS. Status 0: no response in time."""
         host = f"{DYNDNS_HOST}.lab.test"
         connection = http.client.HTTPSConnection(host, context=self.lab.trust, timeout=timeout)
@@ -410,8 +410,8 @@ class Faults:
             with raw:
                 connection.sock = self.lab.trust.wrap_socket(raw, server_hostname=host)
                 connection.request("GET", path, headers={"User-Agent": "failover story"})
-                answer = connection.getresponse()
-                return answer.status, answer.read().decode().strip()
+                response = connection.getresponse()
+                return response.status, response.read().decode().strip()
         except (OSError, http.client.HTTPException):
             return 0, ""
 
@@ -458,7 +458,7 @@ class Faults:
         with ThreadPoolExecutor(len(self.lab.nodes)) as pool:
             return all(pool.map(self.serves, self.lab.nodes))
 
-    def await_whole(self, seconds: float = 60) -> None:
+    def await_all_serving(self, seconds: float = 60) -> None:
         """Wait until all nodes serve."""
         wait_for(self.whole, seconds, "all nodes to serve")
 
@@ -538,9 +538,11 @@ class Faults:
         role = f"auth/approle/role/{name}"
 
         def ask(method: str, path: str, body: object = None) -> dict[str, str]:
-            answer = self.lab.api(leader, method, path, body, token=token)
-            assert answer.status in (ACTIVE, NO_CONTENT), f"{method} {path}: {answer.status} {answer.body.get('errors')}"
-            return dict(answer.body.get("data") or {})
+            response = self.lab.api(leader, method, path, body, token=token)
+            assert response.status in (ACTIVE, NO_CONTENT), (
+                f"{method} {path}: {response.status} {response.body.get('errors')}"
+            )
+            return dict(response.body.get("data") or {})
 
         try:
             ask("PUT", f"sys/policies/acl/{name}", {"policy": 'path "sys/seal" { capabilities = ["update", "sudo"] }'})

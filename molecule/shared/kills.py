@@ -62,7 +62,7 @@ def lost_host(lab: Lab) -> Sequence[str]:
     return ("-e", f"remove={lost}")
 
 
-def lost_answer(lab: Lab) -> None:
+def empty_raft_directories(lab: Lab) -> None:
     """Empty the Raft directories, as docs/key-ceremony.md says if the response of sys/init was lost."""
     for node in lab.nodes:
         lab.ssh(
@@ -89,8 +89,8 @@ def voters(lab: Lab) -> list[str]:
     found: dict[str, tuple[str, bool]] = {}
 
     def all_vote() -> bool:
-        told = lab.api(lab.active(), "GET", AUTOPILOT, token=login)
-        servers = told.body["data"]["servers"] if told.status == 200 else {}
+        response = lab.api(lab.active(), "GET", AUTOPILOT, token=login)
+        servers = response.body["data"]["servers"] if response.status == 200 else {}
         found.update({name: (each["status"], each["healthy"]) for name, each in servers.items()})
         return sorted(servers) == sorted(lab.nodes) and all(healthy for _, healthy in found.values())
 
@@ -133,10 +133,10 @@ def deployed(lab: Lab, _: Sequence[str]) -> list[str]:
     return problems + other_bundles(lab) or shares_unseal(lab)
 
 
-def upgraded(lab: Lab, given: Sequence[str]) -> list[str]:
+def upgraded(lab: Lab, arguments: Sequence[str]) -> list[str]:
     """Return the nodes that do not run with the new log level, or were not restarted after the change."""
     problems = serves(lab)
-    wanted = json.loads(given[-1])["vault_server_log_level"]
+    wanted = json.loads(arguments[-1])["vault_server_log_level"]
     levels = {node: lab.ssh(node, "grep log_level /etc/openbao/openbao.hcl").strip() for node in lab.nodes}
     problems += [f"{node} has {level}, not {wanted}" for node, level in levels.items() if f'"{wanted}"' not in level]
     older = (
@@ -178,7 +178,7 @@ CEREMONY = Walk(
     deployed,
     fewest=10,
     must_kill=("host_files", "initialise", "unseal", "configure", "revoke_root"),
-    remedy=Remedy("initialise", "empty its Raft directory", lost_answer),
+    remedy=Remedy("initialise", "empty its Raft directory", empty_raft_directories),
 )
 UPGRADE = Walk(
     "upgrade-cluster",

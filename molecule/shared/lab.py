@@ -337,14 +337,14 @@ class Lab:
             if wrap:
                 headers["X-Vault-Wrap-TTL"] = wrap
             connection.request(method, f"/v1/{path}", json.dumps(body) if body is not None else None, headers)
-            answer = connection.getresponse()
-            text = answer.read()
+            response = connection.getresponse()
+            text = response.read()
         except (OSError, http.client.HTTPException):
             return Answer(0)
         try:
-            return Answer(answer.status, json.loads(text) if text else {})
+            return Answer(response.status, json.loads(text) if text else {})
         except ValueError:
-            return Answer(answer.status, {"text": text.decode(errors="replace")})
+            return Answer(response.status, {"text": text.decode(errors="replace")})
 
     def active(self, members: Collection[str] = ()) -> str:
         """Wait until one node is active, and return it. The default of `members` is `nodes`."""
@@ -395,7 +395,7 @@ class Lab:
 
     # --- search for secrets -------------------------------------------------------------------------------------------
 
-    def host_keeps(self, node: str, secrets: Sequence[str]) -> str:
+    def secrets_on_host(self, node: str, secrets: Sequence[str]) -> str:
         """Return the files of a host that contain one of these secrets, and the number of such lines in its journal."""
         disks = "/etc /var /root /home /tmp /run /opt /usr/local /srv"
         patterns = "/dev/shm/patterns"  # read from standard input, because the process list shows command lines
@@ -408,7 +408,7 @@ class Lab:
         assert found.startswith(f"{patterns}\n"), f"The search on {node} did not find its own patterns: {found}"
         return found.removeprefix(f"{patterns}\n")
 
-    def controller_keeps(self, secrets: Sequence[str]) -> list[str]:
+    def secrets_on_controller(self, secrets: Sequence[str]) -> list[str]:
         """Return the files of this lab, and of Ansible on the controller, that contain one of these secrets."""
         places = [self.state, PROJECT / ".cache/ansible", Path.home() / ".ansible"]
         found = []

@@ -164,8 +164,10 @@ class Load:
         assert not missing, f"Not read at the end, {len(missing)} in all: {pairs}."
         seen = self.figures()
         down = {place: gap for place, gap in seen.gaps.items() if longest_down is not None and gap.length > longest_down}
-        told = ", ".join(f"{place} for {gap.length:.1f} s from {gap.begin - begin:.1f} s on" for place, gap in down.items())
-        assert not down, f"No write was acknowledged for longer than {longest_down} s at: {told}."
+        outages = ", ".join(
+            f"{place} for {gap.length:.1f} s from {gap.begin - begin:.1f} s on" for place, gap in down.items()
+        )
+        assert not down, f"No write was acknowledged for longer than {longest_down} s at: {outages}."
         return seen
 
     def turned_away(self) -> list[Request]:
@@ -193,9 +195,9 @@ class Load:
         """Return a user's token, and a new folder for the secrets of this load."""
         checkin = Checkin(self.lab)
         login = {"jwt": checkin.token(PERSON), "role": ""}
-        answer = self.lab.api(self.lab.active(), "POST", "auth/jwt/login", login)
-        assert answer.status == 200, answer.body.get("errors")
-        return str(answer.body["auth"]["client_token"]), f"secrets/users/{checkin.people[PERSON]}/load-{uuid.uuid4()}"
+        response = self.lab.api(self.lab.active(), "POST", "auth/jwt/login", login)
+        assert response.status == 200, response.body.get("errors")
+        return str(response.body["auth"]["client_token"]), f"secrets/users/{checkin.people[PERSON]}/load-{uuid.uuid4()}"
 
 
 def timed_out(error: str) -> bool:

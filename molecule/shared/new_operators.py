@@ -19,9 +19,9 @@ def controller_with_inventory(
     lab: Lab, factory: pytest.TempPathFactory, source: str, *, newest: bool = False
 ) -> Iterator[Controller]:
     """Yield a controller with the example filled in. Afterwards the installed collection must be unchanged."""
-    one, people = Controller(lab, factory.mktemp(source), source, newest=newest), Checkin(lab).people
-    installed = one.files()
-    one.set(
+    controller, people = Controller(lab, factory.mktemp(source), source, newest=newest), Checkin(lab).people
+    installed = controller.files()
+    controller.set(
         service_zone="lab.test",
         endpoint_names=[{"name": NAME, "candidates": ["infn", "ifca"]}, {"name": ALIAS, "alias_of": NAME, "port": 443}],
         vault_config_issuer=ISSUER,
@@ -29,15 +29,15 @@ def controller_with_inventory(
         vault_config_client_ids=["fedcloud-cli"],
         vault_config_operator_client_ids=["fedcloud-cli"],
         vault_config_web_client_id="vault-web",
-        vault_config_web_client_secret=one.encrypt(lab.secret("checkin/web-client-secret").strip()),
+        vault_config_web_client_secret=controller.encrypt(lab.secret("checkin/web-client-secret").strip()),
         vault_config_operators=[{"name": name, "subject": people[name]} for name in ("alice", "bob", "carol")],
         vault_config_vos=[{"name": VO, "entitlement": f"urn:mace:egi.eu:group:{VO}:role=member#aai.egi.eu"}],
     )
-    yield one
-    assert one.files() == installed
+    yield controller
+    assert controller.files() == installed
 
 
-def last_words(run: Run) -> str:
+def last_message(run: Run) -> str:
     """Return the last line that a run has printed before its recap, without the lines of Ansible itself."""
     lines = run.output.rpartition("PLAY RECAP")[0].splitlines()
     return [line for line in lines if line and not line.startswith(("PLAY [", "TASK [", "ok: ", "skipping: "))][-1]
@@ -49,9 +49,9 @@ def stand_up(lab: Lab, controller: Controller, receiver: Receiver) -> None:
     first = controller.play("site", password=True)
     second = controller.play("operate.unseal", operator="bob")
     last = controller.play("site", password=True, jwt=Checkin(lab).token("alice"))
-    assert last_words(first).startswith("Next: bob or carol runs egi.secrets.operate.unseal. Then alice")
-    assert last_words(second).startswith("Next: alice runs egi.secrets.site, with an access token")
-    assert last_words(last).startswith("The key ceremony is complete.")
+    assert last_message(first).startswith("Next: bob or carol runs egi.secrets.operate.unseal. Then alice")
+    assert last_message(second).startswith("Next: alice runs egi.secrets.site, with an access token")
+    assert last_message(last).startswith("The key ceremony is complete.")
     assert [run.text.count("without a lock") for run in (first, second, last)] == [1, 0, 0]
     unwanted = ("new access token", "cannot connect", "cannot send", "Nobody is notified", "No notifications are configured")
     assert [words for words in unwanted if words in last.text] == []

@@ -33,9 +33,9 @@ class OldCluster:
         self.keys, self.tokens, self.secrets = json.loads(self._file.read_text())
 
     def client(self, node, token):
-        made = Server(Node(node, f"https://{node}.lab.test:8200", self.lab.addresses[node]), self.ca, 60.0, 32)
-        made.act_with(Secret(token))
-        return made
+        server = Server(Node(node, f"https://{node}.lab.test:8200", self.lab.addresses[node]), self.ca, 60.0, 32)
+        server.act_with(Secret(token))
+        return server
 
     @property
     def ca(self):
@@ -81,9 +81,9 @@ class OldCluster:
 
     def named_hosts(self):
         """Return the hosts at which the generic names point."""
-        answers = [dns.query.udp(dns.message.make_query(name, "A"), self.lab.addresses["ns-ifca"], 5) for name in NAMES]
+        responses = [dns.query.udp(dns.message.make_query(name, "A"), self.lab.addresses["ns-ifca"], 5) for name in NAMES]
         hosts = {address: host for host, address in self.lab.addresses.items()}
-        return [hosts[answer.answer[0][0].address] for answer in answers]
+        return [hosts[response.answer[0][0].address] for response in responses]
 
     def reaches(self, source, node):
         """Return whether a host can connect to a node's API."""

@@ -87,30 +87,28 @@ class Personas:
     def try_device_login(self, person: str, role: str) -> Answer:
         """Log a member of a VO in with a device code."""
         nonce = {"client_nonce": secrets.token_hex()}
-        asked = self.lab.api(NODE, "POST", "auth/vo/oidc/auth_url", {"role": role, **nonce})
-        assert asked.status == 200, asked
-        self.checkin.confirm_device(asked.body["data"]["auth_url"], person)
-        return self.lab.api(NODE, "POST", "auth/vo/oidc/poll", {"state": asked.body["data"]["state"], **nonce})
+        started = self.lab.api(NODE, "POST", "auth/vo/oidc/auth_url", {"role": role, **nonce})
+        assert started.status == 200, started
+        self.checkin.confirm_device(started.body["data"]["auth_url"], person)
+        return self.lab.api(NODE, "POST", "auth/vo/oidc/poll", {"state": started.body["data"]["state"], **nonce})
 
     def device_login(self, person: str, role: str) -> str:
         """Log a member of a VO in with a device code. Return the token."""
         return _token(self.try_device_login(person, role))
 
-    def try_web_login(
-        self, person: str, role: str = "web", *, before_the_answer: Callable[[], None] = lambda: None
-    ) -> Answer:
+    def try_web_login(self, person: str, role: str = "web", *, before_callback: Callable[[], None] = lambda: None) -> Answer:
         """Log in as the web UI does, with the authorization code flow.
 
         Args:
             person: name of the user.
             role: role of the auth method `oidc`.
-            before_the_answer: called after the redirect from Check-in, before the server contacts Check-in.
+            before_callback: called after the redirect from Check-in, before the server contacts Check-in.
         """
-        asked = self.lab.api(NODE, "POST", "auth/oidc/oidc/auth_url", {"role": role, "redirect_uri": REDIRECT})
-        assert asked.status == 200, asked
-        answer = parse_qs(urlsplit(self.checkin.authorize(asked.body["data"]["auth_url"], person)).query)
-        state, code = answer["state"][0], answer["code"][0]
-        before_the_answer()
+        started = self.lab.api(NODE, "POST", "auth/oidc/oidc/auth_url", {"role": role, "redirect_uri": REDIRECT})
+        assert started.status == 200, started
+        response = parse_qs(urlsplit(self.checkin.authorize(started.body["data"]["auth_url"], person)).query)
+        state, code = response["state"][0], response["code"][0]
+        before_callback()
         return self.lab.api(NODE, "GET", f"auth/oidc/oidc/callback?state={state}&code={code}")
 
     def web_login(self, person: str, role: str = "web") -> str:
@@ -141,12 +139,12 @@ class Personas:
         place = "/run/try_requests.py"
         self.lab.ssh(SENDER, f"cat > {place}", stdin=(PROJECT / "molecule/shared/try_requests.py").read_text())
         try:
-            answers = json.loads(self.lab.ssh(SENDER, f"python3 {place}", stdin=json.dumps(task)))
+            responses = json.loads(self.lab.ssh(SENDER, f"python3 {place}", stdin=json.dumps(task)))
         finally:
             self.lab.ssh(SENDER, f"rm {place}")
-        return [[Answer(status, body) for status, body in chain] for chain in answers]
+        return [[Answer(status, body) for status, body in chain] for chain in responses]
 
 
-def _token(answer: Answer) -> str:
-    assert answer.status == 200, f"refused: HTTP {answer.status} {answer.body.get('errors')}"
-    return str(answer.body["auth"]["client_token"])
+def _token(response: Answer) -> str:
+    assert response.status == 200, f"refused: HTTP {response.status} {response.body.get('errors')}"
+    return str(response.body["auth"]["client_token"])

@@ -114,16 +114,16 @@ class Stage:
     def login(self, person: str, role: str) -> str:
         """Log a user in. Return the token."""
         node = self.lab.active()
-        answer = self.lab.api(node, "POST", "auth/jwt/login", {"jwt": self.checkin.token(person), "role": role})
-        assert answer.status == 200, f"login of {person} as {role}: {answer.status} {answer.body.get('errors')}"
-        return str(answer.body["auth"]["client_token"])
+        response = self.lab.api(node, "POST", "auth/jwt/login", {"jwt": self.checkin.token(person), "role": role})
+        assert response.status == 200, f"login of {person} as {role}: {response.status} {response.body.get('errors')}"
+        return str(response.body["auth"]["client_token"])
 
     # --- location of names
 
     def site_of(self, name: Name) -> str:
         """Return the site of a name according to all DNS servers that respond. Empty: they do not agree."""
-        said = {self._site_of.get(each, each) for each in self.dns.says(name.name).values() if each != "silent"}
-        return said.pop() if len(said) == 1 else ""
+        sites = {self._site_of.get(each, each) for each in self.dns.says(name.name).values() if each != "silent"}
+        return sites.pop() if len(sites) == 1 else ""
 
     def address(self, site: str) -> str:
         """Return the address of a site's node."""
@@ -132,14 +132,14 @@ class Stage:
     @property
     def ttl(self) -> int:
         """TTL of the first name, in seconds."""
-        question = dns.message.make_query(self.names[0].name, "A")
-        return dns.query.udp(question, self.lab.addresses[DNS_SERVERS[0]], timeout=10).answer[0].ttl
+        query = dns.message.make_query(self.names[0].name, "A")
+        return dns.query.udp(query, self.lab.addresses[DNS_SERVERS[0]], timeout=10).answer[0].ttl
 
     def ttl_left(self, name: Name) -> int | None:
         """Return the remaining TTL of a name in the VM's resolver, in seconds. None: it has no address."""
         # The user sends queries all the time, so this one changes nothing.
-        told = self.lab.ssh("vm", f"dig +noall +answer +time=1 +tries=1 @127.0.0.1 {name.name} A", check=False)
-        found = [int(line.split()[1]) for line in told.splitlines() if line.split()[3:4] == ["A"]]
+        output = self.lab.ssh("vm", f"dig +noall +answer +time=1 +tries=1 @127.0.0.1 {name.name} A", check=False)
+        found = [int(line.split()[1]) for line in output.splitlines() if line.split()[3:4] == ["A"]]
         return found[0] if found else None
 
     def clear_resolver(self) -> None:
@@ -160,7 +160,7 @@ class Stage:
 
     def ready(self, seconds: float = 120) -> None:
         """Wait until all nodes serve, the user is served, names are at candidates, and the checkers report no problem."""
-        self.faults.await_whole(seconds)
+        self.faults.await_all_serving(seconds)
         wait_for(
             lambda: all(self.site_of(name) in name.candidates for name in self.names),
             seconds,
@@ -245,11 +245,11 @@ class Stage:
             self.move_all(site)
         self.ready()
 
-    def asked_for(self, name: Name, since: float) -> list[Update]:
+    def updates_of(self, name: Name, since: float) -> list[Update]:
         """Return the updates of a name that the DynDNS server received."""
         return [update for update in self.updates(since) if update.name == name.name]
 
-    def dyndns_answered(self, word: str, since: float) -> bool:
+    def dyndns_responded(self, word: str, since: float) -> bool:
         """Whether a checker has logged this response of the DynDNS server."""
         lines = [line for node in self.lab.nodes for line in self.checkers.journal(node, since)]
         return any("event=update" in line and word in line for line in lines)
@@ -321,9 +321,11 @@ class Stage:
             waited: see Round.
         """
         self.ready()
-        told = ended + 2 * self.user.timeout + 1.2  # operations that started before have had their second attempt by then
-        wait_for(lambda: time.monotonic() > told, 30, "the user's last operations to end")
-        one = Round(
+        deadline = (
+            ended + 2 * self.user.timeout + 1.2
+        )  # operations that started before have had their second attempt by then
+        wait_for(lambda: time.monotonic() > deadline, 30, "the user's last operations to end")
+        result = Round(
             kind=kind,
             site=site,
             led=led,
@@ -335,9 +337,9 @@ class Stage:
             ttl_left=ttl_left,
             waited=waited,
         )
-        self.rounds.append(one)
-        print(row(one), flush=True)
-        return one
+        self.rounds.append(result)
+        print(row(result), flush=True)
+        return result
 
     def changes(self, since: float) -> dict[str, int]:
         """Return the number of changes of each name, at the DNS server with the most."""
@@ -361,15 +363,15 @@ HEADER = (
 )
 
 
-def row(one: Round) -> str:
+def row(result: Round) -> str:
     """Return a round as a line of the table."""
-    user = one.user
+    user = result.user
     # If the round ended when the names had moved, the user may still have had the old address.
-    back = f"{user.settled_after:.1f} s" if one.waited and user.settled_after is not None else "-"
+    back = f"{user.settled_after:.1f} s" if result.waited and user.settled_after is not None else "-"
     return (
-        f"{one.kind:36} {one.site:5} {'yes' if one.led else 'no':3} {one.dns_after:7.1f} s {back:>15} "
-        f"{user.failed:4}/{user.operations:<4} {user.failed_with_retry:11} {sum(one.changes.values()):7} {one.updates:7} "
-        f"{len(one.needed):6}"
+        f"{result.kind:36} {result.site:5} {'yes' if result.led else 'no':3} {result.dns_after:7.1f} s {back:>15} "
+        f"{user.failed:4}/{user.operations:<4} {user.failed_with_retry:11} {sum(result.changes.values()):7} "
+        f"{result.updates:7} {len(result.needed):6}"
     )
 
 

@@ -81,8 +81,8 @@ def files(places: list[str], since: float, apart: tuple[str, ...] = ()) -> list[
             for name in names:
                 path = os.path.join(folder, name)  # noqa: PTH118  # a path can contain any bytes
                 with contextlib.suppress(OSError):
-                    about = os.lstat(path)
-                    if about.st_ctime >= since and about.st_size and (about.st_mode & 0o170000) == 0o100000:
+                    stat = os.lstat(path)
+                    if stat.st_ctime >= since and stat.st_size and (stat.st_mode & 0o170000) == 0o100000:
                         found.append(path)
     return found
 
@@ -111,11 +111,11 @@ def scan_journal(secrets: list[bytes], since: float) -> list[tuple[int, str]]:
 
 def main() -> None:
     """Search this host."""
-    asked = json.load(sys.stdin)
-    secrets = [base64.b64decode(each) for each in asked["secrets"]]
-    found = scan(asked["places"], secrets, asked["since"])
-    if asked["journal"]:
-        found += scan_journal(secrets, asked["since"])
+    request = json.load(sys.stdin)
+    secrets = [base64.b64decode(each) for each in request["secrets"]]
+    found = scan(request["places"], secrets, request["since"])
+    if request["journal"]:
+        found += scan_journal(secrets, request["since"])
     json.dump(found, sys.stdout)
 
 

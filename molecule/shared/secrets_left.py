@@ -93,13 +93,13 @@ def misplaced(found: Iterable[tuple[int, str]], secrets: Sequence[Secret], host:
         secrets: its secrets, in the same order.
         host: the host.
     """
-    sentences = []
+    messages = []
     for number, path in found:
         any_token = number == scanner.ANY_TOKEN
         label, homes = ("a token", TOKEN_HOMES) if any_token else (secrets[number].label, secrets[number].homes)
         if not (path.startswith(homes) or f"{host}:{path}".startswith(homes)):
-            sentences.append(f"{host}:{path} holds {label}")
-    return sentences
+            messages.append(f"{host}:{path} holds {label}")
+    return messages
 
 
 def left(lab: Lab, secrets: Sequence[Secret], since: float, hosts: Sequence[str] = Lab.nodes) -> list[str]:
@@ -111,7 +111,7 @@ def left(lab: Lab, secrets: Sequence[Secret], since: float, hosts: Sequence[str]
         since: seconds since the epoch. Older files are not read.
         hosts: inventory names.
     """
-    asked = {"secrets": [base64.b64encode(each.value.encode()).decode() for each in secrets], "since": since}
+    request = {"secrets": [base64.b64encode(each.value.encode()).decode() for each in secrets], "since": since}
     mine = [str(lab.state), str(PROJECT / ".cache/ansible"), str(Path.home() / ".ansible")]
     values = [each.value.encode() for each in secrets]
     # `make test-full` has its checkout in /var/tmp, and with it the labs and tests of the other lanes.
@@ -121,8 +121,8 @@ def left(lab: Lab, secrets: Sequence[Secret], since: float, hosts: Sequence[str]
     found = misplaced(here, secrets, CONTROLLER)
     command = f"python3 -I -c {shlex.quote(PROGRAM.read_text())}"
     for host in hosts:
-        answer = lab.ssh(host, command, stdin=json.dumps({**asked, "places": HOST_PLACES, "journal": True}))
-        found += misplaced([(int(number), str(path)) for number, path in json.loads(answer)], secrets, host)
+        output = lab.ssh(host, command, stdin=json.dumps({**request, "places": HOST_PLACES, "journal": True}))
+        found += misplaced([(int(number), str(path)) for number, path in json.loads(output)], secrets, host)
     return found
 
 

@@ -24,7 +24,7 @@ from urllib3.connectionpool import ConnectionPool
 REDIRECT = "http://localhost:43985/"  # nothing listens there; the browser stops at this redirect
 SCOPES = "openid profile email offline_access voperson_id entitlements eduperson_entitlement"
 SECONDS = 10  # timeout of a request
-MOST_PAGES = 10  # the maximum number of pages and redirects in one login
+MAX_PAGES = 10  # the maximum number of pages and redirects in one login
 DEVICE_GRANT = "urn:ietf:params:oauth:grant-type:device_code"
 
 
@@ -143,7 +143,7 @@ class Browser:
             SignInError: Check-in shows an error.
         """
         page, given = self._open("GET", url), False
-        for _ in range(MOST_PAGES):
+        for _ in range(MAX_PAGES):
             if page.left:
                 return page
             form = Form(page.text)
@@ -157,17 +157,17 @@ class Browser:
                 form.fields |= {"username": name, "password": password}
                 given = True
             page = self._open("POST", urljoin(page.url, form.action), form.fields)
-        raise SignInError(f"Check-in showed {name} more than {MOST_PAGES} pages.")
+        raise SignInError(f"Check-in showed {name} more than {MAX_PAGES} pages.")
 
     def _open(self, method: str, url: str, fields: Mapping[str, str] | None = None) -> Page:
-        for _ in range(MOST_PAGES):
-            answer = ask(self._session, method, url, fields)
-            if not answer.is_redirect:
-                return Page(url, answer.status_code, answer.text)
-            method, url, fields = "GET", urljoin(url, answer.headers["Location"]), None
+        for _ in range(MAX_PAGES):
+            response = ask(self._session, method, url, fields)
+            if not response.is_redirect:
+                return Page(url, response.status_code, response.text)
+            method, url, fields = "GET", urljoin(url, response.headers["Location"]), None
             if not url.startswith(f"{self.issuer}/"):
                 return Page(url, left=url)
-        raise SignInError(f"Check-in sent more than {MOST_PAGES} redirects, the last one to {url}")
+        raise SignInError(f"Check-in sent more than {MAX_PAGES} redirects, the last one to {url}")
 
 
 class CommandLine:
@@ -194,16 +194,21 @@ class CommandLine:
         """
         verifier, state = secrets.token_urlsafe(48), secrets.token_urlsafe(16)
         challenge = base64.urlsafe_b64encode(hashlib.sha256(verifier.encode()).digest()).rstrip(b"=").decode()
-        question = {
+        parameters = {
             "response_type": "code", "client_id": self.client, "redirect_uri": REDIRECT, "scope": scope, "state": state,
             "code_challenge": challenge, "code_challenge_method": "S256", "prompt": "consent",
         }  # fmt: skip
-        came_to = self._browser.sign_in(f"{self._metadata['authorization_endpoint']}?{urlencode(question)}", name, password)
-        answer = {key: values[0] for key, values in parse_qs(urlsplit(came_to.left).query).items()}
-        if answer.get("state") != state or "code" not in answer:
-            raise SignInError(f"Check-in sent {name} back without a code: {answer.get('error_description', came_to.url)}")
+        page = self._browser.sign_in(f"{self._metadata['authorization_endpoint']}?{urlencode(parameters)}", name, password)
+        response = {key: values[0] for key, values in parse_qs(urlsplit(page.left).query).items()}
+        if response.get("state") != state or "code" not in response:
+            raise SignInError(f"Check-in sent {name} back without a code: {response.get('error_description', page.url)}")
         return self._tokens(
-            {"grant_type": "authorization_code", "code": answer["code"], "redirect_uri": REDIRECT, "code_verifier": verifier}
+            {
+                "grant_type": "authorization_code",
+                "code": response["code"],
+                "redirect_uri": REDIRECT,
+                "code_verifier": verifier,
+            }
         )
 
     def by_refresh(self, refresh_token: str) -> Tokens:
@@ -228,8 +233,8 @@ class CommandLine:
         Raises:
             SignInError: Check-in refuses, or does not respond in time.
         """
-        question = {"client_id": self.client, "scope": scope}
-        device = self._answer("POST", self._metadata["device_authorization_endpoint"], question)
+        parameters = {"client_id": self.client, "scope": scope}
+        device = self._request_json("POST", self._metadata["device_authorization_endpoint"], parameters)
         poll = {"grant_type": DEVICE_GRANT, "device_code": device["device_code"]}
         early = self._try_tokens(poll).json().get("error")
         if early != "authorization_pending":
@@ -237,9 +242,9 @@ class CommandLine:
         self._browser.sign_in(device["verification_uri_complete"], name, password)
         deadline = time.monotonic() + SECONDS
         while time.monotonic() < deadline:
-            answer = self._try_tokens(poll)
-            if answer.ok or answer.json().get("error") not in ("authorization_pending", "slow_down"):
-                return self._read(answer)
+            response = self._try_tokens(poll)
+            if response.ok or response.json().get("error") not in ("authorization_pending", "slow_down"):
+                return self._read(response)
             time.sleep(0.2)
         raise SignInError(f"The device flow of {self.client} did not end within {SECONDS} s of {name}'s consent.")
 
@@ -250,40 +255,42 @@ class CommandLine:
             SignInError: Check-in refuses the token.
         """
         headers = {"Authorization": f"Bearer {access_token}"}
-        return self._answer("GET", self._metadata["userinfo_endpoint"], headers=headers)
+        return self._request_json("GET", self._metadata["userinfo_endpoint"], headers=headers)
 
     def keys(self) -> list[str]:
         """Return the ids of the keys that Check-in publishes, the current one first."""
-        return [key["kid"] for key in self._answer("GET", self._metadata["jwks_uri"])["keys"]]
+        return [key["kid"] for key in self._request_json("GET", self._metadata["jwks_uri"])["keys"]]
 
-    def _try_tokens(self, question: Mapping[str, str]) -> requests.Response:
-        return ask(self._session, "POST", self._metadata["token_endpoint"], {"client_id": self.client, **question})
+    def _try_tokens(self, parameters: Mapping[str, str]) -> requests.Response:
+        return ask(self._session, "POST", self._metadata["token_endpoint"], {"client_id": self.client, **parameters})
 
-    def _tokens(self, question: Mapping[str, str]) -> Tokens:
-        return self._read(self._try_tokens(question))
+    def _tokens(self, parameters: Mapping[str, str]) -> Tokens:
+        return self._read(self._try_tokens(parameters))
 
-    def _read(self, answer: requests.Response) -> Tokens:
-        body = answer.json()
-        if not answer.ok:
+    def _read(self, response: requests.Response) -> Tokens:
+        body = response.json()
+        if not response.ok:
             raise SignInError(f"Check-in gave {self.client} no token: {body.get('error')}, {body.get('error_description')}")
         return Tokens(body["access_token"], body.get("id_token", ""), body.get("refresh_token", ""), body["expires_in"])
 
-    def _answer(
+    def _request_json(
         self, method: str, url: str, fields: Mapping[str, str] | None = None, headers: Mapping[str, str] | None = None
     ) -> dict[str, Any]:
-        answer = ask(self._session, method, url, fields, headers)
-        if not answer.ok:
-            raise SignInError(f"Check-in answered HTTP {answer.status_code} at {urlsplit(url).path}: {answer.text[:200]}")
-        return answer.json()  # type: ignore[no-any-return]
+        response = ask(self._session, method, url, fields, headers)
+        if not response.ok:
+            raise SignInError(
+                f"Check-in answered HTTP {response.status_code} at {urlsplit(url).path}: {response.text[:200]}"
+            )
+        return response.json()  # type: ignore[no-any-return]
 
 
 def session(address: str, ca_file: Path) -> requests.Session:
     """Return a session that connects to one address, trusts one CA, and ignores the environment."""
-    made = requests.Session()
-    made.trust_env = False
-    made.verify = str(ca_file)
-    made.mount("https://", Address(address))
-    return made
+    client = requests.Session()
+    client.trust_env = False
+    client.verify = str(ca_file)
+    client.mount("https://", Address(address))
+    return client
 
 
 def ask(

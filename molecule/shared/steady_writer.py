@@ -19,21 +19,23 @@ def resolve(name, server):
     with socket.socket(socket.AF_INET, socket.SOCK_DGRAM) as udp:
         udp.settimeout(1)
         udp.sendto(struct.pack("!6H", 1, 0, 1, 0, 0, 0) + question, (server, 53))
-        answer = udp.recv(512)
+        response = udp.recv(512)
     start = 12 + len(question) + 12  # after the header, the question, and the fixed part of the first record
-    return socket.inet_ntoa(answer[start : start + 4])
+    return socket.inet_ntoa(response[start : start + 4])
 
 
 def main():
-    given = json.load(sys.stdin)
-    trust = ssl.create_default_context(cadata=given["ca"])
+    settings = json.load(sys.stdin)
+    trust = ssl.create_default_context(cadata=settings["ca"])
     for number in itertools.count():
         time.sleep(0.2)
         with suppress(OSError, http.client.HTTPException):
-            address, path = resolve(given["name"], given["dns"]), f"{given['folder']}/{number}"
-            connection = http.client.HTTPSConnection(given["name"], 8200, timeout=3, context=trust)
-            connection.sock = trust.wrap_socket(socket.create_connection((address, 8200), 3), server_hostname=given["name"])
-            connection.request("POST", f"/v1/{path}", json.dumps({"n": number}), {"X-Vault-Token": given["token"]})
+            address, path = resolve(settings["name"], settings["dns"]), f"{settings['folder']}/{number}"
+            connection = http.client.HTTPSConnection(settings["name"], 8200, timeout=3, context=trust)
+            connection.sock = trust.wrap_socket(
+                socket.create_connection((address, 8200), 3), server_hostname=settings["name"]
+            )
+            connection.request("POST", f"/v1/{path}", json.dumps({"n": number}), {"X-Vault-Token": settings["token"]})
             if connection.getresponse().status == 204:
                 print(json.dumps({"time": time.time(), "path": path, "n": number, "at": address}), flush=True)
             connection.close()

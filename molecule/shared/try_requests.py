@@ -32,18 +32,18 @@ def ask(connection: http.client.HTTPSConnection, method: str, path: str, body: o
     content = None if body is None else json.dumps(body)
     for _ in range(60):
         connection.request(method, "/v1/" + path, content, headers)
-        answer = connection.getresponse()
-        text = answer.read()
-        if answer.status != TOO_MANY:
+        response = connection.getresponse()
+        text = response.read()
+        if response.status != TOO_MANY:
             break
         time.sleep(0.5)  # all personas share the rate limit of this address
     else:
         return [GAVE_UP, {"errors": ["rate limited for half a minute"]}]
     try:
-        told = json.loads(text)
+        parsed = json.loads(text)
     except ValueError:
-        told = {}
-    return [answer.status, told if isinstance(told, dict) else {}]
+        parsed = {}
+    return [response.status, parsed if isinstance(parsed, dict) else {}]
 
 
 if __name__ == "__main__":

@@ -28,8 +28,8 @@ def values(lab: Lab, name: str, kind: str = "A", servers: tuple[str, ...] = SERV
     """Return the values of a record at the first server, and wait until the other servers have the same."""
 
     def at(server: str) -> set[str]:
-        answer = dns.query.tcp(dns.message.make_query(name, kind), lab.addresses[server], timeout=30).answer
-        return {str(value).strip('"') for record in answer for value in record}
+        records = dns.query.tcp(dns.message.make_query(name, kind), lab.addresses[server], timeout=30).answer
+        return {str(value).strip('"') for record in records for value in record}
 
     found = at(servers[0])
     wait_for(lambda: all(at(each) == found for each in servers[1:]), 20, f"{name} to be {found} at {servers[1:]}")
@@ -85,9 +85,9 @@ class User:
 
     def register(self, name: str, domain: str = DOMAIN, **more: str) -> Host:
         """Register a name, which must succeed."""
-        answer = self.nic("register", name=name, domain=domain, **more)
-        assert answer.status_code == 200, answer.text
-        return Host(self.lab, answer.json()["host"]["fqdn"], answer.json()["host"]["update_secret"])
+        response = self.nic("register", name=name, domain=domain, **more)
+        assert response.status_code == 200, response.text
+        return Host(self.lab, response.json()["host"]["fqdn"], response.json()["host"]["update_secret"])
 
     def hosts(self) -> dict[str, dict[str, Any]]:
         """Return the user's hosts by their full names."""

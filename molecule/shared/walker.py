@@ -104,7 +104,7 @@ class Walker:
         """Kill each run after its first change in a task that was not killed before, until the runs come to their end."""
         verdict = self._walk("chain", lambda: NewTask(self.lab.active() if self.walk.again_on_active else ""), once=False)
         if not verdict.problems:
-            verdict.problems += self._too_little(verdict.kills)
+            verdict.problems += self._coverage_problems(verdict.kills)
         return verdict
 
     def single(self, label: str, trigger: Trigger) -> Verdict:
@@ -149,7 +149,7 @@ class Walker:
             elif run.returncode == 0:
                 verdict.runs += bool(verdict.kills)
                 todo.pop(0)
-            elif not self._mended(verdict, run):
+            elif not self._apply_remedy(verdict, run):
                 last = verdict.kills[-1] if verdict.kills else "none"
                 verdict.problems.append(f"step {number} failed. Last kill: {last}\n{run.output[-3000:]}")
                 return False
@@ -166,7 +166,7 @@ class Walker:
         verdict.runs = 0
         verdict.problems += [f"{each}, right after the kill: {kill}" for each in self._search(self._searched)]
 
-    def _mended(self, verdict: Verdict, run: Run) -> bool:
+    def _apply_remedy(self, verdict: Verdict, run: Run) -> bool:
         """Carry out the manual step that a failed run asks for, if it is allowed. Return whether it was."""
         remedy = self.walk.remedy
         interrupted = [kill.module for kill in verdict.kills if not kill.host]
@@ -176,7 +176,7 @@ class Walker:
         verdict.remedy = remedy.sentence
         return True
 
-    def _too_little(self, kills: Sequence[Kill]) -> list[str]:
+    def _coverage_problems(self, kills: Sequence[Kill]) -> list[str]:
         steps, modules = {kill.step for kill in kills}, {kill.module for kill in kills}
         problems = [
             f"step {number} was never killed" for number in range(1, len(self.walk.steps) + 1) if number not in steps

@@ -127,12 +127,12 @@ class DnsWatch:
         next_query = time.monotonic()
         while not self._ended.wait(max(0.0, next_query - time.monotonic())):
             next_query = max(next_query + self._interval, time.monotonic() - self._interval)
-            said = ask(self._addresses[server], name, self._timeout)
+            addresses = ask(self._addresses[server], name, self._timeout)
             with self._lock:
                 self.asked += 1
-                if self._now.get((server, name)) != said:
-                    self._now[server, name] = said
-                    self.changes.append(Change(time.monotonic(), server, name, said))
+                if self._now.get((server, name)) != addresses:
+                    self._now[server, name] = addresses
+                    self.changes.append(Change(time.monotonic(), server, name, addresses))
 
 
 def ask(address: str, name: str, timeout: float) -> str:
@@ -148,19 +148,19 @@ def ask(address: str, name: str, timeout: float) -> str:
     """
     query = dns.message.make_query(name, dns.rdatatype.A, flags=0)  # without recursion
     try:
-        answer = dns.query.udp(query, address, timeout, ignore_unexpected=True)
+        response = dns.query.udp(query, address, timeout, ignore_unexpected=True)
     except (OSError, dns.exception.DNSException):
         return SILENT
-    if answer.rcode() not in (dns.rcode.NOERROR, dns.rcode.NXDOMAIN) or not answer.flags & dns.flags.AA:
+    if response.rcode() not in (dns.rcode.NOERROR, dns.rcode.NXDOMAIN) or not response.flags & dns.flags.AA:
         return SILENT
-    found = sorted(record.address for each in answer.answer if each.rdtype == dns.rdatatype.A for record in each)
+    found = sorted(record.address for each in response.answer if each.rdtype == dns.rdatatype.A for record in each)
     return ",".join(found) or NOTHING
 
 
-def agreed(says: Mapping[str, str], allowed: Iterable[str]) -> bool:
+def agreed(responses: Mapping[str, str], allowed: Iterable[str]) -> bool:
     """Whether all servers that respond have the same, allowed address, and at least one responds."""
-    said = {each for each in says.values() if each != SILENT}
-    return len(said) == 1 and said <= set(allowed)
+    addresses = {each for each in responses.values() if each != SILENT}
+    return len(addresses) == 1 and addresses <= set(allowed)
 
 
 def settled_at(changes: Sequence[Change], allowed: Iterable[str], servers: Iterable[str]) -> float:
@@ -175,11 +175,11 @@ def settled_at(changes: Sequence[Change], allowed: Iterable[str], servers: Itera
         Monotonic time. Infinity: they do not have it at the end.
     """
     wanted = tuple(allowed)
-    says = dict.fromkeys(servers, SILENT)
+    responses = dict.fromkeys(servers, SILENT)
     since = float("inf")
     for change in changes:
-        says[change.server] = change.said
-        if not agreed(says, wanted):
+        responses[change.server] = change.said
+        if not agreed(responses, wanted):
             since = float("inf")
         elif since == float("inf"):
             since = change.at
@@ -258,24 +258,26 @@ def experience(operations: Iterable[Operation], since: float, until: float = flo
         since: monotonic time. Operations that started earlier do not count.
         until: monotonic time. Operations that started later do not count.
     """
-    begun = sorted((each for each in operations if since <= each.at <= until), key=lambda each: each.at)
-    failed = [each for each in begun if not each.ok]
+    begun = sorted(
+        (operation for operation in operations if since <= operation.at <= until), key=lambda operation: operation.at
+    )
+    failed = [operation for operation in begun if not operation.ok]
     served: dict[str, int] = {}
     errors: dict[str, int] = {}
-    for each in begun:
-        if each.ok:
-            served[each.address] = served.get(each.address, 0) + 1
+    for operation in begun:
+        if operation.ok:
+            served[operation.address] = served.get(operation.address, 0) + 1
         else:
-            errors[each.error] = errors.get(each.error, 0) + 1
+            errors[operation.error] = errors.get(operation.error, 0) + 1
 
     def success_after(failure: Operation) -> float | None:
-        later = [each.at + each.took - since for each in begun if each.ok and each.at > failure.at]
+        later = [operation.at + operation.took - since for operation in begun if operation.ok and operation.at > failure.at]
         return min(later, default=None)
 
     return Experience(
         operations=len(begun),
         failed=len(failed),
-        failed_with_retry=sum(not each.ok_with_retry for each in begun),
+        failed_with_retry=sum(not operation.ok_with_retry for operation in begun),
         first_failure=failed[0].at - since if failed else None,
         back_after=success_after(failed[0]) if failed else 0.0,
         settled_after=success_after(failed[-1]) if failed else 0.0,
@@ -345,7 +347,7 @@ class UserClient:
         self._reader = threading.Thread(target=self._read, daemon=True)
         self._reader.start()
         wait_for(lambda: bool(self._operations) or self._ended, 20, "the first operation of the user's program")
-        assert not self._ended, self._complaint()
+        assert not self._ended, self._exit_message()
         return self
 
     def __exit__(self, kind: type[BaseException] | None, value: BaseException | None, trace: TracebackType | None) -> None:
@@ -376,7 +378,7 @@ class UserClient:
         wait_for(lambda: self._succeeds(since, in_a_row), seconds, f"{in_a_row} operations of the user in a row to succeed")
 
     def _succeeds(self, since: float, in_a_row: int) -> bool:
-        assert not self._ended, self._complaint()
+        assert not self._ended, self._exit_message()
         last = [each for each in self.operations if each.at > since][-in_a_row:]
         return len(last) == in_a_row and all(each.ok for each in last)
 
@@ -384,7 +386,7 @@ class UserClient:
     def _ended(self) -> bool:
         return self._process is None or self._process.poll() is not None
 
-    def _complaint(self) -> str:
+    def _exit_message(self) -> str:
         assert self._process
         assert self._process.stderr
         return f"The user's program has ended: {self._process.stderr.read()[-1000:]}"
@@ -393,9 +395,9 @@ class UserClient:
         assert self._process
         assert self._process.stdout
         for line in self._process.stdout:
-            told = Operation(**json.loads(line))
+            operation = Operation(**json.loads(line))
             with self._lock:
-                self._operations.append(told)
+                self._operations.append(operation)
 
 
 # --- updates ------------------------------------------------------------------------------------------------------------
@@ -470,18 +472,18 @@ class Checkers:
 
     def status(self, node: str) -> dict[str, Any]:
         """Return `endpoint-failover status --json` of a node. Empty: no output."""
-        told = self.lab.ssh(node, f"{AS_THE_CHECKER} endpoint-failover status --json", check=False)
-        return dict(json.loads(told)) if told.strip() else {}
+        output = self.lab.ssh(node, f"{AS_THE_CHECKER} endpoint-failover status --json", check=False)
+        return dict(json.loads(output)) if output.strip() else {}
 
     def calm(self) -> bool:
         """Whether all checkers run and report no problem."""
         with ThreadPoolExecutor(len(self.lab.nodes)) as pool:
             return all(map(is_calm, pool.map(self.status, self.lab.nodes)))
 
-    def know_to_serve(self, site: str) -> bool:
+    def report_serving(self, site: str) -> bool:
         """Whether all checkers report that a site serves all names."""
-        told = [self.status(node) for node in self.lab.nodes]
-        return all(each and all(under["serving"] for under in each["sites"][site]["names"].values()) for each in told)
+        statuses = [self.status(node) for node in self.lab.nodes]
+        return all(each and all(entry["serving"] for entry in each["sites"][site]["names"].values()) for each in statuses)
 
     def journal(self, node: str, since: float) -> list[str]:
         """Return the journal of a checker since a monotonic time."""
@@ -489,13 +491,13 @@ class Checkers:
         command = f"journalctl --no-pager -o cat -t endpoint-failover --since=@{wall:.0f}"
         return self.lab.ssh(node, command, check=False).splitlines()
 
-    def mend_accounts(self) -> None:
+    def retry_refused_accounts(self) -> None:
         """Change the files with the host secrets, so that the checkers try a refused account again.
 
         Only white space is added, so the secrets stay valid.
         """
-        mend = "for file in /etc/endpoint-failover/dyndns/*; do echo >> $file; done; "
-        self._on_each(lambda node: self.lab.ssh(node, f"{mend}{AS_THE_CHECKER} endpoint-failover nudge"))
+        append_newline = "for file in /etc/endpoint-failover/dyndns/*; do echo >> $file; done; "
+        self._on_each(lambda node: self.lab.ssh(node, f"{append_newline}{AS_THE_CHECKER} endpoint-failover nudge"))
 
     def forget(self) -> None:
         """Restart each checker without its state, which contains the number of recent updates."""
@@ -532,9 +534,9 @@ def is_calm(status: Mapping[str, Any]) -> bool:
     """Whether a checker runs, has results of all others, and reports that all sites serve and names are at candidates."""
     if not status or not status["running"] or not status["identity"] or status["age"] is None or status["age"] > OLD:
         return False
-    sites = [under for site in status["sites"].values() for under in site["names"].values()]
+    sites = [entry for site in status["sites"].values() for entry in site["names"].values()]
     return (
-        all(under["serving"] and not under["why"] for under in sites)
+        all(entry["serving"] and not entry["why"] for entry in sites)
         and all(name["at"] in name["candidates"] and not name["why"] for name in status["names"].values())
         and all(other["fresh"] is not False for other in status["observers"].values())
     )

@@ -180,8 +180,8 @@ class Browser:
 
 def names(lab: Lab) -> dict[str, str]:
     """Return the names and addresses that `make lab` prints for /etc/hosts."""
-    told = (PROJECT / "playbooks/lab/files/how-to-use.txt").read_text()
-    lines = re.findall(r" @SUBNET@(\.\d+) (.+)$", told, re.MULTILINE)
+    instructions = (PROJECT / "playbooks/lab/files/how-to-use.txt").read_text()
+    lines = re.findall(r" @SUBNET@(\.\d+) (.+)$", instructions, re.MULTILINE)
     return {name: lab.subnet + octet for octet, several in lines for name in several.split()}
 
 

@@ -70,8 +70,8 @@ def test_first_configuration_shows_no_secret(lab: Lab, jwt: str) -> None:
 
 def test_root_token_is_revoked(lab: Lab) -> None:
     assert not root_is_valid(lab)
-    answer = lab.api(lab.active(), "GET", "auth/token/lookup-self", token=lab.root_token())
-    assert answer.status == 403
+    response = lab.api(lab.active(), "GET", "auth/token/lookup-self", token=lab.root_token())
+    assert response.status == 403
 
 
 def test_no_other_root_token_exists(lab: Lab, personas: Personas) -> None:

@@ -38,7 +38,7 @@ def test_a_token_with_exactly_the_claims_of_a_real_one_is_accepted(personas: Per
 
 
 @pytest.mark.parametrize("role", ["operator", "configurator"])
-def test_an_operators_token_of_a_users_client_gets_no_role_of_operators(personas: Personas, role: str) -> None:
+def test_operator_roles_refuse_a_token_of_a_client_for_users(personas: Personas, role: str) -> None:
     of_users, own = personas.checkin.token("alice", WITH_ENTITLEMENTS), personas.checkin.token("alice")
     assert (personas.try_login(of_users).status, personas.try_login(own, role).status) == (200, 200)
     assert personas.try_login(of_users, role).status in REFUSED
@@ -64,14 +64,14 @@ def test_an_operators_token_of_a_users_client_gets_no_role_of_operators(personas
 def test_a_token_with_a_wrong_claim_is_refused(
     personas: Personas, claims: Claims, forged: Callable[[Claims], Claims]
 ) -> None:
-    answer = personas.try_login(personas.checkin.sign(forged(claims)))
-    assert answer.status in REFUSED, answer
+    response = personas.try_login(personas.checkin.sign(forged(claims)))
+    assert response.status in REFUSED, response
 
 
 def test_a_token_that_has_just_expired_is_refused(personas: Personas, claims: Claims) -> None:
     now = int(time.time())
-    answer = personas.try_login(personas.checkin.sign(change(iat=now - 3600, nbf=None, exp=now - 30)(claims)))
-    assert answer.status == 400
+    response = personas.try_login(personas.checkin.sign(change(iat=now - 3600, nbf=None, exp=now - 30)(claims)))
+    assert response.status == 400
 
 
 @pytest.mark.parametrize("algorithm", ["none", "HS256"])
@@ -88,11 +88,11 @@ def test_a_real_token_of_another_service_is_refused(personas: Personas) -> None:
 
 
 @pytest.mark.parametrize("role", ["operator", "configurator", "training.egi.eu", "vo.reading.egi.eu.writers", "nobody"])
-def test_a_role_of_others_is_refused(personas: Personas, role: str) -> None:
+def test_a_login_with_a_role_that_the_user_lacks_is_refused(personas: Personas, role: str) -> None:
     assert personas.try_login(personas.checkin.token("ben", WITH_ENTITLEMENTS), role).status in REFUSED
 
 
-def test_people_without_the_claim_have_their_own_space_and_no_vo(personas: Personas) -> None:
+def test_users_without_entitlements_can_log_in_but_not_for_a_vo(personas: Personas) -> None:
     jwt = personas.checkin.token("eve", WITH_ENTITLEMENTS)
     assert personas.try_login(jwt).status == 200
     assert personas.try_login(jwt, VO).status in REFUSED
@@ -111,10 +111,10 @@ ODD_SUBJECTS = [
 def test_an_odd_subject_reaches_nobody_elses_folder(lab: Lab, personas: Personas, claims: Claims, subject: str) -> None:
     ada = personas.checkin.people["ada"]
     lab.api(NODE, "PUT", f"secrets/users/{ada}/attack", {"a": "1"}, token=personas.token("ada"))
-    answer = personas.try_login(personas.checkin.sign({**claims, "sub": subject}))
-    if answer.status != 200:
+    response = personas.try_login(personas.checkin.sign({**claims, "sub": subject}))
+    if response.status != 200:
         return
-    token = answer.body["auth"]["client_token"]
+    token = response.body["auth"]["client_token"]
     for path in (
         f"secrets/users/{ada}/attack",
         f"secrets/vos/{VO}/attack",
@@ -155,18 +155,18 @@ def test_a_path_trick_reaches_nobody_elses_secret(lab: Lab, personas: Personas, 
     path = trick.format(**people, ada_shouting=people["ada"].upper())
     for method in ("GET", "PUT", "DELETE", "LIST"):
         body = {"whose": "ben's"} if method == "PUT" else None
-        answer = lab.api(NODE, method, path, body, token=personas.token("ben"))
-        assert "ada's" not in str(answer.body), answer
+        response = lab.api(NODE, method, path, body, token=personas.token("ben"))
+        assert "ada's" not in str(response.body), response
     seen = lab.api(NODE, "GET", f"secrets/users/{people['ada']}/attack", token=personas.token("ada"))
     assert seen.body["data"] == {"whose": "ada's"}
 
 
-def test_a_subject_that_begins_with_anothers_reaches_nothing_of_theirs(lab: Lab, personas: Personas, claims: Claims) -> None:
+def test_a_subject_with_the_same_prefix_cannot_read_the_secret(lab: Lab, personas: Personas, claims: Claims) -> None:
     ada = personas.checkin.people["ada"]
     short = ada.removesuffix("@egi.eu")[:32] + "@egi.eu"
-    answer = personas.try_login(personas.checkin.sign({**claims, "sub": short}))
-    assert answer.status == 200
-    token = answer.body["auth"]["client_token"]
+    response = personas.try_login(personas.checkin.sign({**claims, "sub": short}))
+    assert response.status == 200
+    token = response.body["auth"]["client_token"]
     assert lab.api(NODE, "GET", f"secrets/users/{ada}/attack", token=token).status == 403
 
 
@@ -200,13 +200,13 @@ def locker(lab: Lab, personas: Personas) -> str:
         ("GET", "auth/jwt/role", None),
     ],
 )
-def test_a_locker_opens_nothing_but_itself(  # noqa: PLR0917 - three arguments are test parameters
+def test_a_locker_token_can_access_only_its_cubbyhole(  # noqa: PLR0917 - three arguments are test parameters
     lab: Lab, personas: Personas, locker: str, method: str, path: str, body: dict[str, Any] | None
 ) -> None:
     ada = personas.checkin.people["ada"]
     entity = lab.api(NODE, "GET", "auth/token/lookup-self", token=personas.token("ada-vo")).body["data"]["entity_id"]
-    answer = lab.api(NODE, method, path.format(ada=ada, entity=entity), body, token=locker)
-    assert answer.status in REFUSED, answer
+    response = lab.api(NODE, method, path.format(ada=ada, entity=entity), body, token=locker)
+    assert response.status in REFUSED, response
 
 
 def test_a_locker_sees_no_mount_but_its_own(lab: Lab, locker: str) -> None:
@@ -214,11 +214,11 @@ def test_a_locker_sees_no_mount_but_its_own(lab: Lab, locker: str) -> None:
     assert set(seen["secret"]) == {"cubbyhole/"}
 
 
-def test_a_locker_does_not_tell_whose_it_is(lab: Lab, personas: Personas, locker: str) -> None:
-    told = str(lab.api(NODE, "GET", "auth/token/lookup-self", token=locker).body)
+def test_a_locker_does_not_reveal_its_owner(lab: Lab, personas: Personas, locker: str) -> None:
+    token_info = str(lab.api(NODE, "GET", "auth/token/lookup-self", token=locker).body)
     ada = personas.checkin.people["ada"]
-    assert ada not in told
-    assert ada.removesuffix("@egi.eu") not in told
+    assert ada not in token_info
+    assert ada.removesuffix("@egi.eu") not in token_info
 
 
 @pytest.mark.parametrize(
@@ -239,8 +239,8 @@ def test_a_locker_does_not_tell_whose_it_is(lab: Lab, personas: Personas, locker
 )
 def test_a_locker_with_other_options_is_refused(lab: Lab, personas: Personas, more: dict[str, Any]) -> None:
     body = {"policies": ["default"], "ttl": "60s", "num_uses": 2, "renewable": False, **more}
-    answer = lab.api(NODE, "POST", "auth/token/create", body, token=personas.token("ada"))
-    assert answer.status in REFUSED, answer
+    response = lab.api(NODE, "POST", "auth/token/create", body, token=personas.token("ada"))
+    assert response.status in REFUSED, response
 
 
 def test_a_locker_cannot_be_used_more_often_than_allowed(lab: Lab, personas: Personas) -> None:
@@ -308,5 +308,5 @@ def test_unknown_redirect_urls_are_refused(lab: Lab) -> None:
         "https://elsewhere.test/callback",
         "https://vault-infn.lab.test:8200.elsewhere.test/ui/vault/auth/oidc/oidc/callback",
     ):
-        asked = lab.api(NODE, "POST", "auth/oidc/oidc/auth_url", {"role": "web", "redirect_uri": redirect})
-        assert not asked.body.get("data", {}).get("auth_url"), urllib.parse.unquote(str(asked))
+        response = lab.api(NODE, "POST", "auth/oidc/oidc/auth_url", {"role": "web", "redirect_uri": redirect})
+        assert not response.body.get("data", {}).get("auth_url"), urllib.parse.unquote(str(response))

@@ -61,20 +61,20 @@ def is_signed_by_a_published_key(client: requests.Session, token: str) -> bool:
     return True
 
 
-def web_question(**more: str) -> str:
-    question = {
+def authorization_url(**more: str) -> str:
+    parameters = {
         "client_id": "vault-web",
         "response_type": "code",
         "scope": "openid entitlements",
         "redirect_uri": WEB_REDIRECT,
     }
-    return f"{ENDPOINTS}/auth?{urlencode(question | more)}"
+    return f"{ENDPOINTS}/auth?{urlencode(parameters | more)}"
 
 
 # --- tokens ------------------------------------------------------------------------------------------------------------
 
 
-def test_an_access_token_has_the_shape_of_egis(checkin: Checkin, ada: Tokens) -> None:
+def test_an_access_token_has_the_same_claims_as_at_egi(checkin: Checkin, ada: Tokens) -> None:
     claims = claims_of(ada.access)
     assert header_of(ada.access).keys() == {"alg", "typ", "kid"}
     assert (header_of(ada.access)["alg"], header_of(ada.access)["typ"], claims["typ"]) == ("RS256", "JWT", "Bearer")
@@ -122,19 +122,19 @@ def test_another_client_gets_tokens_with_its_own_name(checkin: Checkin) -> None:
 def test_a_wrong_password_is_refused(lab: Lab) -> None:
     browser = Browser(ISSUER, lab.addresses["checkin"], lab.state / "ca/ca.crt")
     with pytest.raises(SignInError, match="password is wrong"):
-        browser.sign_in(web_question(), "ada", "not ada's password")
+        browser.sign_in(authorization_url(), "ada", "not ada's password")
 
 
 def test_a_public_client_needs_pkce(lab: Lab, checkin: Checkin) -> None:
-    question = {"client_id": "fedcloud-cli", "response_type": "code", "scope": "openid", "redirect_uri": REDIRECT}
-    came_to = checkin.authorize(f"{ENDPOINTS}/auth?{urlencode(question)}", "ada")
-    assert parse_qs(urlsplit(came_to).query)["error"] == ["invalid_request"]
+    parameters = {"client_id": "fedcloud-cli", "response_type": "code", "scope": "openid", "redirect_uri": REDIRECT}
+    redirect = checkin.authorize(f"{ENDPOINTS}/auth?{urlencode(parameters)}", "ada")
+    assert parse_qs(urlsplit(redirect).query)["error"] == ["invalid_request"]
 
 
 def test_the_web_client_exchanges_its_code_with_its_secret_once(
     lab: Lab, checkin: Checkin, client: requests.Session
 ) -> None:
-    back = parse_qs(urlsplit(checkin.authorize(web_question(state="s1", nonce="n1"), "ada")).query)
+    back = parse_qs(urlsplit(checkin.authorize(authorization_url(state="s1", nonce="n1"), "ada")).query)
     assert back["state"] == ["s1"]
     exchange = {"grant_type": "authorization_code", "code": back["code"][0], "redirect_uri": WEB_REDIRECT}
     secret = (lab.state / "checkin/web-client-secret").read_text()
@@ -143,18 +143,18 @@ def test_the_web_client_exchanges_its_code_with_its_secret_once(
         return client.post(f"{ENDPOINTS}/token", exchange, auth=("vault-web", password), timeout=5)
 
     assert ask("x" * len(secret)).status_code == 401
-    answer = ask(secret)
-    assert claims_of(answer.json()["id_token"])["nonce"] == "n1"
-    assert "entitlements" not in claims_of(answer.json()["id_token"])
-    assert "entitlements" in checkin.client().userinfo(answer.json()["access_token"])
+    response = ask(secret)
+    assert claims_of(response.json()["id_token"])["nonce"] == "n1"
+    assert "entitlements" not in claims_of(response.json()["id_token"])
+    assert "entitlements" in checkin.client().userinfo(response.json()["access_token"])
     assert ask(secret).json()["error"] == "invalid_grant"
 
 
 def test_an_unknown_redirect_is_shown_and_not_followed(client: requests.Session) -> None:
-    url = web_question().replace("vault-infn.lab.test", "evil.example.org")
-    answer = client.get(url, timeout=5, allow_redirects=False)
-    assert answer.status_code == 400
-    assert "redirect_uri" in answer.text
+    url = authorization_url().replace("vault-infn.lab.test", "evil.example.org")
+    response = client.get(url, timeout=5, allow_redirects=False)
+    assert response.status_code == 400
+    assert "redirect_uri" in response.text
 
 
 def test_a_refresh_token_gives_a_new_access_token(checkin: Checkin, ada: Tokens) -> None:
@@ -166,25 +166,25 @@ def test_a_refresh_token_gives_a_new_access_token(checkin: Checkin, ada: Tokens)
 def test_a_public_client_may_give_its_name_with_an_empty_secret_as_oidc_agent_does(
     client: requests.Session, ada: Tokens
 ) -> None:
-    question = {"grant_type": "refresh_token", "refresh_token": ada.refresh}
-    answers = {
-        name: client.post(f"{ENDPOINTS}/token", question, auth=(name, ""), timeout=5)
+    parameters = {"grant_type": "refresh_token", "refresh_token": ada.refresh}
+    responses = {
+        name: client.post(f"{ENDPOINTS}/token", parameters, auth=(name, ""), timeout=5)
         for name in ("fedcloud-cli", "vault-web")
     }
-    assert claims_of(answers["fedcloud-cli"].json()["access_token"])["azp"] == "fedcloud-cli"
-    assert answers["vault-web"].json()["error"] in ("invalid_client", "invalid_request")
+    assert claims_of(responses["fedcloud-cli"].json()["access_token"])["azp"] == "fedcloud-cli"
+    assert responses["vault-web"].json()["error"] in ("invalid_client", "invalid_request")
 
 
-def test_a_device_gets_tokens_once_its_person_agreed(checkin: Checkin) -> None:
+def test_the_device_flow_returns_tokens_after_the_user_consents(checkin: Checkin) -> None:
     tokens = checkin.device("ben")
     assert claims_of(tokens.access)["sub"] == checkin.people["ben"]
     assert claims_of(checkin.refresh(tokens).access)["azp"] == "fedcloud-cli"
 
 
-def test_userinfo_tells_the_claims_of_an_access_token_alone(checkin: Checkin, ada: Tokens) -> None:
-    told = checkin.client().userinfo(ada.access)
-    assert told["entitlements"] == told["eduperson_entitlement"]
-    assert "urn:mace:egi.eu:group:vo.access.egi.eu:role=member#aai.egi.eu" in told["entitlements"]
+def test_userinfo_returns_claims_only_for_a_valid_access_token(checkin: Checkin, ada: Tokens) -> None:
+    userinfo = checkin.client().userinfo(ada.access)
+    assert userinfo["entitlements"] == userinfo["eduperson_entitlement"]
+    assert "urn:mace:egi.eu:group:vo.access.egi.eu:role=member#aai.egi.eu" in userinfo["entitlements"]
     for wrong in (ada.id, ada.access[:-8] + "AAAAAAAA", checkin.sign(claims_of(ada.access), {"alg": "none"})):
         with pytest.raises(SignInError, match="HTTP 401"):
             checkin.client().userinfo(wrong)
@@ -207,15 +207,15 @@ def test_a_forged_token_names_a_published_key(checkin: Checkin, client: requests
 
 
 def test_a_membership_that_is_withdrawn_is_not_in_the_next_token(checkin: Checkin, ada: Tokens) -> None:
-    had = checkin.set_entitlements("ada", [])
+    previous = checkin.set_entitlements("ada", [])
     try:
         assert checkin.client().userinfo(ada.access)["entitlements"] == []
         assert claims_of(checkin.token("ada", WITH_ENTITLEMENTS))["entitlements"] == []
         checkin.set_entitlements("ada", None)
         assert "entitlements" not in claims_of(checkin.token("ada", WITH_ENTITLEMENTS))
     finally:
-        checkin.set_entitlements("ada", had)
-    assert claims_of(checkin.token("ada", WITH_ENTITLEMENTS))["entitlements"] == had
+        checkin.set_entitlements("ada", previous)
+    assert claims_of(checkin.token("ada", WITH_ENTITLEMENTS))["entitlements"] == previous
 
 
 def test_rotated_keys_sign_and_the_old_ones_stay_published_until_dropped(

@@ -22,7 +22,7 @@ SERVICE = "https://vault.services.lab.test:8200"
 VO = "vo.access.egi.eu"
 NODE = "https://vault-infn.lab.test:8200"  # for the job's VM, which has no resolver
 # Runs the `secret` command of EGI's unpatched package, which is installed for the other subcommands.
-UNMENDED = r"""
+UNPATCHED = r"""
 unpatched() {
   REQUESTS_CA_BUNDLE=/etc/ssl/certs/ca-certificates.crt /opt/fedcloudclient/current/bin/python -c '
 import sys
@@ -109,7 +109,7 @@ def test_python_programs_get_a_corrected_fedcloudclient(ada: Account) -> None:
 
 
 @pytest.mark.long
-def test_tokens_are_refused_as_settings_for_everybody(lab: Lab) -> None:
+def test_a_token_in_the_system_wide_settings_is_refused(lab: Lab) -> None:
     run = lab.run("deploy/client.yml", "--extra-vars", '{"fedcloud_client_settings": {"vault_token": "s.secret"}}')
     assert run.returncode != 0
     assert "every user of the VM can read them" in run.text
@@ -142,7 +142,7 @@ def test_the_client_is_served_while_the_generic_name_is_at_a_server_that_hangs(
 
 
 @pytest.mark.long
-def test_what_is_put_again_is_replaced(ada: Account, signed_in: dict[str, str]) -> None:
+def test_put_replaces_the_whole_secret(ada: Account, signed_in: dict[str, str]) -> None:
     ada.run("fedcloud secret put again k=1 old=x; fedcloud secret put again k=2", signed_in)
     assert json.loads(ada.run("fedcloud secret get again -f json", signed_in)) == {"k": "2"}
 
@@ -196,7 +196,7 @@ def test_encrypted_values_are_read_with_the_passphrase_alone(
 
 
 @pytest.mark.long
-def test_an_error_is_one_sentence(ada: Account, signed_in: dict[str, str]) -> None:
+def test_an_error_is_printed_as_one_line(ada: Account, signed_in: dict[str, str]) -> None:
     done = ada.try_run("fedcloud secret get nowhere", signed_in)
     assert (done.code, done.output) == (1, "Error: nowhere: there is no such secret\n")
 
@@ -206,9 +206,7 @@ def test_an_invalid_token_is_refused(ada: Account) -> None:
     assert (done.code, "Login refused" in done.output) == (1, True)
 
 
-def test_it_works_for_cron_and_by_the_name_that_the_documentation_gives_the_token(
-    ada: Account, signed_in: dict[str, str]
-) -> None:
+def test_the_client_works_under_cron_with_oidc_access_token(ada: Account, signed_in: dict[str, str]) -> None:
     token = {"OIDC_ACCESS_TOKEN": signed_in["FEDCLOUD_OIDC_ACCESS_TOKEN"]}
     ada.run("/usr/local/bin/fedcloud secret put cron k=v && /usr/local/bin/fedcloud secret get cron k", token, login=False)
 
@@ -272,21 +270,21 @@ def test_patched_and_unpatched_clients_read_each_others_secrets(
     ada: Account, signed_in: dict[str, str], personas: Personas
 ) -> None:
     # The unpatched client only works with a token of the service, not with an access token.
-    assert ada.try_run(UNMENDED + "unpatched secret put theirs k=v", signed_in).code == 1
+    assert ada.try_run(UNPATCHED + "unpatched secret put theirs k=v", signed_in).code == 1
     token = {"FEDCLOUD_VAULT_TOKEN": personas.token("ada")}
     ada.run(
-        UNMENDED + "head -c 99 /dev/urandom > f; unpatched secret put theirs k=v; unpatched secret put file f=@f -b", token
+        UNPATCHED + "head -c 99 /dev/urandom > f; unpatched secret put theirs k=v; unpatched secret put file f=@f -b", token
     )
     assert ada.run("fedcloud secret get theirs k", signed_in) == "v"
     ada.run("fedcloud secret get file f -b > g; cmp f g", signed_in)
     ada.run("fedcloud secret put ours k=v; fedcloud secret put ours-sealed k=v -e passphrase", signed_in)
-    assert ada.run(UNMENDED + "unpatched secret get ours k", token) == "v"
-    assert ada.run(UNMENDED + "unpatched secret get ours-sealed k -d passphrase", token) == "v"
+    assert ada.run(UNPATCHED + "unpatched secret get ours k", token) == "v"
+    assert ada.run(UNPATCHED + "unpatched secret get ours-sealed k -d passphrase", token) == "v"
 
 
 @pytest.mark.long
 def test_the_patched_client_decrypts_secrets_of_an_unpatched_one(ada: Account, locker: dict[str, str]) -> None:
-    ada.run(UNMENDED + "unpatched secret put theirs k=v --encrypt-key passphrase", locker)
+    ada.run(UNPATCHED + "unpatched secret put theirs k=v --encrypt-key passphrase", locker)
     assert ada.run("fedcloud secret get theirs k --decrypt-key passphrase", locker) == "v"
 
 
@@ -294,14 +292,14 @@ def test_the_patched_client_decrypts_secrets_of_an_unpatched_one(ada: Account, l
 
 
 @pytest.mark.long
-def test_the_life_of_a_locker(ada: Account, locker: dict[str, str]) -> None:
+def test_a_locker_is_written_read_checked_and_revoked(ada: Account, locker: dict[str, str]) -> None:
     ada.run("fedcloud secret put in/it k=v; fedcloud secret put sealed k=v -e passphrase", locker)
     assert ada.run("fedcloud secret get in/it k", locker) == "v"
     assert ada.run("fedcloud secret get sealed k -d passphrase", locker) == "v"
     assert ada.run("fedcloud secret list", locker).split() == ["in/", "sealed"]
-    about = json.loads(ada.run("fedcloud secret locker check -f json", locker))
-    assert (about["policies"], about["num_uses"], about["renewable"]) == (["default"], 4, False)
-    assert 86_000 < about["ttl"] <= 86_400
+    token_info = json.loads(ada.run("fedcloud secret locker check -f json", locker))
+    assert (token_info["policies"], token_info["num_uses"], token_info["renewable"]) == (["default"], 4, False)
+    assert 86_000 < token_info["ttl"] <= 86_400
     ada.run("fedcloud secret delete in/it", locker)
     assert ada.try_run("fedcloud secret get in/it", locker).code == 1
     ada.run("fedcloud secret locker revoke", locker)
@@ -318,10 +316,10 @@ def test_a_locker_takes_a_file_of_five_hundred_kilobytes(ada: Account, locker: d
 
 @pytest.mark.long
 def test_a_locker_has_the_requested_lifetime_and_number_of_uses(ada: Account, signed_in: dict[str, str]) -> None:
-    made = ada.run("fedcloud secret locker create --ttl 100h --num-uses 2 --verbose --output-format json", signed_in)
-    about = json.loads(made)
-    assert (about["lease_duration"], about["num_uses"], about["token_policies"]) == (360_000, 2, ["default"])
-    locker = {"FEDCLOUD_LOCKER_TOKEN": about["client_token"]}
+    output = ada.run("fedcloud secret locker create --ttl 100h --num-uses 2 --verbose --output-format json", signed_in)
+    token_info = json.loads(output)
+    assert (token_info["lease_duration"], token_info["num_uses"], token_info["token_policies"]) == (360_000, 2, ["default"])
+    locker = {"FEDCLOUD_LOCKER_TOKEN": token_info["client_token"]}
     assert json.loads(ada.run("fedcloud secret locker check -f json", locker))["explicit_max_ttl"] == 0
 
 
@@ -364,7 +362,7 @@ def audited(lab: Lab, path: str) -> list[dict[str, Any]]:
 # --- without the client ---------------------------------------------------------------------------------------------------
 
 
-def test_the_plain_command_line(ada: Account, signed_in: dict[str, str], subject: str) -> None:
+def test_secrets_can_be_managed_with_bao(ada: Account, signed_in: dict[str, str], subject: str) -> None:
     """As in EGI's documentation, but with the token in a file."""
     session = f"""umask 077; printf %s "$FEDCLOUD_OIDC_ACCESS_TOKEN" > jwt
         export VAULT_TOKEN=$(bao write -field=token auth/jwt/login jwt=@jwt)
@@ -414,7 +412,7 @@ def test_a_folder_of_a_vo_with_entitlements_in_the_token(lab: Lab, ada: Account)
     assert ada.run(log_in + "bao kv get -field=k secrets/vos/vo.access.egi.eu/shared", ben).strip() == "from-ada"
 
 
-def test_curl(ada: Account, signed_in: dict[str, str], subject: str) -> None:
+def test_secrets_can_be_managed_with_curl(ada: Account, signed_in: dict[str, str], subject: str) -> None:
     session = f"""umask 077; printf '{{"jwt": "%s"}}' "$FEDCLOUD_OIDC_ACCESS_TOKEN" > login
         curl --silent --fail --data @login {SERVICE}/v1/auth/jwt/login > answer
         TOKEN=$(sed 's/.*"client_token":"\\([^"]*\\)".*/\\1/' answer)

@@ -32,9 +32,9 @@ def test_a_secret_of_512_kib_is_kept_through_any_node(lab: Lab, personas: Person
 
 @pytest.mark.parametrize("node", Lab.nodes)
 def test_a_larger_secret_is_refused_with_a_clear_message(lab: Lab, personas: Personas, place: str, node: str) -> None:
-    answer = lab.api(node, "PUT", place, {"data": "x" * 2048 * KIB}, token=personas.token("ada"))
-    assert answer.status == 413
-    assert "too large" in str(answer.body)
+    response = lab.api(node, "PUT", place, {"data": "x" * 2048 * KIB}, token=personas.token("ada"))
+    assert response.status == 413
+    assert "too large" in str(response.body)
     assert lab.api(node, "GET", place, token=personas.token("ada")).status == 404
 
 
@@ -43,26 +43,26 @@ def test_the_rate_limit_of_logins_applies_to_each_address(lab: Lab, personas: Pe
 
     def guess(number: int) -> list[tuple[int, str]]:
         """Send invalid tokens as fast as possible. They count towards the limit, but need little CPU time."""
-        connection, answers = lab.connect(NODE), []
+        connection, responses = lab.connect(NODE), []
         for turn in range(1000):
             connection.request("POST", "/v1/auth/jwt/login", json.dumps({"jwt": f"guess-{number}-{turn}", "role": ""}))
-            answer = connection.getresponse()
-            answers.append((answer.status, answer.read().decode()))
-            if answer.status == 429:
+            response = connection.getresponse()
+            responses.append((response.status, response.read().decode()))
+            if response.status == 429:
                 limited.set()
             if turn >= 40 and limited.is_set():
                 break
-        return answers
+        return responses
 
     with ThreadPoolExecutor(4) as pool:
         guesses = [pool.submit(guess, number) for number in range(4)]
         # Other addresses and other requests are not limited.
         assert personas.from_node([[("POST", "auth/jwt/login", {"jwt": jwt, "role": ""}, "")]])[0][0].status == 200
         assert lab.api(NODE, "GET", "auth/token/lookup-self", token=personas.token("ada")).status == 200
-        answers = [answer for each in guesses for answer in each.result()]
-    statuses = {status for status, _ in answers}
+        responses = [response for each in guesses for response in each.result()]
+    statuses = {status for status, _ in responses}
     assert statuses == {400, 429}
-    assert json.loads(next(text for status, text in answers if status == 429))["errors"]
+    assert json.loads(next(text for status, text in responses if status == 429))["errors"]
     time.sleep(1.1)  # wait for the next one-second window of both the standby and the active node
     assert personas.try_login(jwt).status == 200
 
@@ -72,9 +72,9 @@ def test_the_rate_limit_of_logins_applies_to_each_address(lab: Lab, personas: Pe
     [("ada", 3600), ("ada-vo", 3600), ("ada-web", 3600), ("operator", 8 * 3600), ("configurator", 1200)],
 )
 def test_a_login_lasts_as_long_as_it_should(lab: Lab, personas: Personas, persona: str, seconds: int) -> None:
-    told = lab.api(NODE, "GET", "auth/token/lookup-self", token=personas.fresh(persona)).body["data"]
-    assert seconds - 30 <= told["ttl"] <= seconds
-    assert not told.get("period")
+    token_info = lab.api(NODE, "GET", "auth/token/lookup-self", token=personas.fresh(persona)).body["data"]
+    assert seconds - 30 <= token_info["ttl"] <= seconds
+    assert not token_info.get("period")
 
 
 def test_a_locker_has_the_requested_lifetime(lab: Lab, personas: Personas) -> None:

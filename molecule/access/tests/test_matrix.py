@@ -25,11 +25,13 @@ def seeder(lab: Lab, personas: Personas) -> Iterator[str]:
                  'path "operations/*" { capabilities = ["create", "update", "delete"] }\n'  # fmt: skip
     role = lab.api(NODE, "GET", "auth/jwt/role/operator", token=configurator).body["data"]
     wanted = {key: role[key] for key in ("role_type", "user_claim", "bound_claims_type", "bound_claims")}
-    made = [
+    responses = [
         lab.api(NODE, "PUT", f"sys/policies/acl/{SEEDER}", {"policy": everything}, token=configurator),
         lab.api(NODE, "PUT", f"auth/jwt/role/{SEEDER}", wanted | {"token_policies": [SEEDER]}, token=configurator),
     ]
-    assert [answer.status for answer in made] == [204, 200] or all(200 <= answer.status < 300 for answer in made), made
+    assert [response.status for response in responses] == [204, 200] or all(
+        200 <= response.status < 300 for response in responses
+    ), responses
     yield personas.login("alice", SEEDER)
     configurator = personas.fresh("configurator")
     lab.api(NODE, "DELETE", f"auth/jwt/role/{SEEDER}", token=configurator)
@@ -55,7 +57,7 @@ def test_the_table_names_all_personas_and_no_other(personas: Personas) -> None:
 
 
 @pytest.mark.parametrize("every", [False, pytest.param(True, marks=pytest.mark.long)])
-def test_every_cell_is_as_declared_when_it_is_tried(lab: Lab, personas: Personas, seeder: str, every: bool) -> None:
+def test_real_requests_match_the_access_matrix(lab: Lab, personas: Personas, seeder: str, every: bool) -> None:
     """Unless `every` is set, try only the cells that sys/capabilities cannot show. The next test checks the others."""
     subjects = personas.checkin.people | {"account": SERVICE_SUBJECT}
     rows = [row for row in MATRIX.rows if every or row.refused_body or row.unauthenticated or row.stopped]
@@ -65,33 +67,33 @@ def test_every_cell_is_as_declared_when_it_is_tried(lab: Lab, personas: Personas
             chain, tried = chain_of(row, persona, personas, subjects, seeder)
             chains.append(chain)
             cells.append((persona, row, tried))
-    answers = personas.from_node(chains)
+    responses = personas.from_node(chains)
     personas.from_node([clearing(rows, persona, subjects, seeder) for persona in MATRIX.personas])
     wrong = []
-    for (persona, row, tried), chain_answers in zip(cells, answers, strict=True):
+    for (persona, row, tried), chain_responses in zip(cells, responses, strict=True):
         for capability, place in tried.items():
-            answer = chain_answers[place]
-            assert answer.status, f"{persona}, {row.what}: no answer {answer.body.get('errors')}"
-            if (answer.status not in DENIED) != (capability in row.may(persona)):
-                words = f"{answer.status} {answer.body.get('errors') or ''}"
+            response = chain_responses[place]
+            assert response.status, f"{persona}, {row.what}: no answer {response.body.get('errors')}"
+            if (response.status not in DENIED) != (capability in row.may(persona)):
+                words = f"{response.status} {response.body.get('errors') or ''}"
                 wrong.append(f"{persona}: {row.what} ({row.path}): {capability} was answered {words}")
     assert not wrong, "\n".join(wrong)
 
 
-def test_every_cell_is_as_declared_when_the_server_is_asked(lab: Lab, personas: Personas) -> None:
+def test_reported_capabilities_match_the_access_matrix(lab: Lab, personas: Personas) -> None:
     subjects = personas.checkin.people | {"account": SERVICE_SUBJECT}
     words = {"create": "c", "read": "r", "update": "u", "delete": "d", "list": "l"}
-    asker, wrong = personas.token("configurator"), []
+    configurator, wrong = personas.token("configurator"), []
     for persona in MATRIX.personas:
         if persona == "anonymous":
             continue  # sys/capabilities needs a token to examine
         token = personas.fresh(persona) if persona == "locker-once" else personas.token(persona)
         rows = [row for row in MATRIX.rows if not (row.refused_body or row.unauthenticated)]
         places = [place for row in rows for place in (row.place(subjects), row.list_place(subjects))]
-        told = lab.api(NODE, "POST", "sys/capabilities", {"token": token, "paths": places}, token=asker)
-        assert told.status == 200, told
+        response = lab.api(NODE, "POST", "sys/capabilities", {"token": token, "paths": places}, token=configurator)
+        assert response.status == 200, response
         for row in rows:
-            here, listed = (told.body["data"][place] for place in (row.place(subjects), row.list_place(subjects)))
+            here, listed = (response.body["data"][place] for place in (row.place(subjects), row.list_place(subjects)))
             has = {words[one] for one in here if one in words and one != "list"} | ({"l"} if "list" in listed else set())
             if has & set(row.tries) != set(row.told(persona)):
                 wrong.append(f"{persona}: {row.what} ({row.path}): the server says {here}, and of the list {listed}")

@@ -45,11 +45,11 @@ def test_existing_tokens_work_while_check_in_is_down(lab: Lab, personas: Persona
 
 def test_a_login_in_the_web_ui_during_which_check_in_goes_down_fails_clearly(personas: Personas) -> None:
     try:
-        answer = personas.try_web_login("ada", before_the_answer=personas.checkin.stop)
+        response = personas.try_web_login("ada", before_callback=personas.checkin.stop)
     finally:
         personas.checkin.start()
-    assert answer.status == 400
-    assert "checkin.lab.test" in str(answer.body["errors"])
+    assert response.status == 400
+    assert "checkin.lab.test" in str(response.body["errors"])
 
 
 def test_logins_work_again_after_an_outage_of_check_in(personas: Personas) -> None:

@@ -32,7 +32,7 @@ def sign_in(browser: Browser, personas: Personas, name: str, role: str = "") -> 
 @pytest.mark.parametrize(
     "origin", ["https://secrets.egi.lab.test", pytest.param("https://vault-infn.lab.test", marks=pytest.mark.long)]
 )
-def test_people_sign_in_on_port_443(browser: Browser, personas: Personas, origin: str) -> None:
+def test_users_sign_in_on_port_443(browser: Browser, personas: Personas, origin: str) -> None:
     browser.origin = origin
     sign_in(browser, personas, "ada")
     assert browser.driver.current_url.startswith(f"{origin}/ui/")

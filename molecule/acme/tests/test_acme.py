@@ -82,8 +82,8 @@ def node_of(lab: Lab, name: str) -> str:
 def fetch(lab: Lab, node: str, name: str, path: str, method: str = "GET") -> tuple[int, str]:
     with closing(http.client.HTTPConnection(lab.addresses[node], 80, timeout=30)) as connection:
         connection.request(method, path, headers={"Host": name})
-        answer = connection.getresponse()
-        return answer.status, answer.read().decode()
+        response = connection.getresponse()
+        return response.status, response.read().decode()
 
 
 @contextmanager
@@ -121,12 +121,12 @@ def test_a_second_run_changes_nothing_and_shows_no_secret(lab: Lab) -> None:
     binding = lab.ssh(node, "sed -n 's/^eab-hmac-key = //p' /etc/secrets-certificate/binding.ini").strip()
     key = lab.ssh(node, "sed -n 3p /etc/openbao/tls/server.key").strip()
     assert leaks(run.output, [binding, key]) == []
-    assert lab.controller_keeps([key]) == []
-    assert lab.host_keeps(node, [binding]).split() == ["/etc/secrets-certificate/binding.ini"]
+    assert lab.secrets_on_controller([key]) == []
+    assert lab.secrets_on_host(node, [binding]).split() == ["/etc/secrets-certificate/binding.ini"]
     assert lab.ssh(node, "find /etc/secrets-certificate/binding.ini /var/lib/secrets-certificate -prune -perm /077") == ""
 
 
-def test_port_80_gives_only_challenges_and_asks_others_only_for_generic_names(lab: Lab) -> None:
+def test_port_80_serves_only_challenges_and_forwards_only_generic_names(lab: Lab) -> None:
     token = f"{CHALLENGES}/{token_urlsafe(32)}"
     lab.ssh("vault-iisas", f"echo proof > {WEBROOT}{token} && chmod 644 {WEBROOT}{token}")
     for node in ("vault-infn", "vault-ifca"):
@@ -265,7 +265,7 @@ def test_a_restore_on_new_hosts_gets_certificates(lab: Lab, tmp_path: Path) -> N
 
 
 @pytest.mark.long
-def test_with_auto_unseal_all_hosts_reboot_and_renew_without_a_person(lab: Lab) -> None:
+def test_with_auto_unseal_all_hosts_reboot_and_renew_unattended(lab: Lab) -> None:
     turned_on = json.dumps({"auto_unseal_enabled": True, "auto_unseal_risk_accepted": True})
     play(lab, "operate/rekey.yml", *keyrings(lab), "-e", turned_on)
     faults = Faults(lab)
@@ -275,8 +275,8 @@ def test_with_auto_unseal_all_hosts_reboot_and_renew_without_a_person(lab: Lab) 
     for node in lab.nodes:
         faults.announce(node)
 
-    faults.await_whole(300)
+    faults.await_all_serving(300)
     old = serials(lab)
     make_due(lab)
     wait_for(lambda: serials(lab).isdisjoint(old), TIMER_RUN, "the timers to renew")
-    faults.await_whole()
+    faults.await_all_serving()

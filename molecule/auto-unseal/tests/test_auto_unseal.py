@@ -32,7 +32,7 @@ with node_key.opened(found, key, found.peers) as home:
 """
 
 
-class Story:
+class Scenario:
     """The lab with an inventory that the tests change."""
 
     def __init__(self, lab: Lab) -> None:
@@ -67,8 +67,8 @@ class Story:
         return read == SECRET and self.lab.api(node, "PUT", f"{self.path}-new", SECRET, token=token).status == 204
 
     def login(self) -> str:
-        answer = self.lab.api(self.lab.active(), "POST", "auth/jwt/login", {"jwt": self.checkin.token("ada")})
-        return str(answer.body["auth"]["client_token"])
+        response = self.lab.api(self.lab.active(), "POST", "auth/jwt/login", {"jwt": self.checkin.token("ada")})
+        return str(response.body["auth"]["client_token"])
 
     def journal(self, host: str, unit: str = "auto-unseal") -> str:
         """Return what a unit has logged since its last start."""
@@ -95,221 +95,225 @@ class Story:
 
 
 @pytest.fixture(scope="module")
-def story(lab: Lab, tmp_path_factory: pytest.TempPathFactory) -> Iterator[Story]:
+def scenario(lab: Lab, tmp_path_factory: pytest.TempPathFactory) -> Iterator[Scenario]:
     with lab.own_inventory(tmp_path_factory.mktemp("inventory")):
-        yield Story(lab)
+        yield Scenario(lab)
 
 
-def test_it_is_refused_until_the_risk_is_accepted(story: Story, lab: Lab) -> None:
-    lab.play("deploy/config.yml", jwt=story.checkin.token("alice"))
-    assert lab.api(lab.active(), "PUT", story.path, SECRET, token=story.login()).status == 204
+def test_auto_unseal_is_refused_until_the_risk_is_accepted(scenario: Scenario, lab: Lab) -> None:
+    lab.play("deploy/config.yml", jwt=scenario.checkin.token("alice"))
+    assert lab.api(lab.active(), "PUT", scenario.path, SECRET, token=scenario.login()).status == 204
 
-    run = story.run(REKEY, auto_unseal_risk_accepted=False)
+    run = scenario.run(REKEY, auto_unseal_risk_accepted=False)
 
     assert (run.returncode != 0, run.changes) == (True, [])
     assert "one operator alone, can generate a root token and decrypt backups" in run.text
 
 
 @pytest.mark.long
-def test_a_backup_is_taken_before(story: Story) -> None:
-    story.play("deploy/backup.yml", auto_unseal_enabled=False)
-    story.keep_backup("before")
+def test_a_backup_is_taken_before_auto_unseal_is_enabled(scenario: Scenario) -> None:
+    scenario.play("deploy/backup.yml", auto_unseal_enabled=False)
+    scenario.keep_backup("before")
 
 
-def test_one_rekey_turns_it_on_without_a_restart(story: Story, lab: Lab) -> None:
-    servers = [story.faults.server_pid(node) for node in lab.nodes]
-    assert "The nodes would get keys" in story.play(REKEY, "--check").text
+def test_a_rekey_enables_auto_unseal_without_a_restart(scenario: Scenario, lab: Lab) -> None:
+    servers = [scenario.faults.server_pid(node) for node in lab.nodes]
+    assert "The nodes would get keys" in scenario.play(REKEY, "--check").text
 
-    assert "hold 2 shares each, and unseal themselves" in story.play(REKEY).text
+    assert "hold 2 shares each, and unseal themselves" in scenario.play(REKEY).text
 
-    assert [story.faults.server_pid(node) for node in lab.nodes] == servers
-    assert story.play("deploy/vault.yml").changes == []
-    assert story.play(REKEY, "--check").changes == []
+    assert [scenario.faults.server_pid(node) for node in lab.nodes] == servers
+    assert scenario.play("deploy/vault.yml").changes == []
+    assert scenario.play(REKEY, "--check").changes == []
     assert [lab.ssh(node, "auto-unseal status; ss -Hltn sport = :80") for node in lab.nodes] == [
         f"{node} unseals itself after a restart.\n" for node in lab.nodes
     ]
 
 
-def test_users_are_served_after_all_hosts_reboot_at_once(story: Story, lab: Lab, capsys: pytest.CaptureFixture[str]) -> None:
-    token = story.login()
+def test_users_are_served_after_all_hosts_reboot_at_once(
+    scenario: Scenario, lab: Lab, capsys: pytest.CaptureFixture[str]
+) -> None:
+    token = scenario.login()
 
-    booted = story.reboot(*lab.nodes)
+    booted = scenario.reboot(*lab.nodes)
 
-    wait_for(lambda: any(story.serves(node, token) for node in lab.nodes), 300, "a node that serves")
+    wait_for(lambda: any(scenario.serves(node, token) for node in lab.nodes), 300, "a node that serves")
     with capsys.disabled():
         print(f"\nAll three hosts rebooted: users were served {time.monotonic() - booted:.1f} s after the boot.")
-    story.faults.await_whole(120)
-    released = "".join(story.journal(node, "auto-unseal-tang") for node in lab.nodes)
+    scenario.faults.await_all_serving(120)
+    released = "".join(scenario.journal(node, "auto-unseal-tang") for node in lab.nodes)
     assert [released.count(f"Released the key of {node} to {lab.addresses[node]}") for node in lab.nodes] == [1, 1, 1]
 
 
-def test_no_share_of_a_node_is_left_on_a_host(story: Story, lab: Lab) -> None:
+def test_no_share_of_a_node_is_left_on_a_host(scenario: Scenario, lab: Lab) -> None:
     program = "PYTHONPATH=/usr/local/lib/auto-unseal python3 -B -"
     shares = [share for node in lab.nodes for share in lab.ssh(node, program, stdin=CLEAR_SHARES).split()]
 
     assert len(set(shares)) == 6
-    assert [lab.host_keeps(node, shares) + lab.ssh(node, "find /run/auto-unseal -name '*.key'") for node in lab.nodes] == [
-        ""
-    ] * 3
+    assert [
+        lab.secrets_on_host(node, shares) + lab.ssh(node, "find /run/auto-unseal -name '*.key'") for node in lab.nodes
+    ] == [""] * 3
 
 
-def test_one_site_is_dead_and_a_second_reboots(story: Story, lab: Lab, capsys: pytest.CaptureFixture[str]) -> None:
-    token = story.login()
-    story.power("kill", "vault-iisas")
+def test_one_site_is_dead_and_a_second_reboots(scenario: Scenario, lab: Lab, capsys: pytest.CaptureFixture[str]) -> None:
+    token = scenario.login()
+    scenario.power("kill", "vault-iisas")
 
-    booted = story.reboot("vault-ifca")
+    booted = scenario.reboot("vault-ifca")
 
-    wait_for(lambda: story.serves("vault-ifca", token), 300, "the second site to serve")
+    wait_for(lambda: scenario.serves("vault-ifca", token), 300, "the second site to serve")
     with capsys.disabled():
         print(f"\nOne site dead, a second rebooted: users were served {time.monotonic() - booted:.1f} s after the boot.")
-    story.power("start", "vault-iisas")
-    story.faults.await_whole(120)
+    scenario.power("start", "vault-iisas")
+    scenario.faults.await_all_serving(120)
 
 
-def test_a_copy_of_a_disk_at_another_address_stays_sealed(story: Story, lab: Lab) -> None:
+def test_a_copy_of_a_disk_at_another_address_stays_sealed(scenario: Scenario, lab: Lab) -> None:
     copy, image = "vault-lip", f"localhost/{lab.resource}-stolen"
-    lab.podman("commit", "--quiet", story.faults.container("vault-ifca"), image)
+    lab.podman("commit", "--quiet", scenario.faults.container("vault-ifca"), image)
     try:
         lab.podman(
-            *("run", "--detach", "--systemd=always", "--privileged", f"--name={story.faults.container(copy)}"),
+            *("run", "--detach", "--systemd=always", "--privileged", f"--name={scenario.faults.container(copy)}"),
             *(f"--label=egi-secrets.lab={lab.resource}", f"--network={lab.resource}", f"--ip={lab.addresses[copy]}", image),
         )
-        story.stays_sealed(copy, "does not recognise this node's address")
-        assert "did not decrypt the key" in story.faults.inside(
+        scenario.stays_sealed(copy, "does not recognise this node's address")
+        assert "did not decrypt the key" in scenario.faults.inside(
             copy, "PYTHONPATH=/usr/local/lib/auto-unseal python3 -B - 2>&1", stdin=CLEAR_SHARES, check=False
         )
-        assert f"Refused {lab.addresses[copy]}, which is not a member" in story.journal(SURVIVOR, "auto-unseal-tang")
+        assert f"Refused {lab.addresses[copy]}, which is not a member" in scenario.journal(SURVIVOR, "auto-unseal-tang")
     finally:
         lab.lose(copy)
         lab.podman("rmi", image)
 
 
-def test_a_server_that_its_checker_stopped_stays_sealed_after_a_reboot(story: Story, lab: Lab) -> None:
+def test_a_server_that_its_checker_stopped_stays_sealed_after_a_reboot(scenario: Scenario, lab: Lab) -> None:
     slow_disk = "sed -i '2i while [ -e /dev/shm/slow ]; do sleep 1; done' /usr/local/sbin/auto-unseal"
     fence = "mkdir -p /run/endpoint-failover && systemctl start --no-block endpoint-failover-fence"
     lab.ssh("vault-ifca", f"touch /dev/shm/slow && {slow_disk} && {fence}")
-    wait_for(lambda: story.faults.health("vault-ifca") == 0, 60, "the stop of the server, although the hold hangs")
+    wait_for(lambda: scenario.faults.health("vault-ifca") == 0, 60, "the stop of the server, although the hold hangs")
     held = "rm -f /dev/shm/slow; ls /var/lib/auto-unseal"
     wait_for(lambda: "hold.fenced" in lab.ssh("vault-ifca", held), 60, "the hold")
 
-    story.reboot("vault-ifca")
+    scenario.reboot("vault-ifca")
 
-    story.stays_sealed("vault-ifca", "its checker stopped the server")
-    assert "vault-ifca does not unseal itself, because its checker stopped" in story.run(STATUS).text
-    story.play("operate/unseal.yml")
+    scenario.stays_sealed("vault-ifca", "its checker stopped the server")
+    assert "vault-ifca does not unseal itself, because its checker stopped" in scenario.run(STATUS).text
+    scenario.play("operate/unseal.yml")
     assert "unseals itself after a restart" in lab.ssh("vault-ifca", "auto-unseal status")
 
 
-def test_it_stays_sealed_although_its_disk_was_read_only(story: Story, lab: Lab) -> None:
+def test_a_fenced_node_stays_sealed_although_its_disk_was_read_only(scenario: Scenario, lab: Lab) -> None:
     read_only = "mount --bind -o ro /var/lib/auto-unseal /var/lib/auto-unseal"
     lab.ssh("vault-ifca", f"{read_only} && mkdir -p /run/endpoint-failover && systemctl start endpoint-failover-fence")
 
-    story.reboot("vault-ifca")
+    scenario.reboot("vault-ifca")
 
-    story.stays_sealed("vault-ifca", "sealed or stopped while its disk had failed")
-    story.play("operate/unseal.yml")
+    scenario.stays_sealed("vault-ifca", "sealed or stopped while its disk had failed")
+    scenario.play("operate/unseal.yml")
     wait_for(lambda: lab.ssh(SURVIVOR, "ls /var/lib/auto-unseal/holds") == "", 60, "the end of the hold")
 
 
-def test_one_operator_updates_and_reboots_all_hosts(story: Story, lab: Lab) -> None:
-    run = story.play("operate/update_hosts.yml", operators=1, vault_server_max_request_size=2_000_000)
+def test_one_operator_updates_and_reboots_all_hosts(scenario: Scenario, lab: Lab) -> None:
+    run = scenario.play("operate/update_hosts.yml", operators=1, vault_server_max_request_size=2_000_000)
 
     assert "3 of 3 nodes were restarted" in run.text
     assert "NOT FINISHED" not in run.text
 
 
-def test_one_operator_upgrades_the_cluster(story: Story) -> None:
-    assert "3 of 3 nodes were restarted" in story.play("operate/upgrade_cluster.yml", operators=1).text
-    assert "times in the last hour. Find out why it restarts" in story.run(STATUS).text
+def test_one_operator_upgrades_the_cluster(scenario: Scenario) -> None:
+    assert "3 of 3 nodes were restarted" in scenario.play("operate/upgrade_cluster.yml", operators=1).text
+    assert "times in the last hour. Find out why it restarts" in scenario.run(STATUS).text
 
 
-def test_the_key_on_a_stolen_disk_is_revoked(story: Story, lab: Lab) -> None:
+def test_the_key_on_a_stolen_disk_is_revoked(scenario: Scenario, lab: Lab) -> None:
     revoke, stolen = "operate/revoke_node_key.yml", lab.ssh("vault-ifca", f"cat {KEY}")
-    assert story.opens("vault-ifca", stolen)
-    assert "NOT revoked at vault-infn" in story.run(revoke, "-e", "node=vault-ifca", "--limit", "vault-iisas").text
-    assert "its tang still has the stolen keys" in story.play(revoke, "-e", "node=vault-ifca", "--limit", "!vault-ifca").text
+    assert scenario.opens("vault-ifca", stolen)
+    assert "NOT revoked at vault-infn" in scenario.run(revoke, "-e", "node=vault-ifca", "--limit", "vault-iisas").text
+    assert (
+        "its tang still has the stolen keys" in scenario.play(revoke, "-e", "node=vault-ifca", "--limit", "!vault-ifca").text
+    )
 
-    story.play(revoke, "-e", "node=vault-ifca")
+    scenario.play(revoke, "-e", "node=vault-ifca")
 
     assert "can decrypt" not in lab.ssh("vault-ifca", f"cat > {KEY}; auto-unseal test", stdin=stolen, check=False)
-    story.play(REKEY)
+    scenario.play(REKEY)
     assert json.loads(stolen)["fingerprint"] not in {share["fingerprint"] for share in lab.bundle()["shares"]}
-    story.reboot("vault-ifca")
-    story.faults.await_whole(120)
+    scenario.reboot("vault-ifca")
+    scenario.faults.await_all_serving(120)
 
 
-def test_the_key_of_a_replaced_host_does_not_open_at_its_address(story: Story, lab: Lab) -> None:
+def test_the_tang_keys_of_a_replaced_host_are_deleted(scenario: Scenario, lab: Lab) -> None:
     listing = "ls /var/lib/auto-unseal/tang/vault-iisas"
     old = {name for node in (SURVIVOR, "vault-ifca") for name in lab.ssh(node, listing).split()}
     lab.lose("vault-iisas")
     lab.install("vault-iisas")
 
-    run = story.play("operate/replace_site.yml", "-e", "remove=vault-iisas")
+    run = scenario.play("operate/replace_site.yml", "-e", "remove=vault-iisas")
 
     assert "Then run egi.secrets.operate.rekey" in run.text
     assert len(old) == 4
     assert old.isdisjoint(name for node in (SURVIVOR, "vault-ifca") for name in lab.ssh(node, listing).split())
-    story.play(REKEY)
+    scenario.play(REKEY)
     assert "unseals itself after a restart" in lab.ssh("vault-iisas", "auto-unseal status")
 
 
 @pytest.mark.long
 @pytest.mark.parametrize("backup", ["with-nodes", "before"])
-def test_operators_restore_a_backup_with_or_without_shares_of_nodes(story: Story, lab: Lab, backup: str) -> None:
+def test_operators_restore_a_backup_with_or_without_shares_of_nodes(scenario: Scenario, lab: Lab, backup: str) -> None:
     if backup == "with-nodes":
-        story.play("deploy/backup.yml")  # for the new host
-        story.keep_backup(backup)
+        scenario.play("deploy/backup.yml")  # for the new host
+        scenario.keep_backup(backup)
     for node in lab.nodes:
         lab.ssh(node, "systemctl stop openbao && find /var/lib/openbao -mindepth 1 -delete")
 
-    story.play("operate/restore_cluster.yml", "-e", f"backup={lab.state / backup}.backup")
+    scenario.play("operate/restore_cluster.yml", "-e", f"backup={lab.state / backup}.backup")
 
-    assert story.serves(lab.active(), story.login())
-    story.play(REKEY, *NO_BACKUP)
-    story.reboot("vault-ifca")
-    story.faults.await_whole(120)
+    assert scenario.serves(lab.active(), scenario.login())
+    scenario.play(REKEY, *NO_BACKUP)
+    scenario.reboot("vault-ifca")
+    scenario.faults.await_all_serving(120)
 
 
-def test_one_rekey_turns_it_off_and_one_on_again(story: Story, lab: Lab) -> None:
-    assert "The nodes hold no shares any more" in story.play(REKEY, *NO_BACKUP, auto_unseal_enabled=False).text
+def test_rekeys_disable_and_enable_auto_unseal(scenario: Scenario, lab: Lab) -> None:
+    assert "The nodes hold no shares any more" in scenario.play(REKEY, *NO_BACKUP, auto_unseal_enabled=False).text
 
     assert [share["operator"] for share in lab.bundle()["shares"]] == ["alice", "bob", "carol"]
     left = "find /etc /run /usr/local /var/lib -name '*auto-unseal*'; ss -Hltn sport = :8210"
     assert [lab.ssh(node, left) for node in lab.nodes] == [""] * 3
-    assert "hold 2 shares each, and unseal themselves" in story.play(REKEY, *NO_BACKUP).text
+    assert "hold 2 shares each, and unseal themselves" in scenario.play(REKEY, *NO_BACKUP).text
 
 
-def test_a_recovery_requires_that_the_lost_sites_are_fenced(story: Story, lab: Lab) -> None:
-    story.power("kill", *LOST)
+def test_a_recovery_requires_that_the_lost_sites_are_fenced(scenario: Scenario, lab: Lab) -> None:
+    scenario.power("kill", *LOST)
     lab.name_hosts(vault=[SURVIVOR], spare=LOST)
-    wait_for(lambda: story.faults.health(SURVIVOR) != 200, 60, "the loss of the quorum")
+    wait_for(lambda: scenario.faults.health(SURVIVOR) != 200, 60, "the loss of the quorum")
     lost = ("-e", f"lost={','.join(LOST)}")
 
-    refused = story.run(RECOVER, *lost, "-e", f"fenced={LOST[0]}")
+    refused = scenario.run(RECOVER, *lost, "-e", f"fenced={LOST[0]}")
 
     assert (refused.returncode != 0, refused.changes) == (True, [])
     assert f"Then add -e fenced={','.join(LOST)}" in refused.text
-    assert "have a threshold of valid shares" in story.play(RECOVER, *lost, "-e", f"fenced={','.join(LOST)}").text
+    assert "have a threshold of valid shares" in scenario.play(RECOVER, *lost, "-e", f"fenced={','.join(LOST)}").text
     assert lab.ssh(SURVIVOR, "ls /var/lib/auto-unseal/tang") == ""
 
 
-def test_both_lost_sites_return_and_stay_sealed(story: Story, lab: Lab) -> None:
-    story.power("start", *LOST)
+def test_both_lost_sites_return_and_stay_sealed(scenario: Scenario, lab: Lab) -> None:
+    scenario.power("start", *LOST)
 
     for node in LOST:
-        story.stays_sealed(node, f"{SURVIVOR} does not recognise this node's address")
-    story.power("kill", SURVIVOR)
-    story.reboot(*LOST)
+        scenario.stays_sealed(node, f"{SURVIVOR} does not recognise this node's address")
+    scenario.power("kill", SURVIVOR)
+    scenario.reboot(*LOST)
     for node in LOST:
-        story.stays_sealed(node, "it is no longer a member")
-    story.power("kill", *LOST)
-    story.power("start", SURVIVOR)
-    story.stays_sealed(SURVIVOR, "No other member can decrypt its key")
-    story.play("operate/unseal.yml")
-    assert story.serves(SURVIVOR, story.login())
+        scenario.stays_sealed(node, "it is no longer a member")
+    scenario.power("kill", *LOST)
+    scenario.power("start", SURVIVOR)
+    scenario.stays_sealed(SURVIVOR, "No other member can decrypt its key")
+    scenario.play("operate/unseal.yml")
+    assert scenario.serves(SURVIVOR, scenario.login())
 
 
-def test_a_rekey_makes_the_shares_on_the_lost_disks_useless(story: Story, lab: Lab) -> None:
+def test_a_rekey_makes_the_shares_on_the_lost_disks_useless(scenario: Scenario, lab: Lab) -> None:
     before = lab.bundle()["shares"]
-    assert "The nodes hold no shares any more" in story.play(REKEY).text, "one member cannot unseal itself"
+    assert "The nodes hold no shares any more" in scenario.play(REKEY).text, "one member cannot unseal itself"
     assert [share for share in lab.bundle()["shares"] if share in before] == []

@@ -37,7 +37,7 @@ def report(lab: Lab, node: str, job: str) -> dict:
     return json.loads(lab.ssh(node, f"cat /var/lib/secrets-limits/{job}/report.json", check=False) or "{}")
 
 
-def report_of_stops(lab: Lab, node: str) -> list[dict]:
+def reported_blocks(lab: Lab, node: str) -> list[dict]:
     """Return the write blocks in the quota job's report. Wait for them, because the job reports after it has blocked."""
     wait_for(lambda: bool(report(lab, node, "budgets")["stops"]), 60, "a stop in the report")
     return report(lab, node, "budgets")["stops"]
@@ -81,8 +81,8 @@ def test_a_third_user_is_served_beside_a_writer_and_a_reader_at_full_speed(lab: 
     def fill(login: str, token: str, node: str) -> None:
         while not end.is_set():
             request = ("PUT", f"{folder(people, 'ada')}/{secrets.token_hex(8)}", LARGE)
-            answer = lab.api(node, *request, token=token) if node else people.from_node([[(*request, token)] * 3])[0][0]
-            if answer.status == 403:
+            response = lab.api(node, *request, token=token) if node else people.from_node([[(*request, token)] * 3])[0][0]
+            if response.status == 403:
                 refused.add(login)
 
     def flood() -> None:
@@ -90,11 +90,11 @@ def test_a_third_user_is_served_beside_a_writer_and_a_reader_at_full_speed(lab: 
             lab.api(active, "GET", f"{folder(people, 'ben')}/a?{secrets.token_hex(20_000)}=1", token=ben)
 
     def work() -> dict[str, int]:
-        answers = {}
+        statuses = {}
         while not end.wait(0.2):
-            path = f"{folder(people, 'cleo')}/{len(answers)}"
-            answers[path] = lab.api(lab.nodes[len(answers) % 3], "PUT", path, {"path": path}, token=cleo).status
-        return answers
+            path = f"{folder(people, 'cleo')}/{len(statuses)}"
+            statuses[path] = lab.api(lab.nodes[len(statuses) % 3], "PUT", path, {"path": path}, token=cleo).status
+        return statuses
 
     def both_are_limited() -> bool:
         lowest.append(min(free(lab, node) for node in lab.nodes))
@@ -108,10 +108,10 @@ def test_a_third_user_is_served_beside_a_writer_and_a_reader_at_full_speed(lab: 
             wait_for(both_are_limited, 300, "the writer to be stopped, and the audit log to reach its limit")
         finally:
             end.set()
-    answers, *_ = (each.result() for each in running)
+    statuses, *_ = (each.result() for each in running)
 
-    assert set(answers.values()) == {204}
-    assert all(lab.api(active, "GET", path, token=cleo).body["data"] == {"path": path} for path in answers)
+    assert set(statuses.values()) == {204}
+    assert all(lab.api(active, "GET", path, token=cleo).body["data"] == {"path": path} for path in statuses)
     assert min(lowest) > LIMITS["reserve"] * MB
     wait_for(
         lambda: size(lab, active, "/var/log/openbao") < (LIMITS["audit"] + 3) * MB, 60, "the log to be within its limit"
@@ -128,13 +128,13 @@ def test_the_journal_stays_within_a_tenth_of_the_disk(lab: Lab, people: Personas
 
 def test_the_status_and_the_metrics_name_the_folder_and_the_deleted_files(lab: Lab, people: Personas, jwt: str) -> None:
     adas = folder(people, "ada").removeprefix("secrets/")
-    said = lab.run("operate/show_status.yml", jwt=jwt).text
-    assert f"Writes to {adas} are refused" in said
-    assert "has deleted audit files early" in said
+    status = lab.run("operate/show_status.yml", jwt=jwt).text
+    assert f"Writes to {adas} are refused" in status
+    assert "has deleted audit files early" in status
     assert f'secrets_budget_stopped{{folder="{adas}"' in lab.ssh(lab.active(), "cat /var/lib/secrets-metrics/*/*.prom")
 
 
-def test_the_writer_stays_stopped_after_a_failover_until_she_deletes(lab: Lab, people: Personas) -> None:
+def test_writes_stay_blocked_after_a_failover_until_the_user_deletes_data(lab: Lab, people: Personas) -> None:
     step_down(lab, people)
     assert write(people, "ada") == 403
     node, place, token = lab.active(), folder(people, "ada"), people.token("ada")
@@ -143,7 +143,7 @@ def test_the_writer_stays_stopped_after_a_failover_until_she_deletes(lab: Lab, p
     wait_for(lambda: write(people, "ada") == 204, 300, "her writes to be allowed")
 
 
-def test_a_loop_in_a_vo_stops_its_writer_there_and_nobody_else(lab: Lab, people: Personas) -> None:
+def test_a_write_loop_blocks_only_its_user_and_only_in_the_vo_folder(lab: Lab, people: Personas) -> None:
     node, place = lab.active(), f"secrets/vos/{VO}/loop"
     standby = next(each for each in lab.nodes if each != node)
     looper, other = people.fresh("ada-vo"), people.web_login("ben")
@@ -151,13 +151,13 @@ def test_a_loop_in_a_vo_stops_its_writer_there_and_nobody_else(lab: Lab, people:
 
     wait_for(lambda: lab.api(standby, "PUT", place, LARGE, token=looper).status == 403, 300, "the loop to be stopped")
 
-    assert [(each["reason"], each["place"]) for each in report_of_stops(lab, node)] == [("written", f"vos/{VO}")]
+    assert [(each["reason"], each["place"]) for each in reported_blocks(lab, node)] == [("written", f"vos/{VO}")]
     assert lab.api(node, "PUT", place, SMALL, token=people.fresh("ada-web")).status == 403
     assert lab.api(node, "GET", place, token=looper).body["data"] == LARGE
     assert (write(people, "ada"), lab.api(node, "PUT", place, SMALL, token=other).status) == (204, 204)
 
 
-def test_many_accounts_stop_only_the_writes_of_users(lab: Lab, people: Personas, jwt: str) -> None:
+def test_disks_filled_by_many_accounts_block_only_user_writes(lab: Lab, people: Personas, jwt: str) -> None:
     claims, node = claims_of(people.checkin.token("dan")), lab.active()
     assert write(people, "ben") == 204
     for each in lab.nodes:  # simulates the data of the first hundred accounts
@@ -166,8 +166,8 @@ def test_many_accounts_stop_only_the_writes_of_users(lab: Lab, people: Personas,
         assert free(lab, node) > 100 * MB
         subject = f"{number}@egi.eu"
         token = people.try_login(people.checkin.sign(claims | {"sub": subject})).body["auth"]["client_token"]
-        answers = [lab.api(node, "PUT", f"secrets/users/{subject}/{name}", LARGE, token=token).status for name in range(9)]
-        if answers[0] == 403:
+        statuses = [lab.api(node, "PUT", f"secrets/users/{subject}/{name}", LARGE, token=token).status for name in range(9)]
+        if statuses[0] == 403:
             break
 
     step_down(lab, people)
@@ -181,22 +181,22 @@ def test_many_accounts_stop_only_the_writes_of_users(lab: Lab, people: Personas,
 
 
 def test_an_active_node_with_a_low_disk_steps_down_and_nobody_is_refused(lab: Lab, people: Personas) -> None:
-    old, operator, answers = lab.active(), people.fresh("operator"), set()
+    old, operator, statuses = lab.active(), people.fresh("operator"), set()
 
     def others_are_ready() -> bool:
-        told = [report(lab, each, "budgets").get("told", {}) for each in lab.nodes if each != old]
+        published = [report(lab, each, "budgets").get("told", {}) for each in lab.nodes if each != old]
         healthy = lab.api(old, "GET", "sys/storage/raft/autopilot/state", token=operator).body["data"]["healthy"]
-        return healthy and all(each.get("state", {}).get("room") for each in told)
+        return healthy and all(each.get("state", {}).get("room") for each in published)
 
     def another_has_decided() -> bool:
-        answers.add(write(people, "ben"))
+        statuses.add(write(people, "ben"))
         return (new := lab.active()) != old and "stopped" in report(lab, new, "budgets")
 
     wait_for(others_are_ready, 120, "two healthy standbys with room")
     lab.ssh(old, f"fallocate --length {free(lab, old) - (LIMITS['reserve'] - 100) * MB} /srv/disk/ballast")
     wait_for(another_has_decided, 180, "another active node")
 
-    assert (403 in answers, write(people, "ben"), report(lab, old, "budgets")["low"]) == (False, 204, True)
+    assert (403 in statuses, write(people, "ben"), report(lab, old, "budgets")["low"]) == (False, 204, True)
     assert "has stepped down, because its disk is nearly full" in lab.ssh(old, "journalctl -u secrets-budgets")
     lab.ssh(old, "rm /srv/disk/ballast")
 

@@ -11,12 +11,12 @@ from shared.lab import Lab, wait_for
 from shared.refused import extra, refused
 
 
-def test_key_of_another_certificate(lab: Lab) -> None:
+def test_the_key_of_another_certificate_is_refused(lab: Lab) -> None:
     refused(lab, *extra(vault_server_tls_key_file=str(lab.state / "tls/vault-infn.key")), says=["vault_server_tls_key_file"])
 
 
 @pytest.mark.long
-def test_a_port_that_another_process_uses(lab: Lab) -> None:
+def test_a_port_that_another_process_uses_is_refused(lab: Lab) -> None:
     holds = "import socket, time; s = socket.create_server(('127.0.0.1', 8201)); time.sleep(600)"
     lab.ssh("vault-infn", f'systemd-run --quiet --unit=story-port python3 -c "{holds}"')
     try:
@@ -27,7 +27,7 @@ def test_a_port_that_another_process_uses(lab: Lab) -> None:
 
 
 @pytest.mark.long
-def test_a_firewall_of_the_host(lab: Lab) -> None:
+def test_a_host_firewall_that_blocks_the_cluster_port_is_reported(lab: Lab) -> None:
     rules = "table inet site { chain input { type filter hook input priority 0; tcp dport 8201 drop; }; }"
     lab.ssh("vault-infn", f"nft '{rules}'")
     try:
@@ -42,7 +42,7 @@ def test_check_mode_on_bare_hosts_fails_nothing_and_changes_nothing(lab: Lab) ->
     assert "cannot be checked" in run.text
 
 
-def test_nothing_was_installed_by_any_of_these(lab: Lab) -> None:
+def test_the_refused_runs_have_installed_nothing(lab: Lab) -> None:
     for node in lab.nodes:
         assert (
             lab.ssh(node, "ls -d /etc/openbao /opt/openbao /etc/systemd/system/openbao.service 2>/dev/null", check=False)

@@ -43,11 +43,11 @@ def test_the_output_contains_no_secret(lab: Lab, watched: list[Run], secrets: li
 
 @pytest.mark.parametrize("node", Lab.nodes)
 def test_a_host_keeps_no_secret(lab: Lab, secrets: list[str], node: str) -> None:
-    assert lab.host_keeps(node, secrets) == ""
+    assert lab.secrets_on_host(node, secrets) == ""
 
 
 def test_the_controller_keeps_no_secret(lab: Lab, secrets: list[str]) -> None:
-    assert lab.controller_keeps(secrets) == []
+    assert lab.secrets_on_controller(secrets) == []
 
 
 def test_the_controller_keeps_no_tls_key_in_a_temporary_file(lab: Lab) -> None:
@@ -56,7 +56,7 @@ def test_the_controller_keeps_no_tls_key_in_a_temporary_file(lab: Lab) -> None:
     assert killed.returncode < 0, killed.output[-3000:]
     keys = [line for path in lab.state.glob("tls/*.key") for line in lab.secret(path).splitlines()]
     lines = [line for line in keys if not line.startswith("-----")]
-    assert [path for path in lab.controller_keeps(lines) if not path.startswith(f"{lab.state}/tls/")] == []
+    assert [path for path in lab.secrets_on_controller(lines) if not path.startswith(f"{lab.state}/tls/")] == []
 
 
 def test_the_bundle_is_private_and_the_same_on_all_hosts(lab: Lab) -> None:

@@ -278,7 +278,7 @@ def test_a_lost_member_is_found(lab: Lab, token: str) -> None:
 
 
 @pytest.mark.long
-def test_the_first_root_token_is_revoked_on_purpose(lab: Lab) -> None:
+def test_only_its_holder_can_revoke_the_first_root_token(lab: Lab) -> None:
     token = lab.root_token()
     wrong = lab.run("operate/revoke_root.yml", operator="bob")
     assert wrong.returncode != 0

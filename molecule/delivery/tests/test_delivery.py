@@ -46,22 +46,22 @@ def test_a_secret_that_no_vm_opens_causes_an_alert(lab: Lab, alerts: Alerts) -> 
 
 
 def test_a_new_vm_gets_its_secret_after_another_node_became_active(lab: Lab) -> None:
-    given, before = user_data(lab), lab.active()
+    cloud_config, before = user_data(lab), lab.active()
     login = {"jwt": Checkin(lab).token("alice"), "role": "operator"}
     operator = lab.api(before, "POST", "auth/jwt/login", login).body["auth"]["client_token"]
     lab.api(before, "PUT", "sys/step-down", token=operator)
     wait_for(lambda: lab.active() != before, 60, "another active node")
-    assert first_boot(lab, given) == "active"
+    assert first_boot(lab, cloud_config) == "active"
     assert lab.ssh(VM, "cat /run/app-has") == "correct-horse"
     lab.reboot(VM)
     assert lab.ssh(VM, "systemctl start app && cat /run/app-has") == "correct-horse", "a reboot needs no token"
 
 
 def test_a_thief_is_noticed_and_the_application_does_not_start(lab: Lab, alerts: Alerts) -> None:
-    given = user_data(lab)
-    (token,) = re.findall(r'"token": "([^"]+)"', given)
+    cloud_config = user_data(lab)
+    (token,) = re.findall(r'"token": "([^"]+)"', cloud_config)
     assert lab.api("vault-ifca", "POST", "sys/wrapping/unwrap", token=token).body["data"] == {"password": "correct-horse"}
-    assert first_boot(lab, given) != "active"
+    assert first_boot(lab, cloud_config) != "active"
     assert "SOMEBODY ELSE HAS OPENED THIS SECRET" in lab.ssh(VM, "journalctl --unit egi-secrets --output cat")
     assert "00-egi-secrets" in lab.ssh(VM, "cloud-init status --long", check=False), "cloud-init reports it too"
     refused = "increase(secrets_tokens_refused_total[10m]) > 0"
@@ -80,10 +80,12 @@ def test_the_secrets_arrive_before_the_users_own_commands_whatever_these_do(lab:
 
 def test_user_data_that_fits_only_when_it_is_compressed(lab: Lab) -> None:
     lines = [f"line {number}" for number in range(3000)]
-    given = user_data(lab, own="  - path: /run/large\n    content: |\n" + "".join(f"      {line}\n" for line in lines))
-    assert "application/x-gzip" in given
+    cloud_config = user_data(
+        lab, own="  - path: /run/large\n    content: |\n" + "".join(f"      {line}\n" for line in lines)
+    )
+    assert "application/x-gzip" in cloud_config
 
-    assert first_boot(lab, given) == "active"
+    assert first_boot(lab, cloud_config) == "active"
 
     assert lab.ssh(VM, "cat /run/large").splitlines() == lines
 
@@ -93,7 +95,7 @@ def test_the_secrets_arrive_without_any_command_of_cloud_init(lab: Lab, own: str
     assert first_boot(lab, user_data(lab, own=own)) == "active"
 
 
-def test_with_python_3_9_secret_works_and_the_other_subcommands_say_why_not(lab: Lab) -> None:
+def test_python_3_9_runs_only_the_secret_subcommand(lab: Lab) -> None:
     assert lab.ssh(OLD, "/opt/fedcloudclient/current/bin/python --version").startswith("Python 3.9.")
     ada = Account(lab, OLD)
     done = ada.try_device_login("fedcloud secret login", "ada", {"FEDCLOUD_VAULT_ENDPOINT": SERVICE})
@@ -139,8 +141,8 @@ def test_a_vm_gets_its_secret_without_the_generic_name_while_a_node_hangs(lab: L
     login = f". /etc/profile.d/fedcloudclient.sh; export OIDC_ACCESS_TOKEN={Checkin(lab).token('ada')}"
 
     with Faults(lab).hung(lab.active()):
-        given = lab.ssh(USER, f"{login}; {command}", stdin=APPLICATION)
-        assert '"service": "https://vault.services.lab.test:8200"' in given
-        assert first_boot(lab, given) == "active"
+        cloud_config = lab.ssh(USER, f"{login}; {command}", stdin=APPLICATION)
+        assert '"service": "https://vault.services.lab.test:8200"' in cloud_config
+        assert first_boot(lab, cloud_config) == "active"
 
     assert lab.ssh(VM, "cat /run/app-has") == "correct-horse"

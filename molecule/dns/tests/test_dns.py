@@ -48,8 +48,8 @@ def agreed(lab: Lab, address: str, name: str = NAME) -> bool:
 
 def move(lab: Lab, address: str, name: str = NAME) -> None:
     """Move a name, and wait until both DNS servers have the new address."""
-    said = update(lab, address, name=name, user=name)
-    assert said.body in (f"good {address}", f"nochg {address}"), said
+    response = update(lab, address, name=name, user=name)
+    assert response.body in (f"good {address}", f"nochg {address}"), response
     wait_for(lambda: agreed(lab, address, name), 5, f"both DNS servers to have {address}")
 
 
@@ -91,12 +91,12 @@ def test_update_reaches_servers_and_resolvers_at_once(lab: Lab) -> None:
         wait_for(lambda before=before: notified() > before, 30, "a NOTIFY in the journal of the secondary")
     lab.ssh("vm", "systemctl restart unbound")  # clear the resolver's cache
     assert lab.ssh("vm", f"getent ahostsv4 {NAME}").split()[0] == "192.0.2.5"
-    answer = ask(lab, PRIMARY)
-    assert answer.answer[0].ttl == TTL
+    response = ask(lab, PRIMARY)
+    assert response.answer[0].ttl == TTL
     assert ask(lab, SECONDARY).answer[0].ttl == TTL
 
 
-def test_changes_do_not_wait_in_queues(lab: Lab) -> None:
+def test_bind_is_configured_to_notify_without_delay(lab: Lab) -> None:
     for host in (PRIMARY, SECONDARY):
         settings = lab.ssh(host, "named-checkconf -px")
         for setting in ("notify-delay 0;", "notify-rate 1000;", "serial-query-rate 1000;"):
@@ -170,12 +170,12 @@ def test_only_updates_are_available(lab: Lab) -> None:
 )
 def test_primary_refuses_other_updates(lab: Lab, what: str, named: str, file: str) -> None:
     serial = ask(lab, PRIMARY, ZONE, "SOA").answer[0].to_text()
-    said = nsupdate(lab, what, key(lab, named, file) if named else "")
-    assert "REFUSED" in said or "BADKEY" in said, said
+    output = nsupdate(lab, what, key(lab, named, file) if named else "")
+    assert "REFUSED" in output or "BADKEY" in output, output
     assert ask(lab, PRIMARY, ZONE, "SOA").answer[0].to_text() == serial
 
 
-def test_key_of_the_dyndns_server(lab: Lab) -> None:
+def test_the_tsig_key_of_the_dyndns_server_can_change_a_generic_name(lab: Lab) -> None:
     assert nsupdate(lab, f"update delete {NAME}. A", key(lab, ZONE, f"update-{ZONE}")) == ""
     wait_for(lambda: agreed(lab, ""), 5, "the record to be gone")
     move(lab, "192.0.2.41")
@@ -197,12 +197,12 @@ def test_zone_transfers_need_the_key(lab: Lab, host: str) -> None:
 
 @pytest.mark.parametrize("host", [PRIMARY, SECONDARY])
 def test_no_recursion_and_no_version(lab: Lab, host: str) -> None:
-    answer = ask(lab, host, "example.org", recurse=True)
-    assert answer.rcode() == dns.rcode.REFUSED
-    assert answer.answer == []
+    response = ask(lab, host, "example.org", recurse=True)
+    assert response.rcode() == dns.rcode.REFUSED
+    assert response.answer == []
     for name in ("version.bind", "hostname.bind"):
-        said = lab.ssh("vm", f"dig +noall +answer @{lab.addresses[host]} {name} CH TXT")
-        assert said == "", said
+        output = lab.ssh("vm", f"dig +noall +answer @{lab.addresses[host]} {name} CH TXT")
+        assert output == "", output
 
 
 def test_rate_limit_of_equal_answers(lab: Lab) -> None:
@@ -283,8 +283,8 @@ def test_updates_work_during_slow_connections(lab: Lab, host: str, port: int, co
 
 
 def test_rate_limit_of_updates(lab: Lab) -> None:
-    said = lab.ssh("vm", f"python3 - {lab.addresses[DYNDNS]} {DYNDNS_NAME} {NAME}", stdin=GUESS)
-    assert said.strip() == "429"
+    output = lab.ssh("vm", f"python3 - {lab.addresses[DYNDNS]} {DYNDNS_NAME} {NAME}", stdin=GUESS)
+    assert output.strip() == "429"
     move(lab, "192.0.2.42")
 
 
@@ -345,7 +345,7 @@ def test_updates_work_without_the_secondary(lab: Lab, unlocked: Callable[[], Non
     unlocked()
 
 
-def test_the_server_waits_less_for_the_secondary_than_checkers_wait_for_it(lab: Lab) -> None:
+def test_the_resolver_timeout_is_shorter_than_the_checkers_timeout(lab: Lab) -> None:
     environment = lab.ssh(DYNDNS, "systemctl show --property=Environment --value dyndns")
     (seconds,) = re.findall(r"DNS_RESOLVER_TIMEOUT=(\S+)", environment)
     assert float(seconds) < 5  # the checkers' timeout is 6 seconds

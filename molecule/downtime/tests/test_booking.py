@@ -30,7 +30,7 @@ def checker(lab):
     return json.loads(lab.ssh("vault-iisas", "endpoint-failover status --now --json"))
 
 
-def test_a_booking_is_listed_refuses_others_and_is_cancelled(lab, stage, jwt):
+def test_a_booking_is_listed_blocks_overlapping_work_and_can_be_cancelled(lab, stage, jwt):
     start = at(time.time() + 3600)
     run = lab.play("operate/drain_site.yml", "-e", f"site=ifca start={start} for=2h by=alice", jwt=jwt)
     assert "who will do that: alice, bob" in run.text

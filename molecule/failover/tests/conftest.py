@@ -15,19 +15,19 @@ STAGE = pytest.StashKey[Stage]()
 @pytest.fixture(scope="session")
 def stage(lab: Lab, request: pytest.FixtureRequest) -> Iterator[Stage]:
     """The lab without faults, under observation. The effects of each fault are written to artefacts/failover.json."""
-    one = Stage(lab)
-    request.config.stash[STAGE] = one
-    with one.watched():
-        one.ready()
-        yield one
-    keep(one.rounds, PROJECT / "artefacts/failover.json")
+    observed = Stage(lab)
+    request.config.stash[STAGE] = observed
+    with observed.watched():
+        observed.ready()
+        yield observed
+    keep(observed.rounds, PROJECT / "artefacts/failover.json")
 
 
 def pytest_terminal_summary(terminalreporter: pytest.TerminalReporter, config: pytest.Config) -> None:
     """Print the effects of each fault."""
-    one = config.stash.get(STAGE, None)
-    if one is not None:
+    observed = config.stash.get(STAGE, None)
+    if observed is not None:
         terminalreporter.section("effects of each fault")
         terminalreporter.line(HEADER)
-        for each in one.rounds:
-            terminalreporter.line(row(each))
+        for result in observed.rounds:
+            terminalreporter.line(row(result))

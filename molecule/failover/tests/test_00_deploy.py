@@ -106,10 +106,10 @@ def test_a_removed_secret_id_is_replaced_and_revoked(lab: Lab, jwt: str) -> None
     operator = lab.api(lab.active(), "POST", "auth/jwt/login", {"jwt": jwt, "role": "configurator"}).body["auth"][
         "client_token"
     ]
-    known = lab.api(lab.active(), "LIST", "auth/approle/role/checker/secret-id", token=operator).body["data"]["keys"]
-    assert before not in known
-    assert after in known
-    assert len(known) == len(lab.nodes)
+    accessors = lab.api(lab.active(), "LIST", "auth/approle/role/checker/secret-id", token=operator).body["data"]["keys"]
+    assert before not in accessors
+    assert after in accessors
+    assert len(accessors) == len(lab.nodes)
 
 
 @on_deployed
@@ -131,9 +131,9 @@ def test_status_for_operators_and_nagios(lab: Lab) -> None:
 
 
 @on_deployed
-def test_the_dyndns_server_accepts_a_trial_update(lab: Lab) -> None:
-    said = lab.ssh("vault-infn", "endpoint-failover try-dyndns --update")
-    assert [name for name in NAMES if f"has accepted an update of {name}" in said] == list(NAMES)
+def test_the_dyndns_server_accepts_a_test_update(lab: Lab) -> None:
+    output = lab.ssh("vault-infn", "endpoint-failover try-dyndns --update")
+    assert [name for name in NAMES if f"has accepted an update of {name}" in output] == list(NAMES)
 
 
 @on_deployed

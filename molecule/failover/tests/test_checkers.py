@@ -41,10 +41,10 @@ def stepping_clock(stage: Stage, node: str) -> Iterator[Callable[[str], None]]:
     stage.checkers.halt(node)
     try:
         set_clock("+0")
-        told = " ".join(f"--setenv={name}={value}" for name, value in environment.items())
+        options = " ".join(f"--setenv={name}={value}" for name, value in environment.items())
         lab.ssh(
             node,
-            f"systemd-run --quiet --collect --unit={unit} --uid=endpoint-failover --gid=endpoint-failover {told} "
+            f"systemd-run --quiet --collect --unit={unit} --uid=endpoint-failover --gid=endpoint-failover {options} "
             "sh -c 'while :; do /usr/local/bin/endpoint-failover check; done'",
         )
         wait_for(lambda: stage.checkers.status(node).get("running", False), 30, f"the checker of {node} to run")
@@ -70,14 +70,14 @@ def test_a_stepping_clock_neither_causes_nor_prevents_moves(stage: Stage, offset
         with stage.faults.killed(f"vault-{site}") as struck:
             settled = stage.await_elsewhere(needed, site, 60)
             ended = time.monotonic()
-    one = stage.account(
+    result = stage.account(
         f"server killed, a clock {offset} s off", site, struck, ended, needed=needed, dns_after=settled - struck
     )
-    assert {name: count for name, count in one.changes.items() if count} == dict.fromkeys(one.needed, 1)
+    assert {name: count for name, count in result.changes.items() if count} == dict.fromkeys(result.needed, 1)
 
 
 @contextmanager
-def read_only_memory(stage: Stage, node: str) -> Iterator[None]:
+def read_only_state(stage: Stage, node: str) -> Iterator[None]:
     """Make the state directory of a node's checker read-only."""
     stage.lab.ssh(node, f"mount --bind {STATE} {STATE} && mount -o remount,ro,bind {STATE}")
     try:
@@ -90,14 +90,16 @@ def test_read_only_state_directories_do_not_prevent_moves(stage: Stage) -> None:
     """All three checkers continue without their state files, log in again, and raise an alarm."""
     site, needed = stage.begin()
     nodes, writable = list(stage.lab.nodes), time.monotonic()
-    with read_only_memory(stage, nodes[0]), read_only_memory(stage, nodes[1]), read_only_memory(stage, nodes[2]):
+    with read_only_state(stage, nodes[0]), read_only_state(stage, nodes[1]), read_only_state(stage, nodes[2]):
         began = time.monotonic()
         # Longer than a minute: the next run starts with an old state file.
         await_quiet(lambda: not any(stage.changes(began).values()), 65, 70, "the names to stay")
         with stage.faults.killed(f"vault-{site}") as struck:
             settled = stage.await_elsewhere(needed, site, 60)
             ended = time.monotonic()
-        said = "\n".join(stage.checkers.journal(nodes[0], writable))
-    one = stage.account("server killed, memories read-only", site, struck, ended, needed=needed, dns_after=settled - struck)
-    assert {name: count for name, count in one.changes.items() if count} == dict.fromkeys(one.needed, 1)
-    assert "cannot be written" in said
+        journal = "\n".join(stage.checkers.journal(nodes[0], writable))
+    result = stage.account(
+        "server killed, memories read-only", site, struck, ended, needed=needed, dns_after=settled - struck
+    )
+    assert {name: count for name, count in result.changes.items() if count} == dict.fromkeys(result.needed, 1)
+    assert "cannot be written" in journal

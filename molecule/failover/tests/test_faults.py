@@ -25,16 +25,16 @@ Fault = Callable[[Faults], Callable[[str], AbstractContextManager[float]]]
 PRIMARY, SECONDARY = "ns-iisas", "ns-ifca"
 
 
-def assert_moved_once(one: Round) -> None:
+def assert_moved_once(result: Round) -> None:
     """Each name that had to move has moved once with one update, and no other name."""
-    assert {name: count for name, count in one.changes.items() if count} == dict.fromkeys(one.needed, 1)
-    assert one.updates == len(one.needed)
+    assert {name: count for name, count in result.changes.items() if count} == dict.fromkeys(result.needed, 1)
+    assert result.updates == len(result.needed)
 
 
-def assert_untouched(one: Round) -> None:
+def assert_untouched(result: Round) -> None:
     """Nothing moved, and nothing was sent."""
-    assert not any(one.changes.values())
-    assert one.updates == 0
+    assert not any(result.changes.values())
+    assert result.updates == 0
 
 
 # --- faults of the site with the name ---------------------------------------------------------------------------------
@@ -73,19 +73,19 @@ SIMILAR = {
 @pytest.mark.parametrize(
     "kind", [pytest.param(kind, marks=[pytest.mark.long] if kind in SIMILAR else []) for kind in SITE_FAULTS]
 )
-def test_the_site_with_the_name_fails(stage: Stage, kind: str) -> None:
+def test_a_generic_name_moves_once_when_its_site_fails(stage: Stage, kind: str) -> None:
     if kind in AT_ACTIVE_NODE:
         stage.make_site_of_the_name_active()
-    one = stage.strike(kind, SITE_FAULTS[kind](stage.faults), wait_for_user=kind in WAIT_FOR_USER)
-    assert_moved_once(one)
+    result = stage.strike(kind, SITE_FAULTS[kind](stage.faults), wait_for_user=kind in WAIT_FOR_USER)
+    assert_moved_once(result)
 
 
 def test_an_active_node_with_a_full_disk_is_stopped_and_the_name_leaves_it(stage: Stage) -> None:
     """Both audit devices are blocked. Without fencing, the whole cluster would stall."""
     stage.make_site_of_the_name_active()
-    one = stage.strike("disk full on the leader", stage.faults.disk_full, within=60)
-    assert one.led
-    assert_moved_once(one)
+    result = stage.strike("disk full on the leader", stage.faults.disk_full, within=60)
+    assert result.led
+    assert_moved_once(result)
 
 
 @pytest.mark.long
@@ -95,10 +95,10 @@ def test_a_full_disk_is_no_failure_while_the_journal_accepts_audit_records(stage
     with stage.faults.disk_full(f"vault-{site}", journal=False) as struck:
         await_quiet(lambda: stage.faults.serves(f"vault-{site}"), 6, 10, "the leader to serve with one audit device")
         ended = time.monotonic()
-    one = stage.account("disk of the audit file full, alone", site, struck, ended, led=True)
-    assert_untouched(one)
-    assert one.user.served_by
-    assert [error for error in one.user.errors if not timed_out(error)] == []
+    result = stage.account("disk of the audit file full, alone", site, struck, ended, led=True)
+    assert_untouched(result)
+    assert result.user.served_by
+    assert [error for error in result.user.errors if not timed_out(error)] == []
 
 
 # --- the network between sites ----------------------------------------------------------------------------------------
@@ -119,9 +119,9 @@ def test_candidates_cut_from_each_other_move_names_once_at_most(stage: Stage, di
         await_quiet(at_rest, 10, 60, "each name to be at a site that serves")
         ended = time.monotonic()
         needed = [name for name in stage.names if stage.site_of(name) != before[name.name]]
-    one = stage.account(f"link INFN to IFCA cut, {direction}", "-", struck, ended, needed=needed)
-    assert max(one.changes.values()) <= 1
-    assert one.updates == len(needed)
+    result = stage.account(f"link INFN to IFCA cut, {direction}", "-", struck, ended, needed=needed)
+    assert max(result.changes.values()) <= 1
+    assert result.updates == len(needed)
 
 
 # --- the checkers, DNS and DynDNS ---------------------------------------------------------------------------------------
@@ -135,10 +135,10 @@ def test_isolated_checkers_move_nothing_and_the_last_one_moves_the_name(stage: S
         with stage.faults.killed(f"vault-{site}") as struck:
             settled = stage.await_elsewhere(needed, site, 60)
             ended = time.monotonic()
-    one = stage.account(
+    result = stage.account(
         "server killed, both its checkers cut", site, struck, ended, needed=needed, dns_after=settled - struck
     )
-    assert_moved_once(one)
+    assert_moved_once(result)
 
 
 MOVERS: dict[str, Callable[[Faults], AbstractContextManager[float]]] = {
@@ -165,10 +165,10 @@ def test_names_move_once_dns_and_dyndns_work_again(stage: Stage, what: str) -> N
         settled = stage.await_elsewhere(needed, site, 90)
         ended = time.monotonic()
     # Measured from the repair.
-    one = stage.account(
+    result = stage.account(
         f"server killed while {what}", site, struck, ended, needed=needed, dns_after=max(0.0, settled - back)
     )
-    assert_moved_once(one)
+    assert_moved_once(result)
 
 
 @pytest.mark.long
@@ -183,9 +183,11 @@ def test_the_secondary_is_down_while_a_site_fails(stage: Stage) -> None:
         broken.close()
         followed = stage.await_left(needed, site, SECONDARY, 30)
         ended = time.monotonic()
-    one = stage.account("server killed while secondary down", site, struck, ended, needed=needed, dns_after=settled - struck)
+    result = stage.account(
+        "server killed while secondary down", site, struck, ended, needed=needed, dns_after=settled - struck
+    )
     print(f"the secondary followed {followed - settled:.1f} s after the primary")
-    assert_moved_once(one)
+    assert_moved_once(result)
 
 
 # DynDNS responses, as status and body. After a temporary error, each of the three checkers tries again after 2 s,
@@ -206,47 +208,49 @@ REFUSALS = {
 }
 
 
-def has_asked(stage: Stage, name: Name, since: float) -> bool:
-    return bool(stage.asked_for(name, since))
+def has_sent_update(stage: Stage, name: Name, since: float) -> bool:
+    return bool(stage.updates_of(name, since))
 
 
 @pytest.mark.parametrize(
-    ("which", "answers", "most"),
+    ("which", "responses", "most"),
     [
         pytest.param("temporary errors", TEMPORARY, 6, marks=pytest.mark.long),
         pytest.param("refusals", REFUSALS, 3, marks=pytest.mark.long),
     ],
 )
 def test_errors_of_the_dyndns_server_are_not_taken_for_success(
-    stage: Stage, which: str, answers: dict[str, tuple[int, str]], most: int
+    stage: Stage, which: str, responses: dict[str, tuple[int, str]], most: int
 ) -> None:
     """The checkers do not repeat requests too often, and the names move in the end."""
     stage.checkers.forget()  # the earlier tests have used up the limit of updates in ten minutes
     site, needed = stage.begin()
-    asked: dict[str, int] = {}
+    request_counts: dict[str, int] = {}
     with ExitStack() as undo:
         undo.callback(stage.checkers.forget)
         broken = undo.enter_context(ExitStack())
-        say = broken.enter_context(stage.faults.dyndns_stand_in())
-        say(500, "")
+        set_response = broken.enter_context(stage.faults.dyndns_mock())
+        set_response(500, "")
         struck = undo.enter_context(stage.faults.killed(f"vault-{site}"))
-        for kind, (status, body) in answers.items():
-            say(status, body)
-            told = time.monotonic()
-            stage.checkers.mend_accounts()  # otherwise the checkers wait 15 minutes after a refusal
-            wait_for(partial(has_asked, stage, needed[0], told), 40, f"an update to be answered {kind!r}")
-            first = stage.asked_for(needed[0], told)[0].at
+        for kind, (status, body) in responses.items():
+            set_response(status, body)
+            changed_at = time.monotonic()
+            stage.checkers.retry_refused_accounts()  # otherwise the checkers wait 15 minutes after a refusal
+            wait_for(partial(has_sent_update, stage, needed[0], changed_at), 40, f"an update to be answered {kind!r}")
+            first = stage.updates_of(needed[0], changed_at)[0].at
             await_quiet(lambda: not any(stage.changes(struck).values()), 3, 4, "the names to stay")
-            asked[kind] = sum(update.at < first + 3 for update in stage.asked_for(needed[0], told))
+            request_counts[kind] = sum(update.at < first + 3 for update in stage.updates_of(needed[0], changed_at))
         broken.close()
         back = time.monotonic()
-        stage.checkers.mend_accounts()
+        stage.checkers.retry_refused_accounts()
         settled = stage.await_elsewhere(needed, site, 90)
         ended = time.monotonic()
-    one = stage.account(f"DynDNS answers with errors: {which}", site, struck, ended, needed=needed, dns_after=settled - back)
-    print("requests in 3 s:", asked)
-    assert {kind: count for kind, count in asked.items() if count > most} == {}
-    assert {name: count for name, count in one.changes.items() if count} == dict.fromkeys(one.needed, 1)
+    result = stage.account(
+        f"DynDNS answers with errors: {which}", site, struck, ended, needed=needed, dns_after=settled - back
+    )
+    print("requests in 3 s:", request_counts)
+    assert {kind: count for kind, count in request_counts.items() if count > most} == {}
+    assert {name: count for name, count in result.changes.items() if count} == dict.fromkeys(result.needed, 1)
 
 
 # --- behaviour of the DynDNS server -------------------------------------------------------------------------------------
@@ -263,9 +267,9 @@ def test_names_move_although_the_dyndns_server_answers_nochg(stage: Stage) -> No
         with stage.faults.killed("vault-infn"):
             stage.await_left(stage.names, "infn", PRIMARY, 30)
         assert {stage.dns.says(name.name)[SECONDARY] for name in stage.names} == {stage.address("infn")}
-        wait_for(lambda: stage.checkers.know_to_serve("infn"), 60, "the checkers to know that INFN serves again")
+        wait_for(lambda: stage.checkers.report_serving("infn"), 60, "the checkers to know that INFN serves again")
         undo.enter_context(stage.faults.killed("vault-ifca"))
-        wait_for(lambda: stage.dyndns_answered("nochg", since), 60, "an update that the server takes for none")
+        wait_for(lambda: stage.dyndns_responded("nochg", since), 60, "an update that the server takes for none")
         assert {stage.dns.says(name.name)[PRIMARY] for name in stage.names} == {stage.address("ifca")}
         lag.close()
         healed = time.monotonic()
@@ -283,14 +287,14 @@ def test_no_update_is_sent_during_the_lock_of_120_s(stage: Stage) -> None:
         since = broken.enter_context(stage.faults.cut(DYNDNS_HOST, [PRIMARY]))
         struck = undo.enter_context(stage.faults.killed(f"vault-{site}"))
         wait_for(
-            lambda: stage.dyndns_answered("dnserr", since), 40, "the DynDNS server to find the primary out of its reach"
+            lambda: stage.dyndns_responded("dnserr", since), 40, "the DynDNS server to find the primary out of its reach"
         )
         broken.close()
         settled = stage.await_elsewhere(needed, site, 200)
         ended = time.monotonic()
-    one = stage.account("lock of 120 s", site, struck, ended, needed=needed, dns_after=settled - struck)
-    assert {name: count for name, count in one.changes.items() if count} == dict.fromkeys(one.needed, 1)
-    assert one.updates <= 2 * len(needed)
+    result = stage.account("lock of 120 s", site, struck, ended, needed=needed, dns_after=settled - struck)
+    assert {name: count for name, count in result.changes.items() if count} == dict.fromkeys(result.needed, 1)
+    assert result.updates <= 2 * len(needed)
 
 
 # --- outage of everything ----------------------------------------------------------------------------------------------
@@ -301,8 +305,8 @@ def test_after_an_outage_of_everything_names_need_no_operator(stage: Stage) -> N
     """Operators only unseal. The names need no action."""
     stage.begin()
     with stage.faults.everything_down() as struck:
-        wait_for(lambda: all(said == "silent" for name in stage.names for said in stage.dns.says(name.name).values()), 10,
+        wait_for(lambda: all(each == "silent" for name in stage.names for each in stage.dns.says(name.name).values()), 10,
                  "everything to be silent")  # fmt: skip
         ended = time.monotonic()
-    one = stage.account("everything down and back", "-", struck, ended)
-    assert sum(one.changes.values()) == one.updates <= len(stage.names)
+    result = stage.account("everything down and back", "-", struck, ended)
+    assert sum(result.changes.values()) == result.updates <= len(stage.names)

@@ -21,7 +21,7 @@ from shared.lab import Lab, Run, leaks, wait_for
 from shared.new_operators import NAME, assert_all_is_well, controller_with_inventory
 
 GRACE = 60  # seconds. The nodes send a heartbeat every 10 s, but the machine may be busy
-NOBODY = "WARNING: No notifications are configured"
+NO_NOTIFICATIONS = "WARNING: No notifications are configured"
 KEYS = "/etc/secrets-backup/.ssh/authorized_keys"
 CERTIFICATE = "/etc/dyndns/server"
 TRY_DYNDNS = "endpoint-failover try-dyndns"
@@ -84,12 +84,12 @@ def service(lab: Lab, tmp_path_factory: pytest.TempPathFactory) -> Iterator[Serv
                 storage_limits_interval=30,
                 storage_limits_person=1,
             )
-            made = Service(lab, controller, receiver, controller.play("site", password=True))
+            deployed = Service(lab, controller, receiver, controller.play("site", password=True))
             controller.play("operate.unseal", operator="bob")
             controller.set(monitoring_heartbeat_urls={node: controller.encrypt(url) for node, url in receiver.urls.items()})
-            assert NOBODY not in made.play("site").text
+            assert NO_NOTIFICATIONS not in deployed.play("site").text
             assert receiver.called_since(0) == set(lab.nodes), "site.yml has seen each heartbeat work"
-            yield made
+            yield deployed
 
 
 @pytest.fixture
@@ -104,8 +104,8 @@ def undo(service: Service) -> Iterator[ExitStack]:
         service.expect_silence_of()
 
 
-def test_the_example_warns_until_somebody_is_told_and_then_all_is_well(lab: Lab, service: Service) -> None:
-    assert NOBODY in service.first_run.text
+def test_the_example_warns_until_notifications_are_configured(lab: Lab, service: Service) -> None:
+    assert NO_NOTIFICATIONS in service.first_run.text
     assert_all_is_well(lab, service.controller)
     senders = {
         each["sender"] for node in lab.nodes for each in json.loads(lab.ssh(node, "secrets-backup status"))["backups"]
@@ -113,10 +113,10 @@ def test_the_example_warns_until_somebody_is_told_and_then_all_is_well(lab: Lab,
     assert senders == set(lab.nodes)
 
 
-def test_only_root_has_the_urls_and_the_calls_tell_nothing(lab: Lab, service: Service) -> None:
+def test_only_root_can_read_the_urls_and_heartbeats_have_no_body(lab: Lab, service: Service) -> None:
     secrets, settings = list(service.receiver.checks), "/etc/secrets-heartbeat/settings.json"
     assert leaks((service.controller.home / "runs.log").read_text(), secrets) == []
-    assert lab.host_keeps("vault-infn", secrets).split() == [settings]
+    assert lab.secrets_on_host("vault-infn", secrets).split() == [settings]
     assert lab.ssh("vault-infn", f"stat --format '%U %a' {settings}").strip() == "root 600"
     assert {(each.content, each.caller == lab.addresses[each.check]) for each in service.receiver.calls} == {(b"", True)}
 
@@ -128,7 +128,7 @@ def test_two_nodes_with_one_url_are_refused(lab: Lab, service: Service) -> None:
     assert leaks(run.output, list(service.receiver.checks)) == []
 
 
-def test_backups_that_fail_and_a_test_alarm(lab: Lab, service: Service, undo: ExitStack) -> None:
+def test_failed_backups_and_a_test_alarm_stop_heartbeats(lab: Lab, service: Service, undo: ExitStack) -> None:
     sender, tested, _ = service.order
     undo.callback(lab.ssh, sender, "systemctl start secrets-backup")
     for node in service.order[1:]:
@@ -154,13 +154,13 @@ def test_the_program_of_an_older_release_is_named_and_replaced(lab: Lab, service
     undo.callback(service.play, "deploy.backup")
     lab.ssh(node, "cat > /usr/local/bin/secrets-backup; ! systemctl start secrets-audit-limit", stdin=older)
 
-    said = service.controller.run("operate.show_status").text
+    status = service.controller.run("operate.show_status").text
 
-    assert f"secrets-audit-limit.service on {node} has failed: invalid choice: 'limit-audit'." in said
-    assert f"Programs of another release than this controller's are on {node}: secrets-backup." in said
+    assert f"secrets-audit-limit.service on {node} has failed: invalid choice: 'limit-audit'." in status
+    assert f"Programs of another release than this controller's are on {node}: secrets-backup." in status
 
 
-def test_a_wrong_certificate_of_the_dyndns_server(lab: Lab, service: Service, undo: ExitStack) -> None:
+def test_a_wrong_dyndns_certificate_stops_a_heartbeat(lab: Lab, service: Service, undo: ExitStack) -> None:
     for node in lab.nodes:
         undo.callback(lab.ssh, node, TRY_DYNDNS)
     undo.callback(lab.ssh, "dyndns-iisas", "cp -p /root/server.* /etc/dyndns/ && systemctl restart nginx")
@@ -299,7 +299,7 @@ def test_a_user_over_the_quota_does_not_hide_the_end_of_all_backups(lab: Lab, se
     service.expect_silence_of()
 
 
-def test_a_warning_hides_neither_the_loss_of_checkin_nor_a_death(lab: Lab, service: Service, undo: ExitStack) -> None:
+def test_a_warning_hides_neither_a_checkin_outage_nor_a_dead_node(lab: Lab, service: Service, undo: ExitStack) -> None:
     """The worst case: a node dies while its URL is already silent because of a warning that no other node sees."""
     first, second, last = service.order
     start_warning(lab, last, undo)
@@ -319,7 +319,7 @@ def test_a_warning_hides_neither_the_loss_of_checkin_nor_a_death(lab: Lab, servi
     service.expect_silence_of(first, second, last)
 
 
-def test_with_five_urls_a_warning_stops_its_own_and_a_rolling_restart_none(
+def test_a_warning_silences_only_the_warning_url_and_a_rolling_restart_silences_none(
     lab: Lab, service: Service, undo: ExitStack
 ) -> None:
     shared = undo.enter_context(receiving(f"{lab.subnet}.1", ["service", "warning"]))
@@ -351,7 +351,7 @@ def test_with_five_urls_a_warning_stops_its_own_and_a_rolling_restart_none(
     service.expect_silence_of()
 
 
-def test_a_drain_with_an_end_goes_unnoticed_and_a_dead_node_does_not(lab: Lab, service: Service) -> None:
+def test_a_drained_node_raises_an_alarm_only_after_its_maintenance_ends(lab: Lab, service: Service) -> None:
     node = service.standbys()[0]
     site, began = node.removeprefix("vault-"), time.monotonic()
     service.play("operate.drain_site", "-e", f"site={site} for=1h")

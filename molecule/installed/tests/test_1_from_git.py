@@ -60,7 +60,7 @@ def test_a_firewall_on_a_node_is_named_before_the_first_change(lab: Lab, control
     assert all(is_bare(lab, node) for node in lab.nodes)
 
 
-def test_three_runs_stand_it_up_and_no_temporary_file_has_the_tls_key(
+def test_three_runs_install_the_service_and_no_temporary_file_has_the_tls_key(
     lab: Lab, controller: Controller, receiver: Receiver
 ) -> None:
     node = "vault-iisas"
@@ -123,5 +123,5 @@ def test_two_operators_make_a_root_token(controller: Controller) -> None:
     assert "BEGIN PGP MESSAGE" in (controller.service / ".state/root-token.asc").read_text()
 
 
-def test_nothing_is_deprecated_and_no_optional_group_is_missed(controller: Controller) -> None:
+def test_ansible_warns_of_no_deprecation_and_no_missing_group(controller: Controller) -> None:
     assert controller.warnings() == []

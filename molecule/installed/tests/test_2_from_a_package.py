@@ -55,7 +55,7 @@ def test_the_network_is_that_of_a_cloud(lab: CloudLab) -> None:
         socket.create_connection((floating, 22), 30)
 
 
-def test_three_runs_stand_it_up(lab: Lab, controller: Controller, receiver: Receiver) -> None:
+def test_three_runs_install_the_service(lab: Lab, controller: Controller, receiver: Receiver) -> None:
     controller.set(
         endpoint_failover_dyndns_url="https://dyndns-iisas.lab.test/nic/update",
         endpoint_failover_dyndns_ca_file="{{ vault_cluster_ca_file }}",
@@ -120,5 +120,5 @@ def test_a_vm_gets_the_secret_of_a_vo_also_after_a_site_was_killed(lab: Lab, con
     assert "correct-horse" in ada.run(f"fedcloud secret get --vo {VO} app/db password", through_alias)
 
 
-def test_nothing_is_deprecated_and_no_optional_group_is_missed(controller: Controller) -> None:
+def test_ansible_warns_of_no_deprecation_and_no_missing_group(controller: Controller) -> None:
     assert controller.warnings() == []

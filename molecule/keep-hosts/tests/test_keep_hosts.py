@@ -157,7 +157,7 @@ def test_the_spare_host_leaves(old, operators):
     assert old.programs(DOWN).results() == WORKING
 
 
-def test_with_the_proposed_lines_the_programs_work_after_the_closing(old, operators):
+def test_the_proposed_settings_keep_programs_working_without_legacy_access(old, operators):
     output = operators.paste("--check").output
     operators.controller.set(**yaml.safe_load("\n".join(re.findall(r"(?m)^(?:vault_config_|  - ).*", output))))
     operators.paste("egi.secrets.site")

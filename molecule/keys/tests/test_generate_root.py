@@ -53,8 +53,8 @@ def token_of(lab: Lab) -> str:
 def root_tokens(lab: Lab, token: str) -> list[dict[str, Any]]:
     node = lab.active()
     accessors = lab.api(node, "LIST", "auth/token/accessors", token=token).body["data"]["keys"]
-    looked = [lab.api(node, "POST", "auth/token/lookup-accessor", {"accessor": each}, token=token) for each in accessors]
-    found = [answer.body["data"] for answer in looked if answer.status == 200]
+    lookups = [lab.api(node, "POST", "auth/token/lookup-accessor", {"accessor": each}, token=token) for each in accessors]
+    found = [response.body["data"] for response in lookups if response.status == 200]
     return [each for each in found if each["policies"] == ["root"]]
 
 
@@ -63,7 +63,7 @@ def records(lab: Lab) -> set[str]:
 
 
 @dataclass(frozen=True)
-class Story:
+class Scenario:
     """The operators' runs and their results. `unknown` has the nonces of the attempts that somebody else started."""
 
     turns: list[Run]
@@ -77,7 +77,7 @@ class Story:
 
 
 @pytest.fixture(scope="module")
-def story(lab: Lab) -> Story:
+def scenario(lab: Lab) -> Scenario:
     """Runs with a high verbosity: an unknown attempt, Bob, another unknown attempt, Alice, Bob, Alice."""
     unknown = [unknown_attempt(lab)]
     turns = [lab.play(GENERATE, *FOR_ALICE, "-vvv", "--diff", operator="bob")]
@@ -86,64 +86,64 @@ def story(lab: Lab) -> Story:
     unknown.append(unknown_attempt(lab))
     turns += [lab.play(GENERATE, *FOR_ALICE, "-vvv", "--diff", operator=operator) for operator in ("alice", "bob", "alice")]
     token = token_of(lab)
-    known = lab.api(lab.active(), "GET", "auth/token/lookup-self", token=token).body["data"]
+    token_info = lab.api(lab.active(), "GET", "auth/token/lookup-self", token=token).body["data"]
     found = root_tokens(lab, token)
     discarded = lab.play(DISCARD, "-vvv", "--diff", operator="alice")
-    return Story(turns, status, recorded, token, known["policies"], found, discarded, unknown)
+    return Scenario(turns, status, recorded, token, token_info["policies"], found, discarded, unknown)
 
 
-def test_operators_in_turn_make_a_root_token(lab: Lab, story: Story) -> None:
-    assert "has 1 of 2 shares. Now alice must run" in story.turns[0].text
-    assert "has 1 of 2 shares. Now alice must run" in story.turns[2].text
-    assert "alice has a root token until" in story.turns[3].text
-    assert story.policies == ["root"]
+def test_operators_in_turn_make_a_root_token(lab: Lab, scenario: Scenario) -> None:
+    assert "has 1 of 2 shares. Now alice must run" in scenario.turns[0].text
+    assert "has 1 of 2 shares. Now alice must run" in scenario.turns[2].text
+    assert "alice has a root token until" in scenario.turns[3].text
+    assert scenario.policies == ["root"]
 
 
-def test_unknown_attempts_are_cancelled_and_reported(story: Story) -> None:
-    for turn, nonce in zip((story.turns[0], story.turns[1]), story.unknown, strict=True):
+def test_unknown_attempts_are_cancelled_and_reported(scenario: Scenario) -> None:
+    for turn, nonce in zip((scenario.turns[0], scenario.turns[1]), scenario.unknown, strict=True):
         assert "An UNKNOWN attempt was in progress" in turn.text
         assert nonce in turn.text
-    assert "has 0 of 2 shares" in story.turns[1].text
-    assert "UNKNOWN" not in story.turns[3].text
+    assert "has 0 of 2 shares" in scenario.turns[1].text
+    assert "UNKNOWN" not in scenario.turns[3].text
 
 
-def test_all_nodes_have_the_same_record_and_show_status_reports_it(story: Story) -> None:
-    assert len(story.records) == 1
-    assert json.loads(story.records.pop())["given"] == [2]
-    assert story.status.returncode == 2
-    assert "An attempt to make a root token for alice is in progress" in story.status.text
+def test_all_nodes_have_the_same_record_and_show_status_reports_it(scenario: Scenario) -> None:
+    assert len(scenario.records) == 1
+    assert json.loads(scenario.records.pop())["given"] == [2]
+    assert scenario.status.returncode == 2
+    assert "An attempt to make a root token for alice is in progress" in scenario.status.text
 
 
-def test_the_token_is_revoked_and_its_record_removed(lab: Lab, story: Story) -> None:
-    assert "is revoked, and the server no longer accepts it" in story.discarded.text
-    assert all(lab.api(node, "GET", "auth/token/lookup-self", token=story.token).status == 403 for node in lab.nodes)
+def test_the_token_is_revoked_and_its_record_removed(lab: Lab, scenario: Scenario) -> None:
+    assert "is revoked, and the server no longer accepts it" in scenario.discarded.text
+    assert all(lab.api(node, "GET", "auth/token/lookup-self", token=scenario.token).status == 403 for node in lab.nodes)
     assert not token_file(lab).exists()
     assert records(lab) == {""}
 
 
 @pytest.fixture(scope="module")
-def secrets(lab: Lab, story: Story) -> list[str]:
+def secrets(lab: Lab, scenario: Scenario) -> list[str]:
     shares = lab.clear_shares()
-    return [*shares, *(base64.b64encode(bytes.fromhex(share)).decode() for share in shares), story.token]
+    return [*shares, *(base64.b64encode(bytes.fromhex(share)).decode() for share in shares), scenario.token]
 
 
-def test_no_run_prints_a_secret(story: Story, secrets: list[str]) -> None:
-    runs = [*story.turns, story.status, story.discarded]
+def test_no_run_prints_a_secret(scenario: Scenario, secrets: list[str]) -> None:
+    runs = [*scenario.turns, scenario.status, scenario.discarded]
     assert [leaks(run.output, secrets) for run in runs] == [[] for _ in runs]
 
 
 @pytest.mark.parametrize("node", Lab.nodes)
 def test_no_host_keeps_a_secret(lab: Lab, secrets: list[str], node: str) -> None:
-    assert lab.host_keeps(node, secrets) == ""
+    assert lab.secrets_on_host(node, secrets) == ""
 
 
 def test_the_controller_keeps_no_secret(lab: Lab, secrets: list[str]) -> None:
-    assert lab.controller_keeps(secrets) == []
+    assert lab.secrets_on_controller(secrets) == []
 
 
-def test_no_root_token_is_left_over(story: Story) -> None:
+def test_no_root_token_is_left_over(scenario: Scenario) -> None:
     """The only root token is the operator's, and it expires."""
-    assert [(token["path"], token["explicit_max_ttl"], token["renewable"]) for token in story.root_tokens] == [
+    assert [(token["path"], token["explicit_max_ttl"], token["renewable"]) for token in scenario.root_tokens] == [
         ("auth/token/create-orphan", 1800, False)
     ]
 

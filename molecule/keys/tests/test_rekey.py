@@ -49,7 +49,7 @@ def assert_settled(lab: Lab, threshold: int = 2) -> None:
     assert [lab.ssh(node, "cat /etc/openbao/unseal-bundle.json") == text for node in lab.nodes] == [True] * 3
 
 
-def assert_opens(lab: Lab, *operators: str, threshold: int = 2) -> None:
+def assert_unseals(lab: Lab, *operators: str, threshold: int = 2) -> None:
     """Restart a node, and unseal it with the shares of these operators."""
     node = follower(lab)
     # Frequent restarts reach systemd's start limit.
@@ -82,12 +82,12 @@ def test_operators_in_turn_change_the_threshold_under_load(lab: Lab) -> None:
     assert lab.bundle()["root_token"] == old["root_token"]
     secrets += both_forms(lab.clear_shares())
     assert [leaks(run.output, secrets) for run in runs] == [[], [], []]
-    assert {node: lab.host_keeps(node, secrets) for node in lab.nodes} == dict.fromkeys(lab.nodes, "")
-    assert lab.controller_keeps(secrets) == []
+    assert {node: lab.secrets_on_host(node, secrets) for node in lab.nodes} == dict.fromkeys(lab.nodes, "")
+    assert lab.secrets_on_controller(secrets) == []
 
 
 def test_the_new_shares_unseal_a_node_and_the_threshold_can_be_lowered(lab: Lab) -> None:
-    assert_opens(lab, "carol", "alice", "bob", threshold=3)
+    assert_unseals(lab, "carol", "alice", "bob", threshold=3)
     lowered = rekey(lab, "alice", "bob", "carol")
     assert "2 of 3 unseal the cluster from now on" in lowered.text
     assert "The inventory declares" not in lowered.text
@@ -124,7 +124,7 @@ def test_a_node_that_was_down_is_unsealed_with_the_shares_that_it_needs(lab: Lab
     assert status(lab, node) == 429
     unseal(lab, "alice")  # records that the node has caught up
     assert_settled(lab)
-    assert_opens(lab, "bob", "alice")
+    assert_unseals(lab, "bob", "alice")
 
 
 def test_killed_before_the_nodes_have_the_new_shares_and_continued_without_the_bundle(lab: Lab, jwt: str) -> None:
@@ -142,7 +142,7 @@ def test_killed_before_the_nodes_have_the_new_shares_and_continued_without_the_b
     rekey(lab, "alice", "carol")  # takes over the lock at once, because its process has ended
     assert_settled(lab)
     assert lab.bundle()["bundle_id"] != old
-    assert_opens(lab, "alice", "carol")
+    assert_unseals(lab, "alice", "carol")
 
 
 @pytest.mark.long

@@ -47,7 +47,7 @@ def test_secrets_of_the_inventory_are_encrypted(lab: Lab, pattern: str) -> None:
     assert {path.read_text().partition(";")[0] == "$ANSIBLE_VAULT" for path in lab.state.glob(pattern)} == {True}
 
 
-def test_the_sites_are_apart(lab: Lab) -> None:
+def test_the_sites_have_a_network_delay_between_them(lab: Lab) -> None:
     assert not lab.delay(True), "LAB_DELAY did not switch the delay on"
     await_delay(lab)
 

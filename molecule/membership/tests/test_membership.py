@@ -85,8 +85,8 @@ class Sites:
 
     def raft(self, jwt: str) -> dict[str, bool]:
         """Return member of Raft → whether it is a voter."""
-        answer = self.lab.api(self.leader(), "GET", "sys/storage/raft/configuration", token=self.token(jwt))
-        servers = answer.body["data"]["config"]["servers"]
+        response = self.lab.api(self.leader(), "GET", "sys/storage/raft/configuration", token=self.token(jwt))
+        servers = response.body["data"]["config"]["servers"]
         return {each["node_id"]: each["voter"] for each in servers}
 
     def token(self, jwt: str) -> str:
@@ -248,8 +248,8 @@ def test_a_host_that_leaves_is_the_one_that_is_wiped(
     assert set(kept.split()) == {"/srv/received/of-the-site", *([] if wipe_backups else [BACKUP, f"{BACKUP_KEY}/key"])}
     left = run.text.partition(f"The server on {former} is stopped and disabled. This is left there:")[2]
     assert "the audit log" in left
-    told = ("/srv/received. Delete them there", f"{BACKUP_KEY}. -e wipe_backups=true")
-    assert [each in left for each in told] == [not wipe_backups] * 2
+    hints = ("/srv/received. Delete them there", f"{BACKUP_KEY}. -e wipe_backups=true")
+    assert [each in left for each in hints] == [not wipe_backups] * 2
     assert lab.ssh(former, "find /etc -name team-watch") == ""
     assert lab.ssh(former, "find /etc -name 'secrets-heartbeat*'; systemctl list-timers | grep heartbeat", check=False) == ""
 
@@ -276,7 +276,7 @@ def assert_empty_disk_is_refused(lab: Lab, jwt: str, node: str, both: str) -> No
     assert f"replace_site -e remove={node}" in lab.run("operate/show_status.yml").text
 
 
-def assert_told(run: Run, node: str, *reasons: str) -> None:
+def assert_damage_reported(run: Run, node: str, *reasons: str) -> None:
     """Assert that a run has failed with the reason and the runbook."""
     assert run.returncode != 0, run.output[-3000:]
     for words in (f"The server on {node} {reasons[0]}", *reasons[1:], RUNBOOK):
@@ -293,20 +293,22 @@ def test_a_damaged_member_is_not_unsealed_and_the_runbook_replaces_its_data(lab:
     restart_after(lab, node, f"rm -r /var/lib/openbao/*; cp -a /srv/kept/* /var/lib/openbao; chown root: {DATABASE}")
     wait_for(lambda: lab.ssh(node, "systemctl is-active openbao", check=False) == "failed\n", 120, "systemd to give up")
     for playbook in ("operate/show_status.yml", "deploy/vault.yml"):
-        assert_told(lab.run(playbook, jwt=jwt), node, "crashes, or fails to start", "vault.db: permission denied")
+        assert_damage_reported(lab.run(playbook, jwt=jwt), node, "crashes, or fails to start", "vault.db: permission denied")
     lab.ssh(node, f"set -e\n{printed('Start it again')[0]}")
     wait_for(lambda: lab.api(node, "GET", "sys/health").status == 503, 60, "a sealed server")
 
     restart_after(lab, node, f"rm {DATABASE}")
     for playbook in ("operate/unseal.yml", "operate/upgrade_cluster.yml"):
-        assert_told(lab.run(playbook, jwt=jwt), node, f"cannot use its data: {DATABASE} is missing")
+        assert_damage_reported(lab.run(playbook, jwt=jwt), node, f"cannot use its data: {DATABASE} is missing")
     assert lab.api(node, "GET", "sys/seal-status").body["progress"] == 0
 
     restart_after(lab, node, f"cp -a /srv/kept/vault.db {DATABASE}; rm -r /srv/kept; truncate -s 64K {DATABASE}")
     cut = f"cannot use its data: {DATABASE} is truncated"
-    assert_told(lab.run("operate/show_status.yml"), node, cut)
-    assert_told(lab.run("operate/restore_site.yml", "-e", f"site={node.removeprefix('vault-')}", jwt=jwt), node, cut)
-    assert_told(sites.replace(jwt, "-e", f"remove={node}", "-e", "wipe=true"), node, cut)
+    assert_damage_reported(lab.run("operate/show_status.yml"), node, cut)
+    assert_damage_reported(
+        lab.run("operate/restore_site.yml", "-e", f"site={node.removeprefix('vault-')}", jwt=jwt), node, cut
+    )
+    assert_damage_reported(sites.replace(jwt, "-e", f"remove={node}", "-e", "wipe=true"), node, cut)
 
     move, replace, delete = printed("Replace the data")
     lab.ssh(node, f"set -e\n{move}")
@@ -428,8 +430,8 @@ def book(sites: Sites, jwt: str, *names: str) -> None:
 
 def booked(sites: Sites, jwt: str) -> list[str]:
     """Return the sites that have a booked downtime."""
-    answer = sites.lab.api(sites.leader(), "GET", BOOKINGS, token=sites.token(jwt))
-    return [each["site"] for each in json.loads(answer.body["data"]["data"]["bookings"])]
+    response = sites.lab.api(sites.leader(), "GET", BOOKINGS, token=sites.token(jwt))
+    return [each["site"] for each in json.loads(response.body["data"]["data"]["bookings"])]
 
 
 def held(sites: Sites, jwt: str) -> list[str]:
@@ -439,4 +441,4 @@ def held(sites: Sites, jwt: str) -> list[str]:
     read = {
         key: sites.lab.api(sites.leader(), "GET", f"operations/data/holds/{key}", token=sites.token(jwt)) for key in keys
     }
-    return [key for key, answer in read.items() if answer.status == 200]
+    return [key for key, response in read.items() if response.status == 200]

@@ -18,7 +18,7 @@ INVENTORY = ("-i", str(Path(__file__).parents[1] / "inventory/old-hosts.yml"))
 SECRETS = int(os.environ.get("OLD_SECRETS", "20000"))
 
 
-class Story(OldCluster):
+class Scenario(OldCluster):
     """The old service on hosts of its own."""
 
     def __init__(self, lab):
@@ -43,7 +43,7 @@ class Story(OldCluster):
         return [self.lab.ssh("vault-iisas", "secrets-migration key", stdin=self.keys[number]) for number in numbers]
 
     @contextmanager
-    def bob_is_present(self):
+    def bob_submits_shares(self):
         process = self.lab.start("migrate/submit_shares.yml", *INVENTORY, operator="bob", password=False)
         try:
             yield
@@ -78,5 +78,5 @@ class Story(OldCluster):
 
 
 @pytest.fixture(scope="session")
-def story(lab):
-    return Story(lab)
+def scenario(lab):
+    return Scenario(lab)

@@ -55,7 +55,7 @@ class Service:
     receiver: Receiver
 
     def options(self, **more: object) -> list[str]:
-        given = {
+        variables = {
             "monitoring_interval": 3,
             "monitoring_server_interval": 3,
             "monitoring_server_rules_file": str(self.rules),
@@ -66,7 +66,7 @@ class Service:
             "backup_rclone_config": "[disk]\ntype = local\n",
             "vault_cluster_gnupg_homes": [str(self.lab.state / "gpg" / name) for name in ("alice", "bob")],
         }
-        return ["-e", json.dumps(given | more)]
+        return ["-e", json.dumps(variables | more)]
 
     def play(self, playbook: str, *arguments: str, **more: object) -> Run:
         return self.lab.play(playbook, *arguments, *self.options(**more), jwt=Checkin(self.lab).token("alice"))
@@ -87,14 +87,16 @@ def receiver(lab: Lab) -> Iterator[Receiver]:
 @pytest.fixture(scope="session")
 def service(lab: Lab, receiver: Receiver, tmp_path_factory: pytest.TempPathFactory) -> Service:
     """As with site.yml and several operators, monitoring runs before the first root token is used."""
-    made = Service(lab, Alerts(lab), tmp_path_factory.mktemp("rules") / "secrets.yml", receiver)
-    made.rules.write_text(shortened((PROJECT / "files/alerts/secrets.yml").read_text()))
+    deployed = Service(lab, Alerts(lab), tmp_path_factory.mktemp("rules") / "secrets.yml", receiver)
+    deployed.rules.write_text(shortened((PROJECT / "files/alerts/secrets.yml").read_text()))
     central_log.receive_on(lab, "monitor")
-    made.play("deploy/monitoring.yml")
-    wait_for(lambda: len(made.alerts.query("secrets_logins_failed_total")) == len(lab.nodes), 120, "metrics of all nodes")
+    deployed.play("deploy/monitoring.yml")
+    wait_for(
+        lambda: len(deployed.alerts.query("secrets_logins_failed_total")) == len(lab.nodes), 120, "metrics of all nodes"
+    )
     for part in ("config", "backup", "failover"):
-        made.play(f"deploy/{part}.yml")
-    return made
+        deployed.play(f"deploy/{part}.yml")
+    return deployed
 
 
 @pytest.fixture

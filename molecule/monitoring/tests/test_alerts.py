@@ -104,7 +104,7 @@ def test_a_test_alarm_and_a_failed_job_reach_the_webhook(lab: Lab, quiet, undo) 
     wait_for(lambda: any(b"SecretsTestAlarm" in each.content for each in quiet.receiver.calls), 60, "the webhook")
 
 
-def test_the_heartbeat_stops_with_alertmanager_and_tells_nothing_else(lab: Lab, service, undo) -> None:
+def test_the_heartbeat_stops_with_alertmanager_and_contains_no_other_alert(lab: Lab, service, undo) -> None:
     def silent() -> bool:
         return "heartbeat" in service.receiver.silent(grace=30)
 
@@ -119,7 +119,7 @@ def test_the_heartbeat_stops_with_alertmanager_and_tells_nothing_else(lab: Lab, 
     assert {alert["labels"]["alertname"] for alerts in sent for alert in alerts} == {"SecretsHeartbeat"}
 
 
-def test_what_only_the_audit_log_shows_and_what_fills_disks(lab: Lab, quiet, undo) -> None:
+def test_security_events_and_full_disks_cause_alerts(lab: Lab, quiet, undo) -> None:
     active, standby = lab.active(), standbys(lab)[0]
     # Counters alert for a short time only, so this test waits for the alerts one by one.
     with quiet.alerts.watched() as sent:
@@ -161,7 +161,7 @@ def test_what_only_the_audit_log_shows_and_what_fills_disks(lab: Lab, quiet, und
     assert (status.returncode, "To do: Alert SecretsDiskFull" in status.text) == (2, True), status.output
 
 
-def test_what_takes_days_and_what_stops_beside_the_server(lab: Lab, quiet, undo) -> None:
+def test_expiry_dates_and_failed_supporting_services_cause_alerts(lab: Lab, quiet, undo) -> None:
     """All containers share one clock, so a wrong clock is simulated with a fake metric."""
     active, (one, other) = lab.active(), standbys(lab)
 
@@ -226,12 +226,12 @@ def test_what_takes_days_and_what_stops_beside_the_server(lab: Lab, quiet, undo)
     )
 
 
-def test_what_was_logged_while_the_central_host_was_away_has_arrived(lab: Lab, quiet) -> None:
+def test_queued_audit_entries_arrive_when_the_central_host_is_back(lab: Lab, quiet) -> None:
     assert "secrets/while-it-is-away" in lab.ssh("monitor", "cat /var/log/secrets-audit.log")
     assert quiet.alerts.query("secrets_audit_shipping_queued") != []
 
 
-def test_servers_that_stop_and_a_lost_host(lab: Lab, service, undo) -> None:
+def test_stopped_servers_and_a_lost_host_cause_alerts(lab: Lab, service, undo) -> None:
     one, other = standbys(lab)
     lab.ssh(one, "systemctl stop openbao")
     service.expect(f"SecretsServerStopped {one}")

@@ -17,13 +17,15 @@ ASK_OFTEN = (
 
 
 @pytest.mark.long
-def test_a_newer_release_causes_an_alert_that_outlasts_a_missing_answer(lab: Lab, service, undo) -> None:
+def test_the_alert_for_a_newer_release_stays_while_the_release_list_is_missing(lab: Lab, service, undo) -> None:
     version = lab.api(lab.active(), "GET", "sys/health").body["version"]
 
     def publish(tag: str) -> None:
         """Write the list of releases. The most recently published one is a backport to an older version."""
-        answer = json.dumps([{"tag_name": each, "body": f"Compare with v{version}."} for each in ("v2.0.9", tag)], indent=2)
-        lab.ssh("monitor", f"mkdir -p {FOLDER} && cd {FOLDER} && cat > new && mv new latest", stdin=answer)
+        response = json.dumps(
+            [{"tag_name": each, "body": f"Compare with v{version}."} for each in ("v2.0.9", tag)], indent=2
+        )
+        lab.ssh("monitor", f"mkdir -p {FOLDER} && cd {FOLDER} && cat > new && mv new latest", stdin=response)
 
     def expect(*alerts: str) -> None:
         def sent() -> set[str]:

@@ -12,7 +12,7 @@ from shared.checkin import Checkin
 from shared.lab import RECAP, Lab, Run, leaks, wait_for
 from shared.personas import Personas
 
-MOST_LINES = 40
+MAX_LINES = 40
 Operate = Callable[..., Run]
 
 
@@ -34,14 +34,14 @@ def operate(lab: Lab, personas: Personas) -> Iterator[Operate]:
         assert code in (None, done.returncode), done.output
         # The status reads every host of the inventory, and Ansible's recap has a line for each.
         lines = [line for line in done.printed if playbook != "show_status" or not RECAP.match(line)]
-        assert len(lines) <= MOST_LINES, done.output
+        assert len(lines) <= MAX_LINES, done.output
         return done
 
     with lab.brief():
         yield run
 
 
-def test_a_stolen_laptop(lab: Lab, personas: Personas, operate: Operate) -> None:
+def test_the_user_of_a_stolen_laptop_is_blocked_and_unblocked(lab: Lab, personas: Personas, operate: Operate) -> None:
     ben, node = personas.checkin.people["ben"], lab.active()
     secret, stolen = f"secrets/users/{ben}/cloud", personas.login("ben")
     assert lab.api(node, "PUT", secret, {"password": "for this test"}, token=stolen).status == 204
@@ -62,20 +62,20 @@ def test_a_stolen_laptop(lab: Lab, personas: Personas, operate: Operate) -> None
     assert lab.api(node, "GET", secret, token=personas.login("ben")).status == 200
 
 
-def test_a_user_who_fills_the_disks(lab: Lab, personas: Personas, operate: Operate) -> None:
+def test_a_user_who_fills_the_disks_is_removed_and_can_be_restored(lab: Lab, personas: Personas, operate: Operate) -> None:
     dan, token, node = personas.checkin.people["dan"], personas.login("dan"), lab.active()
     for number in range(20):
         assert lab.api(node, "PUT", f"secrets/users/{dan}/{number}", {"a": "x" * 500_000}, token=token).status == 204
     assert "10.0 MB" in next(line for line in operate("show_usage").printed if line.endswith(f"users/{dan}"))
 
     keys, others = "/etc/secrets-backup/.ssh/authorized_keys", lab.nodes[1:]
-    for each in others:
-        lab.ssh(each, f"mv {keys} {keys}.off")
+    for receiver in others:
+        lab.ssh(receiver, f"mv {keys} {keys}.off")
     try:
         assert "There is no new verified backup" in operate("remove_user", f"person={dan}", code=2).text
     finally:
-        for each in others:
-            lab.ssh(each, f"mv {keys}.off {keys}")
+        for receiver in others:
+            lab.ssh(receiver, f"mv {keys}.off {keys}")
     assert lab.api(node, "GET", f"secrets/users/{dan}/0", token=token).status == 200
 
     removed = operate("remove_user", f"person={dan}")

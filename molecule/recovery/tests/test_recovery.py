@@ -286,12 +286,12 @@ def test_two_operators_restore_a_deleted_secret(lab: Lab, personas: Personas) ->
     assert "1 secret of secrets/users/" in runs[1].text
     secrets = [*lab.clear_shares(), SECRET["password"], jwt]
     assert leaks("".join(run.output for run in runs), secrets) == []
-    assert {node: lab.host_keeps(node, secrets) for node in lab.nodes} == dict.fromkeys(lab.nodes, "")
+    assert {node: lab.secrets_on_host(node, secrets) for node in lab.nodes} == dict.fromkeys(lab.nodes, "")
     assert lab.api(lab.active(), "GET", path, token=token).body["data"] == SECRET
 
 
 @pytest.mark.usefixtures("restored")
-def test_a_secret_that_exists_is_restored_beside_itself(lab: Lab, personas: Personas, keyrings: str) -> None:
+def test_beside_restores_an_existing_secret_under_a_new_name(lab: Lab, personas: Personas, keyrings: str) -> None:
     backup_at_the_fourth_site(lab)
     options = ("-e", keyrings, "-e", f"folder={folder(personas)}/vm", "-e", "beside=true")
     run = lab.play("operate/restore_secrets.yml", *options, jwt=personas.checkin.token("alice"))
@@ -300,7 +300,7 @@ def test_a_secret_that_exists_is_restored_beside_itself(lab: Lab, personas: Pers
 
 
 @pytest.mark.usefixtures("restored")
-def test_each_host_has_a_time_service_that_nothing_waits_for(lab: Lab) -> None:
+def test_time_sync_is_enabled_and_does_not_delay_the_boot(lab: Lab) -> None:
     units = "systemctl is-enabled systemd-timesyncd systemd-time-wait-sync"
     for host in (*lab.nodes, STORAGE):
         assert lab.ssh(host, units, check=False).split() == ["enabled", "disabled"]

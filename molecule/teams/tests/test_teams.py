@@ -64,8 +64,8 @@ def watch_now(lab: Lab) -> None:
 def start(lab: Lab, name: str, command: str, host: str = "vm") -> str:
     """Start a command that waits for an approval, and return the accessor. It writes the files `out`, `said` and `code`."""
     waiting = f"rm -f out said code; setsid --fork bash -c '{command} > out 2> said; echo $? > code' > /dev/null 2>&1"
-    said = shell(lab, name, f"{waiting}\n timeout 60 sh -c 'until grep -s approve said; do sleep 0.2; done'", host)
-    return said.split()[-1]
+    output = shell(lab, name, f"{waiting}\n timeout 60 sh -c 'until grep -s approve said; do sleep 0.2; done'", host)
+    return output.split()[-1]
 
 
 def finished(lab: Lab, name: str, host: str = "vm") -> str:
@@ -79,7 +79,7 @@ def test_a_second_run_changes_nothing(lab: Lab) -> None:
     play(lab, "operate/show_drift.yml")  # it fails if something differs
 
 
-def test_root_leaves_no_file_that_the_watch_cannot_use_and_a_deployment_repairs_only_that(lab: Lab) -> None:
+def test_team_watch_keeps_its_file_owner_and_a_deployment_repairs_a_wrong_one(lab: Lab) -> None:
     foreign = "find /var/lib/team-watch /var/lib/secrets-metrics/teams ! -user team-watch"
     assert lab.ssh(NODE, f"team-watch --now; {foreign}") == ""
     lab.ssh(NODE, "chown root: /var/lib/team-watch/lock /var/lib/team-watch/report.json")
@@ -90,8 +90,8 @@ def test_root_leaves_no_file_that_the_watch_cannot_use_and_a_deployment_repairs_
 
 @each_host
 def test_a_locked_root_stays_locked(lab: Lab, host: str) -> None:
-    said = lab.ssh(host, "passwd -ql root; team-host run; passwd -S root; passwd -qu root; team-host run")
-    assert ("Root is locked" in said, "root L " in said) == (True, True)
+    output = lab.ssh(host, "passwd -ql root; team-host run; passwd -S root; passwd -qu root; team-host run")
+    assert ("Root is locked" in output, "root L " in output) == (True, True)
 
 
 def test_root_logs_in_with_the_password_which_is_rotated_after_it_was_read(lab: Lab, deployed: list[Run]) -> None:
@@ -102,7 +102,7 @@ def test_root_logs_in_with_the_password_which_is_rotated_after_it_was_read(lab: 
         password = read[host] = shell(lab, "cleo", f"bao kv get -field=password teams/infra/root/{host}")
         assert (logs_in(lab, host, password), logs_in(lab, host, "wrong")) == (True, False), host
         login = lab.ssh(host, "cat /etc/team-host/secret-id")
-        assert (lab.host_keeps(host, [password]), leaks(deployed[1].output, [password, login])) == ("", []), host
+        assert (lab.secrets_on_host(host, [password]), leaks(deployed[1].output, [password, login])) == ("", []), host
         lab.ssh(host, "systemctl start team-host.timer")
 
     for host in HOSTS:
@@ -135,7 +135,7 @@ def test_root_logs_in_after_a_kill_at_each_step_of_a_rotation(lab: Lab, host: st
 
 
 @each_host
-def test_a_host_installs_a_tls_key_that_no_person_reads(lab: Lab, host: str) -> None:
+def test_a_host_installs_a_tls_key_that_members_cannot_read(lab: Lab, host: str) -> None:
     path = f"teams/infra/tls/{host}/web"
     make = "openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=web"
     make += " -keyout key.pem -out certificate.pem"
@@ -168,7 +168,7 @@ def test_a_file_of_200_mb_is_signed_and_verified_with_another_keyring_on_both_re
         assert 'Good signature from "Releases <r@example.org>"' in lab.ssh(other, verify, stdin=signature)
 
 
-def test_a_release_without_an_approval_with_ones_own_and_with_that_of_another(lab: Lab) -> None:
+def test_a_secret_is_released_only_after_another_approver_agrees(lab: Lab) -> None:
     noted = "bao kv metadata put -custom-metadata=owner=ada -custom-metadata=rotate_by=2099-01-01 teams/infra/master/cloud"
     shell(lab, "ada", f"printf master-key | bao kv put teams/infra/master/cloud password=-; {noted}")
     accessor = start(lab, "ada", "team-secrets release teams/infra/master/cloud --field password")
@@ -181,7 +181,7 @@ def test_a_release_without_an_approval_with_ones_own_and_with_that_of_another(la
 
 
 @each_host
-def test_a_backup_is_encrypted_without_a_login_and_decrypted_by_two(lab: Lab, host: str) -> None:
+def test_a_backup_is_encrypted_without_a_login_and_decrypted_after_an_approval(lab: Lab, host: str) -> None:
     key = shell(lab, "ada", "team-secrets public-key infra/backups")
     lab.ssh(host, "cat > /srv/key.pem; head -c 100M /dev/zero | team-secrets encrypt /srv/key.pem > /srv/backup", stdin=key)
     accessor = start(lab, "cleo", "{ team-secrets decrypt < /srv/backup | sha256sum; }", host)
@@ -191,16 +191,16 @@ def test_a_backup_is_encrypted_without_a_login_and_decrypted_by_two(lab: Lab, ho
 
 def test_a_pass_store_is_imported_and_status_and_alert_remind_of_its_date(lab: Lab) -> None:
     lab.ssh("vm", "apt-get install --yes --no-install-recommends pass gnupg")
-    said = shell(
+    output = shell(
         lab,
         "ada",
         """gpg --batch --passphrase '' --quick-gen-key ada@example.org future-default; pass init ada@example.org
         pass generate sponsor/portal > /dev/null
         team-secrets import-pass ~/.password-store teams/infra/portals --owner ada --rotate-by $(date -I -d '3 days')""",
     )
-    assert "Compared: all 1 secrets match the store." in said
+    assert "Compared: all 1 secrets match the store." in output
     password = shell(lab, "cleo", "bao kv get -field=password teams/infra/portals/sponsor/portal")
-    assert (password, lab.host_keeps("vm", [password])) == (lab.ssh("vm", "pass sponsor/portal").strip(), "")
+    assert (password, lab.secrets_on_host("vm", [password])) == (lab.ssh("vm", "pass sponsor/portal").strip(), "")
     watch_now(lab)
     status = lab.run("operate/show_status.yml", *INVENTORY).text
     assert ("ada must rotate teams/infra/portals/sponsor/portal by" in status, "does not watch" in status) == (
@@ -216,8 +216,8 @@ def test_two_operators_restore_a_secret_that_was_deleted_with_all_its_versions(l
     play(lab, "deploy/backup.yml")  # it takes the first backup
     shell(lab, "ada", f"bao kv metadata delete {path}")
     lost, jwt = ("operate/restore_secrets.yml", *INVENTORY, "-e", f"folder={path}"), Checkin(lab).token("alice")
-    said = "".join(lab.play(*lost, jwt=jwt, operator=operator).text for operator in ("bob", "alice"))
-    assert (f"1 secret of {path} restored" in said, "from-the-backup" in said) == (True, False), said
+    output = "".join(lab.play(*lost, jwt=jwt, operator=operator).text for operator in ("bob", "alice"))
+    assert (f"1 secret of {path} restored" in output, "from-the-backup" in output) == (True, False), output
     assert shell(lab, "ben", f"bao kv get -field=password {path}") == "from-the-backup"
 
 
@@ -231,9 +231,9 @@ def test_a_member_who_leaves_loses_their_tokens_and_the_change_is_an_alert(lab: 
         True,
         403,
     )
-    asked = play(lab, "operate/ask_audit.yml", "-e", f"rotate=true path=teams person={subject}")
-    assert set(re.findall(r"teams/data/infra/(\S+)", asked.text)) == {"portals/sponsor/portal", "root/vm", "root/vm-job"}
-    assert "team_keys/decrypt/infra.backups" in asked.text
+    audit = play(lab, "operate/ask_audit.yml", "-e", f"rotate=true path=teams person={subject}")
+    assert set(re.findall(r"teams/data/infra/(\S+)", audit.text)) == {"portals/sponsor/portal", "root/vm", "root/vm-job"}
+    assert "team_keys/decrypt/infra.backups" in audit.text
     wait_for(lambda: "SecretsTeamRightsChanged" in Alerts(lab).sent(), 240, "the alert, although the playbook held the lock")
 
 
@@ -245,7 +245,7 @@ def test_without_teams_the_secrets_stay_and_the_rest_is_removed(lab: Lab) -> Non
     assert [lab.ssh(node, left, check=False) for node in lab.nodes] == [""] * 3
 
 
-def test_a_host_loses_the_program_and_keeps_its_keys_until_they_are_named(lab: Lab) -> None:
+def test_removing_team_host_keeps_the_tls_keys_unless_wipe_is_set(lab: Lab) -> None:
     remove = ("operate/remove_part.yml", "-e", "part=team_host host=vm")
     keys = "/etc/team-host/tls/web/key.pem"
     left = f"ls -d /usr/local/*/team-host /etc/systemd/system/{{,*/}}team-host* /etc/team-host/secret-id {keys}"

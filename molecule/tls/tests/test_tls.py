@@ -105,7 +105,7 @@ def started(lab: Lab) -> list[str]:
 def sees(lab: Lab) -> dict[str, list[bool]]:
     """Return site → whether it serves each name, according to the checker at INFN."""
     report = json.loads(lab.ssh("vault-infn", "runuser -u endpoint-failover -- endpoint-failover status --json"))
-    return {site: [each["serving"] for each in told["names"].values()] for site, told in report["sites"].items()}
+    return {site: [each["serving"] for each in details["names"].values()] for site, details in report["sites"].items()}
 
 
 @contextmanager

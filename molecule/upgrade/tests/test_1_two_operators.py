@@ -45,12 +45,12 @@ def holder(lab: Lab, jwt: str) -> str:
     """Return the operator who holds the lock; empty if nobody does."""
     node = lab.active()
     login = lab.api(node, "POST", "auth/jwt/login", {"jwt": jwt, "role": "operator"}).body["auth"]
-    answer = lab.api(node, "GET", LOCK, token=login["client_token"])
+    response = lab.api(node, "GET", LOCK, token=login["client_token"])
     lab.api(node, "POST", "auth/token/revoke-self", token=login["client_token"])
-    if answer.status == 404:
+    if response.status == 404:
         return ""
-    assert answer.status == 200, answer
-    return str(answer.body["data"]["data"].get("run", {}).get("operator", ""))
+    assert response.status == 200, response
+    return str(response.body["data"]["data"].get("run", {}).get("operator", ""))
 
 
 def keyrings(lab: Lab) -> tuple[str, str]:
@@ -58,7 +58,7 @@ def keyrings(lab: Lab) -> tuple[str, str]:
     return "-e", json.dumps({"vault_cluster_gnupg_homes": homes})
 
 
-def at_work(lab: Lab, jwt: str) -> subprocess.Popen[str]:
+def start_upgrade(lab: Lab, jwt: str) -> subprocess.Popen[str]:
     """Start an upgrade, and return when it takes the snapshot."""
     # Another log level, so that a restart is needed.
     level = "info" if "debug" in lab.ssh("vault-infn", "grep log_level /etc/openbao/openbao.hcl") else "debug"
@@ -78,7 +78,7 @@ def finished(process: subprocess.Popen[str]) -> str:
 
 
 def test_a_second_run_changes_nothing_and_names_the_first(lab: Lab, alice: str, bob: str) -> None:
-    upgrade = at_work(lab, alice)
+    upgrade = start_upgrade(lab, alice)
     upgrade.send_signal(signal.SIGSTOP)  # so it cannot end before the others are refused
     try:
         runs = [lab.run(*each, *OLD, operator="bob", jwt=bob) for each in (DRAIN, ("deploy/config.yml",), (UPGRADE,))]
@@ -93,7 +93,7 @@ def test_a_second_run_changes_nothing_and_names_the_first(lab: Lab, alice: str, 
 
 
 def test_the_lock_of_a_killed_run_is_taken_over_on_the_same_controller(lab: Lab, alice: str, bob: str) -> None:
-    upgrade = at_work(lab, alice)
+    upgrade = start_upgrade(lab, alice)
     kill_tree(upgrade.pid)
     upgrade.communicate()
     assert holder(lab, alice) == "alice"
@@ -104,13 +104,13 @@ def test_the_lock_of_a_killed_run_is_taken_over_on_the_same_controller(lab: Lab,
 
 
 def test_another_controller_takes_over_the_lock_on_request(lab: Lab, alice: str, bob: str) -> None:
-    upgrade = at_work(lab, alice)
+    upgrade = start_upgrade(lab, alice)
     kill_tree(upgrade.pid)
     upgrade.communicate()
     elsewhere(lab, alice)
-    told = lab.run(*DRAIN, *OLD, operator="bob", jwt=bob)
-    assert told.returncode != 0, told.output[-3000:]
-    (label,) = set(re.findall(r"-e take_over=([0-9a-f]{8})", told.text))
+    refused = lab.run(*DRAIN, *OLD, operator="bob", jwt=bob)
+    assert refused.returncode != 0, refused.output[-3000:]
+    (label,) = set(re.findall(r"-e take_over=([0-9a-f]{8})", refused.text))
 
     run = lab.play(UPGRADE, *keyrings(lab), *OLD, "-e", f"take_over={label}", operator="bob", jwt=bob)
     assert "you requested it with -e take_over" in run.text

@@ -52,7 +52,7 @@ def test_a_site_held_by_another_operator_stops_the_upgrade(lab: Lab, jwt: str) -
     assert server_pids(lab) == before
 
 
-def test_another_build_under_the_same_number_is_refused(lab: Lab, jwt: str, broken_release: str) -> None:
+def test_a_different_build_of_the_same_version_is_refused(lab: Lab, jwt: str, broken_release: str) -> None:
     running = versions(lab)[0]
     same = json.dumps(json.loads(broken_release) | {"vault_version": running})
     binary = f"/opt/openbao/{running}/bao"

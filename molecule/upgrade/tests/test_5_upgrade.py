@@ -101,8 +101,8 @@ def test_a_downgrade_of_a_stopped_server_is_refused(lab: Lab, jwt: str) -> None:
     )
     before = server_pids(lab)
     try:
-        said = refusal(lab, jwt)
-        assert f"{stopped} runs OpenBao {newer} and vault_version is '{NEW}', which is older" in said
+        output = refusal(lab, jwt)
+        assert f"{stopped} runs OpenBao {newer} and vault_version is '{NEW}', which is older" in output
         assert {node for node, pid in server_pids(lab).items() if pid != before[node]} == {stopped}
         assert sealed_nodes(lab) == []
     finally:
@@ -119,5 +119,7 @@ def move_all_names_to_a_standby(lab: Lab, jwt: str) -> None:
 
 def name_moves(lab: Lab, since: float) -> Counter[str]:
     """Return how often each generic name was moved since a time (seconds since the epoch)."""
-    told = [lab.ssh(node, f"journalctl --since=@{since:.0f} -t endpoint-failover -o cat --no-pager") for node in lab.nodes]
-    return Counter(re.findall(r"event=moved name=(\S+)", "\n".join(told)))
+    journals = [
+        lab.ssh(node, f"journalctl --since=@{since:.0f} -t endpoint-failover -o cat --no-pager") for node in lab.nodes
+    ]
+    return Counter(re.findall(r"event=moved name=(\S+)", "\n".join(journals)))

@@ -25,13 +25,13 @@ CUT_OFF = "return [...document.querySelectorAll('pre')].some(each => each.scroll
 MARKUP = '<b>web</b> & "mail" {{ 1 }} Košice'
 
 
-def on_the_page(user: User, name: str) -> dict[str, str]:
+def register_in_web_ui(user: User, name: str) -> dict[str, str]:
     """Register a name in the web UI, and return the code blocks that the page then shows."""
     page = user.signed_in().post(URL, data={"name": name, "domain": DOMAIN}).text
     return {key: html.unescape(text) for key, text in re.findall(r'<pre id="(.+?)".*?>(.*?)</pre>', page, re.DOTALL)}
 
 
-def in_the_docs(beginning: str, host: Host) -> str:
+def documented_commands(beginning: str, host: Host) -> str:
     """Return a code block of docs/user-dns.md, with the names and the secret of a lab host."""
     blocks = re.findall(r"```\w*\n(.*?)```", (PROJECT / "docs/user-dns.md").read_text(), re.DOTALL)
     (block,) = (each for each in blocks if each.startswith(beginning))
@@ -57,7 +57,7 @@ def tab_to(driver: Chrome, words: str) -> None:
     raise AssertionError(f"Tab does not reach {words}")
 
 
-def test_from_the_sign_in_to_a_name_with_a_keyboard_on_a_phone(lab: Lab, eve: User, tmp_path: Path) -> None:
+def test_the_web_ui_works_with_a_keyboard_on_a_phone_screen(lab: Lab, eve: User, tmp_path: Path) -> None:
     """Eve has never used the service. Except on Check-in's page, she navigates only with Tab, Space and Enter."""
     fqdn = f"shop.{DOMAIN}"
     with web.chromium(lab, URL, tmp_path) as browser:
@@ -113,13 +113,13 @@ def test_from_the_sign_in_to_a_name_with_a_keyboard_on_a_phone(lab: Lab, eve: Us
 
 @pytest.mark.parametrize("vm", ["vm", "vm-job"], ids=["Debian 12", "Debian 13"])
 def test_ddclient(lab: Lab, ada: User, vm: str) -> None:
-    settings = on_the_page(ada, "by-ddclient")["ddclient"]
+    settings = register_in_web_ui(ada, "by-ddclient")["ddclient"]
     lab.ssh(vm, "cat > /etc/ddclient.conf && ddclient -daemon=0 -cache $(mktemp)", stdin=settings + "\n")
     assert values(lab, f"by-ddclient.{DOMAIN}") == {lab.addresses[vm]}
 
 
 def test_ddclient_of_debian_12_with_ipv6_alone_leaves_the_ipv4_address(lab: Lab, ada: User) -> None:
-    fqdn, settings = f"only-six.{DOMAIN}", on_the_page(ada, "only-six")["ddclient"]
+    fqdn, settings = f"only-six.{DOMAIN}", register_in_web_ui(ada, "only-six")["ddclient"]
     assert ada.nic("update", hostname=fqdn, myip="192.0.2.1").ok
     settings = re.sub(r"(?m)^use=.*", "usev6=cmdv6, cmdv6=/root/six", settings)
     lab.ssh("vm", "cat > /root/six && chmod +x /root/six", stdin="#!/bin/sh\necho 2001:db8::7\n")
@@ -128,26 +128,26 @@ def test_ddclient_of_debian_12_with_ipv6_alone_leaves_the_ipv4_address(lab: Lab,
     assert values(lab, fqdn) == {"192.0.2.1"}
 
 
-def test_the_pages_lines_for_a_router_and_for_a_certificate(lab: Lab, ada: User) -> None:
-    fqdn, shown = f"lines.{DOMAIN}", on_the_page(ada, "lines")
+def test_the_web_uis_examples_for_routers_and_certificates_work(lab: Lab, ada: User) -> None:
+    fqdn, shown = f"lines.{DOMAIN}", register_in_web_ui(ada, "lines")
     urls = (shown["router"], shown["fritzbox"].replace("<ipaddr>", "192.0.2.7").replace("<ip6addr>", ""))
-    answers = [connect(lab).get(each, auth=(fqdn, shown["secret"])).text for each in urls]
-    assert answers == [f"good {lab.subnet}.1", "good 192.0.2.7"]
+    responses = [connect(lab).get(each, auth=(fqdn, shown["secret"])).text for each in urls]
+    assert responses == [f"good {lab.subnet}.1", "good 192.0.2.7"]
     script = shown["certificate"].replace("$(oidc-token egi)", ada.token)
     assert names_in(lab.ssh("vm", "bash -eo pipefail", stdin=script)) == {fqdn}
 
 
 def test_curl_and_the_command_for_cloud_init(lab: Lab, ada: User) -> None:
-    shown = on_the_page(ada, "by-curl")
+    shown = register_in_web_ui(ada, "by-curl")
     assert lab.ssh("vm", shown["curl"]) == f"good {lab.addresses['vm']}"
     (command,) = yaml.safe_load(shown["cloud-init"])["runcmd"]
     lab.ssh("vm-job", command)
     assert values(lab, f"by-curl.{DOMAIN}") == {lab.addresses["vm-job"]}
 
 
-def test_an_old_page_undoes_nothing(lab: Lab, ada: User) -> None:
+def test_a_stale_form_does_not_undo_newer_changes(lab: Lab, ada: User) -> None:
     fqdn, page = f"old-page.{DOMAIN}", ada.signed_in()
-    on_the_page(ada, "old-page")
+    register_in_web_ui(ada, "old-page")
     fields = Form(page.get(f"{URL}/hosts/{fqdn}").text).fields
     first, again = (page.post(f"{URL}/hosts/{fqdn}/secret", data=fields).text for _ in range(2))
     assert "already replaced" in again
@@ -160,11 +160,11 @@ def test_an_old_page_undoes_nothing(lab: Lab, ada: User) -> None:
 def test_inadyn(lab: Lab, ada: User) -> None:
     host = ada.register("by-inadyn", ip="192.0.2.1")
     command = "cat > /etc/inadyn.conf && inadyn --once --force --foreground --cache-dir $(mktemp -d)"
-    lab.ssh("vm", command, stdin=in_the_docs("custom", host))
+    lab.ssh("vm", command, stdin=documented_commands("custom", host))
     assert values(lab, host.fqdn) == {lab.addresses["vm"]}
 
 
-def test_dyndns2_as_routers_speak_it(lab: Lab, ada: User) -> None:
+def test_dyndns2_updates_of_routers_are_handled(lab: Lab, ada: User) -> None:
     host = ada.register("router", ip="192.0.2.1")
     assert host.update("192.0.2.1") == "nochg 192.0.2.1"
     # Unmodified nsupdate.info would respond `nochg` to the last update, and keep the previous address.
@@ -188,7 +188,7 @@ def test_dyndns2_as_routers_speak_it(lab: Lab, ada: User) -> None:
     assert (values(lab, host.fqdn), values(lab, host.fqdn, "AAAA")) == ({"192.0.2.6"}, set())
 
 
-def test_the_api_of_egi(lab: Lab, ada: User) -> None:
+def test_the_api_is_compatible_with_that_of_egi(lab: Lab, ada: User) -> None:
     fqdn, caller = "api.access.lab.test", f"{lab.subnet}.1"
     domains = ada.nic("domains").json()
     assert [[each["name"] for each in domains[kind]] for kind in ("private", "public")] == [
@@ -248,8 +248,8 @@ def test_the_route_for_certificates(lab: Lab, ada: User) -> None:
     assert ada.ask(route).text == uploaded.text
     assert values(lab, f"_acme-challenge.{fqdn}", "TXT") == set()
     for body in ({"csr": "none"}, {"csr": request_for(fqdn, f"www.{fqdn}")}, [], {}):
-        answer = ada.ask(route, "POST", json=body)
-        assert (answer.status_code, list(answer.json())) == (400, ["detail"])
+        response = ada.ask(route, "POST", json=body)
+        assert (response.status_code, list(response.json())) == (400, ["detail"])
 
 
 @pytest.mark.parametrize(
@@ -270,7 +270,7 @@ def test_acme_clients_get_a_name_and_its_wildcard(
     lab: Lab, ada: User, *, vm: str, program: str, options: str, file: str
 ) -> None:
     host = ada.register(f"by-{program.replace('.', '-')}")
-    script, count = re.subn(rf"(?m)^{program} ", f"{program} {options} ", in_the_docs(f"# {program}", host))
+    script, count = re.subn(rf"(?m)^{program} ", f"{program} {options} ", documented_commands(f"# {program}", host))
     assert count == 1, "without these options, it would ask a public CA"
     lab.ssh(vm, "rm -rf .lego .acme.sh /etc/letsencrypt/{accounts,live,archive,renewal}; bash -e", stdin=script)
     assert names_in(lab.ssh(vm, f"cat {file.format(host.fqdn)}")) == {host.fqdn, f"*.{host.fqdn}"}

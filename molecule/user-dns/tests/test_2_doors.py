@@ -61,12 +61,12 @@ def test_the_matrix(lab: Lab, ada: User, ben: User) -> None:
         sent = (
             {"json": bodies[body]} if body in bodies else {"data": dict(each.split("=") for each in body.split("&") if each)}
         )
-        answers = [
+        responses = [
             each.request(method, URL + path.format(host=target.fqdn), allow_redirects=False, **sent) for each in others
         ]
-        found[line] = [each.status_code for each in answers]
+        found[line] = [each.status_code for each in responses]
         for private in ("only for ada", "192.0.2.77", "BEGIN CERTIFICATE", ada.subject, VALUE):
-            assert not any(private in each.text for each in answers), line
+            assert not any(private in each.text for each in responses), line
     assert found == expected
     assert state() == before
 
@@ -109,7 +109,7 @@ def test_a_domain_of_a_vo_is_for_its_members(ada: User, eve: User, undo) -> None
 
 
 @pytest.mark.parametrize(
-    ("fqdn", "said"),
+    ("fqdn", "message"),
     [
         (f"portal.{DOMAIN}", "is taken"),
         (f"Portal.{DOMAIN}", "lower case"),
@@ -119,11 +119,11 @@ def test_a_domain_of_a_vo_is_for_its_members(ada: User, eve: User, undo) -> None
         ("mine.services.lab.test", "does not exist"),
     ],
 )
-def test_names_that_are_refused(ada: User, ben: User, fqdn: str, said: str) -> None:
+def test_names_that_are_refused(ada: User, ben: User, fqdn: str, message: str) -> None:
     ada.register("portal")
-    answer = ben.nic("register", fqdn=fqdn)
-    assert (answer.status_code, ben.hosts()) == (400, {})
-    assert said in answer.json()["detail"]
+    response = ben.nic("register", fqdn=fqdn)
+    assert (response.status_code, ben.hosts()) == (400, {})
+    assert message in response.json()["detail"]
 
 
 def test_the_limits_hold_for_requests_at_the_same_time(ada: User, ben: User) -> None:
@@ -216,8 +216,10 @@ def test_one_address_cannot_flood_the_service(lab: Lab, undo) -> None:
     socket = "/run/dyndns/gunicorn.sock"
     lab.ssh(HOST, f"mv {socket} {socket}.away")
     undo.callback(lab.ssh, HOST, f"mv {socket}.away {socket}")
-    said = lab.ssh("vm", f"curl --silent --output /dev/null --write-out '%{{http_code}}\\n' '{URL}/myip?[1-400]'").split()
-    assert (said[0], set(said)) == ("502", {"502", "429"})
+    statuses = lab.ssh(
+        "vm", f"curl --silent --output /dev/null --write-out '%{{http_code}}\\n' '{URL}/myip?[1-400]'"
+    ).split()
+    assert (statuses[0], set(statuses)) == ("502", {"502", "429"})
     assert connect(lab).get(f"{URL}/myip").status_code == 502
 
 

@@ -55,7 +55,7 @@ def test_mistakes_in_the_inventory_change_nothing(lab: Lab) -> None:
     }
     run = lab.run(DEPLOY, "-e", json.dumps(wrong))
     assert (run.returncode, run.recap("changed")) == (2, 0)
-    for said in (
+    for message in (
         "contains vault.services",
         "contains another one",
         "needs a key",
@@ -65,7 +65,7 @@ def test_mistakes_in_the_inventory_change_nothing(lab: Lab) -> None:
         "a domain above it",
         "<remote>",
     ):
-        assert said in run.text
+        assert message in run.text
 
 
 def test_a_failure_of_dns_locks_nothing_and_shows_in_the_status_and_the_alerts(
@@ -156,7 +156,7 @@ def test_a_block_ends_records_secrets_and_sessions_for_good(lab: Lab, ada: User,
     )
 
 
-def test_the_block_of_a_person_needs_no_restart_and_outlasts_a_restore(lab: Lab, ada: User, ben: User, undo) -> None:
+def test_blocking_a_user_needs_no_restart_and_survives_a_restore(lab: Lab, ada: User, ben: User, undo) -> None:
     def change(state: str) -> None:
         options = {"user_dns_person": ben.subject, "user_dns_person_state": state}
         lab.play(str(PROJECT / "molecule/user-dns/change-person.yml"), "-e", json.dumps(options))
@@ -187,7 +187,7 @@ def test_the_empty_dumps_of_a_new_host_do_not_hide_the_last_good_one(lab: Lab, u
     assert lab.ssh(HOST, "user-dns-dump --list").split()[-2:] == [good, empty[-1]]
 
 
-def test_names_expire_only_where_the_domain_says_so(lab: Lab, ada: User) -> None:
+def test_names_expire_only_in_domains_with_an_expiry(lab: Lab, ada: User) -> None:
     kept, used, unused = ada.register("kept"), ada.register("used", "demo.lab.test"), ada.register("unused", "demo.lab.test")
     assert kept.challenge("present", "v" * 43).ok
     sql(lab, "UPDATE user_dns_entry SET used = now() - interval '31 days'")
@@ -198,7 +198,7 @@ def test_names_expire_only_where_the_domain_says_so(lab: Lab, ada: User) -> None
     assert values(lab, unused.fqdn) == values(lab, f"_acme-challenge.{kept.fqdn}", "TXT") == set()
 
 
-def test_a_change_that_dns_has_and_the_database_has_not_is_undone(lab: Lab, ada: User, undo) -> None:
+def test_a_dns_change_that_is_missing_in_the_database_is_undone(lab: Lab, ada: User, undo) -> None:
     """This happens if the disk is full, or if the service is killed between the DNS update and the commit."""
     host = ada.register("halfway", ip="192.0.2.1")
     undo.callback(sql, lab, "ALTER TABLE user_dns_entry DROP CONSTRAINT refuses")
@@ -228,10 +228,10 @@ def damaged(lab: Lab, tmp_path: Path) -> Path:
 
 def test_a_damaged_or_missing_dump_changes_nothing(lab: Lab, ada: User, damaged: Path) -> None:
     host = ada.register("safe")
-    for dump, said in ((damaged, "is not a complete dump"), ("other.dump", "was not found")):
+    for dump, message in ((damaged, "is not a complete dump"), ("other.dump", "was not found")):
         run = lab.run(RESTORE, "-e", f"dump={dump}")
         assert run.returncode == 2
-        assert said in run.text
+        assert message in run.text
     assert host.update("192.0.2.1") == "good 192.0.2.1"
 
 
@@ -267,10 +267,10 @@ def test_the_host_is_lost_and_restored(lab: Lab, ada: User, ben: User) -> None:
 @pytest.mark.parametrize("dump", ["20261226T171500Z-1-hosts.dump", "20261229T052000Z-1-hosts.dump"])
 def test_the_dump_of_each_version_opens(lab: Lab, eve: User, dump: str) -> None:
     sample = PROJECT / "tests/samples/user-dns"
-    known = json.loads((sample / "host.json").read_text())
-    fqdn = known["host"]["fqdn"]
+    expected = json.loads((sample / "host.json").read_text())
+    fqdn = expected["host"]["fqdn"]
     lab.play(RESTORE, "-e", f"dump={sample / dump}")
-    assert known["host"].items() <= eve.hosts()[fqdn].items()
-    assert eve.ask(f"/api/hosts/{fqdn}/certificate").text == known["certificate"]
-    assert Host(lab, fqdn, known["secret"]).update("192.0.2.2") == "good 192.0.2.2"
-    assert values(lab, f"any.{fqdn}", "AAAA") == {known["host"]["ipv6"]}
+    assert expected["host"].items() <= eve.hosts()[fqdn].items()
+    assert eve.ask(f"/api/hosts/{fqdn}/certificate").text == expected["certificate"]
+    assert Host(lab, fqdn, expected["secret"]).update("192.0.2.2") == "good 192.0.2.2"
+    assert values(lab, f"any.{fqdn}", "AAAA") == {expected["host"]["ipv6"]}

@@ -49,13 +49,13 @@ class Service:
 
 @pytest.fixture(scope="module")
 def service(lab):
-    made = Service(lab)
+    deployed = Service(lab)
     for part in ("vault", "config", "backup", "failover"):
-        made.play(f"deploy/{part}")
-    made.token = Personas(lab).login("ada", "personal")
-    assert lab.api(lab.active(), "PUT", made.path, SECRET, token=made.token).status == 204
-    wait_for(made.site_of_the_name, 120, "the name to be at a site")
-    return made
+        deployed.play(f"deploy/{part}")
+    deployed.token = Personas(lab).login("ada", "personal")
+    assert lab.api(lab.active(), "PUT", deployed.path, SECRET, token=deployed.token).status == 204
+    wait_for(deployed.site_of_the_name, 120, "the name to be at a site")
+    return deployed
 
 
 def test_upgrade(lab, service):
