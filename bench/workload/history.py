@@ -78,12 +78,12 @@ class Violation:
     Attributes:
         kind: stale; lost: stale, and no later read returned a newer value; invented: never written.
         read: the request.
-        sentence: a description of the violation.
+        message: a description of the violation.
     """
 
     kind: str
     read: Request
-    sentence: str
+    message: str
 
 
 def parse(lines: Iterable[str]) -> list[Request]:
@@ -143,8 +143,8 @@ def _judge(reads: Sequence[Request], values: Mapping[str | None, _Value]) -> lis
             each.begin > read.end and each.value in values and values[each.value].begin >= values[newer].begin
             for each in reads
         )
-        sentence = f"{_name(read)} gave {read.value}, after {newer} had been acknowledged or read."
-        found.append(Violation("stale" if later else "lost", read, sentence))
+        message = f"{_name(read)} gave {read.value}, after {newer} had been acknowledged or read."
+        found.append(Violation("stale" if later else "lost", read, message))
     return found
 
 

@@ -42,7 +42,7 @@ print(round(1000 * statistics.median(once() for _ in range(15)), 1))
 
 
 @dataclass(frozen=True)
-class Answer:
+class Response:
     """Response of a node's API. `status` is 0 if there was none in time."""
 
     status: int
@@ -320,7 +320,7 @@ class Lab:
         connection.sock = self.trust.wrap_socket(raw, server_hostname=f"{node}.lab.test")
         return connection
 
-    def api(self, node: str, method: str, path: str, body: object = None, *, token: str = "", wrap: str = "") -> Answer:
+    def api(self, node: str, method: str, path: str, body: object = None, *, token: str = "", wrap: str = "") -> Response:
         """Send a request to a node's API over verified TLS.
 
         Args:
@@ -340,11 +340,11 @@ class Lab:
             response = connection.getresponse()
             text = response.read()
         except (OSError, http.client.HTTPException):
-            return Answer(0)
+            return Response(0)
         try:
-            return Answer(response.status, json.loads(text) if text else {})
+            return Response(response.status, json.loads(text) if text else {})
         except ValueError:
-            return Answer(response.status, {"text": text.decode(errors="replace")})
+            return Response(response.status, {"text": text.decode(errors="replace")})
 
     def active(self, members: Collection[str] = ()) -> str:
         """Wait until one node is active, and return it. The default of `members` is `nodes`."""

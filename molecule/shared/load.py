@@ -51,7 +51,7 @@ class Load:
         self.marks: list[tuple[str, float]] = []
         self.requests: list[Request] = []
         self.status: int | None = None
-        self.said = ""
+        self.stderr = ""
         self._lines: list[str] = []
         self._lanes: list[dict[str, object]] = [
             {"label": node, "host": f"{node}.lab.test", "port": 8200, "address": lab.addresses[node]}
@@ -120,7 +120,7 @@ class Load:
             self._process.kill()  # the test has failed, so the last reads are not needed
         self._reader.join(120)
         self.status = self._process.wait(10)
-        self.said = self._process.stderr.read() if self._process.stderr else ""
+        self.stderr = self._process.stderr.read() if self._process.stderr else ""
         self.requests = parse(self._lines)
         if self.keep:
             (PROJECT / "artefacts").mkdir(exist_ok=True)
@@ -148,9 +148,9 @@ class Load:
         Args:
             longest_down: longest time in seconds without an acknowledged write at a node or the name. None: no limit.
         """
-        assert self.status == 0, f"The programs ended with {self.status}: {self.said[-2000:]}"
+        assert self.status == 0, f"The programs ended with {self.status}: {self.stderr[-2000:]}"
         found = violations(self.requests)
-        assert not found, "\n".join(each.sentence for each in found[:20])
+        assert not found, "\n".join(each.message for each in found[:20])
         moments = dict(self.marks)
         begin, ended = moments["begin"], moments["end"]
         work = [each for each in self.requests if not each.last]

@@ -64,7 +64,7 @@ class Row:
         """Return the capabilities of a persona."""
         return self.allowed.get(persona, "")
 
-    def told(self, persona: str) -> str:
+    def reported(self, persona: str) -> str:
         """Return the capabilities that sys/capabilities should report for a persona."""
         return self.may(persona) + self.stopped.get(persona, "")
 

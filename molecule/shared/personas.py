@@ -9,7 +9,7 @@ from typing import Any
 from urllib.parse import parse_qs, urlsplit
 
 from shared.checkin import COMMAND_LINE, PORTAL, WITH_ENTITLEMENTS, Checkin
-from shared.lab import PROJECT, Answer, Lab
+from shared.lab import PROJECT, Lab, Response
 
 Request = tuple[str, str, Any, str]  # method, path, body, token
 
@@ -76,7 +76,7 @@ class Personas:
         """Return a new token of the persona."""
         return self._makers[persona]()
 
-    def try_login(self, jwt: str, role: str = "") -> Answer:
+    def try_login(self, jwt: str, role: str = "") -> Response:
         """Log in with an access token, as the EGI client does."""
         return self.lab.api(NODE, "POST", "auth/jwt/login", {"jwt": jwt, "role": role})
 
@@ -84,7 +84,7 @@ class Personas:
         """Log a user in on the command line. Return the token."""
         return _token(self.try_login(self.checkin.token(person, client), role))
 
-    def try_device_login(self, person: str, role: str) -> Answer:
+    def try_device_login(self, person: str, role: str) -> Response:
         """Log a member of a VO in with a device code."""
         nonce = {"client_nonce": secrets.token_hex()}
         started = self.lab.api(NODE, "POST", "auth/vo/oidc/auth_url", {"role": role, **nonce})
@@ -96,7 +96,9 @@ class Personas:
         """Log a member of a VO in with a device code. Return the token."""
         return _token(self.try_device_login(person, role))
 
-    def try_web_login(self, person: str, role: str = "web", *, before_callback: Callable[[], None] = lambda: None) -> Answer:
+    def try_web_login(
+        self, person: str, role: str = "web", *, before_callback: Callable[[], None] = lambda: None
+    ) -> Response:
         """Log in as the web UI does, with the authorization code flow.
 
         Args:
@@ -129,7 +131,7 @@ class Personas:
         login: Request = ("POST", "auth/approle/login", {"role_id": role_id, "secret_id": secret_id}, "")
         return _token(self.from_node([[login]])[0][0])
 
-    def from_node(self, chains: list[list[Request]]) -> list[list[Answer]]:
+    def from_node(self, chains: list[list[Request]]) -> list[list[Response]]:
         """Send requests from a node, because tokens of services are valid only there.
 
         Args:
@@ -142,9 +144,9 @@ class Personas:
             responses = json.loads(self.lab.ssh(SENDER, f"python3 {place}", stdin=json.dumps(task)))
         finally:
             self.lab.ssh(SENDER, f"rm {place}")
-        return [[Answer(status, body) for status, body in chain] for chain in responses]
+        return [[Response(status, body) for status, body in chain] for chain in responses]
 
 
-def _token(response: Answer) -> str:
+def _token(response: Response) -> str:
     assert response.status == 200, f"refused: HTTP {response.status} {response.body.get('errors')}"
     return str(response.body["auth"]["client_token"])

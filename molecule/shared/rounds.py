@@ -346,7 +346,8 @@ class Stage:
         found = {}
         for name in self.names:
             whole = self.dns.changes_of(name.name)
-            before = [max((each for each in whole if each.server == server and each.at < since and each.said != "silent"),
+            earlier = [each for each in whole if each.at < since and each.addresses != "silent"]
+            before = [max((each for each in earlier if each.server == server),
                           key=lambda each: each.at, default=None) for server in DNS_SERVERS]  # fmt: skip
             seen = [each for each in before if each] + [each for each in whole if each.at >= since]
             found[name.name] = max(moves(seen, DNS_SERVERS).values())

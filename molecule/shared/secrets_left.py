@@ -38,7 +38,7 @@ class Secret:
     homes: tuple[str, ...] = ()
 
 
-def known(lab: Lab, tokens: Iterable[str] = ()) -> list[Secret]:
+def lab_secrets(lab: Lab, tokens: Iterable[str] = ()) -> list[Secret]:
     """Return the current secrets of the lab.
 
     Args:
@@ -102,7 +102,7 @@ def misplaced(found: Iterable[tuple[int, str]], secrets: Sequence[Secret], host:
     return messages
 
 
-def left(lab: Lab, secrets: Sequence[Secret], since: float, hosts: Sequence[str] = Lab.nodes) -> list[str]:
+def find_leaks(lab: Lab, secrets: Sequence[Secret], since: float, hosts: Sequence[str] = Lab.nodes) -> list[str]:
     """Search the controller and hosts for secrets in wrong places. Return a message for each.
 
     Args:

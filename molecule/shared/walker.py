@@ -16,7 +16,7 @@ from shared.kill_report import Kill, Verdict
 from shared.killing import EVENT_CALLBACK, NewTask, TaskEvent, Trigger, follow
 from shared.lab import PROJECT, Lab, Run, wait_for
 from shared.load import Load
-from shared.secrets_left import Secret, empty_audit_logs, known, left, now
+from shared.secrets_left import Secret, empty_audit_logs, find_leaks, lab_secrets, now
 
 # Writes per second of each program. With 10, the load alone takes one core, which the playbooks need.
 RATE = 2
@@ -49,12 +49,12 @@ class Remedy:
 
     Attributes:
         module: the module of that task.
-        sentence: a part of the error message with which the next run asks for this step.
+        message: a part of the error message with which the next run asks for this step.
         do: the manual step.
     """
 
     module: str
-    sentence: str
+    message: str
     do: Callable[[Lab], object]
 
 
@@ -121,7 +121,7 @@ class Walker:
         verdict, began, since = Verdict(label), time.monotonic(), now()
         self._tokens, self._searched = [], since
         self._given = self.walk.reset(self.lab)
-        self._secrets = known(self.lab)
+        self._secrets = lab_secrets(self.lab)
         with ExitStack() as stack:
             load = stack.enter_context(self._load()) if self.walk.load else None
             finished = self._steps(verdict, trigger(), once=once)
@@ -170,10 +170,10 @@ class Walker:
         """Carry out the manual step that a failed run asks for, if it is allowed. Return whether it was."""
         remedy = self.walk.remedy
         interrupted = [kill.module for kill in verdict.kills if not kill.host]
-        if not remedy or verdict.remedy or remedy.module not in interrupted or remedy.sentence not in run.text:
+        if not remedy or verdict.remedy or remedy.module not in interrupted or remedy.message not in run.text:
             return False
         remedy.do(self.lab)
-        verdict.remedy = remedy.sentence
+        verdict.remedy = remedy.message
         return True
 
     def _coverage_problems(self, kills: Sequence[Kill]) -> list[str]:
@@ -220,9 +220,9 @@ class Walker:
 
     def _search(self, since: float) -> list[str]:
         """Search for secrets. Replaced shares stay in the list, because they still open older snapshots."""
-        self._secrets = list(dict.fromkeys([*self._secrets, *known(self.lab, self._tokens)]))
+        self._secrets = list(dict.fromkeys([*self._secrets, *lab_secrets(self.lab, self._tokens)]))
         self._searched = now()
-        found = left(self.lab, self._secrets, since, self.lab.nodes)
+        found = find_leaks(self.lab, self._secrets, since, self.lab.nodes)
         if not found:
             empty_audit_logs(self.lab, self.lab.nodes)
         return found

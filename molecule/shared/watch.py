@@ -48,13 +48,13 @@ class Change:
         at: monotonic time.
         server: inventory name.
         name: generic name.
-        said: addresses, separated by commas. NOTHING: no record. SILENT: no response.
+        addresses: IP addresses, separated by commas. NOTHING: no record. SILENT: no response.
     """
 
     at: float
     server: str
     name: str
-    said: str
+    addresses: str
 
 
 class DnsWatch:
@@ -178,7 +178,7 @@ def settled_at(changes: Sequence[Change], allowed: Iterable[str], servers: Itera
     responses = dict.fromkeys(servers, SILENT)
     since = float("inf")
     for change in changes:
-        responses[change.server] = change.said
+        responses[change.server] = change.addresses
         if not agreed(responses, wanted):
             since = float("inf")
         elif since == float("inf"):
@@ -191,11 +191,11 @@ def moves(changes: Sequence[Change], servers: Sequence[str]) -> dict[str, int]:
     counted = dict.fromkeys(servers, 0)
     last: dict[str, str] = {}
     for change in changes:
-        if change.said == SILENT:
+        if change.addresses == SILENT:
             continue
-        if change.server in last and last[change.server] != change.said:
+        if change.server in last and last[change.server] != change.addresses:
             counted[change.server] += 1
-        last[change.server] = change.said
+        last[change.server] = change.addresses
     return counted
 
 

@@ -204,7 +204,7 @@ def test_access_matrix(service: Service, persona: str) -> None:
         has = {CAPABILITY_LETTERS[one] for one in here if one in CAPABILITY_LETTERS and one != "list"} | (
             {"l"} if "list" in listed else set()
         )
-        if has & set(row.tries) != set(row.told(persona)):
+        if has & set(row.tries) != set(row.reported(persona)):
             wrong.append(f"{row.what} ({row.path}): {row.may(persona) or 'nothing'}, and the server says {here} {listed}")
     assert not wrong, "\n".join(wrong)
 

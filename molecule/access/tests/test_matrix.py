@@ -95,7 +95,7 @@ def test_reported_capabilities_match_the_access_matrix(lab: Lab, personas: Perso
         for row in rows:
             here, listed = (response.body["data"][place] for place in (row.place(subjects), row.list_place(subjects)))
             has = {words[one] for one in here if one in words and one != "list"} | ({"l"} if "list" in listed else set())
-            if has & set(row.tries) != set(row.told(persona)):
+            if has & set(row.tries) != set(row.reported(persona)):
                 wrong.append(f"{persona}: {row.what} ({row.path}): the server says {here}, and of the list {listed}")
     assert not wrong, "\n".join(wrong)
 

@@ -33,7 +33,7 @@ def differences(teams, token, rows, persona):
         has = {CAPABILITY_LETTERS[one] for one in here if one in CAPABILITY_LETTERS and one != "list"} | (
             {"l"} if "list" in listed else set()
         )
-        if has & set(row.tries) != set(row.told(persona)):
+        if has & set(row.tries) != set(row.reported(persona)):
             wrong.append(f"{row.what} ({row.path}): {row.may(persona) or 'nothing'}, and the server says {here} {listed}")
     return wrong
 

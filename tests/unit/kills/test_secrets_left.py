@@ -150,7 +150,7 @@ def test_other_labs_are_skipped_if_the_checkout_is_in_a_temporary_directory(
         (tmp_path / folder).mkdir(parents=True)
         (tmp_path / folder / "log").write_text(SHARE.value)
     lab: Any = SimpleNamespace(state=tmp_path / "checkout/.lab/own")
-    messages = [each for each in secrets_left.left(lab, SECRETS, since, ()) if f"{tmp_path}/" in each]
+    messages = [each for each in secrets_left.find_leaks(lab, SECRETS, since, ()) if f"{tmp_path}/" in each]
     assert messages == [f"controller:{tmp_path}/{folder}/log holds share 0" for folder in ("checkout/.lab/own", "elsewhere")]
 
 
@@ -162,7 +162,7 @@ def test_an_unknown_token_counts_only_in_the_lab(tmp_path: Path, monkeypatch: py
         (tmp_path / folder).mkdir(parents=True)
         (tmp_path / folder / "log").write_text("s." + "a1" * 12)
     lab: Any = SimpleNamespace(state=tmp_path / "lab")
-    messages = [each for each in secrets_left.left(lab, SECRETS, since, ()) if f"{tmp_path}/" in each]
+    messages = [each for each in secrets_left.find_leaks(lab, SECRETS, since, ()) if f"{tmp_path}/" in each]
     assert messages == [f"controller:{tmp_path}/lab/tmp/log holds a token"]
 
 

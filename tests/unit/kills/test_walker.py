@@ -111,8 +111,8 @@ def lab(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> ShellLab:
     """A lab in which the file `leak` is a secret in a wrong place."""
     tokens = itertools.count()
     monkeypatch.setattr(walker, "Checkin", lambda _: SimpleNamespace(token=lambda _: f"token-{next(tokens)}"))
-    monkeypatch.setattr(walker, "known", lambda *_: [])
-    monkeypatch.setattr(walker, "left", lambda lab, *_: ["a leak"] if (lab.state / "leak").exists() else [])
+    monkeypatch.setattr(walker, "lab_secrets", lambda *_: [])
+    monkeypatch.setattr(walker, "find_leaks", lambda lab, *_: ["a leak"] if (lab.state / "leak").exists() else [])
     monkeypatch.setattr(walker, "empty_audit_logs", lambda *_: None)
     monkeypatch.setattr(walker, "follow", in_step)
     return ShellLab(tmp_path / "state")
@@ -226,9 +226,9 @@ def test_the_final_search_for_secrets_covers_all_runs_and_replaced_secrets(
         asked.append(([secret.value for secret in secrets], since))
         return []
 
-    monkeypatch.setattr(walker, "known", lambda *_: [Secret("share 0", next(shares))])
+    monkeypatch.setattr(walker, "lab_secrets", lambda *_: [Secret("share 0", next(shares))])
     monkeypatch.setattr(walker, "now", lambda: next(clock))
-    monkeypatch.setattr(walker, "left", left)
+    monkeypatch.setattr(walker, "find_leaks", left)
     make_walker(lab, "once a; once b").chain()
     assert asked == [(["old"], 0), (["old", "new"], 1), (["old", "new", "newer"], 0)]
 

@@ -9,7 +9,7 @@ from typing import Any
 import pytest
 
 from shared import kills
-from shared.lab import PROJECT, Answer
+from shared.lab import PROJECT, Response
 
 
 @pytest.fixture
@@ -26,7 +26,7 @@ def lab(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> Any:
         "older": "",
     }
     outputs = {node: dict(output) for node in ("n1", "n2")}
-    responses = {"sys/seal-status": Answer(200, {"t": 2, "n": 3}), "auth/token/lookup-self": Answer(403)}
+    responses = {"sys/seal-status": Response(200, {"t": 2, "n": 3}), "auth/token/lookup-self": Response(403)}
     return SimpleNamespace(
         nodes=tuple(outputs),
         addresses={"n1": "10.0.0.11", "n2": "10.0.0.12", "vm": "10.0.0.40"},
@@ -66,12 +66,12 @@ def test_a_node_that_was_left_behind_is_found(lab: Any, walk: str, command: str,
 
 
 def test_a_valid_first_root_token_is_found(lab: Any) -> None:
-    lab.answers["auth/token/lookup-self"] = Answer(200)
+    lab.answers["auth/token/lookup-self"] = Response(200)
     assert problems(lab, "site") == ["the first root token is not revoked"]
 
 
 def test_a_server_with_the_old_threshold_is_found(lab: Any) -> None:
-    lab.answers["sys/seal-status"] = Answer(200, {"t": 3, "n": 3})
+    lab.answers["sys/seal-status"] = Response(200, {"t": 3, "n": 3})
     assert problems(lab, "rekey") == ["the server needs 3 of 3 shares, and the bundle has other numbers"]
 
 

@@ -42,7 +42,7 @@ COMPLETE_HISTORY = with_last_reads(WORK)
 def load(requests: Sequence[Request], status: int = 0, said: str = "") -> Load:
     lab: Any = SimpleNamespace(addresses={"vault-a": "192.0.2.1", "vault-b": "192.0.2.2"}, nodes=["vault-a", "vault-b"])
     one = Load(lab, name=False, ca="PEM")
-    one.requests, one.status, one.said, one.marks = list(requests), status, said, [("begin", BEGIN), ("end", END)]
+    one.requests, one.status, one.stderr, one.marks = list(requests), status, said, [("begin", BEGIN), ("end", END)]
     return one
 
 
