@@ -11,7 +11,7 @@ ansible:
       ansible_playbook:
         - --inventory=${MOLECULE_PROJECT_DIRECTORY}/inventories/lab
   playbooks:
-    create: ../shared/destroy.yml  # only removes the hosts of an earlier story: the tests create theirs
+    create: ../shared/destroy.yml  # only removes the hosts of an earlier scenario: the tests create theirs
     destroy: ../shared/destroy.yml
 verifier:
   name: testinfra

@@ -213,6 +213,11 @@ def test_close_old_access_completes_everything_else_if_an_auth_method_cannot_be_
             assert re.findall(r"(?m)^  (\w+ \S+): .*nobody can log in there", report) == ["Delete auth:ldap"]
         status = run_plugin("read_old_access", until="2099-01-01", **operator)["notes"]
         plan = new.service.run(untidy.declared, check_mode=True, find_grants=True)
+        recorded = list(old_access.as_stored(new.root).objects)
+        # The manual's steps for an auth method that can never be deleted.
+        login = new.root.write("auth/jwt/login", {"role": "configurator", "jwt": operator["jwt"]})
+        client(new.cluster, login["auth"]["client_token"]).delete("operations/metadata/ledger/migration")
+        assert not run_plugin("close_old_access", **operator).succeeded()["changed"]
 
     assert first_lock["messages"] == [], "the access token is not blamed before the operators' roles exist"
     assert refused(client(new.cluster, "none"), "POST", ADMIN_LOGIN, {"password": untidy.old.tokens["password"]})
@@ -221,7 +226,7 @@ def test_close_old_access_completes_everything_else_if_an_auth_method_cannot_be_
     assert new.root.read("sys/policies/acl/admin") is None
     assert ["auth:ldap" in note for note in status[:-1]] == [True]
     assert (plan["plan"], plan["grants"]) == ([], [])
-    assert list(old_access.as_stored(new.root).objects) == ["auth:ldap"], "the drift check accepts each name in the record"
+    assert recorded == ["auth:ldap"], "the drift check accepts each name in the record"
 
 
 @pytest.mark.parametrize("denied", ["sys/auth/userpass", "auth/approle/role/close-old-access"])
