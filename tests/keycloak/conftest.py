@@ -1,4 +1,4 @@
-"""The part `keycloak` of `make test-full`. The tests share their servers, and must restore what they change."""
+"""Fixtures for the Keycloak tests of `make test-full`. The tests share their servers, and must undo their changes."""
 
 import pytest
 

@@ -96,7 +96,7 @@ def test_removed_entitlement_ends_web_access_at_the_next_successful_login(servic
             login.read(vo_secret)
 
 
-def test_rotated_key_works_at_once_and_the_probe_drops_a_withdrawn_one(service, tmp_path):
+def test_new_signing_key_works_at_once_and_deleted_key_is_refused_after_a_probe(service, tmp_path):
     realm, old = service.realm, service.realm.tokens(MEMBER).access
     service.web_login(MEMBER)  # so that the server has cached the old key
     service.log_in(old)

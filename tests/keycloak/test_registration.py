@@ -8,7 +8,7 @@ from tests.keycloak.realm import CLI, DEVICE_GRANT, EVERYWHERE, MEMBER, OPERATOR
 NO_DEVICE_GRANT = {"attributes": {DEVICE_GRANT: "false"}}
 PKCE = {"attributes": {"pkce.code.challenge.method": "S256"}}
 ONLY_BASIC = {"attributes": {"client.secret.authentication.allowed.method": "client_secret_basic"}}
-# The web client's settings, the words in the status, and those of `fedcloud secret login` if it fails.
+# Mistake → (web client settings, text expected in the status, error expected from `fedcloud secret login`, if any).
 MISTAKES = {
     "no redirect URI": ({"redirectUris": []}, "/ui/vault/auth/oidc/oidc/callback", ""),
     "no code grant": ({"standardFlowEnabled": False}, "`authorization code`", ""),
@@ -62,7 +62,7 @@ def test_missing_scope_is_named(checkin, tmp_path):
     assert (code, "scopes and mappers" in output) == (1, True), output
 
 
-def test_device_grant_that_was_never_allowed_is_no_alarm(service):
+def test_missing_device_grant_raises_no_alarm_if_it_was_never_allowed(service):
     service.probe.forget()
     with service.realm.changed(WEB, **NO_DEVICE_GRANT):
         status = service.probe.status()

@@ -113,14 +113,14 @@ def test_device_endpoint_responds_like_keycloak(substitute, checkin, keycloak, f
     assert real == imitated == expected
 
 
-def test_only_the_type_and_the_audience_mark_an_id_token(substitute, checkin):
+def test_only_type_and_audience_distinguish_an_id_token(substitute, checkin):
     for tokens in (checkin.realm.tokens(MEMBER), substitute.tokens()):
         access, identity = claims_of(tokens.access), claims_of(tokens.id)
         assert (access["typ"], access.get("aud")) == ("Bearer", None)
         assert (identity["typ"], identity["aud"], identity["azp"]) == ("ID", access["azp"], access["azp"])
 
 
-def test_probe_raises_no_alarm_in_the_lab_until_a_name_is_not_registered(substitute, tmp_path):
+def test_probe_of_the_lab_provider_reports_only_an_unregistered_generic_name(substitute, tmp_path):
     variables = {
         "vault_config_issuer": substitute.issuer,
         "vault_config_issuer_ca_file": str(substitute.ca_file),
@@ -136,7 +136,8 @@ def test_probe_raises_no_alarm_in_the_lab_until_a_name_is_not_registered(substit
         login = web_login(server, "https://vault-infn.lab.test", "personal", substitute.sign_in)
         assert "web" in login.read("auth/token/lookup-self")["policies"]
 
-        variables["vault_generic_names"] = ["vault-lip.lab.test", "new.lab.test"]  # a spare host is registered
+        # vault-lip is a spare host of the lab, so its name is already registered.
+        variables["vault_generic_names"] = ["vault-lip.lab.test", "new.lab.test"]
         server.run(rendered("__vault_config_declared", variables), jwt=token).succeeded()
         (finding,) = probe.status().todo
     assert ("new.lab.test" in finding.what, "vault-lip" in finding.what) == (True, False)
