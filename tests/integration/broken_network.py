@@ -1,4 +1,4 @@
-"""Faults between a client and a real server, on loopback. Each yields a TCP port."""
+"""Simulates network faults between a client and a real server, on loopback."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ from typing import Any
 from tests.integration.servers import LOOPBACK, Authority, Server
 from tests.tls_services import context_of, serving
 
-# As sitecustomize.py of a client: it resolves no name outside this machine, and waits for ever for hangs.test.
+# A sitecustomize.py for clients: lookups of external names fail, and a lookup of hangs.test never returns.
 RESOLVER = """
 import socket, threading
 original = socket.getaddrinfo

@@ -119,7 +119,7 @@ class Ceremony:
 
     @property
     def wrong_share(self) -> Secret:
-        """A wrong share that the server accepts first: its last byte, the x coordinate, differs from those of all shares."""
+        """An invalid share that the server does not reject on submission, because its x coordinate (last byte) is unique."""
         taken = {bytes.fromhex(self.clear_share(number + 1).reveal())[-1] for number in range(len(self.bundle["shares"]))}
         free = next(point for point in range(1, 256) if point not in taken)
         return Secret((b"\x5a" * 32 + bytes([free])).hex())

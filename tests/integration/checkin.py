@@ -38,7 +38,7 @@ class Checkin(Provider):
         self.issuer = f"https://localhost:{port}"
         self.key = rsa.generate_private_key(65537, 2048)
         self.codes: dict[str, dict[str, Any]] = {}
-        self.devices: dict[str, dict[str, Any]] = {}  # by code; empty until somebody confirms it
+        self.devices: dict[str, dict[str, Any]] = {}  # by device code; an entry is empty until a user confirms the code
         self.userinfo: dict[str, dict[str, Any]] = {}  # by access token
         self.refusals: dict[str, dict[str, str]] = {}  # path → error to send instead of the normal response
         self.client_secret = ""  # required for device logins; if empty, any secret is accepted

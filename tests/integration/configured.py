@@ -100,7 +100,7 @@ def declared(provider: Provider, **changes: Any) -> dict[str, Any]:
 
 @dataclass
 class Configured:
-    """An unsealed server without configuration.
+    """An unsealed server, initially empty, that tests configure with `run`.
 
     Attributes:
         cluster: its process.
@@ -130,9 +130,9 @@ class Configured:
         return service
 
     def unseal(self, server: Server) -> None:
-        """Unseal another server of the cluster. A new one accepts the share only after it has found the cluster.
+        """Unseal another server of the cluster. A new server accepts the share only after it has found the cluster.
 
-        The share is submitted once. A server that gets it again while it joins later ignores every step-down.
+        Submit the share only once: if a joining server receives it twice, that server ignores all later step-down requests.
         """
         submitted = False
 

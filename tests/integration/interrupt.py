@@ -17,16 +17,16 @@ class _Killed(BaseException):
 
 
 def interrupted(operation: Callable[[], object], after: int, *, logouts: bool = False) -> bool:
-    """Run an operation against a real server, and end it after a number of changes. It cannot clean up.
+    """Run an operation against a real server, and abort it after `after` write requests, without letting it clean up.
 
     Args:
         operation: sends its requests from this process, in any thread.
-        after: number of changes that reach the server, also those that it refuses. The response to the last one is lost.
+        after: number of writes that reach the server, including refused ones. The response to the last one is lost.
             Logins do not count.
         logouts: whether revoke-self counts. Root tokens are revoked with it.
 
     Returns:
-        Whether it was interrupted. False: it makes fewer changes.
+        True if the operation was interrupted, or False if it finished with fewer writes.
     """
     send, receive = HTTPConnection.putrequest, HTTPConnection.getresponse
     ignored = ("/login", "/lookup-accessor", *(() if logouts else ("/revoke-self",)))

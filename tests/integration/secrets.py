@@ -20,7 +20,7 @@ SECRETS = st.dictionaries(KEYS, VALUES, min_size=1, max_size=3)
 
 
 def examples(number: int) -> list[dict[str, Any]]:
-    """Return the same secrets in each run, for a test that is too slow to run once for each."""
+    """Return a deterministic batch of generated secrets, for tests that are too slow to run once per Hypothesis example."""
     found = []
 
     @given(SECRETS)

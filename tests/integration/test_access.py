@@ -34,7 +34,7 @@ pytestmark = pytest.mark.long
 MATRIX = read_matrix(REPOSITORY / "files/access-matrix.yml")
 PEOPLE = {"ada": "ada@egi.eu", "ben": "ben@egi.eu", "dan": "dan@egi.eu"}
 OVER_QUOTA = "stopped@egi.eu"
-SUBJECTS = PEOPLE | {"account": SERVICE_SUBJECT, "eve": OVER_QUOTA}  # in the paths of the matrix
+SUBJECTS = PEOPLE | {"account": SERVICE_SUBJECT, "eve": OVER_QUOTA}  # the subjects that appear in the access matrix's paths
 VO = "vo.access.egi.eu"
 MEMBER = f"urn:mace:egi.eu:group:{VO}:role=member#aai.egi.eu"
 READER = "urn:mace:egi.eu:group:vo.reading.egi.eu:role=member#aai.egi.eu"
@@ -294,7 +294,7 @@ FORGED: dict[str, dict[str, Any]] = {
 
 
 @pytest.mark.parametrize("claims", FORGED.values(), ids=FORGED)
-def test_access_tokens_for_others_are_refused(service: Service, claims: dict[str, Any]) -> None:
+def test_access_tokens_with_wrong_claims_or_signature_are_refused(service: Service, claims: dict[str, Any]) -> None:
     with pytest.raises(RefusedError, match=r"HTTP 40[03]"):
         service.login_with(service.checkin.token(**{"subject": PEOPLE["ada"], **claims}))
 
@@ -307,7 +307,7 @@ WAITING: dict[str, dict[str, Any]] = {
 
 
 @pytest.mark.parametrize("operation", WAITING)
-def test_no_operation_waits_with_an_expired_access_token(service: Service, operation: str) -> None:
+def test_operations_fail_immediately_with_an_expired_access_token(service: Service, operation: str) -> None:
     cluster = service.server.cluster
     expired = service.checkin.token(OPERATOR, **FORGED["expired half a minute ago"])
     nodes = [each | {"site_name": "ifca"} for each in cluster.arguments]
@@ -316,9 +316,9 @@ def test_no_operation_waits_with_an_expired_access_token(service: Service, opera
 
 
 @pytest.mark.parametrize("role", ["operator", "configurator", "training.egi.eu", "vo.reading.egi.eu.writers"])
-def test_roles_of_others_are_refused(service: Service, role: str) -> None:
+def test_login_with_an_unauthorised_role_is_refused(service: Service, role: str) -> None:
     with pytest.raises(RefusedError, match=r"HTTP 40[03]"):
-        service.login("ben", role, azp=CLIENT)  # a client of operators too
+        service.login("ben", role, azp=CLIENT)  # operators may use this client, so the client is not the cause
 
 
 @pytest.mark.parametrize(("subject", "client"), [("ada@egi.eu", "mytoken"), ("ada@community.test", CLIENT)])
@@ -340,7 +340,7 @@ def test_each_declared_client_and_pattern_of_subjects_is_accepted(service: Servi
     ],
     ids=str,
 )
-def test_device_logins_of_others_are_refused(
+def test_unauthorised_device_logins_are_refused(
     service: Service, subject: str, role: str, entitlements: list[str] | None
 ) -> None:
     with pytest.raises(RefusedError, match="HTTP 400"):
@@ -372,7 +372,8 @@ def test_a_member_logs_in_by_command(service: Service) -> None:
     assert (code, token.strip() in stderr) == (0, False), stderr
     member = service.server.client(token.strip())
     member.write(f"secrets/vos/{VO}/ours", {"a": "1"})
-    assert (member.read("auth/token/lookup-self") or {})["display_name"].split("-") == ["vo", PEOPLE["ada"]]  # as fedcloud
+    # fedcloud gets the user's subject from the token's display name.
+    assert (member.read("auth/token/lookup-self") or {})["display_name"].split("-") == ["vo", PEOPLE["ada"]]
 
 
 @pytest.mark.parametrize(
@@ -417,7 +418,7 @@ HOUR = 3600
         ("checker", 1 / 3, 24),
     ],
 )
-def test_lifetimes_of_logins(service: Service, persona: str, hours: float, at_most: int) -> None:
+def test_login_tokens_have_the_expected_ttl_and_max_ttl(service: Service, persona: str, hours: float, at_most: int) -> None:
     client = service.server.client(service.persona(persona))
     lasts = client.write("auth/token/renew-self", {})["auth"]["lease_duration"]
     longest = client.write("auth/token/renew-self", {"increment": "9999h"})["auth"]["lease_duration"]
@@ -438,7 +439,7 @@ def test_lifetime_of_the_role_configurator(service: Service) -> None:
     ],
     ids=str,
 )
-def test_lockers_with_other_properties_are_refused(service: Service, body: dict[str, Any]) -> None:
+def test_lockers_with_disallowed_token_parameters_are_refused(service: Service, body: dict[str, Any]) -> None:
     with pytest.raises(RefusedError, match="HTTP 40"):
         service.server.client(service.login("ada")).write("auth/token/create", body)
 
@@ -477,7 +478,7 @@ def test_an_account_without_entitlements_can_use_its_own_folder(service: Service
     assert client.read(own) == {"a": "1"}
 
 
-def test_other_redirect_uris_are_refused(service: Service) -> None:
+def test_undeclared_redirect_uri_is_refused(service: Service) -> None:
     asked = {"role": "web", "redirect_uri": "https://elsewhere.test/ui/vault/auth/oidc/oidc/callback"}
     response = service.server.client("none").write("auth/oidc/oidc/auth_url", asked)
     assert not (response.get("data") or {}).get("auth_url")

@@ -55,7 +55,7 @@ def test_no_secret_is_in_a_temporary_file_even_if_pipelining_is_turned_off(tmp_p
 
 
 @pytest.mark.parametrize("setting", ["ANSIBLE_KEEP_REMOTE_FILES", pytest.param("ANSIBLE_DEBUG", marks=pytest.mark.long)])
-def test_no_secret_is_sent_if_ansible_would_keep_it(tmp_path: Path, setting: str) -> None:
+def test_no_secret_is_sent_with_keep_remote_files_or_debug_enabled(tmp_path: Path, setting: str) -> None:
     output = play(tmp_path, [task | {"ignore_errors": True} for task in senders(tmp_path)], **{setting: "1"})
 
     assert "No secret was sent" in output

@@ -56,7 +56,7 @@ def test_an_option_that_skips_nothing_is_accepted(tmp_path, options):
 
 
 @pytest.mark.long
-def test_a_playbook_runs_with_the_default_strategy_free(tmp_path):
+def test_playbook_runs_if_ansible_strategy_is_set_to_free(tmp_path):
     _, output = play(tmp_path, "", *FIRST_TASK, playbook=BLOCK, ANSIBLE_STRATEGY="free")
 
     assert "Did you mean -e person=?" in output
@@ -86,7 +86,7 @@ def test_tags_in_an_importing_playbook_select_all_of_our_tasks_or_none(tmp_path,
 
 
 @pytest.mark.long
-def test_the_advice_for_one_file_of_an_inventory_works(tmp_path):
+def test_passing_only_the_hosts_file_suggests_a_working_inventory_directory(tmp_path):
     variables = 'ansible_ssh_host: "{{ vault_node_fqdn }}"\nservice_zone: invalid'
     _, output = play(tmp_path, variables, *FIRST_TASK, playbook=BLOCK, inventory="inventory/hosts.yml")
     folder = re.findall(r"has not read \S+/defaults.yml, .*? Name the folder: -i (\S+)", output)[0]
@@ -97,5 +97,5 @@ def test_the_advice_for_one_file_of_an_inventory_works(tmp_path):
 
 
 @pytest.mark.long
-def test_one_file_that_needs_no_defaults_is_accepted(tmp_path):
+def test_single_inventory_file_is_accepted_if_it_needs_no_defaults(tmp_path):
     assert play(tmp_path, "", inventory="inventory/hosts.yml")[0] == 0

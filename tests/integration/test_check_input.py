@@ -125,7 +125,7 @@ def test_our_inventories_pass_the_input_check(tmp_path, inventory):
     assert "No role knows" not in output or inventory.startswith("tests/"), "only those of earlier releases may warn"
 
 
-def test_the_first_play_of_each_playbook_needs_hosts():
+def test_first_remote_play_of_each_playbook_uses_the_hosts_lookup():
     for file in PLAYBOOKS:
         patterns = [play["hosts"] for play in yaml.load(file.read_text(), yaml.CSafeLoader) if play["hosts"] != "localhost"]
         assert "egi.secrets.hosts" in patterns[0], file

@@ -214,7 +214,7 @@ def test_the_error_names_each_address_if_none_is_available(user, broken, client)
 @pytest.mark.parametrize(
     "command", ["secrets-for-vm job", "fedcloud get job", "fedcloud put job k=v"], ids=["wrap", "get", "put"]
 )
-def test_a_locker_is_used_once_if_the_response_is_lost(user, relay, command, fault):
+def test_locker_request_is_not_retried_if_its_response_is_lost(user, relay, command, fault):
     root = user.service.client()
     auth = root.write("auth/token/create", {"policies": ["default"], "num_uses": 5})["auth"]
     user.service.client(auth["client_token"]).write("cubbyhole/job", {"password": PASSWORD})
@@ -237,7 +237,7 @@ def test_a_write_is_sent_once_even_without_fallback_nodes(user, relay, fault):
 
 
 @pytest.mark.parametrize("fault", ["lost", "redirect"])
-def test_a_write_is_sent_once_and_fails_without_a_response(user, relay, fault):
+def test_write_fails_without_a_retry_if_its_response_is_lost(user, relay, fault):
     relay.fault_on, relay.fault = "/written", fault
     code, output = user.run("fedcloud", name(relay.server_port), nodes_at(relay.server_port), "put", "written", "k=v")
     assert (code, "was not sent again" in output, sum("/written" in path for path in relay.seen)) == (1, True, 1), output

@@ -1,4 +1,4 @@
-"""Three server processes that the role vault_config has configured, as in `make demo`, lose their active node."""
+"""Tests the loss of the active node in a three-node cluster that is configured as in `make demo`."""
 
 from __future__ import annotations
 
@@ -28,7 +28,7 @@ def demo(tmp_path_factory):
 
 
 def test_each_node_steps_down_when_asked(demo):
-    """The first node has initialised the cluster. The second one that is active has joined it."""
+    """Two step-downs cover both the node that initialised the cluster and a node that joined it."""
     service, _ = demo
     for _ in range(2):
         before = service.active()

@@ -35,7 +35,7 @@ print(len(held))
     [
         ("127.0.0.1", ["127.0.0.2"], LIMIT),
         ("127.0.0.1", ["127.0.0.3"], 30),  # exempt, like a checker
-        ("2001:db8::1", ["2001:db8::2", "2001:db8::3"], LIMIT),  # one host can have both
+        ("2001:db8::1", ["2001:db8::2", "2001:db8::3"], LIMIT),  # addresses in one /64 count as one client
     ],
 )
 def test_one_client_cannot_use_all_connections(tmp_path: Path, server: str, clients: list[str], connections: int) -> None:

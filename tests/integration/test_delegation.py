@@ -43,7 +43,7 @@ def test_delegation_reaches_the_target_with_our_inventories(tmp_path, name, zone
     assert delegated(tmp_path, ROOT / "inventories" / name) == f"vault-ifca.{zone}"
 
 
-def test_every_derived_variable_is_that_of_the_target(tmp_path, example):
+def test_delegated_task_derives_variables_from_the_target_host(tmp_path, example):
     (example / "group_vars/vault.yml").write_text(json.dumps({"ansible_host": DERIVED}))
 
     assert delegated(tmp_path, example) == "vault-ifca,ifca,https://vault-ifca.example.org:8200,vault-ifca.key"
@@ -56,8 +56,8 @@ def test_delegation_distinguishes_hosts_whose_names_have_the_same_prefix(tmp_pat
     assert delegated(tmp_path, example, source="vault.one.test", target="vault.two.test") == "vault.two.test"
 
 
-def test_our_roles_also_reach_a_target_whose_ansible_host_has_inventory_hostname(tmp_path, example):
-    """Copies of the first production inventories have this form."""
+def test_our_roles_delegate_correctly_if_ansible_host_uses_inventory_hostname(tmp_path, example):
+    """Inventories copied from early versions of the production inventory define ansible_host this way."""
     (example / "group_vars/vault.yml").write_text('ansible_host: "{{ inventory_hostname }}.{{ service_zone }}"')
     resolve = {"import_role": {"name": "egi.secrets.delegation"}, "vars": {"delegation_targets": ["vault-ifca"]}}
 

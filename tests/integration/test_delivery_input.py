@@ -67,7 +67,7 @@ def test_any_secret_arrives_unchanged_or_its_unusable_key_is_reported(service, o
     examples = secrets.examples(14)
     paths = store(service, **{f"s{number}": each for number, each in enumerate(examples)})
     vm, refused = Vm(tmp_path, user_data(service, *paths, **orchestrator)), ""
-    for _ in examples:  # a start ends at the first secret that is refused
+    for _ in examples:  # retry, because each run stops at the first secret that it refuses
         code, journal = vm.start()
         refused += journal
         if code == 0 or "no token for it" in journal:
@@ -110,7 +110,7 @@ def test_a_program_gets_keys_that_are_not_valid_file_names(service, tmp_path):
     assert found == {"dots_.": "one", "dots_..": "two", "dots_": "none"}
 
 
-def test_a_program_does_not_start_with_two_values_in_one_file(service, tmp_path):
+def test_program_is_not_started_if_two_keys_map_to_the_same_file_name(service, tmp_path):
     result = run(service, "--tokens", *store(service, db={"admin_password": "x"}, db_admin={"password": "y"}))
     completed = start_program(service, tmp_path, result.stdout, "echo", "started")
 

@@ -59,7 +59,9 @@ def processes_in(place: Path) -> list[str]:
     return found
 
 
-def test_the_demo_runs_and_its_printed_lines_work(checkout: Path, other_service: socket.socket, tmp_path: Path) -> None:
+def test_demo_runs_and_the_commands_that_it_prints_work(
+    checkout: Path, other_service: socket.socket, tmp_path: Path
+) -> None:
     other, home, refusing = f"https://localhost:{other_service.getsockname()[1]}", tmp_path / "home", tmp_path / "bin"
     (home / ".config/fedcloud").mkdir(parents=True)
     (home / ".config/fedcloud/config.yaml").write_text(f"vault_endpoint: {other}\n")
@@ -113,7 +115,7 @@ def test_the_demo_runs_and_its_printed_lines_work(checkout: Path, other_service:
     assert (processes_in(checkout), (checkout / ".demo").exists()) == ([], False)
 
 
-def test_the_demo_starts_twice_at_once_and_after_kills(checkout: Path) -> None:
+def test_demo_handles_concurrent_starts_and_restarts_after_its_servers_are_killed(checkout: Path) -> None:
     def start() -> subprocess.Popen[str]:
         environment = {name: value for name, value in os.environ.items() if not name.startswith(("PYTHON", "MAKE"))}
         return subprocess.Popen(["make", "demo"], cwd=checkout, env=environment, stdout=subprocess.PIPE, text=True)

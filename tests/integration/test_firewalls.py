@@ -85,7 +85,7 @@ def test_a_member_that_is_down_is_not_blamed_on_a_firewall_and_a_wrong_ssh_port_
 
 @pytest.mark.long
 @pytest.mark.parametrize("joining", ["", "two"])
-def test_installed_nodes_get_a_warning_unless_one_joins(tmp_path, joining):
+def test_blocked_port_on_installed_nodes_is_only_a_warning_unless_a_node_joins(tmp_path, joining):
     (tmp_path / "server.hcl").touch()
 
     output = check(tmp_path, REJECT, __vault_server_joining=joining, **OURS)
@@ -94,7 +94,7 @@ def test_installed_nodes_get_a_warning_unless_one_joins(tmp_path, joining):
 
 
 @pytest.mark.long
-def test_an_operators_own_playbook_gets_a_warning(tmp_path):
+def test_blocked_port_is_only_a_warning_in_a_custom_playbook(tmp_path):
     output = check(tmp_path, REJECT)
 
     assert (BLOCKED_PORT_MESSAGE in output, PASSED in output) == (True, True), output

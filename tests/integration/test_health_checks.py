@@ -27,7 +27,7 @@ def scraped(node, changes):
 
 
 def series_of(name):
-    """Return the series of an example, without those of the checks that pass."""
+    """Return the Prometheus time series for a health check's test case, omitting the series of passing checks."""
     found = {key: each for key, each in scraped(*on_node(name)).items() if each != "0x5" or "health_check" not in key}
     return found | CASES[name].get("series", {})
 
@@ -81,7 +81,7 @@ def test_the_series_of_other_services_change_nothing(tmp_path):
     expect(tmp_path, RULES, [(ours | ACTIVE | foreign, "", []), (ours | foreign, "", ["SecretsNoActiveNode"])])
 
 
-def test_a_copy_of_the_released_rules_works_with_the_metrics_of_the_nodes_check(tmp_path):
+def test_previously_released_alert_rules_work_with_current_node_metrics(tmp_path):
     alerts = ("NodeProblem", "UnitFailed", "TestAlarm", "UpdatesOverdue", "CertificateNotRenewed", "CeremonyOpen")
     checks = [each for each in catalogue.checks().values() if each.alert.removeprefix("Secrets") in alerts]
     cases = [(series_of(check.name), f'alertname="{check.alert}"', [check.alert]) for check in checks]

@@ -28,7 +28,7 @@ def newest(ansible, monkeypatch):
     monkeypatch.setitem(test_output.ENVIRONMENT, "ANSIBLE_DEPRECATION_WARNINGS", "true")
 
 
-def test_the_short_output_is_the_same(tmp_path):
+def test_brief_callback_works_with_the_newest_ansible(tmp_path):
     test_output.test_only_changes_messages_and_problems_are_printed(tmp_path)
 
 

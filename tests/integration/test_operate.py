@@ -1,4 +1,4 @@
-"""What operators do to the running service, against a real server: identities of services, holds, leadership."""
+"""Tests routine operations on a real server: issuing AppRole credentials to hosts, holding sites, and stepping down."""
 
 from __future__ import annotations
 
@@ -67,7 +67,7 @@ def accessors(service: Configured) -> set[str]:
     return set(service.client().names(f"{ROLE}/secret-id"))
 
 
-def test_each_host_is_given_an_identity_once(service: Configured) -> None:
+def test_issuing_secret_ids_to_hosts_is_idempotent(service: Configured) -> None:
     predicted = identities(service, {"a": "", "b": ""}, check_mode=True).succeeded()
     assert (predicted["changed"], predicted["issued"], predicted["missing"]) == (True, {}, ["a", "b"])
     assert accessors(service) == set()
@@ -253,7 +253,7 @@ def test_a_standby_cannot_answer_the_checkers_ping_by_itself(ceremony: Ceremony)
     assert not is_answered()
 
 
-def test_an_older_controller_does_not_get_the_lock(service):
+def test_controller_older_than_the_deployed_release_cannot_take_the_lock(service):
     root, path = service.client(), "operations/data/ledger/version"
     own = root.read(path)["data"]
     root.write(path, {"data": {"version": "99.0.0"}})

@@ -101,8 +101,8 @@ def test_the_connection_comes_from_the_inventory_and_errors_name_the_option(play
     assert [task for task, word in words.items() if not results[task]["failed"] or word not in results[task]["msg"]] == []
 
 
-def test_the_login_is_never_shown_and_options_are_plain_values(played: tuple[dict[str, Any], str]) -> None:
-    """Ansible's own types of strings cannot be written as YAML, which a diff does."""
+def test_token_is_never_printed_and_options_have_plain_python_types(played: tuple[dict[str, Any], str]) -> None:
+    """Options must be plain `str`, because diffs are dumped as YAML, which fails for Ansible's string subclasses."""
     results, printed = played
     assert TOKEN not in printed + json.dumps(results)
     assert results["returns"]["told"]

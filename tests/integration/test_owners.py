@@ -1,4 +1,4 @@
-"""A deployment gives a service's user the files that root has left in its directories, and no other file."""
+"""Tests that a deployment changes the owner of root's files in a service's directories, and of no other files."""
 
 from __future__ import annotations
 

@@ -69,7 +69,7 @@ def test_a_healthy_server_is_ok(server: Server) -> None:
 
 
 @pytest.mark.parametrize(("option", "end"), [("-u", "/"), ("--url", "")])
-def test_a_url_names_the_server(server: Server, option: str, end: str) -> None:
+def test_server_can_be_given_as_a_url(server: Server, option: str, end: str) -> None:
     code, output = probe(server, option, server.url + end, "-t", "10")
 
     assert code == OK, output
@@ -105,7 +105,9 @@ def test_a_write_is_committed_and_leaves_no_token(service: Configured, server: S
 
 
 @pytest.mark.long
-def test_the_rate_limit_is_retried_and_named(service: Configured, server: Server, credentials: list[str]) -> None:
+def test_rate_limited_login_is_retried_and_then_reported_as_unknown(
+    service: Configured, server: Server, credentials: list[str]
+) -> None:
     root, quota = service.client(), "sys/quotas/rate-limit/probe"
     root.write(quota, {"path": "auth/approle/login", "rate": 1, "interval": "1h"})
     try:

@@ -122,7 +122,7 @@ def test_a_backup_without_a_format_version_is_unpacked_completely(operators, tmp
     assert retired.read_text() == text("bundles/1.json")
 
 
-def test_a_backup_is_verified_with_the_result_that_was_recorded(receiver, tmp_path):
+def test_verifying_the_sample_backup_reproduces_its_stored_result(receiver, tmp_path):
     received = tmp_path / "received"
     received.mkdir()
     shutil.copy(BACKUP, received)
@@ -149,7 +149,7 @@ def test_the_state_of_the_backup_program_is_read(tmp_path, monkeypatch):
     ((name, (digest, _)),) = content("backup/state/audit.json").items()
     shutil.copy(folder / "audit.json", tmp_path)
     (tmp_path / name).touch()
-    monkeypatch.undo()  # the file is too new to be read, so its stored digest counts
+    monkeypatch.undo()  # by the real clock, the file has changed too recently to be hashed, so the cached digest is used
     assert audit.digests(tmp_path, tmp_path) == {name: digest}
 
 
@@ -286,6 +286,6 @@ def test_a_running_vm_gets_new_values(service, tmp_path):
 
 
 def test_the_tokens_in_user_data_are_found_and_looked_up(service):
-    """The restore has removed all tokens."""
+    """The tokens are no longer valid after the restore, so the test only checks that each one is listed."""
     result = delivery.run(service, "--wait", str(SAMPLES / "user-data"))
     assert [line.partition(":")[0] for line in result.stdout.splitlines()] == ["db", "vo"], result.stderr

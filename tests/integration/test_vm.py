@@ -74,7 +74,7 @@ def test_a_vm_trusts_the_declared_cas_also_after_an_interrupted_run(
     assert [trusts(each) for each in (old, new, foreign)] == [False, False, True]
 
 
-def test_playbook_continues_without_the_vm(tmp_path: Path) -> None:
+def test_playbook_continues_if_the_vm_is_unreachable(tmp_path: Path) -> None:
     need("ssh")
     down: dict[str, Any] = {"ansible_host": LOOPBACK, "ansible_port": free_ports(1)[0], "ansible_ssh_retries": 0}
     assert "trusted: ?" in play(tmp_path, role("read-trusted-cas"), SHOW, **down)
@@ -82,7 +82,7 @@ def test_playbook_continues_without_the_vm(tmp_path: Path) -> None:
 
 @pytest.mark.long
 @pytest.mark.skipif(os.geteuid() != 0, reason="only root can act as another user")
-def test_environment_that_only_root_can_use_is_not_complete(tmp_path: Path) -> None:
+def test_python_environment_that_only_root_can_use_counts_as_incomplete(tmp_path: Path) -> None:
     with tempfile.TemporaryDirectory() as home:  # with the mode 0700
         Path(home, "complete").touch()
         play(

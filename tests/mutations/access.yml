@@ -36,7 +36,7 @@
   file: files/policies/personal.hcl
   old: "display_name      = []"
   new: '"*"               = []'
-  test: tests/integration/test_access.py::test_lockers_with_other_properties_are_refused
+  test: tests/integration/test_access.py::test_lockers_with_disallowed_token_parameters_are_refused
 - fault: A locker can find out whose it is
   promise: docs/access.md, "does not show who owns it"
   file: files/policies/default.hcl
@@ -48,7 +48,7 @@
   file: roles/vault_config/vars/main/roles.yml
   old: 'token_max_ttl: "{{ vault_config_locker_max_ttl }}"'
   new: 'token_max_ttl: "{{ vault_config_login_ttl }}"'
-  test: tests/integration/test_access.py::test_lifetimes_of_logins
+  test: tests/integration/test_access.py::test_login_tokens_have_the_expected_ttl_and_max_ttl
 - fault: A blocked user could be given policies by whoever configures
   promise: docs/runbooks/block-user.md
   file: files/policies/configurator.hcl
@@ -80,13 +80,13 @@
   file: plugins/module_utils/reconcile/declare.py
   old: ', template["claim"]: entitlements}'
   new: "}"
-  test: tests/integration/test_access.py::test_roles_of_others_are_refused
+  test: tests/integration/test_access.py::test_login_with_an_unauthorised_role_is_refused
 - fault: Who has left a VO goes on for a month with the login of before
   promise: docs/security.md, Known limits
   file: roles/vault_config/vars/main/roles.yml
   old: ", 'token_max_ttl': vault_config_vo_max_ttl}"
   new: "}"
-  test: tests/integration/test_access.py::test_lifetimes_of_logins
+  test: tests/integration/test_access.py::test_login_tokens_have_the_expected_ttl_and_max_ttl
 - fault: A VO by the name of ../operations is accepted
   promise: docs/security.md
   file: plugins/module_utils/reconcile/declare.py
@@ -112,25 +112,25 @@
   file: roles/vault_config/vars/main/claims.yml
   old: "vault_config_client_claim: (vault_config_client_ids + __vault_config_program_clients) | unique(true),"
   new: ""
-  test: tests/integration/test_access.py::test_access_tokens_for_others_are_refused
+  test: tests/integration/test_access.py::test_access_tokens_with_wrong_claims_or_signature_are_refused
 - fault: An access token works for an hour after it expired
   promise: docs/security.md, Known limits
   file: roles/vault_config/vars/main/roles.yml
   old: "clock_skew_leeway: 10"
   new: "clock_skew_leeway: 3600"
-  test: tests/integration/test_access.py::test_access_tokens_for_others_are_refused
+  test: tests/integration/test_access.py::test_access_tokens_with_wrong_claims_or_signature_are_refused
 - fault: Everybody can log in as an operator
   promise: docs/access.md
   file: roles/vault_config/vars/main/claims.yml
   old: vault_config_operators | map(attribute='subject')
   new: __vault_config_subjects
-  test: tests/integration/test_access.py::test_roles_of_others_are_refused
+  test: tests/integration/test_access.py::test_login_with_an_unauthorised_role_is_refused
 - fault: Every user reads the folder that a service account may read
   promise: docs/runbooks/programs.md
   file: files/policies/account-read.hcl
   old: 'path "secrets/{{identity.groups.names.${group}.metadata.folder}}'
   new: "# ${group}\npath \"secrets/vos"
-  test: tests/integration/reconcile/test_programs.py::test_only_the_service_account_gets_its_vo
+  test: tests/integration/reconcile/test_programs.py::test_service_accounts_vo_access_excludes_its_lockers_and_other_users_of_its_client
 - fault: Another claim gives users the folders of others
   promise: docs/other-providers.md
   file: plugins/module_utils/reconcile/apply.py
@@ -178,7 +178,7 @@
   file: plugins/module_utils/reconcile/declare.py
   old: 'template["claim"]: entitlements}'
   new: '**({template["claim"]: entitlements} if login is template else {})}'
-  test: tests/integration/test_access.py::test_device_logins_of_others_are_refused
+  test: tests/integration/test_access.py::test_unauthorised_device_logins_are_refused
 - fault: A blocked user can log in for a VO
   promise: docs/runbooks/block-user.md
   file: plugins/module_utils/users/blocks.py
@@ -240,7 +240,7 @@
   file: roles/vault_config/vars/main/roles.yml
   old: 'token_max_ttl: "{{ vault_config_web_max_ttl }}"'
   new: "token_max_ttl: 768h"
-  test: tests/integration/test_access.py::test_lifetimes_of_logins
+  test: tests/integration/test_access.py::test_login_tokens_have_the_expected_ttl_and_max_ttl
 - fault: Nobody signs in to the web UI on port 443
   promise: docs/runbooks/stand-up.md
   file: plugins/filter/hosts.py
@@ -460,7 +460,7 @@
   file: plugins/module_utils/reconcile/ledger.py
   old: '"options": {"cas": ledger.versions.get(document, 0)}'
   new: '"options": {}'
-  test: tests/integration/reconcile/test_vault_config.py::test_two_runs_at_the_same_time
+  test: tests/integration/reconcile/test_vault_config.py::test_concurrent_ledger_write_is_refused
 - fault: With a thousand VOs the configuration cannot be written any more
   promise: docs/capacity.md
   file: plugins/module_utils/reconcile/ledger.py
@@ -492,7 +492,7 @@
   file: plugins/plugin_utils/operation.py
   old: secrets = {options["token"], options["jwt"], *self.secrets(options)}
   new: secrets = {*self.secrets(options)}
-  test: tests/integration/test_operation.py::test_the_login_is_never_shown_and_options_are_plain_values
+  test: tests/integration/test_operation.py::test_token_is_never_printed_and_options_have_plain_python_types
 - fault: Ctrl-C leaves a login behind that is valid for hours
   promise: docs/security.md, Secrets and Ansible
   file: plugins/plugin_utils/operation.py
@@ -574,7 +574,7 @@
   file: roles/fedcloud_client/templates/profile.sh.j2
   old: "+set}\" ] || export"
   new: "+set}\" ]; export"
-  test: tests/integration/fedcloud_client/test_wrapper.py::test_settings_of_the_user_have_priority
+  test: tests/integration/fedcloud_client/test_wrapper.py::test_user_settings_take_precedence
 - fault: A token among the settings is there for every user of the VM to read
   promise: docs/variables.md, fedcloud_client_settings
   file: roles/fedcloud_client/vars/main.yml
@@ -598,13 +598,13 @@
   file: roles/fedcloud_client/tasks/read-trusted-cas.yml
   old: "ignore_unreachable: true"
   new: "ignore_unreachable: false"
-  test: tests/integration/test_vm.py::test_playbook_continues_without_the_vm
+  test: tests/integration/test_vm.py::test_playbook_continues_if_the_vm_is_unreachable
 - fault: With UMASK 027 on a VM only root can run the client, and no run repairs it
   promise: The client works for all users when the host has UMASK 027
   file: roles/python_environment/tasks/main.yml
   old: "-u, nobody"
   new: "-u, root"
-  test: tests/integration/test_vm.py::test_environment_that_only_root_can_use_is_not_complete
+  test: tests/integration/test_vm.py::test_python_environment_that_only_root_can_use_counts_as_incomplete
 
 # --- secrets for VMs
 - fault: A service on a VM starts without its secrets

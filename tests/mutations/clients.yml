@@ -16,7 +16,7 @@
   file: files/delivery/secrets-for-vm
   old: 'request if repeatable else PING'
   new: 'request'
-  test: tests/integration/test_client_failover.py::test_a_locker_is_used_once_if_the_response_is_lost[wrap-redirect]
+  test: tests/integration/test_client_failover.py::test_locker_request_is_not_retried_if_its_response_is_lost[wrap-redirect]
 - fault: A VM reports a theft after a lost response
   promise: docs/failover.md, "sent once"
   file: files/delivery/secrets-for-vm

@@ -151,7 +151,7 @@
   file: roles/fedcloud_client/tasks/read-trusted-cas.yml
   old: "ignore_unreachable: true"
   new: "ignore_unreachable: false"
-  test: tests/integration/test_vm.py::test_playbook_continues_without_the_vm
+  test: tests/integration/test_vm.py::test_playbook_continues_if_the_vm_is_unreachable
 
 - fault: site.yml goes to another CA in one go, and locks users out.
   promise: docs/architecture.md, a new CA takes three runs
@@ -811,7 +811,7 @@
   file: plugins/plugin_utils/operation.py
   old: if secret and (problem
   new: if not options and (problem
-  test: tests/integration/keys/test_generate_root.py::test_ansible_sends_shares_and_shows_none
+  test: tests/integration/keys/test_generate_root.py::test_playbook_submits_shares_without_printing_them
 
 # New unseal keys
 

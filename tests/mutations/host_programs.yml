@@ -10,7 +10,7 @@
   file: plugins/module_utils/programs/teams/certificates.py
   old: files.write(file, "".join(pairs.certificates(text)), 0o644)
   new: files.write(file, text, 0o644)
-  test: tests/integration/teams/test_hosts.py::test_a_key_in_an_installed_certificate_is_removed_also_without_a_login
+  test: tests/integration/teams/test_hosts.py::test_private_key_is_stripped_from_an_installed_certificate_even_without_a_login
 - fault: secrets-backup runs a backup.py of the working directory
   promise: No command imports Python from the working directory
   file: roles/host_program/files/launcher
@@ -103,4 +103,4 @@
   file: plugins/module_utils/budgets/tally.py
   old: "user, GUESSED, guessed"
   new: "user, WRAPPED, guessed"
-  test: tests/integration/budgets/test_limits.py::test_wrapped_responses_of_estimated_size_suspend_only_lockers
+  test: tests/integration/budgets/test_limits.py::test_wrapped_response_flood_suspends_only_lockers_if_its_size_is_an_estimate

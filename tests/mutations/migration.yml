@@ -12,7 +12,7 @@
   old: |2
         session.request("POST", new["api"]["rotate"])
   new: ""
-  test: tests/integration/migration/test_migration.py::test_only_the_new_shares_unseal_and_new_writes_have_a_new_key[openbao]
+  test: tests/integration/migration/test_migration.py::test_migration_replaces_the_unseal_shares_and_rotates_the_encryption_key[openbao]
 
 - fault: The move goes on although the new cluster differs from the snapshot.
   promise: docs/migration.md, Rehearse
@@ -62,4 +62,4 @@
   file: roles/migration/files/keep-data
   old: "if [[ ! -e $kept ]]; then"
   new: 'if rm -rf "$kept"; then'
-  test: tests/integration/migration/test_untidy_vault.py::test_a_transit_key_gives_a_warning_in_a_rollback_and_works_in_the_kept_data
+  test: tests/integration/migration/test_untidy_vault.py::test_rollback_warns_about_a_new_transit_key_and_preserves_it_in_the_saved_data

@@ -22,19 +22,19 @@
   file: roles/user_dns/files/user_dns/models.py
   old: " or blocks.is_blocked(self.host.created_by.username)"
   new: ""
-  test: tests/integration/users/test_user_dns.py::test_an_interrupted_block_in_other_letter_case_still_revokes_credentials
+  test: tests/integration/users/test_user_dns.py::test_interrupted_block_revokes_credentials_even_if_the_subjects_case_differs
 - fault: The end of an interrupted block revives stolen secrets and sessions
   promise: docs/runbooks/block-user.md
   file: roles/user_dns/files/user_dns/__main__.py
   old: report.changed += repair.end_access()
   new: pass
-  test: tests/integration/users/test_user_dns.py::test_an_interrupted_block_in_other_letter_case_still_revokes_credentials
+  test: tests/integration/users/test_user_dns.py::test_interrupted_block_revokes_credentials_even_if_the_subjects_case_differs
 - fault: block_user succeeds although the host of the Dynamic DNS cannot be reached
   promise: docs/runbooks/block-user.md
   file: roles/user_dns/tasks/change-person.yml
   old: "  ansible.builtin.fail:\n"
   new: "  ansible.builtin.meta: end_host\n  when: __user_dns_person.rc is not defined\n- ansible.builtin.fail:\n"
-  test: tests/integration/users/test_user_dns.py::test_an_unreachable_host_fails_the_run_and_the_cluster_has_the_block
+  test: tests/integration/users/test_user_dns.py::test_unreachable_dns_host_fails_the_run_but_the_user_is_blocked_in_the_cluster
 - fault: A new host of the Dynamic DNS serves blocked users
   promise: docs/runbooks/user-dns.md
   file: roles/user_dns/tasks/copy-blocks.yml
@@ -52,7 +52,7 @@
   file: plugins/module_utils/reconcile/guards.py
   old: if before and after and not after & (before | tested)
   new: if False
-  test: tests/integration/reconcile/test_operator_clients.py::test_a_wrong_list_of_users_clients_is_not_applied
+  test: tests/integration/reconcile/test_operator_clients.py::test_user_client_list_that_drops_all_current_clients_is_refused
 
 - fault: A broken token entry of one user stops the block of another.
   promise: docs/runbooks/block-user.md, all other tokens were checked

@@ -8,7 +8,7 @@
             if joining and (to := self._active()):
                 body = {"leader_api_addr": to.node.connect_url, "leader_tls_servername": to.node.host}
                 api._transport.send("POST", "sys/storage/raft/join", json=body | {"leader_ca_cert": api._transport.ca})
-  test: tests/integration/keys/test_stored_numbers.py::test_node_that_joined_with_delayed_responses_stores_a_rekey
+  test: tests/integration/keys/test_stored_numbers.py::test_node_that_joined_with_delayed_responses_persists_the_new_threshold
 - fault: A rekey runs on a node that has joined since its start
   promise: docs/runbooks/rekey.md, "Which node does the rekey"
   file: plugins/module_utils/keys/rekey.py
@@ -38,7 +38,7 @@
   file: plugins/module_utils/keys/bundle.py
   old: "and keys.fits(numbers)"
   new: "and False"
-  test: tests/integration/keys/test_stored_numbers.py::test_enough_shares_for_the_outdated_threshold_unseal_and_a_rekey_corrects_it
+  test: tests/integration/keys/test_stored_numbers.py::test_cluster_with_an_outdated_share_count_can_be_unsealed_and_fixed_by_a_rekey
 - fault: Old stored numbers count as proof that the new shares are valid
   promise: docs/runbooks/rekey.md, "The cluster stores an outdated threshold"
   file: plugins/module_utils/keys/rekey_plan.py

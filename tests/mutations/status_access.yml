@@ -4,7 +4,7 @@
   file: plugins/module_utils/status/access.py
   old: if issuer and not operator_client_ids
   new: if False
-  test: tests/integration/status/test_show_status.py::test_operators_without_their_own_clients_are_a_note_and_no_problem
+  test: tests/integration/status/test_show_status.py::test_missing_operator_client_ids_are_reported_as_a_note_not_a_problem
 - fault: The status is silent although a blocked user can use the Dynamic DNS
   promise: docs/runbooks/block-user.md
   file: plugins/plugin_utils/status_parts/user_dns.py

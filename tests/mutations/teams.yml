@@ -28,7 +28,7 @@
   file: plugins/module_utils/programs/teams/root_password.py
   old: '    stored = api.request("POST"'
   new: "    _run(\"chpasswd\", text=f\"root:{password}\\n\")\n    stored = api.request(\"POST\""
-  test: tests/integration/teams/test_hosts.py::test_the_password_is_known_after_a_kill_at_each_step_and_the_next_run_finishes
+  test: tests/integration/teams/test_hosts.py::test_killed_rotation_never_loses_the_password_and_the_next_run_completes_it
 - fault: Failed rotations push out the root password in use
   promise: docs/teams.md, "back to `in_use`"
   file: plugins/module_utils/programs/teams/root_password.py

@@ -17,4 +17,4 @@
   file: plugins/module_utils/programs/users_path/logins.py
   old: "if not request.done():"
   new: "if not request.done() or request.exception():"
-  test: tests/integration/programs/test_users_path.py::test_connection_reset_closes_no_connection_to_the_provider
+  test: tests/integration/programs/test_users_path.py::test_reset_login_request_does_not_disconnect_the_server_from_the_provider

@@ -22,7 +22,7 @@ STRANGER = "127.0.0.66"
 
 
 class Site:
-    """The files and processes of one host. `server`: directory of its server, as in servers.py."""
+    """The files and processes of one host. `server` is the directory of its OpenBao server (see servers.py)."""
 
     def __init__(self, name: str, directory: Path, port: int, server: Path) -> None:
         self.name, self.directory, self.state = name, directory, directory / "state"
@@ -50,7 +50,7 @@ class Site:
             str(self.directory / "settings.json"),
             *arguments,
         ]
-        # The proxy must be ignored.
+        # Set a proxy that does not work, to verify that the program ignores it.
         variables = {"PYTHONPATH": str(REPOSITORY / "plugins"), "http_proxy": "http://127.0.0.1:9"}
         if self.ahead:
             start = f"import runpy, time; real = time.time; time.time = lambda: real() + {self.ahead}"

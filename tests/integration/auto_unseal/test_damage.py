@@ -87,7 +87,7 @@ def test_a_damaged_file_keeps_the_node_sealed_and_is_named(sites, server, name, 
 
 
 @pytest.mark.parametrize("name", ["recovery", "state/raft.json"])
-def test_a_member_with_a_damaged_record_does_not_confirm_other_members(sites, name):
+def test_member_with_a_damaged_state_file_returns_503_to_membership_queries(sites, name):
     (sites["n2"].directory / name).write_text("{")
 
     assert sites["n2"].ask(ADDRESSES["n1"], "GET", "/member") == 503
@@ -104,7 +104,7 @@ def test_a_node_without_its_database_does_not_decrypt_its_key(sites, server, tmp
     assert sites.releases("n1") == before
 
 
-def test_a_damaged_counter_is_reported(sites, server):
+def test_damaged_unseal_counter_file_is_reported(sites, server):
     site, report = sites["n1"], sites["n1"].directory / "runtime/report.json"
     (site.state / "unseals.json").write_text("{")
 

@@ -38,7 +38,7 @@ def can_decrypt(site: Site, *helpers: str, key: node_key.NodeKey | None = None) 
         return False
 
 
-def test_each_other_site_can_decrypt_the_key_and_logs_it_and_no_files_are_left(sites):
+def test_key_decryption_works_with_each_peer_is_logged_and_leaves_no_files(sites):
     before = sites.releases("n1")
 
     assert (can_decrypt(sites["n1"], "n2"), can_decrypt(sites["n1"], "n3")) == (True, True)
@@ -71,7 +71,7 @@ def test_invalid_requests_of_a_member_decrypt_no_key(sites):
     assert sites.releases("n1") == before
 
 
-def test_a_member_can_change_only_its_own_pause_and_others_cannot(sites):
+def test_only_the_member_itself_can_set_or_clear_its_pause_on_a_peer(sites):
     kept = sites["n2"].state / "holds"
     assert [sites["n2"].ask(each, "PUT", "/hold") for each in (STRANGER, ADDRESSES["n1"])] == [403, 200]
     assert [sites["n2"].ask(each, "DELETE", "/hold") for each in (STRANGER, ADDRESSES["n3"])] == [403, 200]
@@ -114,7 +114,7 @@ def test_a_hanging_site_keeps_its_key_binding_and_is_skipped_for_decryption(site
     assert can_decrypt(sites["n1"], "n2", "n3")
 
 
-def test_a_key_is_not_stored_if_a_tang_cannot_be_reached(sites):
+def test_node_key_is_not_stored_if_a_tang_server_is_unreachable(sites):
     (sites["n1"].state / "key.json").unlink()
     sites["n3"].stop()
 

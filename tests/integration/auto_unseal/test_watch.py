@@ -118,7 +118,7 @@ def test_a_rekey_enables_auto_unseal_and_another_disables_it(before_rekey):
     service.stays_sealed("n3", "It holds no shares")
 
 
-def test_a_node_whose_clock_is_ahead_stays_sealed_until_the_option_allows_it(service):
+def test_node_whose_clock_is_ahead_stays_sealed_until_ignore_clocks_is_set(service):
     service.sites["n3"].ahead = 7200
     service.reboot("n3")
     service.stays_sealed("n3", "Its clock is more than an hour ahead of n1 and n2")
@@ -188,7 +188,7 @@ def test_a_node_that_its_checker_stopped_stays_sealed(service):
     assert "somebody ran `auto-unseal hold`" in site.run("status").stdout
     site.run_ok("release")
     site.run_ok("hold", "--fenced")
-    time.sleep(1)  # the server is still unsealed, and the watch sees that
+    time.sleep(1)  # let `auto-unseal watch` see that the server is still unsealed
 
     service.reboot("n2")
 
@@ -198,7 +198,8 @@ def test_a_node_that_its_checker_stopped_stays_sealed(service):
 def test_other_members_store_the_pause_of_a_node_whose_disk_has_failed(service):
     site, kept = service.sites["n2"], [service.sites[name].state / "holds/n2" for name in ("n1", "n3")]
     service.power_off("n2")
-    away = site.state.rename(site.directory / "away")  # root can write to a directory without permission
+    # Simulate the disk failure by moving the directory, because permissions would not stop root from writing.
+    away = site.state.rename(site.directory / "away")
     assert "It is stored on n1, n3" in site.run("hold", "--fenced").stderr
     away.rename(site.state)
     service.sites["n1"].stop("serve")
@@ -235,7 +236,7 @@ def test_a_node_that_was_removed_only_from_raft_stays_sealed(service):
     assert service.sealed(down)
 
 
-def test_a_new_member_that_restarts_before_it_is_listed_unseals_itself(service):
+def test_restarted_new_member_unseals_itself_once_the_member_list_includes_it(service):
     leader = service.rekey.leader()
     new, other = (name for name in ADDRESSES if name != leader)
     service.sites[leader].stop("watch")
@@ -282,7 +283,7 @@ def test_a_member_with_an_empty_disk_stays_sealed(service):
     service.stays_sealed("n3", "It has no Raft data")
 
 
-def test_a_disk_at_another_address_stays_sealed(service):
+def test_node_that_boots_at_an_unknown_address_stays_sealed(service):
     service.power_off("n3")
     service.sites["n3"].configure(address=STRANGER)
 
@@ -300,7 +301,7 @@ def test_a_removed_member_stays_sealed_even_if_one_site_missed_the_removal(servi
     service.stays_sealed("n3", "n1 does not recognise this node's address")
 
 
-def test_two_lost_sites_stay_sealed_when_the_site_that_is_left_knows_of_the_recovery(service):
+def test_two_lost_sites_stay_sealed_if_the_survivor_reports_a_quorum_recovery(service):
     service.power_off("n2", "n3")
     (service.sites["n1"].directory / "recovery").write_text(RECOVERY)
     service.sites["n1"].stop("serve")  # n1 responds later than the other lost site
@@ -325,7 +326,7 @@ def test_two_lost_sites_stay_sealed_when_the_site_that_is_left_knows_of_the_reco
 
 
 def test_two_lost_sites_that_reach_only_each_other_unseal_themselves(service):
-    """To them, this looks like the loss of one site. That is why recover_quorum requires that they are wiped or isolated."""
+    """The two sites conclude that only the third is down. So recover_quorum requires lost hosts to be wiped or isolated."""
     service.power_off("n1", "n2", "n3")
     (service.sites["n1"].directory / "recovery").write_text(RECOVERY)
 

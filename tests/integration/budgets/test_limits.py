@@ -231,7 +231,7 @@ def test_a_flood_of_wrapped_responses_blocks_reads_for_a_day(node, own):
     (folder, owner), (_, other) = node.person(vo=VO), node.person(vo=VO)
     path = f"secrets/{folder}/a" if own else f"secrets/vos/{VO}/wrapped"
     assert node.writes(owner if own else other, path, {"value": "x" * 300_000})
-    node.become_active()  # so only a snapshot shows the size
+    node.become_active()  # discards the job's state, so it must get the secret's size from a snapshot
 
     def answers():
         return [node.send(owner, "GET", each, wrap="1h").status_code for each in (path, "egi-secrets-suspended")]
@@ -245,7 +245,7 @@ def test_a_flood_of_wrapped_responses_blocks_reads_for_a_day(node, own):
     node.client(owner).delete(path)
 
 
-def test_wrapped_responses_of_estimated_size_suspend_only_lockers(node):
+def test_wrapped_response_flood_suspends_only_lockers_if_its_size_is_an_estimate(node):
     folder, owner = node.person()
     locker, own = node.service.locker(owner), f"secrets/{folder}/a"
     assert node.writes(locker, "cubbyhole/a") and node.writes(owner, own)
@@ -275,7 +275,7 @@ def test_quota_blocks_do_not_affect_operator_roles(node):
     assert len(broken) == 5 and not node.writes(personal, f"secrets/{folder}/a")
     for token in (operator, configurator):
         assert node.client(token).read("auth/token/lookup-self") and node.writes(token, "cubbyhole/a")
-    for name in "xyz":  # as for the removal of a VO
+    for name in "xyz":  # the configurator can still delete secrets, which the removal of a VO requires
         node.client(configurator).delete(f"{shared}/{name}")
         node.client(personal).delete(f"secrets/{folder}/{name}")
     node.later(DAY)
@@ -283,7 +283,7 @@ def test_quota_blocks_do_not_affect_operator_roles(node):
     assert folder not in node.check()
 
 
-def test_existing_data_is_added_to_the_quota_unless_an_exception_is_set(node):
+def test_preexisting_data_raises_a_folders_quota_and_an_exception_overrides_it(node):
     _, owner = node.person("old@egi.eu")
     node.become_active()
     assert (node.writes(owner, f"secrets/{OLD}/a", LARGE), OLD in node.check()) == (True, False)
@@ -322,7 +322,7 @@ def test_low_disk_space_on_both_standbys_blocks_users_but_on_one_does_not(node):
     assert seen == [True, False, True, True, True]
 
 
-def test_a_block_is_removed_even_if_a_killed_run_did_not_report_it(node):
+def test_job_lifts_an_unreported_write_block_left_by_a_killed_run(node):
     (folder, owner), generous = node.person(), {"person": 100 * MB, "vo": 100 * MB}
     assert node.check(**generous) == {}
     Stops(Api(node.known, node.known.members[0])).block_all_users(stop=True)
@@ -331,7 +331,7 @@ def test_a_block_is_removed_even_if_a_killed_run_did_not_report_it(node):
     assert node.writes(owner, f"secrets/{folder}/a")
 
 
-def test_a_block_of_all_users_by_the_previous_release_is_removed(node):
+def test_job_lifts_a_global_write_block_set_by_the_previous_release(node):
     (folder, owner), job = node.person(), node.service.persona("backup")
     texts = [
         node.client(job).read(f"sys/policies/acl/{name}")["policy"].strip() for name in ("default", "egi-secrets-stopped")

@@ -13,7 +13,7 @@ from tests.tls_services import serving
 
 
 class Network(ExitStack):
-    """Create it before the servers start. A server whose name is in `cut` exchanges nothing with the others."""
+    """A network that can be partitioned: servers named in `cut` are disconnected. Create it before the servers start."""
 
     def __init__(self, servers: list[Server]) -> None:
         super().__init__()

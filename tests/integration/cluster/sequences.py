@@ -24,7 +24,7 @@ def generate(seed: int) -> list[str]:
 
 
 def play(nodes: ThreeNodes, steps: list[str]) -> None:
-    """Run the steps, with a write and the nodes' job after each."""
+    """Run the steps. After each step, wait for a successful write, and run the periodic job of each node."""
     for step in steps:
         print(f"{step}: {nodes.roles()}", flush=True)
         method, *arguments = step.split()
@@ -84,7 +84,7 @@ class Steps:
         self.nodes.kept_sealed.add(name)
         if name == self.nodes.active():
             self.nodes.root().write("sys/seal", {})
-        else:  # a standby refuses that request
+        else:  # a standby refuses sys/seal, so seal it by restarting it
             self.nodes.restart(name)
 
     def cut(self, name: str) -> None:

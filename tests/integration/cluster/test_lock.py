@@ -1,4 +1,4 @@
-"""The lock of a run with a real server: two runs at once, a killed run, an expired lock, and no login."""
+"""Tests the playbook lock on a real server: concurrent runs, a killed run, an expired lock, and a missing login."""
 
 from __future__ import annotations
 
@@ -152,7 +152,7 @@ def test_only_one_of_two_simultaneous_runs_gets_the_lock(service: Configured, mo
     time.sleep(2.1)  # until it expires
 
 
-def test_an_unreadable_lock_is_shown_and_stops_runs_that_could_work_without_a_lock(service: Configured) -> None:
+def test_unreadable_lock_is_reported_and_counts_as_held_even_if_locking_is_optional(service: Configured) -> None:
     version = service.client().write(locks.PATH, {"data": {"holder": "a later release"}})["data"]["version"]
 
     assert f"-e take_over=version-{version}" in lock(service, state="read").succeeded()["messages"][0]

@@ -141,7 +141,8 @@ def test_sites_join_leave_and_are_replaced(cluster: Ceremony) -> None:
     assert emptied["changes"] == [leaving, leaving], "emptied, and added"
     former.kill()
 
-    # One of three is lost. No other one can be removed, and a new host with its name does not become the old voter.
+    # While one of three members is lost, no other member can be removed. A new host that reuses the lost member's name does
+    # not take its place as a voter.
     lost = next(name for name in staying if name != now)
     third = next(name for name in staying if name not in (lost, now))
     lose_disk(cluster.cluster[lost])

@@ -1,4 +1,4 @@
-"""Tested snapshots, and the wait for a healthy cluster, with real servers."""
+"""Tests two safeguards on real servers: the test restore of a snapshot, and the wait for a healthy cluster."""
 
 from __future__ import annotations
 
@@ -65,7 +65,7 @@ def gate(ceremony: Ceremony, patience: float = 30.0, **arguments: Any) -> Result
 
 
 def test_a_standby_that_receives_no_data_is_not_healthy(healthy: Ceremony) -> None:
-    """With another cluster port it still sends heartbeats, so autopilot reports it as healthy."""
+    """A standby whose cluster port has changed still sends Raft heartbeats, so autopilot wrongly reports it as healthy."""
     active = gate(healthy)["leader"]
     standby = next(server for server in healthy.cluster.servers if server.name != active)
     file = standby.directory / "server.hcl"
@@ -115,7 +115,7 @@ def await_(condition: Callable[[], bool], what: str, seconds: float = 60.0) -> N
 
 
 def left_behind(since: float = 0.0) -> list[Path]:
-    """Return temporary files of the module, and of the temporary servers that it has started since a time."""
+    """Return the temporary files left by test restores, including snapshot copies that servers made after `since`."""
     tmp = Path("/tmp")  # noqa: S108 - nothing is written there
     copies = [
         Path(entry.path)
@@ -213,7 +213,7 @@ def test_a_snapshot_of_another_cluster_is_refused(healthy: Ceremony) -> None:
         prove(server_binary(), taken, kept, box, "another-cluster")
 
 
-def test_the_health_wait_ends_when_the_cluster_can_lose_a_node(healthy: Ceremony) -> None:
+def test_waiting_for_health_succeeds_only_if_the_cluster_tolerates_a_node_failure(healthy: Ceremony) -> None:
     leader = gate(healthy).succeeded()["leader"]
     victim = next(server for server in healthy.cluster.servers if server.name != leader)
     wrong = gate(healthy, patience=0, versions={"n2": "9.9.9"}).refused()
@@ -229,7 +229,7 @@ def test_the_health_wait_ends_when_the_cluster_can_lose_a_node(healthy: Ceremony
     assert gate(healthy).succeeded()["leader"] == leader
 
 
-def test_the_health_wait_continues_with_a_new_active_node(healthy: Ceremony) -> None:
+def test_waiting_for_health_survives_a_change_of_the_active_node(healthy: Ceremony) -> None:
     before = gate(healthy).succeeded()["leader"]
     waiting = start_plugin("wait_until_healthy", voter_timeout=40.0, versions={}, **connection_options(healthy))
     healthy.cluster[before].restart()

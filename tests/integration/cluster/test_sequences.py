@@ -18,9 +18,9 @@ SEEDS = [int(seed) for seed in os.environ.get("SEQUENCE_SEEDS", "").split()] or 
 # Name → the steps, and whether n3 needs a repair afterwards.
 FIXED = {
     "missed_rotation": ("stop n3, rotate, wait, back n3", True),
-    # The node cannot read who is active, so autopilot reports it as unhealthy, and its API reports no Raft index.
+    # n3 cannot tell which node is active, so autopilot reports it as unhealthy, and its API reports no Raft index.
     "election_between_missed_rotations": ("stop n3, rotate, step_down, rotate, wait, back n3", True),
-    # The replacement must not wait for that node's health, because the node's restart needs all members.
+    # Replacing the other standby must not wait for n3 to be healthy: n3 needs a restart, which requires all members.
     "lost_member_before_the_repair": ("stop n3, rotate, step_down, wait, back n3, replace_other_standby n3", True),
     "new_member_after_rekey": ("fill_log, rekey, stop n3, replace n3", False),
     "new_member_after_rotation": ("fill_log, stop n3, rotate, wait, replace n3", True),

@@ -1,4 +1,4 @@
-"""The record of missed rotations, and the operations that use the takeover rule, with three real servers."""
+"""Tests how standbys that cannot take over, for example after a missed key rotation, are recorded and repaired."""
 
 from __future__ import annotations
 
@@ -93,7 +93,7 @@ def test_a_missed_rotation_is_cleared_only_by_a_restart_after_the_node_has_caugh
         assert recorded(nodes) == expected
 
 
-def test_check_mode_records_nothing_and_an_interrupted_rotation_does(nodes, monkeypatch):
+def test_missed_rotation_is_recorded_by_an_interrupted_run_but_not_in_check_mode(nodes, monkeypatch):
     name, write = standbys_of(nodes)[0], Server.write
     Steps(nodes).stop(name)
     assert f"{name} would miss" in nodes.run("rotate_encryption_key", check_mode=True).succeeded().warnings
@@ -111,7 +111,7 @@ def test_check_mode_records_nothing_and_an_interrupted_rotation_does(nodes, monk
     assert recorded(nodes) == [name]
 
 
-def test_policy_of_an_earlier_release_gives_a_warning(nodes):
+def test_rotation_warns_if_an_old_policy_prevents_recording_a_missed_rotation(nodes):
     name, path = standbys_of(nodes)[0], "sys/policies/acl/operator"
     policy = nodes.root().read(path)["policy"]
     nodes.root().write(path, {"policy": policy.replace("data/takeover/", "data/unused/")})
@@ -125,7 +125,7 @@ def test_policy_of_an_earlier_release_gives_a_warning(nodes):
     assert "The status will not remind you" in result.warnings
 
 
-def test_job_removes_entries_of_the_active_node_and_of_former_members(nodes):
+def test_job_clears_missed_rotations_of_the_active_node_and_of_former_members(nodes):
     missed = dict.fromkeys((nodes.active(), "former"), Position(10**9, 99))
     standbys.change_record(nodes.root(), lambda record: replace(record, missed=missed))
 

@@ -51,7 +51,10 @@ def three_nodes(directory: Path, authority: Authority, people) -> Iterator[Three
 
 
 class ThreeNodes:
-    """`written` has each acknowledged write. `kept_sealed` names the nodes that `unseal` leaves alone."""
+    """A running three-node cluster.
+
+    `written` contains every acknowledged write. `kept_sealed` names the nodes that `unseal` skips.
+    """
 
     def __init__(self, ceremony: Ceremony, network: Network) -> None:
         self.ceremony, self.cluster, self.network = ceremony, ceremony.cluster, network
@@ -110,7 +113,7 @@ class ThreeNodes:
     def run_jobs(self) -> None:
         """Run the job that each node runs every minute."""
         for name in NAMES:
-            if name not in self.network.cut:  # it would only wait for its timeout
+            if name not in self.network.cut:  # on a disconnected node, the job would only time out
                 home = self.cluster[name].directory
                 standby.update(Api(self.job_settings(name)), home / "takeover.json", home / "started.hcl")
 
@@ -169,7 +172,7 @@ class ThreeNodes:
     # --- operations
 
     def run(self, operation: str, *, names=NAMES, ssh: bool = True, **options) -> Result:
-        """Run an operation as an operator. With `ssh`, its playbook has read the state of the hosts."""
+        """Run an operation as an operator. If `ssh` is true, pass it the host state that its playbook reads over SSH."""
         nodes = [self.cluster[name].argument | {"vault_server_state": self.state(name) if ssh else None} for name in names]
         return self.ceremony.run(operation, nodes=nodes, timeout=15.0, jwt=self._provider.token(OPERATOR), **options)
 
@@ -179,7 +182,8 @@ class ThreeNodes:
 
     def unseal(self) -> None:
         result = self.submit_shares()
-        # A node can also be elected without the key during the run. The operator then runs the playbook again.
+        # A node that is elected without the current encryption key seals itself, which can also happen during this run.
+        # Restart it and unseal again, as an operator would.
         while blocked := [name for name in NAMES if self.has_sealed_itself(name)]:
             for name in blocked:
                 self.restart(name)

@@ -21,13 +21,13 @@ class SimulatedInterrupt(KeyboardInterrupt):
 def failing(
     requests: tuple[str, ...], fault: int | str, *, times: float = math.inf, applied: bool = False
 ) -> Iterator[list[str]]:
-    """Yield a list that collects the paths of the failed requests.
+    """Make matching requests fail, and yield a list that collects their paths.
 
     Args:
-        requests: the beginnings of their method and path.
+        requests: a request matches if its `METHOD path` starts with one of these prefixes.
         fault: an HTTP status, `unreachable`, `lost` for a lost response, or `interrupt`.
         times: how many requests fail.
-        applied: the server carries the request out first.
+        applied: whether the server processes the request before the fault occurs.
     """
     send, failed = Route._send_once, []
 

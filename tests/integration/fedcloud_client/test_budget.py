@@ -47,13 +47,13 @@ def in_group(user, name):
         (stops.SUSPENDED, PUT_IN_VO, "quota for wrapped responses"),
     ],
 )
-def test_a_refusal_names_its_quota(user, group, command, expected):
+def test_quota_error_names_the_exceeded_quota(user, group, command, expected):
     with in_group(user, group):
         results = [user.tries(*command, **login) for login in (member(user), *([] if "--vo" in command else [{}]))]
     assert [(each.code, expected in each.stderr) for each in results] == [(1, True)] * len(results), results
 
 
-def test_other_refusals_name_no_quota(user):
+def test_unrelated_errors_mention_no_quota(user):
     reader = member(user, "vo.reading.egi.eu")
     with in_group(user, stops.STOPPED_VOS):
         stderr = user.tries("put", "a", "k=v", "--vo", "vo.reading.egi.eu", **reader).stderr
@@ -75,7 +75,7 @@ def test_full_disks_are_not_reported_as_an_exceeded_quota(user):
     ]
 
 
-def test_explaining_a_refusal_spends_no_use_of_a_locker(user):
+def test_diagnosing_a_quota_error_consumes_no_extra_locker_use(user):
     locker = user.locker()
     with in_group(user, stops.PAUSED_LOCKERS):
         stderr = user.tries(*PUT, **locker).stderr

@@ -22,13 +22,13 @@ def user(quick_user):
     return quick_user
 
 
-def test_patch_changes_adds_and_removes_keys_and_keeps_the_digits_of_others(user):
+def test_patch_edits_keys_and_preserves_the_number_format_of_untouched_values(user):
     user.runs("put", "x", "-", stdin=b'{"a": "1", "b": "2", "version": 1.10}')
     user.runs("patch", "x", "a=new", "c=-", "--remove", "b", stdin=b"3")
     assert (user.stored("x"), user.runs("get", "x", "version")) == ({"a": "new", "c": "3", "version": 1.1}, "1.10")
 
 
-def test_patch_of_an_encrypted_secret_needs_its_passphrase_except_to_remove(user):
+def test_patching_an_encrypted_secret_needs_the_passphrase_except_to_remove_keys(user):
     user.runs("put", "x", "a=1", "b=2", "c=3", "-e", "phrase")
     before = user.stored("x")
     for wrong in (["a=new"], ["a=new", "-e", "other"], ["a=new", "-e", ""], ["--remove", "fedcloud_salt"]):
@@ -140,7 +140,7 @@ def test_an_empty_value_is_accepted_if_it_is_explicit_or_the_secret_is_new(user)
     assert user.stored("db") == user.stored("new") == {"password": ""}
 
 
-def test_the_overwrite_checks_spend_no_use_of_a_locker(user):
+def test_overwrite_checks_consume_no_locker_use(user):
     user.caches_login()
     locker = user.locker()
     codes = [
@@ -150,13 +150,13 @@ def test_the_overwrite_checks_spend_no_use_of_a_locker(user):
     assert (codes, user.look_up(locker["FEDCLOUD_LOCKER_TOKEN"])["num_uses"]) == ([0, 2, 2, 1], 9)
 
 
-def test_the_full_path_of_a_vo_gets_a_warning(user):
+def test_full_path_to_a_vo_secret_causes_a_warning_that_suggests_the_vo_option(user):
     for arguments in (["put", "pw=NEW"], ["get"], ["delete"]):
         result = user.tries(arguments[0], f"secrets/vos/{VO}/shared", *arguments[1:])
         assert (result.code, f"--vo {VO} shared" in result.stderr) == (0, True)
 
 
-def test_ciphertext_causes_a_warning_and_can_be_stored_only_unchanged(user):
+def test_get_warns_about_ciphertext_and_put_accepts_it_only_unmodified(user):
     for path, value in (("enc", "a="), ("other", "b=2")):
         user.runs("put", path, value, "-e", "phrase")
     user.runs("get", "other", "-f", "json", "-o", "other.json")
@@ -168,7 +168,7 @@ def test_ciphertext_causes_a_warning_and_can_be_stored_only_unchanged(user):
     assert (user.runs("get", "enc", "a", "-d", "phrase"), user.tries("get", "enc", "-f", "env").code) == ("", 1)
 
 
-def test_a_shell_reads_the_format_env_without_running_anything(user):
+def test_env_output_can_be_sourced_by_a_shell_without_command_injection(user):
     text = "a'b\"\n$(echo ran) `echo ran` \\"
     user.store("x", {"PATH": text, "a b;c": 1})
     script = user.runs("get", "x", "-f", "env") + 'printf "%s|" "$PATH" "$SECRET_PATH" "$SECRET_A_B_C"'
@@ -177,7 +177,7 @@ def test_a_shell_reads_the_format_env_without_running_anything(user):
     assert user.runs("get", "db", "user", "-f", "env") == "SECRET_USER='ada'\n"
 
 
-def test_systemd_reads_the_format_env(user):
+def test_systemd_can_parse_env_output(user):
     libraries = sorted(Path("/usr/lib").glob("*/systemd/libsystemd-shared-*.so"))
     if not libraries:
         pytest.skip("needs systemd's library")

@@ -76,7 +76,7 @@ def test_a_plain_read_is_sent_again_if_its_node_fails(user, relay, fault):
     assert (user.runs("get", "db", "k"), sum(path.endswith("/db") for path in relay.seen)) == ("v", 2)
 
 
-def test_a_failed_revocation_changes_no_result(user, relay):
+def test_command_succeeds_silently_if_revoking_its_token_fails(user, relay):
     relay.fault_on, relay.fault = "revoke-self", "unsent"
     result = user.tries("get", "db", "k")
     assert (result.code, result.out, result.stderr, relay.fault_on) == (0, b"v", "", "")
@@ -113,7 +113,7 @@ def one_request_in(user, interval, quota):
         root.write(path, before)
 
 
-def test_a_request_that_the_rate_limit_refuses_is_retried_and_spends_no_use(user, relay):
+def test_rate_limited_request_is_retried_and_consumes_no_extra_token_use(user, relay):
     locker, commands = user.locker("--num-uses", "100"), 0
     with one_request_in(user, "1s", "requests-lockers"):
         while relay.seen.count("/v1/cubbyhole/job") == commands:
@@ -131,7 +131,7 @@ def test_rate_limit_retries_end_with_a_message_that_does_not_blame_the_credentia
     assert ("new secret ID" in wrong, "new secret ID" in limited, "Too many requests" in limited) == (True, False, True)
 
 
-def test_an_error_of_the_server_does_not_repeat_a_value_in_the_path(user, monkeypatch):
+def test_server_error_does_not_leak_a_secret_value_given_as_the_path(user, monkeypatch):
     monkeypatch.setattr(transport, "RATE_LIMIT_PAUSES", ())
     locker = user.locker()
     with one_request_in(user, "1h", "requests-lockers"):

@@ -136,7 +136,7 @@ def test_an_access_token_can_create_a_long_lived_locker(user):
     assert "lasts only 768h" in user.tries("locker", "create", "--ttl", "1000h").stderr
 
 
-def test_mytoken_has_priority_over_the_access_token(user):
+def test_mytoken_takes_precedence_over_the_access_token(user):
     with mytoken_server({"access_token": user.service.checkin.token(f"my{user.subject}")}) as url:
         user.runs("put", "x", "k=mine", FEDCLOUD_MYTOKEN="my-token", FEDCLOUD_MYTOKEN_SERVER=url)
         user.runs("put", "x", "k=other", "--mytoken", "wrong", FEDCLOUD_MYTOKEN_SERVER=url)
@@ -145,14 +145,14 @@ def test_mytoken_has_priority_over_the_access_token(user):
     assert (user.stored("x"), user.stored(f"../my{user.subject}/x")) == ({"k": "other"}, {"k": "mine"})
 
 
-def test_a_missing_agent_is_an_error_only_if_its_account_is_given(user):
+def test_missing_oidc_agent_is_an_error_only_if_an_agent_account_is_given(user):
     user.caches_login()
     gone = {"OIDC_SOCK": str(user.home / "gone"), "PYTHONPATH": f"{user.variables['PYTHONPATH']}:{published()}"}
     user.runs("put", "x", "k=v", **gone)
     assert "oidc-agent returned no access token" in user.tries("get", "x", "--oidc-agent-account", "egi", **gone).stderr
 
 
-def test_the_file_of_settings_overrides_variables_and_options_override_both(user):
+def test_config_file_overrides_the_environment_and_options_override_both(user):
     locker = user.locker()["FEDCLOUD_LOCKER_TOKEN"]
     (user.home / "own.yaml").write_text(f"locker_token: {locker}\nvault_endpoint: {user.variables['VAULT_ADDR']}/\n")
     variables = {"FEDCLOUD_CONFIG_FILE": "own.yaml", "FEDCLOUD_VAULT_ENDPOINT": "localhost:1", "FEDCLOUD_LOCKER_TOKEN": "x"}
@@ -175,7 +175,7 @@ def test_the_file_of_settings_overrides_variables_and_options_override_both(user
         ("..", {"VAULT_TOKEN": "a-token"}, "Give the name of a VO"),
     ],
 )
-def test_the_option_for_a_vo_never_uses_another_folder(user, vo, variables, expected):
+def test_unusable_vo_option_fails_without_falling_back_to_the_personal_folder(user, vo, variables, expected):
     result = user.tries("put", "--vo", vo, "db", "k=v", **variables)
     assert (result.code, expected in result.stderr, user.stored("db")) == (2, True, None), result.stderr
 

@@ -59,7 +59,7 @@ def test_nothing_is_sent_to_a_proxy_with_an_unsupported_scheme(user, proxy, sche
 
 
 @pytest.mark.parametrize("scheme", ["https", "socks5"])
-def test_the_programs_that_open_secrets_refuse_such_a_proxy_unless_it_is_bypassed(user, proxy, scheme):
+def test_unwrapping_programs_refuse_an_unsupported_proxy_unless_no_proxy_applies(user, proxy, scheme):
     vm, tokens = Vm(user.home, user.runs("secrets-for-vm", "db")), user.runs("secrets-for-vm", "--tokens", "db")
     url = f"{scheme}://ada:horse@{proxy.address}"
     for command in (vm.command, [*RUN_WITH_SECRETS, user.home / "run", "true"]):
@@ -69,7 +69,7 @@ def test_the_programs_that_open_secrets_refuse_such_a_proxy_unless_it_is_bypasse
     assert proxy.received == []
 
 
-def test_a_plain_proxy_that_is_written_with_https_works_with_a_warning(user):
+def test_http_proxy_given_as_an_https_url_works_with_a_warning(user):
     with network.proxy() as port:
         result = user.tries("get", "db", "k", https_proxy=f"https://127.0.0.1:{port}")
     assert (result.out, result.stderr.count("Warning: https_proxy")) == (b"v", 1)

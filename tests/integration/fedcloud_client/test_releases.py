@@ -18,7 +18,7 @@ from tests.integration.plugins import REPOSITORY
 pytestmark = pytest.mark.long
 
 RELEASES = {"1.1.0": "44462a64", "1.2.0": "cd0d1bbc", "1.3.0": "5f40ab7a"}
-# 1.1.0 was EGI's client with corrections. Its installation did this through .pth files.
+# Release 1.1.0 was EGI's client plus our patches. This script applies them, as that release's .pth files did.
 OLD = """
 import sys
 sys.argv[0] = "fedcloud"
@@ -111,7 +111,7 @@ OK = Result()
 APOSTROPHE = """fedcloud secret put q "k=it's"; fedcloud secret get q -f env"""
 # The intended differences: a line, and its results with 1.1.0, 1.2.0, 1.3.0 and this checkout.
 DIFFERENCES = {
-    # An output file keeps the permissions of its owner and its group, and its hard links. Others lose theirs.
+    # An existing output file keeps its hard links and its owner and group permissions. Permissions for others are removed.
     f"touch a; chmod 640 a; {GET} -o a": [written(a=(mode, b"own")) for mode in (0o640, 0o600, 0o640, 0o640)],
     f"touch b; chmod 644 b; {GET} -o b": [written(b=(mode, b"own")) for mode in (0o644, 0o600, 0o640, 0o640)],
     f"umask 77; touch c; ln c d; {GET} -o c": [
@@ -125,7 +125,7 @@ DIFFERENCES = {
     "fedcloud secret get sealed -f json | fedcloud secret put sealed - b=3": [OK, OK, REFUSED, REFUSED],
     "echo {password:hunter2} | fedcloud secret put x -": [OK, OK, REFUSED, REFUSED],
     "echo 'A=`x #y`' | fedcloud secret put x -": [REFUSED, OK, REFUSED, REFUSED],
-    # The types of 1.2.0 stay.
+    # Values keep the types that release 1.2.0 gave them: `False` is stored as a string.
     "echo 'k: False' | fedcloud secret put x -; fedcloud secret get x -f yaml": [
         Result(out=f"k: {value}\n") for value in ("false", "'False'", "'False'", "'False'")
     ],
@@ -134,7 +134,7 @@ DIFFERENCES = {
         *[REFUSED] * 2,
         *[OK] * 2,
     ],
-    # A second line has our own version.
+    # --version prints the version of our client on a second line.
     "fedcloud --version": [
         *[Result(out=EGI)] * 2,
         *(Result(out=f"{EGI}egi-secrets-client, version {version}\n") for version in ("1.3.0", VERSION)),

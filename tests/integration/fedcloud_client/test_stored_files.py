@@ -38,7 +38,7 @@ def test_a_token_that_release_1_2_has_cached_is_used(user):
 
 @pytest.mark.parametrize(("name", "before"), [("replaced", OLD), ("deleted", OLD), ("created", None)])
 @pytest.mark.parametrize("commit", ["74e14aeb", "f4d5bfca"])
-def test_a_change_in_the_sample_is_undone(user, commit, name, before):
+def test_undo_works_with_data_stored_by_an_earlier_version(user, commit, name, before):
     user.runs("delete", name)  # all cases use the same folder
     sample, login = SAMPLES / commit / "undo", user.caches_login()
     locker = user.service.locker(json.loads(login.read_text())["token"], num_uses=0)

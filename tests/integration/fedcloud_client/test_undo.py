@@ -149,7 +149,7 @@ def test_any_mix_of_changes_failures_and_undo_agrees_with_a_model(user, examples
     run_state_machine_as_test(Model, settings=settings(max_examples=examples, stateful_step_count=20, **fixed))
 
 
-def test_put_names_the_keys_that_it_drops_and_a_repeated_mistake_is_undone(user):
+def test_put_lists_dropped_keys_and_one_undo_reverts_two_identical_puts(user):
     messages = [user.tries("put", "db", "password=new").stderr for _ in range(2)]
     user.runs("undo", "/db/")
     assert ("dropped 'user'" in messages[0], "ada" in messages[0], messages[1], user.stored("db")) == (True, False, "", DB)
@@ -214,7 +214,7 @@ def test_a_refused_write_keeps_the_undo_copy_of_the_previous_change(user):
     assert user.stored("db") == DB
 
 
-def test_a_second_login_finds_the_copies_of_the_first_and_keeps_folders_apart(user):
+def test_undo_copies_survive_a_second_login_and_are_separate_for_each_folder(user):
     user.runs("put", "db", "k=v")
     user.caches_login(VO, [MEMBER])
     assert "no undo copy" in user.tries("undo", "db", "--vo", VO).stderr
@@ -282,7 +282,7 @@ def test_an_undo_whose_response_is_lost_can_be_repeated(user, carried_out):
     assert user.stored("db") == DB
 
 
-def test_a_secret_with_too_many_levels_for_a_copy_can_be_replaced(user):
+def test_put_replaces_a_secret_nested_too_deeply_for_undo_with_a_warning(user):
     try:
         user.store("db", json.loads('{"k":' * 600 + "1" + "}" * 600))
     except RefusedError:
@@ -311,7 +311,7 @@ def test_nothing_is_stored_on_the_machine_without_a_cached_login(quick_user):
 
 
 @pytest.mark.parametrize("cause", ["expired", "revoked", "another user can read"])
-def test_an_unusable_cached_login_only_causes_a_warning_with_an_access_token(user, cause):
+def test_put_with_an_access_token_only_warns_if_the_cached_login_is_unusable(user, cause):
     user.runs("put", "db", "k=1")
     file = change_cached_login(user, until=1 if cause == "expired" else 2**40)
     if cause == "revoked":
@@ -363,7 +363,7 @@ def test_failure_of_a_required_undo_copy_keeps_the_secret_and_the_previous_copy(
     assert user.stored("db") == DB
 
 
-def test_a_misspelt_mode_causes_a_warning(user):
+def test_misspelt_undo_mode_causes_a_warning(user):
     assert "0, 1 or required" in user.tries("delete", "db", FEDCLOUD_UNDO="require").stderr
 
 

@@ -62,7 +62,7 @@ def called(command: Path, **environment: str) -> tuple[str, dict[str, str]]:
     return arguments, dict(line.split("=", 1) for line in lines)
 
 
-def test_only_the_token_must_be_set(command: Path) -> None:
+def test_wrapper_sets_the_service_url_and_fallback_nodes(command: Path) -> None:
     _, seen = called(command)
     assert seen["FEDCLOUD_VAULT_ENDPOINT"] == seen["VAULT_ADDR"] == ENDPOINT
     assert seen["EGI_SECRETS_NODES"] == f"{ENDPOINT}=https://one.test:8200,https://two.test:8200"
@@ -72,7 +72,7 @@ def test_python_ignores_the_working_directory_and_the_callers_path(command: Path
     assert called(command, PYTHONPATH=":/own")[0].startswith("-I ")
 
 
-def test_settings_of_the_user_have_priority(command: Path) -> None:
+def test_user_settings_take_precedence(command: Path) -> None:
     own = {
         "FEDCLOUD_VAULT_ENDPOINT": "https://other.test",
         "EGI_SECRETS_NODES": "",
@@ -92,7 +92,7 @@ def test_the_role_installs_every_file_of_the_client() -> None:
 
 
 def test_tokens_are_refused_as_settings(tmp_path: Path) -> None:
-    """Each host has another token among its settings, or a node without TLS."""
+    """Each test host has one invalid setting: one of the four kinds of token, or a node URL without TLS."""
     settings = ("vault_token", "locker_token", "oidc_access_token", "mytoken")
     hosts = {name: {"fedcloud_client_settings": {name: "s.secret"}, "ansible_connection": "local"} for name in settings}
     hosts["plain"] = {"fedcloud_client_nodes": ["http://one.test:8200"], "ansible_connection": "local"}

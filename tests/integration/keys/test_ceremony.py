@@ -1,4 +1,4 @@
-"""The key ceremony with real servers: operators in turn, and errors."""
+"""Tests the key ceremony on real servers, including operators who take turns, and error handling."""
 
 from __future__ import annotations
 
@@ -115,7 +115,7 @@ def test_a_wrong_share_does_not_block_a_joining_node(ceremony: Ceremony) -> None
     assert states(result["nodes"])["n2"] == (True, 0)
 
 
-def test_a_blocked_node_is_reported_with_the_remedy(ceremony: Ceremony) -> None:
+def test_unseal_reports_a_hanging_node_and_advises_a_restart(ceremony: Ceremony) -> None:
     ceremony.init().succeeded()
     n1, n2 = ceremony.cluster["n1"], ceremony.cluster["n2"]
     for number in (1, 2):
@@ -131,7 +131,7 @@ def test_a_blocked_node_is_reported_with_the_remedy(ceremony: Ceremony) -> None:
     assert states(ceremony.unseal("alice", "bob").succeeded()["nodes"])["n2"] == (True, 0)
 
 
-def test_unseal_of_a_new_cluster_is_repeated_after_each_interruption(
+def test_unsealing_a_new_cluster_can_be_retried_after_any_interruption(
     tmp_path: Path, authority: Authority, people: dict[str, PgpHome]
 ) -> None:
     """Only one node joins. Several would join in parallel, and the order of the requests would vary."""
@@ -163,7 +163,7 @@ def test_node_waiting_for_its_data_is_not_reported_as_a_wrong_bundle(ceremony: C
         assert "another cluster" not in refused
 
 
-def test_unseal_of_a_member_is_repeated_after_each_interruption(ceremony: Ceremony) -> None:
+def test_unsealing_a_member_can_be_retried_after_any_interruption(ceremony: Ceremony) -> None:
     """The node has a wrong share, so the run also resets its attempt."""
     ceremony.stand_up()
     ceremony.await_voters()
@@ -176,8 +176,8 @@ def test_unseal_of_a_member_is_repeated_after_each_interruption(ceremony: Ceremo
     assert changes > 4  # the refused share, the reset, and two shares
 
 
-def test_a_node_whose_clock_is_ahead_gets_no_share_without_the_option(ceremony: Ceremony, monkeypatch) -> None:
-    """Go ignores faketime, so the time in the response of a real server is changed."""
+def test_node_whose_clock_is_ahead_gets_no_share_without_ignore_clocks(ceremony: Ceremony, monkeypatch) -> None:
+    """Go programs ignore faketime, so the test patches the time in the server's response instead."""
     ceremony.stand_up()
     ceremony.await_voters()
     for name in ("n2", "n3"):
@@ -219,7 +219,7 @@ def test_lost_init_response_is_detected(ceremony: Ceremony) -> None:
     assert kept_by_node["changed"]
     assert ceremony.bundle_file.read_text() == bundle
 
-    # After an interruption before the renaming, the temporary file is used.
+    # If a run was interrupted before it renamed the temporary bundle file, the next run recovers that file.
     ceremony.bundle_file.rename(ceremony.controller / ".unseal-bundle.json.abc.new")
     rescued = ceremony.init().succeeded()
     assert "interrupted write" in rescued["messages"][0]
@@ -348,7 +348,7 @@ def test_the_first_root_token_is_revoked_once(ceremony: Ceremony) -> None:
     assert json.loads(revoked["bundle"]) == ceremony.bundle
     assert not ceremony.revoke_root("bob").succeeded()["changed"]
 
-    # The nodes still have the previous copy of the bundle. The newer copy has priority.
+    # The nodes still have the previous copy of the bundle. The newer copy takes precedence.
     behind = {"n1": valid}
     assert ceremony.init(node_bundles=behind).succeeded()["root_token"]["state"] == "revoked"
 

@@ -1,4 +1,4 @@
-"""Root tokens from key shares, with real servers: operators in turn, attempts of others, and interrupted runs."""
+"""Tests root token generation on real servers: operators who take turns, attempts by strangers, and interrupted runs."""
 
 from __future__ import annotations
 
@@ -49,7 +49,7 @@ def continue_attempt(given, run_on_node, *, check_mode):
 
 @dataclass
 class Turns:
-    """Operators who run generate_root one after the other. `record`: the record on the nodes."""
+    """Simulates operators who run generate_root in turn. `record` is the state of the attempt, as stored on the nodes."""
 
     ceremony: Ceremony
     record: str = ""
@@ -198,7 +198,8 @@ def running(
         ceremony = Ceremony(cluster, people, place / "controller")
         ceremony.stand_up()
         ceremony.await_voters()
-        time.sleep(6)  # a younger root token would count as the leftover of a killed run, and be revoked
+        # Let the first root token age. Otherwise it would be mistaken for the leftover of a killed run, and revoked.
+        time.sleep(6)
         yield ceremony
     finally:
         cluster.stop()
@@ -271,7 +272,8 @@ def test_the_token_expires(turns: Turns) -> None:
         time.sleep(0.2)
     assert api.token_policies(token) is None
     output = str(turns.token("alice", state="absent").succeeded()["messages"])
-    assert "had already expired" in output or "was no longer valid" in output  # the record can end a moment later
+    # Either message is correct, because the recorded expiry time can be slightly later than the real one.
+    assert "had already expired" in output or "was no longer valid" in output
 
 
 def test_the_token_is_stored_only_encrypted(turns: Turns) -> None:
@@ -317,7 +319,7 @@ def test_an_unknown_attempt_between_two_runs_gets_no_share(turns: Turns) -> None
 
 
 def test_an_unknown_attempt_for_the_recipients_key_gets_no_share(turns: Turns) -> None:
-    """Anybody can start an attempt with the recipient's public key. So the fingerprint is no proof."""
+    """Anybody can start an attempt with the recipient's public key, so the fingerprint does not prove who started it."""
     turns.network(turns.standby, "DELETE", ATTEMPT)
     key = base64.b64encode(turns.ceremony.people["alice"].gpg("--export")).decode()
     _, response = turns.network(turns.standby, "PUT", ATTEMPT, {"pgp_key": key})
@@ -392,7 +394,8 @@ def test_shares_of_another_cluster_are_refused(turns: Turns) -> None:
     assert "does not accept the shares in the unseal bundle" in result["msg"]
 
 
-# Cancel an attempt, start one, two shares, create the token, revoke a leftover, revoke the token from the shares.
+# The write requests of one run: cancel an attempt, start a new one, submit two shares, create the final token, revoke a
+# leftover token, and revoke the intermediate token that the shares produced.
 GENERATE_CHANGES = 7
 
 
@@ -407,7 +410,7 @@ def root_accessors(turns: Turns) -> set[str]:
     return {token["accessor"] for token in turns.root_tokens(turns.ceremony.root_token().reveal())}
 
 
-def test_generate_root_is_repeated_after_each_interruption(turns: Turns) -> None:
+def test_generate_root_can_be_retried_after_any_interruption(turns: Turns) -> None:
     before = root_accessors(turns)
     for changes in itertools.count(1):
         killed = interrupt_generate_root(turns, changes)
@@ -424,8 +427,8 @@ def test_generate_root_is_repeated_after_each_interruption(turns: Turns) -> None
 
 
 @pytest.mark.parametrize("generated", range(1, GENERATE_CHANGES + 2))
-def test_discard_root_is_repeated_after_each_interruption(turns: Turns, generated: int) -> None:
-    """Before it, generate_root was interrupted after `generated` changes, or has finished."""
+def test_discard_root_can_be_retried_after_any_interruption(turns: Turns, generated: int) -> None:
+    """The preceding generate_root run is interrupted after `generated` write requests. In the last case, it finishes."""
     before = root_accessors(turns)
     for changes in itertools.count(1):
         interrupt_generate_root(turns, generated)
@@ -472,7 +475,7 @@ def test_other_operators_take_over_if_the_recipient_is_unavailable_after_the_las
     assert {token["accessor"] for token in turns.root_tokens(first)} == before
 
 
-def test_tokens_that_expire_during_the_search_are_ignored(turns: Turns) -> None:
+def test_search_for_leftover_root_tokens_ignores_tokens_that_expire_meanwhile(turns: Turns) -> None:
     """On a service in use, some tokens expire after they were listed."""
     first = turns.ceremony.root_token().reveal()
     wanted = {"policies": ["default"], "ttl": "1s"}
@@ -507,7 +510,7 @@ def test_a_file_that_cannot_be_decrypted_is_not_discarded(turns: Turns) -> None:
     turns.token("alice", "bob", state="absent").succeeded()
 
 
-def test_the_file_of_an_earlier_token_does_not_revoke_the_valid_one(turns: Turns) -> None:
+def test_discarding_with_an_outdated_token_file_does_not_revoke_the_current_token(turns: Turns) -> None:
     """An operator has two controllers, and one has the file of an old token."""
     turns.turn("alice", "bob")
     turns.token("alice").succeeded()
@@ -575,8 +578,8 @@ def test_an_operator_without_a_share_is_refused(turns: Turns, tmp_path: Path) ->
     assert OPERATORS
 
 
-def test_ansible_sends_shares_and_shows_none(turns: Turns, tmp_path: Path) -> None:
-    """Also at a high verbosity. If Ansible would write a file on the node, no share is sent."""
+def test_playbook_submits_shares_without_printing_them(turns: Turns, tmp_path: Path) -> None:
+    """Shares stay hidden even in verbose output. If Ansible would write them to a file on the node, they are not sent."""
     task = {
         "egi.secrets.generate_root": {
             "operator": "alice",
@@ -636,8 +639,8 @@ ENDPOINTS = [
 ]
 
 
-def test_generate_root_endpoints_without_a_login_on_active_standby_and_sealed_nodes(turns: Turns) -> None:
-    """The active node and a sealed node refuse them. A standby accepts some without a login, which is harmless."""
+def test_only_standbys_accept_unauthenticated_generate_root_requests(turns: Turns) -> None:
+    """Active and sealed nodes refuse all of these requests. A standby accepts some of them, which is harmless."""
     found = {turns.network(turns.active, method, f"sys/{path}", {})[0] for method, path in ENDPOINTS}
     assert found == {405}
     accepted = {

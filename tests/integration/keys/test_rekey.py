@@ -1,4 +1,4 @@
-"""Rekeys with real servers: by operators in turn, interrupted, while nodes are down or another one becomes active."""
+"""Tests rekeying on real servers: operators who take turns, interruptions, node outages, and leader changes."""
 
 from __future__ import annotations
 
@@ -233,7 +233,7 @@ def test_a_key_that_cannot_encrypt_is_refused_before_the_rekey(rekey: Rekey, tmp
 @pytest.mark.parametrize("lost", [False, True])
 @pytest.mark.parametrize("after", STEPS)
 def test_the_next_operator_continues_after_an_interrupted_step(rekey: Rekey, after: str, lost: bool) -> None:
-    """`lost`: the controller is lost before the nodes have the new bundle. Their copies must be enough."""
+    """If `lost` is true, the controller is lost before it distributes the new bundle. The nodes' copies must suffice."""
     old = rekey.bundle["bundle_id"]
     rekey.compare()
     for step in STEPS[: STEPS.index(after) + 1]:
@@ -242,7 +242,7 @@ def test_the_next_operator_continues_after_an_interrupted_step(rekey: Rekey, aft
         rekey.copies = dict.fromkeys(rekey.copies, result["bundle"])
     if lost:
         rekey.copies = before
-        rekey.ceremony.bundle_file.unlink()  # the next operator's controller
+        rekey.ceremony.bundle_file.unlink()  # the next operator's controller has no bundle
     messages = rekey.run("bob", "carol", anew=after != "close")
     if after == "close" and lost:  # the threshold is unchanged, so it does not show which shares are valid
         assert "to find out which shares are valid" in messages
@@ -278,7 +278,7 @@ def test_a_re_elected_node_still_has_its_rekey_attempt(rekey: Rekey) -> None:
     first = rekey.leader()
     rekey.run("alice", anew=True)
     rekey.step_down()
-    rekey.run("bob")  # on another node. The bundle records this attempt now
+    rekey.run("bob")  # starts an attempt on the new active node, which the bundle now records
     while rekey.leader() != first:
         rekey.step_down()
     messages = rekey.run("carol")
@@ -289,7 +289,7 @@ def test_a_re_elected_node_still_has_its_rekey_attempt(rekey: Rekey) -> None:
 
 
 @pytest.mark.parametrize("arrived", [False, True])
-def test_operators_in_turn_find_out_whether_the_last_share_arrived(rekey: Rekey, arrived: bool) -> None:
+def test_resumed_rekey_detects_whether_the_server_received_the_last_share(rekey: Rekey, arrived: bool) -> None:
     """The threshold is the same before and after, so only a complete set of shares shows which ones are valid."""
     old = rekey.bundle["bundle_id"]
     rekey.run("alice", "bob", steps=STEPS[:3], anew=True)
@@ -315,8 +315,8 @@ def test_operators_in_turn_find_out_whether_the_last_share_arrived(rekey: Rekey,
     assert rekey.unseals(next(name for name in rekey.names if name != rekey.leader()), "alice", "carol")
 
 
-def test_wrong_share_repeats_a_round_and_loses_no_keys(rekey: Rekey) -> None:
-    """The new shares are valid, but the set that would show this is refused because of a wrong share."""
+def test_wrong_share_restarts_the_validity_check_without_losing_keys(rekey: Rekey) -> None:
+    """The new shares are already valid, but the first check of them fails because somebody submits a wrong share."""
     rekey.run("alice", "bob", steps=STEPS[:3], anew=True)
     text = rekey.ceremony.bundle_file.read_text()
     new = rekey.step("close", "alice", "bob").succeeded()["bundle_id"]
@@ -339,7 +339,7 @@ def test_an_unknown_attempt_is_cancelled_and_reported(rekey: Rekey) -> None:
     assert "An unknown rekey was in progress" in messages
     assert not (leader.read(INIT) or {})["started"]
 
-    # Somebody else starts one for the same keys and threshold.
+    # Somebody else starts a rekey with the same PGP keys and threshold.
     rekey.run("alice", anew=True)
     nonce = rekey.bundle["pending"]["attempt"]["nonce"]
     keys = [base64.b64encode(rekey.ceremony.people[str(o["name"])].gpg("--export")).decode() for o in rekey.operators]
@@ -382,8 +382,8 @@ def test_a_node_that_was_down_needs_the_old_shares_once(rekey: Rekey) -> None:
     assert rekey.unseals(down, "alice", "carol")
 
 
-def test_operators_in_turn_unseal_a_node_that_may_need_either_set(rekey: Rekey) -> None:
-    """The run was interrupted when the new shares were valid. According to the bundle, the nodes may need either set."""
+def test_unseal_works_if_it_is_unknown_whether_old_or_new_shares_are_valid(rekey: Rekey) -> None:
+    """The rekey was interrupted after the new shares became valid, but before the bundle recorded that."""
     rekey.run("alice", "bob", steps=STEPS[:3], anew=True)
     before = dict(rekey.copies)
     text = rekey.ceremony.bundle_file.read_text()
@@ -403,7 +403,8 @@ def test_operators_in_turn_unseal_a_node_that_may_need_either_set(rekey: Rekey) 
         for name in ("alice", "carol"):
             rekey.ceremony.unseal(name).succeeded()
 
-    # An interrupted unseal can leave an attempt whose nonce has the mark of the other set.
+    # An attempt's nonce encodes whether it uses the old or the new shares. An interrupted unseal can leave an attempt whose
+    # nonce indicates the wrong set.
     for changes in itertools.count(1):
         rekey.cluster[follower].restart()
         if not interrupted(unseal_in_turn, changes):

@@ -1,4 +1,7 @@
-"""The rekey needs a certain active node, but Raft chooses the successor of a node that steps down."""
+"""Tests how a rekey makes a safe node active, although Raft chooses the successor of a node that steps down.
+
+A node is safe for a rekey if it initialised the cluster, or was started with the cluster's data.
+"""
 
 from __future__ import annotations
 
@@ -33,13 +36,14 @@ def test_the_rekey_suggests_another_node_if_raft_never_elects_the_safe_one(runni
     running.ceremony.unseal("alice", "bob").succeeded()
     named = re.search(r"`systemctl restart openbao.service` on (\w+)", refused)[1]
     assert {named, running.leader()} == {"n2", "n3"}
-    # After a shorter pause, the leadership returns to a node that cannot become active yet, and users must wait for it.
+    # Step-downs must be 10 s apart. Otherwise the leadership returns to a node that cannot become active yet, and users must
+    # wait for it.
     assert min(later - first for (one, first), (other, later) in pairwise(requested) if one != other) >= 10
     begun = running.step("begin", threshold=3, safe_nodes=["n1", named]).succeeded()
     assert f"{named} was made active" in begun["messages"][0]
 
 
-def test_the_first_check_asks_for_a_restart_only_if_a_rekey_is_needed_and_no_node_is_safe(running):  # noqa: F811
+def test_precheck_asks_for_a_restart_only_if_a_rekey_is_needed_and_no_node_is_safe(running):  # noqa: F811
     leader = running.leader()
 
     for reason in ({"threshold": 3}, {"anew": True}):
@@ -50,6 +54,6 @@ def test_the_first_check_asks_for_a_restart_only_if_a_rekey_is_needed_and_no_nod
     assert running.leader() == leader
 
 
-def test_a_rekey_does_not_advise_to_run_a_rekey(running):  # noqa: F811
+def test_advice_to_rekey_is_suppressed_during_a_rekey(running):  # noqa: F811
     assert "operate.rekey" in running.compare(threshold=3).warnings
     assert "operate.rekey" not in running.compare(threshold=3, in_rekey=True).warnings

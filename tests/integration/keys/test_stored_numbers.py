@@ -134,7 +134,7 @@ def cut_power(rekey: Rekey) -> list[tuple[int, int]]:
     return [(status.threshold, status.shares) for status in found]
 
 
-def test_node_that_joined_with_delayed_responses_stores_a_rekey(pair: Ceremony) -> None:
+def test_node_that_joined_with_delayed_responses_persists_the_new_threshold(pair: Ceremony) -> None:
     with before_the_last_share(pair):
         pair.unseal("bob").succeeded()
     rekey = led_by_n2(pair)
@@ -166,7 +166,7 @@ def test_no_share_is_sent_if_the_active_node_has_changed(crossed: Rekey) -> None
     assert not crossed.bundle["pending"]["shares"]
 
 
-def test_enough_shares_for_the_outdated_threshold_unseal_and_a_rekey_corrects_it(crossed: Rekey) -> None:
+def test_cluster_with_an_outdated_share_count_can_be_unsealed_and_fixed_by_a_rekey(crossed: Rekey) -> None:
     closed = replace_keys(crossed, 2, 2)[-1]
     assert cut_power(crossed) == [(2, 3), (2, 3)]
 

@@ -92,7 +92,7 @@ def old_server(directory, authority, provider, login, secrets):
 
 
 def opened(old, snapshot):
-    """Take a snapshot, and return the program that has its keys."""
+    """Take a snapshot of the old Vault, and return a `Holder` that has received enough unseal keys to open it."""
     with old_service.logged_in(old.apis, old.tokens.get("reader", old.tokens["root"])) as server:
         old_service.take_snapshot(server, snapshot)
     holder = Holder(server_binary(), snapshot)

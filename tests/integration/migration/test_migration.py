@@ -156,7 +156,7 @@ def test_old_root_tokens_are_revoked_but_not_their_children(old, new):
     assert policies.count(["root"]) == 1
 
 
-def test_only_the_new_shares_unseal_and_new_writes_have_a_new_key(old, new):
+def test_migration_replaces_the_unseal_shares_and_rotates_the_encryption_key(old, new):
     assert new.root.read("sys/key-status")["term"] == 2
     new.cluster.servers[0].restart()
     with pytest.raises(RefusedError):
@@ -219,7 +219,8 @@ def test_the_last_uses_of_legacy_access_are_read_from_a_real_audit_log(old, tmp_
 
 
 def test_a_secret_that_openbao_cannot_return_is_named_without_its_value(people, authority, tmp_path):
-    provider, path = Provider(), "secrets/users/user0@egi.eu/z"  # the second one, which is not in the sample
+    # This path sorts second, so a spot check of every nth secret would skip it.
+    provider, path = Provider(), "secrets/users/user0@egi.eu/z"
     login = {"jwt_validation_pubkeys": [provider.public_key]}
     with old_server(tmp_path / "old", authority, provider, login, 30) as old:
         root = client(old.cluster, old.tokens["root"])

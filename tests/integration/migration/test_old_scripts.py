@@ -1,4 +1,4 @@
-"""The search for the old cron script, in a directory in place of an old host."""
+"""Tests the search for the old cron script. Local directories stand in for the old hosts."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ from tests.integration.plugins import REPOSITORY
 pytestmark = pytest.mark.long
 
 
-def test_a_script_among_binary_files_is_found_and_a_skipped_path_is_a_failure(tmp_path):
+def test_search_finds_a_script_among_binary_files_and_fails_on_an_unreadable_path(tmp_path):
     (tmp_path / "script/vault.d").mkdir(parents=True)
     (tmp_path / "script/binary").write_bytes(b"\xff\xfe\0nic/update")
     (tmp_path / "script/vault.d/check").write_bytes(b"# Jos\xe9\ncurl -u name:valid-secret /nic/update\n")
@@ -25,7 +25,7 @@ def test_a_script_among_binary_files_is_found_and_a_skipped_path_is_a_failure(tm
     (tmp_path / "hosts.yml").write_text(json.dumps({"all": {"hosts": hosts, "vars": variables}}))
     task = {"import_role": {"name": "egi.secrets.migration", "tasks_from": "check-old-scripts"}}
     (tmp_path / "play.yml").write_text(json.dumps([{"hosts": "all", "gather_facts": False, "tasks": [task]}]))
-    # As root on a network file system.
+    # Make root subject to file permissions, as it is on a network file system.
     limited = [] if os.geteuid() else ["setpriv", "--bounding-set=-dac_override,-dac_read_search", "--inh-caps=-all"]
 
     output = subprocess.run(

@@ -59,7 +59,11 @@ def declaration(provider, authority, product, **changes):
 
 
 def add_awkward_objects(root, login):
-    """Add a rule to `default`, a role with a declared name and no policy, and a web login whose group grants more."""
+    """Add objects that are hard to migrate.
+
+    These include an extra rule in the `default` policy, a role without policies whose name the inventory also uses,
+    and a web login that gets extra permissions through a group.
+    """
     default = root.read("sys/policies/acl/default")["policy"]
     root.write("sys/policies/acl/default", {"policy": default + '\npath "secrets/public/*" { capabilities = ["read"] }'})
     root.write("auth/jwt/role/personal", {"role_type": "jwt", "user_claim": "sub", "bound_subject": ADA})
@@ -282,7 +286,7 @@ def test_after_close_old_access_only_the_inventory_grants_permissions(states):
     assert states.at_last == states.closed
 
 
-def test_with_openbao_a_subject_with_a_slash_does_not_open_a_folder_in_users(states):
+def test_openbao_denies_folder_access_to_a_subject_that_contains_a_slash(states):
     assert bool(states.with_slash) == (states.product == products.VAULT), "docs/migration.md states this limit"
 
 

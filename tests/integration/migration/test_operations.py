@@ -55,7 +55,7 @@ def test_migration_from_survey_to_close_old_access(run, people, authority, tmp_p
         new, homes = {"nodes": cluster.arguments, "ca_file": str(cluster.ca_file)}, {"gnupg_homes": ceremony.homes("alice")}
         operators = [
             {key: operator[key] for key in ("name", "pgp_key_file")} for operator in ceremony.operators
-        ]  # without `shares`
+        ]  # omits the optional key `shares`
         holders = {"operators": operators, "threshold": 2, **homes}
         keys = {"cluster_name": "test", "root_token_operator": "alice", **holders}
         options = {"node_snapshot": str(snapshot), "socket": str(cluster.servers[0].socket), "target": target, **keys, **new}

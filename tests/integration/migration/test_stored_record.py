@@ -1,4 +1,4 @@
-"""The migration record that an earlier commit has stored."""
+"""Tests that a migration record written by an earlier version can still be read."""
 
 from __future__ import annotations
 

@@ -68,7 +68,7 @@ def new(request, untidy, people, authority, tmp_path):
 
 
 def surveyed(untidy, policy):
-    """Return the report on one line and the blockers, for a token that has only this policy."""
+    """Survey the old Vault with a token for this policy. Return the report as one line, and the cutover blockers."""
     untidy.root.write("sys/policies/acl/migration", {"policy": policy})
     token = untidy.root.write("auth/token/create", {"policies": ["migration"]})["auth"]["client_token"]
     facts = old_service.survey(client(untidy.old.cluster, token), content=True)
@@ -186,7 +186,7 @@ def test_the_rehearsal_reports_problems_of_later_steps(untidy, new):
 
 
 @pytest.mark.parametrize("new", [VAULT], indirect=True, ids=["vault"])
-def test_the_rehearsal_passes_and_names_the_passwords_of_a_declared_auth_method(untidy, new, authority):
+def test_rehearsal_passes_and_lists_the_accounts_of_a_declared_userpass_method(untidy, new, authority):
     methods = [{"path": "userpass", "type": "userpass"}]
     apply_to_copy(new, declaration(untidy.old.provider, authority, VAULT, vault_config_auth_methods=methods))
     run_plugin("teams", teams=[], bundle=new.bundle, **new.with_keys).succeeded()
@@ -266,7 +266,7 @@ def started_as_in_the_manual(kept, directory):
             process.kill()
 
 
-def test_a_transit_key_gives_a_warning_in_a_rollback_and_works_in_the_kept_data(untidy, new, tmp_path_factory):
+def test_rollback_warns_about_a_new_transit_key_and_preserves_it_in_the_saved_data(untidy, new, tmp_path_factory):
     node, kept = new.cluster.servers[0], tmp_path_factory.mktemp("k") / "kept"
     options = {"bundle": new.bundle, "snapshot": str(untidy.holder.snapshot), **new.with_keys}
     apply_to_copy(new, untidy.declared)

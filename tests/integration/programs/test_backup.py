@@ -89,7 +89,7 @@ def bundle_of(shares: int) -> Bundle:
 
 
 UUID = "145594cf-5653-5759-d289-0ee63622647f"
-# Restores a backup and waits for shares: settings, state, backup, folder, socket.
+# A script that restores a backup and waits for shares. Arguments: settings, state, backup, folder, socket.
 OPEN = """
 import sys
 from pathlib import Path
@@ -99,7 +99,7 @@ directory, state, name, folder, place = sys.argv[1:]
 with opened.opened(settings.load(Path(directory)), Path(state), name, folder) as copy:
     opened.serve(copy, Path(state), Path(place))
 """
-# Verifies received backups with the program of fc409a7: settings, state.
+# A script that verifies received backups with the code of commit fc409a7. Arguments: settings, state.
 VERIFY = """
 import sys
 from pathlib import Path
@@ -306,9 +306,9 @@ def test_altered_and_removed_audit_files_are_found(sites: Sites, tmp_path: Path,
 
 @pytest.fixture(params=["sftp", "s3"])
 def remote(request: pytest.FixtureRequest, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[str]:
-    """The rclone configuration for a server with the folder `backups`. SFTP: of rclone; S3: SeaweedFS.
+    """Start a storage server with the folder `backups`, and yield its rclone configuration.
 
-    The S3 key may only write.
+    The SFTP server is `rclone serve`. The S3 server is SeaweedFS, with a write-only access key.
     """
     place = tmp_path / "remote"
     (place / "backups").mkdir(parents=True)
@@ -418,7 +418,7 @@ def test_a_name_that_resolves_to_loopback_is_not_used(sites: Sites) -> None:
         assert sites.send() == ""
 
 
-def test_the_problem_of_a_former_receiver_is_forgotten(sites: Sites) -> None:
+def test_send_error_is_cleared_when_its_receiver_is_no_longer_configured(sites: Sites) -> None:
     (sites.infn.state / "sent.json").write_text(json.dumps({"gone": {"time": 0, "problem": "infn has no login"}}))
 
     assert sites.send() == ""
@@ -548,7 +548,7 @@ def test_a_rehearsal_opens_a_backup_without_users_secrets(
     assert rehearsal["seal"] == sites.stored()[-1].seal
 
 
-def test_a_rehearsal_is_recorded_when_the_shares_were_tried(
+def test_restore_rehearsal_is_recorded_only_after_shares_are_submitted(
     sites: Sites, service: Configured, opened_backup: Callable[[str], Callable[..., dict[str, Any]]], tmp_path: Path
 ) -> None:
     ask, record, share = opened_backup(""), tmp_path / "tests.md", mock.Mock(index=1)
@@ -618,7 +618,7 @@ def test_an_overwritten_secret_is_restored_beside_the_current_one(service: Confi
     client.write(f"secrets/{path}", {"password": "old"})
     ask = opened_backup(folder)
     client.write(f"secrets/{path}", {"password": "new"})
-    ask(beside=True)  # the first operator's option also counts for the last one
+    ask(beside=True)  # only the first operator sets this option, and it must still apply to the last operator's run
 
     state = restore(service, ask)
 
@@ -683,7 +683,7 @@ def test_one_secret_is_restored_for_a_shortened_subject(service: Configured, ope
     assert client.names(f"secrets/{own}/") == ["db"]
 
 
-def test_the_login_for_a_folder_below_that_of_a_user_can_list_it(service: Configured) -> None:
+def test_restore_login_for_a_subfolder_can_list_that_subfolder(service: Configured) -> None:
     client, folder = service.client(), "users/cleo/web"
     client.write(f"secrets/{folder}/db", {"password": "there"})
     with lost_secrets.writer(client, folder) as login:
@@ -777,7 +777,7 @@ def test_a_future_dated_backup_is_not_the_newest_and_blocks_no_backup_after_a_re
 
 
 @pytest.mark.long
-def test_a_host_at_its_limit_prunes_backups_and_records_the_raft_key(sites: Sites) -> None:
+def test_receiver_at_its_storage_limit_prunes_backups_and_tracks_the_raft_key_age(sites: Sites) -> None:
     assert sites.send() == ""
     (first,) = sites.stored()
     path = sites.ifca.settings.directory / "settings.json"

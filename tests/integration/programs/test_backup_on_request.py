@@ -90,7 +90,7 @@ def test_another_node_takes_the_backup_if_the_first_is_down(tmp_path: Path) -> N
 
 
 @pytest.mark.long
-def test_a_revocation_names_removed_and_replaced_keys_that_decrypt_its_backup(tmp_path: Path) -> None:
+def test_backup_after_a_revocation_warns_if_outdated_pgp_keys_can_decrypt_it(tmp_path: Path) -> None:
     outdated = {"report": {}, "deployed_keys": KEYS | {"bob": "stolen key", "carol": "key of carol"}}
     output = after_a_revocation(tmp_path, iisas=NO_SSH, infn=outdated, ifca={"report": NEW})
     assert output == Mentions("key of bob and carol that", "egi.secrets.deploy.backup")

@@ -71,7 +71,7 @@ pytestmark = pytest.mark.long
 POLICIES = Path(__file__).resolve().parents[3] / "files/policies"
 NAME = "one.bao.test"
 HEARTBEATS = 1000
-# Short valid intervals.
+# Intervals that are short enough for fast tests, but still pass validation.
 RULES = replace(
     Rules(),
     interval=0.5,
@@ -279,7 +279,7 @@ def test_a_destroyed_secret_id_gives_a_message(service: Service) -> None:
 # --- probes
 
 
-def test_a_stopped_server_is_a_site_fault_until_it_continues(service: Service) -> None:
+def test_suspended_server_is_a_site_fault_until_it_resumes(service: Service) -> None:
     checker = service.checker()
     process = service.configured.cluster.servers[0].process
     assert process is not None
@@ -440,7 +440,7 @@ class Zone:
 def zone(service: Service, tmp_path: Path) -> Iterator[tuple[Zone, Callable[[str], Settings]]]:
     dns_zone = Zone()
     last_move(service, days_ago=1)  # so no test update is due
-    for file in service.directory.glob("*/state/memory.json"):  # it has the DynDNS account of another test
+    for file in service.directory.glob("*/state/memory.json"):  # remove the DynDNS state left by an earlier test
         file.unlink()
     authority = servers.Authority(tmp_path)
     context: ssl.SSLContext = authority.context("dyndns.test")
@@ -577,7 +577,7 @@ def test_an_operator_tries_a_wrong_host_secret_and_then_the_right_one(
 
 @pytest.mark.long
 @pytest.mark.parametrize("request_", [["try-dyndns"], ["move", "--to", "ifca", "--timeout", "15"]])
-def test_after_a_refusal_each_request_of_an_operator_is_tried_once(
+def test_after_a_dyndns_refusal_each_operator_command_sends_one_update(
     zone: tuple[Zone, Callable[[str], Settings]], tmp_path: Path, request_: list[str]
 ) -> None:
     dns_zone, settings = zone
@@ -696,7 +696,7 @@ def report(service, *, reads_bookings=True):
         service.look(checker)
 
 
-def test_a_booking_needs_checkers_that_read_it_and_names_who_unseals(service):
+def test_booking_requires_checker_support_and_lists_the_operators_who_can_unseal(service):
     report(service, reads_bookings=False)
     assert "cannot read bookings: infn, ifca" in book(service).refused()
     report(service)

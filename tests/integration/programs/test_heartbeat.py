@@ -25,7 +25,7 @@ def node(tmp_path_factory):
         yield node
 
 
-def test_nodes_read_each_others_records_and_skip_a_damaged_one(node, monkeypatch):
+def test_nodes_read_each_others_heartbeat_records_and_skip_a_damaged_one(node, monkeypatch):
     monkeypatch.setattr(sharing.settings, "load", lambda _: node.known)
     assert sharing.exchange("a", RECORD, ["b", "c"]) == {}
     assert sharing.exchange("b", {"time": "soon"}, ["a", "c"]) == {"a": RECORD}
@@ -38,14 +38,14 @@ def test_a_node_without_backups_says_what_to_deploy(tmp_path):
 
 
 @pytest.mark.parametrize(("offset", "problems"), [(0, 0), (0.8, 0), (-0.8, 0), (3, 1), (-3, 1)])
-def test_peer_clock_is_checked_as_in_the_status(node, monkeypatch, offset, problems):
+def test_peer_clock_offset_is_reported_only_above_the_tolerance(node, monkeypatch, offset, problems):
     monkeypatch.setattr(peers, "time", SimpleNamespace(time=lambda: time.time() + offset, sleep=time.sleep))
     member = {"api": node.known.members[0].url, "address": "127.0.0.1"}
     peer = peers.ask(member, str(node.known.directory / "ca.crt"), CLOCK_SECONDS)
     assert len(clock_findings({"own": (0, 0), "peer": peer.clock})) == problems
 
 
-def test_the_records_of_the_sample_are_read(node, monkeypatch):
+def test_heartbeat_records_of_an_earlier_version_are_readable(node, monkeypatch):
     monkeypatch.setattr(sharing.settings, "load", lambda _: node.known)
     for path, data in json.loads((REPOSITORY / "tests/samples/74e14aeb/heartbeat/operations.json").read_text()).items():
         node.root.write(path, {"data": data})

@@ -160,7 +160,7 @@ def test_the_checker_finds_that_its_own_site_serves(nodes: Nodes, node: str, tmp
 
 
 @pytest.mark.parametrize("node", ["active", "standby"])
-def test_the_client_of_the_teams_watch_logs_in(nodes: Nodes, node: str) -> None:
+def test_team_secrets_monitor_logs_in_at_its_local_server(nodes: Nodes, node: str) -> None:
     api = Api(nodes.directory / "checker/approle", [{"url": nodes[node].url, "listener": f"0.0.0.0:{nodes[node].port}"}])
     assert api.request("PUT", "operations/data/failover/views/one", {"data": {"names": "{}"}})["version"]
 

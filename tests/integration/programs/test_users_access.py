@@ -31,7 +31,7 @@ def changes(node):
 
 
 def remove_applied(node):
-    """Leave the record as a controller of release 1.3.0 writes it."""
+    """Reduce the stored record of the expected configuration to the fields that release 1.3.0 writes."""
     stored = Api(node.known).record(EXPECTED)
     node.root.write(EXPECTED, packed({key: stored[key] for key in ("mounts", "policies", "logins")}))
 
@@ -89,7 +89,7 @@ def test_an_older_controller_and_the_limits_of_a_migrated_service_raise_no_alarm
     assert changes(node) == {}
 
 
-def test_records_with_other_fields_are_replaced(node):
+def test_stored_records_with_an_unexpected_schema_are_replaced(node):
     for path in (EXPECTED, RESULT):
         node.root.write(path, packed({"logins": {"other": "fields"}}))
     node.configure().succeeded()
@@ -101,7 +101,7 @@ def test_the_job_cannot_change_a_rate_limit(node):
         Api(node.known).store(LIMIT, {})
 
 
-def test_the_comparison_continues_with_the_records_of_the_sample(node, request):
+def test_drift_check_resumes_from_records_of_an_earlier_version(node, request):
     sample, own = REPOSITORY / "tests/samples/3bcad51f/users-path", Api(node.known).record(EXPECTED)
     request.addfinalizer(node.configure)
     node.file.write_text((sample / "report.json").read_text())
@@ -109,7 +109,7 @@ def test_the_comparison_continues_with_the_records_of_the_sample(node, request):
     records = {
         path: json.loads(data["record"]) for path, data in json.loads((sample / "operations.json").read_text()).items()
     }
-    # The servers of the sample no longer exist.
+    # The stored sample refers to servers that no longer exist, so use this server's logins and mounts.
     node.root.write(EXPECTED, packed(records[EXPECTED] | {"logins": own["logins"], "mounts": own["mounts"]}))
     node.root.write(RESULT, packed(records[RESULT]))
     node.root.write(POLICY, {"policy": "# empty"})

@@ -113,7 +113,7 @@ def test_a_new_installation_is_healthy_and_the_check_can_read_no_secret(node):
             forbidden(Api(node.known))
 
 
-def test_the_report_and_the_result_of_the_sample_are_read(node, monkeypatch):
+def test_report_and_result_of_an_earlier_version_are_readable(node, monkeypatch):
     node.file.write_text((SAMPLE / "report.json").read_text())
     assert node.critical() == ["LoginMethodFails"]
 
@@ -124,11 +124,12 @@ def test_the_report_and_the_result_of_the_sample_are_read(node, monkeypatch):
     assert node.critical() == ["LoginMethodFails"]
 
 
-def test_the_check_continues_with_the_records_of_the_sample(node, request):
+def test_check_resumes_from_records_of_an_earlier_version(node, request):
     own, records = node.root.read(EXPECTED)["data"], json.loads((SAMPLE / "operations.json").read_text())
     request.addfinalizer(lambda: node.root.write(EXPECTED, {"data": own}))
     expected, here = json.loads(records[EXPECTED]["record"]), json.loads(own["record"])["logins"]
-    for login, current in zip(expected["logins"], here, strict=True):  # the servers of the sample no longer exist
+    # The stored sample refers to servers that no longer exist, so point its logins at this test's servers.
+    for login, current in zip(expected["logins"], here, strict=True):
         login.update({key: current[key] for key in ("issuer", "ca", "redirect_uri")})
     for path, data in (records | {EXPECTED: {"record": json.dumps(expected)}}).items():
         node.root.write(path, {"data": data})
@@ -139,7 +140,7 @@ def test_the_check_continues_with_the_records_of_the_sample(node, request):
     assert (list(found["lost_mounts"]), found["intact"]) == (["secrets"], 1798748668.1845536), "this mount is another one"
 
 
-def test_sample_with_the_state_of_the_registration_is_read(node):
+def test_oidc_registration_state_of_an_earlier_version_is_readable(node):
     sample = REPOSITORY / "tests/samples/031ad4f7/users-path"
     records = json.loads((sample / "operations.json").read_text())
     node.file.write_text((sample / "report.json").read_text())
@@ -246,13 +247,13 @@ def test_periodic_probes_test_one_redirect_uri_each_until_one_is_refused(node):
 
 
 @pytest.mark.parametrize(("path", "subject"), [("/auth", "the web logins"), ("/device", "the device logins")])
-def test_unknown_response_of_the_provider_is_not_checked(node, path, subject):
+def test_unrecognised_provider_response_is_reported_as_not_checked(node, path, subject):
     node.service.checkin.refusals[path] = {"error": "Robots are not allowed", "link": "/auth?redirect_uri=x"}
     assert (node.causes(), node.status().todo) == ({}, [])
     assert subject in node.status().not_checked
 
 
-def test_connection_reset_closes_no_connection_to_the_provider(node, monkeypatch):
+def test_reset_login_request_does_not_disconnect_the_server_from_the_provider(node, monkeypatch):
     closed, send = [], cluster.http_client.request
 
     def reset_logins(connection, method, target, *arguments, **options):
@@ -288,7 +289,7 @@ def test_probe_starts_no_request_that_could_outlast_the_job(node, monkeypatch):
     ("product", "variables", "not_checked"),
     [("openbao", {"vault_config_web_client_id": ""}, []), ("vault", {}, ["client secret"])],
 )
-def test_a_login_that_is_not_offered_is_no_failure(tmp_path, product, variables, not_checked):
+def test_disabled_or_unsupported_login_method_is_not_reported_as_failing(tmp_path, product, variables, not_checked):
     with started(tmp_path, product, **variables) as other:
         found = other.check()
     assert (found["logins"]["failures"], found["logins"]["not_checked"], found["missing_policies"]) == ([], not_checked, [])
@@ -305,7 +306,7 @@ def test_deleted_roles_and_policies_are_found_and_a_run_repairs_them(node):
 @ROOT
 @pytest.mark.parametrize("path", [DISCOVERY, "/certs"])
 @pytest.mark.parametrize("by", ["probe", "runbook"])
-def test_logins_that_hang_are_found_and_recover_without_a_login(node, path, by, monkeypatch):
+def test_hanging_logins_are_detected_and_fixed_by_closing_provider_connections(node, path, by, monkeypatch):
     monkeypatch.setattr(logins, "HANG_SECONDS", 3)
     if by == "runbook":
         monkeypatch.setattr(provider, "disconnect", lambda _: None)

@@ -129,7 +129,7 @@ def test_an_undeclared_permission_is_found_and_can_be_removed(service, root, way
 
 
 @pytest.mark.parametrize("others", [[], ["of-another-service"]])
-def test_the_advice_for_an_entity_removes_only_the_policy(service, root, others):
+def test_suggested_command_removes_only_the_undeclared_policy_from_an_entity(service, root, others):
     token = service.login("dan")
     entity, settings = (
         f"identity/entity/id/{entity_of(service, token)}",
@@ -151,7 +151,7 @@ def test_the_advice_for_an_entity_removes_only_the_policy(service, root, others)
 
 
 def test_members_cannot_be_added_to_the_group_of_a_vo(service, root):
-    """That is why the search for undeclared permissions can skip these groups."""
+    """The search for undeclared permissions skips VO groups, which is safe only if nobody can add members to them."""
     other = root.write("identity/group/name/extra", {})["data"]["id"]
     for members in ({"member_entity_ids": [entity_of(service, service.login("dan"))]}, {"member_group_ids": [other]}):
         with pytest.raises(RefusedError):

@@ -1,4 +1,4 @@
-"""What docs/upgrading.md says of a controller before 1.1.0, which does not know that the service is newer."""
+"""Verifies what docs/upgrading.md says about controllers older than 1.1.0, which cannot detect a newer service."""
 
 import json
 import os

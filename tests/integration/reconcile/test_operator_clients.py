@@ -1,4 +1,4 @@
-"""The operators' own list of clients, on one server with the configuration of the lab."""
+"""Tests the separate list of OIDC clients that operators may log in with. The server has the lab's configuration."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ from tests.inventories import Inventory
 __all__ = ["service"]
 pytestmark = pytest.mark.long
 
-PORTAL = "mytoken"  # a client of users
+PORTAL = "mytoken"  # an OIDC client for ordinary users
 ROLES = ["operator", "configurator"]
 
 
@@ -46,7 +46,7 @@ def without_a_list(service):
     apply(service, []).succeeded()
 
 
-def test_without_a_list_each_client_of_users_is_accepted(service):
+def test_operators_can_use_any_user_client_if_no_operator_clients_are_listed(service):
     assert roles_of(service, PORTAL) == ["personal", *ROLES]
 
 
@@ -70,7 +70,7 @@ def test_a_root_token_can_replace_an_oidc_client_that_no_longer_exists(service):
     assert (roles_of(service, "new"), roles_of(service, CLIENT)) == (ROLES, ["personal"])
 
 
-def test_a_wrong_list_of_users_clients_is_not_applied(service):
+def test_user_client_list_that_drops_all_current_clients_is_refused(service):
     assert "none of its present clients" in apply(service, [CLIENT], ["other-service"]).refused()
     assert "personal" in roles_of(service, PORTAL)
 

@@ -20,12 +20,12 @@ SHARED = f"secrets/vos/{VO}/shared"
 
 @pytest.mark.parametrize("client", [PORTAL, SERVICE_ACCOUNT])
 @pytest.mark.parametrize("role", ["operator", "configurator"])
-def test_a_program_gets_no_role_of_operators(service: Service, client: str, role: str) -> None:
+def test_programs_cannot_log_in_with_operator_roles(service: Service, client: str, role: str) -> None:
     with pytest.raises(RefusedError, match="azp"):
         service.login("alice", role, azp=client)
 
 
-def test_only_the_service_account_gets_its_vo(service: Service) -> None:
+def test_service_accounts_vo_access_excludes_its_lockers_and_other_users_of_its_client(service: Service) -> None:
     service.server.client().write(SHARED, {"a": "1"})
     account = service.server.client(service.persona("account"))
     account.write("auth/token/renew-self", {})

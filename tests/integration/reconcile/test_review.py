@@ -67,7 +67,7 @@ def test_members_and_a_service_account_lose_a_removed_vo(service):
     ]
 
 
-def test_the_objects_of_a_removed_vo_are_named_once(service):
+def test_plan_lists_the_role_of_a_removed_vo_only_once(service):
     declaration = service.declared | {"vos": [vo for vo in service.declared["vos"] if vo["name"] != VO]}
 
     plan = as_job(service, declaration | {"service_accounts": []}).succeeded()
@@ -76,7 +76,7 @@ def test_the_objects_of_a_removed_vo_are_named_once(service):
     assert "has secrets" not in plan["markdown"]
 
 
-def test_a_new_address_is_the_only_change(service):
+def test_plan_shows_an_added_address_and_ignores_reordered_ones(service):
     services = [each | {"addresses": ["192.0.2.9", *reversed(each["addresses"])]} for each in service.declared["services"]]
 
     plan = as_job(service, service.declared | {"services": services}).succeeded()["markdown"]
@@ -133,7 +133,7 @@ def test_inventory_text_is_not_rendered_as_markdown(service):
     "claim",
     [{"repository_id": "43"}, {"event_name": "pull_request_target"}, {"aud": "other"}, {"iss": "https://other.test"}],
 )
-def test_other_jobs_get_no_login(service, claim):
+def test_ci_job_with_wrong_claims_cannot_log_in(service, claim):
     assert "The job's login was refused" in as_job(service, service.declared, JOB | claim).refused()
 
 

@@ -98,7 +98,7 @@ def test_members_read_secrets_of_their_vo_and_lockers_do_not(configured: Configu
 
 
 def test_role_configurator_blocks_a_user(configured: Configured) -> None:
-    """Existing logins and lockers, and new logins, as in docs/runbooks/block-user.md."""
+    """The block covers existing tokens, lockers and new logins, as docs/runbooks/block-user.md describes."""
     subject = "eve@egi.eu"
     eve = configured.log_in("personal", subject)
     locker = configured.client(eve.write("auth/token/create", LOCKER)["auth"]["client_token"])
@@ -133,7 +133,7 @@ def test_users_create_lockers_and_no_other_tokens(configured: Configured, polici
 
 @pytest.mark.parametrize("policies", [[], ""], ids=["list", "text"])
 def test_tokens_without_policies_are_denied(configured: Configured, policies: object) -> None:
-    """HashiCorp Vault since 1.21 allows them in spite of `allowed_parameters`, which is therefore left out here."""
+    """HashiCorp Vault 1.21 and later allow such tokens despite `allowed_parameters`. The test removes it to imitate that."""
     text = (POLICIES / "personal.hcl").read_text()
     lenient = re.sub(r"allowed_parameters = {.*?}", "", text, flags=re.DOTALL).replace("${jwt_accessor}", "x")
     root = configured.client()
@@ -300,7 +300,7 @@ def test_invalid_declarations_change_nothing(service: Configured, tmp_path: Path
     assert service.client().names("sys/policies/acl") == ["default", "root"]
 
 
-def test_two_runs_at_the_same_time(configured: Configured) -> None:
+def test_concurrent_ledger_write_is_refused(configured: Configured) -> None:
     client = configured.client()
     one = ledger.read(client)
     two = ledger.read(client)
@@ -441,7 +441,7 @@ class Killed(Client):
 
 
 @pytest.mark.long
-def test_run_is_repeated_after_each_interruption(own: Configured) -> None:
+def test_run_can_be_retried_after_any_interruption(own: Configured) -> None:
     server = own.cluster.servers[0]
     client = own.client()
     client.write("sys/policies/acl/foreign", {"policy": 'path "x" { capabilities = ["read"] }'})
@@ -504,7 +504,7 @@ def with_role(service: Configured, auth: str, **settings: Any) -> dict[str, Any]
 
 
 def test_a_field_that_the_server_would_ignore_is_named(service: Configured) -> None:
-    """Both before and after the auth method is created."""
+    """Misspelt fields are reported both before and after the auth method is created."""
     wrong = with_role(service, "approle", token_bound_cidr=["192.0.2.1"])
     wrong["quotas"][0]["settings"]["intervall"] = "2s"
 
@@ -530,7 +530,7 @@ def test_spaces_around_a_subject_are_dropped_and_corrected(own: Configured) -> N
     assert own.client().read("auth/jwt/role/job")["token_ttl"] == 36 * 3600
 
 
-def test_a_plan_that_locks_out_all_vos_needs_an_option(own: Configured) -> None:
+def test_locking_out_all_vos_requires_explicit_confirmation(own: Configured) -> None:
     without = declared(own.provider, vos=[])
 
     assert "-e vault_config_lock_out_all_vos=true" in own.run(without).refused()

@@ -150,7 +150,8 @@ class Site(Node):
         """Serve ACME challenges, and forward unknown ones to the members at these addresses."""
         variables = self.variables | {"vault_server_listen_address": self.address, "__node_certificate_peers": list(peers)}
         (self.home / "nginx.conf").write_text(rendered((ROLE / "templates/nginx.conf.j2").read_text(), variables))
-        alone = ("-g", "daemon off; master_process off;")  # workers of root could not read the test's directory
+        # Run nginx as a single process. If root starts it, its unprivileged workers cannot read the test's directory.
+        alone = ("-g", "daemon off; master_process off;")
         command = [PACKAGES / "usr/sbin/nginx", "-e", "stderr", "-c", self.home / "nginx.conf", *alone]
         with running(command, self.home / "nginx.log", (self.address, self.ca.http_port)):
             yield

@@ -1,4 +1,4 @@
-"""`secrets-certificate` with a real server and the files of a site's own client. It needs no CA with ACME."""
+"""Tests `secrets-certificate` on a real server, with files from a site's own ACME client. No CA has to run."""
 
 from __future__ import annotations
 

@@ -131,7 +131,7 @@ def test_a_wrong_account_binding_is_reported_with_the_response_of_the_ca(site: S
     assert "external account binding" in result.stderr
 
 
-def test_the_settings_of_a_sites_certbot_have_no_effect_or_are_named(site: Site) -> None:
+def test_existing_certbot_settings_are_overridden_or_reported_as_conflicts(site: Site) -> None:
     file = site.home / ".config/letsencrypt/cli.ini"  # certbot reads it like the one in /etc
     file.parent.mkdir(parents=True)
     hooks = "".join(f"{each}-hook = touch {site.home}/hooked\n" for each in ("pre", "post", "deploy"))
@@ -299,7 +299,7 @@ def test_other_members_are_asked_only_for_challenges_of_generic_names(sites: Sit
         assert {fetch(each, GENERIC, other)[0] for each in (first, second)} <= {400, 403, 404}, other
 
 
-def test_members_that_are_down_or_hang_do_not_hide_a_challenge(sites: Sites, ca: Pebble) -> None:
+def test_challenge_forwarding_skips_members_that_are_down_or_hang(sites: Sites, ca: Pebble) -> None:
     first, second = sites(2)
     first.address, down, hanging = "127.0.0.20", "127.0.0.21", "127.0.0.22"
     with socket.create_server((hanging, ca.http_port)), first.answering([down, hanging, second.address]):

@@ -271,7 +271,7 @@ def test_result_says_that_older_entries_are_missing(tmp_path: Path) -> None:
     assert coverage == Mentions("before 2026-12-01 12:30:00", ": one 2026-12-01 12:30:00.")
 
 
-def test_a_search_for_tokens_has_a_limit(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_token_search_fails_if_the_log_has_too_many_token_uses(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(audit_log, "MAX_TOKEN_USES", 5)
     write_log(tmp_path, list("abcdef"), response={"wrap_info": {"token": "hmac"}})
     wanted = run_plugin("audit_question", tokens=True, since="2026-12-01")["search"]

@@ -68,7 +68,7 @@ def test_unknown_addresses_do_not_prevent_the_rest_of_the_status(tmp_path: Path)
 
 @pytest.mark.long
 @pytest.mark.parametrize(("clients", "warnings"), [([], 1), (["cli"], 0)], ids=str)
-def test_operators_without_their_own_clients_are_a_note_and_no_problem(
+def test_missing_operator_client_ids_are_reported_as_a_note_not_a_problem(
     tmp_path: Path, clients: list[str], warnings: int
 ) -> None:
     name = "vault_config_operator_client_ids"
@@ -85,7 +85,7 @@ def test_declared_components_that_do_not_run_are_problems(tmp_path: Path) -> Non
     assert "vault-infn does not watch the secrets of teams" in run.stdout
 
 
-def test_an_unknown_output_is_refused_first(tmp_path: Path) -> None:
+def test_unknown_output_format_is_refused_before_any_node_is_read(tmp_path: Path) -> None:
     run = show(tmp_path, "-v", "-e", "output=jsno")
     assert "output is 'jsno'. Set -e output=screen or -e output=json." in run.stdout
     assert "Read the server" not in run.stdout, "no node is read"

@@ -123,7 +123,7 @@ class Teams:
         return result.stdout
 
     def program(self, directory: Path, role: str, **settings: Any) -> list[str]:
-        """Install the program of hosts and nodes with the login of an AppRole. Return its first arguments."""
+        """Write settings and AppRole credentials for the program on hosts and nodes. Return its --settings option."""
         (directory / "state").mkdir(parents=True)
         server, path = self.service.server.cluster.servers[0], f"auth/approle/role/{role}"
         (directory / "role-id").write_text((self.root.read(f"{path}/role-id") or {})["role_id"])
@@ -200,7 +200,8 @@ def running(directory: Path) -> Iterator[Teams]:
             "vault_peer_addresses": [LOOPBACK],
             "vault_cluster_ca_file": str(authority.ca_file),
             "vault_api_address": server.url,
-            "vault_connect_address": "127.0.0.{{ groups['vault'].index(inventory_hostname) + 1 }}",  # only the first runs
+            # Only the first of these addresses has a running server.
+            "vault_connect_address": "127.0.0.{{ groups['vault'].index(inventory_hostname) + 1 }}",
             "team_secrets_teams": TEAMS,
         }
         try:

@@ -65,7 +65,7 @@ def test_nothing_can_be_read_without_an_approval(teams, name):
 
 
 @pytest.mark.parametrize("options", ["-version=1", "-wrap-ttl=24h"])
-def test_other_forms_of_a_read_need_an_approval_too(teams, options):
+def test_versioned_and_wrapped_reads_also_need_approval(teams, options):
     output = teams.ok(teams.token("ben"), f"bao kv get -format=json {options} teams/infra/master/cloud")
     request = json.loads(output)["wrap_info"]
     assert (VALUE in output, request["ttl"], released(teams, request)) == (False, 900, None)
@@ -176,7 +176,7 @@ def test_a_policy_added_to_a_group_by_id_is_reported_when_it_is_used(teams, tmp_
     assert "team-dan@egi.eu has the policy team.infra.master.read," in alert
 
 
-def test_changes_are_reported_also_when_the_watch_has_lost_its_login(teams, tmp_path):
+def test_monitoring_job_reports_permission_changes_even_if_its_approle_is_deleted(teams, tmp_path):
     watch = Watch(teams, tmp_path)
     teams.root.delete("auth/approle/role/team-watch")
     try:

@@ -135,7 +135,7 @@ def test_a_backup_is_decrypted_after_an_approval(teams, encrypted, tmp_path):
 
 @pytest.fixture
 def samples(teams):
-    """The folder with a backup whose key the server has."""
+    """Load the sample backup's key into the server, and return the directory that contains the backup."""
     folder = REPOSITORY / "tests/samples/teams"
     teams.root.write("team_keys/restore/infra.sample", {"backup": (folder / "key").read_text().strip(), "force": True})
     return folder
@@ -229,7 +229,7 @@ def test_a_pass_store_is_imported_and_compared_without_plain_text_on_disk(teams,
     assert files_with("hunter2-in-clear", tmp_path, teams.directory, keyring.path) == []
 
 
-def test_a_secret_that_exists_is_kept_and_its_difference_named(teams, store):
+def test_import_keeps_an_existing_secret_and_reports_that_it_differs(teams, store):
     ada = teams.member("ada")
     ada.write("teams/data/infra/portals/kept/a", {"data": {"password": "newer"}})
     result = teams.run(teams.token("ada"), store({"a": b"older\n", "b": b"same\n"}, "portals/kept"))
@@ -243,7 +243,7 @@ def test_master_credentials_are_compared_after_an_approval(teams, store):
     assert "all 2 secrets match the store" in asking.communicate(timeout=60)[1]
 
 
-def test_possible_keys_of_the_service_backups_are_not_imported(teams, store, keyring):
+def test_import_refuses_entries_that_look_like_unseal_shares_or_pgp_keys(teams, store, keyring):
     share = teams.service.server.share
     export = ("--pinentry-mode", "loopback", "--export-secret-keys")
     risky = {
@@ -272,7 +272,7 @@ def test_a_password_that_looks_like_a_key_share_is_imported_as_the_message_says(
     assert teams.root.read("teams/data/infra/portals/alike/my api")["data"] == {"password": password}
 
 
-def test_a_dead_link_stops_the_import_and_a_loop_makes_no_copies(teams, store, tmp_path):
+def test_import_fails_on_a_broken_symlink_and_ignores_a_symlink_loop(teams, store, tmp_path):
     command, folder = store({"a/one": b"1\n", "old/two": b"2\n"}, "portals/links"), "teams/metadata/infra/portals/links/"
     (tmp_path / "store/shared").symlink_to("unmounted")
     (tmp_path / "store/a/all").symlink_to("..")

@@ -100,7 +100,7 @@ def host(teams, tmp_path):
     return host
 
 
-def test_a_password_is_stored_and_changed_once_and_is_nowhere_else(teams, host, tmp_path):
+def test_root_password_is_rotated_once_and_leaks_to_no_file_or_output(teams, host, tmp_path):
     output, password = host.printed, teams.member("ben").read(DATA)["data"]["password"]
     assert (host.run("root-password"), host.printed, host.version_in_use()) == (0, "", 1)
     files = [file for folder in (tmp_path, teams.directory) for file in folder.rglob("*") if file.is_file()]
@@ -108,7 +108,7 @@ def test_a_password_is_stored_and_changed_once_and_is_nowhere_else(teams, host, 
     assert ("Rotated the root password" in output, password in output) == (True, False)
 
 
-def test_the_password_is_known_after_a_kill_at_each_step_and_the_next_run_finishes(teams, host):
+def test_killed_rotation_never_loses_the_password_and_the_next_run_completes_it(teams, host):
     behind = set()
     for step in itertools.count():
         code = host.run("root-password", "--now", killed_at=step)
@@ -123,7 +123,7 @@ def test_the_password_is_known_after_a_kill_at_each_step_and_the_next_run_finish
     assert (code, step >= 12, behind) == (0, True, {0, 1})
 
 
-def test_a_task_gets_changes_and_warnings_as_fields(host):
+def test_json_output_lists_changes_and_warnings(host):
     def counted():
         assert host.run("run", "--json") == 0, host.printed
         return [len(json.loads(host.printed)[field]) for field in ("changes", "warnings")]
@@ -252,7 +252,7 @@ def test_a_private_key_in_the_certificate_field_is_not_installed_with_the_certif
     assert host.installed() == [chain * form.count("{chain}"), key]
 
 
-def test_a_key_in_an_installed_certificate_is_removed_also_without_a_login(teams, host):
+def test_private_key_is_stripped_from_an_installed_certificate_even_without_a_login(teams, host):
     store(teams, *(old := pair(teams)))
     host.run("certificates")
     (host.directory / "tls/web/certificate.pem").write_text("".join(old))

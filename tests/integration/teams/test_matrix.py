@@ -63,7 +63,7 @@ def test_a_team_token_cannot_create_a_locker(teams):
 @pytest.mark.parametrize(
     ("name", "role"), [("mallory", "ada"), ("ben", "ada"), ("mallory", "personal"), ("operator", "operator")]
 )
-def test_only_the_member_logs_in_with_their_name(teams, name, role):
+def test_team_login_is_refused_for_any_role_but_the_members_own(teams, name, role):
     with pytest.raises(RefusedError, match="HTTP 400"):
         teams.token(name, role)
 
@@ -87,7 +87,7 @@ def test_no_key_is_created_that_can_be_exported(teams, body):
         teams.service.server.client(teams.service.service("team-keys")).write("team_keys/keys/infra.new", body)
 
 
-def test_a_new_key_may_take_longer_than_other_requests(teams):
+def test_key_generation_may_exceed_the_normal_request_timeout(teams):
     slow = INFRA2 | {"backup_keys": [{"name": f"slow{number}"} for number in range(4)]}
     assert len(teams.upkeep([INFRA, slow], login_role="configurator", timeout=1).succeeded()["messages"]) == 4
 

@@ -241,8 +241,8 @@ def test_message_for_an_untrusted_certificate(node: Node, new: Authority) -> Non
         client.request("GET", "sys/health")
 
 
-def test_cluster_port_has_other_certificates(node: Node, authority: Authority) -> None:
-    """The cluster port uses its own keys, which do not depend on these files."""
+def test_cluster_port_does_not_serve_the_api_certificate(node: Node, authority: Authority) -> None:
+    """The cluster port uses its own keys, so changes to the node's TLS files do not affect it."""
     context = ssl.create_default_context(cafile=authority.ca_file)
     context.set_alpn_protocols(["raft_storage_v1"])
     with (

@@ -1,4 +1,4 @@
-"""Blocks, removals and usage, on one server with the configuration of the lab."""
+"""Tests blocking users, removing users, and the storage usage report. The server has the lab's configuration."""
 
 from __future__ import annotations
 
@@ -273,7 +273,7 @@ def test_check_mode_says_changed_only_if_a_block_would_begin_or_end(person):
     assert person.open_logins() == []
 
 
-def test_the_block_of_an_interrupted_removal_is_not_listed(person, service):
+def test_user_blocked_only_by_an_interrupted_removal_is_not_listed_as_blocked(person, service):
     person.change("blocked", why=blocks.REMOVAL).succeeded()
     assert person.subject not in run(service, "blocked_people")["subjects"]
 

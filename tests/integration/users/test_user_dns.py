@@ -1,4 +1,4 @@
-"""A block applies to the cluster and the Dynamic DNS for users: the playbooks, a server, and the app as a process."""
+"""Tests that blocking a user applies to both the cluster and the Dynamic DNS for users, with the real playbooks."""
 
 from __future__ import annotations
 
@@ -201,14 +201,14 @@ def test_a_block_removes_all_access_and_unblocking_restores_no_credentials(dns, 
     assert "secret" in user.working_access_methods()
 
 
-def test_an_interrupted_block_in_other_letter_case_still_revokes_credentials(dns, user):
+def test_interrupted_block_revokes_credentials_even_if_the_subjects_case_differs(dns, user):
     dns.call("block", user.subject.upper())
     assert user.working_access_methods() == ["record"]
     dns.call("unblock", user.subject)
     assert {"secret", "DNS-01", "session"} & set(user.working_access_methods()) == set()
 
 
-def test_an_unreachable_host_fails_the_run_and_the_cluster_has_the_block(dns, user):
+def test_unreachable_dns_host_fails_the_run_but_the_user_is_blocked_in_the_cluster(dns, user):
     away = {"ansible_connection": "ssh", "ansible_ssh_executable": str(dns.home / "ssh"), "ansible_ssh_retries": 0}
     output = dns.play("block_user", user.option, host=away, code=2)
     assert f"{user.subject} is NOT blocked in the Dynamic DNS on names" in output
@@ -222,7 +222,7 @@ def test_a_failure_of_sudo_fails_the_run(dns, user):
     assert "is NOT unblocked in the Dynamic DNS" in dns.play("unblock_user", user.option, host=refused, code=2)
 
 
-def test_a_limit_that_leaves_out_the_host_is_named(dns, user):
+def test_run_reports_that_the_limit_option_excludes_the_dns_host(dns, user):
     assert "--limit leaves out names" in dns.play("block_user", user.option, "--limit", "vault")
 
 
@@ -240,7 +240,7 @@ def test_check_mode_changes_nothing_and_predicts_the_result(dns, user):
     assert "token" not in user.working_access_methods()
 
 
-def test_a_dump_from_before_the_block_unblocks_nobody(dns, user):
+def test_restoring_an_older_database_dump_does_not_unblock_a_user(dns, user):
     dump = (dns.home / "database").read_bytes()
     dns.play("block_user", user.option)
     (dns.home / "database").write_bytes(dump)

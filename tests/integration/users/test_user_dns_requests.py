@@ -34,7 +34,7 @@ def dns(authority, python, tmp_path_factory):
     home = tmp_path_factory.mktemp("dns")
     with ExitStack() as stack:
         with pytest.MonkeyPatch.context() as patch:
-            patch.setenv("PEBBLE_VA_ALWAYS_VALID", "1")  # the zones are only a file
+            patch.setenv("PEBBLE_VA_ALWAYS_VALID", "1")  # skip challenge validation: no DNS server serves the test zones
             ca = Pebble(home, authority, stack)
         provider = stack.enter_context(checkin(authority, *free_ports(1)))
         app = Dns(SimpleNamespace(checkin=provider), python, home, authority.ca_file)
@@ -89,7 +89,7 @@ def spellings(kind, network, *forms):
     return st.builds(lambda each, form: (form.format(each), kind, str(each)), found, st.sampled_from(forms))
 
 
-# The text of a parameter, the type of record that it names, and the value that it means.
+# Tuples of (address parameter as sent, DNS record type, normalised value).
 VALUES = st.one_of(
     spellings("A", "10.0.0.0/8", "{}", " {} ", "{}/24", "::ffff:{}"),
     spellings("AAAA", "2001:db8::1:0:0/96", "{}", "{.exploded}", "{}/64"),
