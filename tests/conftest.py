@@ -10,8 +10,10 @@ from hypothesis import HealthCheck, settings
 
 REPOSITORY = Path(__file__).resolve().parents[1]
 
-os.environ["LAB_NAME"] = "none"  # a lab that runs in this checkout has encrypted files, and may lack the optional parts
-os.environ["PATH"] += ":/usr/sbin:/sbin"  # Debian gives them only to root. Tests run commands such as nft in user namespaces
+# Ignore any lab that runs in this checkout: its files are encrypted, and it may lack the optional components.
+os.environ["LAB_NAME"] = "none"
+# Tests run commands such as nft in user namespaces, but Debian puts these directories only on root's PATH.
+os.environ["PATH"] += ":/usr/sbin:/sbin"
 init_plugin_loader([str(REPOSITORY / "collections")])
 
 # Hypothesis uses the same examples in every run, and does not fail a test because the machine is slow.

@@ -1,4 +1,4 @@
-"""Lays out the code of a program as the role host_program does on a host."""
+"""Installs a program's code with the directory layout that the role host_program uses on a host."""
 
 from pathlib import Path
 

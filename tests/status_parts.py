@@ -13,7 +13,7 @@ from tests.unit.module_utils.status.test_report import SEALED, state
 
 
 def evaluated(subject, states, **service):
-    """Return the results of the rules of one subject. The reports must match their types."""
+    """Evaluate the health rules of one subject in the catalogue. Fail if a host's report cannot be parsed."""
     hosts = [{"node_id": name, "site": name, "state": found} for name, found in states.items()]
     facts = parsing.parse(hosts, ServiceFacts(**service))
     assert not facts.unreadable, facts.unreadable
@@ -33,7 +33,10 @@ def limit_findings(reports, *, has_leader):
 
 
 def status_with(part, group, printed, *, now=0, found=(), blocked=None, **variables):
-    """`printed` has an object or a text for each host, or None if the host cannot be reached."""
+    """Build the status from the output of a component's status command.
+
+    `printed` maps each host to its output (an object or text), or to None if the host is unreachable.
+    """
     hosts = {}
     for name, output in printed.items():
         parts = {part: {"stdout": output if isinstance(output, str) else json.dumps(output)}}

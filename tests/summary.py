@@ -1,4 +1,4 @@
-"""A plugin of pytest that ends `make test` with what was skipped, and what else there is to run."""
+"""A pytest plugin that lists the skipped tests, and the other test suites, at the end of `make test`."""
 
 from collections import Counter
 

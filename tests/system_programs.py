@@ -28,7 +28,7 @@ def need(program: str) -> Path:
 
 
 def need_user_namespaces() -> None:
-    """Ubuntu 24.04 and most containers do not allow them to normal users."""
+    """Skip the test without user namespaces. Ubuntu 24.04 and most containers deny them to unprivileged users."""
     probe = [str(need("unshare")), "--user", "--map-root-user", "--mount", "--net", "true"]
     if subprocess.run(probe, capture_output=True, check=False).returncode:
         _missing("user namespaces (unshare --user)")

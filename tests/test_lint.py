@@ -1,4 +1,4 @@
-"""The linters, the type checker and the checks of generated files. As tests, they share the workers and the summary."""
+"""Runs the linters, the type checker and the checks of generated files as tests, to share pytest's workers and summary."""
 
 import os
 import re

@@ -47,13 +47,13 @@ class Mutation:
 
 
 def mutations() -> list[Mutation]:
-    """Return the faults of all lists."""
+    """Return the mutations from all YAML files."""
     files = sorted(Path(__file__).parent.glob("*.yml"))
     return [Mutation(**entry) for file in files for entry in yaml.safe_load(file.read_text())]
 
 
 def mismatch(mutation: Mutation, root: Path) -> str:
-    """Return why a fault does not match a checkout any more; empty if it does."""
+    """Return why a mutation no longer applies to a checkout, or an empty string if it still applies."""
     test_file, _, test = mutation.test.partition("::")
     for file in (mutation.file, test_file):
         if not (root / file).exists():
@@ -74,9 +74,12 @@ def check() -> int:
 
 
 def run(copy: Path, *command: str) -> subprocess.CompletedProcess[str]:
-    """Run a command in a copy; Python caches nothing, since a changed file may have the time and size of the old one."""
+    """Run a command in a copy of the checkout.
+
+    Bytecode caching is disabled, because a mutated file may have the same mtime and size as the original.
+    """
     environment = os.environ | {"PYTHONDONTWRITEBYTECODE": "1", "ANSIBLE_CONFIG": str(copy / "ansible.cfg"), "LONG": "1"}
-    if command[0] == "ansible-playbook":  # on the lab, whose secrets are encrypted
+    if command[0] == "ansible-playbook":  # playbooks need the password for the lab's encrypted secrets
         environment["ANSIBLE_VAULT_PASSWORD_FILE"] = str(copy / "playbooks/lab/files/vault-password")
     return subprocess.run(command, cwd=copy, env=environment, capture_output=True, text=True, check=False)
 
@@ -87,7 +90,7 @@ def tests(copy: Path, *names: str) -> subprocess.CompletedProcess[str]:
 
 
 def play(mutation: Mutation, copy: Path) -> str:
-    """Put a fault into a copy, run its test, and take it out again. Returns `caught`, or what is wrong."""
+    """Apply a mutation to a copy of the checkout, run its test, and revert it. Return `caught`, or what went wrong."""
     if why := mismatch(mutation, copy):
         return f"STALE: {why}"
     path = copy / mutation.file
@@ -113,7 +116,7 @@ def play(mutation: Mutation, copy: Path) -> str:
 @contextmanager
 def copies(count: int) -> Iterator[Queue[Path]]:
     """Yield copies of the checkout, including uncommitted changes of tracked files."""
-    # Otherwise the next command fails if files have a new time, but no changes.
+    # Refresh the index. Otherwise the next command fails if a file has a new mtime but the same content.
     subprocess.run(["git", "update-index", "-q", "--refresh"], cwd=ROOT, check=False)
     changed = subprocess.run(["git", "stash", "create"], cwd=ROOT, capture_output=True, text=True, check=True).stdout.strip()
     free: Queue[Path] = Queue()
