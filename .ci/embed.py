@@ -39,7 +39,7 @@ def _source(file: Path) -> str:
 
 
 def _collect(file: Path, sections: dict[Path, str], imports: set[str]) -> None:
-    """Add the code of a module after that of the modules which it imports, and note its imports of the standard library."""
+    """Add a module's code to `sections`, after its dependencies, and its standard library imports to `imports`."""
     source = _source(file)
     tree = ast.parse(source)
     header = [tree.body[0], *(node for node in tree.body if isinstance(node, ast.Import | ast.ImportFrom))]

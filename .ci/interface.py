@@ -36,9 +36,9 @@ COMMANDS = {
 PLAYBOOKS = ("deploy", "operate", "migrate")
 # The first line of a task file that is an entry point under its old name.
 OLD_ENTRY_POINT = "# Old name"
-# Entry points without an argument spec, which would cost a task in each run.
+# Role entry points that have no argument spec, because validating it would add a task to each run.
 WITHOUT_SPEC = {"vault_cluster": ["unlock"]}
-# A required option may become optional, but not the reverse.
+# Marks a required option in the list. A required option may become optional, but not the reverse.
 REQUIRED = " (required)"
 
 
@@ -69,7 +69,7 @@ def _fields(options: Mapping[str, Any] | None, above: str = "") -> Iterator[str]
 
 
 def playbooks(root: Path, listed: set[str]) -> Iterator[str]:
-    """Yield the playbooks, and the options that are documented or listed and that a playbook still reads."""
+    """Yield each playbook and its public options: the variables that it reads and that are documented or in `listed`."""
     files = [root / "playbooks/site.yml", *(file for folder in PLAYBOOKS for file in root.glob(f"playbooks/{folder}/*.yml"))]
     options = set(re.findall(r"-e (\w+)=", "\n".join(map(_text, [*files, *root.glob("docs/runbooks/*.md")]))))
     options |= {line.split()[-1] for line in listed if line.startswith("option ")}
@@ -155,7 +155,10 @@ def commands(root: Path) -> Iterator[str]:
 
 
 def protocol(root: Path) -> Iterator[str]:
-    """Yield the alerts, and the names and fields of docs/names.md, which tests/unit/test_names.py finds in the code."""
+    """Yield the health checks, the alerts, and the names and fields in docs/names.md.
+
+    tests/unit/test_names.py verifies that the code still uses the names on that page.
+    """
     for page in root.glob("docs/health-checks.md"):  # older releases do not have it
         yield from (f"check {name}" for name in re.findall(r"^(?:### |\| \[)(\w+)", _text(page), re.MULTILINE))
     yield from (f"alert {name}" for name in re.findall(r"- alert: (\w+)", _text(root / "files/alerts/secrets.yml")))

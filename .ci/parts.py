@@ -53,7 +53,7 @@ def files_of(tree: Path) -> list[str]:
 
 
 def is_input(file: str, part: str) -> bool:
-    """Return whether a file can change the result of a part. In doubt, it can."""
+    """Return whether a file can affect the result of a part. Unknown files are assumed to affect it."""
     folders = file.split("/")
     is_scenario_test = folders[0] == "molecule" and folders[1] != "shared" and "tests" in folders
     if part == "test":
@@ -85,9 +85,9 @@ def frozen(checkout: Path) -> Iterator[Path]:
         _git(checkout, "clone", "--quiet", "--shared", "--no-checkout", ".", folder)
         for name in files_of(checkout):
             (copy / name).parent.mkdir(parents=True, exist_ok=True)
-            # Keeps the modification time, so that make does not reinstall.
+            # copy2 preserves modification times, so that make does not reinstall the Python environment.
             shutil.copy2(checkout / name, copy / name, follow_symlinks=False)
-        # The scenario `installed` installs the last commit.
+        # Commit all changes in the copy, because the scenario `installed` installs from the last commit.
         _git(copy, "add", "--all")
         identity = ("-c", "user.name=test-full", "-c", "user.email=test-full@lab.test", "-c", "commit.gpgsign=false")
         _git(copy, *identity, "commit", "--quiet", "--no-verify", "--allow-empty", "--message", "The checkout as it is")
@@ -119,7 +119,7 @@ class Ledger:
             file.write(json.dumps(asdict(result)) + "\n")
 
     def table(self, inputs: dict[str, str]) -> str:
-        """Return a row for each part: its result with these inputs, or else its last one."""
+        """Return a table of each part's latest result, preferring runs whose input files match the current ones."""
         rows = [f"{'PART':<22}{'RESULT':<34}MINUTES"]
         for part, digest in inputs.items():
             runs = self.runs(part)
@@ -137,7 +137,7 @@ class Ledger:
         return "\n".join(rows)
 
     def verdict(self, inputs: dict[str, str]) -> str:
-        """Return which parts have not passed with these inputs."""
+        """Return a summary that names the parts which have not passed with the current input files."""
         missing = [part for part, digest in inputs.items() if not self.has_passed(part, digest)]
         if not missing:
             return f"All {len(inputs)} parts have passed with these files."
