@@ -78,7 +78,7 @@ def bare_cluster(lab: Lab) -> Iterator[Server]:
 
 
 def add_syslog(lab: Lab, root: Server) -> None:
-    """Give the servers the service's second audit device."""
+    """Add a syslog audit device to the baseline servers, so that they have two devices like the real service."""
     for node in lab.nodes:
         lab.ssh(node, f"cat >> {_HOME}/a.hcl && systemctl kill --signal=HUP bare", stdin=_SYSLOG)
     wait_for(lambda: "syslog/" in (root.read("sys/audit") or {}), 60, "the second audit device")

@@ -1,7 +1,7 @@
-"""Measure requests a second and latencies of a running lab with wrk, beside a bare OpenBao on the same hosts.
+"""Measure the throughput and latency of a running lab with wrk, and compare them with plain OpenBao on the same hosts.
 
 The measurements alternate, and each figure is a median with its range. Rows without "standby" measure the active node.
-It lifts the rate limits for the time of the run. Its users and their secrets stay in the lab.
+The benchmark lifts the rate limits while it runs. It leaves its test users and their secrets in the lab.
 """
 
 from __future__ import annotations
@@ -45,7 +45,7 @@ def load(lab: Lab, node: str, port: int, tokens: Mapping[str, str], seconds: int
 
 
 def store(server: Server, subjects: list[str]) -> None:
-    """Write ten secrets of each user."""
+    """Write ten secrets for each user."""
     paths = [f"secrets/users/{subject}/{number}" for subject in subjects for number in range(10)]
     server.each(paths, lambda path: server.write(path, {"value": "x" * 200}))
 

@@ -1,8 +1,8 @@
-"""Measure the users' commands: their CPU time, their connections, and their duration over a slow link.
+"""Measure the client commands: their CPU time, their number of connections, and their duration over a slow link.
 
-CPU time is compared with a Python that only sets up TLS, and the rest with an earlier release. Each client has a new
-environment, loads the CAs of the system, and knows a node, as with EGI's service. The slow link is a local proxy that delays
-TCP, so no lab is needed. Writes bench/results/client.json.
+The baseline for CPU time is a Python process that only sets up TLS. The baseline for the other figures is an earlier
+release. Each client has its own virtual environment. As with EGI's service, it loads the system's CAs and has a fallback
+node. The slow link is a local proxy that delays TCP, so no lab is needed. Writes bench/results/client.json.
 """
 
 from __future__ import annotations
@@ -51,7 +51,10 @@ def install(source: Path, home: Path) -> Commands:
 
 
 def run(server: Service, command: list[str], round_trip: float, failover: bool) -> Run:
-    """Run a command with an access token, over a link with a round trip in ms. With `failover`, the generic name hangs."""
+    """Run and measure a command over a link whose round-trip time is `round_trip` ms.
+
+    With `failover`, the service's main address does not respond, so the client must fall back to a node.
+    """
     with link(int(server.url.rpartition(":")[2]), round_trip / 1000) as slow, silent() as dead:
         url = f"https://localhost:{dead if failover else slow.port}"
         variables = {

@@ -50,7 +50,7 @@ class Size:
 
 @dataclass
 class Figures:
-    """All measurements, in seconds. `floor`: a playbook with one task that does nothing."""
+    """All measurements, in seconds. `floor` is Ansible's own overhead: the duration of a playbook with one no-op task."""
 
     floor: list[float] = field(default_factory=list)
     sizes: dict[int, Size] = field(default_factory=dict)
@@ -172,7 +172,7 @@ class Playbooks:
         ]
 
     def _declare(self) -> None:
-        # The declaration refers to the operator's variable, as it does in the role.
+        # Pass the VOs through a separate variable and a Jinja reference, as the role does.
         (self.one.directory / "vos.yml").write_text(yaml.safe_dump({"vos": self.declared["vos"]}))
         (self.one.directory / "declared.yml").write_text(yaml.safe_dump({"declared": {**self.declared, "vos": "{{ vos }}"}}))
 

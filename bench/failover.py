@@ -1,14 +1,15 @@
 """Measure how long a failover takes, and compare it with the simple design of the previous service.
 
-Needs a running lab (`make lab-full`), and takes about an hour and a half.
-LAB_NAME and LAB_SUBNET select another lab. Causes 30
-failures of the site with the generic name, and measures the time (a) until both DNS servers have a site that serves, and (b)
-until a user's program is served again, whose resolver keeps an address for its TTL. The simple design (bench/plain_failover,
+Needs a running lab (`make lab-full`), and takes about an hour and a half. LAB_NAME and LAB_SUBNET select another lab.
+
+Causes 30 failures of the site that the generic name points to. Measures the time (a) until both DNS servers point to a
+working site, and (b) until a client with a caching resolver is served again. The simple design (bench/plain_failover,
 started by cron each minute) gets the same kinds of failures. The times of the failures are spread evenly over the TTL, and
 for the simple design also over the minute. Then measures planned moves. Prints medians, worst cases and ratios, and writes
 bench/results/failover.json and docs/img/failover-*.svg.
 
-With --clients, it also measures the clients that try the nodes (bench/node_clients.py). Only that, in about 15 minutes:
+With --clients, it also measures the clients that fall back to other nodes (bench/node_clients.py).
+To measure only those, which takes about 15 minutes:
 
     bench/failover.py --clients --ttl 60 --rounds 10 --plain 0 --moves 0
 
@@ -52,7 +53,7 @@ OTHER_KINDS: dict[str, Callable[[Faults], Callable[[str], AbstractContextManager
     "one-way cut: nothing gets out": lambda faults: partial(faults.cut_from_everyone, direction="out"),
     "certificate expired": lambda faults: faults.expired,
 }
-# The simple design runs at a site that is not a candidate, like the previous service.
+# As in the previous service, the simple failover script runs at a site to which the generic name never points.
 PLAIN_HOST = "vault-iisas"
 PLAIN = "/usr/local/lib/plain_failover"
 PLAIN_CRON = "/etc/cron.d/plain-failover"
@@ -93,7 +94,10 @@ class Move:
 
 
 def spread(number: int, count: int, whole: float) -> float:
-    """Return one of `count` times that are spread evenly over `whole` seconds. Consecutive numbers give distant times."""
+    """Return the time offset for round `number`, out of `count` offsets that are evenly spaced over `whole` seconds.
+
+    The offsets are permuted, so that those of consecutive rounds are far apart.
+    """
     step = next(each for each in range(count * 5 // 8, 2 * count) if _coprime(each, count))
     return whole * ((number * step) % count + 0.5) / count
 
@@ -105,12 +109,12 @@ def _coprime(one: int, other: int) -> bool:
 
 
 def measure_checkers(stage: Stage, count: int, users: int, clients: NodeClients | None = None) -> list[Round]:
-    """Measure the checkers. In every second failure, the site also has the active node.
+    """Measure failovers by the checkers. In every second round, the site that fails also hosts the active node.
 
     Args:
         stage: the lab.
         count: number of failures.
-        users: number of failures, from the first on, that last until the user is served again.
+        users: how many of the first rounds also wait until the user is served again.
         clients: further clients to measure during the same failures.
     """
     print(f"\nthe checkers\n{HEADER}", flush=True)
@@ -196,7 +200,7 @@ def plain_design(lab: Lab) -> Iterator[None]:
 
 
 def measure_plain(lab: Lab, count: int) -> list[Round]:
-    """Measure the simple design with failures of the first candidate."""
+    """Measure failovers by the previous service's cron script. Each round fails the first candidate site."""
     with plain_design(lab):
         stage = Stage(lab, NAMES[:1], checkers=False)
         first = stage.names[0].candidates[0]
@@ -212,7 +216,7 @@ def measure_plain(lab: Lab, count: int) -> list[Round]:
 
 
 def await_moment(stage: Stage, second: float, ttl: float) -> None:
-    """Wait for a second of the minute. The VM's resolver then has a remaining TTL of `ttl` s."""
+    """Sleep until the given second of a minute, and time the VM's DNS cache entry to expire `ttl` seconds after that."""
     ahead = stage.ttl - ttl
     time.sleep((second - ahead - time.time()) % CRON)
     stage.refresh_resolver()
@@ -260,7 +264,7 @@ def report(figures: Figures) -> None:
 
 
 def report_clients(figures: Figures) -> None:
-    """Print the times of the clients that try the nodes. (b) is the client that only follows DNS, in the same failures."""
+    """Print the downtime of the clients that fall back to other nodes, for comparison with the DNS-only client (b)."""
     for client, idle in figures.clients_idle.items():
         results = [result[client] for result in figures.clients]
         if values := [result.after for result in results]:
@@ -272,7 +276,7 @@ def report_clients(figures: Figures) -> None:
 
 
 def draw(figures: Figures) -> None:
-    """Draw both measures into docs/img."""
+    """Plot the DNS failover times and the user's downtimes, and write the plots to docs/img."""
     images = PROJECT / "docs/img"
     images.mkdir(parents=True, exist_ok=True)
     titles = {

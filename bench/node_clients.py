@@ -66,7 +66,7 @@ class NodeClients:
             self.lab.ssh(VM, REMOVE, check=False)
 
     def prepare(self) -> None:
-        """Write the files of new user data, as cloud-init does. Call it before each failure."""
+        """Generate new user data, and install its files on the VM as cloud-init would. Call this before each failure."""
         self._log_in()
         self.lab.ssh(VM, REMOVE, check=False)
         data = self.account.run(f"secrets-for-vm {SECRET} 2> /dev/null", self._login)
@@ -76,7 +76,7 @@ class NodeClients:
 
     @contextmanager
     def during(self, fault: Callable[[str], AbstractContextManager[float]], node: str) -> Iterator[float]:
-        """Cause a fault, and start the clients as soon as it is in effect. The repair waits for them."""
+        """Inject a fault, and start the clients as soon as it takes effect. Repair it only after they have finished."""
         with fault(node) as struck, ThreadPoolExecutor(1) as pool:
             running = pool.submit(self._run_all, struck)
             yield struck

@@ -44,7 +44,7 @@ def nodes_cpu(lab: Lab) -> float:
     """Return the CPU seconds of sshd and its descendants on the nodes so far.
 
     Ansible's connections must still be open. The sshd of Debian 12 does not wait for the session of a user other than root,
-    so the time of a closed one is lost.
+    so the CPU time of a closed session would not be counted.
     """
     tree = f"tree() {{ cat /proc/$1/stat; for child in $(pgrep --parent $1); do tree $child; done; }}; tree {SSHD}"
     stats = [line.rpartition(")")[2].split() for node in lab.nodes for line in lab.ssh(node, tree).splitlines()]

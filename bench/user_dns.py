@@ -41,7 +41,7 @@ REMOVE = "from user_dns.hosts import User; User.objects.filter(username__startsw
 
 
 class Load:
-    """Clients that give one host after the other a new address."""
+    """Generates load: concurrent clients that update the address of each registered host in turn."""
 
     def __init__(self, lab: Lab, count: int, clients: int) -> None:
         self.lab, self.count, self.clients = lab, count, clients
@@ -49,7 +49,7 @@ class Load:
 
     @contextmanager
     def running(self) -> Iterator[list[float]]:
-        """Yield a list that gets, for each update, the seconds from its request until the secondary has the address."""
+        """Run the load. Yield a list that collects the seconds that each update takes to reach the secondary DNS server."""
         times: list[float] = []
         ended = threading.Event()
         with ThreadPoolExecutor(self.clients) as pool:
@@ -75,7 +75,7 @@ class Load:
 
 
 def failovers(lab: Lab, load: Load, rounds: int) -> dict[str, list[float]]:
-    """Return the seconds until both DNS servers have another site, without and with the load."""
+    """Return the failover times with and without load: the seconds until both DNS servers point to another site."""
     stage, found = Stage(lab), {"idle": list[float](), "load": list[float]()}
     print(HEADER, flush=True)
     with stage.watched():

@@ -1,1 +1,1 @@
-"""Load during changes of the service: a program that writes and reads, and a check of its history."""
+"""A load generator that runs while the service is changed, and a consistency check of the recorded requests."""

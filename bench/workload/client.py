@@ -1,14 +1,14 @@
-"""Load on the service: lanes write and read secrets, and print the result of each request.
+"""Load generator: concurrent clients ("lanes") write and read secrets, and print the result of each request.
 
 Runs on a VM of the lab with the VM's python3, and needs only the standard library.
 
-A lane sends its requests to one place, a node or a generic name, one after the other at a constant rate. It reads one of
+A lane sends its requests to one target, a node or a generic name, one after the other at a constant rate. It reads one of
 its keys, writes a new value to it, and reads a key: the same one, or one of another lane. KV version 1 has no versions, so
 a lost write can only be found until the key is overwritten. Therefore a key is only overwritten after a successful read.
 
-A lane of a node keeps its connection. A lane of a generic name resolves the name and connects for each request.
+A lane reuses its connection to a node. If the target is a generic name, it resolves and connects for each request.
 
-A patient lane repeats a failed request after a second. A repeated write has a new value, because the first one may still
+A `patient` lane retries a failed request after a second. A retried write has a new value, because the first one may still
 take effect (see history.py). Other lanes continue at their rate, which shows outages of less than a second. They only read
 before they write.
 
@@ -83,7 +83,7 @@ def keys(labels: Iterable[str]) -> list[str]:
 
 
 class Lane:
-    """Sends one request after the other.
+    """One client of the workload. It sends sequential requests to one node or generic name.
 
     Args:
         label: name of the lane, and prefix of its keys.
@@ -116,7 +116,7 @@ class Lane:
         self._connection: http.client.HTTPSConnection | None = None
 
     def work(self, turn: int) -> None:
-        """Write a value. A patient lane also reads one."""
+        """Write the next key. If `patient` is set, retry a failed write once, and then read a key."""
         key = self._keys[turn % KEYS]
         value = f"{self.label}:{turn}:{os.getpid()}"
         written = self._write_over(key, value)
@@ -129,12 +129,12 @@ class Lane:
         self.read(key if (turn + turn // KEYS) % 2 else self._common.keys[turn // 2 % len(self._common.keys)])
 
     def _write_over(self, key: str, value: str, *, retry: bool = False) -> bool:
-        """Read a key, and overwrite it if that succeeded: a lost write cannot be found later."""
+        """Overwrite a key only after reading it successfully, because overwriting would hide an earlier lost write."""
         read = self._request("read", key, None, retry=retry)
         return read.outcome == "done" and self._request("write", key, value, retry=retry).outcome == "done"
 
     def read(self, key: str, *, last: bool = False) -> Result:
-        """Read a key. If that fails, repeat it after a second."""
+        """Read a key. If that fails, retry after a second."""
         result = self._request("read", key, None, last=last)
         if result.outcome != "done":
             time.sleep(RETRY_AFTER)
@@ -142,7 +142,7 @@ class Lane:
         return result
 
     def read_all(self, deadline: float) -> None:
-        """Read the keys of all lanes. Repeat failed reads until the deadline."""
+        """Read the keys of all clients. Retry failed reads until the deadline."""
         for key in self._common.keys:
             while self.read(key, last=True).outcome != "done":
                 if time.monotonic() >= deadline:
@@ -210,7 +210,7 @@ class Lane:
 
 
 def value_in(text: bytes) -> str:
-    """Return the value in a response. If there is none, return a text that the check reports as invented."""
+    """Return the secret's value from a response body, or a placeholder that history.py reports as never written."""
     try:
         return str(json.loads(text)["data"]["value"])
     except (ValueError, LookupError, TypeError):

@@ -1,8 +1,8 @@
 """Check a history of requests: find lost writes, old values that came back, and values that were never written.
 
-One lane writes each key, one request after the other. All lanes read it. A write takes effect once, between its start and
+Each key has one sequential writer, and any client ("lane") may read it. A write takes effect once, between its start and
 its acknowledgement. If its outcome is unknown, it takes effect once at any time after its start, even after later writes,
-or never. A refused write never takes effect. Each value is sent only once, also by a second attempt.
+or never. A refused write never takes effect. Each write has a unique value, even a retry.
 
 So the secret has each value for one period of time. `first` is the earliest end of the value's requests (its
 acknowledgement and its reads), `last` the latest start. A value precedes another if its `first` is before the other's
@@ -67,7 +67,7 @@ class _Value:
     refused: bool = False
 
     def precedes(self, other: _Value) -> bool:
-        """Return whether it was present before the other value was present for the last time."""
+        """Return whether this value must have been stored before `other` was last read or written."""
         return self.first <= other.last
 
 
@@ -92,7 +92,7 @@ def parse(lines: Iterable[str]) -> list[Request]:
 
 
 def violations(requests: Sequence[Request]) -> list[Violation]:
-    """Return the impossible reads in the order of their ends.
+    """Return the reads that violate linearizability, ordered by their end time.
 
     Raises:
         ValueError: a value was sent twice.
@@ -106,7 +106,7 @@ def violations(requests: Sequence[Request]) -> list[Violation]:
 
 
 def _written(writes: Iterable[Request]) -> dict[str | None, _Value]:
-    """Return the values of a key, oldest first. The first one is None, no secret."""
+    """Return the values written to a key, oldest first. The first entry, None, means that the secret did not exist yet."""
     values: dict[str | None, _Value] = {None: _Value(-NEVER, -NEVER, -NEVER)}
     for write in sorted(writes, key=lambda write: write.begin):
         if write.value in values:
@@ -129,7 +129,7 @@ def _judge(reads: Sequence[Request], values: Mapping[str | None, _Value]) -> lis
             found.append(Violation("invented", read, f"{_name(read)} gave {read.value}, which {why}."))
             continue
         with_read = replace(value, first=min(value.first, read.end), last=max(value.last, read.begin))
-        # Only values that were written or read since can contradict it.
+        # Only values that were written or read after this value first appeared can conflict with this read.
         written = names[bisect_left(begins, with_read.first) : bisect_right(begins, with_read.last)]
         others = (name for name in chain(reversed(written), _read_since(with_read.first, valid_reads)) if name != read.value)
         newer = next(
@@ -230,9 +230,9 @@ def _place(request: Request) -> str:
 
 
 def longest_gap(moments: Iterable[float], begin: float = -NEVER, end: float = NEVER) -> Gap:
-    """Return the longest gap between the given times from `begin` to `end`. Finite limits count as times too.
+    """Return the longest interval between consecutive `moments` within `begin` and `end`.
 
-    With fewer than two times, the length is infinite.
+    `begin` and `end` count as moments if they are finite. With fewer than two moments, the length is infinite.
     """
     bounds = [each for each in (begin, end) if isfinite(each)]
     ordered = sorted([*bounds, *(each for each in moments if begin <= each <= end)])
