@@ -1,7 +1,7 @@
 """Start the demo in the background, or end it. This file needs only the standard library.
 
 All processes of the demo are one process group, and have the locked file LOCK as their standard input. So the lock is held
-as long as one of them lives, and the id in the file is then still that of the group.
+as long as one of them is alive. While it is held, the process group ID in the file cannot have been reused.
 """
 
 from __future__ import annotations
@@ -19,7 +19,7 @@ from typing import IO
 
 from demo.places import LOCK, LOG, PORTS, ROOT, STATE, USAGE
 
-# Settings for a real service, which the demo's servers and Ansible would use.
+# Environment variables with these prefixes are removed, because they could point the demo at a real service.
 FOREIGN = ("VAULT_", "BAO_", "FEDCLOUD_", "OIDC_", "ANSIBLE_")
 
 

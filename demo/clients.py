@@ -20,7 +20,8 @@ export OIDC_ACCESS_TOKEN="$(cat {state}/tokens/ada)"
 export PATH={state}/bin:"$PATH" no_proxy="localhost${{no_proxy:+,$no_proxy}}" NO_PROXY="localhost${{NO_PROXY:+,$NO_PROXY}}"
 PS1="(demo) ${{PS1-}}"
 """
-# Without the variables, the commands would contact EGI's service. The user's home has settings and logins for it.
+# Wrapper script for each client command. It refuses to run without the demo's environment, because the command would then
+# contact EGI's service. It also overrides HOME, to hide the user's real settings and tokens.
 COMMAND = """\
 #!/bin/sh
 [ "${{EGI_SECRETS_NODES-}}" = {nodes} ] || {{ echo "This shell does not point at the demo. Run: ." {env} >&2; exit 2; }}
@@ -52,13 +53,14 @@ def confirm_codes(checkin: Checkin) -> None:
 
 
 def write_commands(addresses: list[str], ca_file: Path, binary: Path) -> None:
-    """Write ENV and the commands. The first of the nodes' `addresses` stands for the generic name."""
+    """Write the file ENV and the wrapper scripts. Clients use the first address, and fall back to the others."""
     nodes = f"{addresses[0]}={','.join(addresses[1:])}"
     variables = {
         **dict.fromkeys(("VAULT_ADDR", "FEDCLOUD_VAULT_ENDPOINT"), addresses[0]),
         "EGI_SECRETS_NODES": nodes,
         **dict.fromkeys(("VAULT_CACERT", "SSL_CERT_FILE", "REQUESTS_CA_BUNDLE", "CURL_CA_BUNDLE"), str(ca_file)),
-        "FEDCLOUD_CONFIG_FILE": str(HOME / ".config/fedcloud/config.yaml"),  # the user's own would override the address
+        # Override the path, because the user's own configuration file would take precedence over the demo's address.
+        "FEDCLOUD_CONFIG_FILE": str(HOME / ".config/fedcloud/config.yaml"),
     }
     exports = "\n".join(f"export {name}={_quoted(value)}" for name, value in variables.items())
     ENV.write_text(ENVIRONMENT.format(exports=exports, state=_quoted(STATE)))

@@ -29,7 +29,7 @@ Left out: key ceremony, DNS failover, backups, audit log, storage quotas, web UI
 
 
 def run(command: str, locker: str = "") -> subprocess.CompletedProcess[str]:
-    """Run a command in a shell that points at the demo, and has the variable `locker`."""
+    """Run a shell command in the demo's environment, with the locker token in `$locker`."""
     return subprocess.run(
         ["/bin/sh", "-c", f'. "$0"; {command}', ENV],
         env=os.environ | {"locker": locker},
@@ -63,7 +63,7 @@ def new_locker(command: str) -> str:
 
 
 def use(service: Service) -> None:
-    """Store a secret, hand it over, and read it again without the active node."""
+    """Show the main features: store a secret, pass it on in a locker, and read it after killing the active node."""
     password = secrets.token_hex(6)
     print("3. Ada stores a secret")
     show(f"fedcloud secret put app/db password={password}")
