@@ -9,9 +9,10 @@ import pytest
 from shared.checkin import Checkin
 from shared.lab import Lab
 
-# Scenarios and files that can follow each other on the same hosts, as in the scenario `short`.
+# The order in which scenarios and test files run when they share hosts, as in the scenario `short`.
 ORDER = {"cluster": 1, "test_00_hand_over.py": 2, "test_00_deploy.py": 3, "access": 4, "failover": 5, "short": 6}
-# The scenario `short` runs the short tests of these files, and no later test needs them.
+# WITHOUT_SHORT=1 deselects the short tests in these files: the scenario `short` runs them, and no other test depends on
+# them.
 INDEPENDENT = {
     "access/tests/test_attacks.py",
     "access/tests/test_limits.py",
@@ -22,14 +23,14 @@ INDEPENDENT = {
 
 
 def is_left_out(item: pytest.Item) -> bool:
-    """Long tests need LONG=1. With WITHOUT_SHORT=1, independent tests are left to the scenario `short`."""
+    """Return whether to deselect a test: a long one without LONG=1, or a short one in INDEPENDENT with WITHOUT_SHORT=1."""
     if item.get_closest_marker("long"):
         return not os.environ.get("LONG")
     return bool(os.environ.get("WITHOUT_SHORT")) and "/".join(item.path.parts[-3:]) in INDEPENDENT
 
 
 def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item]) -> None:
-    """Sort the tests, and leave some out."""
+    """Sort the tests by ORDER, and deselect those that LONG and WITHOUT_SHORT exclude."""
     items.sort(key=lambda item: ORDER.get(item.path.name) or ORDER.get(item.path.parents[1].name, 0))
     config.hook.pytest_deselected(items=[item for item in items if is_left_out(item)])
     items[:] = [item for item in items if not is_left_out(item)]

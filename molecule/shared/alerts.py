@@ -37,7 +37,7 @@ class Alerts:
         wait_for(lambda: bool(self.query(query)), 600, f"{alert} in Prometheus")
 
     def expect(self, *alerts: str, within: float = 300, lasting: float = 30) -> None:
-        """Wait until exactly these alerts are sent, and none beside them for `lasting` seconds."""
+        """Wait until exactly these alerts are being sent, and assert that this stays so for `lasting` seconds."""
         wanted = set(alerts)
         with suppress(AssertionError):  # the assertion below shows the difference
             wait_for(lambda: time.sleep(1) or wanted == self.sent(), within, "the alerts, and the end of others")
@@ -48,13 +48,14 @@ class Alerts:
 
     @contextmanager
     def watched(self) -> Iterator[set[str]]:
-        """Yield a set that gets all alerts that are sent meanwhile."""
+        """Yield a set that collects all alerts sent during the `with` block."""
         seen: set[str] = set()
         ended = threading.Event()
 
         def watch() -> None:
             while not ended.wait(2):
-                with suppress(OSError):  # a busy machine; the last call below shows whether Alertmanager works
+                # Ignore errors on a busy machine. The final call below fails if Alertmanager is really down.
+                with suppress(OSError):
                     seen.update(self.sent())
 
         thread = threading.Thread(target=watch)

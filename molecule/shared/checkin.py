@@ -1,4 +1,4 @@
-"""Tokens of the lab's test identity provider, which takes the place of EGI Check-in, and changes of its settings."""
+"""Gets tokens from the lab's substitute for EGI Check-in, and changes that provider's settings."""
 
 from __future__ import annotations
 
@@ -112,7 +112,7 @@ class Checkin:
         return self.lab.ssh(HOST, f"checkin-sign {' '.join(arguments)}", stdin=json.dumps(dict(claims))).strip()
 
     def sign_all(self, claims: Sequence[Mapping[str, Any]]) -> list[str]:
-        """Do the same as `sign` for thousands of tokens, with a copy of the key."""
+        """Return a signed token for each set of claims. Signs locally with a copy of the key, to be fast for thousands."""
         key = jwt.PyJWK(json.loads(self.lab.ssh(HOST, "cat /var/lib/checkin/keys.json"))["signing"][0])
         return [jwt.encode(dict(each), key.key, "RS256", {"kid": key.key_id}) for each in claims]
 

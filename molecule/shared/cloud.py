@@ -44,7 +44,7 @@ ip -6 route add 2001:db8::/64 via fe80::1 dev eth0
 
 
 class CloudLab(Lab):
-    """A lab in which this machine cannot reach each host by SSH. Its network does not survive the restart of a host."""
+    """A lab with one node behind NAT, which refuses direct SSH. The network setup is lost when a host restarts."""
 
     def __init__(self) -> None:
         super().__init__()
@@ -57,7 +57,7 @@ class CloudLab(Lab):
     def move_to_a_cloud(self, behind_nat: str) -> None:
         """Give the nodes IPv6 addresses, and add these to their /etc/hosts. Put one node behind 1:1 NAT without hairpinning.
 
-        That one keeps its address as the floating one, and refuses SSH from this machine, but not from JUMP_HOST.
+        That node's lab address becomes its floating IP. It accepts SSH from JUMP_HOST, but not from this machine.
         """
         for node in set(self.nodes) - {behind_nat}:
             self.ssh(node, f"ip address add {self.ipv6(node)}/64 dev eth0 nodad")

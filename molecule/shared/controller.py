@@ -67,7 +67,8 @@ class Controller:
             "ANSIBLE_HOME": str(home / ".ansible"),
             "XDG_CACHE_HOME": str(home / ".cache"),
             "ANSIBLE_SSH_COMMON_ARGS": f"-F {home}/ssh-config",  # in place of ~/.ssh/config
-            "ANSIBLE_SSH_CONTROL_PATH_DIR": str(lab.state / "cp"),  # all labs have the same names
+            # Each lab needs its own SSH control sockets, because all labs use the same host names.
+            "ANSIBLE_SSH_CONTROL_PATH_DIR": str(lab.state / "cp"),
             "VAULT_TOKEN": "",
         }
         self._install(source, newest=newest)
@@ -140,7 +141,7 @@ class Controller:
         )
 
     def files(self) -> dict[Path, int]:
-        """Return the files of the installed collection with their times, without Ansible's own bytecode of plugins."""
+        """Return the modification time of each file in the installed collection, except for the plugins' bytecode."""
         found = (path for path in self.collection.rglob("*") if not path.is_dir())
         return {path: path.lstat().st_mtime_ns for path in found if not path.match("plugins/*/__pycache__/*")}
 

@@ -1,4 +1,4 @@
-"""Certificate requests, as users send them."""
+"""Helpers that create certificate signing requests (CSRs), and inspect the issued certificates."""
 
 from __future__ import annotations
 
@@ -8,7 +8,7 @@ from cryptography.hazmat.primitives.asymmetric import ec
 
 
 def request_for(common_name: str, *others: str | x509.GeneralName) -> str:
-    """Return a request as PEM. Its key is thrown away."""
+    """Return a certificate signing request as PEM. Its private key is discarded."""
     subject = [x509.NameAttribute(x509.NameOID.COMMON_NAME, common_name)] if common_name else []
     builder = x509.CertificateSigningRequestBuilder().subject_name(x509.Name(subject))
     if others:

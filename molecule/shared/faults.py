@@ -169,8 +169,8 @@ class Faults:
                 )
             struck = self.strike(node, f"dd if=/dev/zero of={place}/filler bs=1k status=none || true")
             if journal:
-                # Stopping the journal would kill the server with SIGPIPE, because its standard error goes there. So /dev/log
-                # gets a wrong target, and the restart of the journal closes the server's connection.
+                # Stopping journald would kill the server with SIGPIPE, because its standard error goes there. Instead, make
+                # /dev/log a dangling link, and restart journald to close the server's existing connection.
                 self.inside(node, f"{within} mount -o remount,rw /dev && {within} ln -sfn /run/nowhere /dev/log")
                 struck = self.strike(node, RECONNECT)
             free = self.inside(node, f"{within} df --output=avail {AUDIT_DIR} | tail -n 1").strip()
@@ -251,10 +251,9 @@ class Faults:
 
     @contextmanager
     def cuts(self, cuts: Sequence[tuple[str, Iterable[str] | None, Direction]]) -> Iterator[float]:
-        """Make several cuts at the same time; see `cut`."""
-        table = (
-            f"fault_{next(_numbers)}"  # loaded with the host's nft, because an older nft crashes on tables of a newer one
-        )
+        """Cut the network of several hosts at the same time. Each tuple has the arguments of `cut`."""
+        # The table is loaded with the lab host's own nft, because an older nft crashes on tables that a newer one created.
+        table = f"fault_{next(_numbers)}"
         made: list[str] = []
         pids = {host: self.pid(host) for host, _, _ in cuts}
         struck = time.monotonic()
@@ -268,7 +267,7 @@ class Faults:
             yield struck
         finally:
             for number, host in enumerate(made):
-                # After a reboot of the host, the table no longer exists.
+                # Ignore errors, because the table is already gone if the host has rebooted.
                 self._enter(self.pid(host), "mnp", ["nft", "delete", "table", "netdev", f"{table}_{number}"], check=False)
             for host in dict.fromkeys(made):
                 self.recover(host)
@@ -372,7 +371,7 @@ class Faults:
 
     @contextmanager
     def dyndns_mock(self) -> Iterator[Callable[[int, str], None]]:
-        """A test server takes the place of the DynDNS server, with its certificate.
+        """Replace the DynDNS server with a mock that uses the same certificate.
 
         Yields:
             A function that sets the status and body of all further responses.
@@ -422,7 +421,7 @@ class Faults:
         return self.lab.api(node, "GET", "sys/health").status
 
     def serves(self, node: str) -> bool:
-        """Return whether a node serves requests that need the active node: it must refuse an invalid token in time."""
+        """Return whether requests through a node reach the active node. The test is that an invalid token gets HTTP 403."""
         return self.lab.api(node, "PUT", "secrets/nobody", {"value": ""}, token="nobody").status == FORBIDDEN  # noqa: S106
 
     def recover(self, host: str) -> None:
@@ -586,7 +585,7 @@ def of_sites() -> set[str]:
 
 
 def ruleset(table: str, direction: Direction, peers: Sequence[str] | None, controller: str) -> str:
-    """Return the nftables table of a cut.
+    """Return an nftables table that drops a host's traffic with its peers.
 
     Args:
         table: its name.

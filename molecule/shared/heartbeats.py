@@ -1,4 +1,4 @@
-"""A receiver of heartbeats. It answers as https://healthchecks.io/docs/http_api/ says, and remembers the calls."""
+"""A mock heartbeat receiver that records all requests. It follows https://healthchecks.io/docs/http_api/."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 
 @dataclass(frozen=True)
 class Call:
-    """A call of a check, at a time of the monotonic clock."""
+    """One received heartbeat. `at` is its arrival time on the monotonic clock."""
 
     check: str
     at: float
@@ -22,7 +22,10 @@ class Call:
 
 
 class Receiver(ThreadingHTTPServer):
-    """Has a check with a secret URL for each name. A request whose method is not in `methods` is ignored, with HTTP 200."""
+    """An HTTP server with one secret heartbeat URL (a "check") for each name.
+
+    A request whose method is not in `methods` gets HTTP 200, but is ignored.
+    """
 
     def __init__(self, address: str, names: Iterable[str]) -> None:
         super().__init__((address, 0), _Handler)
@@ -33,7 +36,7 @@ class Receiver(ThreadingHTTPServer):
         self.reasons: dict[str, str] = {}  # the body of each check's last request, which a notification shows
 
     def called_since(self, began: float) -> set[str]:
-        """Return the checks that were called after a time."""
+        """Return the checks that have received a heartbeat since the given time."""
         return {each.check for each in self.calls if each.at > began}
 
     def silent(self, grace: float) -> set[str]:

@@ -14,7 +14,7 @@ SINGLE_KILLS = 2
 
 
 def verdicts(walker: Walker, environment: Mapping[str, str]) -> Iterator[Verdict]:
-    """Yield the result of the chain of kills and, if it has passed, the results of the single kills."""
+    """Yield the result of killing run after run (`Walker.chain`). If that passes, also yield those of single kills."""
     if at := environment.get("KILLS_AT"):
         yield from _killed(_point(walker, int(at)))
         return
@@ -31,7 +31,7 @@ def verdicts(walker: Walker, environment: Mapping[str, str]) -> Iterator[Verdict
 
 
 def _killed(results: Iterable[Verdict]) -> Iterator[Verdict]:
-    """Yield the results, and a failure if none of them has a kill."""
+    """Yield the results, followed by a failure if no run was actually killed."""
     kills = 0
     for verdict in results:
         kills += len(verdict.kills)
@@ -41,8 +41,11 @@ def _killed(results: Iterable[Verdict]) -> Iterator[Verdict]:
 
 
 def _sample(walker: Walker, points: int, count: int, seed: str) -> Iterator[Verdict]:
-    """Kill at random points. `points` is an estimate: a chain also kills tasks that only repair something."""
-    numbers = list(range(2, points + 1))  # the chain has already tested point 1 from the initial state
+    """Run `count` tests, each of which kills the playbook after a randomly chosen change.
+
+    `points` may overestimate the number of changes, because it includes tasks that only clean up after an earlier kill.
+    """
+    numbers = list(range(2, points + 1))  # skip change 1, which `Walker.chain` has already tested from the initial state
     random.Random(f"{seed} {walker.walk.name}").shuffle(numbers)  # noqa: S311  # nothing secret
     while count and numbers:
         trigger = NthChange(numbers.pop())
@@ -57,7 +60,7 @@ def _sample(walker: Walker, points: int, count: int, seed: str) -> Iterator[Verd
 
 
 def _all(walker: Walker) -> Iterator[Verdict]:
-    """Kill at one point after the other, until the runs end before the kill."""
+    """Test a kill after the first change, after the second, and so on, until the playbooks finish without a kill."""
     for number in itertools.count(1):
         kills = 0
         for verdict in _point(walker, number):
@@ -68,7 +71,7 @@ def _all(walker: Walker) -> Iterator[Verdict]:
 
 
 def _point(walker: Walker, number: int) -> Iterator[Verdict]:
-    """Kill after a change. Then kill in the middle of its task, whose duration the first kill has shown."""
+    """Test a kill after the n-th change, and then a kill halfway through the same task, as timed by the first test."""
     trigger = NthChange(number)
     yield walker.single(f"KILLS_AT={number}", trigger)
     if trigger.halfway:

@@ -33,12 +33,12 @@ class Kill:
 
 @dataclass
 class Verdict:
-    """Result of a chain or of a single kill.
+    """The result of one kill test: either `Walker.chain` or `Walker.single`.
 
     Attributes:
         label: "chain", or the KILLS_AT value of a single kill.
         kills: where the runs were killed, in order.
-        runs: runs after the last kill, without the one that only shows that nothing is left to do.
+        runs: number of runs after the last kill, excluding the final idempotence check.
         seconds: duration from the reset to the last check.
         remedy: message that made a manual step necessary.
         problems: error messages. Empty if the test passes.
@@ -57,12 +57,12 @@ class Verdict:
 
 
 def clear(walk: str) -> None:
-    """Remove the walk's report."""
+    """Delete the report file of a kill test."""
     _path(walk).unlink(missing_ok=True)
 
 
 def report(walk: str, verdict: Verdict) -> None:
-    """Add a verdict to the walk's report."""
+    """Append a result to the report file of a kill test."""
     path = _path(walk)
     rows = json.loads(path.read_text()) if path.exists() else []
     ARTEFACTS.mkdir(exist_ok=True)

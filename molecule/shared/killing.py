@@ -44,10 +44,10 @@ Trigger = Callable[[int, TaskEvent], float | None]
 
 @dataclass
 class NewTask:
-    """Kills each run after its first change in a task that was not killed before in this step.
+    """A trigger that kills a run when a task reports a change. It fires only once for each task in a step.
 
     Attributes:
-        active: a task is killed once more when it changes this node. Empty: hosts make no difference.
+        active: if set, the trigger fires once for a change on this node, and once for a change on any other host.
     """
 
     active: str = ""

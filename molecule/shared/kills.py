@@ -32,7 +32,7 @@ def restore_service(lab: Lab) -> None:
         Walker(lab, CEREMONY).run(DEPLOY_AT_ONCE)
         if not lab.bundle()["root_token"]["revoked_at"]:
             Walker(lab, CEREMONY).run(DEPLOY_AT_ONCE)
-    # The unit allows five starts in five minutes. Those of earlier walks must not count, but those within a walk do.
+    # Reset systemd's start limit (five starts in five minutes), so that only the starts in this kill test count.
     for node in lab.nodes:
         lab.ssh(node, "systemctl reset-failed openbao")
 
@@ -45,7 +45,7 @@ def other_level(lab: Lab) -> Sequence[str]:
 
 
 def three_of_three(lab: Lab) -> Sequence[str]:
-    """Set the threshold to three. The walk changes it to two."""
+    """Prepare the rekey test: raise the unseal threshold to three, so that the test can lower it to two."""
     restore_service(lab)
     if lab.bundle()["threshold"] != 3 or lab.bundle().get("pending"):
         Walker(lab, REKEY).run(ALL_THREE)
@@ -189,7 +189,8 @@ UPGRADE = Walk(
     must_kill=("snapshot", "systemd_service", "unseal"),
     again_on_active=True,
     load=3,
-    longest_down=None,  # a node stays sealed until the next run, and the search for secrets comes before that
+    # No limit on downtime: after a kill, a node stays sealed throughout the scan for leaked secrets.
+    longest_down=None,
 )
 REKEY = Walk(
     "rekey",
@@ -207,7 +208,7 @@ REPLACE = Walk(
     replaced,
     fewest=6,
     must_kill=("snapshot", "membership", "host_files", "unseal"),
-    spared=(*INSTALLERS, "copy"),  # the walk `site` kills the copy of the binary
+    spared=(*INSTALLERS, "copy"),  # the kill test `site` already covers copying the binary
     load=2,
 )
 WALKS = {walk.name: walk for walk in (CEREMONY, UPGRADE, REKEY, REPLACE)}

@@ -21,7 +21,7 @@ from pathlib import Path
 from typing import Any
 
 PROJECT = Path(__file__).resolve().parents[2]
-# The part of site.yml for nodes, for scenarios without DNS.
+# The playbooks from site.yml that deploy and configure the nodes. Scenarios without DNS run only these.
 NODES = ("deploy/vault.yml", str(PROJECT / "playbooks/deploy/config.yml"))
 VAULT_PASSWORD = PROJECT / "playbooks/lab/files/vault-password"
 RECAP = re.compile(r"^(?P<host>[\w.-]+)\s+: ok=(?P<ok>\d+)\s+changed=(?P<changed>\d+)\s+unreachable=(?P<unreachable>\d+)"
@@ -57,7 +57,7 @@ class Run:
     output: str = field(repr=False)
 
     def recap(self, what: str) -> int:
-        """Return a figure of the recap (ok, changed, unreachable, failed), summed over all hosts."""
+        """Return a counter from Ansible's PLAY RECAP (ok, changed, unreachable or failed), summed over all hosts."""
         found = list(RECAP.finditer(self.output))
         assert found, f"The run printed no recap:\n{self.output[-3000:]}"
         return sum(int(match[what]) for match in found)
@@ -170,7 +170,7 @@ class Lab:
             self.inventory = before
 
     def name_hosts(self, variables: Mapping[str, object] | None = None, **groups: Sequence[str]) -> None:
-        """Write hosts.yml within `own_inventory`, with the hosts of each group, and variables by host."""
+        """Write hosts.yml with the given groups and host variables. Call this only inside `with own_inventory(...)`."""
         assert not self.inventory.is_relative_to(PROJECT / "inventories")
         named = {"spare": (), "backup": (), "monitoring": ()} | groups
         hosts = {group: {"hosts": {host: (variables or {}).get(host) for host in named[group]}} for group in named}
@@ -503,5 +503,5 @@ def wait_for(condition: Callable[[], bool], seconds: float, what: str) -> float:
 
 
 def leaks(text: str, secrets: Sequence[str]) -> list[str]:
-    """Return the numbers of the secrets that a text contains. A failed test must not print the secrets themselves."""
+    """Return a label with the index of each secret found in `text`, so that a failing test prints no secret."""
     return [f"secret number {number}" for number, secret in enumerate(secrets) if secret in text]

@@ -138,7 +138,7 @@ class Load:
         return now
 
     def figures(self) -> Figures:
-        """Return the figures between begin and end."""
+        """Return the request statistics for the period in which the load ran."""
         moments = dict(self.marks)
         return figures(self.requests, moments["begin"], moments["end"])
 
@@ -146,7 +146,7 @@ class Load:
         """Assert that no acknowledged write was lost, no read returned an old or unknown value, and all programs ran.
 
         Args:
-            longest_down: longest time in seconds without an acknowledged write at a node or the name. None: no limit.
+            longest_down: maximum seconds that a node or the generic name may go without a successful write. None: no limit.
         """
         assert self.status == 0, f"The programs ended with {self.status}: {self.stderr[-2000:]}"
         found = violations(self.requests)
@@ -210,8 +210,8 @@ def assert_served(seen: Figures, together: float = 30, name: float = 30) -> None
 
     Args:
         seen: the figures of the load.
-        together: limit in seconds for all nodes and the name together.
-        name: limit in seconds for the name.
+        together: maximum seconds without an acknowledged write anywhere.
+        name: maximum seconds without an acknowledged write through the generic name.
     """
     assert seen.gap.length < together, f"No write was acknowledged anywhere for {seen.gap.length:.1f} s."
     through = seen.gaps.get(NAME[0])

@@ -1,4 +1,4 @@
-"""The old service on hosts of the lab, and its users."""
+"""Sets up the old Vault service and its users on lab hosts, as the starting point of a migration."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ class OldCluster:
     def __init__(self, lab, hosts, secrets):
         self.lab, self.checkin = lab, Checkin(lab)
         self.ada = self.checkin.people["ada"]
-        self._file = lab.state / "old-vault.json"  # so that single tests can be run again
+        self._file = lab.state / "old-vault.json"  # caches the setup, so that individual tests can be rerun
         if not self._file.exists():
             self._file.write_text(json.dumps(self._set_up(hosts, secrets)))
         self.keys, self.tokens, self.secrets = json.loads(self._file.read_text())
@@ -92,6 +92,6 @@ class OldCluster:
 
     def programs(self, node):
         """Return EGI's programs, pointed at a node."""
-        # Not ada: a login with a role that reads no entitlements would take her out of her groups.
+        # Use Ben, because logging Ada in with a role that ignores entitlements would remove her from her groups.
         tokens = (self.checkin.token("ben"), self.checkin.token("ben", PORTAL), self.checkin.service_token())
         return Programs(f"https://{self.lab.addresses[node]}:8200", NAMES[0], self.ca, *tokens)

@@ -35,7 +35,7 @@ def fill(api, login_settings, audit_file, count):
     }
     with ThreadPoolExecutor(32) as pool:
         list(pool.map(lambda path: api("POST", path, {"value": stored[path]}), stored))
-    time.sleep(1)  # team/ converts itself to version 2
+    time.sleep(1)  # wait for the mount team/ to finish its upgrade to KV version 2
     api("POST", "team/data/dns", {"data": {"value": "first"}})
 
     api("POST", "sys/auth/jwt", {"type": "jwt"})
@@ -45,7 +45,8 @@ def fill(api, login_settings, audit_file, count):
     own = f"secrets/users/{{{{identity.entity.aliases.{accessors['jwt/']}.name}}}}/*"
     policies = {
         "user": f'path "{own}" {{ capabilities = {ALL} }}\npath "auth/token/create" {{ capabilities = ["update"] }}',
-        "personal": f'path "{own.replace("users/", "")}" {{ capabilities = {ALL} }}',  # the name of a declared policy
+        # This name deliberately collides with a policy that the collection declares.
+        "personal": f'path "{own.replace("users/", "")}" {{ capabilities = {ALL} }}',
         "vo-members": f'path "secrets/vos/{VO}/*" {{ capabilities = {ALL} }}',
         "job": json.dumps({"path": {"team/data/*": {"capabilities": ["read"], "denied_parameters": {"version": ["9"]}}}}),
     }
@@ -71,7 +72,9 @@ def fill(api, login_settings, audit_file, count):
 
 
 def add_leftovers(api):
-    """Add what a service collects over the years. Return the admin's password, the admin's token, and a token for a year.
+    """Add the clutter that a Vault accumulates over the years, such as unused auth methods and plugins.
+
+    Return the admin's password, the admin's token, and a token that is valid for a year.
 
     The server needs `max_lease_ttl = "87600h"`, and a plugin_directory. See `fill` for `api`.
     """

@@ -24,7 +24,7 @@ WORKING = {
 
 
 class _Named(requests.adapters.HTTPAdapter):
-    """Expects a name in the certificate of a server that is reached by its address."""
+    """Verifies the server's certificate against a given host name, although the URL has an IP address."""
 
     def __init__(self, name):
         super().__init__()
@@ -69,18 +69,18 @@ class Programs:
         return {name: _outcome(getattr(self, name)) for name in WORKING}
 
     def pipeline(self):
-        """EGI-Federation/fedcloud-catchall-operations, deploy/site-config.sh: a locker of two uses for a new VM."""
+        """Create a two-use locker for a VM, like deploy/site-config.sh in EGI-Federation/fedcloud-catchall-operations."""
         locker = self._locker(self.account, "1h", num_uses=2, renewable=False)
         locker.write_data("/cubbyhole/deploy", data={"data": "for the VM"})
         return [_outcome(lambda: locker.read("/cubbyhole/deploy")["data"]["data"]) for _ in range(2)]
 
     def discovery(self):
-        """The same repository, discovery.py: the service account reads from its own folder."""
+        """Read from the service account's own folder, like discovery.py in EGI-Federation/fedcloud-catchall-operations."""
         store = self._login(self.account).secrets.kv.v1
         return store.read_secret(f"{self._folder(self.account)}/{CLOUDMON}", "/secrets/")["data"]
 
     def dashboard_credentials(self):
-        """grycap/im-dashboard, vault_cred.py, keeps all credentials in one secret. grycap/im, vault.py, reads it."""
+        """Store all credentials in one secret and read it, like grycap/im-dashboard (vault_cred.py) and im (vault.py)."""
         client, seen = self._client(self._plain_login()), []
         assert client.is_authenticated()
         store, where = client.secrets.kv.v1, {"path": f"{self._folder(self.portal)}/im", "mount_point": "secrets/"}
@@ -91,13 +91,13 @@ class Programs:
         return [*seen, _outcome(lambda: store.read_secret(**where))]
 
     def dashboard_locker(self):
-        """grycap/im-dashboard, ott.py."""
+        """Share a value through a locker, like ott.py in grycap/im-dashboard."""
         locker = self._locker(self.portal, "3h", num_uses=5, renewable=True, explicit_max_ttl="3h")
         locker.write_data("/cubbyhole/shared", data={"data": "a template"})
         return locker.read("/cubbyhole/shared")["data"]["data"]
 
     def data_commons(self):
-        """EOSC-Data-Commons/data-commons-search, vault.py: plain HTTP, a login for each request, and %40 for @."""
+        """Imitate vault.py in EOSC-Data-Commons/data-commons-search: no hvac, a login for each request, and %40 for @."""
         claims = claims_of(self.portal)
         keys = f"{self.url}/v1/secrets/users/{quote(claims.get('voperson_id') or claims['sub'], safe='')}/api-keys"
 
@@ -113,7 +113,7 @@ class Programs:
         ]
 
     def older_client(self):
-        """Fedcloudclient up to 1.3.1: the role demo, and the folder secrets/<subject>/."""
+        """Imitate fedcloudclient up to 1.3.1, which uses the role `demo` and the folder secrets/<subject>/."""
         store, folder = self._login(self.person, "demo").secrets.kv.v1, claims_of(self.person)["sub"]
         return [
             store.read_secret(f"{folder}/kept", "/secrets")["data"],

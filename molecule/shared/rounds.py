@@ -39,7 +39,8 @@ class Name:
     candidates: tuple[str, ...]
 
 
-# Seconds after a step-down in which a node cannot become active, even if Raft elects it. A fault would then last longer.
+# For this many seconds after a step-down, a node cannot become active, even if Raft elects it. Faults are injected only
+# after this period, because it would prolong the outage.
 STEPPED_DOWN = 10.5
 
 NAMES = (
@@ -58,9 +59,9 @@ class Round:
         led: whether its node was the active node.
         needed: names that were at that site and had to move.
         dns_after: seconds from the fault until all DNS servers that respond had a serving site for each of them.
-        changes: name → number of changes of its address, at the DNS server with the most.
+        changes: name → how often its address changed (the maximum over all DNS servers).
         updates: number of updates that the DynDNS server received.
-        user: results of the user of the first name until the end of the round.
+        user: results of the test client, which uses the first generic name, until the end of the round.
         ttl_left: seconds for which the VM's resolver still had the old address at the fault. None: it had no address.
         waited: whether the round lasted until the user was served again.
     """
@@ -137,7 +138,7 @@ class Stage:
 
     def ttl_left(self, name: Name) -> int | None:
         """Return the remaining TTL of a name in the VM's resolver, in seconds. None: it has no address."""
-        # The user sends queries all the time, so this one changes nothing.
+        # This query does not distort the measurement, because the test client keeps the cache filled anyway.
         output = self.lab.ssh("vm", f"dig +noall +answer +time=1 +tries=1 @127.0.0.1 {name.name} A", check=False)
         found = [int(line.split()[1]) for line in output.splitlines() if line.split()[3:4] == ["A"]]
         return found[0] if found else None
@@ -171,7 +172,7 @@ class Stage:
         self.user.await_success(time.monotonic() - 2, seconds, in_a_row=5)
 
     def at_candidates(self) -> bool:
-        """Whether all names are at candidates."""
+        """Whether each generic name points to one of its candidate sites."""
         return all(self.site_of(name) in name.candidates for name in self.names)
 
     def refresh_resolver(self) -> None:
@@ -180,18 +181,18 @@ class Stage:
         self.user.await_success(time.monotonic(), 10, in_a_row=2)
 
     def begin(self) -> tuple[str, list[Name]]:
-        """Wait until everything works and the user has the current address. Return the site, and all names there."""
+        """Wait until the service is healthy and the user has the current address. Return the result of `first_site`."""
         self.ready()
         self.refresh_resolver()
         return self.first_site()
 
     def first_site(self) -> tuple[str, list[Name]]:
-        """Return the site of the first name, and all names that are there."""
+        """Return the site that the first generic name points to, and all names that point to that site."""
         site = self.site_of(self.names[0])
         return site, [name for name in self.names if self.site_of(name) == site]
 
     def await_elsewhere(self, names: Iterable[Name], site: str, seconds: float) -> float:
-        """Wait until all DNS servers that respond have another candidate, which serves, for each name.
+        """Wait until all responding DNS servers point each name to a working candidate site other than `site`.
 
         Args:
             names: generic names.
@@ -210,7 +211,7 @@ class Stage:
         return settled
 
     def await_left(self, names: Sequence[Name], site: str, server: str, seconds: float) -> float:
-        """Wait until a DNS server has another site for the names. Return the monotonic time."""
+        """Wait until one DNS server points the names away from `site`. Return the monotonic time."""
         gone = self.address(site)
         wait_for(
             lambda: all(self.dns.says(name.name)[server] not in (gone, "silent") for name in names),
@@ -224,7 +225,7 @@ class Stage:
         self.ready()
 
     def make_site_of_the_name_active(self) -> None:
-        """Step the active node down until a candidate of the first name is active, and move the names there."""
+        """Point all generic names to the active node. First force elections until that node is at a candidate site."""
         token = self.login("alice", "operator")
         eligible = 0.0
 
@@ -238,7 +239,7 @@ class Stage:
             return False
 
         wait_for(candidate_is_active, 60, "a candidate to become the active node")
-        # The API does not show when the previous active node can become active again.
+        # Sleep, because the API does not show when the node that stepped down can become active again.
         time.sleep(max(0.0, eligible - time.monotonic()))
         site = self.lab.active().removeprefix("vault-")
         if any(self.site_of(name) != site for name in self.names):
@@ -321,9 +322,8 @@ class Stage:
             waited: see Round.
         """
         self.ready()
-        deadline = (
-            ended + 2 * self.user.timeout + 1.2
-        )  # operations that started before have had their second attempt by then
+        # By this deadline, every operation that started before the repair has finished its retry.
+        deadline = ended + 2 * self.user.timeout + 1.2
         wait_for(lambda: time.monotonic() > deadline, 30, "the user's last operations to end")
         result = Round(
             kind=kind,
@@ -342,7 +342,7 @@ class Stage:
         return result
 
     def changes(self, since: float) -> dict[str, int]:
-        """Return the number of changes of each name, at the DNS server with the most."""
+        """Return how often each name's address has changed since the given time (the maximum over all DNS servers)."""
         found = {}
         for name in self.names:
             whole = self.dns.changes_of(name.name)

@@ -21,8 +21,8 @@ import zlib
 # expression, because a search that begins with it is five times slower.
 TOKEN = re.compile(rb"[sbr]\.(?=[A-Za-z]*[0-9])[A-Za-z0-9]{24}(?![A-Za-z0-9])|(?:b|hv[sbr])\.[A-Za-z0-9_-]{60}")
 BEFORE = re.compile(rb"(?:^|[^A-Za-z0-9_-]|\\[nrt])(?:hv)?$")
-ANY_TOKEN = -1  # printed as the number of the secret
-GZIP_MEMBER, GZIP = b"\x1f\x8b\x08", 31  # first bytes of a member (RFC 1952), and zlib's number of the format
+ANY_TOKEN = -1  # reported in place of a secret's index when the text matches TOKEN
+GZIP_MEMBER, GZIP = b"\x1f\x8b\x08", 31  # gzip's magic bytes (RFC 1952), and zlib's `wbits` value for gzip
 JOURNAL = "journal"
 
 
@@ -62,7 +62,7 @@ def _until_damage(text: bytes) -> bytes:
 
 
 def search(text: bytes, secrets: list[bytes]) -> list[int]:
-    """Return the numbers of the secrets that a text contains."""
+    """Return the indexes of the secrets found in `text`, plus ANY_TOKEN if it contains anything like a token."""
     found = [number for number, secret in enumerate(secrets) if text.find(secret) >= 0]
     return found + ([ANY_TOKEN] if has_token(text) else [])
 
@@ -73,7 +73,10 @@ def has_token(text: bytes) -> bool:
 
 
 def files(places: list[str], since: float, apart: tuple[str, ...] = ()) -> list[str]:
-    """Return the regular files below `places` that changed since then. Skip directories whose paths begin with `apart`."""
+    """Return the non-empty regular files below `places` that changed after `since`.
+
+    Directories whose paths start with a prefix in `apart` are skipped.
+    """
     found = []
     for place in places:
         for folder, below, names in os.walk(place):
@@ -88,7 +91,7 @@ def files(places: list[str], since: float, apart: tuple[str, ...] = ()) -> list[
 
 
 def scan(places: list[str], secrets: list[bytes], since: float, apart: tuple[str, ...] = ()) -> list[tuple[int, str]]:
-    """Return (number of the secret, path) for each file with a secret."""
+    """Return (index of the secret, path) for each secret found in a file."""
     found = []
     for path in files(places, since, apart):
         with contextlib.suppress(OSError):  # the file may have been deleted

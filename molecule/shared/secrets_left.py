@@ -18,7 +18,7 @@ CONTROLLER = "controller"
 HOST_PLACES = ["/etc", "/var", "/root", "/home", "/tmp", "/run", "/usr/local", "/srv", "/dev/shm"]
 # Shared directories on the controller.
 COMMON_PLACES = sorted({tempfile.gettempdir(), "/tmp", "/var/tmp", "/var/log", "/dev/shm"})
-# Files of the tests, also of other scenarios.
+# The scan skips pytest's temporary directories, including those of other scenarios.
 TESTS_OWN = (f"{tempfile.gettempdir()}/pytest-of-",)
 PROGRAM = Path(scanner.__file__)
 
@@ -114,9 +114,10 @@ def find_leaks(lab: Lab, secrets: Sequence[Secret], since: float, hosts: Sequenc
     request = {"secrets": [base64.b64encode(each.value.encode()).decode() for each in secrets], "since": since}
     mine = [str(lab.state), str(PROJECT / ".cache/ansible"), str(Path.home() / ".ansible")]
     values = [each.value.encode() for each in secrets]
-    # `make test-full` has its checkout in /var/tmp, and with it the labs and tests of the other lanes.
+    # Skip the checkout: `make test-full` puts it in /var/tmp, and it contains the labs of tests that run in parallel.
     outside = scanner.scan(COMMON_PLACES, values, since, (*TESTS_OWN, str(PROJECT)))
-    # An unknown token there belongs to other work on this machine: the runs of a walk have their TMPDIR in the lab.
+    # Ignore unknown tokens in shared directories. They belong to other processes, because the playbooks under test have
+    # their TMPDIR inside the lab.
     here = scanner.scan(mine, values, since) + [each for each in outside if each[0] != scanner.ANY_TOKEN]
     found = misplaced(here, secrets, CONTROLLER)
     command = f"python3 -I -c {shlex.quote(PROGRAM.read_text())}"

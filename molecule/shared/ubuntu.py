@@ -56,5 +56,5 @@ systemctl start rsyslog
 
 
 def imitate(lab: Lab, host: str) -> None:
-    """Give a host Ubuntu's name, and an rsyslog with its rules, its user and its hook for AppArmor."""
+    """Make a host identify as Ubuntu, and set up rsyslog with Ubuntu's rules, user account and AppArmor hook."""
     lab.ssh(host, IMITATE)

@@ -1,4 +1,4 @@
-"""Run the steps of a walk, kill runs, repeat them, and check the result.
+"""Run a kill test (a "walk"): start playbooks, kill them, run them again, and check the result.
 
 Each run starts on the same controller as the killed one, so it takes over that run's lock at once.
 """
@@ -20,7 +20,7 @@ from shared.secrets_left import Secret, empty_audit_logs, find_leaks, lab_secret
 
 # Writes per second of each program. With 10, the load alone takes one core, which the playbooks need.
 RATE = 2
-# A chain would not end if the name of a task were new in each run.
+# Limits `Walker.chain`, which would loop forever if a task had a different name in each run.
 MOST_KILLS = 40
 # These modules are not killed, because an installed package or a created account leaves no half-finished work.
 INSTALLERS = ("packages", "apt", "user")
@@ -65,10 +65,10 @@ class Walk:
     Attributes:
         name: the name in KILLS and in the report.
         steps: runs that bring the lab from its state after `reset` to one where nothing is left to do.
-        reset: brings the lab to the first state, and returns arguments for all steps.
+        reset: brings the lab to the initial state, and returns arguments for all steps.
         check: returns problems found at the end. Its arguments are the lab and the arguments of all steps.
-        fewest: a chain with fewer kills has failed.
-        must_kill: a chain has failed unless it killed a task of each of these modules.
+        fewest: the minimum number of kills for `Walker.chain` to pass.
+        must_kill: `Walker.chain` fails unless it has killed a task of each of these modules.
         spared: modules whose tasks are never killed.
         again_on_active: a chain kills a task once on a standby, and once on the node that was active at the beginning.
         remedy: a manual step that a killed run can make necessary.
@@ -90,7 +90,7 @@ class Walk:
 
 
 class Walker:
-    """Kills the runs of a walk on a lab. `chain` and `single` each begin with a reset of the lab."""
+    """Runs a kill test on a lab. `chain` and `single` both reset the lab first."""
 
     def __init__(self, lab: Lab, walk: Walk) -> None:
         self.lab = lab
@@ -101,14 +101,14 @@ class Walker:
         self._searched = 0.0
 
     def chain(self) -> Verdict:
-        """Kill each run after its first change in a task that was not killed before, until the runs come to their end."""
+        """Kill and rerun the playbooks until they finish. Each task causes a kill when it first reports a change."""
         verdict = self._walk("chain", lambda: NewTask(self.lab.active() if self.walk.again_on_active else ""), once=False)
         if not verdict.problems:
             verdict.problems += self._coverage_problems(verdict.kills)
         return verdict
 
     def single(self, label: str, trigger: Trigger) -> Verdict:
-        """Kill one run. The verdict has no kill if the runs end before the trigger fires."""
+        """Kill one run when the trigger fires. If the playbooks finish before that, the result lists no kills."""
         return self._walk(label, lambda: trigger, once=True)
 
     def run(self, step: Step) -> Run:
@@ -125,7 +125,7 @@ class Walker:
         with ExitStack() as stack:
             load = stack.enter_context(self._load()) if self.walk.load else None
             finished = self._steps(verdict, trigger(), once=once)
-        # Search the whole period again, because a secret may have been written before it was in the bundle.
+        # Scan the whole period again: a share may have leaked before the scanner knew it from the unseal bundle.
         verdict.problems += [f"{each}, at the end" for each in self._search(since)]
         if finished:
             verdict.problems += self._history(load) + self.walk.check(self.lab, self._given)

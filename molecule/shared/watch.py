@@ -31,7 +31,7 @@ PROGRAM = PROJECT / "bench/name_client.py"
 AS_THE_CHECKER = "runuser -u endpoint-failover --"
 CRON = "/etc/cron.d/endpoint-failover"
 CRON_ASIDE = "/etc/endpoint-failover/cron-aside"  # outside the directory that cron reads
-OLD = 15.0  # seconds: a checker writes its state at least every 10 s
+OLD = 15.0  # seconds after which a checker's state is stale; it is written at least every 10 s
 UPDATE = re.compile(r'(?:::ffff:)?(?P<by>[0-9.]+) "GET /nic/update\?(?P<query>\S+) HTTP/[0-9.]+" (?P<status>[0-9]+) ')
 SILENT = "silent"
 NOTHING = "no record"
@@ -106,11 +106,11 @@ class DnsWatch:
             return {server: self._now[server, name] for server in self.servers}
 
     def agree(self, name: str, allowed: Iterable[str]) -> bool:
-        """Whether all servers that respond have the same, allowed address, and at least one responds."""
+        """Whether at least one DNS server responds, and all that respond agree on an address in `allowed`."""
         return agreed(self.says(name), allowed)
 
     def await_agreement(self, name: str, allowed: Iterable[str], seconds: float) -> float:
-        """Wait until all servers that respond have the same, allowed address. Return since when."""
+        """Wait until all responding DNS servers agree on an address in `allowed`. Return the time when they first agreed."""
         wanted = tuple(allowed)
         wait_for(
             lambda: self.agree(name, wanted), seconds,
@@ -158,13 +158,13 @@ def ask(address: str, name: str, timeout: float) -> str:
 
 
 def agreed(responses: Mapping[str, str], allowed: Iterable[str]) -> bool:
-    """Whether all servers that respond have the same, allowed address, and at least one responds."""
+    """Whether at least one DNS server responds, and all that respond agree on an address in `allowed`."""
     addresses = {each for each in responses.values() if each != SILENT}
     return len(addresses) == 1 and addresses <= set(allowed)
 
 
 def settled_at(changes: Sequence[Change], allowed: Iterable[str], servers: Iterable[str]) -> float:
-    """Return since when all servers that respond have had the same, allowed address.
+    """Return the time since which all responding DNS servers have agreed on an address in `allowed`.
 
     Args:
         changes: all changes of one name, oldest first.
@@ -172,7 +172,7 @@ def settled_at(changes: Sequence[Change], allowed: Iterable[str], servers: Itera
         servers: all queried servers.
 
     Returns:
-        Monotonic time. Infinity: they do not have it at the end.
+        Monotonic time. Infinity if they do not agree after the last change.
     """
     wanted = tuple(allowed)
     responses = dict.fromkeys(servers, SILENT)
@@ -531,7 +531,11 @@ class Checkers:
 
 
 def is_calm(status: Mapping[str, Any]) -> bool:
-    """Whether a checker runs, has results of all others, and reports that all sites serve and names are at candidates."""
+    """Whether a checker's status shows no problem.
+
+    The checker must be running and have fresh reports from the other checkers. All sites must serve, and each generic name
+    must point to a candidate site.
+    """
     if not status or not status["running"] or not status["identity"] or status["age"] is None or status["age"] > OLD:
         return False
     sites = [entry for site in status["sites"].values() for entry in site["names"].values()]

@@ -689,7 +689,7 @@
   file: roles/dyndns_server/vars/main.yml
   old: limit_req zone=updates burst=50 nodelay;
   new: ''
-  test: molecule/dns/tests/test_dns.py::test_rate_limit_of_updates
+  test: molecule/dns/tests/test_dns.py::test_password_guessing_is_rate_limited_without_blocking_other_clients
   playbook: egi.secrets.deploy.dyndns
 - fault: A NUL byte in a request makes the DynDNS server log a traceback.
   promise: The DynDNS server answers a NUL byte in a request with 400
@@ -710,7 +710,7 @@
   file: roles/dns_server/templates/named.conf.j2
   old: grant "{{ zone.name }}" name {{ name }}. A;
   new: grant "{{ zone.name }}" zonesub ANY;
-  test: molecule/dns/tests/test_dns.py::test_primary_refuses_other_updates
+  test: molecule/dns/tests/test_dns.py::test_primary_refuses_unauthorised_updates
   playbook: egi.secrets.deploy.dns
 - fault: Anybody may transfer the zones.
   promise: docs/dns.md, Keys
@@ -724,14 +724,14 @@
   file: roles/dns_server/templates/named.conf.j2
   old: "recursion no;\n  allow-query-cache { none; };"
   new: "recursion yes;\n  allow-recursion { any; };"
-  test: molecule/dns/tests/test_dns.py::test_no_recursion_and_no_version
+  test: molecule/dns/tests/test_dns.py::test_dns_servers_refuse_recursion_and_hide_their_version
   playbook: egi.secrets.deploy.dns
 - fault: The DNS servers leave questions of the checkers unanswered when there are many.
   promise: docs/dns.md, Your own servers
   file: roles/dns_server/templates/named.conf.j2
   old: 'exempt-clients {'
   new: '// {'
-  test: molecule/dns/tests/test_dns.py::test_rate_limit_of_equal_answers
+  test: molecule/dns/tests/test_dns.py::test_identical_dns_responses_are_rate_limited
   playbook: egi.secrets.deploy.dns
 - fault: A primary that is rebuilt begins with empty zones.
   promise: docs/dns.md, Troubleshooting
@@ -745,14 +745,14 @@
   file: roles/dns_server/tasks/preflight.yml
   old: or __dns_server_unreachable | length == 0
   new: or true
-  test: molecule/dns/tests/test_dns.py::test_new_primary_needs_the_secondary
+  test: molecule/dns/tests/test_dns.py::test_deploying_an_empty_primary_is_refused_without_the_secondary
   playbook: egi.secrets.deploy.dns
 - fault: The node does not stop its server when the checker asks for it.
   promise: docs/failover.md, Fencing
   file: roles/endpoint_failover/templates/endpoint-failover-fence.service.j2
   old: ExecStart=/usr/bin/systemctl stop
   new: "ExecStartPre=/usr/bin/false\nExecStart=/usr/bin/systemctl stop"
-  test: molecule/failover/tests/test_faults.py::test_an_active_node_with_a_full_disk_is_stopped_and_the_name_leaves_it
+  test: molecule/failover/tests/test_faults.py::test_an_active_node_with_a_full_disk_is_fenced_and_dns_fails_over
   playbook: egi.secrets.deploy.failover
 - fault: drain_site.yml does not wait for the TTL, and users meet the stopped site.
   promise: docs/runbooks/drain-site.md, What it does

@@ -4,28 +4,28 @@
   file: roles/user_dns/files/user_dns/hosts.py
   old: "lambda entry: entry.host.created_by_id == account.user.pk"
   new: "lambda entry: True"
-  test: molecule/user-dns/tests/test_2_doors.py::test_the_matrix
+  test: molecule/user-dns/tests/test_2_doors.py::test_requests_for_another_users_host_match_the_access_matrix
   playbook: egi.secrets.deploy.user_dns
 - fault: A token of another service is accepted.
   promise: docs/user-dns.md
   file: roles/user_dns/files/user_dns/logins.py
   old: "claims.get(\"azp\") not in config().client_ids or "
   new: ""
-  test: molecule/user-dns/tests/test_2_doors.py::test_the_matrix
+  test: molecule/user-dns/tests/test_2_doors.py::test_requests_for_another_users_host_match_the_access_matrix
   playbook: egi.secrets.deploy.user_dns
 - fault: A token with a false signature is accepted.
   promise: docs/user-dns.md
   file: roles/user_dns/files/user_dns/logins.py
   old: "info = _userinfo(token.strip())"
   new: "info = claims"
-  test: molecule/user-dns/tests/test_2_doors.py::test_tokens_that_are_refused
+  test: molecule/user-dns/tests/test_2_doors.py::test_invalid_access_tokens_are_refused
   playbook: egi.secrets.deploy.user_dns
 - fault: Any secret sets a TXT record.
   promise: docs/user-dns.md
   file: roles/user_dns/files/user_dns/hosts.py
   old: "bool(check_password(secret, entry.host.update_secret))"
   new: "True"
-  test: molecule/user-dns/tests/test_2_doors.py::test_txt_values_are_single_few_and_well_formed
+  test: molecule/user-dns/tests/test_2_doors.py::test_acme_txt_values_are_validated_capped_and_deleted_individually
   playbook: egi.secrets.deploy.user_dns
 - fault: A user gets a certificate for another's name.
   promise: docs/user-dns.md

@@ -47,7 +47,7 @@ def test_root_token_stays_valid_after_wrong_login_settings(lab: Lab, jwt: str) -
 
 @before
 @pytest.mark.long
-def test_root_token_stays_valid_without_an_operator(lab: Lab) -> None:
+def test_root_token_stays_valid_if_the_access_token_is_not_an_operators(lab: Lab) -> None:
     run = lab.run("deploy/config.yml", jwt=Checkin(lab).token("ada"))
     assert run.returncode != 0
     assert "The operators' login would not work" in run.text
@@ -75,7 +75,7 @@ def test_root_token_is_revoked(lab: Lab) -> None:
 
 
 def test_no_other_root_token_exists(lab: Lab, personas: Personas) -> None:
-    # No role may list tokens, but a configurator can create such a role. The audit log shows that.
+    # No role may list tokens, so create one that may. A configurator can do that, but it appears in the audit log.
     active, token = lab.active(), personas.fresh("configurator")
     policy = 'path "auth/token/*" { capabilities = ["list", "update", "sudo"] }'
     role = lab.api(active, "GET", "auth/jwt/role/operator", token=token).body["data"]
@@ -101,7 +101,7 @@ def test_second_run_changes_nothing(lab: Lab, jwt: str) -> None:
 
 
 @pytest.mark.long
-def test_check_mode(lab: Lab, jwt: str) -> None:
+def test_check_mode_reports_a_change_without_applying_it(lab: Lab, jwt: str) -> None:
     run = lab.play(*NODES, "--check", "-e", '{"vault_config_login_ttl": "2h"}', jwt=jwt)
     assert run.recap("changed") == 1
     assert lab.play("operate/show_drift.yml", jwt=jwt).returncode == 0

@@ -38,7 +38,7 @@ def test_a_token_with_exactly_the_claims_of_a_real_one_is_accepted(personas: Per
 
 
 @pytest.mark.parametrize("role", ["operator", "configurator"])
-def test_operator_roles_refuse_a_token_of_a_client_for_users(personas: Personas, role: str) -> None:
+def test_operator_roles_refuse_a_token_issued_to_an_end_user_client(personas: Personas, role: str) -> None:
     of_users, own = personas.checkin.token("alice", WITH_ENTITLEMENTS), personas.checkin.token("alice")
     assert (personas.try_login(of_users).status, personas.try_login(own, role).status) == (200, 200)
     assert personas.try_login(of_users, role).status in REFUSED
@@ -108,7 +108,9 @@ ODD_SUBJECTS = [
 
 
 @pytest.mark.parametrize("subject", ODD_SUBJECTS)
-def test_an_odd_subject_reaches_nobody_elses_folder(lab: Lab, personas: Personas, claims: Claims, subject: str) -> None:
+def test_a_subject_with_special_characters_cannot_access_other_folders(
+    lab: Lab, personas: Personas, claims: Claims, subject: str
+) -> None:
     ada = personas.checkin.people["ada"]
     lab.api(NODE, "PUT", f"secrets/users/{ada}/attack", {"a": "1"}, token=personas.token("ada"))
     response = personas.try_login(personas.checkin.sign({**claims, "sub": subject}))
@@ -149,7 +151,7 @@ def test_an_odd_subject_reaches_nobody_elses_folder(lab: Lab, personas: Personas
         "secrets/users/{ben}\\..\\{ada}\\attack",
     ],
 )
-def test_a_path_trick_reaches_nobody_elses_secret(lab: Lab, personas: Personas, trick: str) -> None:
+def test_path_traversal_cannot_access_another_users_secret(lab: Lab, personas: Personas, trick: str) -> None:
     people = personas.checkin.people
     lab.api(NODE, "PUT", f"secrets/users/{people['ada']}/attack", {"whose": "ada's"}, token=personas.token("ada"))
     path = trick.format(**people, ada_shouting=people["ada"].upper())
@@ -291,7 +293,7 @@ def test_withdrawn_membership_ends_with_the_next_login(lab: Lab, personas: Perso
         personas.checkin.set_entitlements("ben", had)
 
 
-def test_an_account_that_loses_the_claim_loses_its_vos_in_the_web_ui(lab: Lab, personas: Personas) -> None:
+def test_web_login_without_the_entitlements_claim_loses_vo_access(lab: Lab, personas: Personas) -> None:
     web = personas.web_login("cleo")
     place = "secrets/vos/training.egi.eu/"
     assert lab.api(NODE, "LIST", place, token=web).status in (200, 404)

@@ -18,7 +18,8 @@ from shared.checkin import ISSUER, OTHER_CLIENT, WITH_ENTITLEMENTS, Checkin
 from shared.lab import Lab
 from shared.sign_in import REDIRECT, Browser, SignInError, Tokens, claims_of, header_of, session
 
-pytestmark = pytest.mark.long  # the other tests show that it works with the service
+# Short runs can omit these tests, because the other files already log in through this provider.
+pytestmark = pytest.mark.long
 
 WEB_REDIRECT = "https://vault-infn.lab.test:8200/ui/vault/auth/oidc/oidc/callback"
 ENDPOINTS = f"{ISSUER}/protocol/openid-connect"
@@ -106,13 +107,13 @@ def test_an_empty_claim_differs_from_a_missing_one(checkin: Checkin) -> None:
     assert "entitlements" not in claims_of(checkin.token("eve", WITH_ENTITLEMENTS))
 
 
-def test_claims_come_with_their_scopes(checkin: Checkin) -> None:
+def test_a_token_has_only_the_claims_of_the_requested_scopes(checkin: Checkin) -> None:
     claims = claims_of(checkin.tokens("ada", WITH_ENTITLEMENTS, scope="openid entitlements").access)
     assert "entitlements" in claims
     assert not {"eduperson_entitlement", "voperson_id", "email"} & claims.keys()
 
 
-def test_another_client_gets_tokens_with_its_own_name(checkin: Checkin) -> None:
+def test_the_azp_claim_names_the_requesting_client(checkin: Checkin) -> None:
     assert claims_of(checkin.token("ada", OTHER_CLIENT))["azp"] == OTHER_CLIENT
 
 
@@ -150,7 +151,7 @@ def test_the_web_client_exchanges_its_code_with_its_secret_once(
     assert ask(secret).json()["error"] == "invalid_grant"
 
 
-def test_an_unknown_redirect_is_shown_and_not_followed(client: requests.Session) -> None:
+def test_an_unregistered_redirect_uri_gets_an_error_page(client: requests.Session) -> None:
     url = authorization_url().replace("vault-infn.lab.test", "evil.example.org")
     response = client.get(url, timeout=5, allow_redirects=False)
     assert response.status_code == 400
@@ -163,7 +164,7 @@ def test_a_refresh_token_gives_a_new_access_token(checkin: Checkin, ada: Tokens)
     assert claims_of(again.access)["sub"] == claims_of(ada.access)["sub"]
 
 
-def test_a_public_client_may_give_its_name_with_an_empty_secret_as_oidc_agent_does(
+def test_a_public_client_may_use_basic_auth_with_an_empty_secret_like_oidc_agent(
     client: requests.Session, ada: Tokens
 ) -> None:
     parameters = {"grant_type": "refresh_token", "refresh_token": ada.refresh}
@@ -200,7 +201,9 @@ def test_a_signed_token_has_exactly_the_given_claims(checkin: Checkin, client: r
     assert is_signed_by_a_published_key(client, token)
 
 
-def test_a_forged_token_names_a_published_key(checkin: Checkin, client: requests.Session, ada: Tokens) -> None:
+def test_a_forged_token_has_a_published_key_id_but_an_invalid_signature(
+    checkin: Checkin, client: requests.Session, ada: Tokens
+) -> None:
     forged = checkin.sign(claims_of(ada.access), unknown_key=True)
     assert header_of(forged)["kid"] in published_keys(client)
     assert not is_signed_by_a_published_key(client, forged)
@@ -218,7 +221,7 @@ def test_a_membership_that_is_withdrawn_is_not_in_the_next_token(checkin: Checki
     assert claims_of(checkin.token("ada", WITH_ENTITLEMENTS))["entitlements"] == previous
 
 
-def test_rotated_keys_sign_and_the_old_ones_stay_published_until_dropped(
+def test_after_a_key_rotation_old_keys_stay_published_until_dropped(
     checkin: Checkin, client: requests.Session, ada: Tokens
 ) -> None:
     old = header_of(ada.access)["kid"]

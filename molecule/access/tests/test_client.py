@@ -99,12 +99,12 @@ def test_an_interrupted_installation_is_completed(lab: Lab, ada: Account) -> Non
 
 
 @pytest.mark.long
-def test_the_script_of_egis_package_runs_our_command_too(ada: Account) -> None:
+def test_the_upstream_fedcloud_script_runs_our_secret_command(ada: Account) -> None:
     assert "logout" in ada.run("/opt/fedcloudclient/current/bin/fedcloud secret --help")
 
 
 @pytest.mark.long
-def test_python_programs_get_a_corrected_fedcloudclient(ada: Account) -> None:
+def test_the_installed_fedcloudclient_library_is_patched(ada: Account) -> None:
     assert json.loads(ada.run("/opt/fedcloudclient/current/bin/python -I -m fedcloudclient_mend"))["faults"] == []
 
 
@@ -119,7 +119,7 @@ def test_a_token_in_the_system_wide_settings_is_refused(lab: Lab) -> None:
 # --- with an access token -------------------------------------------------------------------------------------------------
 
 
-def test_put_get_list_delete(ada: Account, signed_in: dict[str, str]) -> None:
+def test_secrets_can_be_stored_read_listed_and_deleted(ada: Account, signed_in: dict[str, str]) -> None:
     ada.run("fedcloud secret put app/db user=ada password='a b=c'; fedcloud secret put app/other k=v", signed_in)
     assert ada.run("fedcloud secret get app/db password", signed_in) == "a b=c"
     assert ada.run("fedcloud secret list app", signed_in).split() == ["db", "other"]
@@ -129,10 +129,10 @@ def test_put_get_list_delete(ada: Account, signed_in: dict[str, str]) -> None:
 
 
 @pytest.mark.long
-def test_the_client_is_served_while_the_generic_name_is_at_a_server_that_hangs(
+def test_the_client_falls_back_to_another_node_when_its_server_hangs(
     lab: Lab, ada: Account, signed_in: dict[str, str]
 ) -> None:
-    """The name is in the hosts file, so it cannot move."""
+    """DNS failover cannot help here, because the VM resolves the generic name from /etc/hosts."""
     address = lab.ssh("vm", "getent ahostsv4 vault.services.lab.test").split()[0]
     (node,) = (each for each in lab.nodes if lab.addresses[each] == address)
     script = "fedcloud secret put by-node k=v; fedcloud secret get by-node k; fedcloud secret delete by-node"
@@ -183,13 +183,13 @@ def test_a_binary_file_comes_back_as_it_was(ada: Account, signed_in: dict[str, s
 
 
 @pytest.mark.long
-def test_encrypted_values_are_read_with_the_passphrase_alone(
+def test_encrypted_values_can_only_be_read_with_the_right_passphrase(
     lab: Lab, ada: Account, signed_in: dict[str, str], subject: str, personas: Personas
 ) -> None:
     ada.run("fedcloud secret put sealed password=clear.text --encrypt-key 'pass phrase'", signed_in)
     stored = lab.api("vault-infn", "GET", f"secrets/users/{subject}/sealed", token=personas.token("ada")).body["data"]
     assert set(stored) == {"password", "fedcloud_salt"}
-    assert "clear.text" not in json.dumps(stored)  # base64 has no dot
+    assert "clear.text" not in json.dumps(stored)  # base64 has no dot, so the ciphertext cannot match by chance
     assert ada.run("fedcloud secret get sealed password --decrypt-key 'pass phrase'", signed_in) == "clear.text"
     wrong = ada.try_run("fedcloud secret get sealed password --decrypt-key wrong", signed_in)
     assert (wrong.code, "clear.text" in wrong.output) == (1, False)
@@ -212,7 +212,7 @@ def test_the_client_works_under_cron_with_oidc_access_token(ada: Account, signed
 
 
 @pytest.mark.long
-def test_a_users_own_settings_win(ada: Account, signed_in: dict[str, str]) -> None:
+def test_user_settings_take_precedence_over_system_settings(ada: Account, signed_in: dict[str, str]) -> None:
     other = "https://vault-ifca.lab.test:8200"
     show = "fedcloud config show --output-format JSON"
     assert json.loads(ada.run(show))["vault_endpoint"] == SERVICE
@@ -241,8 +241,8 @@ def test_a_command_runs_with_secrets_and_with_the_callers_umask_and_python_path(
 
 
 @pytest.mark.long
-def test_from_login_to_logout(lab: Lab, ada: Account, personas: Personas) -> None:
-    """Dan is a member of no VO."""
+def test_commands_use_the_cached_token_from_login_until_logout(lab: Lab, ada: Account, personas: Personas) -> None:
+    """Uses Dan, to show that the login works for a user who belongs to no VO."""
     dan = Account(lab, "vm", "dan")
     done = dan.try_device_login("fedcloud secret login", "dan")
     assert done.code == 0, done.output
@@ -344,7 +344,7 @@ def test_the_second_use_of_a_single_use_locker_fails_and_is_in_the_audit_log(
     assert json.loads(job.run(opening, {"TOKEN": token}))["data"] == {"k": "v"}
     assert job.try_run(opening, {"TOKEN": token}).code == 22
 
-    # As described for alerts in docs/client.md.
+    # Find the second use in the audit log, in the way that docs/client.md suggests for alerts.
     entries = [entry for entry in audited(lab, place) if entry["type"] == "request"]
     last_allowed = next(entry for entry in entries if entry["auth"].get("remaining_uses") == 1)
     refused = next(entry for entry in entries if "permission denied" in entry.get("error", ""))
@@ -378,7 +378,7 @@ def test_secrets_can_be_managed_with_bao(ada: Account, signed_in: dict[str, str]
 
 
 def test_members_share_a_secret_on_a_vm_without_a_browser(ada: Account, signed_in: dict[str, str]) -> None:
-    """As in docs/client.md. Access tokens of Check-in have no entitlements, so they do not open the folder."""
+    """Follows docs/client.md. The VO's folder needs a device login, because access tokens have no entitlements."""
     refused = ada.try_run(
         f"secrets-for-vm secrets/vos/{VO}/app/db", {"OIDC_ACCESS_TOKEN": signed_in["FEDCLOUD_OIDC_ACCESS_TOKEN"]}
     )
@@ -392,7 +392,7 @@ def test_members_share_a_secret_on_a_vm_without_a_browser(ada: Account, signed_i
 
 
 @pytest.mark.long
-def test_the_login_of_a_vo_with_bao(ada: Account) -> None:
+def test_a_vo_login_with_bao_gives_access_to_personal_and_vo_folders(ada: Account) -> None:
     log_in = f"bao login -token-only -method=oidc -path=vo role={VO} callbackmode=device skip_browser=true"
     ben = ada.try_device_login(log_in, "ben")
     assert ben.code == 0, ben.output
@@ -402,7 +402,7 @@ def test_the_login_of_a_vo_with_bao(ada: Account) -> None:
     assert ada.run(shared, {"VAULT_TOKEN": ben.output}) == "v"
 
 
-def test_a_folder_of_a_vo_with_entitlements_in_the_token(lab: Lab, ada: Account) -> None:
+def test_an_access_token_with_entitlements_gives_access_to_the_vo_folder(lab: Lab, ada: Account) -> None:
     signed_in = {"FEDCLOUD_OIDC_ACCESS_TOKEN": Checkin(lab).token("ada", WITH_ENTITLEMENTS)}
     log_in = """umask 077; printf %s "$FEDCLOUD_OIDC_ACCESS_TOKEN" > jwt
         export VAULT_TOKEN=$(bao write -field=token auth/jwt/login role=vo.access.egi.eu jwt=@jwt)
@@ -455,8 +455,8 @@ def wait_for_text(ada: Account, pattern: str) -> re.Match[str]:
 
 
 @pytest.mark.long
-def test_oidc_agent_gets_the_token(ada: Account, agent: str) -> None:
-    """The default account of the client is `egi`."""
+def test_the_client_gets_its_access_token_from_oidc_agent(ada: Account, agent: str) -> None:
+    """The commands name no oidc-agent account, so the client must use its default, `egi`."""
     ada.run(agent + "fedcloud secret put by-agent k=v")
     assert ada.run(agent + "fedcloud secret get by-agent k") == "v"
     locker = ada.run(agent + "fedcloud secret locker create").strip()

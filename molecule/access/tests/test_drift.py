@@ -86,7 +86,8 @@ def test_vo_is_added_and_removed_but_keeps_its_secrets(lab: Lab, personas: Perso
     assert lab.play("operate/show_drift.yml", jwt=jwt).returncode == 0
 
 
-# Settings that only a test login shows to be wrong. tests/unit/module_utils/reconcile covers invalid values.
+# Well-formed settings that break logins, which only a test login can detect. tests/unit/module_utils/reconcile covers
+# malformed values.
 LOCKING_OUT: list[dict[str, Any]] = [
     {"vault_config_issuer": "https://checkin.lab.test/auth/realms/elsewhere"},
     {"vault_config_operators": [{"name": "nobody", "subject": "nobody@egi.eu"}]},
@@ -96,7 +97,7 @@ LOCKING_OUT: list[dict[str, Any]] = [
 
 
 @pytest.mark.long
-def test_settings_that_would_lock_people_out_change_nothing(lab: Lab, jwt: str) -> None:
+def test_settings_that_would_break_logins_are_not_applied(lab: Lab, jwt: str) -> None:
     for variables in LOCKING_OUT:
         run = lab.run("deploy/config.yml", *extra(**variables), jwt=jwt)
         assert (run.returncode, "so it was not changed" in run.text) == (2, True), f"{variables}\n{run.output[-3000:]}"

@@ -24,7 +24,9 @@ def place(lab: Lab, personas: Personas) -> Iterator[str]:
 
 
 @pytest.mark.parametrize("node", Lab.nodes)
-def test_a_secret_of_512_kib_is_kept_through_any_node(lab: Lab, personas: Personas, place: str, node: str) -> None:
+def test_a_secret_of_512_kib_can_be_written_and_read_through_any_node(
+    lab: Lab, personas: Personas, place: str, node: str
+) -> None:
     secret = {"data": "x" * 512 * KIB}
     assert lab.api(node, "PUT", place, secret, token=personas.token("ada")).status == 204
     assert lab.api(node, "GET", place, token=personas.token("ada")).body["data"] == secret
@@ -71,7 +73,7 @@ def test_the_rate_limit_of_logins_applies_to_each_address(lab: Lab, personas: Pe
     ("persona", "seconds"),
     [("ada", 3600), ("ada-vo", 3600), ("ada-web", 3600), ("operator", 8 * 3600), ("configurator", 1200)],
 )
-def test_a_login_lasts_as_long_as_it_should(lab: Lab, personas: Personas, persona: str, seconds: int) -> None:
+def test_each_kind_of_login_gets_the_expected_token_ttl(lab: Lab, personas: Personas, persona: str, seconds: int) -> None:
     token_info = lab.api(NODE, "GET", "auth/token/lookup-self", token=personas.fresh(persona)).body["data"]
     assert seconds - 30 <= token_info["ttl"] <= seconds
     assert not token_info.get("period")

@@ -52,7 +52,7 @@ def stopped(lab: Lab, personas: Personas) -> Iterator[None]:
     lab.api(NODE, "DELETE", group, token=personas.fresh("configurator"))
 
 
-def test_the_table_names_all_personas_and_no_other(personas: Personas) -> None:
+def test_the_access_matrix_lists_exactly_the_test_personas(personas: Personas) -> None:
     assert list(MATRIX.personas) == personas.names
 
 
@@ -113,7 +113,7 @@ def clearing(rows: list[Row], persona: str, subjects: dict[str, str], seeder: st
 def chain_of(
     row: Row, persona: str, personas: Personas, subjects: dict[str, str], seeder: str
 ) -> tuple[list[Request], dict[str, int]]:
-    """Return the requests that test a row as one persona, and capability → number of its request."""
+    """Return the requests that test a matrix row as one persona, and the index of the request for each capability."""
     chain: list[Request] = []
     tried: dict[str, int] = {}
 

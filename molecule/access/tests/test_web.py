@@ -39,7 +39,7 @@ def test_users_sign_in_on_port_443(browser: Browser, personas: Personas, origin:
 
 
 @pytest.mark.long
-def test_a_user_clicks_from_the_sign_in_to_a_secret(browser: Browser, lab: Lab, personas: Personas) -> None:
+def test_a_user_can_navigate_to_personal_and_vo_secrets(browser: Browser, lab: Lab, personas: Personas) -> None:
     people = personas.checkin.people
     for folder, token in (
         (f"users/{people['ada']}", personas.token("ada")),
@@ -63,7 +63,9 @@ def test_a_user_clicks_from_the_sign_in_to_a_secret(browser: Browser, lab: Lab, 
 
 
 @pytest.mark.long
-def test_a_new_user_follows_the_page_to_the_first_secret(browser: Browser, lab: Lab, personas: Personas) -> None:
+def test_a_new_user_can_create_a_secret_by_following_the_on_screen_help(
+    browser: Browser, lab: Lab, personas: Personas
+) -> None:
     sign_in(browser, personas, "dan")
     browser.click_words("See More")
     browser.wait_for_text("write the path users/<your ID>/<name>")
@@ -137,7 +139,7 @@ def test_users_manage_their_own_secrets_only(browser: Browser, lab: Lab, persona
 
 
 @pytest.mark.long
-def test_a_member_sees_the_vo_and_somebody_else_does_not(browser: Browser, lab: Lab, personas: Personas) -> None:
+def test_only_members_can_list_a_vo_folder(browser: Browser, lab: Lab, personas: Personas) -> None:
     lab.api(NODE, "PUT", "secrets/vos/vo.access.egi.eu/for-members", {"a": "1"}, token=personas.token("ada-vo"))
     sign_in(browser, personas, "cleo")
     browser.open(f"{LIST}/vos/vo.access.egi.eu/")

@@ -24,7 +24,7 @@ from shared.watch import Checkers, ask
 ACME = ("-i", str(Path(__file__).parents[1] / "inventory/acme.yml"))
 NAMES = ("vault.services.lab.test", "secrets.egi.lab.test")
 PORTS = (8200, 443)
-TIMER_RUN = 400  # seconds; longer than the timer's pause and the time limit of an order
+TIMER_RUN = 400  # seconds; longer than the renewal timer's interval and the timeout of an ACME order
 STATE = "/var/lib/secrets-certificate"
 CHALLENGES = "/.well-known/acme-challenge"
 WEBROOT = "/var/lib/secrets-certificate-http"
@@ -61,7 +61,7 @@ def last_error(lab: Lab, node: str) -> str:
 
 
 def renew_now(lab: Lab, nodes: Sequence[str], command: str = "secrets-certificate renew --now") -> None:
-    """Let nodes order at the same time, and check that each serves a new certificate."""
+    """Renew the nodes' certificates in parallel, and assert that each node serves a new one."""
     before = serials(lab, nodes)
     with ThreadPoolExecutor() as pool:
         list(pool.map(lambda node: lab.ssh(node, command), nodes))
@@ -153,7 +153,7 @@ def test_timers_renew_after_the_ca_was_down_and_no_request_fails(lab: Lab) -> No
     assert processes(lab) == running
 
 
-def test_nodes_revoke_and_order_again_beside_a_certbot_of_the_site(lab: Lab) -> None:
+def test_revocation_and_renewal_work_despite_a_system_wide_certbot_config(lab: Lab) -> None:
     def accounts() -> set[str]:
         return {lab.ssh(node, "secrets-certificate account") for node in lab.nodes}
 
@@ -203,7 +203,7 @@ def test_rsyslog_is_restarted_once_for_a_new_certificate(lab: Lab) -> None:
     lab.ssh(node, "systemctl disable --now rsyslog")
 
 
-def test_rotate_tls_gives_the_ca_to_the_vm_and_leaves_the_certificates(lab: Lab) -> None:
+def test_rotate_tls_installs_the_ca_on_the_vm_and_keeps_the_acme_certificates(lab: Lab) -> None:
     """The next test depends on this one, because each run of rotate_tls performs only one step of a CA change."""
     run = play(lab, ROTATE)
     assert [each for each in run.changes if not each.endswith(": vm")] == []
@@ -213,7 +213,7 @@ def test_rotate_tls_gives_the_ca_to_the_vm_and_leaves_the_certificates(lab: Lab)
     assert by_acme(lab) == list(lab.nodes)
 
 
-def test_the_cluster_changes_to_files_and_back_without_a_restart(lab: Lab, tmp_path: Path) -> None:
+def test_switching_from_acme_to_certificate_files_and_back_needs_no_restart(lab: Lab, tmp_path: Path) -> None:
     """When the cluster returns to ACME, one site uses its own ACME client."""
     running, own, jwt = processes(lab), "vault-iisas", Checkin(lab).token("alice")
     mixed = {

@@ -155,7 +155,9 @@ def test_no_share_of_a_node_is_left_on_a_host(scenario: Scenario, lab: Lab) -> N
     ] == [""] * 3
 
 
-def test_one_site_is_dead_and_a_second_reboots(scenario: Scenario, lab: Lab, capsys: pytest.CaptureFixture[str]) -> None:
+def test_a_rebooted_node_unseals_itself_while_another_site_is_down(
+    scenario: Scenario, lab: Lab, capsys: pytest.CaptureFixture[str]
+) -> None:
     token = scenario.login()
     scenario.power("kill", "vault-iisas")
 
@@ -283,7 +285,7 @@ def test_rekeys_disable_and_enable_auto_unseal(scenario: Scenario, lab: Lab) -> 
     assert "hold 2 shares each, and unseal themselves" in scenario.play(REKEY, *NO_BACKUP).text
 
 
-def test_a_recovery_requires_that_the_lost_sites_are_fenced(scenario: Scenario, lab: Lab) -> None:
+def test_recovery_requires_confirmation_that_all_lost_sites_are_isolated(scenario: Scenario, lab: Lab) -> None:
     scenario.power("kill", *LOST)
     lab.name_hosts(vault=[SURVIVOR], spare=LOST)
     wait_for(lambda: scenario.faults.health(SURVIVOR) != 200, 60, "the loss of the quorum")

@@ -73,7 +73,7 @@ def step_down(lab: Lab, people: Personas) -> None:
     wait_for(lambda: "stopped" in report(lab, lab.active(), "budgets"), 120, "its first count")
 
 
-def test_a_third_user_is_served_beside_a_writer_and_a_reader_at_full_speed(lab: Lab, people: Personas) -> None:
+def test_a_user_is_served_while_two_others_flood_storage_and_the_audit_log(lab: Lab, people: Personas) -> None:
     active, cleo, ben = lab.active(), people.login("cleo"), people.token("ben")
     end, refused, lowest = threading.Event(), set(), []
     logged = size(lab, active, "/var/log/auth.log")
@@ -126,7 +126,9 @@ def test_the_journal_stays_within_a_tenth_of_the_disk(lab: Lab, people: Personas
     assert 100 * MB < size(lab, node, "/var/log/journal") < 180 * MB  # a tenth of the disk, plus the active journal file
 
 
-def test_the_status_and_the_metrics_name_the_folder_and_the_deleted_files(lab: Lab, people: Personas, jwt: str) -> None:
+def test_status_reports_the_blocked_folder_and_the_early_deletion_of_audit_files(
+    lab: Lab, people: Personas, jwt: str
+) -> None:
     adas = folder(people, "ada").removeprefix("secrets/")
     status = lab.run("operate/show_status.yml", jwt=jwt).text
     assert f"Writes to {adas} are refused" in status
@@ -180,7 +182,7 @@ def test_disks_filled_by_many_accounts_block_only_user_writes(lab: Lab, people: 
     wait_for(lambda: write(people, "ben") == 204, 180, "writes to be allowed")
 
 
-def test_an_active_node_with_a_low_disk_steps_down_and_nobody_is_refused(lab: Lab, people: Personas) -> None:
+def test_an_active_node_low_on_disk_space_steps_down_without_blocking_writes(lab: Lab, people: Personas) -> None:
     old, operator, statuses = lab.active(), people.fresh("operator"), set()
 
     def others_are_ready() -> bool:

@@ -51,7 +51,7 @@ def test_the_controller_keeps_no_secret(lab: Lab, secrets: list[str]) -> None:
 
 
 def test_the_controller_keeps_no_tls_key_in_a_temporary_file(lab: Lab) -> None:
-    """The run is killed after a module had the keys of all nodes. It must not have written them to a file."""
+    """Kill the run after a module has received all nodes' TLS keys, so that any temporary file would be left behind."""
     killed = lab.kill_at("deploy/vault.yml", lambda header, _: "Fail if the TLS files are unusable" in header)
     assert killed.returncode < 0, killed.output[-3000:]
     keys = [line for path in lab.state.glob("tls/*.key") for line in lab.secret(path).splitlines()]
@@ -59,7 +59,7 @@ def test_the_controller_keeps_no_tls_key_in_a_temporary_file(lab: Lab) -> None:
     assert [path for path in lab.secrets_on_controller(lines) if not path.startswith(f"{lab.state}/tls/")] == []
 
 
-def test_the_bundle_is_private_and_the_same_on_all_hosts(lab: Lab) -> None:
+def test_the_unseal_bundle_is_private_and_identical_on_all_hosts(lab: Lab) -> None:
     bundle = lab.state / "unseal-bundle.json"
     assert bundle.stat().st_mode & 0o777 == 0o600
     for node in lab.nodes:
@@ -68,7 +68,7 @@ def test_the_bundle_is_private_and_the_same_on_all_hosts(lab: Lab) -> None:
 
 
 @pytest.mark.long
-def test_a_missing_bundle_is_copied_from_the_nodes(lab: Lab) -> None:
+def test_a_missing_unseal_bundle_is_copied_from_the_nodes(lab: Lab) -> None:
     bundle = lab.state / "unseal-bundle.json"
     text = bundle.read_text()
     bundle.unlink()

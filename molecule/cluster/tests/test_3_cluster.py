@@ -133,7 +133,7 @@ PATHS = {"attempt": "sys/generate-root/attempt", "init": "sys/rekey/init"}
 
 
 @pytest.mark.parametrize("node", Lab.nodes)
-def test_requests_without_a_login_are_answered_as_documented(lab: Lab, node: str) -> None:
+def test_unauthenticated_requests_get_the_documented_status(lab: Lab, node: str) -> None:
     role = "active" if node == lab.active() else "standby"
     found = {
         (method, name): lab.api(node, method, path, {}).status
@@ -147,14 +147,14 @@ def test_requests_without_a_login_are_answered_as_documented(lab: Lab, node: str
 
 
 @pytest.mark.parametrize("node", Lab.nodes)
-def test_an_attempt_without_a_login_gives_no_token(lab: Lab, token: str, node: str) -> None:
-    """Anybody can start an attempt on a standby, but needs a threshold of shares to get a token."""
+def test_unauthenticated_root_token_generation_yields_no_token(lab: Lab, token: str, node: str) -> None:
+    """Anybody can start root token generation on a standby, but completing it requires enough valid shares."""
     if node == lab.active():
         return  # the active node refuses such requests
     started = lab.api(node, "PUT", PATHS["attempt"], {})
     assert started.status == 200
     other = lab.api(node, "PUT", "sys/generate-root/update", {"nonce": "of another attempt", "key": "00" * 33})
-    assert other.status == 400  # so an operator's share is never submitted to an attempt of somebody else
+    assert other.status == 400  # the nonce check keeps an operator's share out of somebody else's attempt
     for _ in range(3):
         lab.api(node, "PUT", "sys/generate-root/update", {"nonce": started.body["nonce"], "key": "01" * 33})
     after = lab.api(node, "GET", PATHS["attempt"]).body
@@ -239,7 +239,7 @@ def test_manual_changes_are_found_and_corrected(lab: Lab) -> None:
 
 
 @pytest.mark.long
-def test_a_damaged_copy_of_the_bundle_is_found(lab: Lab) -> None:
+def test_a_damaged_copy_of_the_unseal_bundle_is_detected(lab: Lab) -> None:
     lab.ssh("vault-infn", "echo '{}' > /etc/openbao/unseal-bundle.json")
     run = lab.run("deploy/vault.yml")
     assert run.returncode != 0
@@ -251,7 +251,7 @@ def test_a_damaged_copy_of_the_bundle_is_found(lab: Lab) -> None:
 
 
 @pytest.mark.long
-def test_a_changed_configuration_needs_a_restart_but_causes_none(lab: Lab) -> None:
+def test_a_configuration_change_leaves_the_restart_pending(lab: Lab) -> None:
     pids = {node: lab.ssh(node, "systemctl show -p MainPID --value openbao") for node in lab.nodes}
     run = lab.play("deploy/vault.yml", "-e", "vault_server_log_level=debug")
     assert "restart pending" in run.text.lower()
@@ -262,7 +262,7 @@ def test_a_changed_configuration_needs_a_restart_but_causes_none(lab: Lab) -> No
 
 
 @pytest.mark.long
-def test_a_lost_member_is_found(lab: Lab, token: str) -> None:
+def test_deployment_fails_and_names_a_node_that_was_removed_from_raft(lab: Lab, token: str) -> None:
     victim = next(node for node in lab.nodes if node != lab.active())
     removed = lab.api(lab.active(), "POST", "sys/storage/raft/remove-peer", {"server_id": victim}, token=token)
     assert removed.status == 204

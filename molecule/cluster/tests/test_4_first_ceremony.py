@@ -1,6 +1,7 @@
-"""The first ceremony: a node that is down, and a run that is killed while the server responds.
+"""Failures in the first key ceremony: a node is unreachable, or the playbook is killed during initialisation.
 
-The scenario `every-kill` kills it after each change. tests/integration/keys/test_ceremony.py has the other refusals.
+The scenario `every-kill` kills the playbook after each change.
+tests/integration/keys/test_ceremony.py has the other refusals.
 """
 
 from __future__ import annotations
@@ -24,7 +25,7 @@ def waiting(lab: Lab) -> None:
     wait_for(lambda: all(lab.api(node, "GET", "sys/health").status == 501 for node in lab.nodes), 60, "three servers")
 
 
-def test_one_member_down_at_the_first_initialisation(lab: Lab, waiting: None) -> None:
+def test_initialisation_is_refused_while_a_node_is_unreachable(lab: Lab, waiting: None) -> None:
     cut = "table inet story { chain in { type filter hook input priority -300; tcp dport 8200 drop; }; }"
     lab.ssh("vault-ifca", f"echo '{cut}' | nft -f -")
     try:
@@ -41,8 +42,8 @@ def bare(lab: Lab) -> Iterator[None]:
     yield
 
 
-def test_killed_in_the_middle_of_the_initialisation(lab: Lab, bare: None) -> None:
-    """The controller is killed when the server is initialised. The bundle exists, or the next run reports its loss."""
+def test_after_a_kill_during_initialisation_the_shares_exist_or_are_reported_lost(lab: Lab, bare: None) -> None:
+    """Kill the playbook as soon as the server is initialised, which may be before the unseal bundle is saved."""
 
     def initialised(header: str, _: int) -> bool:
         if "initialise a new cluster" not in header:

@@ -40,7 +40,7 @@ def user_data(lab: Lab, within: str = "1h", own: str = "") -> str:
     return as_ada(lab, f"secrets-for-vm app/db {options}", stdin=APPLICATION + own)
 
 
-def test_a_secret_that_no_vm_opens_causes_an_alert(lab: Lab, alerts: Alerts) -> None:
+def test_a_delivery_token_that_is_never_used_causes_an_alert(lab: Lab, alerts: Alerts) -> None:
     user_data(lab, within="20s")
     wait_for(lambda: any(each.startswith("SecretsTokenProblem") for each in alerts.sent()), 120, "the alert")
 
@@ -57,7 +57,7 @@ def test_a_new_vm_gets_its_secret_after_another_node_became_active(lab: Lab) -> 
     assert lab.ssh(VM, "systemctl start app && cat /run/app-has") == "correct-horse", "a reboot needs no token"
 
 
-def test_a_thief_is_noticed_and_the_application_does_not_start(lab: Lab, alerts: Alerts) -> None:
+def test_a_stolen_token_is_detected_and_the_application_does_not_start(lab: Lab, alerts: Alerts) -> None:
     cloud_config = user_data(lab)
     (token,) = re.findall(r'"token": "([^"]+)"', cloud_config)
     assert lab.api("vault-ifca", "POST", "sys/wrapping/unwrap", token=token).body["data"] == {"password": "correct-horse"}
@@ -69,7 +69,7 @@ def test_a_thief_is_noticed_and_the_application_does_not_start(lab: Lab, alerts:
     wait_for(lambda: any(each.startswith("SecretsTokenProblem") for each in alerts.sent()), 120, "the alert")
 
 
-def test_the_secrets_arrive_before_the_users_own_commands_whatever_these_do(lab: Lab) -> None:
+def test_secrets_arrive_before_the_users_runcmd_even_if_it_fails(lab: Lab) -> None:
     own = "runcmd:\n  - cp /etc/egi-secrets/db/password /run/own-command-has\n  - exit 3\n"
 
     assert first_boot(lab, user_data(lab, own=own)) == "active"
@@ -78,7 +78,7 @@ def test_the_secrets_arrive_before_the_users_own_commands_whatever_these_do(lab:
     assert "runcmd" in lab.ssh(VM, "cloud-init status --long", check=False), "their failure is reported"
 
 
-def test_user_data_that_fits_only_when_it_is_compressed(lab: Lab) -> None:
+def test_oversized_user_data_is_compressed_and_still_works(lab: Lab) -> None:
     lines = [f"line {number}" for number in range(3000)]
     cloud_config = user_data(
         lab, own="  - path: /run/large\n    content: |\n" + "".join(f"      {line}\n" for line in lines)
@@ -91,7 +91,7 @@ def test_user_data_that_fits_only_when_it_is_compressed(lab: Lab) -> None:
 
 
 @pytest.mark.parametrize("own", ["runcmd:\n", "cloud_final_modules: []\n"])
-def test_the_secrets_arrive_without_any_command_of_cloud_init(lab: Lab, own: str) -> None:
+def test_secrets_arrive_even_if_cloud_init_runs_no_commands(lab: Lab, own: str) -> None:
     assert first_boot(lab, user_data(lab, own=own)) == "active"
 
 
@@ -135,7 +135,7 @@ def test_a_service_gets_its_secrets_with_systemd_247_also_after_their_keys_have_
 
 
 def test_a_vm_gets_its_secret_without_the_generic_name_while_a_node_hangs(lab: Lab) -> None:
-    """The command has the role's settings. No DNS server has the generic name in this scenario."""
+    """The generic name does not resolve in this scenario, so the VM must use the fallback nodes that the role sets."""
     ca = "/usr/local/share/ca-certificates/secret-management-service*.crt"
     command = f"secrets-for-vm app/db --service app --cloud-config /dev/stdin --ca-file {ca}"
     login = f". /etc/profile.d/fedcloudclient.sh; export OIDC_ACCESS_TOKEN={Checkin(lab).token('ada')}"

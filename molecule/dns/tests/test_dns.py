@@ -138,7 +138,7 @@ def test_requests_without_a_valid_login_are_refused(lab: Lab) -> None:
     assert agreed(lab, "192.0.2.40")
 
 
-def test_only_updates_are_available(lab: Lab) -> None:
+def test_dyndns_server_exposes_only_the_update_route(lab: Lab) -> None:
     for path in (
         "/",
         "/admin/",
@@ -168,7 +168,7 @@ def test_only_updates_are_available(lab: Lab) -> None:
         (f"update delete {ZONE}. NS", ZONE, f"update-{ZONE}"),
     ],
 )
-def test_primary_refuses_other_updates(lab: Lab, what: str, named: str, file: str) -> None:
+def test_primary_refuses_unauthorised_updates(lab: Lab, what: str, named: str, file: str) -> None:
     serial = ask(lab, PRIMARY, ZONE, "SOA").answer[0].to_text()
     output = nsupdate(lab, what, key(lab, named, file) if named else "")
     assert "REFUSED" in output or "BADKEY" in output, output
@@ -196,7 +196,7 @@ def test_zone_transfers_need_the_key(lab: Lab, host: str) -> None:
 
 
 @pytest.mark.parametrize("host", [PRIMARY, SECONDARY])
-def test_no_recursion_and_no_version(lab: Lab, host: str) -> None:
+def test_dns_servers_refuse_recursion_and_hide_their_version(lab: Lab, host: str) -> None:
     response = ask(lab, host, "example.org", recurse=True)
     assert response.rcode() == dns.rcode.REFUSED
     assert response.answer == []
@@ -205,7 +205,7 @@ def test_no_recursion_and_no_version(lab: Lab, host: str) -> None:
         assert output == "", output
 
 
-def test_rate_limit_of_equal_answers(lab: Lab) -> None:
+def test_identical_dns_responses_are_rate_limited(lab: Lab) -> None:
     move(lab, "192.0.2.45")
     count = 200
     flood = "python3 - <<'E'\n" + (
@@ -282,7 +282,7 @@ def test_updates_work_during_slow_connections(lab: Lab, host: str, port: int, co
             assert update(lab, f"192.0.2.{number}").body == f"good 192.0.2.{number}"
 
 
-def test_rate_limit_of_updates(lab: Lab) -> None:
+def test_password_guessing_is_rate_limited_without_blocking_other_clients(lab: Lab) -> None:
     output = lab.ssh("vm", f"python3 - {lab.addresses[DYNDNS]} {DYNDNS_NAME} {NAME}", stdin=GUESS)
     assert output.strip() == "429"
     move(lab, "192.0.2.42")
@@ -303,8 +303,8 @@ def test_service_starts_without_errors(lab: Lab) -> None:
 # --- special cases of DynDNS -------------------------------------------------------------------------------------------
 
 
-def test_nochg_if_the_secondary_is_behind(lab: Lab, unlocked: Callable[[], None]) -> None:
-    """The server compares updates with the secondary. If that is out of date, it can ignore a necessary update."""
+def test_update_is_ignored_with_nochg_if_it_matches_a_stale_secondary(lab: Lab, unlocked: Callable[[], None]) -> None:
+    """The DynDNS server reads the current address from the secondary, so a stale secondary makes it skip an update."""
     move(lab, "192.0.2.50")
     lab.ssh(SECONDARY, f"nft add table inet trap; nft add chain inet trap out '{{ type filter hook output priority 0; }}'; "
             f"nft add rule inet trap out ip daddr {lab.addresses[PRIMARY]} drop")  # fmt: skip
@@ -319,7 +319,9 @@ def test_nochg_if_the_secondary_is_behind(lab: Lab, unlocked: Callable[[], None]
     unlocked()
 
 
-def test_dnserr_after_a_failure_of_the_primary(lab: Lab, unlocked: Callable[[], None]) -> None:
+def test_updates_return_dnserr_after_a_primary_outage_until_the_domain_is_unlocked(
+    lab: Lab, unlocked: Callable[[], None]
+) -> None:
     move(lab, "192.0.2.52")
     lab.ssh(PRIMARY, "systemctl stop named")
     try:
@@ -390,7 +392,7 @@ def test_new_primary_copies_the_zones_from_the_secondary(lab: Lab) -> None:
     move(lab, "192.0.2.62")
 
 
-def test_new_primary_needs_the_secondary(lab: Lab) -> None:
+def test_deploying_an_empty_primary_is_refused_without_the_secondary(lab: Lab) -> None:
     move(lab, "192.0.2.63")
     lab.ssh(PRIMARY, "systemctl stop named; mv /var/lib/bind /var/lib/bind.away; install -d -o bind -g bind /var/lib/bind")
     try:
@@ -435,7 +437,7 @@ def test_settings_of_an_interrupted_run_are_applied_by_the_next(lab: Lab) -> Non
         lab.play("deploy/dyndns.yml")
 
 
-def test_restore_of_the_database(lab: Lab) -> None:
+def test_updates_work_after_the_database_is_restored_from_a_dump(lab: Lab) -> None:
     lab.ssh(DYNDNS, "systemctl start dyndns-dump.service")
     as_postgres = "cd / && runuser -u postgres --"
     lab.ssh(
@@ -456,7 +458,7 @@ def test_invalid_dump_changes_nothing(lab: Lab) -> None:
     move(lab, "192.0.2.71")
 
 
-def test_new_host_secret(lab: Lab) -> None:
+def test_a_new_host_secret_invalidates_the_old_one(lab: Lab) -> None:
     """Expecting exactly one change also checks that the interrupted run and the restore have left no drift."""
     file = lab.state / f"dyndns/{NAME}.secret"
     old = lab.secret(file).strip()
@@ -480,7 +482,7 @@ def test_unit_of_an_interrupted_run_is_applied_by_the_next(lab: Lab) -> None:
 
 
 @pytest.mark.parametrize("host", [PRIMARY, SECONDARY, DYNDNS])
-def test_reboot_of_each_host(lab: Lab, host: str) -> None:
+def test_updates_work_after_any_host_reboots(lab: Lab, host: str) -> None:
     move(lab, "192.0.2.80")
     lab.reboot(host)
 

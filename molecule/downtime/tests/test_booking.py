@@ -1,4 +1,4 @@
-"""A downtime is booked for the site that has the names and the active node. Its power is cut when the downtime starts."""
+"""A downtime is booked for the site that serves the generic names and hosts the active node, and then it loses power."""
 
 import json
 import re
@@ -52,7 +52,7 @@ def test_a_booking_is_listed_blocks_overlapping_work_and_can_be_cancelled(lab, s
     assert checker(lab)["bookings"] == []
 
 
-def test_a_user_is_always_served_and_the_site_is_used_again(lab, stage, jwt):
+def test_a_booked_downtime_does_not_interrupt_users_and_the_site_can_be_restored(lab, stage, jwt):
     stage.make_site_of_the_name_active()
     site = stage.site_of(stage.names[0])
     stage.ready()

@@ -14,11 +14,11 @@ from shared.walker import Walker
 
 
 @pytest.mark.parametrize("name", os.environ.get("KILLS", "").split() or list(WALKS))
-def test_killed_and_run_again(lab: Lab, name: str, capsys: pytest.CaptureFixture[str]) -> None:
+def test_a_killed_playbook_converges_when_run_again(lab: Lab, name: str, capsys: pytest.CaptureFixture[str]) -> None:
     assert name in WALKS, f"KILLS must be some of: {' '.join(WALKS)}"
     clear(name)
     failed = []
-    with capsys.disabled():  # a walk takes many minutes, so it shows its progress
+    with capsys.disabled():  # show progress, because each kill test takes many minutes
         for verdict in verdicts(Walker(lab, WALKS[name]), os.environ):
             report(name, verdict)
             print(f"{name}, {verdict}", flush=True)

@@ -46,8 +46,9 @@ def secrets_of(lab: Lab) -> list[str]:
 
 
 @pytest.mark.long
-def test_without_a_login_the_checkers_without_credentials_are_listed(lab: Lab) -> None:
-    move = "cd /etc/endpoint-failover && mv {} {}"  # after the scenario `upgrade`, they have credentials
+def test_deployment_without_a_login_reports_checkers_that_lack_credentials(lab: Lab) -> None:
+    # Hide the checker's credentials, which exist if the scenario `upgrade` has run on these hosts.
+    move = "cd /etc/endpoint-failover && mv {} {}"
     lab.ssh("vault-iisas", move.format("secret-id", "secret-id.kept"), check=False)
     try:
         run = lab.play("deploy/failover.yml")
@@ -58,7 +59,7 @@ def test_without_a_login_the_checkers_without_credentials_are_listed(lab: Lab) -
 
 
 @on_deployed
-def test_each_name_is_at_its_first_candidate_that_serves(lab: Lab) -> None:
+def test_each_generic_name_points_to_its_first_healthy_candidate_site(lab: Lab) -> None:
     def at_candidates() -> bool:
         names = [status(lab, node)["names"] for node in lab.nodes]
         return all(each[name]["at"] in ("infn", "ifca") for each in names for name in NAMES)  # type: ignore[index]
@@ -123,7 +124,7 @@ def test_invalid_settings_are_refused_before_anything_changes(lab: Lab) -> None:
 
 
 @on_deployed
-def test_status_for_operators_and_nagios(lab: Lab) -> None:
+def test_status_reports_ok_in_text_and_nagios_formats(lab: Lab) -> None:
     wait_for(lambda: "Nothing needs doing." in lab.ssh("vault-infn", f"{PROGRAM} status"), 90, "nothing to need doing")
     nagios = lab.ssh("vault-infn", f"{PROGRAM} status --nagios")
     assert nagios.startswith("OK: vault.services.lab.test at ")

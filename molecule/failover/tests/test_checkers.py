@@ -55,8 +55,8 @@ def stepping_clock(stage: Stage, node: str) -> Iterator[Callable[[str], None]]:
 
 
 @pytest.mark.parametrize("offset", ["+3600", "-3600", "+86400000"], ids=["an hour on", "an hour back", "years on"])
-def test_a_stepping_clock_neither_causes_nor_prevents_moves(stage: Stage, offset: str) -> None:
-    """With a wrong clock all certificates can seem invalid, but one checker is no majority."""
+def test_a_clock_jump_neither_causes_nor_prevents_a_failover(stage: Stage, offset: str) -> None:
+    """A checker with a wrong clock may consider all certificates invalid, but the other two outvote it."""
     site, needed = stage.begin()
     other = next(each for each in stage.names[0].candidates if each != site)
     with stepping_clock(stage, f"vault-{other}") as set_clock:
@@ -86,13 +86,13 @@ def read_only_state(stage: Stage, node: str) -> Iterator[None]:
         stage.lab.ssh(node, f"umount -l {STATE}")
 
 
-def test_read_only_state_directories_do_not_prevent_moves(stage: Stage) -> None:
+def test_read_only_state_directories_do_not_prevent_a_failover(stage: Stage) -> None:
     """All three checkers continue without their state files, log in again, and raise an alarm."""
     site, needed = stage.begin()
     nodes, writable = list(stage.lab.nodes), time.monotonic()
     with read_only_state(stage, nodes[0]), read_only_state(stage, nodes[1]), read_only_state(stage, nodes[2]):
         began = time.monotonic()
-        # Longer than a minute: the next run starts with an old state file.
+        # Wait for more than a minute, so that each checker's next run starts from a stale state file.
         await_quiet(lambda: not any(stage.changes(began).values()), 65, 70, "the names to stay")
         with stage.faults.killed(f"vault-{site}") as struck:
             settled = stage.await_elsewhere(needed, site, 60)

@@ -26,13 +26,13 @@ PRIMARY, SECONDARY = "ns-iisas", "ns-ifca"
 
 
 def assert_moved_once(result: Round) -> None:
-    """Each name that had to move has moved once with one update, and no other name."""
+    """Assert that each affected generic name moved exactly once, with one update, and that no other name moved."""
     assert {name: count for name, count in result.changes.items() if count} == dict.fromkeys(result.needed, 1)
     assert result.updates == len(result.needed)
 
 
 def assert_untouched(result: Round) -> None:
-    """Nothing moved, and nothing was sent."""
+    """Assert that no generic name moved, and that no DynDNS update was sent."""
     assert not any(result.changes.values())
     assert result.updates == 0
 
@@ -80,7 +80,7 @@ def test_a_generic_name_moves_once_when_its_site_fails(stage: Stage, kind: str) 
     assert_moved_once(result)
 
 
-def test_an_active_node_with_a_full_disk_is_stopped_and_the_name_leaves_it(stage: Stage) -> None:
+def test_an_active_node_with_a_full_disk_is_fenced_and_dns_fails_over(stage: Stage) -> None:
     """Both audit devices are blocked. Without fencing, the whole cluster would stall."""
     stage.make_site_of_the_name_active()
     result = stage.strike("disk full on the leader", stage.faults.disk_full, within=60)
@@ -106,8 +106,8 @@ def test_a_full_disk_is_no_failure_while_the_journal_accepts_audit_records(stage
 
 @pytest.mark.parametrize("direction", ["both", "in"])
 @pytest.mark.long
-def test_candidates_cut_from_each_other_move_names_once_at_most(stage: Stage, direction: str) -> None:
-    """INFN and IFCA are cut from each other, but not from IISAS. The names move once at most."""
+def test_a_partition_between_candidate_sites_causes_at_most_one_failover(stage: Stage, direction: str) -> None:
+    """INFN and IFCA cannot reach each other, but both can reach IISAS."""
     stage.begin()
     before = {name.name: stage.site_of(name) for name in stage.names}
     with stage.faults.link_cut("infn", "ifca", direction) as struck:  # type: ignore[arg-type]
@@ -128,7 +128,7 @@ def test_candidates_cut_from_each_other_move_names_once_at_most(stage: Stage, di
 
 
 @pytest.mark.long
-def test_isolated_checkers_move_nothing_and_the_last_one_moves_the_name(stage: Stage) -> None:
+def test_one_checker_performs_the_failover_when_the_other_two_have_no_network(stage: Stage) -> None:
     site, needed = stage.begin()
     with stage.faults.checkers_cut("vault-infn", "vault-ifca") as cut:
         await_quiet(lambda: not any(stage.changes(cut).values()), 5, 6, "the names to stay")
@@ -172,8 +172,8 @@ def test_names_move_once_dns_and_dyndns_work_again(stage: Stage, what: str) -> N
 
 
 @pytest.mark.long
-def test_the_secondary_is_down_while_a_site_fails(stage: Stage) -> None:
-    """A secondary that is down does not prevent a move, and gets the new address after its repair."""
+def test_failover_works_while_the_secondary_dns_server_is_down(stage: Stage) -> None:
+    """The secondary must also get the new address when it is back."""
     site, needed = stage.begin()
     with ExitStack() as undo:
         broken = undo.enter_context(ExitStack())
@@ -257,7 +257,7 @@ def test_errors_of_the_dyndns_server_are_not_taken_for_success(
 
 
 @pytest.mark.long
-def test_names_move_although_the_dyndns_server_answers_nochg(stage: Stage) -> None:
+def test_failover_succeeds_although_the_dyndns_server_returns_nochg(stage: Stage) -> None:
     """The DynDNS server compares with the secondary. If that is out of date, it returns `nochg` and changes nothing."""
     stage.checkers.forget()  # the earlier tests have used up the limit of updates in ten minutes
     stage.move_all("infn")
@@ -279,8 +279,8 @@ def test_names_move_although_the_dyndns_server_answers_nochg(stage: Stage) -> No
 
 
 @pytest.mark.long
-def test_no_update_is_sent_during_the_lock_of_120_s(stage: Stage) -> None:
-    """An update that cannot reach the primary locks the domain. The next update is sent after the lock."""
+def test_no_update_is_sent_while_the_dyndns_server_locks_the_domain(stage: Stage) -> None:
+    """The DynDNS server locks a domain for 120 s after it has failed to reach the primary DNS server."""
     site, needed = stage.begin()
     with ExitStack() as undo:
         broken = undo.enter_context(ExitStack())
@@ -301,8 +301,8 @@ def test_no_update_is_sent_during_the_lock_of_120_s(stage: Stage) -> None:
 
 
 @pytest.mark.long
-def test_after_an_outage_of_everything_names_need_no_operator(stage: Stage) -> None:
-    """Operators only unseal. The names need no action."""
+def test_generic_names_recover_automatically_after_a_total_outage(stage: Stage) -> None:
+    """The only manual step is to unseal the nodes."""
     stage.begin()
     with stage.faults.everything_down() as struck:
         wait_for(lambda: all(each == "silent" for name in stage.names for each in stage.dns.says(name.name).values()), 10,

@@ -31,7 +31,7 @@ def refused(stage: Stage, playbook: str, *arguments: str, jwt: str = "") -> str:
 def interruptions(stage: Stage, work: Callable[[], None]) -> int:
     """Return how often planned work interrupts a user who retries once after a second.
 
-    Failures in a row count once, and timeouts not at all: both depend on the machine.
+    Consecutive failures count as one, and timeouts are ignored, because both depend on the speed of the machine.
     """
     stage.ready()
     began = time.monotonic()
@@ -41,7 +41,7 @@ def interruptions(stage: Stage, work: Callable[[], None]) -> int:
     return sum(not served for served, _ in groupby(each.ok_with_retry for each in answered))
 
 
-def test_names_are_moved_there_and_back(stage: Stage) -> None:
+def test_generic_names_can_be_moved_to_another_site_and_back(stage: Stage) -> None:
     assert interruptions(stage, partial(move_there_and_back, stage)) == 0
 
 
@@ -73,7 +73,8 @@ def test_impossible_requests_are_refused(stage: Stage, jwt: str) -> None:
 
 def test_sites_are_drained_stopped_started_and_released_in_turn(stage: Stage, jwt: str) -> None:
     for site in ("iisas", "infn", "ifca"):
-        # An election can take longer than the user waits, and the node that has stepped down can win the first one.
+        # Allow two interruptions: an election can outlast the user's retry, and a second one is needed if the node that
+        # stepped down wins the first.
         assert interruptions(stage, partial(drain_stop_start_and_release, stage, site, jwt)) <= 2
 
 

@@ -44,7 +44,7 @@ class Service:
         return self.lab.api(self.lab.active(), "POST", "auth/jwt/login", login).body["auth"]["client_token"]
 
     def expect_silence_of(self, *nodes: str, within: float = 420) -> None:
-        """Wait until exactly these nodes would raise an alarm."""
+        """Wait until the heartbeats of exactly these nodes are overdue."""
         try:
             wait_for(lambda: self.receiver.silent(GRACE) == set(nodes), within, f"the silence of only {nodes}")
         finally:
@@ -147,7 +147,7 @@ def test_failed_backups_and_a_test_alarm_stop_heartbeats(lab: Lab, service: Serv
     assert f"UnitFailed on {sender}" in service.receiver.reasons[service.order[-1]]
 
 
-def test_the_program_of_an_older_release_is_named_and_replaced(lab: Lab, service: Service, undo: ExitStack) -> None:
+def test_an_outdated_program_on_a_node_is_reported_and_replaced(lab: Lab, service: Service, undo: ExitStack) -> None:
     """Before 1.1.0, secrets-backup had no subcommand limit-audit."""
     node, older = "vault-ifca", "#!/bin/sh\necho \"invalid choice: '$1'\" >&2\nexit 2\n"
     undo.callback(service.play, "deploy.verify")
@@ -173,7 +173,7 @@ def test_a_wrong_dyndns_certificate_stops_a_heartbeat(lab: Lab, service: Service
     assert "certificate" in lab.ssh(service.order[-1], "journalctl --no-pager --lines=3 --unit=secrets-heartbeat")
 
 
-def test_budgets_and_backups_work_on_an_active_node_that_cannot_reach_its_own_address(
+def test_quotas_and_backups_work_on_an_active_node_that_cannot_reach_its_own_address(
     lab: Lab, service: Service, undo: ExitStack
 ) -> None:
     node = lab.active()
@@ -220,7 +220,7 @@ def test_an_empty_policy_and_a_changed_rate_limit_raise_alarms(lab: Lab, service
         assert words in status.text, status.output
 
 
-def test_the_status_names_the_ports_that_a_firewall_closes_to_it(lab: Lab, service: Service, undo: ExitStack) -> None:
+def test_status_reports_ports_that_the_controller_cannot_reach(lab: Lab, service: Service, undo: ExitStack) -> None:
     rule = f"chain in {{ type filter hook input priority 0; ip saddr {lab.subnet}.1 tcp dport {{ 443, 8200 }} drop; }}"
     for node in ("vault-infn", "vault-ifca"):  # one of them has the generic name
         undo.callback(lab.ssh, node, "nft delete table inet only_members")
@@ -266,7 +266,7 @@ def test_a_misspelt_mute_is_refused(service: Service) -> None:
         assert (run.returncode, "Did you mean UnitFailed?" in run.text, run.recap("changed")) == (2, True, 0), run.output
 
 
-def test_a_user_over_the_quota_does_not_hide_the_end_of_all_backups(lab: Lab, service: Service, undo: ExitStack) -> None:
+def test_a_quota_warning_does_not_mask_the_alarm_for_stopped_backups(lab: Lab, service: Service, undo: ExitStack) -> None:
     shared = undo.enter_context(receiving(f"{lab.subnet}.1", ["service", "warning"]))
     undo.callback(service.play, "deploy.monitoring")
     urls = {f"monitoring_heartbeat_{kind}_url": url for kind, url in shared.urls.items()}
@@ -292,7 +292,7 @@ def test_a_user_over_the_quota_does_not_hide_the_end_of_all_backups(lab: Lab, se
         lab.ssh(node, f"flock /var/lib/secrets-backup/lock sh -c 'rm -f {storage}/2* /var/lib/secrets-backup/sent.json'")
         lab.ssh(node, "touch --date=yesterday /etc/secrets-backup/ssh/id_ed25519")
 
-    # The check pauses for 15 minutes after an election.
+    # The timeout is long, because the backup check pauses for 15 minutes after an election.
     wait_for(lambda: shared.silent(GRACE) == {"warning", "service"}, 1200, "the silence of the service URL")
     assert "BackupsStopped" in shared.reasons["service"]
     assert "[critical: BackupsStopped]" in service.controller.run("operate.show_status").text
@@ -300,7 +300,7 @@ def test_a_user_over_the_quota_does_not_hide_the_end_of_all_backups(lab: Lab, se
 
 
 def test_a_warning_hides_neither_a_checkin_outage_nor_a_dead_node(lab: Lab, service: Service, undo: ExitStack) -> None:
-    """The worst case: a node dies while its URL is already silent because of a warning that no other node sees."""
+    """The worst case: a node dies after a warning that no other node sees has already stopped its heartbeats."""
     first, second, last = service.order
     start_warning(lab, last, undo)
     service.expect_silence_of(last)
@@ -319,7 +319,7 @@ def test_a_warning_hides_neither_a_checkin_outage_nor_a_dead_node(lab: Lab, serv
     service.expect_silence_of(first, second, last)
 
 
-def test_a_warning_silences_only_the_warning_url_and_a_rolling_restart_silences_none(
+def test_a_warning_stops_only_the_warning_heartbeat_and_a_rolling_restart_stops_none(
     lab: Lab, service: Service, undo: ExitStack
 ) -> None:
     shared = undo.enter_context(receiving(f"{lab.subnet}.1", ["service", "warning"]))

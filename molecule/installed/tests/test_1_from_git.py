@@ -14,7 +14,7 @@ from shared.lab import Lab, Run, leaks, wait_for
 from shared.new_operators import assert_all_is_well, controller_with_inventory, stand_up
 
 UBUNTU = "vault-iisas"
-# Reports each file that is created in the temporary directories of Ansible with one of the lines of /run/watched.
+# Polls Ansible's temporary directories, and logs to /run/seen each file that contains a line from /run/watched.
 WATCH = """while :; do grep -rlaFf /run/watched /home/debian/.ansible /root/.ansible /tmp >> /run/seen; sleep 0.1; done"""
 
 
@@ -49,7 +49,7 @@ def test_a_stopped_vault_that_was_installed_by_hand_is_refused(lab: Lab, control
     assert all(is_bare(lab, node) for node in lab.nodes)
 
 
-def test_a_firewall_on_a_node_is_named_before_the_first_change(lab: Lab, controller: Controller) -> None:
+def test_a_firewall_on_a_node_is_reported_before_anything_changes(lab: Lab, controller: Controller) -> None:
     table = "table inet site { chain input { type filter hook input priority 0; tcp dport 8201 drop; }; }\n"
     lab.ssh("vault-infn", "nft --file -", stdin=table)
     run = controller.run("deploy.vault", password=True)
@@ -76,7 +76,7 @@ def test_three_runs_install_the_service_and_no_temporary_file_has_the_tls_key(
     assert leaks((controller.home / "runs.log").read_text(), lines) == []
 
 
-def test_there_are_backups_and_no_problems(lab: Lab, controller: Controller) -> None:
+def test_the_new_service_has_backup_timers_and_a_healthy_status(lab: Lab, controller: Controller) -> None:
     assert all(lab.ssh(node, "systemctl is-active secrets-backup.timer").strip() == "active" for node in lab.nodes)
     assert_all_is_well(lab, controller)
 
@@ -91,7 +91,9 @@ def test_ubuntu_keeps_the_audit_log_out_of_auth_log(lab: Lab) -> None:
     assert "not-for-auth-log" not in lab.ssh(UBUNTU, "cat /var/log/auth.log /var/log/syslog")
 
 
-def test_ubuntu_sends_the_audit_log_without_root_and_loses_the_key_afterwards(lab: Lab, controller: Controller) -> None:
+def test_unprivileged_rsyslog_on_ubuntu_can_read_the_tls_key_only_while_it_ships_the_audit_log(
+    lab: Lab, controller: Controller
+) -> None:
     def deploy(**variables: object) -> Run:
         return controller.run("deploy.monitoring", "--limit", UBUNTU, "-e", json.dumps(variables), password=True)
 

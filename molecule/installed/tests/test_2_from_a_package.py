@@ -39,7 +39,7 @@ def controller(lab: CloudLab, tmp_path_factory: pytest.TempPathFactory) -> Itera
 
 
 @pytest.mark.usefixtures("controller")
-def test_the_network_is_that_of_a_cloud(lab: CloudLab) -> None:
+def test_the_simulated_cloud_has_ipv6_and_nat_without_hairpinning(lab: CloudLab) -> None:
     def ssh_client(node: str, target: str) -> str:
         """Return the source address of a connection to the SSH server of a target; empty if there is none."""
         script = f"import socket; print(socket.create_connection(('{target}', 22), 5).getsockname()[0])"

@@ -20,7 +20,7 @@ PAGE = (PROJECT / "docs/migration.md").read_text()
 
 
 def block(words):
-    """Return the only block of commands that has these words."""
+    """Return the code block in docs/migration.md that contains `words`. Exactly one must match."""
     (found,) = (each for each in re.findall(r"```\w*\n(.*?) *```", PAGE, re.DOTALL) if words in each)
     return textwrap.dedent(found).replace("inventories/production", "inventory")
 
@@ -138,7 +138,7 @@ def test_the_other_hosts_join(operators):
     operators.add(OLD[:2])
 
 
-def test_the_names_return_to_the_old_hosts(old, operators):
+def test_the_generic_names_move_back_to_the_old_hosts(old, operators):
     operators.name_sites("infn", "ifca", "cesnet")
     operators.paste("egi.secrets.site")
     operators.controller.play("operate.drain_site", "-e", "site=cesnet", jwt=old.checkin.token("alice"))

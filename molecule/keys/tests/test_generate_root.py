@@ -1,4 +1,4 @@
-"""Nobody can log in: operators in turn make a root token from their shares, while somebody else starts attempts too."""
+"""Operators take turns to generate a root token from their shares, while an outsider starts competing attempts."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ RECORD = "/etc/openbao/root-attempt.json"
 
 
 def together(lab: Lab, *names: str) -> str:
-    """Return the variable for several operators' keyrings on one controller."""
+    """Return the extra variable that lets one run use the keyrings of several operators."""
     return json.dumps({"vault_cluster_gnupg_homes": [str(lab.state / "gpg" / name) for name in names]})
 
 
@@ -30,7 +30,7 @@ def standby(lab: Lab) -> str:
 
 
 def unknown_attempt(lab: Lab) -> str:
-    """Start an attempt on a standby, which needs no login, for another PGP key. Return its nonce."""
+    """Start root token generation as an outsider: on a standby, with no login and another PGP key. Return the nonce."""
     node = standby(lab)
     carols = subprocess.run(["gpg", "--dearmor"], input=(lab.state / "pgp/carol.asc").read_bytes(),
                             capture_output=True, check=True).stdout  # fmt: skip
@@ -78,7 +78,7 @@ class Scenario:
 
 @pytest.fixture(scope="module")
 def scenario(lab: Lab) -> Scenario:
-    """Runs with a high verbosity: an unknown attempt, Bob, another unknown attempt, Alice, Bob, Alice."""
+    """Generate a root token in four verbose runs, and revoke it. An outsider starts an attempt before runs 1 and 2."""
     unknown = [unknown_attempt(lab)]
     turns = [lab.play(GENERATE, *FOR_ALICE, "-vvv", "--diff", operator="bob")]
     status = lab.run("operate/show_status.yml")
@@ -99,7 +99,7 @@ def test_operators_in_turn_make_a_root_token(lab: Lab, scenario: Scenario) -> No
     assert scenario.policies == ["root"]
 
 
-def test_unknown_attempts_are_cancelled_and_reported(scenario: Scenario) -> None:
+def test_root_token_attempts_by_outsiders_are_cancelled_and_reported(scenario: Scenario) -> None:
     for turn, nonce in zip((scenario.turns[0], scenario.turns[1]), scenario.unknown, strict=True):
         assert "An UNKNOWN attempt was in progress" in turn.text
         assert nonce in turn.text
@@ -107,7 +107,7 @@ def test_unknown_attempts_are_cancelled_and_reported(scenario: Scenario) -> None
     assert "UNKNOWN" not in scenario.turns[3].text
 
 
-def test_all_nodes_have_the_same_record_and_show_status_reports_it(scenario: Scenario) -> None:
+def test_root_token_generation_in_progress_is_recorded_on_all_nodes_and_shown_in_status(scenario: Scenario) -> None:
     assert len(scenario.records) == 1
     assert json.loads(scenario.records.pop())["given"] == [2]
     assert scenario.status.returncode == 2
@@ -176,8 +176,8 @@ KILLED_BEFORE = [
     pytest.param(KILLED_BEFORE[1], 1, marks=pytest.mark.long), pytest.param(KILLED_BEFORE[0], 3, marks=pytest.mark.long),
     pytest.param(KILLED_BEFORE[2], 1, marks=pytest.mark.long),
 ])  # fmt: skip
-def test_killed_and_run_again(lab: Lab, task: str, time: int) -> None:
-    """The controller is killed when a task begins. The next run continues, and no other root token is left."""
+def test_a_killed_run_is_resumed_and_leaves_exactly_one_root_token(lab: Lab, task: str, time: int) -> None:
+    """Kill the playbook when `task` starts for the n-th time, where n is `time`."""
     headers: list[str] = []
 
     def begins(header: str, _: int) -> bool:

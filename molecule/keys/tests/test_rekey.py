@@ -17,7 +17,7 @@ ANEW = ("-e", '{"vault_cluster_rekey_anew": true}')
 
 
 def rekey(lab: Lab, *operators: str, arguments: tuple[str, ...] = (), threshold: int = 2) -> Run:
-    """Run the playbook as the first of some operators, with the keyrings of all of them."""
+    """Run the rekey playbook with the first operator's access token and the keyrings of all given operators."""
     run = lab.run(REKEY, *given(lab, operators, threshold), *arguments, jwt=Checkin(lab).token(operators[0]))
     assert run.returncode == 0, run.output[-6000:]
     return run
@@ -42,7 +42,7 @@ def status(lab: Lab, node: str) -> int:
 
 
 def assert_settled(lab: Lab, threshold: int = 2) -> None:
-    """Assert that all copies are the same, that no rekey is in progress, and that no node needs older keys."""
+    """Assert that the unseal bundle is identical on all hosts, and contains no pending or previous shares."""
     bundle = lab.bundle()
     assert (bundle["threshold"], bundle.get("pending"), bundle.get("previous")) == (threshold, None, None)
     text = (lab.state / "unseal-bundle.json").read_text()
@@ -97,7 +97,7 @@ def test_the_new_shares_unseal_a_node_and_the_threshold_can_be_lowered(lab: Lab)
     assert again.recap("changed") == 0
 
 
-def test_only_a_server_that_was_started_with_data_does_a_rekey(lab: Lab) -> None:
+def test_rekey_requires_a_server_that_was_restarted_since_initialisation(lab: Lab) -> None:
     for node in lab.nodes:
         lab.ssh(node, "rm -f /run/openbao/started-with-data")
 
@@ -127,8 +127,8 @@ def test_a_node_that_was_down_is_unsealed_with_the_shares_that_it_needs(lab: Lab
     assert_unseals(lab, "bob", "alice")
 
 
-def test_killed_before_the_nodes_have_the_new_shares_and_continued_without_the_bundle(lab: Lab, jwt: str) -> None:
-    """Simulates a second controller. The scenario `every-kill` kills the rekey after each change, but keeps the bundle."""
+def test_a_rekey_killed_before_distributing_the_shares_is_resumed_from_another_controller(lab: Lab, jwt: str) -> None:
+    """Deleting the local unseal bundle simulates another controller. The scenario `every-kill` always keeps that file."""
     old = lab.bundle()["bundle_id"]
     headers: list[str] = []
 
@@ -139,15 +139,15 @@ def test_killed_before_the_nodes_have_the_new_shares_and_continued_without_the_b
     killed = lab.kill_at(REKEY, after_the_last_step, *given(lab, ("alice", "bob"), 2), *ANEW, jwt=jwt)
     assert killed.returncode < 0, killed.output[-3000:]
     (lab.state / "unseal-bundle.json").unlink()
-    rekey(lab, "alice", "carol")  # takes over the lock at once, because its process has ended
+    rekey(lab, "alice", "carol")  # takes over the lock at once, because the lock holder's process is dead
     assert_settled(lab)
     assert lab.bundle()["bundle_id"] != old
     assert_unseals(lab, "alice", "carol")
 
 
 @pytest.mark.long
-def test_attempts_without_a_login_on_a_standby_have_no_effect(lab: Lab) -> None:
-    """A standby lets anybody start and cancel an attempt without a login. It is a separate attempt."""
+def test_an_unauthenticated_rekey_on_a_standby_does_not_affect_the_real_one(lab: Lab) -> None:
+    """Anybody can start and cancel a rekey on a standby, but that attempt is separate from the operators' rekey."""
     node = follower(lab)
     rekey(lab, "alice", arguments=ANEW)
     lab.api(node, "PUT", "sys/rekey/init", {"secret_shares": 1, "secret_threshold": 1})

@@ -23,7 +23,7 @@ def test_no_node_is_in_utc(lab: Lab) -> None:
     assert offsets == ["+0100", "+0100", "-0300"]
 
 
-def test_one_node_has_its_name_on_loopback(lab: Lab) -> None:
+def test_one_node_resolves_its_own_name_to_loopback(lab: Lab) -> None:
     addresses = {node: lab.ssh(node, f"getent hosts {node}.lab.test").split()[0] for node in lab.nodes}
     assert addresses == {node: lab.addresses[node] for node in lab.nodes} | {"vault-infn": "127.0.1.1"}
 
@@ -52,19 +52,19 @@ def test_the_sites_have_a_network_delay_between_them(lab: Lab) -> None:
     await_delay(lab)
 
 
-def test_the_delay_survives_a_power_cut(lab: Lab) -> None:
+def test_the_network_delay_survives_a_power_cut(lab: Lab) -> None:
     lab.reboot("vault-ifca")
     await_delay(lab)
 
 
-def test_the_delay_survives_the_loss_of_all_nodes(lab: Lab) -> None:
+def test_the_network_delay_survives_the_loss_of_all_nodes(lab: Lab) -> None:
     for node in lab.nodes:
         lab.lose(node)
     lab.install(":".join(lab.nodes))
     await_delay(lab)
 
 
-def test_the_delay_can_be_switched_off_and_on(lab: Lab) -> None:
+def test_the_network_delay_can_be_switched_off_and_on(lab: Lab) -> None:
     bridge = lab.podman("network", "inspect", "--format", "{{.NetworkInterface}}", lab.resource).strip()
     with lab.delayed(False):
         assert list(Path("/sys/class/net").glob(f"{bridge}s*")) == []

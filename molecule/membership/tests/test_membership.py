@@ -80,11 +80,11 @@ class Sites:
         return run.text
 
     def homes(self, *operators: str) -> str:
-        """Return the option for the keyrings of some operators."""
+        """Return the extra variable that lets one run use the keyrings of these operators."""
         return json.dumps({"vault_cluster_gnupg_homes": [str(self.lab.state / "gpg" / name) for name in operators]})
 
     def raft(self, jwt: str) -> dict[str, bool]:
-        """Return member of Raft → whether it is a voter."""
+        """Return a mapping from each Raft member to whether it is a voter."""
         response = self.lab.api(self.leader(), "GET", "sys/storage/raft/configuration", token=self.token(jwt))
         servers = response.body["data"]["config"]["servers"]
         return {each["node_id"]: each["voter"] for each in servers}
@@ -133,7 +133,7 @@ def test_nothing_changes_if_the_members_match(sites: Sites, jwt: str) -> None:
     sites.assert_members(jwt, *THREE)
 
 
-def test_mistakes_are_refused(sites: Sites, jwt: str) -> None:
+def test_invalid_membership_changes_are_reported_or_refused(sites: Sites, jwt: str) -> None:
     assert "vault-paris is neither a member of Raft" in sites.replaced(jwt, "-e", "remove=vault-paris").text
     assert "OIDC_ACCESS_TOKEN" in sites.refused("")
     missing = standby(sites)  # any node can be active after the start from the snapshot
@@ -227,10 +227,10 @@ def test_a_wrong_address_does_not_lead_to_the_wipe_of_another_node(lab: Lab, sit
     ("ansible_host", "wipe_backups"),
     [("{{ vault_node_fqdn }}", False), ("{{ inventory_hostname }}.{{ service_zone }}", True)],
 )
-def test_a_host_that_leaves_is_the_one_that_is_wiped(
+def test_wipe_affects_only_the_removed_host(
     lab: Lab, sites: Sites, jwt: str, ansible_host: str, *, wipe_backups: bool
 ) -> None:
-    """Covers the example's ansible_host and that of the first releases. The host was already removed from Raft."""
+    """Covers `ansible_host` as set by the current example and by early releases. The host has already left Raft."""
     former, before = SPARE[0], server_pids(lab)
     lab.ssh(former, "mkdir -p /etc/openbao /var/lib/openbao/raft; touch /var/lib/openbao/raft/raft.db")
     configuration = lab.ssh("vault-iisas", "cat /etc/openbao/openbao.hcl").replace("vault-iisas", former)
@@ -323,7 +323,7 @@ def test_a_damaged_member_is_not_unsealed_and_the_runbook_replaces_its_data(lab:
 
 @pytest.fixture
 def former(lab: Lab) -> Iterator[str]:
-    """The new name of a host's container, while another host has its old name."""
+    """A name under which a replaced host's container can keep running. The container is removed afterwards."""
     name = f"{lab.resource}-former"
     yield name
     lab.podman("rm", "--force", "--ignore", "--time", "0", name)
@@ -371,7 +371,7 @@ def test_two_sites_join_and_leave_again(lab: Lab, sites: Sites, jwt: str) -> Non
         book(sites, jwt, "lip", "infn")
         sites.name(*THREE)
         make_active(lab, jwt, SPARE, (*THREE, *SPARE))
-        # One of them cannot be reached. It is removed nevertheless, and stopped by the next run.
+        # Make one of the leaving hosts unreachable. It is still removed, and the next run stops its server.
         gone = next(name for name in SPARE if name != sites.leader())
         lab.podman("pause", f"{lab.resource}-{gone}")
         run = sites.replaced(jwt, "-e", "remove=vault-cesnet,vault-lip", "-e", "wipe=true")
@@ -398,7 +398,7 @@ def test_two_sites_join_and_leave_again(lab: Lab, sites: Sites, jwt: str) -> Non
 
 @pytest.mark.long
 def test_the_active_node_is_replaced_by_another_site(lab: Lab, sites: Sites, jwt: str) -> None:
-    """The last test, because the members stay changed."""
+    """This test must run last, because it does not restore the original members."""
     leaving, new = sites.leader(), SPARE[0]
     sites.name(*others(leaving), new)
     with Load(lab, name=False, nodes=others(leaving)) as load:

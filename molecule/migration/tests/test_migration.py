@@ -39,11 +39,11 @@ def test_the_survey_describes_the_old_service(scenario):
     assert run.recap("changed") == 0
 
 
-def test_site_does_not_start_an_empty_service_under_the_names(scenario):
+def test_site_yml_is_refused_before_the_old_service_is_migrated(scenario):
     assert "its service has not been migrated to these hosts" in scenario.run(SITE, fails=True).text
 
 
-def test_the_new_hosts_are_prepared_and_the_holders_give_their_keys(scenario):
+def test_new_hosts_are_prepared_and_accept_the_old_unseal_keys(scenario):
     scenario.run("migrate/prepare.yml", kill_at="Write configuration, units")
     assert "ssh -t vault-iisas.lab.test sudo secrets-migration key" in scenario.run("migrate/prepare.yml").text
     assert [scenario.reaches("vm-job", node) for node in scenario.lab.nodes] == [False] * 3
@@ -56,7 +56,7 @@ def test_the_new_hosts_are_prepared_and_the_holders_give_their_keys(scenario):
     ).startswith("Error")
 
 
-def test_the_opened_snapshot_can_be_surveyed(scenario):
+def test_the_survey_can_read_from_the_unsealed_snapshot(scenario):
     run = scenario.run("migrate/survey.yml", "-e", "from_snapshot=true")
 
     assert f"Mount secrets/: kv version 1, {len(scenario.secrets) + LEFTOVER_SECRETS} secrets" in run.text
@@ -68,7 +68,7 @@ def test_egis_programs_work_with_the_old_service(scenario):
     assert scenario.programs("old-infn").results() == WORKING
 
 
-def test_the_copy_of_a_killed_rehearsal_stays_firewalled(scenario):
+def test_the_data_copy_left_by_a_killed_rehearsal_stays_firewalled(scenario):
     scenario.run("migrate/rehearse.yml", kill_at="Submit your shares")
 
     assert scenario.lab.api("vault-iisas", "GET", "sys/health").status == 200
@@ -80,7 +80,7 @@ def test_the_copy_of_a_killed_rehearsal_stays_firewalled(scenario):
     assert "has not been migrated" in scenario.run("deploy/failover.yml", fails=True).text
 
 
-def test_the_rehearsal_fails_until_the_obstacle_is_removed_and_leaves_nothing(scenario):
+def test_the_rehearsal_fails_until_ldap_auth_is_removed_and_always_cleans_up(scenario):
     with scenario.bob_submits_shares():
         assert "Delete auth:ldap: " in scenario.run("migrate/rehearse.yml", fails=True).text
         assert has_data(scenario) == [False] * 3
@@ -226,14 +226,14 @@ def test_a_rollback_is_refused_after_a_user_has_written(scenario):
     assert [scenario.reaches("vm-job", node) for node in ("old-infn", "vault-infn")] == [False, True]
 
 
-def test_check_mode_shows_all_that_the_first_site_changes(scenario):
+def test_check_mode_previews_the_changes_of_the_first_site_yml_run(scenario):
     run = scenario.run(SITE, *ONLY_NODES, "--check", "--diff", jwt=scenario.checkin.token("alice"))
 
     for expected in ("policy:default", "sys/capabilities-self", "policy:personal.new", "role:jwt/personal"):
         assert expected in run.text
 
 
-def test_old_tokens_and_lockers_work_after_site_and_the_status_names_them(scenario):
+def test_old_tokens_and_lockers_work_after_site_yml_and_status_lists_legacy_access(scenario):
     assert (
         "a new access token" not in scenario.run(SITE, *ONLY_NODES, *NO_PROGRAMS, jwt=scenario.checkin.token("alice")).text
     )
@@ -266,7 +266,7 @@ def test_close_old_access_refuses_to_lock_out_programs(scenario):
         assert expected in run.text
 
 
-def test_one_command_closes_the_old_access(scenario):
+def test_one_command_disables_legacy_access(scenario):
     scenario.run("deploy/config.yml", "-e", "vault_config_older_folders=true", jwt=scenario.checkin.token("alice"))
     close, jwt = "migrate/close_old_access.yml", scenario.checkin.token("alice")
     scenario.run(close, kill_at="Revoke the old tokens", jwt=jwt)
@@ -279,7 +279,7 @@ def test_one_command_closes_the_old_access(scenario):
     assert scenario.programs("vault-infn").results() == WORKING
 
 
-def test_a_plain_snapshot_is_restored_as_the_page_on_downgrades_says(scenario):
+def test_the_documented_downgrade_procedure_restores_a_raw_snapshot(scenario):
     lab, active = scenario.lab, scenario.lab.active()
     login = lab.api(active, "POST", "auth/jwt/login", {"jwt": scenario.checkin.token("alice"), "role": "operator"}).body[
         "auth"
@@ -298,7 +298,7 @@ def test_a_plain_snapshot_is_restored_as_the_page_on_downgrades_says(scenario):
     assert scenario.client(active, login["client_token"]).names(f"secrets/users/{scenario.ada}/")
 
 
-def test_the_operators_can_accept_to_lose_the_writes(scenario):
+def test_lose_writes_allows_a_rollback_after_users_have_written(scenario):
     scenario.run("migrate/roll_back.yml", "-e", "lose_writes=true")
 
     assert scenario.named_hosts() == ["old-infn"] * 2

@@ -19,7 +19,7 @@ from shared.heartbeats import Receiver, receiving
 from shared.lab import PROJECT, Lab, Run, wait_for
 
 COPIES = "/var/backups/secrets/copies"
-# These follow from other alerts, which must fire first to suppress them.
+# These alerts are side effects of other alerts. They need a longer delay, so that the cause fires first and inhibits them.
 CONSEQUENCES = ("SecretsNoRedundancy", "SecretsFailoverProblem", "SecretsMembersWrong", "SecretsNameNotServed")
 TIMES = {"[10m]": "[45s]", "[1h]": "[45s]", "[5m]": "[20s]", "[2m]": "[20s]", "[1m]": "[12s]", "} > 90": "} > 30"}
 TIMES |= {'held{job="secrets"}[20s]': 'held{job="secrets"}[75s]'}  # checkers read each other's reports every 30 s
@@ -86,7 +86,7 @@ def receiver(lab: Lab) -> Iterator[Receiver]:
 
 @pytest.fixture(scope="session")
 def service(lab: Lab, receiver: Receiver, tmp_path_factory: pytest.TempPathFactory) -> Service:
-    """As with site.yml and several operators, monitoring runs before the first root token is used."""
+    """The deployed service. Monitoring starts before the first root token is used, as when operators deploy in turns."""
     deployed = Service(lab, Alerts(lab), tmp_path_factory.mktemp("rules") / "secrets.yml", receiver)
     deployed.rules.write_text(shortened((PROJECT / "files/alerts/secrets.yml").read_text()))
     central_log.receive_on(lab, "monitor")
@@ -101,7 +101,7 @@ def service(lab: Lab, receiver: Receiver, tmp_path_factory: pytest.TempPathFacto
 
 @pytest.fixture
 def quiet(service: Service) -> Service:
-    """The service, once no alert is sent. So each test also checks that the previous test's alerts have ended."""
+    """The service, after all alerts have resolved. This also verifies that the previous test left no alert firing."""
     service.expect()
     return service
 

@@ -1,6 +1,8 @@
-"""Each alert is caused on real hosts, is sent alone, and ends. The installation and planned work cause no alert.
+"""Trigger each alert on real hosts, and check that it is sent without other alerts and then resolves.
 
-Causes that do not depend on each other come at the same time, to keep the scenario short.
+Installation and planned maintenance must cause no alert.
+
+Independent faults are injected at the same time, to keep the scenario short.
 """
 
 from __future__ import annotations
@@ -66,7 +68,8 @@ def test_planned_work_causes_no_alert(lab: Lab, quiet) -> None:
         for alert in ("SecretsServerStopped", "SecretsNoRedundancy"):
             quiet.alerts.wait_for_firing(alert)
         assert "vault-infn is under maintenance" in quiet.play("operate/show_status.yml").text
-        lab.ssh("vault-infn", "systemctl stop secrets-metrics; systemctl start openbao")  # so its metrics come late
+        # Stop the exporter, so that the node's metrics return later than its server.
+        lab.ssh("vault-infn", "systemctl stop secrets-metrics; systemctl start openbao")
         quiet.play("operate/unseal.yml")
         quiet.play("operate/restore_site.yml", "-e", "site=infn")
         lab.ssh("vault-infn", "systemctl start secrets-metrics")
@@ -195,7 +198,7 @@ def test_expiry_dates_and_failed_supporting_services_cause_alerts(lab: Lab, quie
     rules = quiet.rules.read_text()
     undo.callback(quiet.use_rules, rules)
     quiet.use_rules(rules.replace(str(35 * 86400), "60"))
-    # The nodes' thresholds are shortened too. The certificate is new, with all its lifetime left.
+    # Also change the thresholds on the nodes, so that even a new certificate and recent backups cause warnings.
     for node, file, edit in (
         (one, "node/certificates.py", "s/^WARNING_SHARE = .*/WARNING_SHARE = 2/"),
         (one, "health/checks/backups.py", "s/^GRACE = .*/GRACE = 0/"),
@@ -261,7 +264,7 @@ def test_only_a_service_with_changed_files_is_restarted(lab: Lab, service) -> No
 
 @pytest.mark.long
 @pytest.mark.usefixtures("quiet")
-def test_the_audit_log_is_no_longer_sent_although_the_first_run_was_killed(lab: Lab, service) -> None:
+def test_disabling_audit_log_shipping_completes_after_a_killed_run(lab: Lab, service) -> None:
     options = ["--limit", "vault-infn", *service.options(monitoring_audit_host="")]
     before = process_of(lab, "vault-infn", "rsyslog")
     assert lab.kill_at("deploy/monitoring.yml", lambda header, _: "Restart rsyslog" in header, *options).returncode < 0

@@ -25,13 +25,14 @@ from shared.upgrades import CHANGE_OF_CONFIGURATION, sealed_nodes, server_pids
 from shared.user_vm import Account
 
 VERSION = yaml.safe_load((PROJECT / "galaxy.yml").read_text())["version"]
-RELEASE = os.environ.get("OLD_RELEASE") or os.environ.get("TAKEOVER_FROM", "fc409a7")  # the second is its earlier name
-ENCRYPTS = RELEASE != "fc409a7"  # its lab has a password of ansible-vault
-BOOKS = RELEASE not in ("fc409a7", "b4b323e9")  # it can book a downtime, and records its version on the hosts
-SINCE_1_2 = BOOKS and RELEASE != "44462a64"  # it has heartbeats and `fedcloud secret login`
+# The release to upgrade from. TAKEOVER_FROM is the former name of OLD_RELEASE.
+RELEASE = os.environ.get("OLD_RELEASE") or os.environ.get("TAKEOVER_FROM", "fc409a7")
+ENCRYPTS = RELEASE != "fc409a7"  # whether the release's lab uses ansible-vault
+BOOKS = RELEASE not in ("fc409a7", "b4b323e9")  # whether the release has bookings and records its version on hosts
+SINCE_1_2 = BOOKS and RELEASE != "44462a64"  # whether the release has heartbeats and `fedcloud secret login`
 HAS_UNDO = SINCE_1_2 and RELEASE != "cd0d1bbc"
 GRACE_TIME = 14 * 60  # seconds; docs/monitoring.md recommends it for the receiver of the heartbeats
-CLIENT = WITH_ENTITLEMENTS if ENCRYPTS else COMMAND_LINE  # whose tokens have the entitlements in that lab
+CLIENT = WITH_ENTITLEMENTS if ENCRYPTS else COMMAND_LINE  # the OIDC client whose tokens have entitlements
 VO = "vo.access.egi.eu"
 VO_SECRET = f"secrets/vos/{VO}/shared"
 SECRET = {"password": f"written with {RELEASE}"}
@@ -63,7 +64,7 @@ def since_1_2(test: Callable[..., None]) -> Callable[..., None]:
 
 
 def keyrings(lab: Lab) -> tuple[str, str]:
-    """Return the option for two operators at one controller."""
+    """Return the option that lets one run use the keyrings of two operators."""
     return "-e", json.dumps({"vault_cluster_gnupg_homes": [str(lab.state / "gpg" / name) for name in ("alice", "bob")]})
 
 
@@ -77,7 +78,7 @@ def play_release(lab: Lab, code: Path, playbook: str, *arguments: str, jwt: str 
     }
     if (lab.state / "vault-password").exists():
         environment["ANSIBLE_VAULT_PASSWORD_FILE"] = str(lab.state / "vault-password")
-    # The inventory keeps the lab's keys beside ansible.cfg. Today's playbooks look beside theirs.
+    # Make both releases use the same lab keys. By default, each would look for them next to its own ansible.cfg.
     state = json.dumps({"lab_state_dir": str(lab.state)})
     done = subprocess.run(
         [Path(sys.executable).with_name("ansible-playbook"), f"playbooks/{playbook}", "-e", state, *arguments],
@@ -116,7 +117,7 @@ def versions(lab: Lab) -> set[str]:
 
 
 def kept_backups(lab: Lab) -> set[tuple[str, str, int]]:
-    """Return host, sender and hour of each verified backup. A later one of the same hour may replace it."""
+    """Return (host, sender, hour) for each verified backup. A newer backup may replace one from the same hour."""
     return {(each["host"], each["sender"], each["received"] // 3600) for each in backups.verified(lab)}
 
 
@@ -231,7 +232,7 @@ def test_the_upgrade_causes_no_false_alarm(lab: Lab, before: Before, receiver: R
 
 
 @pytest.mark.usefixtures("before")
-def test_an_older_controller_is_told_so_and_changes_nothing(lab: Lab) -> None:
+def test_a_controller_older_than_the_deployed_release_is_refused(lab: Lab) -> None:
     own = lab.ssh("vault-ifca", "cat /etc/egi-secrets-version; echo 99.0.0 > /etc/egi-secrets-version").strip()
     try:
         run, status = (lab.run(each, password=ENCRYPTS) for each in ("site.yml", "operate/show_status.yml"))
@@ -242,7 +243,7 @@ def test_an_older_controller_is_told_so_and_changes_nothing(lab: Lab) -> None:
     assert f"deployed with egi.secrets {own} and 99.0.0" in status.text
 
 
-def test_earlier_logins_read_personal_and_vo_secrets(lab: Lab, before: Before) -> None:
+def test_tokens_from_before_the_upgrade_read_personal_and_vo_secrets(lab: Lab, before: Before) -> None:
     assert read(lab, before.own_secret, before.tokens["own"]) == SECRET
     assert read(lab, VO_SECRET, before.tokens["vo"]) == SECRET
 
@@ -263,7 +264,7 @@ def test_the_unseal_bundle_is_the_same_everywhere(lab: Lab, before: Before) -> N
     assert [lab.bundle(), *copies] == [before.bundle] * 4
 
 
-def test_each_checker_knows_the_hold_and_the_bookings_and_the_names_have_stayed(lab: Lab, before: Before) -> None:
+def test_holds_bookings_and_dns_targets_survive_the_upgrade(lab: Lab, before: Before) -> None:
     for node in lab.nodes:
         wait_for(lambda node=node: set(places(lab, node).values()) == {"ifca"}, 60, f"the names at ifca, as {node} sees")
         found = report(lab, node)
@@ -283,7 +284,7 @@ def test_the_backups_are_kept_and_one_restores_a_deleted_secret(lab: Lab, before
 
 
 def test_new_backups_are_verified(lab: Lab, before: Before) -> None:
-    """After the test above, because a new backup replaces the one of the same hour."""
+    """Must run after the restore test above, because a new backup replaces the one from the same hour."""
     backups.take(lab, "vault-iisas")
     assert kept_backups(lab) >= before.backups
 

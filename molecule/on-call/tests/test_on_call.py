@@ -100,8 +100,11 @@ def test_a_node_whose_ssh_hangs_still_works(lab: Lab, operate: Operate) -> None:
     assert ("all healthy" in status, "Repair SSH" in status, "unseal it" in status) == (True, True, False), status
 
 
-def test_a_power_cut_at_one_site(lab: Lab, operate: Operate, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.delenv("USER", raising=False)  # the hold then has alice's subject, which the status must show as her name
+def test_a_site_that_loses_power_is_reported_drained_and_restored(
+    lab: Lab, operate: Operate, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    # Without $USER, the hold records Alice's subject. The status must translate it to her name.
+    monkeypatch.delenv("USER", raising=False)
     lab.podman("kill", f"{lab.resource}-vault-ifca")
     try:
         wait_for(lambda: bool(lab.active()), 30, "an active node")

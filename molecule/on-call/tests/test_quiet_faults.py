@@ -21,7 +21,7 @@ def replace_command(lab: Lab, undo: ExitStack, host: str, job: str, settings: st
     lab.ssh(host, write, stdin=f"[Service]\nExecStart=\n{settings}\n")
 
 
-def test_each_node_knows_that_the_logins_and_the_client_secret_work(lab: Lab) -> None:
+def test_the_login_probe_passes_all_checks_on_every_node(lab: Lab) -> None:
     lab.ssh(lab.active(), "secrets-users-path")
     for node in lab.nodes:
         report = json.loads(
@@ -39,7 +39,7 @@ def test_the_sandbox_of_the_probe_can_close_a_connection_to_check_in(lab: Lab) -
         lab.ssh(node, "systemctl restart secrets-users-path")
 
 
-def test_quiet_faults_are_reported_and_repaired(lab: Lab) -> None:
+def test_faults_that_fail_no_systemd_unit_are_reported_and_repaired(lab: Lab) -> None:
     active = lab.active()
     standby = next(node for node in lab.nodes if node != active)
     with ExitStack() as undo:

@@ -84,7 +84,7 @@ def test_the_checkers_ping_is_answered_and_not_audited(lab: Lab) -> None:
     assert '"sys/step-down"' not in lab.ssh(lab.active(), "cat /var/log/vault/audit.log")
 
 
-def test_the_operators_policy_has_the_paths_of_vault(lab: Lab, product: tuple[str, str], jwt: str) -> None:
+def test_the_operator_policy_uses_vaults_rekey_and_rotate_paths(lab: Lab, product: tuple[str, str], jwt: str) -> None:
     leader = lab.active()
     login = lab.api(leader, "POST", "auth/jwt/login", {"jwt": jwt, "role": "operator"}).body["auth"]
     policy = lab.api(leader, "GET", "sys/policies/acl/operator", token=login["client_token"]).body["data"]["policy"]

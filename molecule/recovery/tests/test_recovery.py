@@ -49,7 +49,7 @@ def inventory(lab: Lab, tmp_path_factory: pytest.TempPathFactory) -> Iterator[Pa
 
 @pytest.fixture(scope="module")
 def keyrings(lab: Lab) -> str:
-    """The variable for two operators at one controller."""
+    """The extra variable that lets one run use the keyrings of two operators."""
     return json.dumps({"vault_cluster_gnupg_homes": [str(lab.state / "gpg" / name) for name in ("alice", "bob")]})
 
 
@@ -105,7 +105,7 @@ def nodes_of_the_names(lab: Lab) -> set[str]:
 
 @dataclass
 class Revoked:
-    """What operators did before the loss: the newest backup, the credentials of three jobs, and the removal of Dan."""
+    """State from before the disaster: the newest backup, three jobs' credentials, and the run that removed Dan."""
 
     backup: Path
     credentials: dict[str, dict[str, str]]
@@ -141,7 +141,9 @@ def revoked(lab: Lab, inventory: Path, personas: Personas, tmp_path_factory: pyt
     def revoke(playbook: str, option: str) -> Run:
         run = lab.play(playbook, "-e", option, jwt=personas.checkin.token("alice"))
         assert "has this change." in run.text, run.output[-3000:]
-        for _ in range(2):  # as its timer does. The first start may join a run that began before the backup arrived
+        # Run the backup job as its timer would. Do it twice, because the first start may join a run that began before the
+        # backup arrived.
+        for _ in range(2):
             lab.ssh(STORAGE, "systemctl start secrets-backup")
         newest = json.loads(lab.ssh(STORAGE, "secrets-backup status"))["backups"][-1]
         assert (newest["verified"], newest["name"] in names) == (True, False), run.output[-3000:]
@@ -171,7 +173,7 @@ def first_unsealed(lab: Lab, revoked: Revoked) -> Run:
     """Alice has restored her backup on new hosts, and Bob has sent his share. Her first run was killed halfway."""
     for name, secret in generic_names(lab).items():
         assert update(lab, lab.addresses["vault-ifca"], name=name, user=name, secret=secret).body.startswith("good")
-    backup_at_the_fourth_site(lab)  # newer than the one that she has copied
+    backup_at_the_fourth_site(lab)  # so that a newer backup exists than the one that Alice restores
     for node in lab.nodes:
         lab.lose(node)
     lab.install(":".join(lab.nodes))
@@ -224,7 +226,9 @@ def test_a_block_and_an_erasure_survive_the_restore(lab: Lab, personas: Personas
     assert personas.try_login(personas.checkin.token("ben")).status != 200
 
 
-def test_the_restore_names_what_it_has_undone(lab: Lab, restored: Run, revoked: Revoked, personas: Personas) -> None:
+def test_the_restore_lists_revoked_credentials_that_are_valid_again(
+    lab: Lab, restored: Run, revoked: Revoked, personas: Personas
+) -> None:
     assert re.search(r"back at [\d :-]+ UTC.* first repeat all later blocks .* erasures .* booked downtimes", restored.text)
     (named,) = re.findall(r"are valid again: (.*?)\. ", restored.text)
     assert [job for job in named.split(", ") if job in revoked.credentials] == ["honest", "stolen-later"]
@@ -253,7 +257,7 @@ def test_the_first_backup_follows_at_once(lab: Lab, personas: Personas) -> None:
 @pytest.mark.usefixtures("restored")
 def test_two_operators_rehearse_a_restore_and_record_it(lab: Lab, tmp_path: Path) -> None:
     began, record = time.time(), tmp_path / "recovery-tests.md"
-    backup_at_the_fourth_site(lab)  # each member that receives it gives it a name of its own
+    backup_at_the_fourth_site(lab)  # each receiving node stores this backup under a different name
     option = f"record={os.path.relpath(record, PROJECT)}"  # relative to where the operator works, as in the runbook
     refused = lab.run(REHEARSE, "-e", f"record={tmp_path}")
     assert (refused.returncode != 0, refused.changes) == (True, [])
@@ -291,7 +295,7 @@ def test_two_operators_restore_a_deleted_secret(lab: Lab, personas: Personas) ->
 
 
 @pytest.mark.usefixtures("restored")
-def test_beside_restores_an_existing_secret_under_a_new_name(lab: Lab, personas: Personas, keyrings: str) -> None:
+def test_the_beside_option_restores_an_existing_secret_under_a_new_name(lab: Lab, personas: Personas, keyrings: str) -> None:
     backup_at_the_fourth_site(lab)
     options = ("-e", keyrings, "-e", f"folder={folder(personas)}/vm", "-e", "beside=true")
     run = lab.play("operate/restore_secrets.yml", *options, jwt=personas.checkin.token("alice"))
@@ -307,7 +311,7 @@ def test_time_sync_is_enabled_and_does_not_delay_the_boot(lab: Lab) -> None:
 
 
 @pytest.mark.usefixtures("restored")
-def test_a_backup_and_a_key_of_raft_from_the_future_are_found(lab: Lab) -> None:
+def test_future_dates_on_a_backup_and_on_the_raft_tls_key_are_detected(lab: Lab) -> None:
     name, future = backup_at_the_fourth_site(lab).removesuffix(".backup"), "20990101T000000Z-vault-infn"
     record = f"sed -E 's/\"received\": [0-9]+, //' {name}.json > {future}.json"
     lab.ssh(STORAGE, f"cd {BACKUPS} && {record} && cp {name}.backup {future}.backup && chown secrets-backup {future}.*")
@@ -373,8 +377,8 @@ def test_the_remaining_site_serves_alone(lab: Lab, recovered: Run, personas: Per
 
 
 @pytest.mark.usefixtures("recovered")
-def test_the_lost_hosts_cannot_move_the_names(lab: Lab) -> None:
-    """As the runbook says: the site that is left is the candidate of each name, and there are new host secrets."""
+def test_the_lost_hosts_dyndns_secrets_are_rejected_after_rotation(lab: Lab) -> None:
+    """Follows the runbook: make the surviving site the only candidate for each name, and rotate the host secrets."""
     given = yaml.safe_load((PROJECT / "inventories/lab/group_vars/all/endpoint.yml").read_text())["endpoint_names"]
     candidates = json.dumps({"endpoint_names": [each | {"candidates": ["infn"]} for each in given]})
     wait_for_names(lab, SURVIVOR, "infn")
@@ -399,7 +403,7 @@ def test_lost_hosts_that_return_are_not_unsealed_with_the_old_inventory(lab: Lab
         lab.podman(
             "exec", f"{lab.resource}-{SURVIVOR}", "sh", "-c", "systemctl stop ssh.socket ssh; pkill sshd", check=False
         )
-        runs.append(lab.run(UNSEAL, "-e", keyrings))  # only its API responds
+        runs.append(lab.run(UNSEAL, "-e", keyrings))  # the surviving node is now reachable only through its API
         for run in runs:
             assert (run.returncode != 0, run.changes) == (True, []), run.output[-3000:]
             assert f"without {', '.join(LOST)}, according to {SURVIVOR}" in run.text, run.output[-3000:]
@@ -420,7 +424,7 @@ def test_backups_can_be_deployed_on_a_single_host(lab: Lab, inventory: Path) -> 
 @pytest.mark.usefixtures("recovered")
 def test_new_sites_join_the_remaining_one(lab: Lab, inventory: Path, keyrings: str) -> None:
     write_inventory(lab, *lab.nodes)
-    lab.install(LOST[1])  # the other one has returned with its old data
+    lab.install(LOST[1])  # LOST[0] is not reinstalled: it has returned with its old data
     with lab.brief():
         options = ("-e", keyrings, "-e", f"remove={LOST[0]}", "-e", "wipe=true")
         replaced = lab.play("operate/replace_site.yml", *options, jwt=Checkin(lab).token("alice"))

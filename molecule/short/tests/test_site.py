@@ -16,8 +16,8 @@ IMPORT = "ansible.builtin.import_playbook"
 DEPLOYED = {f"deploy/{part}.yml" for part in ("dns", "dyndns", "vault", "config", "failover")}
 
 
-def test_the_rest_of_site_adds_backups_and_monitoring_and_restarts_no_server(lab: Lab, jwt: str, tmp_path: Path) -> None:
-    """The tests below need this one."""
+def test_the_rest_of_site_yml_adds_backups_and_monitoring_and_restarts_no_server(lab: Lab, jwt: str, tmp_path: Path) -> None:
+    """The tests below depend on what this test deploys."""
     site = [part for part in yaml.safe_load((PROJECT / "playbooks/site.yml").read_text()) if IMPORT in part]
     # Keep the variables of each import, which prevent the playbooks from repeating the checks.
     rest = [part | {IMPORT: str(PROJECT / "playbooks" / part[IMPORT])} for part in site if part[IMPORT] not in DEPLOYED]

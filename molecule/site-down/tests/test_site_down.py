@@ -42,7 +42,7 @@ class Service:
         return run
 
     def play_without(self, hosts, playbook, *arguments):
-        """Run a playbook that must finish on all other hosts, and end by naming these."""
+        """Run a playbook while `hosts` are down. Assert that it succeeds elsewhere, and lists them as not reached."""
         run = self.run(playbook, *arguments)
         assert (run.returncode, run.recap("failed")) == (4, 0), run.output[-6000:]
         last_line = run.output.partition("PLAY RECAP")[0].strip().splitlines()[-1]
@@ -81,7 +81,7 @@ def serves_certificate_of_inventory(lab, node):
     return ssl.get_server_certificate((lab.addresses[node], 8200)) in (lab.state / f"tls/{node}.crt").read_text()
 
 
-def test_a_key_rotation_names_the_node_that_misses_it(service):
+def test_encryption_key_rotation_reports_the_node_that_is_down(service):
     run = service.play("operate/rotate_encryption_key.yml")
     service.rotated = time.monotonic()
 
@@ -119,7 +119,7 @@ def test_a_backup_is_taken_and_verified(lab, service):
     assert any(each["verified"] and each["taken"] >= began for each in stored)
 
 
-def test_site_deploys_a_new_host_secret(lab, service):
+def test_site_yml_deploys_a_new_host_secret_to_the_reachable_nodes(lab, service):
     before, secret = [lab.ssh(node, PEERS) for node in OTHERS], token_hex(16)
     (lab.state / f"dyndns/{NAME}.secret").write_text(secret)
 
@@ -178,13 +178,13 @@ def test_the_runbook_brings_the_site_back(lab, service):
     service.wait_for_status(lambda text: "loss of 1" in text and "outdated" not in text, "a repaired node")
 
 
-def test_the_returned_node_takes_over(lab, service, jwt):
+def test_the_returned_node_can_become_active_and_has_the_writes_from_the_outage(lab, service, jwt):
     make_active(lab, jwt, [NODE])
 
     assert service.secret(NODE).body["data"] == {"written": "during the outage"}
 
 
-def test_site_runs_without_the_first_node_the_primary_dns_server_and_the_dyndns_server(lab, service):
+def test_site_yml_runs_without_the_first_node_the_primary_dns_server_and_the_dyndns_server(lab, service):
     service.power_off("iisas")
     service.variables["backup_daily"] = 9
 

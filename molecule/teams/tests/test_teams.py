@@ -89,7 +89,7 @@ def test_team_watch_keeps_its_file_owner_and_a_deployment_repairs_a_wrong_one(la
 
 
 @each_host
-def test_a_locked_root_stays_locked(lab: Lab, host: str) -> None:
+def test_password_rotation_does_not_unlock_a_locked_root_account(lab: Lab, host: str) -> None:
     output = lab.ssh(host, "passwd -ql root; team-host run; passwd -S root; passwd -qu root; team-host run")
     assert ("Root is locked" in output, "root L " in output) == (True, True)
 
@@ -150,7 +150,7 @@ def test_a_host_installs_a_tls_key_that_members_cannot_read(lab: Lab, host: str)
 
 
 @each_host
-def test_a_file_of_200_mb_is_signed_and_verified_with_another_keyring_on_both_releases(lab: Lab, host: str) -> None:
+def test_the_signature_of_a_200_mb_file_verifies_with_plain_gpg_on_debian_12_and_13(lab: Lab, host: str) -> None:
     certificate = shell(lab, "ada", "team-secrets certify infra/releases 'Releases <r@example.org>' 2> /dev/null", host)
     make = "head -c 200M /dev/zero > release.tar"
     signature = shell(
@@ -189,7 +189,7 @@ def test_a_backup_is_encrypted_without_a_login_and_decrypted_after_an_approval(l
     assert finished(lab, "cleo", host) == lab.ssh(host, "rm /srv/backup; head -c 100M /dev/zero | sha256sum")
 
 
-def test_a_pass_store_is_imported_and_status_and_alert_remind_of_its_date(lab: Lab) -> None:
+def test_a_pass_store_is_imported_and_its_rotation_deadline_shows_in_status_and_alerts(lab: Lab) -> None:
     lab.ssh("vm", "apt-get install --yes --no-install-recommends pass gnupg")
     output = shell(
         lab,
@@ -221,7 +221,7 @@ def test_two_operators_restore_a_secret_that_was_deleted_with_all_its_versions(l
     assert shell(lab, "ben", f"bao kv get -field=password {path}") == "from-the-backup"
 
 
-def test_a_member_who_leaves_loses_their_tokens_and_the_change_is_an_alert(lab: Lab) -> None:
+def test_removing_a_team_member_ends_their_access_and_raises_an_alert(lab: Lab) -> None:
     login, subject = token(lab, "cleo"), Checkin(lab).people["cleo"]
     assert not {"SecretsTeamRightsChanged", "SecretsTokenProblem"} & {each.split()[0] for each in Alerts(lab).sent()}
 
@@ -237,7 +237,7 @@ def test_a_member_who_leaves_loses_their_tokens_and_the_change_is_an_alert(lab: 
     wait_for(lambda: "SecretsTeamRightsChanged" in Alerts(lab).sent(), 240, "the alert, although the playbook held the lock")
 
 
-def test_without_teams_the_secrets_stay_and_the_rest_is_removed(lab: Lab) -> None:
+def test_removing_all_teams_keeps_their_mount_but_removes_access_and_team_watch(lab: Lab) -> None:
     login = token(lab, "ada")
     runs = [lab.play(f"deploy/{name}.yml", jwt=Checkin(lab).token("alice")) for name in ("config", "teams")]
     assert ("mount:teams" in runs[0].text, lab.api(NODE, "LIST", "teams/metadata/infra/", token=login).status) == (True, 403)

@@ -151,7 +151,7 @@ def test_invalid_files_are_refused(lab: Lab) -> None:
     assert served(lab) == before
 
 
-def test_site_yml_leaves_new_certificates_to_rotate_tls(lab: Lab) -> None:
+def test_deployment_reports_new_certificates_without_installing_them(lab: Lab) -> None:
     before, files = served(lab), {node: (lab.state / "tls" / f"{node}.crt").read_bytes() for node in lab.nodes}
     new_certificates(lab, "vault")
     run = lab.play("deploy/vault.yml")
@@ -179,7 +179,7 @@ def test_certificates_are_renewed_while_users_work(lab: Lab) -> None:
 
 @pytest.mark.long
 def test_older_certificates_are_refused(lab: Lab, first_pairs: dict[Path, bytes]) -> None:
-    """Needs the renewal of the test before."""
+    """Depends on the certificate renewal in the previous test."""
     newer = {path: path.read_bytes() for path in first_pairs}
     try:
         for path, content in first_pairs.items():
@@ -248,7 +248,7 @@ def test_no_server_is_restarted_with_an_untested_certificate(lab: Lab) -> None:
     assert served(lab) == wanted(lab)
 
 
-def test_replacement_of_the_ca(lab: Lab, tmp_path: Path) -> None:
+def test_the_ca_is_replaced_without_interrupting_users(lab: Lab, tmp_path: Path) -> None:
     """Users that trust both CAs are served all the time, by all nodes and through the generic name."""
     processes = started(lab)
     lab.play("lab/authority.yml", "-e", "trust=both")
@@ -257,7 +257,7 @@ def test_replacement_of_the_ca(lab: Lab, tmp_path: Path) -> None:
     alone.write_text(new)
     only_new = {"vault_server_tls_ca_file": str(alone), "vault_cluster_ca_file": str(alone)}
 
-    # Certificates of a new CA are only installed by the run after the one that distributes the CA.
+    # The first run only distributes the new CA. The second run installs the certificates that it has signed.
     new_certificates(lab, "vault")
     before = served(lab)
     assert "does not contain CN=egi-secrets" in refused(lab, **only_new)

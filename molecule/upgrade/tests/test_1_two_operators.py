@@ -77,7 +77,7 @@ def finished(process: subprocess.Popen[str]) -> str:
     return text
 
 
-def test_a_second_run_changes_nothing_and_names_the_first(lab: Lab, alice: str, bob: str) -> None:
+def test_a_concurrent_run_is_refused_and_names_the_lock_holder(lab: Lab, alice: str, bob: str) -> None:
     upgrade = start_upgrade(lab, alice)
     upgrade.send_signal(signal.SIGSTOP)  # so it cannot end before the others are refused
     try:

@@ -111,7 +111,7 @@ def test_a_downgrade_of_a_stopped_server_is_refused(lab: Lab, jwt: str) -> None:
 
 
 def move_all_names_to_a_standby(lab: Lab, jwt: str) -> None:
-    """If both standbys' sites have a name, one name moves twice: see docs/runbooks/upgrade-cluster.md."""
+    """Point all generic names to one standby. Otherwise a name may move twice: see docs/runbooks/upgrade-cluster.md."""
     standbys = [node.removeprefix("vault-") for node in lab.nodes if node != lab.active()]
     site = next(each for each in standbys if each not in held_sites(lab))  # the site of a rolled back node is still held
     lab.play("operate/move_endpoint.yml", "-e", f"to={site}", jwt=jwt)

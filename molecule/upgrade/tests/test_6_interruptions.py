@@ -54,7 +54,7 @@ def test_the_next_operator_continues_the_upgrade(lab: Lab, jwt: str) -> None:
     assert len(restart_order(second)) == 2
 
 
-def test_the_next_run_completes_those_that_were_killed_while_a_site_was_held(lab: Lab, jwt: str) -> None:
+def test_an_upgrade_killed_repeatedly_completes_and_leaves_no_site_in_maintenance(lab: Lab, jwt: str) -> None:
     """Each run continues the one before: the kills come before a hold, after a restart, and before the next restart."""
     asked = "info" if "debug" in log_level(lab) else "debug"
     level = f"vault_server_log_level={asked}"

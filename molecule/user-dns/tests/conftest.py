@@ -23,7 +23,7 @@ def ben(lab: Lab) -> Iterator[User]:
 
 @pytest.fixture
 def eve(lab: Lab) -> Iterator[User]:
-    """She has no entitlements."""
+    """A user without entitlements."""
     yield from _cleaned(User(lab, "eve"))
 
 

@@ -112,13 +112,13 @@ def test_the_web_ui_works_with_a_keyboard_on_a_phone_screen(lab: Lab, eve: User,
 
 
 @pytest.mark.parametrize("vm", ["vm", "vm-job"], ids=["Debian 12", "Debian 13"])
-def test_ddclient(lab: Lab, ada: User, vm: str) -> None:
+def test_ddclient_updates_a_host_with_the_settings_from_the_web_ui(lab: Lab, ada: User, vm: str) -> None:
     settings = register_in_web_ui(ada, "by-ddclient")["ddclient"]
     lab.ssh(vm, "cat > /etc/ddclient.conf && ddclient -daemon=0 -cache $(mktemp)", stdin=settings + "\n")
     assert values(lab, f"by-ddclient.{DOMAIN}") == {lab.addresses[vm]}
 
 
-def test_ddclient_of_debian_12_with_ipv6_alone_leaves_the_ipv4_address(lab: Lab, ada: User) -> None:
+def test_an_ipv6_only_update_by_debian_12_ddclient_keeps_the_ipv4_address(lab: Lab, ada: User) -> None:
     fqdn, settings = f"only-six.{DOMAIN}", register_in_web_ui(ada, "only-six")["ddclient"]
     assert ada.nic("update", hostname=fqdn, myip="192.0.2.1").ok
     settings = re.sub(r"(?m)^use=.*", "usev6=cmdv6, cmdv6=/root/six", settings)
@@ -137,7 +137,7 @@ def test_the_web_uis_examples_for_routers_and_certificates_work(lab: Lab, ada: U
     assert names_in(lab.ssh("vm", "bash -eo pipefail", stdin=script)) == {fqdn}
 
 
-def test_curl_and_the_command_for_cloud_init(lab: Lab, ada: User) -> None:
+def test_the_curl_and_cloud_init_examples_update_a_host(lab: Lab, ada: User) -> None:
     shown = register_in_web_ui(ada, "by-curl")
     assert lab.ssh("vm", shown["curl"]) == f"good {lab.addresses['vm']}"
     (command,) = yaml.safe_load(shown["cloud-init"])["runcmd"]
@@ -157,7 +157,7 @@ def test_a_stale_form_does_not_undo_newer_changes(lab: Lab, ada: User) -> None:
     assert values(lab, f"any.{fqdn}") == {"192.0.2.7"}
 
 
-def test_inadyn(lab: Lab, ada: User) -> None:
+def test_inadyn_updates_a_host_with_the_documented_settings(lab: Lab, ada: User) -> None:
     host = ada.register("by-inadyn", ip="192.0.2.1")
     command = "cat > /etc/inadyn.conf && inadyn --once --force --foreground --cache-dir $(mktemp -d)"
     lab.ssh("vm", command, stdin=documented_commands("custom", host))
@@ -236,7 +236,7 @@ def test_the_api_is_compatible_with_that_of_egi(lab: Lab, ada: User) -> None:
     assert ada.hosts() == {}
 
 
-def test_the_route_for_certificates(lab: Lab, ada: User) -> None:
+def test_the_certificate_endpoint_issues_certificates_and_rejects_invalid_csrs(lab: Lab, ada: User) -> None:
     fqdn = ada.register("tls").fqdn
     route = f"/api/hosts/{fqdn}/certificate"
     assert ada.ask(route).status_code == 404
@@ -266,7 +266,7 @@ def test_the_route_for_certificates(lab: Lab, ada: User) -> None:
     ],
     ids=["lego", "certbot", "acme.sh"],
 )
-def test_acme_clients_get_a_name_and_its_wildcard(
+def test_acme_clients_get_a_certificate_for_a_name_and_its_wildcard(
     lab: Lab, ada: User, *, vm: str, program: str, options: str, file: str
 ) -> None:
     host = ada.register(f"by-{program.replace('.', '-')}")
@@ -278,7 +278,7 @@ def test_acme_clients_get_a_name_and_its_wildcard(
 
 
 @pytest.mark.long
-def test_the_infrastructure_manager(lab: Lab, ada: User, tmp_path: Path) -> None:
+def test_the_infrastructure_manager_can_manage_records_and_get_a_certificate(lab: Lab, ada: User, tmp_path: Path) -> None:
     uv, python = Path(sys.executable).with_name("uv"), tmp_path / "bin/python"
     subprocess.run([uv, "venv", "--quiet", "--python", sys.executable, tmp_path], check=True)
     subprocess.run([uv, "pip", "install", "--quiet", "--python", python, "IM==2.0.0"], check=True)

@@ -1,4 +1,4 @@
-"""What users and strangers cannot do."""
+"""Access control and limits in the Dynamic DNS for users: requests that the service must refuse."""
 
 from __future__ import annotations
 
@@ -34,13 +34,13 @@ walk(get_resolver().url_patterns)
 """
 
 
-def test_the_matrix_has_every_route(lab: Lab) -> None:
+def test_the_access_matrix_covers_every_route(lab: Lab) -> None:
     assert sorted(django(lab, LIST_ROUTES).splitlines()) == sorted(ROUTES)
     for path in ("/admin/", "/domain/add/", "/accounts/register/", "/overview/", "/nic/update_authorized"):
         assert connect(lab).get(URL + path).status_code == 404
 
 
-def test_the_matrix(lab: Lab, ada: User, ben: User) -> None:
+def test_requests_for_another_users_host_match_the_access_matrix(lab: Lab, ada: User, ben: User) -> None:
     target = ada.register("target", ip="192.0.2.77", comment="only for ada")
     second, csr = ben.register("second"), request_for(target.fqdn, target.fqdn)
     assert target.challenge("present", VALUE).ok
@@ -71,7 +71,7 @@ def test_the_matrix(lab: Lab, ada: User, ben: User) -> None:
     assert state() == before
 
 
-def test_tokens_that_are_refused(lab: Lab, ada: User) -> None:
+def test_invalid_access_tokens_are_refused(lab: Lab, ada: User) -> None:
     checkin, claims = ada.checkin, claims_of(ada.token)
     tokens = {
         "good": checkin.sign(claims),
@@ -91,7 +91,7 @@ def test_tokens_that_are_refused(lab: Lab, ada: User) -> None:
     assert {name: each.status_code for name, each in found.items()} == dict.fromkeys(tokens, 401) | {"good": 200}
 
 
-def test_a_form_from_another_site_is_refused(lab: Lab, ada: User) -> None:
+def test_a_cross_site_form_submission_is_refused(lab: Lab, ada: User) -> None:
     fqdn, page = ada.register("kept").fqdn, ada.signed_in()
     for headers in ({"X-CSRFToken": None}, {"Origin": f"https://other.{DOMAIN}"}):
         assert page.post(f"{URL}/hosts/{fqdn}/delete", headers=headers).status_code == 403
@@ -99,7 +99,7 @@ def test_a_form_from_another_site_is_refused(lab: Lab, ada: User) -> None:
     assert "default-src 'none'" in page.get(URL).headers["Content-Security-Policy"]
 
 
-def test_a_domain_of_a_vo_is_for_its_members(ada: User, eve: User, undo) -> None:
+def test_only_members_can_use_a_vo_domain(ada: User, eve: User, undo) -> None:
     form = {"name": "by-page", "domain": "access.lab.test"}
     assert eve.nic("domains").json()["private"] == []
     assert eve.nic("register", **form).json()["message"] == "nxdomain"
@@ -119,14 +119,14 @@ def test_a_domain_of_a_vo_is_for_its_members(ada: User, eve: User, undo) -> None
         ("mine.services.lab.test", "does not exist"),
     ],
 )
-def test_names_that_are_refused(ada: User, ben: User, fqdn: str, message: str) -> None:
+def test_registering_an_invalid_or_unavailable_name_is_refused(ada: User, ben: User, fqdn: str, message: str) -> None:
     ada.register("portal")
     response = ben.nic("register", fqdn=fqdn)
     assert (response.status_code, ben.hosts()) == (400, {})
     assert message in response.json()["detail"]
 
 
-def test_the_limits_hold_for_requests_at_the_same_time(ada: User, ben: User) -> None:
+def test_limits_are_enforced_for_concurrent_requests(ada: User, ben: User) -> None:
     with ThreadPoolExecutor(8) as pool:
         alike = list(
             pool.map(lambda user, name: user.nic("register", name=name, domain=DOMAIN), (ada, ben), ("solo", "so-lo"))
@@ -175,7 +175,7 @@ def test_a_session_ends_an_hour_after_its_sign_in(lab: Lab, ada: User) -> None:
     assert "Sign in with" in page.get(URL).text
 
 
-def test_txt_values_are_single_few_and_well_formed(lab: Lab, ada: User) -> None:
+def test_acme_txt_values_are_validated_capped_and_deleted_individually(lab: Lab, ada: User) -> None:
     host = ada.register("txt")
     name, many = f"_acme-challenge.{host.fqdn}", [f"{number:043}" for number in range(12)]
     assert all(host.challenge("present", each).ok for each in many)
@@ -188,7 +188,7 @@ def test_txt_values_are_single_few_and_well_formed(lab: Lab, ada: User) -> None:
     assert values(lab, name, "TXT") == set(many[2:]) - {many[5]}
 
 
-def test_updates_of_a_thief_do_not_bring_an_old_secret_back(ada: User) -> None:
+def test_concurrent_updates_do_not_restore_a_replaced_host_secret(ada: User) -> None:
     stolen = ada.register("stolen")
     with ThreadPoolExecutor(6) as pool:
         running = [pool.submit(stolen.update, f"192.0.2.{number}") for number in range(1, 61)]
@@ -197,7 +197,7 @@ def test_updates_of_a_thief_do_not_bring_an_old_secret_back(ada: User) -> None:
     assert stolen.update("192.0.2.99") == "badauth"
 
 
-def test_the_keys_of_the_host_change_nothing_but_users_records(lab: Lab) -> None:
+def test_the_services_tsig_keys_can_change_only_users_records(lab: Lab) -> None:
     keys = json.loads(lab.ssh(HOST, "cat /etc/dyndns/settings.json"))["update_keys"]
     assert set(keys) == {DOMAIN, "access.lab.test", "demo.lab.test"}
     for zone, name, kind, value in (

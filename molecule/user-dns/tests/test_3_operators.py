@@ -131,7 +131,7 @@ def test_other_failures_show_in_the_status(lab: Lab, ada: User, undo) -> None:
     assert "does not respond" in problems(lab)[0]
 
 
-def test_a_block_ends_records_secrets_and_sessions_for_good(lab: Lab, ada: User, ben: User) -> None:
+def test_blocking_deletes_dns_records_and_permanently_revokes_secrets_and_sessions(lab: Lab, ada: User, ben: User) -> None:
     bad, good, bens = ada.register("bad", wildcard="1"), ada.register("good"), ben.register("bens")
     page = ben.signed_in()
     assert f"The hosts of {ben.subject}" in lab.ssh(HOST, f"user-dns show {bens.fqdn}")
@@ -235,7 +235,7 @@ def test_a_damaged_or_missing_dump_changes_nothing(lab: Lab, ada: User, damaged:
     assert host.update("192.0.2.1") == "good 192.0.2.1"
 
 
-def test_the_host_is_lost_and_restored(lab: Lab, ada: User, ben: User) -> None:
+def test_a_lost_server_is_restored_from_a_dump_and_keeps_newer_dns_records(lab: Lab, ada: User, ben: User) -> None:
     still, moved = ada.register("still", ip="192.0.2.1", comment="Košice"), ada.register("moved", ip="192.0.2.2")
     route = f"/api/hosts/{still.fqdn}/certificate"
     certificate = ada.ask(route, "POST", json={"csr": request_for(still.fqdn, still.fqdn)}).text
@@ -265,7 +265,7 @@ def test_the_host_is_lost_and_restored(lab: Lab, ada: User, ben: User) -> None:
 
 
 @pytest.mark.parametrize("dump", ["20261226T171500Z-1-hosts.dump", "20261229T052000Z-1-hosts.dump"])
-def test_the_dump_of_each_version_opens(lab: Lab, eve: User, dump: str) -> None:
+def test_the_dump_of_each_version_can_be_restored(lab: Lab, eve: User, dump: str) -> None:
     sample = PROJECT / "tests/samples/user-dns"
     expected = json.loads((sample / "host.json").read_text())
     fqdn = expected["host"]["fqdn"]

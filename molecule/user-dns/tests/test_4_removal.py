@@ -31,13 +31,13 @@ def listens(lab, host, port):
         (f"part=vault_server host={HOST}", "-e part=user_dns"),
     ],
 )
-def test_a_wrong_removal_is_refused(lab, options, reason):
+def test_removal_is_refused_for_invalid_options_or_a_component_still_in_the_inventory(lab, options, reason):
     run = lab.run(REMOVE, "-e", options)
 
     assert (run.returncode, run.changes, reason in run.text) == (2, [], True), run.output
 
 
-def test_the_users_hosts_are_there_after_a_removal_and_a_deployment(lab, ada, remove):
+def test_registered_hosts_survive_removing_and_redeploying_the_service(lab, ada, remove):
     host = ada.register("kept")
     assert host.update("192.0.2.1") == "good 192.0.2.1"
 

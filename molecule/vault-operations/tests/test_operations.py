@@ -14,7 +14,7 @@ NAME, SECRET = "vault.services.lab.test", {"password": "correct horse"}
 
 
 class Service:
-    """The cluster, and the release that its inventory has."""
+    """A Vault cluster, and the variables that select its version in each playbook run."""
 
     def __init__(self, lab):
         self.lab, self.path = lab, f"secrets/users/{Checkin(lab).people['ada']}/mine"
@@ -58,7 +58,7 @@ def service(lab):
     return deployed
 
 
-def test_upgrade(lab, service):
+def test_upgrade_installs_the_new_version_on_all_nodes(lab, service):
     service.select("vault-1.21.4")
     service.play("operate/upgrade_cluster")
     versions = {lab.api(node, "GET", "sys/health").body["version"] for node in lab.nodes}
@@ -66,7 +66,7 @@ def test_upgrade(lab, service):
     service.assert_served()
 
 
-def test_drain(lab, service):
+def test_drain_moves_the_generic_name_and_the_leadership_to_other_sites(lab, service):
     site = lab.active().removeprefix("vault-")
     service.play("operate/drain_site", site=site)
     assert site not in (service.site_of_the_name(), lab.active().removeprefix("vault-"))
@@ -74,7 +74,7 @@ def test_drain(lab, service):
     service.assert_served()
 
 
-def test_rekey(lab, service):
+def test_rekey_creates_new_shares_that_unseal_a_rebooted_node(lab, service):
     old = lab.clear_shares()
     service.play("operate/rekey", vault_cluster_rekey_anew=True)
     assert set(lab.clear_shares()).isdisjoint(old)
@@ -83,7 +83,7 @@ def test_rekey(lab, service):
     service.assert_served()
 
 
-def test_failover_and_replacement_of_a_lost_site(lab, service):
+def test_a_lost_site_fails_over_and_can_be_replaced(lab, service):
     site = service.site_of_the_name()
     lab.lose(f"vault-{site}")
     wait_for(lambda: service.site_of_the_name() not in ("", site), 120, "the name to move")
