@@ -154,19 +154,19 @@
   file: plugins/module_utils/reconcile/settings.py
   old: '"*" in value or not value.strip()'
   new: not value.strip()
-  test: tests/unit/module_utils/reconcile/test_config.py::test_login_for_nobody_or_everybody_is_refused
+  test: tests/unit/module_utils/reconcile/test_config.py::test_login_settings_that_admit_nobody_or_everybody_are_refused
 - fault: With no client named, tokens of every service are accepted
   promise: docs/variables.md, vault_config_client_ids
   file: plugins/module_utils/reconcile/settings.py
   old: if not client_ids
   new: if client_ids is None
-  test: tests/unit/module_utils/reconcile/test_config.py::test_login_for_nobody_or_everybody_is_refused
+  test: tests/unit/module_utils/reconcile/test_config.py::test_login_settings_that_admit_nobody_or_everybody_are_refused
 - fault: Subjects of any form become names of folders
   promise: docs/security.md, "It must match vault_config_subjects"
   file: plugins/module_utils/reconcile/settings.py
   old: '\*@[A-Za-z0-9.-]+'
   new: ".*"
-  test: tests/unit/module_utils/reconcile/test_config.py::test_login_for_nobody_or_everybody_is_refused
+  test: tests/unit/module_utils/reconcile/test_config.py::test_login_settings_that_admit_nobody_or_everybody_are_refused
 - fault: secrets-for-vm reads the server's local time as UTC
   promise: docs/vm-secrets.md
   file: files/delivery/secrets-for-vm
@@ -246,13 +246,13 @@
   file: plugins/filter/hosts.py
   old: '"" if int(port) == _HTTPS else '
   new: ""
-  test: tests/unit/module_utils/reconcile/test_config.py::test_redirect_uris_for_every_name_and_port
+  test: tests/unit/module_utils/reconcile/test_config.py::test_redirect_uris_cover_every_name_and_port
 - fault: Nobody signs in at a generic name that the inventory has in capitals
   promise: docs/runbooks/stand-up.md
   file: plugins/filter/hosts.py
   old: name.lower()
   new: name
-  test: tests/unit/module_utils/reconcile/test_config.py::test_redirect_uris_for_every_name_and_port
+  test: tests/unit/module_utils/reconcile/test_config.py::test_redirect_uris_cover_every_name_and_port
 
 # --- operators and services
 - fault: Operators change policies in their daily role
@@ -340,7 +340,7 @@
   file: plugins/module_utils/reconcile/objects.py
   old: KEPT_KINDS = ("mount", "auth", "config")
   new: KEPT_KINDS = ("config",)
-  test: tests/unit/module_utils/reconcile/test_plan.py::test_objects_with_data_are_removed_only_by_name
+  test: tests/unit/module_utils/reconcile/test_plan.py::test_objects_with_data_are_removed_only_on_explicit_request
 - fault: A VO that the inventory lost loses its secrets
   promise: docs/runbooks/show-drift.md
   file: plugins/module_utils/reconcile/plan.py
@@ -480,7 +480,7 @@
   file: plugins/module_utils/client/login.py
   old: "        _log_out(server, token)\n"
   new: ""
-  test: tests/unit/module_utils/client/test_login.py::test_logout_is_repeated_during_an_election
+  test: tests/unit/module_utils/client/test_login.py::test_logout_is_retried_during_an_election
 - fault: site.yml, killed after it revoked the first root token, fails each time it is run again
   promise: docs/runbooks/stand-up.md, when it stops halfway
   file: plugins/module_utils/keys/root_token.py
@@ -544,7 +544,7 @@
   file: files/client/egi_secrets_client/formats/destination.py
   old: stat.S_IRWXU | stat.S_IRWXG
   new: "0o777"
-  test: tests/unit/test_client_destination.py::test_only_others_lose_their_permissions
+  test: tests/unit/test_client_destination.py::test_overwriting_keeps_only_the_owner_and_group_permissions
 - fault: A kept login is sent to another service
   promise: docs/client.md, "only to the service that issued it"
   file: files/client/egi_secrets_client/base/cached_logins.py
@@ -650,7 +650,7 @@
   file: plugins/module_utils/node/audit_log.py
   old: '"(/.*)?")'
   new: '".*")'
-  test: tests/unit/module_utils/node/test_audit_log.py::test_a_path_includes_what_is_below_it_and_nothing_else
+  test: tests/unit/module_utils/node/test_audit_log.py::test_a_path_filter_matches_only_the_path_and_its_descendants
 - fault: What a thief did with somebody's lockers is missing among what this user did
   promise: docs/runbooks/ask-audit.md, "What did this person do?"
   file: plugins/module_utils/node/audit_log.py

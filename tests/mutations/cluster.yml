@@ -58,7 +58,7 @@
   file: plugins/module_utils/tls/validate.py
   old: if now > leaf.not_valid_after_utc
   new: if now < leaf.not_valid_before_utc
-  test: tests/unit/module_utils/tls/test_validate.py::test_expired_certificate_is_refused_and_warned_about_before
+  test: tests/unit/module_utils/tls/test_validate.py::test_expired_certificate_is_refused_and_expiring_one_causes_a_warning
 
 - fault: A certificate of an unknown CA is accepted.
   promise: docs/runbooks/rotate-tls.md, what it refuses
@@ -107,7 +107,7 @@
   file: plugins/module_utils/node/certificates.py
   old: min(certificate.not_after for certificate in chain)
   new: chain[0].not_after
-  test: tests/unit/module_utils/node/test_certificates.py::test_first_certificate_has_the_earliest_expiry
+  test: tests/unit/module_utils/node/test_certificates.py::test_a_chain_is_reported_as_its_leaf_with_the_earliest_expiry_in_the_chain
 
 # Another CA, and new certificates
 
@@ -165,7 +165,7 @@
   file: roles/vault_server/vars/main/internal.yml
   old: "(not vault_server_state.tls.error and"
   new: "(false and"
-  test: tests/unit/test_role_variables.py::test_which_certificate_changes_are_deferred_to_rotate_tls
+  test: tests/unit/test_role_variables.py::test_replacing_a_working_certificate_is_deferred_to_rotate_tls
 
 - fault: An older checkout puts older certificates back without a word.
   promise: docs/runbooks/rotate-tls.md, what it refuses
@@ -193,7 +193,7 @@
   file: plugins/plugin_utils/tls_rotation.py
   old: if listener["certificate"] is None
   new: if listener["certificate"] == {}
-  test: tests/unit/test_tls_rotation.py::test_listener_that_does_not_respond
+  test: tests/unit/test_tls_rotation.py::test_an_unresponsive_listener_is_reported_with_its_port
 
 - fault: The active node gets its new certificate before the standbys.
   promise: docs/runbooks/rotate-tls.md, new certificates of the same CA
@@ -308,21 +308,21 @@
   file: plugins/module_utils/cluster/releases.py
   old: '"signed" if release.signature else "pinned"'
   new: '"pinned"'
-  test: tests/unit/module_utils/cluster/test_releases.py::test_the_cache_does_not_replace_a_signature
+  test: tests/unit/module_utils/cluster/test_releases.py::test_a_cached_binary_does_not_bypass_signature_verification
 
 - fault: A configuration that the release that runs does not accept is written, and a node that crashes does not start again.
   promise: docs/runbooks/upgrade-cluster.md, what can go wrong
   file: roles/vault_server/vars/main/internal.yml
   old: "(__vault_server_current_if_installed + [vault_version])"
   new: "[vault_version]"
-  test: tests/unit/test_role_variables.py::test_releases_that_check_a_new_configuration
+  test: tests/unit/test_role_variables.py::test_a_new_configuration_is_validated_by_the_current_and_the_target_release
 
 - fault: A host joins with an older release than members run.
   promise: docs/runbooks/replace-site.md, what it refuses
   file: plugins/module_utils/cluster/rolling.py
   old: if node.running is None or node.running == node.wanted
   new: if node.running != nodes[0].running or node.running == node.wanted
-  test: tests/unit/test_filters.py::test_a_new_member_may_not_be_older_than_the_others
+  test: tests/unit/test_filters.py::test_a_new_member_may_not_run_an_older_version_than_the_others
 
 - fault: A configuration or firewall that its checker refuses is written all the same.
   promise: docs/architecture.md, one task for all files of a node
@@ -380,7 +380,7 @@
   file: plugins/module_utils/node/ports.py
   old: '!= own'
   new: '== own'
-  test: tests/unit/module_utils/node/test_ports.py::test_another_process_is_named
+  test: tests/unit/module_utils/node/test_ports.py::test_another_process_on_the_port_is_reported_with_command_and_pid
 
 - fault: Raft's port is open to strangers.
   promise: docs/security.md, firewall
@@ -547,7 +547,7 @@
   file: plugins/module_utils/keys/initialise.py
   old: if unread and not copies
   new: if unread and copies
-  test: tests/unit/module_utils/keys/test_initialise.py::test_no_cluster_is_initialised_while_an_unread_host_may_have_the_keys
+  test: tests/unit/module_utils/keys/test_initialise.py::test_initialisation_is_refused_while_an_unreadable_host_may_have_a_bundle
 
 - fault: Shares of another cluster's bundle are sent.
   promise: docs/runbooks/unseal.md, what can go wrong
@@ -595,7 +595,7 @@
   new: |-
     if fresh:
             return SubmitResult(fresh, wrong=True)
-  test: tests/unit/module_utils/keys/test_unseal.py::test_correct_shares_unseal_whatever_others_sent
+  test: tests/unit/module_utils/keys/test_unseal.py::test_correct_shares_unseal_regardless_of_previously_submitted_shares
 
 - fault: Operators have to enter more PINs than necessary.
   promise: docs/runbooks/unseal.md, if a run is interrupted
@@ -637,7 +637,7 @@
   file: plugins/module_utils/keys/rekey_progress.py
   old: or clock() > deadline
   new: or clock() <= deadline
-  test: tests/unit/module_utils/keys/test_rekey.py::test_an_unsealed_node_has_time_to_catch_up
+  test: tests/unit/module_utils/keys/test_rekey.py::test_the_progress_check_waits_for_an_unsealed_node_to_catch_up
 
 - fault: A member with an empty disk is unsealed and votes with an empty log.
   promise: docs/architecture.md, a host with an empty disk joins as a new member
@@ -688,14 +688,14 @@
   file: plugins/module_utils/keys/bundle.py
   old: mark_revoked(newest, min(revocations)) if revocations else newest
   new: newest
-  test: tests/unit/module_utils/keys/test_bundle.py::test_a_revocation_in_any_copy_counts
+  test: tests/unit/module_utils/keys/test_bundle.py::test_merged_bundle_copies_keep_the_earliest_root_token_revocation
 
 - fault: A share is sent to an attempt that somebody else started.
   promise: docs/security.md, doors
   file: plugins/module_utils/node/root_attempt.py
   old: "    if attempt.nonce != nonce:"
   new: "    if not attempt.nonce:"
-  test: tests/unit/module_utils/keys/test_generate_root.py::test_attempts_are_restarted_with_a_reason
+  test: tests/unit/module_utils/keys/test_generate_root.py::test_restart_reason_explains_why_an_attempt_cannot_continue
 
 - fault: A root token is made for the PGP key of somebody else.
   promise: docs/security.md, doors
@@ -706,21 +706,21 @@
   new: |-
     if not request.fingerprint:
             return (
-  test: tests/unit/module_utils/keys/test_generate_root.py::test_attempts_are_restarted_with_a_reason
+  test: tests/unit/module_utils/keys/test_generate_root.py::test_restart_reason_explains_why_an_attempt_cannot_continue
 
 - fault: A wrong share that arrives between two of ours ends the run with a wrong number of missing shares.
   promise: docs/runbooks/generate-root.md, what can go wrong
   file: plugins/module_utils/node/root_attempt.py
   old: if not attempt.message and attempt.progress != len(given)
   new: if not attempt
-  test: tests/unit/module_utils/keys/test_generate_root.py::test_shares_that_a_wrong_share_removed_are_submitted_again
+  test: tests/unit/module_utils/keys/test_generate_root.py::test_shares_are_resubmitted_after_a_wrong_share_resets_the_attempt
 
 - fault: A root token that never expires is made on a controller that cannot decrypt it.
   promise: docs/runbooks/generate-root.md, "That operator runs it last"
   file: plugins/module_utils/node/root_attempt.py
   old: "others[: missing - 1] if missing > 0"
   new: others[:missing] if missing > 0
-  test: tests/unit/module_utils/keys/test_generate_root.py::test_the_last_share_is_the_recipients
+  test: tests/unit/module_utils/keys/test_generate_root.py::test_the_token_recipients_share_is_submitted_last
 
 - fault: A root token from shares never expires.
   promise: docs/runbooks/generate-root.md
@@ -769,7 +769,7 @@
   file: plugins/module_utils/keys/root_shares.py
   old: if record.operator != new.operator and record.needs_shares
   new: if record.operator != new.operator
-  test: tests/unit/module_utils/keys/test_generate_root.py::test_an_unused_token_does_not_prevent_one_for_another_operator
+  test: tests/unit/module_utils/keys/test_generate_root.py::test_an_unused_root_token_does_not_block_generating_one_for_another_operator
 
 - fault: An earlier attempt of a playbook is reported as unknown.
   promise: docs/runbooks/generate-root.md, what it refuses
@@ -820,7 +820,7 @@
   file: plugins/module_utils/keys/rekey_server.py
   old: same = (self.nonce, self.threshold
   new: same = (recorded.nonce, self.threshold
-  test: tests/unit/module_utils/keys/test_rekey.py::test_the_next_step_follows_from_bundle_attempt_and_inventory
+  test: tests/unit/module_utils/keys/test_rekey.py::test_the_next_rekey_step_depends_on_bundle_attempt_and_inventory
 
 - fault: The new shares replace the old ones without a verification.
   promise: docs/key-ceremony.md, when a share-holder leaves
@@ -848,21 +848,21 @@
   file: plugins/module_utils/keys/rekey_plan.py
   old: if numbers == pending.keys.numbers != bundle.keys.numbers
   new: if numbers == pending.keys.numbers
-  test: tests/unit/module_utils/keys/test_rekey.py::test_operators_in_turn_find_out_which_shares_are_valid
+  test: tests/unit/module_utils/keys/test_rekey.py::test_operators_taking_turns_determine_whether_old_or_new_shares_are_valid
 
 - fault: The shares for older snapshots are lost after a rekey.
   promise: docs/runbooks/rekey.md
   file: plugins/module_utils/keys/rekey.py
   old: self.result.retired = _without_rekey(old)
   new: self.result.retired = None
-  test: tests/unit/module_utils/keys/test_rekey.py::test_replaced_keys_reach_every_node_after_any_interruption
+  test: tests/unit/module_utils/keys/test_rekey.py::test_retired_keys_reach_every_node_after_any_interruption
 
 - fault: The new shares of a cancelled rekey are lost although they could be valid.
   promise: docs/runbooks/rekey.md, when it stops halfway
   file: plugins/module_utils/keys/bundle.py
   old: if keys.key_id not in kept_ids
   new: if not kept_ids
-  test: tests/unit/module_utils/keys/test_rekey.py::test_cancelling_an_unclear_rekey_keeps_the_valid_keys
+  test: tests/unit/module_utils/keys/test_rekey.py::test_cancelling_a_rekey_with_an_unknown_outcome_keeps_the_valid_keys
 
 - fault: A second rekey starts while a node needs the shares from before the first, and that node can never be unsealed again.
   promise: docs/runbooks/rekey.md
@@ -890,7 +890,7 @@
   file: plugins/module_utils/keys/bundle.py
   old: older = newest.known_ids
   new: older = {newest.bundle_id}
-  test: tests/unit/module_utils/keys/test_rekey.py::test_replaced_keys_reach_every_node_after_any_interruption
+  test: tests/unit/module_utils/keys/test_rekey.py::test_retired_keys_reach_every_node_after_any_interruption
 
 - fault: With --check the encryption key is rotated.
   promise: docs/runbooks/rotate-encryption-key.md
@@ -948,7 +948,7 @@
   file: plugins/module_utils/cluster/lock.py
   old: f"{self.run.process.identity} {self.since}"
   new: '"the lock"'
-  test: tests/unit/module_utils/cluster/test_lock.py::test_a_label_takes_over_only_the_lock_that_it_names
+  test: tests/unit/module_utils/cluster/test_lock.py::test_take_over_applies_only_to_the_lock_with_the_given_label
 
 - fault: A run releases the lock of another run.
   promise: docs/runbooks/two-operators.md, how it works
@@ -1034,14 +1034,14 @@
   file: roles/rolling_restart/vars/main.yml
   old: "rejectattr('value.by'"
   new: "selectattr('value.by'"
-  test: tests/unit/test_role_variables.py::test_only_holds_of_others_on_present_sites_stop_a_restart
+  test: tests/unit/test_role_variables.py::test_only_holds_placed_by_others_on_current_sites_block_a_restart
 
 - fault: The hold of a site that was removed keeps upgrades from running.
   promise: docs/runbooks/replace-site.md, when it stops halfway
   file: roles/rolling_restart/vars/main.yml
   old: " | selectattr('key', 'in', __rolling_restart_sites)"
   new: ""
-  test: tests/unit/test_role_variables.py::test_only_holds_of_others_on_present_sites_stop_a_restart
+  test: tests/unit/test_role_variables.py::test_only_holds_placed_by_others_on_current_sites_block_a_restart
 
 - fault: A server process that does not answer is neither waited for nor rolled back.
   promise: upgrade_cluster.yml waits for a server process that does not answer, or rolls it back
@@ -1189,7 +1189,7 @@
   file: plugins/module_utils/cluster/membership_server.py
   old: if step == Step(Kind.REMOVE, name, DEAD)
   new: if step == Step(Kind.WAIT, name, DEAD)
-  test: tests/unit/module_utils/cluster/test_membership.py::test_a_dead_member_is_checked_twice
+  test: tests/unit/module_utils/cluster/test_membership.py::test_a_dead_member_is_checked_again_before_its_removal
 
 - fault: A disk is emptied although the operator did not ask for it.
   promise: docs/runbooks/replace-site.md
@@ -1233,28 +1233,28 @@
   file: plugins/module_utils/health/checks/cluster.py
   old: '*(node.node for node in facts.down), *lagging, '
   new: ''
-  test: tests/unit/module_utils/status/test_report.py::test_a_sealed_node_is_one_problem
+  test: tests/unit/module_utils/status/test_report.py::test_a_sealed_node_is_reported_once
 
 - fault: show_status says to unseal a member with an empty disk.
   promise: docs/runbooks/show-status.md
   file: plugins/module_utils/health/checks/cluster.py
   old: for name in members_without_data(members, empty)
   new: for name in members_without_data(members, with_data)
-  test: tests/unit/module_utils/status/test_report.py::test_a_member_with_an_empty_disk_is_replaced_not_unsealed
+  test: tests/unit/module_utils/status/test_report.py::test_the_status_advises_replacing_a_member_with_an_empty_disk
 
 - fault: show_status says to start or unseal a host that has never joined.
   promise: docs/runbooks/show-status.md
   file: plugins/module_utils/health/checks/cluster.py
   old: "        if has_leader:"
   new: "        if has_leader and name not in findings and running[name] is None:"
-  test: tests/unit/module_utils/status/test_report.py::test_a_new_host_is_added_not_started_or_unsealed
+  test: tests/unit/module_utils/status/test_report.py::test_the_status_advises_replace_site_for_a_host_that_has_not_joined
 
 - fault: show_status says to unseal a node that was removed from Raft.
   promise: docs/runbooks/show-status.md
   file: plugins/module_utils/health/checks/cluster.py
   old: for name in removed_members(members, with_data)
   new: for name in removed_members(members, [])
-  test: tests/unit/module_utils/status/test_report.py::test_a_removed_member_with_old_data_is_wiped_not_unsealed
+  test: tests/unit/module_utils/status/test_report.py::test_the_status_advises_wiping_a_removed_member_with_old_data
 
 - fault: show_status does not report a cluster port that is open to other hosts.
   promise: docs/runbooks/show-status.md
@@ -1423,7 +1423,7 @@
   file: plugins/module_utils/keys/bundle.py
   old: "if backup.bundle_id == accepted:"
   new: "if backup:"
-  test: tests/unit/module_utils/keys/test_bundle.py::test_a_backup_with_unknown_keys_is_restored_only_after_a_comparison
+  test: tests/unit/module_utils/keys/test_bundle.py::test_restoring_a_backup_with_unknown_keys_requires_its_bundle_id
 
 - fault: An old snapshot counts as a new backup.
   promise: docs/backup.md, an old snapshot is refused
@@ -1479,7 +1479,7 @@
   file: plugins/module_utils/health/checks/backups.py
   old: 'if last and newest and newest.get("seal") != last["seal"]:'
   new: "if not available:"
-  test: tests/unit/module_utils/status/test_backups.py::test_a_restore_is_rehearsed_monthly_and_after_a_rekey
+  test: tests/unit/module_utils/status/test_backups.py::test_a_restore_rehearsal_is_due_monthly_and_after_a_rekey
 
 - fault: The status hides that backups are not copied to S3.
   promise: docs/backup.md
@@ -1514,14 +1514,14 @@
   file: plugins/module_utils/node/updates.py
   old: ', "/run/reboot-required"))'
   new: ",))"
-  test: tests/unit/module_utils/cluster/test_rolling.py::test_updates_of_a_host_are_read_from_apt
+  test: tests/unit/module_utils/cluster/test_rolling.py::test_pending_package_updates_are_parsed_from_apt_output
 
 - fault: A host with a new kernel is not rebooted, unless it has unattended-upgrades.
   promise: docs/runbooks/show-status.md, what it checks
   file: plugins/module_utils/node/updates.py
   old: '"/boot/", '
   new: ""
-  test: tests/unit/module_utils/cluster/test_rolling.py::test_updates_of_a_host_are_read_from_apt
+  test: tests/unit/module_utils/cluster/test_rolling.py::test_pending_package_updates_are_parsed_from_apt_output
 
 - fault: The status does not name hosts with security updates.
   promise: docs/runbooks/show-status.md, what it checks
@@ -1577,4 +1577,4 @@
   file: plugins/module_utils/cluster/settings.py
   old: "if not voters or not set(voters) <= set(states):"
   new: "if False:"
-  test: tests/unit/module_utils/cluster/test_settings.py::test_an_address_is_closed_only_if_no_voter_needs_it
+  test: tests/unit/module_utils/cluster/test_settings.py::test_a_peer_address_stays_allowed_while_a_voter_may_need_it

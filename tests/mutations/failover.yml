@@ -5,13 +5,15 @@
   file: plugins/module_utils/programs/endpoint_failover/decide.py
   old: if history.fails >= rules.fall
   new: if history.fails
-  test: tests/unit/module_utils/programs/endpoint_failover/test_decide.py::test_a_site_is_down_after_fall_failures_while_another_serves
+  test:
+    tests/unit/module_utils/programs/endpoint_failover/test_decide.py::test_a_site_is_down_after_enough_consecutive_failures_while_another_serves
 - fault: A site that was down gets a name after its first good check.
   promise: docs/failover.md, Up and down
   file: plugins/module_utils/programs/endpoint_failover/decide.py
   old: if oks >= rules.rise
   new: if oks
-  test: tests/unit/module_utils/programs/endpoint_failover/test_decide.py::test_a_site_that_was_down_is_up_only_after_rise_successes
+  test:
+    tests/unit/module_utils/programs/endpoint_failover/test_decide.py::test_a_site_that_was_down_is_up_only_after_enough_consecutive_successes
 - fault: An election of the cluster counts as a failure of every site.
   promise: docs/failover.md, Up and down
   file: plugins/module_utils/programs/endpoint_failover/decide.py
@@ -23,13 +25,14 @@
   file: plugins/module_utils/programs/endpoint_failover/checker.py
   old: return began is None or self.clock() - began > self.settings.rules.view_ttl
   new: return False
-  test: tests/unit/module_utils/programs/endpoint_failover/test_cycle.py::test_the_last_checker_sends_nothing_after_it_was_frozen
+  test:
+    tests/unit/module_utils/programs/endpoint_failover/test_cycle.py::test_the_only_running_checker_sends_no_update_after_it_was_suspended
 - fault: A checker that was away goes on counting where it stopped.
   promise: docs/failover.md, Up and down
   file: plugins/module_utils/programs/endpoint_failover/steps/observe.py
   old: if not 0 <= pause <= rules.view_ttl
   new: if False
-  test: tests/unit/module_utils/programs/endpoint_failover/test_cycle.py::test_after_a_pause_the_checker_starts_to_count_again
+  test: tests/unit/module_utils/programs/endpoint_failover/test_cycle.py::test_a_long_gap_between_checks_resets_the_site_status_to_unclear
 - fault: A standby that lost its leader counts as serving, because it answers health checks.
   promise: docs/failover.md, Serving
   file: plugins/module_utils/programs/endpoint_failover/probe.py
@@ -47,13 +50,13 @@
   file: plugins/module_utils/programs/endpoint_failover/probe.py
   old: if isinstance(response, UnreachableError) and (response.stage != "answer" or verdict.serves)
   new: if False
-  test: tests/unit/module_utils/programs/endpoint_failover/test_probe.py::test_one_write_is_enough_but_each_name_needs_its_certificate
+  test: tests/unit/module_utils/programs/endpoint_failover/test_probe.py::test_a_probe_writes_once_but_verifies_the_certificate_of_each_name
 - fault: A checker that the cluster refuses (403) takes all sites for down.
   promise: docs/failover.md, Serving
   file: plugins/module_utils/programs/endpoint_failover/model.py
   old: return self.kind in (ProbeStatus.OK, ProbeStatus.FORBIDDEN)
   new: return self.kind is ProbeStatus.OK
-  test: tests/unit/module_utils/programs/endpoint_failover/test_decide.py::test_http_403_in_time_counts_as_a_success
+  test: tests/unit/module_utils/programs/endpoint_failover/test_decide.py::test_http_403_counts_as_a_successful_probe
 - fault: A server that answers one byte at a time holds up the check of all sites.
   promise: docs/failover.md, Settings (timeout)
   file: plugins/module_utils/programs/endpoint_failover/https.py
@@ -115,7 +118,7 @@
   file: plugins/module_utils/programs/endpoint_failover/steps/move.py
   old: "checker.cluster_read = False\n    yield from checker.read_cluster()\n    return checker.cluster_read"
   new: return True
-  test: tests/unit/module_utils/programs/endpoint_failover/test_cycle.py::test_nothing_is_sent_when_the_target_is_held_meanwhile
+  test: tests/unit/module_utils/programs/endpoint_failover/test_cycle.py::test_no_update_is_sent_if_the_target_is_held_during_the_move
 
 # --- Whether and where a name moves
 - fault: A name goes back to its first candidate by itself.
@@ -135,13 +138,14 @@
   file: plugins/module_utils/programs/endpoint_failover/decide.py
   old: and not is_held(site, s.holds, s.cluster_now)
   new: ''
-  test: tests/unit/module_utils/programs/endpoint_failover/test_decide.py::test_a_target_serves_now_and_is_not_held
+  test:
+    tests/unit/module_utils/programs/endpoint_failover/test_decide.py::test_a_site_is_an_eligible_target_only_if_it_serves_and_is_not_held
 - fault: A name stays at a site that an operator holds.
   promise: docs/runbooks/drain-site.md, What it does
   file: plugins/module_utils/programs/endpoint_failover/decide.py
   old: if is_held(place, s.holds, s.cluster_now)
   new: if False
-  test: tests/unit/module_utils/programs/endpoint_failover/test_cycle.py::test_a_hold_moves_a_name_away_once_it_is_read
+  test: tests/unit/module_utils/programs/endpoint_failover/test_cycle.py::test_a_name_moves_away_from_a_held_site
 - fault: A hold with an end never ends.
   promise: docs/runbooks/drain-site.md, You need
   file: plugins/module_utils/programs/endpoint_failover/model.py
@@ -153,7 +157,7 @@
   file: plugins/module_utils/programs/endpoint_failover/cluster.py
   old: "response = self._request(site, \"LIST\", path)\n        if response.status not in (*OK, 404)"
   new: "response = self._request(site, \"LIST\", path)\n        if False"
-  test: tests/unit/module_utils/programs/endpoint_failover/test_cluster.py::test_an_unreadable_list_of_holds_is_not_an_empty_one
+  test: tests/unit/module_utils/programs/endpoint_failover/test_cluster.py::test_an_unreadable_list_of_holds_is_not_treated_as_empty
 - fault: A reboot makes a checker forget the holds.
   promise: docs/failover.md, Holds
   file: plugins/module_utils/programs/endpoint_failover/state.py
@@ -165,19 +169,19 @@
   file: plugins/module_utils/programs/endpoint_failover/decide.py
   old: return "no record", "it has no address record"
   new: return "", ""
-  test: tests/unit/module_utils/programs/endpoint_failover/test_decide.py::test_each_reason_moves_the_name_once_it_has_lasted
+  test: tests/unit/module_utils/programs/endpoint_failover/test_decide.py::test_each_kind_of_persistent_problem_starts_a_move
 - fault: A name stays at an address that belongs to no site.
   promise: docs/failover.md, When a name moves
   file: plugins/module_utils/programs/endpoint_failover/decide.py
   old: return "foreign", f"{place} is not the address of a site"
   new: return "", ""
-  test: tests/unit/module_utils/programs/endpoint_failover/test_decide.py::test_each_reason_moves_the_name_once_it_has_lasted
+  test: tests/unit/module_utils/programs/endpoint_failover/test_decide.py::test_each_kind_of_persistent_problem_starts_a_move
 - fault: One odd answer of a DNS server moves a name.
   promise: docs/failover.md, When a name moves
   file: plugins/module_utils/programs/endpoint_failover/decide.py
   old: return (s.rules.fall - 1) * s.rules.retry
   new: return 0.0
-  test: tests/unit/module_utils/programs/endpoint_failover/test_decide.py::test_a_reason_must_have_lasted_before_the_name_moves
+  test: tests/unit/module_utils/programs/endpoint_failover/test_decide.py::test_a_move_starts_only_after_the_grace_period_for_its_cause
 - fault: A secondary that is behind the primary causes an update that changes nothing.
   promise: docs/failover.md, When a name moves
   file: plugins/module_utils/programs/endpoint_failover/decide.py
@@ -222,7 +226,7 @@
   file: plugins/module_utils/programs/endpoint_failover/steps/move.py
   old: (other.dyndns.url, other.servers) == (name.dyndns.url, name.servers)
   new: 'False'
-  test: tests/unit/module_utils/programs/endpoint_failover/test_cycle.py::test_a_lock_applies_to_all_names_of_the_domain
+  test: tests/unit/module_utils/programs/endpoint_failover/test_cycle.py::test_a_dyndns_lock_applies_to_all_names_of_the_domain
 - fault: After dnserr at one checker, another checker sends an update to the locked domain.
   promise: docs/failover.md, Answers of the DynDNS server
   file: plugins/module_utils/programs/endpoint_failover/decide.py
@@ -550,7 +554,7 @@
   file: plugins/module_utils/node/checker_reports.py
   old: return not report.get("identity", True), _unknown_count(report)
   new: return False, _unknown_count(report)
-  test: tests/unit/module_utils/failover/test_moves.py::test_the_report_of_a_refused_checker_is_used_last
+  test: tests/unit/module_utils/failover/test_moves.py::test_the_report_of_a_checker_that_cannot_log_in_has_the_lowest_priority
 - fault: drain_site.yml takes the site that the cluster needs for its quorum.
   promise: docs/runbooks/drain-site.md, What can go wrong
   file: plugins/module_utils/failover/drain.py
@@ -574,7 +578,7 @@
   file: plugins/module_utils/failover/drain.py
   old: 'return _dns_problems(service, site) + ['
   new: 'return ['
-  test: tests/unit/module_utils/failover/test_drain.py::test_a_name_has_left_if_no_dns_server_has_it_at_the_site
+  test: tests/unit/module_utils/failover/test_drain.py::test_a_name_has_left_a_site_once_no_dns_server_points_to_it
 - fault: drain_site.yml does not wait for a DNS server that is slow to answer.
   promise: docs/runbooks/drain-site.md, What it does
   file: plugins/plugin_utils/site_operation.py
@@ -586,7 +590,7 @@
   file: plugins/module_utils/failover/drain.py
   old: 'if answer is None}'
   new: 'if False}'
-  test: tests/unit/module_utils/failover/test_drain.py::test_a_name_has_left_if_no_dns_server_has_it_at_the_site
+  test: tests/unit/module_utils/failover/test_drain.py::test_a_name_has_left_a_site_once_no_dns_server_points_to_it
 - fault: drain_site.yml says that a site may be stopped while resolvers still send users there.
   promise: docs/runbooks/drain-site.md, What it does
   file: plugins/module_utils/failover/drain.py
@@ -604,7 +608,7 @@
   file: plugins/module_utils/failover/moves.py
   old: if other not in excluded and
   new: if other != site and
-  test: tests/unit/module_utils/failover/test_moves.py::test_names_move_to_a_site_that_is_not_stopped_next
+  test: tests/unit/module_utils/failover/test_moves.py::test_names_move_to_a_site_that_is_not_about_to_be_stopped
 - fault: restore_site.yml releases a site that does not serve.
   promise: docs/runbooks/restore-site.md, What can go wrong
   file: plugins/module_utils/failover/drain.py
@@ -640,7 +644,7 @@
   file: roles/rolling_restart/vars/main.yml
   old: " | selectattr('key', 'in', __rolling_restart_sites)"
   new: ""
-  test: tests/unit/test_role_variables.py::test_only_holds_of_others_on_present_sites_stop_a_restart
+  test: tests/unit/test_role_variables.py::test_only_holds_placed_by_others_on_current_sites_block_a_restart
 
 # --- Connection limits
 - fault: One address can use up all TCP connections of a DNS server, and no name can be moved.

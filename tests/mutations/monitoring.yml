@@ -52,7 +52,7 @@
   file: plugins/module_utils/health/checks/missed_changes.py
   old: "if facts.recipients:"
   new: "if False:"
-  test: tests/unit/module_utils/health/test_missed_changes.py::test_a_change_that_no_node_has_is_one_finding
+  test: tests/unit/module_utils/health/test_missed_changes.py::test_an_inventory_change_missing_on_all_nodes_is_reported_once
 
 - fault: A critical check can be muted.
   promise: docs/monitoring.md, mute a known warning
@@ -73,7 +73,8 @@
   file: plugins/module_utils/programs/heartbeat/routing.py
   old: 'HANDOVER_SECONDS = 1500'
   new: 'HANDOVER_SECONDS = 0'
-  test: tests/unit/module_utils/health/test_heartbeat.py::test_node_failure_that_ends_a_problem_still_raises_a_new_alarm
+  test:
+    tests/unit/module_utils/health/test_heartbeat.py::test_node_failure_raises_a_new_alarm_even_if_another_problem_clears_at_the_same_time
 
 - fault: Backups that cannot be restored hide the end of all backups.
   promise: docs/health-checks.md, BackupsStopped

@@ -62,7 +62,7 @@
   file: plugins/plugin_utils/service_status.py
   old: "stored_numbers.problems(bundle, _seal_configs(nodes))"
   new: "[]"
-  test: tests/unit/module_utils/keys/test_stored_numbers.py::test_the_status_says_what_to_do
+  test: tests/unit/module_utils/keys/test_stored_numbers.py::test_the_status_suggests_a_fix_for_an_outdated_threshold_or_share_count
 - fault: A migration goes on with a copy that stores the old numbers
   promise: docs/runbooks/rekey.md, "The cluster stores an outdated threshold"
   file: plugins/module_utils/migration/new_keys.py

@@ -32,7 +32,7 @@
   file: roles/user_dns/files/user_dns/csr.py
   old: "if isinstance(extension.value, x509.SubjectAlternativeName):"
   new: "if False:"
-  test: tests/unit/test_user_dns.py::test_a_request_with_other_names_is_refused
+  test: tests/unit/test_user_dns.py::test_a_csr_with_other_names_is_refused
 - fault: A mistyped IPv6 address deletes the record.
   promise: docs/user-dns.md
   file: roles/user_dns/files/user_dns/addresses.py

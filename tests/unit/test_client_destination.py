@@ -52,7 +52,7 @@ def test_a_new_file_is_private(file):
 
 
 @pytest.mark.parametrize(("before", "after"), [(0o640, 0o640), (0o666, 0o660), (0o400, 0o400), (0o4755, 0o750)])
-def test_only_others_lose_their_permissions(file, before, after):
+def test_overwriting_keeps_only_the_owner_and_group_permissions(file, before, after):
     file.chmod(before)
     with file.open() as opened_before:
         assert (write(file), opened_before.read()) == (after, OLD)
@@ -65,7 +65,7 @@ def test_owner_and_group_are_preserved(file):
 
 
 @as_root
-def test_a_writer_who_is_not_the_owner_leaves_the_owner_and_is_warned_of_other_readers(file, capsys):
+def test_writing_as_a_non_owner_keeps_the_owner_and_warns_if_world_readable(file, capsys):
     file.chmod(0o666)
     with unprivileged(file.parent):
         write(file)
@@ -73,13 +73,13 @@ def test_a_writer_who_is_not_the_owner_leaves_the_owner_and_is_warned_of_other_r
 
 
 @as_root
-def test_a_file_that_another_user_has_left_in_a_shared_directory_does_not_give_them_the_secret(file):
+def test_another_users_file_in_a_shared_directory_is_replaced_by_a_private_one(file):
     file.parent.chmod(0o1777)
     os.chown(file, OTHER, OTHER)
     assert (write(file), file.stat().st_uid) == (0o600, 0)
 
 
-def test_a_hard_link_gets_the_value_but_only_after_all_is_fetched(file):
+def test_a_hard_linked_file_is_updated_only_after_a_complete_download(file):
     link = file.with_name("link")
     link.hardlink_to(file)
     with pytest.raises(ProblemError), destination(str(file)) as opened:

@@ -34,7 +34,7 @@ def test_yaml_keeps_text_as_it_was_written(read, text):
     }
 
 
-def test_yaml_keeps_the_types_that_print_as_they_were_written(read):
+def test_yaml_values_keep_their_type_if_they_round_trip_unchanged(read):
     text = "a: 5432\nb: -1.5\nc: true\nd: null\ne: '1'\nno: 1\n010: 2\nf: &f {x: 1}\ng: {<<: *f, y: !!str 2}\nh: # none\n"
     types = {"a": 5432, "b": -1.5, "c": True, "d": None, "e": "1"}
     assert read("f.yaml", text) == types | {"no": 1, "010": 2, "f": {"x": 1}, "g": {"x": 1, "y": "2"}, "h": ""}

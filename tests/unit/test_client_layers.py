@@ -1,4 +1,4 @@
-"""The imports in the package of the users' commands follow the rows in its __init__.py."""
+"""Imports in the client package respect the layers that its __init__.py lists."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ PACKAGE = "egi_secrets_client"
 ROWS = [{"fedcloud", "secrets_for_vm"}, "commands", {"formats", "store", "vm"}, "base"]
 
 
-def test_no_import_runs_upwards_or_in_a_cycle():
+def test_no_import_is_cyclic_or_from_a_higher_layer():
     graph = grimp.build_graph(PACKAGE, cache_dir=None)
     order = TopologicalSorter({module: graph.find_modules_directly_imported_by(module) for module in graph.modules})
 

@@ -17,7 +17,7 @@ def of_role(inventory: str, host: str, **facts: object) -> str:
     return templar.evaluate_expression(trust_as_template("__fedcloud_client_nodes"))
 
 
-def test_a_copy_of_secrets_for_vm_has_the_nodes_of_production() -> None:
+def test_the_default_nodes_of_secrets_for_vm_match_the_production_inventory() -> None:
     assert FOR_VM["DEFAULT_NODES"] == of_role("production", "vault-infn")
 
 
@@ -33,11 +33,11 @@ def test_an_empty_variable_disables_the_fallback_nodes(monkeypatch: pytest.Monke
     assert FOR_VM["nodes_of"](FOR_VM["DEFAULT_SERVICE"]) == []
 
 
-def test_the_role_names_the_nodes_only_for_their_generic_names() -> None:
+def test_the_role_sets_fallback_nodes_only_for_the_clusters_generic_names() -> None:
     nodes = ",".join(f"https://vault-{site}.lab.test:8200" for site in ("iisas", "infn", "ifca"))
     assert of_role("lab", "vm") == f"https://vault.services.lab.test:8200={nodes}"
     assert of_role("lab", "vm", fedcloud_client_endpoint="https://own.test:8200") == ""
 
 
-def test_the_role_knows_the_nodes_of_egi_without_them_in_the_inventory() -> None:
+def test_the_role_sets_egis_fallback_nodes_even_if_they_are_not_in_the_inventory() -> None:
     assert of_role("lab", "vm", fedcloud_client_endpoint=FOR_VM["DEFAULT_SERVICE"]) == FOR_VM["DEFAULT_NODES"]

@@ -14,7 +14,7 @@ from ansible.cli.playbook import PlaybookCLI
 
 ROOT = Path(__file__).resolve().parents[2]
 PAGES = sorted([*ROOT.glob("*.md"), *ROOT.glob("docs/**/*.md"), *ROOT.glob("example/**/*.md")])
-# They read TLS keys or other values that production encrypts.
+# Playbooks that read TLS keys or other values that are encrypted in the production inventory.
 ENCRYPTED = re.compile(
     r"site|deploy/(?!client).*|operate/(upgrade_cluster|update_hosts|replace_site|rotate_tls|recover_quorum|restore_cluster)"
     r"|migrate/(prepare|rehearse|move|roll_back)"
@@ -24,7 +24,7 @@ DEFAULTS = "\n".join(file.read_text() for file in ROOT.glob("roles/*/defaults/ma
 
 
 def commands() -> Iterator[object]:
-    """Yield each command that is a line, or that is between backticks and has an inventory."""
+    """Yield the Ansible commands in the docs: whole lines, and inline code that names an inventory or a playbook."""
     for page in PAGES:
         text = re.sub(r"\\\n\s*", "", page.read_text())
         lines = re.findall(r"^ *(?:\w+=\S+ )*(ansible(?:-playbook)? +(?:-|egi\.|playbooks/).*)$", text, re.MULTILINE)
@@ -72,5 +72,5 @@ def test_a_command_works_as_printed(command: str) -> None:
         )
 
 
-def test_commands_are_found() -> None:
+def test_commands_are_extracted_from_the_docs() -> None:
     assert len(list(commands())) > 40

@@ -25,7 +25,7 @@ def test_every_runbook_playbook_has_its_page() -> None:
         assert f"operate.{playbook.stem}" in (ROOT / "docs/runbooks" / page).read_text()
 
 
-def test_every_playbook_that_is_named_by_collection_exists() -> None:
+def test_every_fully_qualified_playbook_name_in_the_docs_exists() -> None:
     pattern = r"egi\.secrets\.((?:operate|deploy|migrate)\.[a-z_-]+)"
     named = {name for page in PAGES for name in re.findall(pattern, page.read_text())}
 
@@ -91,10 +91,10 @@ def test_the_list_of_playbooks_that_take_the_lock_is_complete() -> None:
     assert listed == {f"{file.parent.name}.{file.stem}".removeprefix("operate.") for file in locking}
 
 
-def test_every_alert_has_its_row() -> None:
+def test_every_alert_is_listed_on_the_health_checks_page() -> None:
     alerts = set(re.findall(r"- alert: (\w+)", (ROOT / "files/alerts/secrets.yml").read_text())) - {
         "SecretsSiteHeld"
-    }  # not sent
+    }  # this alert is never sent: it only inhibits others
 
     assert set(re.findall(r"`(Secrets\w+)`", (ROOT / "docs/health-checks.md").read_text())) == alerts
 

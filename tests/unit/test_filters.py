@@ -15,7 +15,7 @@ from tests.integration.plugins import run_plugin
 
 
 @pytest.mark.parametrize(("names", "expected"), [([{"name": "vault.example"}], True), ([], False), (None, False)])
-def test_checkers_are_expected_where_the_inventory_has_names(names: object, expected: bool) -> None:
+def test_checker_reports_are_expected_only_if_generic_names_are_configured(names: object, expected: bool) -> None:
     host = {"vault_node_id": "vault-infn", "site_name": "infn", "endpoint_failover_names": names}
     assert not any("checker" in finding.what for finding in service_status([host]).todo)  # without a DynDNS service
     host["endpoint_failover_dyndns_url"] = "https://dyndns.example/nic/update"
@@ -24,7 +24,7 @@ def test_checkers_are_expected_where_the_inventory_has_names(names: object, expe
     assert any("No checker made a check" in finding.what for finding in status.todo) is expected
 
 
-def test_the_status_has_the_aliases() -> None:
+def test_the_status_lists_aliases_of_generic_names() -> None:
     names = [{"name": "a.example"}, {"name": "b.example", "alias_of": "a.example"}]
     host = {"vault_node_id": "vault-infn", "site_name": "infn", "endpoint_failover_names": names}
     assert service_status([host]).aliases == {"b.example": "a.example"}
@@ -49,7 +49,7 @@ def test_the_reason_for_a_missing_report_is_shown(expected: dict[str, object], s
 
 
 @pytest.mark.parametrize(("damaged", "page"), [(False, "docs/runbooks/rekey.md"), (True, "docs/key-ceremony.md")])
-def test_a_rekey_in_progress_has_its_own_page(damaged: bool, page: str) -> None:
+def test_a_rekey_in_progress_links_to_the_rekey_runbook(damaged: bool, page: str) -> None:
     message = base64.b64encode(b"\xc1a message of OpenPGP").decode()
     share = Share(1, "alice", "F" * 40, message)
     bundle = Bundle("test", "2026-11-22T23:00:00Z", 1, (share,), RootToken("alice", "F" * 40, message, None))
@@ -102,7 +102,7 @@ def member(running: str | None) -> dict[str, object]:
     }
 
 
-def test_a_new_member_may_not_be_older_than_the_others() -> None:
+def test_a_new_member_may_not_run_an_older_version_than_the_others() -> None:
     assert "which is older" in run_plugin("validate", what="versions", nodes=[member(None), member("2.7.2")]).refused()
     run_plugin("validate", what="versions", nodes=[member(None), member("2.6.0")]).succeeded()
     assert run_plugin("plan_restarts", nodes=[member("2.6.0"), member("2.7.2")])["newest"] == "2.7.2"

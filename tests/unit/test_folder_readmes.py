@@ -23,7 +23,7 @@ def test_each_playbook_is_listed_by_its_current_name():
 
 
 @pytest.mark.parametrize(("column", "on_a_host"), [(1, False), (2, True)])
-def test_each_module_is_listed_where_it_runs(column, on_a_host):
+def test_each_module_is_listed_as_running_on_the_controller_or_on_a_host(column, on_a_host):
     modules = [file.stem for file in ROOT.glob("plugins/modules/*.py") if ("\ndef main(" in file.read_text()) == on_a_host]
 
     assert listed("plugins/modules", column) == sorted(modules)

@@ -41,7 +41,7 @@ def load(file):
 
 
 @pytest.mark.parametrize("name", sorted(PLAYBOOKS))
-def test_a_playbook_has_the_step_that_it_declares(name):
+def test_a_playbook_implements_its_declared_host_down_behaviour(name):
     steps = set(imported_steps(load(PLAYBOOKS[name])))
 
     assert steps & {"report", "require"} == {STEPS[declared(PLAYBOOKS[name])]} - {None}

@@ -32,7 +32,7 @@ def output(command, **options):
 
 
 @pytest.mark.parametrize("program", PROGRAMS)
-def test_a_program_has_all_that_it_imports(tmp_path, program):
+def test_an_installed_program_includes_all_modules_that_it_imports(tmp_path, program):
     install_program(program, tmp_path / "library")
     (tmp_path / "library/dns").symlink_to(Path(dns.__file__).parent)
     folder = ROOT / "plugins/module_utils/programs" / program
@@ -55,7 +55,10 @@ def test_only_the_code_of_other_releases_is_deleted(tmp_path):
 
 @pytest.fixture
 def launch(tmp_path):
-    """Runs the command of a role through a link. Python, and what would change this machine, only print their arguments."""
+    """Return a function that runs a role's launcher through a symlink.
+
+    Python, runuser and systemctl are replaced by stubs that print their arguments.
+    """
 
     def run(role, *arguments, uid=0, python="python", **environment):
         for name in ("runuser", "systemctl", "python"):
@@ -93,7 +96,7 @@ def test_the_launcher_selects_the_user_when_root_runs_a_command(launch, role, co
     assert launch(role, *command_line.split()).startswith(expected.replace(" ", "|"))
 
 
-def test_the_user_of_the_service_runs_the_command_with_the_arguments_as_typed(launch):
+def test_arguments_are_passed_unchanged_when_the_service_user_runs_the_command(launch):
     assert launch("team_secrets", "a b", "*", "", uid=999).endswith("programs.teams|--settings|/etc/team-watch|watch|a b|*|")
 
 

@@ -1,4 +1,4 @@
-"""Both inventories are valid: they parse, and the roles would accept what they set. No name is looked up."""
+"""The lab and production inventories parse, and the roles accept their values. No DNS lookups are made."""
 
 from __future__ import annotations
 
@@ -33,7 +33,7 @@ GROUPS = {
 
 @functools.cache
 def inventory(name: str) -> Inventory:
-    """Return an inventory, with an address that production takes from DNS (RFC 5737)."""
+    """Return an inventory with a fixed node address (RFC 5737), which production would otherwise look up in DNS."""
     return Inventory(name, vault_node_ipv4=["192.0.2.1"])
 
 
@@ -69,7 +69,7 @@ def test_the_lab_reaches_its_hosts_as_the_example_does(host: str) -> None:
 
 
 @pytest.mark.parametrize("host", LAB_HOSTS)
-def test_no_name_of_the_example_is_left_in_the_lab(host: str) -> None:
+def test_the_lab_overrides_all_domain_names_of_the_example(host: str) -> None:
     names = ("service_zone", "endpoint_names", "vault_config_issuer")
     variables = inventory("lab").variables(host)
 

@@ -24,7 +24,7 @@ def value(inventory: Path | str, name: str, host: str = "vault-infn", **facts: A
     return Inventory(inventory, **facts).templar(host).evaluate_expression(trust_as_template(name))
 
 
-def test_an_operator_writes_at_most_sixteen_variables() -> None:
+def test_the_example_requires_at_most_sixteen_variables() -> None:
     text = (ROOT / "example/inventory/group_vars/all.yml").read_text()
     ready = {"vault_server_source", "vault_newest_release_url"}  # the same for everybody
     assert len(yaml.safe_load(text).keys() - ready) + text.count("\n# endpoint_") <= 16
@@ -45,11 +45,11 @@ def test_an_operator_writes_at_most_sixteen_variables() -> None:
         ("vault_cluster_bundle_file", f"{ROOT}/inventories/production/.state/unseal-bundle.json"),
     ],
 )
-def test_production_keeps_its_names(name: str, expected: object) -> None:
+def test_derived_names_and_addresses_of_production_are_unchanged(name: str, expected: object) -> None:
     assert value("production", name) == expected
 
 
-def test_files_are_beside_the_inventory(copy: Path) -> None:
+def test_default_key_and_ca_paths_are_next_to_the_inventory(copy: Path) -> None:
     operators = [{"name": "alice", "subject": "a@egi.eu"}]
     holders = value(copy / "inventory", "vault_cluster_operators", vault_config_operators=operators)
 
@@ -65,14 +65,14 @@ def test_files_are_beside_the_inventory(copy: Path) -> None:
         ("group_vars/vault.yml", {"vault_api_port": 443}),
     ],
 )
-def test_the_inventory_has_priority(copy: Path, file: str, content: object) -> None:
+def test_inventory_values_take_precedence_over_the_defaults(copy: Path, file: str, content: object) -> None:
     (copy / "inventory" / file).write_text(yaml.safe_dump(content))
 
     assert value(copy / "inventory", "vault_api_address") == "https://vault-infn.example.org:443"
     assert value(copy / "inventory", "vault_server_extra_ports") == [8200]
 
 
-def test_a_host_for_backups_needs_no_name(copy: Path) -> None:
+def test_a_backup_host_needs_no_dns_name(copy: Path) -> None:
     (copy / "inventory/storage.yml").write_text("backup: {hosts: {storage: {ansible_host: 192.0.2.9}}}")
 
     assert value(copy / "inventory", "vault_peer_addresses", "storage") == ["192.0.2.9"]

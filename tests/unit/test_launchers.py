@@ -1,4 +1,4 @@
-"""Our commands on hosts import no Python from the working directory, and root does not run a service's command itself."""
+"""Commands on hosts never import Python modules from the working directory, and service commands do not run as root."""
 
 from __future__ import annotations
 
@@ -63,8 +63,8 @@ def test_nothing_imports_python_from_the_working_directory() -> None:
     }
 
 
-def test_gunicorn_starts_in_a_directory_of_root() -> None:
-    """It adds its working directory to Python's path, also with -P."""
+def test_gunicorn_starts_in_a_root_owned_directory() -> None:
+    """Gunicorn adds its working directory to sys.path, even with -P."""
     units = [text for file in ROOT.glob("roles/*/templates/*.j2") if "bin/gunicorn" in (text := file.read_text())]
     assert {"\nWorkingDirectory=/usr/local/lib/" in unit for unit in units} == {True}
 

@@ -1,4 +1,4 @@
-"""docs/variables.md cannot be made from argument specs and defaults that contradict each other."""
+"""The generator of docs/variables.md reports contradictions between argument specs and role defaults."""
 
 from __future__ import annotations
 

@@ -73,7 +73,7 @@ def test_rotate_tls_refuses_to_drop_the_ca_of_a_self_renewing_node(old: Authorit
     assert "n1:8200 and n1:443 still need" in " ".join(plan["problems"])
 
 
-def test_files_may_be_older_than_the_certificate_that_the_node_has_renewed(old: Authority) -> None:
+def test_an_older_certificate_file_is_accepted_for_a_node_that_renews_by_acme(old: Authority) -> None:
     node = host("n1", old.ca_file, old)
     tls = node["vault_server_state"]["tls"]
     tls["served"] |= {"serial": "2", "not_before": "today", "not_before_seconds": 2}

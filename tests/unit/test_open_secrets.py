@@ -1,4 +1,4 @@
-"""secrets-for-vm has the code that ruff and mypy have checked."""
+"""The generated secrets-for-vm script matches its source modules, which ruff and mypy check."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""On a machine that lacks something, make says so before it installs anything, and tests name what they need."""
+"""If a prerequisite is missing, make reports it before installing anything, and tests name the program that they need."""
 
 import shutil
 import subprocess
@@ -24,7 +24,7 @@ PYTHON_3_15 = f'exec {sys.executable} -c "import sys; sys.version_info = (3, 15,
         ("test", "Linux x86_64", "is not Python 3.11, 3.12, 3.13 or 3.14"),
     ],
 )
-def test_make_refuses_in_one_line(tmp_path, target, machine, expected):
+def test_make_refuses_an_unsupported_machine_with_a_one_line_error(tmp_path, target, machine, expected):
     for name, script in {"uname": f"echo {machine}", "id": "echo 1000", "python3": PYTHON_3_15}.items():
         (tmp_path / name).write_text(f"#!/bin/sh\n{script}\n")
         (tmp_path / name).chmod(0o755)

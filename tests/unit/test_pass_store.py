@@ -1,4 +1,4 @@
-"""How team-secrets reads a store of pass: its folders and links, and the forms of an entry."""
+"""How team-secrets reads a `pass` password store: folders, symlinks and entry formats."""
 
 from __future__ import annotations
 
@@ -87,7 +87,7 @@ def test_an_exclusion_that_matches_nothing_is_refused(top, name):
 
 
 @pytest.mark.parametrize("target", ["unmounted", "shared"])
-def test_a_dead_link_is_named_unless_it_is_left_out(top, target):
+def test_a_broken_symlink_is_reported_unless_excluded(top, target):
     (top / "shared").symlink_to(target)
     assert f"shared, a link to {target}, cannot be read" in program.Store(top, []).problems[0]
     assert program.Store(top, ["shared"]).problems == []
@@ -112,7 +112,7 @@ def test_a_folder_that_cannot_be_read_is_named(top, mode, named):
         ({"a/b": "../b", "b/a": "../a"}, {"a/b/two", "b/a/one"}),
     ],
 )
-def test_links_are_named_and_no_loop_is_followed(top, capsys, links, copies):
+def test_symlinks_cause_a_warning_and_loops_are_not_followed(top, capsys, links, copies):
     for name, target in links.items():
         (top / name).symlink_to(target)
     store, stderr = program.Store(top, []), capsys.readouterr().err

@@ -43,7 +43,7 @@ def test_an_empty_policy_is_refused_before_the_server_sees_it():
     assert problems("own", "\n") == [Mentions("own is empty", "Write its rules")]
 
 
-def test_the_operators_folder_comes_first_and_a_copy_with_other_rules_is_named(tmp_path):
+def test_custom_policies_take_precedence_and_cause_a_warning_if_they_change_built_in_rules(tmp_path):
     own = 'path "x" { capabilities = ["read"] }'
     files = {"own.hcl": own, "personal.hcl": own, "web.hcl": "# Ours\n" + (BUILT_IN / "web.hcl").read_text()}
     for name, text in files.items():

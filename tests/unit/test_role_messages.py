@@ -60,7 +60,7 @@ def test_check_mode_reports_the_key_without_rotating_it() -> None:
 
 @pytest.mark.parametrize(("interval", "expected"), [("2160h0m0s", " or 2160h0m0s."), (0, "."), (None, "."), ("", ".")])
 def test_the_message_describes_the_automatic_key_rotation(interval: object, expected: str) -> None:
-    """The interval is a duration in Go's format. 0 or nothing: there is none."""
+    """The interval is a Go duration. Zero or an empty value means that there is no time-based rotation."""
     message = f"The server rotates the key automatically after 3865470566 operations{expected}"
     assert rotation(interval=interval)[1] == message
 

@@ -22,7 +22,7 @@ def test_a_process_that_does_not_respond_counts_as_stopped(server: dict[str, Any
     assert value("rolling_restart", "server_answers", vault_server_state={"running": True, "server": server}) is responds
 
 
-def test_only_holds_of_others_on_present_sites_stop_a_restart() -> None:
+def test_only_holds_placed_by_others_on_current_sites_block_a_restart() -> None:
     holds = {"infn": {"by": "the rolling restart"}, "ifca": {"by": "bob"}, "iisas": {"by": ""}, "removed": {"by": "bob"}}
     found = value("rolling_restart", "others_holds", rolling_restart_holds={"holds": holds})
     assert [each["key"] for each in found] == ["ifca", "iisas"]
@@ -38,7 +38,7 @@ def test_only_holds_of_others_on_present_sites_stop_a_restart() -> None:
         (None, None, False, False),
     ],
 )
-def test_which_certificate_changes_are_deferred_to_rotate_tls(
+def test_replacing_a_working_certificate_is_deferred_to_rotate_tls(
     served: object, error: object, running: bool, deferred: bool
 ) -> None:
     state, new = {"running": running, "tls": {"served": served, "error": error}}, {"certificate": {"sha256": "new"}}
@@ -59,7 +59,9 @@ def test_vault_has_no_command_that_checks_a_configuration() -> None:
         (["2.7.2"], "2.6.2", ["2.7.2"]),  # 2.6.2 was removed by hand
     ],
 )
-def test_releases_that_check_a_new_configuration(installed: list[str], current: str | None, checkers: list[str]) -> None:
+def test_a_new_configuration_is_validated_by_the_current_and_the_target_release(
+    installed: list[str], current: str | None, checkers: list[str]
+) -> None:
     state = {"versions": {"installed": installed, "current": current, "running": None}}
 
     commands = value("vault_server", "validators", vault_server_state=state, vault_version="2.7.2")

@@ -1,4 +1,4 @@
-"""The filter secrets_of, in a real run of Ansible, which has the password of ansible-vault or not."""
+"""The filter secrets_of in a real Ansible run, with and without the ansible-vault password."""
 
 from __future__ import annotations
 

@@ -12,6 +12,6 @@ JOBS = [file for file in sorted(ROOT.glob("roles/*/templates/*.j2")) if "Type=on
 
 
 @pytest.mark.parametrize("template", JOBS, ids=lambda file: file.name)
-def test_each_job_ends_within_the_time_that_site_yml_waits(template):
+def test_each_job_times_out_before_site_yml_stops_waiting(template):
     (minutes,) = re.findall(r"^TimeoutStartSec=(\d+)min$", template.read_text(), re.MULTILINE)
     assert 0 < int(minutes) <= 30

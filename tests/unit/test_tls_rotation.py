@@ -1,4 +1,4 @@
-"""The next step of a change of certificates or CAs."""
+"""Planning the next step of a certificate or CA rotation."""
 
 from __future__ import annotations
 
@@ -134,7 +134,7 @@ def test_certificate_of_an_expired_ca_can_be_replaced_in_one_step(old: Authority
     assert not tls.skips_steps(node, judged)
 
 
-def test_listener_that_does_not_respond() -> None:
+def test_an_unresponsive_listener_is_reported_with_its_port() -> None:
     seen: dict[int, object] = {443: None, 8200: {"serial": "1"}}
     listeners = [{"node": "vault-infn", "port": port, "certificate": each} for port, each in seen.items()]
     (problem,) = tls.unresponsive_listener_problems(listeners)

@@ -1,4 +1,4 @@
-"""The files that are named as ignored are those that Ansible ignores."""
+"""The warning about ignored variable files lists exactly the files that Ansible does not read."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ GROUPS = {"all": ["one.test"], "vault": ["one.test"]}
         ["group_vars/vault/a.yml", "group_vars/vault/b.yml", "group_vars/all.yml", "host_vars/one.test"],
     ],
 )
-def test_each_ignored_file_is_named(tmp_path, files):
+def test_each_variable_file_that_ansible_ignores_is_reported(tmp_path, files):
     for name in files:
         (tmp_path / name.rpartition("/")[0]).mkdir(parents=True, exist_ok=True)
         (tmp_path / name).touch()

@@ -17,7 +17,7 @@ HOST = "web.vm.example.net"
 
 
 @pytest.mark.parametrize("name", ["a", "7", "web-1", "a--b", "x" * 63, "mail2", "www-test"])
-def test_names_that_can_be_registered(name):
+def test_valid_host_names_are_accepted(name):
     assert rules.check_name(name, "vm.example.net", ["portal"]) is None
 
 
@@ -35,7 +35,7 @@ def test_names_that_can_be_registered(name):
         *[(each, "looks like the reserved") for each in ("1ogin", "log-in", "rnail", "vvww", "p0rtal", "eg1")],
     ],
 )
-def test_names_that_are_refused(name, expected):
+def test_invalid_host_names_are_refused(name, expected):
     with pytest.raises(RefusedError, match=expected):
         rules.check_name(name, "vm.example.net", ["portal"])
 
@@ -60,19 +60,19 @@ def test_an_address_is_normalised(typed, stored):
 @pytest.mark.parametrize(
     "typed", ["", "192.0.2", "192.0.2.010", "3221225985", "fe80::1%eth0", "example.net", "192.0.2.1/24"]
 )
-def test_addresses_that_are_refused(typed):
+def test_invalid_ip_addresses_are_refused(typed):
     with pytest.raises(RefusedError, match="Invalid IP address"):
         rules.address(typed)
 
 
 @pytest.mark.parametrize("comment", ["a\0b", "two\nlines", "\x1b[2J", "x" * 256, "\ud800"])
-def test_comments_that_are_refused(comment):
+def test_invalid_comments_are_refused(comment):
     with pytest.raises(RefusedError, match="one line"):
         rules.check_comment(comment)
 
 
 @pytest.mark.parametrize("names", [(HOST,), ("", HOST.upper()), (HOST, HOST, f"*.{HOST}"), (f"*.{HOST}",)])
-def test_a_request_for_the_host_and_its_wildcard(names):
+def test_a_csr_for_the_host_and_its_wildcard_is_accepted(names):
     request = request_for(*names).encode()
     assert csr.checked(request + request_for("other.example.net").encode(), HOST) == request
 
@@ -89,12 +89,12 @@ def test_a_request_for_the_host_and_its_wildcard(names):
         (HOST, x509.UniformResourceIdentifier(HOST)),
     ],
 )
-def test_a_request_with_other_names_is_refused(names):
+def test_a_csr_with_other_names_is_refused(names):
     with pytest.raises(RefusedError, match="nothing else"):
         csr.checked(request_for(*names).encode(), HOST)
 
 
-def test_a_request_that_was_changed_is_refused():
+def test_a_modified_csr_is_refused():
     der = x509.load_pem_x509_csr(request_for(HOST.replace("web", "own")).encode()).public_bytes(Encoding.DER)
     body = base64.encodebytes(der.replace(b"own.", b"web."))
     with pytest.raises(RefusedError, match="signature"):

@@ -29,7 +29,7 @@ def read(query, action="update", caller=CALLER, agent=""):
         *[(f"myip={each}", [each]) for each in ("10.0.0.1", "127.0.0.1", "fd00::1")],
     ],
 )
-def test_addresses_are_used_as_meant(action, query, meant):
+def test_addresses_are_parsed_from_all_supported_query_forms(action, query, meant):
     assert read(query, action) == meant
 
 
@@ -60,7 +60,7 @@ def test_a_request_for_ipv6_alone_never_takes_the_callers_ipv4_address(action, q
         read(query, action, f"::ffff:{CALLER}", agent)
 
 
-def test_only_an_update_takes_a_prefix():
+def test_an_ipv6_prefix_is_accepted_for_an_update_but_not_for_a_registration():
     assert read("myip=2001:db8::/64") == ["2001:db8::"]
     with pytest.raises(RefusedError, match="is a network"):
         read("myip=2001:db8::/64", "register")

@@ -1,4 +1,4 @@
-"""Each variable of the argument specs is read the same way, from YAML and from -e, where it is text."""
+"""Each role variable has the same meaning whether it is set in YAML or passed as a string with -e."""
 
 from __future__ import annotations
 
@@ -31,7 +31,7 @@ def templates(value: object, key: str = "") -> Iterator[str]:
 
 
 def unread(node: nodes.Node, above: tuple[nodes.Node, ...] = ()) -> Iterator[str]:
-    """Yield the variables that are used without their filter. A number may be printed as it is."""
+    """Yield the variables that are used without their type filter. A number that is only printed needs no filter."""
     if isinstance(node, nodes.Name) and KINDS.get(node.name) in FILTERS:
         user = next(each for each in above if not (isinstance(each, nodes.Filter) and each.name == "default"))
         printed = isinstance(user, nodes.Output | nodes.Mod | nodes.Concat) and KINDS[node.name] != "bool"
@@ -76,7 +76,7 @@ def test_each_duration_variable_is_validated_as_a_duration():
     assert {KINDS[name] for name in durations} == {"duration"}
 
 
-def test_each_public_variable_is_known():
+def test_input_validation_recognises_each_public_variable():
     public = re.findall(r"^variable (\w+)", (ROOT / "meta/interface.txt").read_text(), re.MULTILINE)
     assert set(public) - KNOWN.words == set()
 

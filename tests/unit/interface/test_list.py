@@ -10,7 +10,7 @@ from pathlib import Path
 import pytest
 
 ROOT = Path(__file__).resolve().parents[3]
-# The line of the list → a file, and a change of it that breaks users' programs.
+# Maps a line of meta/interface.txt to an edit (file, old text, new text) that removes this public name.
 BREAKING_CHANGES = {
     "role rolling_restart main": ("roles/rolling_restart/tasks/main.yml", "- name:", "# name:"),
     "role vault_cluster gate": ("roles/vault_cluster/tasks/gate.yml", "# Old name", "#"),

@@ -1,4 +1,4 @@
-"""The roles accept the inventories of the releases, which do not enable our inventory plugin. No name is looked up."""
+"""The roles accept inventories of earlier releases, which do not enable our inventory plugin. No DNS lookups are made."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Old variables and options reach the operations and the roles."""
+"""Variables and options from earlier releases still take effect in action plugins and roles."""
 
 from __future__ import annotations
 
@@ -29,7 +29,7 @@ def _no_login(monkeypatch):
 
 
 def run(operation, arguments=None, called=None, operate=None, **variables):
-    """Run an operation as a task with these arguments and variables does, and return its result."""
+    """Run an action plugin with these task arguments and variables, and return its result."""
     variables |= {
         "hostvars": {"one": NODE | {"group_names": ["vault"]}},
         "groups": {"vault": ["one"]},
@@ -89,7 +89,7 @@ def test_an_old_module_takes_its_old_options(monkeypatch):
     assert (got["token"], got["jwt"], got["state"], got["duration"]) == ("", "j", "read", "2h")
 
 
-def test_another_login_path_is_refused():
+def test_a_custom_login_path_is_refused():
     with pytest.raises(AnsibleActionFail, match="login_path"):
         options("site_hold", {"login_path": "other"}, called="egi.secrets.vault_site_hold")
 
@@ -108,7 +108,7 @@ def test_an_old_variable_is_the_default_of_the_new_one(role, old, value, new, de
     assert (rendered(**{old: value}), rendered()) == (value, default)
 
 
-def test_the_old_file_of_metrics_becomes_a_link():
+def test_the_old_metrics_path_becomes_a_symlink_to_the_new_one():
     def links(**variables):
         templar = Inventory("lab", **variables).templar("vault-infn", "endpoint_failover")
         templar.available_variables["__endpoint_failover_settings"] = {"textfile": "/new.prom"}
@@ -118,7 +118,7 @@ def test_the_old_file_of_metrics_becomes_a_link():
     assert links(endpoint_failover_textfile="/new.prom") == links(endpoint_failover_textfile="") == links() == []
 
 
-def test_the_status_has_the_newest_tested_snapshot(tmp_path):
+def test_the_status_reports_the_newest_tested_snapshot(tmp_path):
     def snapshot(directory):
         return json.loads(run("status", vault_cluster_snapshot_dir=str(directory))["json"])["snapshot"]
 
@@ -130,7 +130,7 @@ def test_the_status_has_the_newest_tested_snapshot(tmp_path):
     assert snapshot(tmp_path / "missing") is None
 
 
-def test_the_page_on_upgrading_has_each_old_name():
+def test_the_upgrade_guide_lists_each_old_name():
     page = (ROOT / "docs/upgrading.md").read_text()
     names = [*old_names.VARIABLES, *(file.stem for file in ROOT.glob("meta/short_names/action/*") if file.is_symlink())]
     names += [file.stem for file in ROOT.glob("roles/*/tasks/*.yml") if file.read_text().startswith("# Old name")]

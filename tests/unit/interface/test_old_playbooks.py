@@ -1,4 +1,4 @@
-"""Playbooks that were written for the release 3a9f7d2, in a real run of Ansible with hosts that cannot be reached."""
+"""Playbooks written for release 3a9f7d2 still work. The tests run real Ansible against unreachable hosts."""
 
 from __future__ import annotations
 
@@ -92,7 +92,7 @@ def test_old_variables_modules_filters_and_entry_points_work_and_warn(tmp_path):
     }
 
 
-def test_the_roles_run_their_checks_and_fail_without_their_hosts(tmp_path):
+def test_roles_fail_their_checks_if_hosts_are_unreachable(tmp_path):
     def tried(role):
         include = {"ansible.builtin.include_role": {"name": role}}
         report = {"ansible.builtin.debug": {"msg": f"{role} failed"}}
@@ -125,7 +125,7 @@ def test_no_role_is_empty():
 
 
 def as_in_role(value, role):
-    """Return tasks of a playbook as the role writes them, which includes its own files directly."""
+    """Convert playbook tasks to the form used inside the role: import_role of that role becomes import_tasks, and so on."""
     if isinstance(value, list):
         return [as_in_role(each, role) for each in value]
     if not isinstance(value, dict):

@@ -1,4 +1,4 @@
-"""Runs are killed at the right moment."""
+"""The kill tests interrupt a playbook run at the requested task."""
 
 from __future__ import annotations
 
@@ -35,12 +35,12 @@ def is_running(pid: str) -> bool:
         return False
 
 
-def test_a_task_counts_once_for_all_its_hosts_and_again_when_it_is_repeated(tmp_path: Path) -> None:
+def test_a_change_is_counted_per_task_execution_and_not_per_host(tmp_path: Path) -> None:
     killed, event = run(tmp_path, NthChange(2))
     assert (killed.returncode, killed.output, event) == (-9, "TASK [Look]\n", TaskEvent("Write", "copy", "two"))
 
 
-def test_a_run_with_too_few_changes_is_not_killed(tmp_path: Path) -> None:
+def test_a_run_that_ends_before_the_nth_change_is_not_killed(tmp_path: Path) -> None:
     whole, event = run(tmp_path, NthChange(3), end=0)
     assert (whole.returncode, whole.output, event) == (0, "TASK [Look]\nended\n", None)
 
@@ -51,7 +51,7 @@ def test_a_task_is_killed_halfway_together_with_its_child_processes(tmp_path: Pa
     wait_for(lambda: not is_running((tmp_path / "child").read_text().strip()), 60, "the child process to end")
 
 
-def test_a_task_that_is_faster_than_expected_is_killed_at_its_change(tmp_path: Path) -> None:
+def test_a_task_that_finishes_before_the_planned_kill_is_killed_at_its_first_change(tmp_path: Path) -> None:
     killed, _ = run(tmp_path, Halfway("Write", 2, seconds=600))
     assert (killed.returncode, killed.output) == (-9, "TASK [Look]\n")
 
@@ -70,7 +70,7 @@ def test_an_unrelated_signal_does_not_count_as_a_kill() -> None:
 
 
 @pytest.mark.parametrize(("active", "killed"), [("", ["a"]), ("c", ["a", "c"])])
-def test_a_task_for_each_node_is_killed_once_and_again_on_the_active_node(active: str, killed: list[str]) -> None:
+def test_a_per_node_task_is_killed_on_the_first_node_and_on_the_active_node(active: str, killed: list[str]) -> None:
     trigger = NewTask(active)
     assert [host for host in ("", "a", "b", "c", "c") if trigger(1, TaskEvent("Restart", "x", host)) == 0] == killed
 

@@ -154,7 +154,7 @@ def test_other_labs_are_skipped_if_the_checkout_is_in_a_temporary_directory(
     assert messages == [f"controller:{tmp_path}/{folder}/log holds share 0" for folder in ("checkout/.lab/own", "elsewhere")]
 
 
-def test_an_unknown_token_counts_only_in_the_lab(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_an_unknown_token_is_reported_only_inside_the_lab_directory(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(secrets_left, "TESTS_OWN", ())
     monkeypatch.setattr(secrets_left, "COMMON_PLACES", [str(tmp_path)])
     since = secrets_left.now()

@@ -25,8 +25,8 @@ from shared.lab import Lab
 from shared.secrets_left import Secret
 from shared.walker import Remedy, Step, Walk, Walker
 
-# `always` reports a change in each run, `once` only if its file is missing. After each event, the script waits for a line
-# on its input, so that a kill comes before the next task on a busy machine too.
+# `always` reports a change in each run, `once` only if its file is missing. After each event, the script waits for a line on
+# stdin, so that it cannot start the next task before the kill arrives, even on a busy machine.
 SHELL = r"""
 changed=0
 event() { printf 'event: {"name": "%s", "module": "%s", "host": "%s"}\n' "$1" "${2:-copy}" "$3"; read -r _; }
@@ -94,7 +94,7 @@ class ShellLab:
 
 
 def in_step(process: subprocess.Popen[str], delay: Any) -> Any:
-    """Follow a script, and let it continue after each event that does not kill it."""
+    """Read the events of a script. After each event that triggers no kill, send it a newline so that it continues."""
 
     def answer(event: Any) -> float | None:
         seconds = delay(event)
@@ -108,7 +108,7 @@ def in_step(process: subprocess.Popen[str], delay: Any) -> Any:
 
 @pytest.fixture
 def lab(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> ShellLab:
-    """A lab in which the file `leak` is a secret in a wrong place."""
+    """A mock lab that reports a leaked secret if a file named `leak` exists."""
     tokens = itertools.count()
     monkeypatch.setattr(walker, "Checkin", lambda _: SimpleNamespace(token=lambda _: f"token-{next(tokens)}"))
     monkeypatch.setattr(walker, "lab_secrets", lambda *_: [])
@@ -131,9 +131,11 @@ def tasks(verdict: Verdict) -> list[str]:
 
 
 @pytest.mark.long
-def test_a_chain_kills_a_real_playbook(lab: ShellLab, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_kill_chain_interrupts_a_real_playbook_after_each_change(
+    lab: ShellLab, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
     def with_gates(process: subprocess.Popen[str], delay: Any) -> Any:
-        """Open a gate only in a run that was not killed before it."""
+        """Unblock each `gate-*` task when the run reaches it, so that the playbook cannot run ahead of a kill."""
 
         def answer(event: Any) -> Any:
             if event.name.startswith("gate-"):
@@ -162,7 +164,7 @@ def test_a_chain_kills_each_task_once_with_one_reset(lab: ShellLab) -> None:
     assert len(lab.runs) == 5  # the run after the last kill changes nothing, so no further one is needed
 
 
-def test_each_operator_repeats_their_own_run_with_a_new_token(lab: ShellLab) -> None:
+def test_a_killed_run_is_repeated_by_the_same_operator_with_a_new_token(lab: ShellLab) -> None:
     verdict = make_walker(lab, "once unseal '' n1", Step("once unseal '' n2", ("bob",))).chain()
     assert [(kill.step, kill.task) for kill in verdict.kills] == [(1, "unseal"), (2, "unseal")]
     assert lab.runs == [("alice", "token-0"), ("alice", "token-1"), ("bob", "token-2"), ("bob", "token-3")]
@@ -173,7 +175,7 @@ def test_a_task_for_each_node_is_killed_on_a_standby_and_on_the_active_node(lab:
     assert [kill.host for kill in verdict.kills] == ["n1", "n3"]
 
 
-def test_installers_are_not_killed(lab: ShellLab) -> None:
+def test_tasks_of_installer_modules_are_not_killed(lab: ShellLab) -> None:
     assert tasks(make_walker(lab, "once a user; once b").chain()) == ["b"]
 
 
@@ -244,21 +246,21 @@ def test_a_single_kill_does_not_interrupt_later_runs(lab: ShellLab) -> None:
     assert (tasks(verdict), verdict.runs, verdict.problems, len(lab.runs)) == (["b"], 1, [], 3)
 
 
-def test_a_manual_step_is_allowed_after_a_kill_in_the_middle_of_its_task(lab: ShellLab) -> None:
+def test_a_manual_repair_is_allowed_after_a_kill_in_the_middle_of_its_task(lab: ShellLab) -> None:
     verdict = make_walker(lab, LOSES_A_RESPONSE, remedy=REMEDY).single("x", Halfway("a", 1, 0))
     assert (verdict.remedy, verdict.problems) == ("empty it", [])
 
 
 @pytest.mark.parametrize("remedy", [replace(REMEDY, module="unseal"), replace(REMEDY, do=lambda _: None)])
-def test_a_manual_step_is_allowed_once_and_not_for_other_tasks(lab: ShellLab, remedy: Remedy) -> None:
+def test_a_manual_repair_is_allowed_only_once_and_only_for_its_task(lab: ShellLab, remedy: Remedy) -> None:
     assert "empty it" in make_walker(lab, LOSES_A_RESPONSE, remedy=remedy).single("x", Halfway("a", 1, 0)).problems[0]
 
 
-def test_no_manual_step_is_allowed_in_a_chain(lab: ShellLab) -> None:
+def test_no_manual_repair_is_allowed_in_a_kill_chain(lab: ShellLab) -> None:
     assert "empty it" in make_walker(lab, LOSES_A_RESPONSE, remedy=REMEDY).chain().problems[0]
 
 
-def test_all_operators_have_another_turn_after_a_kill_in_the_middle_of_a_task(lab: ShellLab) -> None:
+def test_all_operators_run_again_after_a_kill_in_the_middle_of_a_task(lab: ShellLab) -> None:
     make_walker(lab, "once a", Step("once b", ("bob",))).single("x", Halfway("b", 1, 0))
     assert [operator for operator, _ in lab.runs] == ["alice", "bob", "bob", "alice", "bob"]
 
@@ -267,7 +269,7 @@ def test_all_operators_have_another_turn_after_a_kill_in_the_middle_of_a_task(la
 
 
 def planned(lab: ShellLab, script: str, **environment: str) -> list[str]:
-    """Return the killed tasks of each verdict, with ! for a problem and ~ for a kill in the middle."""
+    """Return the killed tasks for each test result. `~` marks a mid-task kill, and `!` a result with problems."""
     return [
         "".join(kill.task + "~" * (not kill.host) for kill in verdict.kills) + "!" * bool(verdict.problems)
         for verdict in verdicts(make_walker(lab, script), environment)
@@ -286,7 +288,7 @@ def test_other_seeds_give_other_kills(lab: ShellLab) -> None:
     assert {planned(lab, ABC, KILLS_SEED=str(seed), KILLS_SINGLE="1")[1] for seed in range(4)} == {"b", "c"}
 
 
-def test_a_kill_point_that_occurs_only_in_a_chain_is_replaced_for_single_kills(lab: ShellLab) -> None:
+def test_single_kills_skip_tasks_that_run_only_after_an_earlier_kill(lab: ShellLab) -> None:
     repairs = "if [ -e a ] && [ ! -e b ]; then once x; once y; fi; once a; once b"
     assert planned(lab, repairs, KILLS_SEED="1", KILLS_SINGLE="3")[1:] in (["", "b"], ["b", ""])
 
@@ -314,7 +316,7 @@ def test_a_wrong_number_of_single_kills_is_refused_before_any_run(lab: ShellLab)
     assert lab.runs == []
 
 
-def test_a_report_has_the_verdicts_since_it_was_cleared(
+def test_the_kill_report_contains_only_results_added_since_it_was_cleared(
     lab: ShellLab, monkeypatch: pytest.MonkeyPatch, tmp_path: Path
 ) -> None:
     monkeypatch.setattr(kill_report, "ARTEFACTS", tmp_path)

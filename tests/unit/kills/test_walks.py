@@ -14,7 +14,7 @@ from shared.lab import PROJECT, Response
 
 @pytest.fixture
 def lab(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> Any:
-    """Two nodes in their final state. `outputs` has the output of commands, by node and a part of the command."""
+    """A mock lab with two correctly deployed nodes. `outputs` maps node → command substring → output of that command."""
     monkeypatch.setattr(kills, "serves", lambda _: [])
     monkeypatch.setattr(kills, "voters", lambda _: [])
     monkeypatch.setattr(kills, "shares_unseal", lambda _: [])
@@ -60,7 +60,7 @@ def test_a_complete_cluster_passes(lab: Any, walk: str) -> None:
         ("replace-site", "nft", "{ 10.0.0.11, 10.0.0.40 }", "the cluster port of n2 admits ['n1', 'vm']"),
     ],
 )
-def test_a_node_that_was_left_behind_is_found(lab: Any, walk: str, command: str, output: str, problem: str) -> None:
+def test_a_node_that_missed_the_change_is_reported(lab: Any, walk: str, command: str, output: str, problem: str) -> None:
     lab.outputs["n2"][command] = output
     assert problems(lab, walk) == [problem]
 

@@ -38,7 +38,7 @@ def test_numbers_from_yaml_and_from_the_command_line_are_the_same(number):
 
 
 @given(st.lists(st.integers(0, 999), min_size=4, max_size=4).filter(any), st.sampled_from(["", " "]))
-def test_a_duration_is_the_sum_of_its_parts_for_every_program(amounts, space):
+def test_both_parsers_add_up_the_parts_of_a_compound_duration(amounts, space):
     text = space.join(f"{amount % 300}{space}{unit}" for amount, unit in zip(amounts, "dhms", strict=True)) + "1s"
     seconds = sum(amount % 300 * unit for amount, unit in zip(amounts, (86400, 3600, 60, 1), strict=True)) + 1
     assert values.duration(text) == values.duration(values.duration_text(text)) == seconds
@@ -46,7 +46,7 @@ def test_a_duration_is_the_sum_of_its_parts_for_every_program(amounts, space):
 
 
 @given(st.text("0123456789. smhdinwy-", max_size=7))
-def test_secrets_for_vm_reads_no_other_durations(text):
+def test_durations_accepted_by_secrets_for_vm_match_the_shared_parser(text):
     try:
         within = FOR_VM["duration"](text)
     except argparse.ArgumentTypeError:
@@ -55,7 +55,7 @@ def test_secrets_for_vm_reads_no_other_durations(text):
 
 
 @given(st.floats(1, 1e8))
-def test_a_duration_of_the_status_is_accepted(seconds):
+def test_a_duration_printed_by_the_status_can_be_parsed(seconds):
     assert values.duration(screen.duration(seconds)) == pytest.approx(seconds, rel=0.5)
 
 
@@ -105,7 +105,7 @@ def test_any_text_is_parsed_or_refused_with_a_message(text):
 
 
 @given(st.text(st.characters(codec="utf-8", exclude_categories=["Cc"])) | st.text("a '\"=\\"))
-def test_a_printed_option_passes_the_shell_and_ansible(value):
+def test_a_printed_option_survives_shell_and_ansible_parsing(value):
     _, argument = shlex.split(values.option("why", value))
     assert (json.loads(argument) if argument.startswith("{") else parse_kv(argument)) == {"why": value}
 

@@ -37,7 +37,7 @@ def problems(module, given):
     from_inventory = operation.VARIABLES if (ROOT / f"plugins/action/{module}.py").exists() else ()
     yield from (f"{name} is unknown" for name in given.keys() - options.keys())
     for name, option in options.items():
-        # Where `members` is required, the inventory's would be the wrong cluster.
+        # A required `members` option must be explicit: the inventory's members would be the wrong cluster.
         if option.get("required") and name not in given and (name not in from_inventory or name == "members"):
             yield f"{name} is missing"
         value = given.get(name)

@@ -1,4 +1,4 @@
-"""The action packages, with the real dpkg-query on a database of its own. apt is replaced."""
+"""The `packages` action plugin, tested with the real dpkg-query on a temporary database and a mock apt."""
 
 from __future__ import annotations
 
@@ -91,7 +91,10 @@ def test_a_host_without_dpkg_is_reported(host: Host) -> None:
 
 
 def time_service(host: Host, unit: str = "", process: bool = False) -> dict[str, Any]:
-    """Ask for a time service on a host with this state of systemd-timesyncd, and with or without another one's process."""
+    """Request the package time-daemon.
+
+    `unit` is the state of systemd-timesyncd, and `process` is whether another time daemon is running.
+    """
     for name, script in {"systemctl": f"echo {unit}", "pgrep": f"exit {int(not process)}"}.items():
         (host.database / name).write_text(f"#!/bin/sh\n{script}\n")
         (host.database / name).chmod(0o755)
@@ -122,7 +125,7 @@ def test_a_time_service_that_is_off_is_started(host: Host) -> None:
         ({}, "enabled", False),
     ],
 )
-def test_the_time_service_of_a_site_is_left_alone(host: Host, packages: dict[str, str], unit: str, process: bool) -> None:
+def test_an_existing_time_service_is_not_changed(host: Host, packages: dict[str, str], unit: str, process: bool) -> None:
     host.has(packages)
     assert (time_service(host, unit, process)["changed"], host.calls) == (False, [])
 

@@ -17,7 +17,7 @@ PLUGINS = {
 INTERNAL = {name for name, plugin in PLUGINS.items() if plugin["short_description"].startswith("Internal. ")}
 
 
-def test_the_list_of_ansible_doc_says_which_are_internal() -> None:
+def test_internal_plugins_are_marked_as_internal_in_their_documentation() -> None:
     assert {name for name, plugin in PLUGINS.items() if plugin["description"][0].startswith("Internal to ")} == INTERNAL
 
 

@@ -13,19 +13,19 @@ PEERS = ("192.0.2.11", "192.0.2.12")
 
 
 @pytest.mark.parametrize("direction", get_args(Direction))
-def test_a_cut_from_everyone_exempts_the_controller(direction: Direction) -> None:
+def test_a_full_network_partition_exempts_the_controller(direction: Direction) -> None:
     rules = ruleset("fault_1", direction, None, CONTROLLER)
     assert rules.count(" drop") == rules.count(f"!= {CONTROLLER} drop") == (2 if direction == "both" else 1)
 
 
-def test_a_cut_from_some_hosts_affects_no_others() -> None:
+def test_a_partial_network_partition_blocks_only_the_given_hosts() -> None:
     rules = ruleset("fault_1", "both", PEERS, CONTROLLER)
     assert "ip saddr { 192.0.2.11, 192.0.2.12 } drop" in rules
     assert "ip daddr { 192.0.2.11, 192.0.2.12 } drop" in rules
     assert CONTROLLER not in rules.replace(" ", "").split(";")
 
 
-def test_a_one_way_cut_leaves_the_other_way_alone() -> None:
+def test_a_one_way_partition_does_not_block_the_opposite_direction() -> None:
     assert "egress" not in ruleset("fault_1", "in", PEERS, CONTROLLER)
     assert "ingress" not in ruleset("fault_1", "out", PEERS, CONTROLLER)
 

@@ -1,4 +1,4 @@
-"""Times of failures and plots of bench/failover.py."""
+"""How bench/failover.py schedules its injected failures and plots the results."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ def test_failure_times_are_independent_of_the_kind_of_failure() -> None:
     assert max(first_kind) > 50
 
 
-def test_a_plot_has_a_dot_for_each_value_and_says_median_and_worst() -> None:
+def test_a_plot_shows_each_value_the_median_and_the_worst_case() -> None:
     drawn = ElementTree.fromstring(strips("T < U", {"ours": [2.0, 3.0, 9.0], "plain": [40.0], "nothing": []}, "s"))  # noqa: S314  # our own
     assert len(list(drawn.iter(f"{SVG}circle"))) == 4
     labels = [text.text for text in drawn.iter(f"{SVG}text")]

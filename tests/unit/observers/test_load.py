@@ -1,4 +1,4 @@
-"""The check of a test load fails if one of its programs did not work until the end."""
+"""Validation of a load test: it fails if a program or a lane (one sequential client) stopped early."""
 
 from __future__ import annotations
 
@@ -55,13 +55,13 @@ def test_crashed_programs_are_reported() -> None:
         load(COMPLETE_HISTORY, status=1, said="one broke down").assert_sound()
 
 
-def test_a_lane_that_stopped_early_is_reported() -> None:
+def test_a_client_that_stopped_early_is_reported() -> None:
     work = [request for request in WORK if request.lane != "vault-b-at-once" or request.end < END - 15]
     with pytest.raises(AssertionError, match="stopped before the end: vault-b-at-once"):
         load(with_last_reads(work)).assert_sound()
 
 
-def test_a_lane_that_only_reads_at_the_end_has_stopped_early() -> None:
+def test_a_client_that_only_reads_at_the_end_counts_as_stopped_early() -> None:
     work = [request for request in WORK if request.lane != "vault-b" or request.end < END - 15]
     with pytest.raises(AssertionError, match=r"stopped before the end: vault-b\."):
         load(with_last_reads(work)).assert_sound()
@@ -81,7 +81,7 @@ def test_a_target_that_is_down_at_the_end_does_not_count_as_stopped_early() -> N
     assert load(with_last_reads(down)).assert_sound().failed == 21
 
 
-def test_a_key_that_a_lane_did_not_read_at_the_end_is_named() -> None:
+def test_a_key_missing_from_the_final_reads_is_reported() -> None:
     missing = [
         request
         for request in COMPLETE_HISTORY
@@ -130,7 +130,7 @@ def figures_with_gaps(together: float, **places: float) -> Figures:
     return Figures(writes=1, reads=1, failed=0, failed_with_retry={}, gap=Gap(0.0, together), gaps=gaps)
 
 
-def test_an_outage_of_all_nodes_or_of_the_name_is_reported() -> None:
+def test_an_outage_of_all_nodes_or_of_the_generic_name_is_reported() -> None:
     assert_served(figures_with_gaps(29, infn=50, name=29))
     assert_served(figures_with_gaps(29, infn=50))
     with pytest.raises(AssertionError, match=r"anywhere for 31\.0 s"):

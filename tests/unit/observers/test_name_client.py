@@ -1,4 +1,4 @@
-"""The user's program against a TLS server: successes, and the reasons of failures."""
+"""The client that simulates a user reports successes and the reasons for failures. It runs against a local TLS server."""
 
 from __future__ import annotations
 
@@ -86,7 +86,7 @@ def operate(one: Client, capsys: pytest.CaptureFixture[str]) -> dict[str, Any]:
     return result
 
 
-def test_what_was_written_and_read_back_is_a_success(
+def test_an_operation_succeeds_if_the_written_value_is_read_back(
     service: Service, authority: Authority, capsys: pytest.CaptureFixture[str]
 ) -> None:
     result = operate(client(service, authority.ca_file), capsys)
@@ -98,7 +98,7 @@ def test_what_was_written_and_read_back_is_a_success(
     ("fault", "expected"),
     [("broken", "write: HTTP 500"), ("lossy", "read: not what was written"), ("slow", "TimeoutError")],
 )
-def test_a_failure_says_why_and_is_tried_once_more(
+def test_a_failed_operation_reports_its_cause_and_is_retried_once(
     fault: str, expected: str, service: Service, authority: Authority, capsys: pytest.CaptureFixture[str]
 ) -> None:
     service.fault = fault

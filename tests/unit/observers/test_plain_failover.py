@@ -1,4 +1,4 @@
-"""bench/plain_failover behaves as described."""
+"""bench/plain_failover, the baseline for benchmarks, moves the generic name to the first healthy site."""
 
 from __future__ import annotations
 
@@ -94,7 +94,7 @@ def plain(tmp_path: Path) -> Iterator[Plain]:
         yield Plain(tmp_path, services, authority.ca_file)
 
 
-def test_the_first_healthy_site_gets_the_name_and_one_update(plain: Plain) -> None:
+def test_the_name_is_pointed_to_the_first_healthy_site_with_a_single_update(plain: Plain) -> None:
     assert plain.run() == [FIRST]
     assert plain.run() == [FIRST]
     credentials = plain.dyndns.updates[0][1].removeprefix("Basic ")
@@ -107,7 +107,7 @@ def test_active_and_standby_are_healthy_and_sealed_is_not(plain: Plain, health: 
     assert plain.run() == [expected]
 
 
-def test_the_name_moves_after_one_check_and_back_again(plain: Plain) -> None:
+def test_the_name_fails_over_and_back_after_a_single_check(plain: Plain) -> None:
     plain.run()
     plain.first.health = 503
     plain.run()

@@ -43,26 +43,28 @@ def operation(at: float, *, error: str = "", retry_error: str = "", took: float 
         ({ONE: OLD, TWO: OLD}, False),
     ],
 )
-def test_servers_agree_when_all_that_answer_say_the_same_allowed_address(said: dict[str, str], *, expected: bool) -> None:
+def test_dns_servers_agree_if_all_that_respond_return_the_same_allowed_address(
+    said: dict[str, str], *, expected: bool
+) -> None:
     assert agreed(said, [NEW]) is expected
 
 
-def test_a_name_is_settled_from_the_moment_when_the_last_server_followed() -> None:
+def test_a_name_is_settled_when_the_last_dns_server_has_the_new_address() -> None:
     seen = changes((0, ONE, OLD), (0, TWO, OLD), (5.0, ONE, NEW), (5.1, TWO, NEW))
     assert settled_at(seen, [NEW], [ONE, TWO]) == 5.1
 
 
-def test_a_name_that_left_again_is_settled_from_its_return() -> None:
+def test_a_flapping_name_is_settled_at_its_last_change() -> None:
     seen = changes((0, ONE, NEW), (0, TWO, NEW), (5, TWO, OLD), (7, TWO, NEW))
     assert settled_at(seen, [NEW], [ONE, TWO]) == 7
 
 
-def test_a_name_that_is_not_there_at_the_end_is_not_settled() -> None:
+def test_a_name_is_not_settled_if_a_dns_server_ends_with_the_old_address() -> None:
     seen = changes((0, ONE, NEW), (0, TWO, NEW), (5, TWO, OLD))
     assert math.isinf(settled_at(seen, [NEW], [ONE, TWO]))
 
 
-def test_another_of_several_allowed_addresses_is_settled_once_all_agree_on_it() -> None:
+def test_a_move_between_allowed_addresses_is_settled_once_all_dns_servers_agree() -> None:
     seen = changes((0, ONE, OLD), (0, TWO, OLD), (5, ONE, NEW), (6, TWO, NEW))
     assert settled_at(seen, [OLD, NEW], [ONE, TWO]) == 6
 

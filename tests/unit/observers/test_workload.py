@@ -1,4 +1,4 @@
-"""The check of histories accepts possible ones, and finds impossible ones."""
+"""The consistency check accepts linearizable histories of reads and writes, and reports all others."""
 
 from __future__ import annotations
 
@@ -41,10 +41,10 @@ LATE, THREE = write("2", 2, 3, "unknown"), write("3", 4, 5)
         (ONE, write("2", 2, 3, "refused"), write("2'", 4, 5, retry=True), read("2'", 6, 7)),
         (write("1", 0, 1, "unknown"), write("1'", 2, 3, retry=True), read("1", 0.5, 0.7), read("1'", 4, 5)),
         (write("1", 0, 1, "unknown"), write("1'", 2, 3, retry=True), read("1'", 4, 5), read("1", 6, 7)),
-        (ONE, LATE, THREE, read("3", 6, 9), read("2", 7, 8)),  # at once: 3 was read before 2 took effect
+        (ONE, LATE, THREE, read("3", 6, 9), read("2", 7, 8)),  # concurrent reads: 3 was read before 2 took effect
     ],
 )
-def test_possible_histories_are_accepted(history: tuple[Request, ...]) -> None:
+def test_linearizable_histories_are_accepted(history: tuple[Request, ...]) -> None:
     assert kinds(*history) == []
 
 
@@ -101,7 +101,7 @@ FATES = ("done", "done", "unknown, at once", "unknown, late", "unknown, never", 
 
 
 def register(seed: int, writes: int, readers: int = 3) -> list[Request]:
-    """Make a history of a correct register with the initial value "second": one lane writes, others read at the same time.
+    """Generate a linearizable history for one key with the initial value "second", one writer and concurrent readers.
 
     A write with an unknown outcome can take effect during its request, or at any later time.
     """
@@ -150,7 +150,7 @@ def test_inserted_errors_are_found(seed: int, what: str) -> None:
 
 
 def has_valid_order(history: list[Request]) -> bool:
-    """Return whether some order of the requests explains a history, by trying all orders."""
+    """Return whether a history is linearizable, by trying every order of its requests."""
 
     def go_on(value: str | None, left: frozenset[Request]) -> bool:
         if not any(each.done for each in left):
@@ -166,7 +166,7 @@ def has_valid_order(history: list[Request]) -> bool:
 
 
 @given(st.integers(0, 10**9))
-def test_exactly_the_histories_without_a_valid_order_are_refused(seed: int) -> None:
+def test_exactly_the_non_linearizable_histories_are_refused(seed: int) -> None:
     chance = random.Random(seed)  # noqa: S311 - a history, not a secret
     # No two moments are the same.
     moments = [number + 1.0 for number in range(8)]
@@ -180,7 +180,7 @@ def test_exactly_the_histories_without_a_valid_order_are_refused(seed: int) -> N
     assert bool(violations(history)) == (not has_valid_order(history))
 
 
-def test_lanes_without_retries_measure_short_gaps() -> None:
+def test_write_gaps_are_measured_by_clients_that_do_not_retry() -> None:
     patient = [write("1", 0, 0.1), write("2", 0.5, 0.6, "unknown"), write("2'", 1.6, 1.7, retry=True)]
     at_once = [write("1", 0, 0.1), write("2", 0.5, 0.6, "refused"), write("3", 1.0, 1.1), write("4", 1.5, 1.6)]
     hers = [replace(each, lane="a-at-once", key="h", place="a", patient=False) for each in at_once]
@@ -193,7 +193,7 @@ def test_lanes_without_retries_measure_short_gaps() -> None:
     assert violations([*patient, *hers]) == []
 
 
-def test_figures_show_gaps_and_failures() -> None:
+def test_the_summary_reports_write_gaps_and_failures() -> None:
     history = [
         write("1", 0, 0.1),
         write("2", 0.5, 2.5, "unknown"),

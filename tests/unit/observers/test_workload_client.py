@@ -117,9 +117,7 @@ def test_a_retry_writes_a_new_value(service: Service, lane: Lane, recorded_resul
 
 
 @pytest.mark.parametrize("lanes", range(1, 15))
-def test_retrying_lanes_read_every_key_and_their_own_right_after_writing(
-    lanes: int, monkeypatch: pytest.MonkeyPatch
-) -> None:
+def test_retrying_clients_read_every_key_and_read_back_their_own_writes(lanes: int, monkeypatch: pytest.MonkeyPatch) -> None:
     asked: list[tuple[str, str]] = []
 
     def answer(lane: Lane, kind: str, key: str, value: str | None, **_: object) -> Result:
@@ -222,7 +220,7 @@ def test_a_key_is_only_overwritten_after_a_successful_read(
         ("read", "refused", False), ("read", "refused", True), ("read", "done", False)]  # fmt: skip
 
 
-def test_at_the_end_every_key_is_read_by_retrying_lanes(
+def test_at_the_end_every_key_is_read_by_retrying_clients(
     service: Service, recorded_results: Callable[[], list[Request]]
 ) -> None:
     both = workload(service, "one", "other")
@@ -241,7 +239,7 @@ def test_final_reads_of_a_target_that_is_down_end_at_the_deadline(
     assert {(each.key, each.last, each.outcome) for each in recorded_results()} == {("one-0", True, "refused")}
 
 
-def test_after_a_connection_was_closed_a_lane_connects_to_its_node_with_its_timeout(
+def test_a_client_reconnects_with_the_same_address_and_timeout(
     service: Service, lane: Lane, recorded_results: Callable[[], list[Request]], monkeypatch: pytest.MonkeyPatch
 ) -> None:
     made: list[tuple[tuple[str, int], float | None]] = []
@@ -258,7 +256,7 @@ def test_after_a_connection_was_closed_a_lane_connects_to_its_node_with_its_time
     assert made == [(("127.0.0.1", service.server_address[1]), 60.0)] * 3
 
 
-def test_a_lane_keeps_its_connection_and_never_reconnects_implicitly(service: Service, lane: Lane) -> None:
+def test_a_client_keeps_its_connection_and_never_reconnects_implicitly(service: Service, lane: Lane) -> None:
     lane.work(0)
     connection = lane._connection
     lane.work(1)
@@ -270,7 +268,7 @@ def test_a_lane_keeps_its_connection_and_never_reconnects_implicitly(service: Se
 
 
 @pytest.mark.parametrize("body", [b'{"data": {}}', b'{"data": null}', b"[]", b"<html>", b""])
-def test_a_response_without_a_value_is_reported_as_invented(
+def test_a_response_without_a_value_is_a_consistency_violation(
     service: Service, lane: Lane, recorded_results: Callable[[], list[Request]], body: bytes
 ) -> None:
     service.faulty_responses = [(404, b""), (204, b""), (200, body)]
@@ -280,7 +278,7 @@ def test_a_response_without_a_value_is_reported_as_invented(
     assert [violation.kind for violation in violations(history)] == ["invented"]
 
 
-def test_a_failed_lane_is_named_and_the_others_continue(
+def test_a_failed_client_is_reported_and_the_others_continue(
     service: Service, recorded_results: Callable[[], list[Request]], monkeypatch: pytest.MonkeyPatch
 ) -> None:
     both = workload(service, "one", "other", patient=False)
@@ -298,7 +296,7 @@ def test_a_failed_lane_is_named_and_the_others_continue(
     assert len(recorded_results()) > 1
 
 
-def test_the_exit_status_shows_a_failed_lane() -> None:
+def test_the_exit_status_shows_a_failed_client() -> None:
     task = {"lanes": [{"label": "one", "host": 5, "port": 1}], "ca": "", "path": "", "token": "", "rate": 1, "timeout": 1}
     ended = subprocess.run(
         [sys.executable, client.__file__], input=json.dumps(task) + "\n", capture_output=True, text=True, check=False

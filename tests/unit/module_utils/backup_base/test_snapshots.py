@@ -1,4 +1,4 @@
-"""Damaged snapshots, as fuzzing has found them."""
+"""Damaged snapshots are refused. These cases were found by fuzzing."""
 
 from __future__ import annotations
 

@@ -97,7 +97,7 @@ def missing(storage):
     return audit.problems(storage, {"a": 60})["a"]["missing"]
 
 
-def test_a_receiver_whose_clock_was_ahead_still_knows_the_digests(tmp_path):
+def test_a_backup_host_keeps_audit_digests_when_its_clock_jumps_ahead(tmp_path):
     name = f"audit.log-20270115-{BEGIN}"
     audit.remember(tmp_path, "a", {name: "first"}, 60, audit.Now(BEGIN, 0))
     audit.remember(tmp_path, "a", {}, 60, audit.Now(BEGIN + YEAR, HOUR))

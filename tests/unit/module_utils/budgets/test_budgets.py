@@ -31,7 +31,10 @@ BIG = 900_000
 
 
 class Request(NamedTuple):
-    """A request that the server has accepted. `counts`: its size by the rules of docs/budgets.md, without its path."""
+    """A request that the server has accepted.
+
+    `counts` is the size charged to the quota (see docs/budgets.md), excluding the length of the path.
+    """
 
     person: str
     place: str
@@ -257,7 +260,8 @@ def test_users_within_their_limits_are_not_blocked_and_deleting_data_unblocks(ex
                 for person in PEOPLE if folder in VOS else [folder.removeprefix("users/")]:
                     world.delete(person, folder, name)
             world.check()
-            for person, place in (each for each in places() if world.refuses(*each)):  # only a long TTL keeps a block
+            # Only data with a long TTL can still cause a block.
+            for person, place in (each for each in places() if world.refuses(*each)):
                 assert world.breaks_a_rule(person, place if place == "lockers" else "wrapped")
             world.wait(30 * DAY)
             for folder, name in list(world.secrets):
@@ -293,7 +297,8 @@ def test_writes_made_while_the_clock_was_ahead_count_for_one_hour_only(world):
     seen = [world.refuses("ada", "users/ada")]
     for seconds in (HOUR, 150 * DAY, 150 * DAY - HOUR):
         world.wait(seconds)
-        world.change_active_node("one") if seconds > HOUR else None  # so it reads the log again
+        # The new active node reads the audit log again.
+        world.change_active_node("one") if seconds > HOUR else None
         world.check()
         seen.append(world.refuses("ada", "users/ada"))
     assert seen == [True, False, False, False]
@@ -312,7 +317,7 @@ def test_a_clock_jump_neither_ends_nor_extends_a_block(world, wrong):
     assert seen == [True, False]
 
 
-def test_filling_a_vo_blocks_no_other_folder(world):
+def test_a_vo_over_its_quota_blocks_no_other_folder(world):
     for name in range(17):
         world.write("ada", "vos/a", name, 175_000)
     world.check()
@@ -373,7 +378,9 @@ def test_the_next_active_node_counts_estimated_sizes_until_their_ttls_expire(wor
 
 @pytest.mark.long
 @pytest.mark.parametrize("other_node", [False, True], ids=["rollback", "partial upgrade"])
-def test_the_job_of_release_1_2_continues_with_the_counts_that_it_knows(world, other_node, tmp_path, monkeypatch):
+def test_the_quota_job_of_release_1_2_enforces_the_stored_counts_that_it_understands(
+    world, other_node, tmp_path, monkeypatch
+):
     exceed_limits_with_long_ttls(world)
     world.wait(2 * HOUR)
     monkeypatch.syspath_prepend(history.unpack("cd0d1bbc", tmp_path / "old") / "plugins")
@@ -396,7 +403,7 @@ def test_the_job_of_release_1_2_continues_with_the_counts_that_it_knows(world, o
     ("commit", "expected"),
     [("cd0d1bbc", [("ada", "wrapped"), ("ben", "wrapped"), ("cleo", "lockers")]), ("74e14aeb", LASTING)],
 )
-def test_the_counts_of_a_sample_still_apply(world, commit, expected, source):
+def test_usage_counts_stored_by_earlier_releases_are_still_enforced(world, commit, expected, source):
     sample = Path(__file__).parents[3] / "samples" / commit / "budgets"
     world.wait(2 * DAY)
     if source == "database":

@@ -16,7 +16,7 @@ def ca_file(tmp_path: Path) -> str:
 
 
 @pytest.mark.parametrize("url", ["http://vault.test:8200", "vault.test:8200", "https://", ""])
-def test_shares_are_sent_only_over_tls_to_a_named_host(url: str) -> None:
+def test_a_node_url_without_https_or_a_host_is_refused(url: str) -> None:
     with pytest.raises(SecretsError, match="verified TLS only"):
         Node("n1", url)
 
@@ -29,7 +29,7 @@ def test_shares_are_sent_only_over_tls_to_a_named_host(url: str) -> None:
         ("2001:db8::1", "https://[2001:db8::1]:8200"),
     ],
 )
-def test_connect_address_replaces_only_the_name(address: str, connect_url: str) -> None:
+def test_connect_address_replaces_the_host_and_keeps_the_port(address: str, connect_url: str) -> None:
     node = Node("n1", "https://vault.test:8200", address)
     assert (node.host, node.port, node.connect_url) == ("vault.test", 8200, connect_url)
 
@@ -71,5 +71,5 @@ def test_parallel_results_keep_their_order() -> None:
     assert in_parallel([], halve) == []
 
 
-def test_a_secret_can_be_revealed() -> None:
+def test_reveal_returns_the_value_of_a_secret() -> None:
     assert Secret("hush").reveal() == "hush"

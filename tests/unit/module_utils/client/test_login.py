@@ -1,4 +1,4 @@
-"""Login and logout. Server.request, which is replaced here, waits for an election by itself."""
+"""Retries and errors of login and logout. Server.request is mocked, so its own retries during an election do not apply."""
 
 from __future__ import annotations
 
@@ -56,28 +56,28 @@ def _no_login(monkeypatch: pytest.MonkeyPatch) -> None:
 
 
 @pytest.mark.parametrize("between", [NO_LEADER, UnreachableError("n1", "it did not answer")])
-def test_logout_is_repeated_during_an_election(between: SecretsError) -> None:
+def test_logout_is_retried_during_an_election(between: SecretsError) -> None:
     node = Node([between, between, None])
     with login.logged_in(node.server, ALICE):
         pass
     assert node.revoked == ["hers"]
 
 
-def test_refused_logout_is_not_repeated() -> None:
+def test_refused_logout_is_not_retried() -> None:
     node = Node([RefusedError("n1", 403, ["permission denied"], "refused"), None])
     with pytest.raises(RefusedError, match="refused"), login.logged_in(node.server, ALICE):
         pass
     assert node.revoked == []
 
 
-def test_logout_fails_after_a_long_election(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_logout_fails_if_an_election_outlasts_the_timeout(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(login, "ELECTION", 0.05)
     node = Node([NO_LEADER] * 10_000)
     with pytest.raises(RefusedError), login.logged_in(node.server, ALICE):
         pass
 
 
-def test_refused_login_has_a_remedy(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_refused_login_error_suggests_a_fix(monkeypatch: pytest.MonkeyPatch) -> None:
     def refuse(*_arguments: object) -> None:
         raise RefusedError("n1", 400, ["token is expired"], "")
 
@@ -89,7 +89,7 @@ def test_refused_login_has_a_remedy(monkeypatch: pytest.MonkeyPatch) -> None:
         pass
 
 
-def test_first_error_is_raised() -> None:
+def test_logout_failure_does_not_mask_the_original_error() -> None:
     node = Node([NO_LEADER])
     with pytest.raises(ValueError, match="first"), login.logged_in(node.server, ALICE):
         raise ValueError("first")

@@ -56,7 +56,7 @@ def test_the_end_of_an_election_is_awaited(monkeypatch: pytest.MonkeyPatch, pati
     assert active_node(members, patience)[0] is members[1]
 
 
-def test_a_sealed_majority_is_an_error_at_once() -> None:
+def test_a_sealed_majority_fails_without_waiting_for_an_election() -> None:
     members: Any = [Member(active_from=2), *(Member(active_from=2, before="sealed") for _ in range(2))]
     with pytest.raises(NoLeaderError, match="no active node"):
         active_node(members, patience=0.0)

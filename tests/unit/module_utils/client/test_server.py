@@ -90,7 +90,7 @@ def test_other_errors_are_raised_at_once(server_and_responses: tuple[subject.Ser
     assert queued == [DONE]
 
 
-def test_a_read_is_repeated_once_after_a_broken_connection(server_and_responses):
+def test_a_read_is_retried_once_after_a_broken_connection(server_and_responses):
     server, queued = server_and_responses
     queued += [BROKEN, DONE, BROKEN, BROKEN]
     assert server.read("x") == {"a": 1}
@@ -98,7 +98,7 @@ def test_a_read_is_repeated_once_after_a_broken_connection(server_and_responses)
         server.read("x")
 
 
-def test_a_change_is_not_repeated_after_a_broken_connection(server_and_responses):
+def test_a_write_is_not_retried_after_a_broken_connection(server_and_responses):
     server, queued = server_and_responses
     queued += [BROKEN, DONE]
     with pytest.raises(UnreachableError):
@@ -106,7 +106,7 @@ def test_a_change_is_not_repeated_after_a_broken_connection(server_and_responses
     assert queued == [DONE]
 
 
-def test_a_path_arrives_quoted_and_with_its_last_slash(server_and_responses, paths):
+def test_a_path_is_url_encoded_and_keeps_its_trailing_slash(server_and_responses, paths):
     server, queued = server_and_responses
     queued += [DONE]
     server.read("secrets/a b?/")
@@ -114,7 +114,7 @@ def test_a_path_arrives_quoted_and_with_its_last_slash(server_and_responses, pat
 
 
 @pytest.mark.parametrize("refusal", [NO_LEADER, NOT_CONNECTED, TOO_MANY])
-def test_the_calls_of_the_ceremony_are_not_repeated(server_and_responses, authority, refusal):
+def test_key_ceremony_requests_are_not_retried(server_and_responses, authority, refusal):
     server, queued = server_and_responses
     queued += [refusal, DONE]
     with pytest.raises(RefusedError):
@@ -122,7 +122,7 @@ def test_the_calls_of_the_ceremony_are_not_repeated(server_and_responses, author
     assert queued == [DONE]
 
 
-def test_the_calls_of_the_ceremony_do_not_show_an_invalid_token(server_and_responses, authority):
+def test_key_ceremony_errors_do_not_reveal_an_invalid_token(server_and_responses, authority):
     server, _ = server_and_responses
     with pytest.raises(RefusedError, match="not allowed in tokens") as refused:
         Api(server.node, str(authority.ca_file), 60.0).token(Secret("hu\nsh"))

@@ -1,4 +1,6 @@
-"""Whether the next node may be restarted.
+"""The health gate, which decides whether the next node may be restarted.
+
+It uses the Raft indexes that the nodes report. Autopilot's indexes are stale, so a busy cluster would always seem to lag.
 
 The nodes' own Raft indexes count: those of autopilot are old, and a busy cluster would never seem to have caught up.
 """

@@ -73,7 +73,7 @@ def test_different_audit_devices_are_refused() -> None:
     assert inventory.audit_problems(valid(), default) == []
 
 
-def test_one_member_cannot_have_another_log_dir() -> None:
+def test_different_log_dirs_among_members_are_refused() -> None:
     def problems(directory: str) -> list[str]:
         return inventory.audit_problems(valid() | {"c": member("c", vault_server_log_dir=directory)}, [])
 

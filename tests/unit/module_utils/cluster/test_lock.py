@@ -1,4 +1,4 @@
-"""The lock of a run, with a model of the key in the cluster."""
+"""The lock that allows only one playbook run at a time, tested against a mock of its key-value entry."""
 
 from __future__ import annotations
 
@@ -109,7 +109,7 @@ def test_the_lock_of_an_ended_process_is_taken_over_at_once() -> None:
     assert "process 4711 on this controller has ended" in message
 
 
-def test_a_label_takes_over_only_the_lock_that_it_names() -> None:
+def test_take_over_applies_only_to_the_lock_with_the_given_label() -> None:
     kv = Kv()
     label = cast("Lease", take(kv, ALICE).after).label
     assert f"-e take_over={label}" in refused(kv, BOB)
@@ -156,7 +156,7 @@ def test_an_unreadable_lock_is_held_until_an_operator_takes_it_over(content) -> 
     assert "bob has held" in refused(kv, ALICE)
 
 
-def test_an_unreadable_lock_that_was_renewed_has_another_label() -> None:
+def test_take_over_of_an_unreadable_lock_fails_if_it_was_renewed_concurrently() -> None:
     kv = Kv({"holder": "alice"}, version=7)
     kv.before_write = [lambda: kv.write(lock.PATH, {"options": {"cas": 7}, "data": {"holder": "alice"}})]
     assert "-e take_over=version-8" in refused(kv, BOB, take_over="version-7")
@@ -182,7 +182,7 @@ STEP = st.tuples(
 def test_no_two_runs_hold_the_lock_at_the_same_time(steps: list[tuple[int, str, int, list[tuple[int, str]]]]) -> None:
     """Runs take, renew and release the lock or die at any moment, also between the read and the write of another run."""
     kv, now = Kv(), NOW
-    has: dict[int, tuple[int, int]] = {}  # run → version, until
+    has: dict[int, tuple[int, int]] = {}  # run → version and expiry time of the lock that it holds
     dead: set[int] = set()
 
     def act(number: int, deed: str) -> None:
@@ -242,7 +242,7 @@ def test_without_ansible_playbook_the_parent_is_found() -> None:
         (("ansible-console",), "an unknown playbook"),
     ],
 )
-def test_only_the_playbook_is_taken_from_the_arguments(arguments: tuple[str, ...], playbook: str) -> None:
+def test_the_playbook_name_is_extracted_from_the_command_line(arguments: tuple[str, ...], playbook: str) -> None:
     assert lock_owner.playbook_of(arguments) == playbook
 
 

@@ -117,7 +117,7 @@ def test_a_site_that_responds_is_not_treated_as_dead() -> None:
     assert "is still running" in step.why
 
 
-def test_a_dead_member_is_checked_twice(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_dead_member_is_checked_again_before_its_removal(monkeypatch: pytest.MonkeyPatch) -> None:
     dead, running = Step(Kind.REMOVE, "ifca", DEAD), Step(Kind.ADD, "lip")
     responses, slept = iter([dead, running]), list[float]()
     monkeypatch.setattr(membership_server, "_next_step", lambda *_, **__: next(responses))
@@ -198,7 +198,7 @@ def test_a_member_with_its_data_is_never_removed() -> None:
         assert "is not removed" in notes(found, peers(*THREE), request("ifca"))[0]
 
 
-def test_the_same_request_can_be_repeated() -> None:
+def test_removing_a_member_that_is_already_gone_gives_only_a_note() -> None:
     found = hosts("iisas", "infn", "lip", lip=EMPTY)
     assert step_names(plan(found, peers("iisas", "infn"), request("paris"))) == ["add lip", "done"]
     assert "paris is neither a member of Raft (iisas, infn)" in notes(found, peers("iisas", "infn"), request("paris"))[0]
@@ -251,7 +251,7 @@ class Raft:
     learners: set[str] = field(default_factory=set)
     leader: str = ""
     committed: set[int] = field(default_factory=set)
-    disconnected: set[str] = field(default_factory=set)  # from the leader, for example after an election
+    disconnected: set[str] = field(default_factory=set)  # members that the leader cannot reach
 
     @property
     def majority(self) -> int:
@@ -290,7 +290,7 @@ class Raft:
 
 
 def seen(raft: Raft, named: list[str]) -> tuple[list[Host], list[Peer] | None]:
-    """Return the hosts and the members of the model."""
+    """Return the planner's view of the model: the inventory hosts, and the Raft peers (None without a leader)."""
     found = []
     for name in named:
         machine = raft.machines[name]

@@ -28,7 +28,7 @@ class Compressing(http.server.BaseHTTPRequestHandler):
         self.wfile.write(gzip.compress(json.dumps(RELEASES).encode()))
 
 
-def test_the_highest_version_counts_and_not_a_later_back_port():
+def test_the_highest_version_takes_precedence_over_a_more_recent_backport():
     with serving(http.server.ThreadingHTTPServer(("127.0.0.1", 0), Compressing)) as server:
         assert newest_release.newest(f"http://127.0.0.1:{server.server_port}/") == "2.10.0"
 
@@ -46,7 +46,7 @@ def test_the_release_list_replaces_the_latest_release_url_only_for_github():
     assert newest_release.list_url("https://mirror.test/releases/latest") == "https://mirror.test/releases/latest"
 
 
-def test_the_pattern_of_the_alert_finds_exactly_the_higher_versions():
+def test_the_alert_pattern_matches_exactly_the_higher_versions():
     versions = list(itertools.product((1, 2, 10), (0, 7, 9, 19, 20), (0, 9, 10, 28, 100)))
     for ours in versions:
         pattern = re.compile(newest_release.newer_pattern(".".join(map(str, ours))))
@@ -55,7 +55,7 @@ def test_the_pattern_of_the_alert_finds_exactly_the_higher_versions():
 
 
 @pytest.mark.parametrize(("version", "is_behind"), [("2.9.3", True), ("2.10.0", False)])
-def test_the_pattern_ignores_back_ports_pre_releases_and_texts(version, is_behind):
+def test_the_alert_pattern_ignores_backports_prereleases_and_free_text(version, is_behind):
     assert bool(re.search(newest_release.newer_pattern(version), json.dumps(RELEASES, indent=2))) == is_behind
 
 

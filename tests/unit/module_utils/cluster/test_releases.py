@@ -121,7 +121,7 @@ def test_an_archive_with_a_file_outside_its_folder_is_refused(tmp_path: Path, co
         obtain(release_of(tmp_path / "release", "archive"), tmp_path / "cache")
 
 
-def test_the_advice_for_a_mirror_with_its_own_ca_works(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_the_fix_suggested_for_a_mirror_with_a_private_ca_works(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     authority = Authority(tmp_path)
     (tmp_path / "bao.zip").write_bytes(zip_of("bao"))
     mirror = HTTPServer(("127.0.0.1", 0), partial(SimpleHTTPRequestHandler, directory=str(tmp_path)))
@@ -130,7 +130,8 @@ def test_the_advice_for_a_mirror_with_its_own_ca_works(tmp_path: Path, monkeypat
         release_of(tmp_path / "bao.zip", "archive"), location=f"https://localhost:{mirror.server_port}/bao.zip"
     )
     monkeypatch.setenv("no_proxy", "*")
-    monkeypatch.setattr(urllib.request, "_opener", None)  # it keeps the CAs, and the operator starts a new process
+    # Reset the opener, which caches the trusted CAs. An operator would start a new process.
+    monkeypatch.setattr(urllib.request, "_opener", None)
 
     with serving(mirror):
         with pytest.raises(ReleaseError, match=r"export \w+=<CA file>") as refused:
@@ -146,7 +147,7 @@ def test_plain_http_is_refused(tmp_path: Path) -> None:
         obtain(Release("openbao", "1.2.3", "archive", "http://example.org/x", "0" * 64, "bao"), tmp_path / "cache")
 
 
-def test_an_archive_with_two_candidates_is_refused(tmp_path: Path) -> None:
+def test_an_archive_with_two_matching_binaries_is_refused(tmp_path: Path) -> None:
     artefact = tmp_path / "two.zip"
     with zipfile.ZipFile(artefact, "w") as archive:
         archive.writestr("a/bin/bao", PROGRAM)
@@ -242,7 +243,7 @@ def test_a_cache_that_lists_no_signers_is_still_used(tmp_path: Path, keyring: Pg
     assert not obtain(release, tmp_path / "cache").fetched
 
 
-def test_the_cache_does_not_replace_a_signature(tmp_path: Path) -> None:
+def test_a_cached_binary_does_not_bypass_signature_verification(tmp_path: Path) -> None:
     artefact = tmp_path / "bao.zip"
     artefact.write_bytes(zip_of("bao"))
     release = release_of(artefact, "archive")

@@ -23,7 +23,7 @@ from ansible_collections.egi.secrets.plugins.module_utils.products import OPENBA
 A = Node("a", "2.7.1", "2.7.2", ("it runs 2.7.1",))
 
 
-def test_updates_of_a_host_are_read_from_apt() -> None:
+def test_pending_package_updates_are_parsed_from_apt_output() -> None:
     lines = [
         "/run/reboot-required",
         "Reading package lists...",

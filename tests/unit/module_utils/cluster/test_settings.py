@@ -1,4 +1,4 @@
-"""Changes of settings on a running cluster. The nodes have the files that the role's templates give."""
+"""Which settings may be changed on a running cluster. The nodes' files are rendered from the role's templates."""
 
 from __future__ import annotations
 
@@ -80,7 +80,7 @@ def test_a_new_host_needs_the_audit_devices_of_the_cluster(host):
     assert "new could not become active" in settings.problems(wanted, {"a": host.state(), "new": {"settings": None}})[0]
 
 
-def test_a_standby_with_another_audit_device_is_reported_and_can_be_set_back(host):
+def test_a_changed_audit_device_on_a_standby_is_detected_and_can_be_reverted(host):
     active = host.state(active=True)
     host.restart_with(LOGS, "/srv")
     states = {"a": host.state(), "b": active}
@@ -111,7 +111,7 @@ def test_hashicorp_vault_keeps_its_log_dir(host):
     assert "at the old path" in host.problems(audit_in_configuration=False, log_dir="/srv", audit_devices=devices("/srv"))
 
 
-def test_data_is_moved_only_while_the_server_is_stopped(host, tmp_path):
+def test_the_data_directory_can_change_only_while_the_server_is_stopped(host, tmp_path):
     copy, link = shutil.copytree(host.data, tmp_path / "copy"), tmp_path / "link"
     link.symlink_to(host.data)
 
@@ -159,7 +159,7 @@ def test_a_new_api_port_must_already_be_a_listening_port(host):
         pytest.param({"a": True, "b": True}, OTHERS, [], id="no member uses it"),
     ],
 )
-def test_an_address_is_closed_only_if_no_voter_needs_it(host, voters, connected, kept):
+def test_a_peer_address_stays_allowed_while_a_voter_may_need_it(host, voters, connected, kept):
     active = host.state(active=True) | {"cluster_peers": connected}
     active["server"]["autopilot"] = {"healthy": True, "failure_tolerance": 1, "nodes": voters}
     declared = {"a": OTHERS[:1], "b": OTHERS[1:]}

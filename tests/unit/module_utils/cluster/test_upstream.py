@@ -21,7 +21,7 @@ def obtain(tmp_path):
     return lambda **changes: run_plugin("release", **options | changes)
 
 
-def test_a_version_is_enough_and_later_runs_need_no_mirror(obtain, tmp_path):
+def test_a_release_is_downloaded_by_version_and_then_served_from_the_cache(obtain, tmp_path):
     assert Path(obtain().succeeded()["path"]).read_text() == "the server"
     assert "not signed by the key" in obtain(fingerprint="A" * 40).refused()
     shutil.rmtree(tmp_path / "mirror")
@@ -30,13 +30,13 @@ def test_a_version_is_enough_and_later_runs_need_no_mirror(obtain, tmp_path):
 
 
 @pytest.mark.parametrize(("tag", "warns"), [("v2.7.3", True), ("v2.7.2", False), ("v2.6.6", False)])
-def test_a_newer_release_is_named_with_the_line_to_change(obtain, tmp_path, tag, warns):
+def test_a_newer_release_causes_a_warning_with_the_setting_to_change(obtain, tmp_path, tag, warns):
     (tmp_path / "latest").write_text(f'{{"tag_name": "{tag}"}}')
     warnings = obtain(newest_url=(tmp_path / "latest").as_uri()).succeeded()["warnings"]
     assert ["`vault_version: 2.7.3`" in each for each in warnings] == [True] * warns
 
 
-def test_a_signature_of_another_key_is_refused_also_beside_the_right_key(obtain, tmp_path):
+def test_a_signature_by_another_key_is_refused_even_if_the_key_file_has_both_keys(obtain, tmp_path):
     url, key_url, _ = mirror.publish(tmp_path / "other", "2.7.2", tmp_path / "bao").values()
     with (tmp_path / "other/key.asc").open("a") as keys:
         keys.write((tmp_path / "mirror/key.asc").read_text())

@@ -1,4 +1,4 @@
-"""When a wrong clock keeps a node sealed."""
+"""A node stays sealed if its clock is far ahead of the other clocks."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Commands of the programs on hosts."""
+"""The subprocess helper used by the programs on hosts: input, environment, timeouts and child processes."""
 
 import os
 import select
@@ -14,7 +14,7 @@ def test_a_failure_and_output_that_is_not_utf8_are_returned():
     assert (result.returncode, result.stdout, result.stderr) == (3, "ž", "\ufffd")
 
 
-def test_input_is_empty_or_a_file(tmp_path):
+def test_stdin_is_empty_unless_a_file_is_given(tmp_path):
     (tmp_path / "input").write_bytes(b"\xff\r\n")
     with (tmp_path / "input").open("rb") as file:
         assert commands.run_bytes(["cat"], 60, stdin=file.fileno()).stdout == b"\xff\r\n"
@@ -33,7 +33,7 @@ def test_a_timeout_error_does_not_contain_the_arguments():
 
 
 @pytest.mark.parametrize("cause", [subprocess.TimeoutExpired("sh", 1), SystemExit()])
-def test_children_end_with_the_command(cause, monkeypatch):
+def test_child_processes_are_killed_when_a_command_is_interrupted(cause, monkeypatch):
     pipes = []
 
     def interrupted(process, *_):

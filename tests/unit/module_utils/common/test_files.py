@@ -62,7 +62,7 @@ def test_a_full_disk_leaves_only_the_old_file(file, monkeypatch):
     assert [path.read_text() for path in file.parent.iterdir()] == ["old"]
 
 
-def test_two_writers_do_not_mix(file, monkeypatch):
+def test_concurrent_writes_do_not_interleave(file, monkeypatch):
     both = threading.Barrier(2, timeout=60)
     monkeypatch.setattr(os, "fsync", lambda _: both.wait())
     with ThreadPoolExecutor(2) as pool:
@@ -85,11 +85,11 @@ def test_a_link_in_place_of_the_temporary_file_is_not_followed(file):
     assert not file.with_name("other").exists()
 
 
-def test_a_label_has_only_the_escapes_of_prometheus():
+def test_label_values_use_only_prometheus_escape_sequences():
     assert metrics.line("m", 1, name='"a"\\\n', value="ž\t\udcff") == 'm{name="\\"a\\"\\\\\\n",value="ž\t?"} 1'
 
 
-def test_metrics_are_public_and_unique_and_do_not_wait_for_the_disk(file, monkeypatch):
+def test_metrics_are_written_world_readable_without_duplicates_or_fsync(file, monkeypatch):
     monkeypatch.delattr(os, "fsync")
     metrics.write(file, [metrics.line(name, 1798531200) for name in "aba"])
     assert (file.read_text(), file.stat().st_mode & 0o777) == ("a 1798531200\nb 1798531200\n", 0o644)

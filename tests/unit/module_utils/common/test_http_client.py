@@ -44,7 +44,7 @@ def local(tmp_path_factory):
 
 @pytest.fixture
 def tls(tmp_path):
-    """Yields port, trusted CAs and time limit of a server at 127.0.0.2."""
+    """Start a TLS server at 127.0.0.2. Yield its port, a TLS context that trusts it, and a timeout."""
     make = f"{need('openssl')} req -x509 -newkey ed25519 -noenc -subj /CN={NAME} -keyout key -out crt"
     commands.run(make.split(), 60, directory=str(tmp_path))
     own, server = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER), TCPServer(("127.0.0.2", 0), Echo)
@@ -82,13 +82,13 @@ def test_a_request_to_an_unresponsive_server_times_out(tmp_path_factory, seconds
         echo(http_client.UnixConnection(path, seconds), patience=patience)
 
 
-def test_the_name_is_verified_at_the_address(tls):
+def test_the_host_name_is_verified_when_connecting_to_an_explicit_address(tls):
     assert echo(http_client.TlsConnection(NAME, *tls, address="127.0.0.2"))["Host"] == f"{NAME}:{tls[0]}"
     with pytest.raises(ssl.SSLCertVerificationError):
         echo(http_client.TlsConnection("other.invalid", *tls, address="127.0.0.2"))
 
 
-def test_the_real_address_replaces_loopback(tls):
+def test_real_address_takes_precedence_over_a_loopback_address(tls):
     with TCPServer(("127.0.1.1", tls[0]), Echo):  # it never responds
         assert echo(http_client.TlsConnection(NAME, *tls, address="127.0.1.1", real_address="127.0.0.2"))
 
@@ -99,12 +99,12 @@ def test_a_malformed_response_is_a_failure(content):
         http_client.json_object(content)
 
 
-def test_reasons_are_one_line():
+def test_server_errors_are_joined_into_one_line():
     assert http_client.reasons({"errors": ["1 error:\n\t* denied\n\n", 2]}) == "1 error: * denied; 2"
     assert http_client.reasons(http_client.json_object(b"")) == "no reason given"
 
 
-def test_credentials_have_no_line_break(tmp_path):
+def test_trailing_newlines_are_stripped_from_approle_credentials(tmp_path):
     (tmp_path / "role-id").write_text("r\n")
     (tmp_path / "secret-id").write_text("s\n")
     assert approle.credentials(tmp_path) == {"role_id": "r", "secret_id": "s"}

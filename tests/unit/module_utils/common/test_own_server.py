@@ -14,5 +14,5 @@ from ansible_collections.egi.secrets.plugins.module_utils.common.own_server impo
         ("[2001:db8::1]:8200", Route("2001:db8::1", 8200)),
     ],
 )
-def test_the_route_to_a_local_listener(listener: str, expected: Route) -> None:
+def test_the_local_connect_address_is_derived_from_the_listener_address(listener: str, expected: Route) -> None:
     assert route(listener) == expected

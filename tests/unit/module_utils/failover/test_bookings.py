@@ -36,7 +36,7 @@ LATER = Booking("ifca", 4700, 5000, 6000)
         (("2027-04-01 01:00:00-04:00", "2027-04-01 02:00-0400", "", ""), "2027-04-01 05:00", 1),
     ],
 )
-def test_times_have_the_offset_of_their_day(given, start, hours):
+def test_local_times_respect_daylight_saving_time(given, start, hours):
     since, until = bookings.period(*given)
     assert (shown(since), until - since) == (f"{start}:00 UTC", hours * 3600)
 
@@ -103,7 +103,7 @@ def test_an_invalid_booking_is_refused(new, message):
         bookings.added([IFCA], new, 0, 40)
 
 
-def test_another_site_is_drained_right_after_the_end():
+def test_bookings_of_two_sites_can_be_back_to_back():
     new = Booking("infn", 2000, 2300, 3000)
     assert bookings.added([IFCA], new, 0, 40) == [IFCA, new]
 
@@ -112,7 +112,7 @@ def test_a_downtime_that_has_started_can_be_extended():
     assert bookings.added([IFCA], replace(IFCA, end=3000), 1500, 40) == [replace(IFCA, end=3000)]
 
 
-def test_only_a_booking_that_is_clearly_named_is_cancelled():
+def test_a_booking_is_cancelled_only_if_identified_unambiguously():
     assert bookings.cancelled([IFCA], "ifca", None) == []
     assert bookings.cancelled([IFCA, LATER], "ifca", 1000) == [LATER]
     for named in (("ifca", None), ("ifca", 1001), ("icfa", None)):

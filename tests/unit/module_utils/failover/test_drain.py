@@ -86,7 +86,7 @@ def test_a_site_that_is_needed_cannot_be_drained(service: drain.Service, reason:
         (None, None, ["No DNS server responds for a"], 2),
     ],
 )
-def test_a_name_has_left_if_no_dns_server_has_it_at_the_site(
+def test_a_name_has_left_a_site_once_no_dns_server_points_to_it(
     first: Collection[str] | None, second: Collection[str] | None, problems: list[str], silent: int
 ) -> None:
     service = with_name(answers={"ns0": first, "ns1": second})
@@ -123,7 +123,7 @@ def test_one_checker_that_disagrees_does_not_prevent_the_release() -> None:
     assert drain.checker_warnings(service, "infn") == [Mentions("infn fails", "checker at ifca.")]
 
 
-def test_a_name_at_an_unknown_address_may_still_be_at_the_site() -> None:
+def test_a_name_that_points_to_an_unknown_address_does_not_count_as_moved() -> None:
     assert drain.leaving_problems(with_name(answers={"ns0": ["192.0.2.1"]}), "infn") == ["a still points to 192.0.2.1."]
 
 

@@ -32,7 +32,7 @@ def report(candidates: dict[str, list[str]], at: dict[str, str], ill: tuple[str,
         (["ifca", "infn", "iisas"], ("iisas",), {}),
     ],
 )
-def test_names_move_to_a_site_that_is_not_stopped_next(
+def test_names_move_to_a_site_that_is_not_about_to_be_stopped(
     candidates: list[str], ill: tuple[str, ...], wanted: dict[str, list[str]]
 ) -> None:
     seen = report({"a": candidates, "b": candidates}, {"a": "infn", "b": "ifca"}, ill)
@@ -59,7 +59,7 @@ ELSEWHERE, HERE, SILENT = {"at": "ifca", "error": ""}, {"at": "infn", "error": "
 
 
 def name_report(**servers: dict[str, str]) -> dict[str, Any]:
-    """Return a name in a checker's report."""
+    """Return the entry for one generic name in a checker's report."""
     return {"candidates": ["infn", "ifca"], "servers": servers}
 
 
@@ -79,7 +79,7 @@ def checker(observer: str, age: float, **given: object) -> dict[str, Any]:
     return {**report({"a": ["infn", "ifca"]}, {"a": "infn"}), "observer": observer, "age": age, "identity": True, **given}
 
 
-def test_the_report_of_a_refused_checker_is_used_last() -> None:
+def test_the_report_of_a_checker_that_cannot_log_in_has_the_lowest_priority() -> None:
     refused, well = checker("iisas", 1.0, identity=False), checker("ifca", 9.0)
     begun = checker("infn", 1.0, sites={"infn": {"names": {"a": {"serving": None, "why": ""}}}})
     assert freshest([refused, begun, well]) is well

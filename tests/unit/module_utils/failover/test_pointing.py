@@ -1,4 +1,4 @@
-"""Pointing the generic names without checkers."""
+"""Updating the generic names directly, without the failover checkers."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Three nodes with given facts, as the status, the heartbeats and the metrics see them."""
+"""A simulated three-node service for testing the status, the heartbeats and the metrics."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ HEALTHY_PEER = Peer(sealed=False, clock=(0.2, 0.5))
 def parts(node, *, state=(), checker=(), backups=(), units=(), member=(), updates=(), system=(), hold=None, **printed):
     """Return the report of a node.
 
-    The named arguments update its parts. Any other argument is the command output for that subject.
+    The named arguments override sections of a healthy report. Any other keyword adds a command's output under that name.
     """
     report = copy.deepcopy(healthy.REPORT) | {"observer": node[6:]} | dict(checker)
     for held, until in (hold or {}).items():

@@ -1,4 +1,4 @@
-"""It is critical when all backups stop, but not when those of one node stop."""
+"""BackupsStopped is critical, and is raised only if backups stop on all nodes."""
 
 import pytest
 

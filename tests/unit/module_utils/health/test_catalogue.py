@@ -25,7 +25,7 @@ CHECKS = catalogue.checks()
 ON_NODES = [name for name, check in CHECKS.items() if not check.why_not_local and name != "BackupsStopped"]
 
 
-def test_each_check_has_an_example_or_says_why_only_the_controller_sees_it():
+def test_each_check_has_an_example_or_a_reason_why_nodes_cannot_evaluate_it():
     assert set(CASES) == {name for name, check in CHECKS.items() if check.expression}
     assert all(check.why_not_local for name, check in CHECKS.items() if name not in CASES)
     assert {check.why_not_local for check in CHECKS.values() if not check.alert} <= {model.CONTROLLER, model.NO_METRIC}
@@ -63,7 +63,7 @@ def test_the_generated_alert_rules_and_table_match_the_catalogue():
 
 
 @pytest.mark.parametrize("program", ["heartbeat", "node_check"])
-def test_a_node_gets_all_checks(program):
+def test_node_programs_include_all_health_check_modules(program):
     assert set(catalogue.subjects()) < {each.stem for each in program_imports.files_of(program) if "checks" in each.parts}
 
 
@@ -105,7 +105,7 @@ def test_a_stopped_unit_suppresses_the_problem_that_it_causes():
     assert "`systemctl start cron.service`" in findings[1].what
 
 
-def test_the_status_names_operators_and_the_last_move():
+def test_the_status_shows_operator_names_and_the_last_dns_move():
     move = {"at": NOW, "source": "ifca", "target": "infn", "why": "ifca does not serve", "phase": "done"}
     names = {"vault.example": service.healthy.REPORT["names"]["vault.example"] | {"last_change": move}}
     status = service.status({LAST: {"checker": {"names": names}}})

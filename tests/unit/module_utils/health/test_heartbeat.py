@@ -148,7 +148,7 @@ KUMA = "/api/push/secret?status=up&msg=OK&ping="
 
 
 @pytest.mark.parametrize(("status", "problem"), [(200, ""), (302, "HTTP 302"), (404, "HTTP 404")])
-def test_the_query_of_uptime_kuma_is_sent_and_only_a_success_counts(server, status, problem):
+def test_an_uptime_kuma_url_keeps_its_query_and_needs_a_successful_response(server, status, problem):
     server.status = status
     assert (calls.call(server.url + KUMA), server.asked) == (problem and f"127.0.0.1 responds with {problem}", [KUMA])
 
@@ -161,7 +161,7 @@ def test_the_query_of_uptime_kuma_is_sent_and_only_a_success_counts(server, stat
         (f"/hook/{'0' * 36}", []),
     ],
 )
-def test_only_a_known_receiver_gets_a_reason(server, path, asked):
+def test_the_failure_reason_is_sent_only_to_recognised_heartbeat_services(server, path, asked):
     calls.log_reason(server.url + path, "DiskFull on a")
     calls.report_down(server.url + path, "DiskFull on a")
     assert server.asked == asked
@@ -188,13 +188,13 @@ def test_uptime_kuma_gets_status_down_only_for_a_lasting_problem(nodes, server):
     assert server.asked[-1].endswith(f"status=down&msg=ServerStopped+on+{FIRST}")
 
 
-def test_the_sample_report_of_release_1_2_shows_that_the_receiver_watches_the_node(new):
+def test_a_report_stored_by_release_1_2_counts_as_a_sent_first_heartbeat(new):
     new.everywhere = STOPPED
     shutil.copyfile(SAMPLES / "cd0d1bbc/heartbeat-report.json", new.home / SECOND)
     assert [new.beat(node) for node in (FIRST, SECOND)] == [1, 0]
 
 
-def test_the_sample_report_keeps_the_alarm_of_another_node_during_an_election(new):
+def test_a_stored_report_preserves_another_nodes_alarm_during_an_election(new):
     shutil.copyfile(SAMPLES / "74e14aeb/heartbeat/report.json", new.home / LAST)
     new.now, new.refused = json.loads((new.home / LAST).read_text())["time"], {LAST}
     for _ in range(2):  # the first run calls each URL, because this receiver is new
@@ -228,7 +228,7 @@ def test_a_receiver_that_looks_like_healthchecks_but_refuses_post_gets_a_get(ser
 
 
 @pytest.mark.parametrize("victim", NODES)
-def test_a_newer_result_replaces_the_failed_logins_of_a_dead_node(nodes, victim):
+def test_a_newer_successful_login_check_clears_the_failure_reported_by_a_dead_node(nodes, victim):
     nodes.everywhere = WARNING | reported(failed=2)
     before = nodes.silent(3)
     nodes.dead.add(victim)
@@ -240,7 +240,7 @@ def test_a_newer_result_replaces_the_failed_logins_of_a_dead_node(nodes, victim)
 
 @pytest.mark.parametrize("check", ["LoginMethodFails", "UsersAccessChanged"])
 @pytest.mark.parametrize("victim", NODES)
-def test_node_failure_that_ends_a_problem_still_raises_a_new_alarm(nodes, victim, check):
+def test_node_failure_raises_a_new_alarm_even_if_another_problem_clears_at_the_same_time(nodes, victim, check):
     nodes.everywhere = CASES[check]
     before = nodes.silent(3)
     nodes.dead, nodes.everywhere = {victim}, reported(time=nodes.now + 60)

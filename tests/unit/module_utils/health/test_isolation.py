@@ -24,7 +24,7 @@ from tests.unit.module_utils.health import service
 from tests.unit.module_utils.health.cases import CASES, on_node
 from tests.unit.module_utils.health.service import FIRST, NODES, SECOND, url_of
 
-# The examples whose cause is in the JSON reports of one node.
+# The health checks whose failing example changes only the JSON reports of a single node.
 EXAMPLES = [
     name
     for name, case in CASES.items()
@@ -122,7 +122,7 @@ def test_the_samples_of_earlier_releases_match_their_types():
 @pytest.mark.parametrize(
     ("fault", "named"), [("record", "secrets-users-path"), ("rule", "LoginsFail"), ("source", "system.py")]
 )
-def test_one_finding_names_what_has_failed_and_all_other_checks_run(nodes, monkeypatch, fault, named):
+def test_a_crashing_check_is_reported_once_and_the_other_checks_still_run(nodes, monkeypatch, fault, named):
     if fault == "record":
         nodes.everywhere = CASES["CheckFailed"]
     elif fault == "rule":
@@ -137,17 +137,17 @@ def test_one_finding_names_what_has_failed_and_all_other_checks_run(nodes, monke
     assert nodes.silent(2) == {SECOND, url_of("warning", nodes)}
 
 
-def test_an_optional_part_with_other_fields_does_not_crash_the_status():
+def test_unexpected_fields_from_an_optional_component_do_not_crash_the_status():
     (failed,) = status_with("user_dns", "user_dns", {"names": {"other": "fields"}}).todo
     assert (failed.check.name, "user_dns" in failed.what) == ("CheckFailed", True)
 
 
-def test_no_command_of_an_optional_part_has_the_name_of_another_report():
+def test_report_names_of_optional_components_do_not_collide_with_others():
     commands = {name for name, part in part_reports._parts().items() if hasattr(part, "command")}
     assert not commands & {*catalogue.BUILT_IN, *catalogue.sources()}
 
 
-def test_each_check_that_nodes_evaluate_is_named_by_a_rule():
+def test_each_check_that_nodes_evaluate_is_implemented_by_a_rule():
     named = {
         check for subject in catalogue.subjects().values() for found in catalogue.rules_of(subject) for check in found.checks
     }

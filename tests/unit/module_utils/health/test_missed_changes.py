@@ -79,12 +79,12 @@ def test_the_status_names_the_node_that_was_down_and_the_playbooks(status):
         ({"hosts": [*NODES, "old-store"]}, "not in the inventory (old-store)"),
     ],
 )
-def test_a_change_that_no_node_has_is_one_finding(status, installed, message):
+def test_an_inventory_change_missing_on_all_nodes_is_reported_once(status, installed, message):
     (finding,) = status(*[deploy(1, **installed)] * 3).todo
     assert (finding.host, message in finding.what) == (", ".join(NODES), True)
 
 
-def test_the_newest_revision_counts_and_not_the_majority(status):
+def test_the_newest_revision_takes_precedence_over_the_majority(status):
     findings = status(deploy(), deploy(WEEK, KEYS, "old"), deploy(WEEK, KEYS, "old")).todo
     assert [finding.host for finding in findings] == [SECOND, LAST]
 
@@ -112,11 +112,11 @@ def test_a_removed_or_absent_member_raises_no_alarm():
     assert alarms(outdated(), {"vault-removed": deploy(), SECOND: deploy()}, peers={SECOND: Peer(sealed=True)}) == []
 
 
-def test_a_date_in_the_future_is_not_the_newest(status):
+def test_a_future_dated_deployment_does_not_count_as_the_newest(status):
     assert [finding.host for finding in status(deploy(), deploy(), outdated(-WEEK)).todo] == [LAST, LAST]
 
 
-def test_without_the_key_files_the_status_compares_the_nodes(status, tmp_path):
+def test_the_status_compares_nodes_with_each_other_if_a_key_file_is_missing(status, tmp_path):
     (tmp_path / "bob").unlink()
     assert [finding.check.name for finding in status(deploy(), deploy(), outdated()).todo] == BOTH
 
@@ -128,7 +128,7 @@ def test_a_report_does_not_allow_guessing_the_host_secret():
     assert deploy(role_id="")["own"]["host_secrets"] == {}
 
 
-def test_a_new_role_id_is_not_a_new_host_secret():
+def test_a_changed_role_id_is_not_mistaken_for_a_changed_host_secret():
     assert alarms(deploy(WEEK), {FIRST: deploy(role_id="another")}) == []
 
 

@@ -35,7 +35,7 @@ def test_a_muted_warning_hides_no_other_and_returns_when_the_mute_expires(nodes)
     assert nodes.silent(2) == {url}
 
 
-def test_a_mute_for_one_host_covers_no_other(nodes):
+def test_a_mute_for_one_host_does_not_apply_to_other_hosts(nodes):
     nodes.mutes, nodes.changes = [ENTRY | {"host": SECOND}], {SECOND: WARNING}
     assert (nodes.silent(2), status(nodes.changes, mutes=valid(*nodes.mutes)).verdict) == (set(), "ok")
     nodes.changes[FIRST] = WARNING

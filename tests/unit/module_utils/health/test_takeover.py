@@ -53,7 +53,7 @@ def test_unknown_or_outdated_entry_is_ignored(changes):
     assert found.cluster.endswith("The cluster survives the loss of 1.")
 
 
-def test_standby_that_reports_a_missing_key_needs_no_record():
+def test_a_missed_key_rotation_is_detected_from_the_standbys_report_alone():
     found = status({LAST: server(leader=None, missing_key=2)})
 
     assert [finding.check.name for finding in found.todo] == ["NodeCutOff", "KeyRotationMissed"]

@@ -14,7 +14,7 @@ from tests.unit.module_utils.health.service import FIRST, LAST, NODES, NOW, fact
 
 
 @pytest.mark.parametrize("name", CASES)
-def test_what_all_nodes_report_is_listed_once(name):
+def test_a_problem_reported_by_all_nodes_is_listed_once(name):
     assert [finding.check.name for finding in status(dict.fromkeys(NODES, CASES[name])).todo] == [name]
 
 
@@ -36,7 +36,7 @@ def test_a_recovery_on_the_active_node_overrides_older_reports_of_standbys():
     assert status({FIRST: reported(), LAST: reported(failed=2, time=NOW - 30)}).todo == []
 
 
-def test_a_job_that_stops_does_not_end_an_alarm():
+def test_a_login_alarm_persists_when_the_checking_job_stops():
     findings = status({FIRST: reported(failed=2, time=NOW - 3600)}).todo
     assert [finding.check.name for finding in findings] == ["LoginMethodFails", "UsersPathNotChecked"]
 
@@ -63,7 +63,7 @@ def test_login_failure_is_not_reported_twice():
 @pytest.mark.parametrize(
     ("seconds", "blocks", "verdict"), [(299, False, "ok"), (300, False, "warning"), (0, True, "critical")]
 )
-def test_a_change_is_a_warning_after_five_minutes_and_a_lockout_is_critical_at_once(seconds, blocks, verdict):
+def test_drift_warns_after_five_minutes_but_is_critical_at_once_if_it_blocks_users(seconds, blocks, verdict):
     found = status({FIRST: changed("quota:requests-secrets", seconds, blocks=blocks)})
     assert (found.verdict, "Users are served" in screen(found)) == (verdict, verdict == "ok")
     assert "rate limit requests-secrets" in screen(found)

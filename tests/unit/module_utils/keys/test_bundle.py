@@ -86,7 +86,7 @@ def test_a_truncated_bundle_is_refused(cut: int) -> None:
 
 
 @given(times=st.lists(st.none() | st.sampled_from(["2026-01-01T00:00:00Z", "2026-02-01T00:00:00Z"]), min_size=1))
-def test_a_revocation_in_any_copy_counts(times: list[str | None]) -> None:
+def test_merged_bundle_copies_keep_the_earliest_root_token_revocation(times: list[str | None]) -> None:
     copies = {f"n{i}": make(revoked_at=revoked_at) for i, revoked_at in enumerate(times)}
     kept = reconcile(copies)
     assert mark_revoked(kept, None) == make()
@@ -143,8 +143,8 @@ def test_a_missing_bundle_is_reported_with_its_variable(tmp_path: Path) -> None:
         bundles.require(str(tmp_path / "bundle.json"))
 
 
-def test_the_bundle_of_a_backup_counts_as_newer_than_later_keys() -> None:
-    """A cluster is restored from before a rekey: the old keys are valid again, and other operators have the later ones."""
+def test_a_restored_bundle_takes_precedence_over_the_bundle_of_a_later_rekey() -> None:
+    """After a restore from before a rekey, the old keys are valid again, but other operators still have the newer bundle."""
     old, later = (
         make("a"),
         replace(make("b"), root_token=make("a").root_token, serial=3, replaces=(Retired(make("a").bundle_id, 2, 3),)),
@@ -157,7 +157,7 @@ def test_the_bundle_of_a_backup_counts_as_newer_than_later_keys() -> None:
 
 
 @pytest.mark.parametrize("current", [None, make("a")])
-def test_a_backup_with_unknown_keys_is_restored_only_after_a_comparison(current: Bundle | None) -> None:
+def test_restoring_a_backup_with_unknown_keys_requires_its_bundle_id(current: Bundle | None) -> None:
     with pytest.raises(BundleError, match=f"-e bundle_id={make('x').bundle_id}"):
         bundles.restored(make("x"), current, "")
     assert bundles.restored(make("x"), current, make("x").bundle_id) == make("x")

@@ -1,4 +1,4 @@
-"""Generating a root token from shares: attempts, submitted shares, the record on the nodes, and revoking."""
+"""Generating a root token from shares: submitting them, recording progress on the nodes, and revoking leftover tokens."""
 
 from __future__ import annotations
 
@@ -123,7 +123,7 @@ def test_an_unknown_attempt_is_cancelled_before_a_share_is_sent() -> None:
     assert server.fingerprint == OURS
 
 
-def test_shares_that_a_wrong_share_removed_are_submitted_again() -> None:
+def test_shares_are_resubmitted_after_a_wrong_share_resets_the_attempt() -> None:
     server = Server(others=["", "", "", "share"])
     result = submit_shares(server, replace(REQUEST, shares=(ALICE, BOB)))
     assert (result.given, result.attempt.message) == ((2, 1), "ciphertext")
@@ -153,7 +153,7 @@ def test_the_number_of_new_attempts_is_limited() -> None:
     assert not [request for request in server.requests if request.startswith("submit")] or server.fingerprint == THEIRS
 
 
-def test_the_last_share_is_the_recipients() -> None:
+def test_the_token_recipients_share_is_submitted_last() -> None:
     assert shares_to_submit(2, [], [BOB, CAROL]) == [BOB]
     assert shares_to_submit(1, [], [BOB, CAROL]) == []
     assert shares_to_submit(2, [ALICE], []) == []
@@ -163,7 +163,7 @@ def test_the_last_share_is_the_recipients() -> None:
 
 
 @given(st.integers(1, 6), st.lists(st.booleans(), max_size=6))
-def test_the_last_share_is_the_recipients_with_any_set_of_shares(left: int, own: list[bool]) -> None:
+def test_the_token_recipients_share_is_submitted_last_for_any_set_of_shares(left: int, own: list[bool]) -> None:
     shares = [Share(index, mine, f"share-{index}") for index, mine in enumerate(own, start=1)]
     now = shares_to_submit(left, [share for share in shares if share.own], [share for share in shares if not share.own])
     assert len(now) <= left
@@ -186,14 +186,14 @@ def test_the_last_share_is_the_recipients_with_any_set_of_shares(left: int, own:
         (Attempt(True, "n", OURS, 0, 2), "n", [2], "has 0 shares, but playbooks submitted 1"),
     ],
 )
-def test_attempts_are_restarted_with_a_reason(
+def test_restart_reason_explains_why_an_attempt_cannot_continue(
     seen: Attempt, nonce: str, given_shares: list[int], expected: str | None
 ) -> None:
     message = restart_reason(seen, REQUEST, nonce, given_shares)
     assert message == expected if not expected else expected in (message or "")
 
 
-def test_an_earlier_attempt_of_a_playbook_is_not_called_unknown() -> None:
+def test_an_earlier_attempt_by_a_playbook_is_not_reported_as_unknown() -> None:
     reason = restart_reason(Attempt(True, "m", OURS, 1, 2), replace(REQUEST, earlier=("l", "m")), "n", [2])
     assert reason is not None
     assert "still had an earlier attempt" in reason
@@ -260,7 +260,7 @@ def test_after_a_rekey_the_previous_attempt_is_still_recorded() -> None:
     assert (on.nonce, on.given, on.earlier, on.since) == ("", (), ("m", "n"), begun.since)
 
 
-def test_an_unused_token_does_not_prevent_one_for_another_operator() -> None:
+def test_an_unused_root_token_does_not_block_generating_one_for_another_operator() -> None:
     record = replace(RECORD, nonce="n", given=(2, 1), message="x")
     on = next_record(record, NEW_FOR_BOB)
     assert (on.operator, on.message, on.nonce, on.since) == ("bob", "", "", record.since)
@@ -372,7 +372,7 @@ def test_a_token_that_expires_during_the_search_is_skipped(status: int, reason: 
     assert "that a killed run created" in messages[0] and "is revoked" in messages[0]
 
 
-def test_a_failed_search_is_reported_and_is_no_error() -> None:
+def test_a_failed_token_search_is_reported_without_raising() -> None:
     server = Tokens(RefusedError("n1", 500, ["storage is gone"], "n1: storage is gone."))
     messages, swept = _revoke_leftovers(server, RECORD, set())  # type: ignore[arg-type]
     assert not swept
@@ -403,7 +403,7 @@ class ServerWithoutTokenList:
 
 @pytest.fixture
 def made(monkeypatch: pytest.MonkeyPatch) -> Record:
-    """A record with a token from the shares, which is decrypted without GnuPG, and a server that cannot list its tokens."""
+    """The record of a completed root token generation. GnuPG is mocked, and the mock server cannot list its tokens."""
     monkeypatch.setattr(root_grant, "Server", ServerWithoutTokenList)
     monkeypatch.setattr(root_grant, "_decrypt", lambda *_: Secret("s.shares"))
     monkeypatch.setattr(root_grant, "encrypt", lambda *_: "ciphertext")

@@ -75,7 +75,7 @@ def test_an_initialisation_that_would_lose_or_mix_up_keys_is_refused(
         decide(states, copies, "/b")
 
 
-def test_no_cluster_is_initialised_while_an_unread_host_may_have_the_keys() -> None:
+def test_initialisation_is_refused_while_an_unreadable_host_may_have_a_bundle() -> None:
     with pytest.raises(CeremonyError, match="n2 could not be read and may have an unseal bundle"):
         decide(NEW, {}, "/b", ["n2"])
 

@@ -26,10 +26,12 @@ def node(role: str, missing: int = 0, holders: str = "") -> dict[str, object]:
         ([], SITE),
     ],
 )
-def test_next_step_while_the_first_root_token_is_valid(nodes: list[dict[str, object]], expected: str) -> None:
+def test_the_message_names_the_next_operator_while_the_first_root_token_is_valid(
+    nodes: list[dict[str, object]], expected: str
+) -> None:
     assert next_step.message(nodes, "alice") == f"Next: {expected}"
 
 
-def test_the_ceremony_is_complete_only_if_no_node_waits() -> None:
+def test_the_ceremony_is_complete_only_if_no_node_is_sealed() -> None:
     assert next_step.message([node("active"), node("standby")], "").startswith("The key ceremony is complete.")
     assert next_step.message([node("active"), node("sealed", 1, "bob")], "") == f"Next: bob {UNSEAL}"

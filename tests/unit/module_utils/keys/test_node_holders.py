@@ -1,4 +1,4 @@
-"""Nodes as holders of shares, on the controller."""
+"""How the controller handles nodes that hold unseal key shares for auto-unseal."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ NODES = [Share(4 + i, f"node:{name}", name * 40, message(str(i))) for i, name in
 BUNDLE = replace(make(), shares=(*make().shares, *NODES), serial=1)
 
 
-def test_a_bundle_with_nodes_has_the_format_of_any_rekey():
+def test_a_bundle_with_node_shares_needs_no_new_format_version():
     assert json.loads(BUNDLE.render())["format"] == 2
     assert bundles.parse(BUNDLE.render(), "here").keys.nodes == ["A", "B"]
 

@@ -54,7 +54,7 @@ def test_an_operator_named_twice_is_refused() -> None:
 
 
 @given(shares=st.lists(st.integers(-1, 4), max_size=5), threshold=st.integers(-1, 8))
-def test_accepted_shares_can_unseal_but_no_operator_alone(shares: list[int], threshold: int) -> None:
+def test_accepted_share_counts_reach_the_threshold_and_require_several_operators(shares: list[int], threshold: int) -> None:
     if check_shares(operators(*shares), threshold) == []:
         assert 1 <= threshold <= sum(shares)
         assert all(count >= 1 for count in shares)

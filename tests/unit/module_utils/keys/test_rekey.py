@@ -1,4 +1,4 @@
-"""Rekeys by operators in turn and interrupted at any point, against a model of the server.
+"""Rekeying against a mock server, with operators taking turns and runs interrupted at any point.
 
 No sequence of events may lose the valid keys, and a later run must always finish the rekey.
 """
@@ -350,7 +350,7 @@ def test_another_controller_continues_after_an_interruption_at_any_request(
 
 @pytest.mark.parametrize("then", ["the same controller", "another one", "another one, by the same numbers"])
 @pytest.mark.parametrize("reached", range(6))
-def test_replaced_keys_reach_every_node_after_any_interruption(tmp_path: Path, reached: int, then: str) -> None:
+def test_retired_keys_reach_every_node_after_any_interruption(tmp_path: Path, reached: int, then: str) -> None:
     """The controller is killed when the new shares are valid, while the old and new bundles are written to the nodes."""
     model = model_in(tmp_path)
     old, threshold = first_bundle(), 2 if "numbers" in then else 3
@@ -367,7 +367,7 @@ def test_replaced_keys_reach_every_node_after_any_interruption(tmp_path: Path, r
     assert [dict(retired) for retired in model.retired.values()] == kept
 
 
-def test_replaced_keys_are_returned_by_controllers_that_have_them(tmp_path: Path) -> None:
+def test_retired_keys_missing_on_nodes_are_restored_from_a_controller(tmp_path: Path) -> None:
     model = model_in(tmp_path)
     model.run("a", PEOPLE, 3)
     kept = dict(model.retired["n1"])
@@ -432,10 +432,10 @@ def model_in_doubt(place: Path, threshold: int, *, arrived: bool) -> Model:
 @pytest.mark.parametrize("wrong_share_after", [None, 0, 2])
 @pytest.mark.parametrize("arrived", [False, True])
 @pytest.mark.parametrize("threshold", [2, 3])
-def test_operators_in_turn_find_out_which_shares_are_valid(
+def test_operators_taking_turns_determine_whether_old_or_new_shares_are_valid(
     tmp_path: Path, threshold: int, arrived: bool, wrong_share_after: int | None
 ) -> None:
-    """A wrong share costs at most one round for each set: the set that it disturbs, and the other one."""
+    """A wrong share causes at most one extra attempt with the old shares and one with the new shares."""
     model = model_in_doubt(tmp_path, threshold, arrived=arrived)
     old, messages, runs = model.newest().bundle_id, list[str](), 0
     model.run("a", (), threshold)
@@ -456,7 +456,9 @@ def test_operators_in_turn_find_out_which_shares_are_valid(
 
 
 @pytest.mark.parametrize("arrived", [False, True])
-def test_a_threshold_on_one_controller_decides_despite_a_wrong_share(tmp_path: Path, arrived: bool) -> None:
+def test_enough_shares_on_one_controller_identify_the_valid_keys_despite_a_wrong_share(
+    tmp_path: Path, arrived: bool
+) -> None:
     model = model_in_doubt(tmp_path, 2, arrived=arrived)
     model.run("a", (), 2)
     pending = model.newest().pending
@@ -469,7 +471,7 @@ def test_a_threshold_on_one_controller_decides_despite_a_wrong_share(tmp_path: P
     assert_converges(model, 2)
 
 
-def test_keys_that_match_no_share_are_reported(tmp_path: Path) -> None:
+def test_the_rekey_fails_if_the_server_accepts_neither_old_nor_new_shares(tmp_path: Path) -> None:
     model = model_in_doubt(tmp_path, 2, arrived=False)
     model.truth = "k9"
     for person in (*PEOPLE, *PEOPLE):
@@ -526,7 +528,7 @@ def test_the_old_threshold_does_not_show_which_shares_are_valid(tmp_path: Path, 
         assert_converges(model)
 
 
-def test_cancelling_an_unclear_rekey_keeps_the_valid_keys(tmp_path: Path) -> None:
+def test_cancelling_a_rekey_with_an_unknown_outcome_keeps_the_valid_keys(tmp_path: Path) -> None:
     model = model_in(tmp_path)
     model.run("a", PEOPLE, 3, steps=STEPS[:3])
     abandoned = model.newest().pending
@@ -589,14 +591,14 @@ def begun(**changes: Any) -> Bundle:
          replace(ATTEMPT, nonce="a9"), "prove", False),
     ],
 )  # fmt: skip
-def test_the_next_step_follows_from_bundle_attempt_and_inventory(
+def test_the_next_rekey_step_depends_on_bundle_attempt_and_inventory(
     bundle: Bundle, declared: DeclaredKeys, attempt: Attempt | None, action: str, cancel: bool
 ) -> None:
     decision = decide(bundle, declared, attempt, (2, 3))
     assert (decision.action, decision.cancel) == (action, cancel)
 
 
-def test_an_unknown_attempt_is_reported_with_the_audit_log() -> None:
+def test_the_message_about_an_unknown_attempt_refers_to_the_audit_log() -> None:
     assert f"find out in {AUDIT_LOG} who started it" in unknown_attempt_message(ATTEMPT)
 
 
@@ -635,7 +637,7 @@ def test_old_keys_are_kept_until_a_node_has_applied_the_change(applied: dict[str
 
 @dataclass
 class Follower:
-    """A node that returns these indexes one after the other, and then repeats the last. SEALED: it is sealed."""
+    """A mock node that reports these Raft indexes in order, and then repeats the last. SEALED stands for a sealed node."""
 
     node: Node
     indexes: list[int]
@@ -656,7 +658,7 @@ class Follower:
         ([rekey_progress.SEALED], False, 0.0),
     ],
 )
-def test_an_unsealed_node_has_time_to_catch_up(indexes: list[int], settled: bool, waited: float) -> None:
+def test_the_progress_check_waits_for_an_unsealed_node_to_catch_up(indexes: list[int], settled: bool, waited: float) -> None:
     bundle = replace(OLD, serial=4, previous=Previous(2, NEW_SHARES, "2026-11-23T00:00:00Z", 40, ("n2", "n3")))
     apis: Any = [
         Follower(Node("n3", "https://n3:8200"), indexes),

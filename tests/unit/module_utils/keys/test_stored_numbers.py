@@ -26,7 +26,7 @@ def rekeyed(before, threshold):
 @pytest.mark.parametrize(
     ("stored", "threshold", "needed"), [((2, 5), 2, [2]), ((3, 3), 2, [3]), ((2, 3), 3, []), ((4, 5), 2, [])]
 )
-def test_shares_fit_if_there_are_enough_for_the_stored_threshold(stored, threshold, needed):
+def test_shares_are_usable_if_there_are_enough_for_the_stored_threshold(stored, threshold, needed):
     assert [keys.threshold for keys in rekeyed(stored, threshold).fitting("n1", stored)] == needed
 
 
@@ -60,7 +60,7 @@ def test_a_joining_node_never_gets_the_previous_shares(monkeypatch):
         ("sealed", 3, True, ""),
     ],
 )
-def test_the_status_says_what_to_do(monkeypatch, role, threshold, unproven, advice):
+def test_the_status_suggests_a_fix_for_an_outdated_threshold_or_share_count(monkeypatch, role, threshold, unproven, advice):
     bundle = rekeyed((2, 5) if threshold == 2 else (2, 3), threshold)
     if unproven:
         bundle = replace(bundle, previous=Previous(2, OLD.shares, "today", 7, ("n1",)))

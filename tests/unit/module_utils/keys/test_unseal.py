@@ -68,13 +68,15 @@ KEY = {"a", "b", "c", "d"}
     ours=st.lists(st.sampled_from(sorted(KEY)), unique=True, min_size=1),
     there=st.lists(st.sampled_from([*sorted(KEY), "x", "y"]), unique=True, max_size=3),
 )
-def test_correct_shares_unseal_whatever_others_sent(threshold: int, ours: list[str], there: list[str]) -> None:
+def test_correct_shares_unseal_regardless_of_previously_submitted_shares(
+    threshold: int, ours: list[str], there: list[str]
+) -> None:
     server = Server(KEY, threshold, received=there[: threshold - 1])
     before = set(server.received)
     result = run(server, *ours)
     assert not result.wrong
     together = before | set(ours)
-    if len(together) < threshold:  # too few to find out whether one is wrong
+    if len(together) < threshold:  # below the threshold, the server cannot detect a wrong share
         assert (server.sealed, set(server.received)) == (True, together)
     elif len(ours) >= threshold or (before <= KEY):
         assert not server.sealed
@@ -198,7 +200,7 @@ OLD, NEW = set_of("old ", "alice1", "bob1", "carol"), set_of("new ", "alice2", "
 
 
 def unsealed_by(monkeypatch: pytest.MonkeyPatch, members: list[Member], keyring: Keyring) -> unseal.UnsealResult:
-    """Run with a bundle after a rekey. n3 may still need the old shares."""
+    """Unseal the members with a rekeyed bundle, in which node n3 is marked as possibly needing the old shares."""
     previous = Previous(OLD.threshold, OLD.shares, "2026-11-22T23:00:00Z", 7, ("n3",))
     root = RootToken("alice", "FPR-alice", "gQ==", None)
     bundle = Bundle("test", "2026-11-22T23:00:00Z", 2, NEW.shares, root, serial=1, previous=previous)
@@ -217,7 +219,9 @@ def test_an_operator_with_a_new_card_unseals_nodes_that_need_the_new_shares(monk
     assert [member.sealed for member in members] == [False] * 3
 
 
-def test_an_operator_without_old_shares_does_not_reset_an_attempt_with_them(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_an_operator_without_old_shares_does_not_reset_progress_made_with_old_shares(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
     members = [Member("n3", OLD)]
     unsealed_by(monkeypatch, members, Keyring("alice1"))
     assert members[0].received == ["old FPR-alice1"]
@@ -228,7 +232,7 @@ def test_an_operator_without_old_shares_does_not_reset_an_attempt_with_them(monk
     assert not members[0].sealed
 
 
-def test_a_threshold_of_new_shares_replaces_an_attempt_with_old_ones(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_enough_new_shares_unseal_a_node_that_has_received_an_old_share(monkeypatch: pytest.MonkeyPatch) -> None:
     members = [Member("n3", NEW)]
     unsealed_by(monkeypatch, members, Keyring("alice1"))
     unsealed_by(monkeypatch, members, Keyring("alice2", "bob2"))

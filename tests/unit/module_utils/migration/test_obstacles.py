@@ -72,7 +72,7 @@ def test_migration_to_vault_is_possible_from_vault_2_but_not_from_openbao():
     assert obstacles.blockers(facts(version="2.0.1", mounts=registry), target) == []
 
 
-def test_the_survey_names_what_users_lose():
+def test_the_survey_lists_the_access_that_users_would_lose():
     found = facts(
         auth={"jwt": {"type": "jwt", "issuer": "https://old"}, "ldap": {"type": "ldap"}},
         roles={"jwt/mail": ROLE | {"user_claim": "email"}},

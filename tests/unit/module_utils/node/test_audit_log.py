@@ -66,13 +66,13 @@ def test_only_the_period_is_searched(tmp_path: Path) -> None:
     assert [each.time for each in audit_log.requests(log, Search(), 9)[0]] == [times[1].rstrip("Z")]
 
 
-def test_a_path_includes_what_is_below_it_and_nothing_else() -> None:
+def test_a_path_filter_matches_only_the_path_and_its_descendants() -> None:
     paths = ["secrets/vos/a", "secrets/vos/a/b&c", "secrets/vos/ab", "secrets/users/x"]
     found, _ = audit_log.requests(map(line, paths), Search(paths=("secrets/vos/a",)), 9)
     assert [each.path for each in found] == paths[:2]
 
 
-def test_changes_are_neither_reads_nor_logins() -> None:
+def test_the_changes_filter_excludes_reads_and_logins() -> None:
     log = [line("auth/jwt/role/x"), line("auth/jwt/login")]
     log.append(line("", request={"operation": "create", "path": "auth/jwt/role/x"}))
     found, _ = audit_log.requests(log, Search(paths=("auth/jwt",), changes=True), 9)
@@ -93,13 +93,13 @@ def test_search_for_a_user_includes_their_lockers() -> None:
     assert [each.path for each in found] == ["secrets/y", "cubbyhole/x"]
 
 
-def test_the_options_for_the_next_page_keep_the_number_of_lines() -> None:
-    """The default of the module is 200, but that of the playbook is not."""
+def test_the_next_page_hint_keeps_the_page_size() -> None:
+    """The hint must include `lines=200`: that is the module's default, but the playbook has a different one."""
     log = (line(f"secrets/{number}", "2026-12-02T10:00:00Z") for number in range(201))
     assert "-e page=2 -e lines=200" in search_output(*log, path="secrets", lines=200)
 
 
-def test_the_newest_lines_are_shown_with_the_number_of_others() -> None:
+def test_truncated_output_shows_the_newest_lines_and_counts_the_older_ones() -> None:
     log = (line(f"secrets/{number}", f"2026-12-02T10:00:0{number}Z") for number in range(5))
     output = search_output(*log, path="secrets", lines=2)
     assert [row.split()[-1] for row in output.splitlines()[3:5]] == ["secrets/3", "secrets/4"]
@@ -140,7 +140,7 @@ def test_invalid_query_is_refused(options: dict[str, Any], expected: str) -> Non
 
 
 @pytest.mark.parametrize("field", [b'"auth":1', b'"auth":{"metadata":1}', b'"response":[1]'])
-def test_an_entry_with_other_types_is_an_error(field: bytes) -> None:
+def test_an_entry_with_unexpected_field_types_is_an_error(field: bytes) -> None:
     """Found by fuzzing."""
     entry = b'{"time":"2026-12-02T10:00:00Z","type":"response","request":{"path":"auth/token/x"},' + field + b"}\n"
     for search in (lambda: audit_log.requests([entry], Search(), 9), lambda: audit_log.token_uses([entry])):

@@ -43,7 +43,7 @@ def test_not_before_is_parsed() -> None:
     assert certificates.read(create()).not_before == dt.datetime(2026, 1, 1, tzinfo=dt.UTC)
 
 
-def test_first_certificate_has_the_earliest_expiry() -> None:
+def test_a_chain_is_reported_as_its_leaf_with_the_earliest_expiry_in_the_chain() -> None:
     leaf, middle = create(serial=1), create(ENDS - dt.timedelta(days=9), serial=2)
     found = certificates.first(pem(leaf) + pem(middle))
     assert (found.serial, found.not_after) == ("01", ENDS - dt.timedelta(days=9))
@@ -51,7 +51,7 @@ def test_first_certificate_has_the_earliest_expiry() -> None:
 
 
 @pytest.mark.parametrize("serial", [1, 0x7F, 0x80, 0xABCDEF0123456789, 2**158 + 5])
-def test_serial_number_as_openssl_prints_it(serial: int) -> None:
+def test_serial_number_is_formatted_like_openssl(serial: int) -> None:
     digits = f"{serial:X}"
     assert certificates.read(create(serial=serial)).serial == digits.zfill(len(digits) + len(digits) % 2)
 
@@ -62,7 +62,7 @@ def test_issuer_is_parsed() -> None:
     assert certificates.read(create(issuer=[(NameOID.SERIAL_NUMBER, "7")])).issuer == "550405=7"
 
 
-def test_days_left_of_an_expired_certificate() -> None:
+def test_days_left_is_negative_for_an_expired_certificate() -> None:
     found = certificates.read(create()).as_dict(ENDS.timestamp() + 43_200)
     assert (found["days_left"], found["not_after"]) == (-0.5, ENDS.isoformat())
 

@@ -32,5 +32,5 @@ def test_configuration_identifies_the_node(tmp_path, product, configured, has_da
     assert another_node("vault-ifca", MEMBERS, tmp_path) == expected
 
 
-def test_a_bare_host_can_be_any_node(tmp_path):
+def test_a_host_without_data_accepts_any_node_id(tmp_path):
     assert another_node("vault-ifca", MEMBERS, tmp_path) == ""

@@ -1,4 +1,4 @@
-"""Servers that no release of ours installed are found, and ours are not."""
+"""Server installations that this collection did not create are detected. Its own installations are not reported."""
 
 from __future__ import annotations
 
@@ -88,11 +88,11 @@ def test_another_server_does_not_stop_the_maintenance_of_ours(tmp_path: Path) ->
     assert (result.refused, len(result.beside)) == ([], 3)
 
 
-def test_a_configuration_that_replaced_ours_is_not_overwritten(tmp_path: Path) -> None:
+def test_a_foreign_configuration_in_our_installation_is_not_overwritten(tmp_path: Path) -> None:
     assert found(tmp_path, OURS | {CONFIG: STORAGE}).refused == [CONFIG]
 
 
-def test_our_other_product_is_refused_until_its_data_is_wiped(tmp_path: Path) -> None:
+def test_switching_from_openbao_to_vault_is_refused_until_the_data_is_wiped(tmp_path: Path) -> None:
     assert found(tmp_path, OURS, VAULT).refused == ["var/lib/openbao"]
     (tmp_path / DATA).unlink()
     assert found(tmp_path, {}, VAULT).refused == []

@@ -42,13 +42,13 @@ def test_files_that_remain_after_a_wipe_are_listed(host: FormerMember) -> None:
     assert "/srv/log" in audit
 
 
-def test_the_copy_of_a_recovery_is_listed(host: FormerMember) -> None:
+def test_the_data_copy_made_before_a_recovery_is_listed(host: FormerMember) -> None:
     (host.root / "srv/bao-before-recovery").mkdir()
 
     assert "/srv/bao-before-recovery. Delete it there" in describe("ifca", host, wiped=True)[2]
 
 
-def test_no_option_is_advised_for_backups_that_a_later_run_would_miss(host: FormerMember) -> None:
+def test_manual_deletion_is_advised_for_backups_that_a_later_run_would_not_find(host: FormerMember) -> None:
     *_, backups, key, _ = describe("ifca", host, wiped=True, unlisted=["/srv/shared/"])
 
     assert "/srv/shared. Delete them there" in backups

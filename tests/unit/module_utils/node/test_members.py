@@ -33,7 +33,7 @@ ACTIVE = replace(STANDBY, name="vault-iisas", active=True, autopilot=GOOD)
 CLUSTER = [ACTIVE, STANDBY, replace(STANDBY, name="vault-ifca")]
 
 
-def test_three_voters_are_fine() -> None:
+def test_a_cluster_with_three_voters_has_no_problems() -> None:
     assert member_problems(CLUSTER, EXPECTED) == []
 
 
@@ -75,7 +75,7 @@ def test_a_minority_may_be_absent() -> None:
     assert "vault-ifca" in member_problems(CLUSTER[:1], EXPECTED)[0]
 
 
-def test_a_missing_key_stops_a_run_only_if_it_can_be_repaired() -> None:
+def test_a_missing_encryption_key_stops_a_run_only_if_it_can_be_repaired() -> None:
     members = [ACTIVE, replace(CLUSTER[1], missing_key=2), CLUSTER[2]]
 
     assert "upgrade_cluster" in member_problems(members, EXPECTED)[0]

@@ -34,12 +34,12 @@ def test_a_missing_table_is_empty() -> None:
     assert nft.live(TABLE, Recorder(1, stderr="Error: No such file or directory\n")) == ""
 
 
-def test_another_failure_does_not_mean_a_missing_table() -> None:
+def test_a_permission_error_is_not_mistaken_for_a_missing_table() -> None:
     with pytest.raises(nft.NftError, match="Operation not permitted"):
         nft.live(TABLE, Recorder(1, stderr="Operation not permitted"))
 
 
-def test_the_definition_is_loaded_into_a_separate_namespace() -> None:
+def test_rules_are_normalised_in_a_separate_network_namespace() -> None:
     runner = Recorder(stdout="as the kernel prints it")
 
     assert nft.normalised(TABLE, "definition", runner) == "as the kernel prints it"

@@ -1,4 +1,4 @@
-"""Finds listening processes: with real sockets, and with a simulated procfs for a socket without a known owner."""
+"""Finding the process that listens on a port. The tests use real sockets, or a simulated /proc for an unknown owner."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ def other_process() -> Iterator[tuple[int, int]]:
         process.kill()
 
 
-def test_another_process_is_named(other_process: tuple[int, int]) -> None:
+def test_another_process_on_the_port_is_reported_with_command_and_pid(other_process: tuple[int, int]) -> None:
     pid, port = other_process
     held = listening("[::]", [port])
     holder = held[str(port)]
@@ -38,7 +38,7 @@ def test_another_process_is_named(other_process: tuple[int, int]) -> None:
     assert taken(held, {"pid": pid}) == {}
 
 
-def test_own_and_free_ports_are_no_conflict() -> None:
+def test_a_port_has_an_owner_until_its_listener_is_closed() -> None:
     with socket.create_server(("127.0.0.1", 0)) as own:
         port = own.getsockname()[1]
         holder = listening("127.0.0.1", [port])[str(port)]
@@ -47,7 +47,7 @@ def test_own_and_free_ports_are_no_conflict() -> None:
     assert listening("127.0.0.1", [port]) == {str(port): None}
 
 
-def test_a_connected_socket_does_not_count() -> None:
+def test_a_client_socket_does_not_count_as_a_listener() -> None:
     with (
         socket.create_server(("127.0.0.1", 0)) as server,
         socket.create_connection(server.getsockname()) as client,
@@ -74,7 +74,7 @@ def test_a_connected_socket_does_not_count() -> None:
         ("::ffff:127.0.0.1", "::1", False),
     ],
 )
-def test_addresses_conflict_as_in_the_kernel(bound: str, server: str, conflict: bool) -> None:
+def test_address_conflicts_follow_the_kernels_bind_rules(bound: str, server: str, conflict: bool) -> None:
     with socket.socket(socket.AF_INET6 if ":" in bound else socket.AF_INET) as other:
         if bound.startswith("::ffff:"):
             other.setsockopt(socket.IPPROTO_IPV6, socket.IPV6_V6ONLY, 0)

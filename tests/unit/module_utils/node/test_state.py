@@ -126,7 +126,7 @@ def test_missing_server_response_is_null() -> None:
     }
 
 
-def test_the_unit_is_read() -> None:
+def test_the_systemd_unit_state_is_parsed() -> None:
     unit = state.unit_of("a.service", lambda _command: "ActiveState=active\nMainPID=7\nNeedDaemonReload=yes\n")
 
     assert (unit["active"], unit["pid"], unit["need_daemon_reload"]) == ("active", 7, True)
@@ -162,11 +162,11 @@ def test_unreadable_raft_log_counts_as_damaged_not_as_empty(tmp_path: Path) -> N
     assert "cannot be read" in damage.data_problem(log)
 
 
-def test_the_unit_has_a_state_without_systemd() -> None:
+def test_the_unit_pid_is_zero_without_systemd() -> None:
     assert state.unit_of("a.service", lambda _command: "")["pid"] == 0
 
 
-def test_this_process_is_described() -> None:
+def test_process_details_are_read_by_pid() -> None:
     process = state.process_of(os.getpid())
 
     assert process is not None
@@ -232,7 +232,7 @@ def test_the_form_of_a_pem_file_does_not_matter(tmp_path: Path) -> None:
         assert state.pem_file_of(file) != before
 
 
-def test_the_certificate_on_disk_expires_with_the_first_one_of_its_file(node: Node, tmp_path: Path) -> None:
+def test_a_certificate_file_expires_at_the_earliest_expiry_in_its_chain(node: Node, tmp_path: Path) -> None:
     leaf, middle = (Authority(tmp_path).issue("node.example.org", ended=ended)[0].read_text() for ended in (False, True))
     node.certificate.write_text(leaf + middle)
     disk = state.tls_of(node)["file"]
@@ -241,7 +241,7 @@ def test_the_certificate_on_disk_expires_with_the_first_one_of_its_file(node: No
     assert disk["sha256"] == certificates.fingerprints(leaf)[0]
 
 
-def test_an_audit_file_is_open_until_it_is_replaced(tmp_path: Path) -> None:
+def test_an_audit_file_is_reported_as_open_until_it_is_rotated(tmp_path: Path) -> None:
     path = tmp_path / "audit.log"
     assert state.audit_of(path, os.getpid()) is None
     with path.open("w"):

@@ -1,4 +1,4 @@
-"""The takeover rule, its record, and the signs of a missing encryption key."""
+"""Deciding whether a standby can take over from the active node, and detecting a missing encryption key."""
 
 from __future__ import annotations
 
@@ -24,12 +24,12 @@ def node_names(obstacles):
     return [obstacle.node for obstacle in obstacles]
 
 
-def test_unknown_facts_and_a_small_lag_are_no_obstacle():
+def test_unknown_facts_and_a_small_lag_do_not_prevent_a_takeover():
     assert takeover.obstacles([Standby("a"), Standby("b", behind=BEHIND)]) == []
 
 
 @pytest.mark.parametrize("cause", CAUSES)
-def test_only_the_affected_standbys_may_be_stopped(cause):
+def test_if_standbys_cannot_take_over_only_they_may_be_stopped(cause):
     standbys = [Standby("a", **cause), Standby("b", **cause), Standby("c")]
 
     assert [node_names(takeover.against_stop(standbys, node)) for node in "abcd"] == [[], [], ["a", "b"], ["a", "b"]]
@@ -48,7 +48,7 @@ def test_standbys_with_a_missing_key_count_as_healthy_only_for_a_repair(other, s
     assert raft.for_repair([Standby("a", missing_key=2), Standby("b", missing_key=other)], stopped).tolerance == tolerance
 
 
-def test_missed_rotation_is_a_pending_restart_that_goes_first():
+def test_a_node_that_missed_a_key_rotation_is_restarted_first():
     state = {"server": None, "versions": {"running": "2.7.2"}, "filesystems": {}}
     common = {"vault_version": "2.7.2", "rolling_restart_takeover": {"missed_rotation": ["id-b"], "repairs": ["id-b"]}}
     hosts = [
@@ -70,7 +70,7 @@ def test_stored_record_is_read_and_its_audit_entry_expires():
 
 
 @pytest.mark.parametrize("text", ["", "[]", "{}", '{"missed": {"a": 1}}'])
-def test_damaged_record_is_empty_and_can_be_replaced(text):
+def test_damaged_record_is_read_as_empty_and_can_be_replaced(text):
     record = Record.from_response({"data": {"record": text}, "metadata": {"version": 7}})
 
     assert (record.nodes, record.version) == ([], 7)

@@ -1,4 +1,4 @@
-"""An interruption while a new certificate is tested or rolled back never loses the served pair."""
+"""Interrupting the test or rollback of a new certificate never loses the certificate and key that are in use."""
 
 from __future__ import annotations
 

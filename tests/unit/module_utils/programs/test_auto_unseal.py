@@ -57,7 +57,7 @@ def test_a_node_selects_the_shares_that_match_the_stored_threshold(bundle, numbe
     assert shares.own(bundle, "n", numbers) == expected
 
 
-def test_a_pause_keeps_its_first_reason_and_needs_no_new_file(tmp_path):
+def test_pausing_twice_keeps_the_first_reason_and_creates_no_file(tmp_path):
     assert hold.reason(tmp_path) == hold.NEW
     hold.lift(tmp_path)
     assert hold.reason(tmp_path) == ""
@@ -74,11 +74,11 @@ def test_a_pause_keeps_its_first_reason_and_needs_no_new_file(tmp_path):
     ("address", "member"),
     [("192.0.2.1", "a"), ("::ffff:192.0.2.1", "a"), ("2001:db8::1", "a"), ("192.0.2.10", ""), ("::1", "")],
 )
-def test_a_member_is_known_by_each_of_its_addresses(address, member):
+def test_a_member_is_recognised_by_any_of_its_addresses(address, member):
     assert Settings.member_at(SimpleNamespace(peers={"a": ["192.0.2.1", "2001:DB8:0::1"]}), address) == member
 
 
-def test_a_key_of_a_later_release_is_not_replaced(tmp_path):
+def test_a_node_key_in_a_newer_format_causes_an_error(tmp_path):
     (tmp_path / "key.json").write_text(json.dumps({"format": 2}))
 
     with pytest.raises(UnsealError, match="has the format 2"):

@@ -48,7 +48,7 @@ def logs(directory: Path, damage: str) -> Path:
 
 
 def watch_report(directory: Path) -> dict[str, Any]:
-    """Run the watch without a service, so that the reads stay in its report."""
+    """Run the team watch job and return its report. It cannot connect, so the reads that it finds stay in the report."""
 
     def connect() -> Api:
         raise TeamError
@@ -68,7 +68,7 @@ def test_the_teams_watch_reports_a_damaged_file_and_reads_the_rest(tmp_path: Pat
     assert str(damaged) in (tmp_path / "prom").read_text()
 
 
-def test_the_watch_reads_a_truncated_file_and_reports_it_for_an_hour(
+def test_the_team_watch_job_reads_a_truncated_file_and_reports_it_for_an_hour(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     logs(tmp_path, "cut")
@@ -80,7 +80,7 @@ def test_the_watch_reads_a_truncated_file_and_reports_it_for_an_hour(
     assert shown == [1, 1, 1, 0]
 
 
-def test_the_watch_does_not_report_a_file_that_logrotate_is_compressing(tmp_path: Path) -> None:
+def test_the_team_watch_job_does_not_report_a_file_that_logrotate_is_compressing(tmp_path: Path) -> None:
     plain = logs(tmp_path, "cut").with_suffix("")
     plain.write_bytes(read_of("yesterday"))
     os.utime(plain, (100, 100))

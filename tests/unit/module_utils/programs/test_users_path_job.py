@@ -26,7 +26,7 @@ def test_a_damaged_record_counts_as_missing(record: object) -> None:
 
 
 @pytest.mark.long
-def test_a_busy_server_keeps_its_connections(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_the_login_probe_does_not_close_the_connections_of_a_slow_server(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(provider, "discover", lambda *_: {})
     monkeypatch.setattr(provider, "disconnect", disconnect := Mock())
     busy = Mock(

@@ -1,4 +1,4 @@
-"""Declared values and those that the server returns."""
+"""Comparing declared values with the values that the server returns."""
 
 from __future__ import annotations
 
@@ -68,13 +68,13 @@ def test_undeclared_fields_are_reset() -> None:
     }
 
 
-def test_default_true_that_was_set_to_false_is_reset() -> None:
+def test_an_undeclared_false_field_is_reset_if_its_default_is_true() -> None:
     assert differences({"ttl": "60s"}, {"ttl": 60, "bind_secret_id": False}, exact=True) == {"bind_secret_id": True}
     assert differences({"ttl": "60s"}, {"ttl": 60, "bind_secret_id": True, "verbose": False}, exact=True) == {}
     assert differences({"bind_secret_id": False}, {"bind_secret_id": False}, exact=True) == {}
 
 
-def test_undeclared_fields_are_kept_unless_exact() -> None:
+def test_undeclared_fields_are_ignored_in_non_exact_mode() -> None:
     assert differences({"ttl": "60s"}, {"ttl": 60, "period": 100}, exact=False) == {}
 
 

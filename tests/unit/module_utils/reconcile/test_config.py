@@ -27,7 +27,7 @@ def test_service_logs_in_from_its_addresses_only() -> None:
     assert role["settings"]["token_bound_cidrs"] == role["settings"]["secret_id_bound_cidrs"] == blocks
 
 
-def test_a_service_that_runs_elsewhere_cannot_log_in_from_inside_a_node() -> None:
+def test_a_remote_service_cannot_log_in_from_a_loopback_address() -> None:
     [role] = settings.service_roles([{"name": "monitoring", "addresses": ["192.0.2.1"]}])
     assert role["settings"]["token_bound_cidrs"] == role["settings"]["secret_id_bound_cidrs"] == ["192.0.2.1/32"]
 
@@ -54,7 +54,7 @@ def test_lifetimes_have_bounds() -> None:
         assert fragment in " ".join(settings.lifetime_problems([["vault_config_configurator_ttl", lifetime, "5m", "1h"]]))
 
 
-def test_redirect_uris_for_every_name_and_port() -> None:
+def test_redirect_uris_cover_every_name_and_port() -> None:
     members = [
         {"vault_node_fqdn": "one.test", "vault_generic_names": ["Vault.test"], "vault_api_port": 8200},
         {
@@ -102,7 +102,7 @@ def test_valid_login_has_no_problems() -> None:
         (OPERATORS, "http://aai.egi.eu", ["cli"], "*@egi.eu", "Set it to an https URL"),
     ],
 )
-def test_login_for_nobody_or_everybody_is_refused(
+def test_login_settings_that_admit_nobody_or_everybody_are_refused(
     operators: list[dict[str, str]], issuer: str, clients: list[str], subjects: str | list[str], expected: str
 ) -> None:
     assert expected in " ".join(settings.login_problems(operators, issuer, clients, subjects))
@@ -121,12 +121,12 @@ PLAN = Plan(
 )
 
 
-def test_steps_of_a_plan() -> None:
+def test_plan_steps_list_each_action_and_object() -> None:
     steps = [f"{step['action']} {step['id']}" for step in steps_of(PLAN)]
     assert steps == ["create policy:new", "update role:jwt/x", "remove policy:old", "remove vo:two"]
 
 
-def test_diff_of_a_plan() -> None:
+def test_plan_diff_shows_created_updated_and_removed_objects() -> None:
     diff = diff_of(PLAN)
     assert "policy:new:\n  policy: |\n    a\n    b\n" in diff["after"]
     assert "policy:new" not in diff["before"]
@@ -136,7 +136,7 @@ def test_diff_of_a_plan() -> None:
     assert "vo:two" not in diff["after"]
 
 
-def test_kept_objects_have_a_message() -> None:
+def test_messages_about_kept_objects_explain_how_to_remove_them() -> None:
     messages = kept_objects(PLAN)
     assert [message.split()[0] for message in messages] == ["vo:one", "auth:ldap", "mount:old"]
     assert all("vault_config_remove" in message for message in messages)

@@ -1,4 +1,4 @@
-"""Plans: the next one is empty, and objects of others are never changed."""
+"""Configuration plans are idempotent, and never change objects that this collection does not manage."""
 
 from __future__ import annotations
 
@@ -76,7 +76,7 @@ def test_only_managed_objects_without_data_are_removed(
 
 
 @given(configurations, configurations, st.sets(idents))
-def test_order_of_creation_and_removal(
+def test_objects_are_created_in_order_of_kind_and_then_removed_in_reverse(
     declared: dict[Ident, dict[str, object]], existing: dict[Ident, dict[str, object]], managed: set[Ident]
 ) -> None:
     steps = make(declared, live_of(existing), ledger_of(managed)).steps
@@ -87,13 +87,13 @@ def test_order_of_creation_and_removal(
     assert [step.action == "remove" for step in steps] == sorted(step.action == "remove" for step in steps)
 
 
-def test_objects_for_the_operators_login_are_first() -> None:
+def test_objects_needed_for_operator_login_are_created_first() -> None:
     declared = [DeclaredObject(Ident("policy", "a"), {}), DeclaredObject(Ident("policy", "z"), {}, access=True)]
     plan = plans.make(declared, Live(), Ledger(), vos=(), remove=())
     assert [step.ident.name for step in plan.steps] == ["z", "a"]
 
 
-def test_objects_with_data_are_removed_only_by_name() -> None:
+def test_objects_with_data_are_removed_only_on_explicit_request() -> None:
     existing: dict[Ident, dict[str, object]] = {Ident("mount", "old"): {}, Ident("auth", "old"): {}}
     ledger = ledger_of(existing)
     assert make({}, live_of(existing), ledger).kept == ["auth:old", "mount:old"]
@@ -108,7 +108,7 @@ def test_roles_are_removed_with_their_auth_method() -> None:
     assert plan.foreign == []
 
 
-def test_secrets_of_a_vo_are_removed_only_by_name() -> None:
+def test_secrets_of_a_vo_are_removed_only_on_explicit_request() -> None:
     ledger = Ledger()
     ledger.managed[VOS] = {"vo.one", "vo.two"}
     assert plans.make([], Live(), ledger, vos=["vo.one"], remove=()).kept == ["vo:vo.two"]

@@ -14,7 +14,7 @@ def problems(portals, accounts):
     return list(programs.problems(portals, accounts, **service))
 
 
-def test_a_name_and_a_client_are_enough_and_one_client_can_be_both():
+def test_a_minimal_entry_is_valid_as_both_portal_and_service_account():
     plain = {"name": "im", "client_id": "im"}
     assert problems([plain], [plain, ACCOUNT]) == []
 

@@ -1,4 +1,4 @@
-"""The file for the record of a recovery test."""
+"""Adding the result of a recovery rehearsal to its log file."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ def test_a_file_that_cannot_be_written_is_refused(tmp_path: Path, name: str, pro
         rehearsal_record.check(tmp_path / name)
 
 
-def test_the_check_writes_nothing(tmp_path: Path) -> None:
+def test_validating_the_record_path_creates_no_file(tmp_path: Path) -> None:
     rehearsal_record.check(tmp_path / "tests.md")
 
     assert list(tmp_path.iterdir()) == []
@@ -35,6 +35,6 @@ def test_entry_lists_only_operators_who_submitted_shares() -> None:
     ]
 
 
-def test_an_entry_is_shown_if_the_disk_is_full() -> None:
+def test_the_error_includes_the_unsaved_entry_if_the_disk_is_full() -> None:
     with pytest.raises(CeremonyError, match=r"No space left on device\. Add this to it:\n\nthe entry"):
         rehearsal_record.add(Path("/dev/full"), "the entry")

@@ -1,4 +1,4 @@
-"""What the status says about the blocks in the Dynamic DNS for users."""
+"""The status reports whether blocked users are also blocked in the Dynamic DNS for users."""
 
 from __future__ import annotations
 

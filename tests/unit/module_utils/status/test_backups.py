@@ -15,7 +15,7 @@ NOW, HOUR = 1_800_000_000.0, 3600.0  # 2027-01-15 08:00 UTC
 
 
 def report(*ages: float, installed: float = 100, failed: str = "", **problems: str) -> dict[str, Any]:
-    """The report of a host with backups of these ages in hours, and the problems of sending one to other hosts."""
+    """Return the report of a host with backups of these ages in hours. `problems` maps a receiver to its transfer error."""
     backups: list[dict[str, Any]] = [
         {"name": f"{age} h", "taken": NOW - age * HOUR, "received": NOW - age * HOUR, "verified": True, "seal": "new"}
         | {"sender": "infn", "problem": ""}
@@ -39,7 +39,7 @@ def test_recent_backups_are_no_problem() -> None:
     assert (newest.age, newest.hosts) == (0.5 * HOUR, ("infn", "ifca"))
 
 
-def test_a_new_installation_has_time_for_its_first_backup() -> None:
+def test_a_new_installation_has_a_grace_period_for_its_first_backup() -> None:
     assert problem_messages(infn=report(installed=1)) == []
     assert newest_backup({"infn": report()}) is None
 
@@ -77,7 +77,7 @@ def test_missing_remote_copies_are_reported() -> None:
     host = report(0.5, 0.1) | {"copy_to": "s3:egi"}
     for backup, copied_to, problem in zip(host["backups"], ("s3:egi", ""), ("", "AccessDenied"), strict=True):
         backup.update(copied_to=copied_to, problem=problem)
-    assert problem_messages(ifca=host) == []  # the newer one still has time
+    assert problem_messages(ifca=host) == []  # the newer backup is not yet overdue for copying
     host["backups"][0].update(copied_to="s3:old", problem="AccessDenied")
     assert problem_messages(ifca=host) == [Mentions("of ifca", "not copied to s3:egi", "AccessDenied")]
 
@@ -96,7 +96,7 @@ def test_hosts_without_the_program_are_named() -> None:
         ((1, "old"), 999 * 24, "The key shares were replaced since a restore was last rehearsed"),
     ],
 )
-def test_a_restore_is_rehearsed_monthly_and_after_a_rekey(
+def test_a_restore_rehearsal_is_due_monthly_and_after_a_rekey(
     rehearsed: tuple[float, str] | None, installed: float, expected: str
 ) -> None:
     infn = report(0.5, installed=installed)
@@ -106,7 +106,7 @@ def test_a_restore_is_rehearsed_monthly_and_after_a_rekey(
     assert [each.partition(". ")[0] for each in found] == ([expected] if expected else [])
 
 
-def test_the_newest_backup_before_a_time_is_opened() -> None:
+def test_the_newest_backup_before_the_given_time_is_selected() -> None:
     reports = {"infn": report(30, 1), "ifca": report(2, 26), "iisas": None}
     assert to_open(reports, "", "") == {"host": "infn", "name": "1 h", "started": False}
     assert to_open(reports, "users/ada@egi.eu", "2027-01-14T07:00")["name"] == "26 h"
@@ -142,7 +142,7 @@ def test_a_date_in_the_future_is_reported_and_is_not_the_newest() -> None:
     assert to_open({"ifca": wrong | {"now": NOW + 8760 * HOUR}, "infn": report(1)}, "", "")["name"] == "1 h"
 
 
-def test_a_rehearsal_in_the_future_does_not_count() -> None:
+def test_a_future_dated_rehearsal_is_ignored() -> None:
     infn = report(0.5, installed=36 * 24) | {"rehearsed": {"time": NOW + 8760 * HOUR, "seal": "new"}}
     assert problem_messages(infn=infn)[0].startswith("No restore was rehearsed for 36 days")
 

@@ -91,7 +91,7 @@ def test_each_alert_that_the_status_names_exists():
     assert named - {rule["alert"] for rule in RULES} == set()
 
 
-def test_a_node_that_is_too_slow_for_the_controller_works_if_the_checkers_can_use_it():
+def test_a_node_with_an_ssh_timeout_is_healthy_if_the_checkers_can_use_it():
     status = with_ifca(UNREACHABLE | {"why": "Connection timed out during banner exchange"})
     assert ("all healthy" in status.cluster, status.verdict) == (True, "warning")
     assert "unseal" not in status.todo[0].what

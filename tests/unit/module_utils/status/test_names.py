@@ -1,4 +1,4 @@
-"""Test updates of the DynDNS server and old holds in the status."""
+"""How the status reports DynDNS test updates, and holds that have lasted too long."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ from tests.unit.module_utils.status.test_report import HEALTHY, REPORTS, REVOKED
 @pytest.mark.parametrize(
     ("key", "alert"), [("dyndns server dyndns.test", "SecretsDynDnsFails"), ("hold ifca", "SecretsHoldTooLong")]
 )
-def test_the_alarm_is_one_problem_also_during_maintenance(key: str, alert: str) -> None:
+def test_dyndns_and_old_hold_alarms_are_reported_once_even_during_maintenance(key: str, alert: str) -> None:
     host_reports, reports = hosts(), copy.deepcopy(REPORTS)
     host_reports[2]["state"] |= STOPPED
     for report in reports:

@@ -1,4 +1,4 @@
-"""A restore names a verified backup that is newer than the selected one."""
+"""A restore warns if there is a verified backup that is newer than the selected one."""
 
 from __future__ import annotations
 

@@ -60,12 +60,12 @@ def test_a_host_that_is_down_is_a_problem(group):
 
 
 @pytest.mark.parametrize("group", ["monitoring", "user_dns"])
-def test_a_host_outside_the_limit_is_not_checked(group):
+def test_a_host_excluded_by_limit_is_listed_as_not_checked(group):
     variables = {"groups": {group: ["a"]}, "hostvars": {"a": {"inventory_hostname": "a", "group_names": [group]}}}
     assert [each for each in part_reports.reports(variables, None) if each != Report()] == [Report(not_checked=["a"])]
 
 
-def test_an_alert_about_a_problem_that_is_listed_is_not_repeated():
+def test_an_alert_is_omitted_if_its_problem_is_already_listed():
     sent = {"a": {"alerts": [alert("SecretsNodeSealed"), alert("SecretsOldLoginsOpen")]}}
     sealed, old = SEALED.found("Sealed."), {"todo": ["Open."]}
     status = status_with("monitoring", "monitoring", sent, found=[sealed], migration_old_access=old)
@@ -80,7 +80,7 @@ class Alertmanager(BaseHTTPRequestHandler):
         self.wfile.write(json.dumps([alert("SecretsLoginsFail"), alert("SecretsSiteHeld", "none")]).encode())
 
 
-def test_an_alert_is_a_problem_and_so_is_a_silent_alertmanager(tmp_path):
+def test_firing_alerts_and_an_unavailable_alertmanager_are_reported(tmp_path):
     command = part_reports.commands({"group_names": ["monitoring"]}.get)["monitoring"]
 
     def problem():

@@ -11,7 +11,7 @@ from tests.unit.module_utils.status.test_report import STOPPED
 
 
 @pytest.mark.parametrize(("node", "has_generic_name"), [(SECOND, True), (LAST, False)])
-def test_an_unreachable_port_is_no_problem_but_leaves_the_access_unchecked(node, has_generic_name):
+def test_an_unreachable_port_is_a_note_and_leaves_user_access_unchecked(node, has_generic_name):
     found = status({}, unreachable_ports={node: [8200]})
     assert (found.todo, "the users' access" in found.not_checked) == ([], has_generic_name)
     assert f"cannot reach port 8200 of {node}" in found.notes[0]

@@ -25,7 +25,9 @@ def problems(left: float, lifetime: float) -> list[Finding]:
     ("left", "lifetime", "warns"),
     [(14, 45, False), (11, 45, True), (2, 6, False), (1, 6, True), (31, 365, False), (29, 365, True)],
 )
-def test_the_warning_begins_in_the_last_quarter_and_the_last_30_days(left: int, lifetime: int, warns: bool) -> None:
+def test_the_expiry_warning_needs_under_30_days_and_under_a_quarter_of_the_lifetime_left(
+    left: int, lifetime: int, warns: bool
+) -> None:
     assert [problem.alert for problem in problems(left, lifetime)] == ["SecretsCertificateExpires"] * warns
 
 

@@ -57,7 +57,7 @@ def test_hosts_that_wait_for_updates_or_a_reboot_are_noted() -> None:
     ]
 
 
-def test_an_intermediate_that_expires_first_counts() -> None:
+def test_an_intermediate_certificate_that_expires_first_is_reported() -> None:
     file = {**expiring_in(300.0), **{key: expiring_in(3.0)[key] for key in ("not_after", "not_after_seconds")}}
     state = {"running": True, "time": NOW, "tls": {**tls(300.0), "file": file}}
     assert "expires on in 3.0 days" in str(certificate_findings("vault-infn", state)[0])
@@ -122,7 +122,7 @@ def test_damaged_server_is_reported_once_with_the_reason(kind: str, change: dict
     assert finding.runbook == "docs/runbooks/damaged-node.md"
 
 
-def test_a_member_with_an_empty_disk_is_replaced_not_unsealed() -> None:
+def test_the_status_advises_replacing_a_member_with_an_empty_disk() -> None:
     found = changed(**BARE).todo
     assert [(finding.what, finding.runbook) for finding in found if "vault-infn" in finding.what] == [
         (
@@ -143,7 +143,7 @@ WIPE = "egi.secrets.operate.replace_site -e remove=vault-infn -e wipe=true, whic
         ({}, f"removed member. If this lasts for a minute, run {WIPE}"),
     ],
 )
-def test_a_removed_member_with_old_data_is_wiped_not_unsealed(change: dict[str, Any], expected: str) -> None:
+def test_the_status_advises_wiping_a_removed_member_with_old_data(change: dict[str, Any], expected: str) -> None:
     host_reports = hosts()
     host_reports[0]["state"]["server"]["autopilot"] |= {
         "nodes": {"vault-iisas": True, "vault-ifca": True},
@@ -165,7 +165,7 @@ WAITS = {
 
 
 @pytest.mark.parametrize("change", [BARE, WAITS])
-def test_a_new_host_is_added_not_started_or_unsealed(change: dict[str, Any]) -> None:
+def test_the_status_advises_replace_site_for_a_host_that_has_not_joined(change: dict[str, Any]) -> None:
     host_reports = hosts()
     host_reports[0]["state"]["server"]["autopilot"] |= {
         "nodes": {"vault-iisas": True, "vault-ifca": True},
@@ -177,7 +177,7 @@ def test_a_new_host_is_added_not_started_or_unsealed(change: dict[str, Any]) -> 
     assert finding.runbook == "docs/runbooks/replace-site.md"
 
 
-def test_without_any_data_the_service_is_installed() -> None:
+def test_the_status_advises_an_installation_if_no_node_has_data() -> None:
     host_reports = hosts()
     for host, change in zip(host_reports, (BARE, WAITS, BARE), strict=True):
         host["state"] |= change
@@ -190,7 +190,7 @@ def test_without_any_data_the_service_is_installed() -> None:
     assert "When a node is active" in findings[0].what
 
 
-def test_a_joining_host_is_unsealed() -> None:
+def test_a_joining_host_is_reported_as_sealed() -> None:
     host_reports = hosts()
     host_reports[1]["state"] |= {"server": SEALED, "has_raft_data": False}
     host_reports[0]["state"]["server"]["autopilot"] |= {
@@ -466,14 +466,14 @@ def test_an_unreadable_clock_is_a_note() -> None:
 
 
 def placed(at: str | None, *servers: tuple[str, str]) -> dict[str, Any]:
-    """Names in a report: their location, and for each DNS server its answer or its error."""
+    """Return the `names` section of a checker report, with the name at site `at`. `servers` are (answer, error) pairs."""
     dns_answers = {f"192.0.2.{number}": {"at": where, "error": error} for number, (where, error) in enumerate(servers, 1)}
     here: dict[str, Any] = {**REPORT["names"]["vault.example"], "at": at, "servers": dns_answers}
     return {"vault.example": here}
 
 
 def serving(value: bool | None, why: str = "") -> dict[str, Any]:
-    """Sites in a report, with this state of infn."""
+    """Return the `sites` section of a checker report, with the serving status of infn set to `value`."""
     sites: dict[str, Any] = copy.deepcopy(REPORT["sites"])
     sites["infn"]["names"]["vault.example"] = {"serving": value, "why": why, "for": 9}
     return sites
@@ -517,7 +517,7 @@ def test_equal_alarms_are_shown_once_with_their_checkers() -> None:
     assert [finding.runbook for finding in status.todo] == ["docs/failover.md", "docs/dns.md", "docs/failover.md"]
 
 
-def test_an_alarm_of_a_single_check_is_ignored() -> None:
+def test_an_alarm_seen_in_only_one_check_is_ignored() -> None:
     once = {"key": "dns vault.example 192.0.2.2", "text": "192.0.2.2 does not answer.", "told": False}
     status = reported(names=placed("infn", ("infn", ""), ("", "no answer")), alarms=[once])
     assert status.todo == []
@@ -565,7 +565,7 @@ def test_a_free_lock_is_shown_only_if_it_was_read() -> None:
     assert refused.todo == []
 
 
-def test_silent_checkers_are_reported_only_if_there_are_any() -> None:
+def test_silent_checkers_are_reported_only_if_generic_names_are_configured() -> None:
     assert status_with_facts(checkers=[None, None], names=()).todo == []
     assert "No checker made a check" in problems(status_with_facts(checkers=[REPORT | {"age": 90.0}]))
 
@@ -577,7 +577,7 @@ def test_names_without_any_checker_report_are_a_problem() -> None:
     assert finding.runbook == "docs/failover.md"
 
 
-def test_the_audit_file_is_checked_if_there_are_names() -> None:
+def test_an_idle_audit_file_is_reported_only_if_generic_names_are_configured() -> None:
     host_reports = hosts()
     host_reports[0]["state"] = host_reports[0]["state"] | {"audit": {"/log": {"modified": NOW - 600, "open": True}}}
     silent = replace(HEALTHY, checkers=[None, None, None], names=())
@@ -716,14 +716,14 @@ def only_problem(host_reports: list[dict[str, Any]], beside: ServiceFacts) -> st
     return finding.what
 
 
-def test_a_sealed_node_is_one_problem() -> None:
+def test_a_sealed_node_is_reported_once() -> None:
     host_reports = unhealthy("vault-infn")
     host_reports[1]["state"]["server"] = SEALED
     for at in ("ifca", "infn"):
         assert only_problem(host_reports, checker_reports(*NOT_SERVED, at=at)).startswith("vault-infn is sealed. Unseal it")
 
 
-def test_a_host_that_is_down_is_one_problem() -> None:
+def test_a_host_that_is_down_is_reported_once() -> None:
     host_reports = unhealthy("vault-infn")
     host_reports[1]["state"] = None
     assert "vault-infn cannot be reached by SSH" in only_problem(
@@ -731,7 +731,7 @@ def test_a_host_that_is_down_is_one_problem() -> None:
     )
 
 
-def test_a_sealed_majority_is_one_problem() -> None:
+def test_a_sealed_majority_is_reported_once() -> None:
     host_reports = copy.deepcopy(hosts())
     host_reports[0]["state"]["server"] = server(leader=None)
     for host in host_reports[1:]:
@@ -740,7 +740,7 @@ def test_a_sealed_majority_is_one_problem() -> None:
     assert message == Mentions("vault-infn, vault-ifca are sealed", "egi.secrets.operate.unseal")
 
 
-def test_no_leader_among_unsealed_nodes_is_one_problem() -> None:
+def test_a_missing_leader_among_unsealed_nodes_is_reported_once() -> None:
     host_reports = copy.deepcopy(hosts())
     for host in host_reports:
         host["state"]["server"] = server(leader=None)
@@ -749,11 +749,11 @@ def test_no_leader_among_unsealed_nodes_is_one_problem() -> None:
     )
 
 
-def test_a_stopped_checker_is_one_problem() -> None:
+def test_a_stopped_checker_is_reported_once() -> None:
     assert "The checker at infn gives no report" in only_problem(hosts(), checker_reports(SILENT, by=("iisas", "ifca")))
 
 
-def test_a_site_that_fails_for_two_names_is_one_problem() -> None:
+def test_a_site_that_fails_for_two_names_is_reported_once() -> None:
     assert only_problem(hosts(), checker_reports(*NOT_SERVED)).endswith(
         "report: infn does not serve one.example, two.example: sealed."
     )

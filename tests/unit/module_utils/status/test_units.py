@@ -1,4 +1,4 @@
-"""Units, programs of other releases, waiting updates, and the warning about missing notifications."""
+"""How the status reports failed systemd units, outdated programs, pending updates and missing notification settings."""
 
 from __future__ import annotations
 
@@ -77,7 +77,7 @@ def test_host_that_is_down_is_reported_once(group, problems, left_out):
 
 
 @pytest.mark.parametrize("changed", ["", "bin/secrets-backup", "lib/secrets-backup/secrets_node/programs/backup/old.py"])
-def test_a_program_of_another_release_is_named(tmp_path, changed):
+def test_an_installed_program_from_another_release_is_reported(tmp_path, changed):
     for folder in ("bin", "lib"):
         (tmp_path / folder).mkdir()
     for entry in program_files("backup", f"{tmp_path}/lib/secrets-backup"):

@@ -32,7 +32,7 @@ def test_the_running_release_is_compared_with_the_newest(tmp_path, response, pro
     assert (len(found.findings), len(found.not_checked)) == (problems, unknown)
 
 
-def test_the_version_is_that_of_the_collection():
+def test_the_version_constant_matches_galaxy_yml():
     assert yaml.safe_load((Path(__file__).parents[4] / "galaxy.yml").read_text())["version"] == version.VERSION
 
 
@@ -40,5 +40,5 @@ def test_the_version_is_that_of_the_collection():
     ("deployed", "allow", "stops"),
     [("", "no", False), (version.VERSION, "no", False), ("1.100.0", "false", True), ("1.100.0", "true", False)],
 )
-def test_only_an_older_controller_is_stopped(deployed, allow, stops):
+def test_only_a_controller_older_than_the_deployed_release_is_refused(deployed, allow, stops):
     assert bool(older_controller.refusal(deployed, {"egi_secrets_allow_older": allow}, str)) is stops

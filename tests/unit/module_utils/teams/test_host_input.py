@@ -47,7 +47,7 @@ def damaged(text):
 
 
 def install(directory, chain, key, day=0):
-    """Run the host's check on a day, and return the installed certificate."""
+    """Run the host's certificate installation `day` days from now, and return the installed certificate."""
     api = SimpleNamespace(now=NOW + timedelta(day), request=lambda *_: {"data": {"certificate": chain, "key": key}})
     certificates.install_if_new(api, "infra/tls/web1", directory, {"name": "web", "group": directory.group()}, Outcome())
     return (directory / "web/certificate.pem").read_text()

@@ -1,4 +1,4 @@
-"""The declaration of teams, the search for ways around an approval, and when a root password is due."""
+"""Validating team declarations, detecting ways to bypass an approval, and scheduling root password rotation."""
 
 from __future__ import annotations
 
@@ -51,7 +51,7 @@ TEAM = {
         ({"approval_ttl": "1d"}, "Set it to a value from 1s to 4h"),
     ],
 )
-def test_a_mistake_is_named(change, expected):
+def test_an_invalid_team_declaration_is_refused_with_the_reason(change, expected):
     with pytest.raises(DeclarationError) as error:
         declaration.read([TEAM | change])
     assert expected in str(error.value)
@@ -116,7 +116,7 @@ def test_a_quote_in_a_comment_hides_no_rule():
         ({"auth": "approle", "settings": {"token_policies": ["team.infra.open.read"]}}, 0),
     ],
 )
-def test_no_other_role_may_request_an_approval(role, found):
+def test_roles_that_could_bypass_an_approval_are_detected(role, found):
     assert len(list(bypass.in_roles(declaration.read([TEAM]), [role]))) == found
 
 
@@ -135,7 +135,7 @@ def test_no_other_role_may_request_an_approval(role, found):
         ("sys/policies/acl/vo-team.example-read", False),
     ],
 )
-def test_which_changes_are_reported(path, reported):
+def test_successful_changes_that_affect_team_access_are_reported(path, reported):
     entry = {"request": {"operation": "update", "path": path}}
     assert bool(audit.danger(entry, [], {})) == reported
     assert audit.danger(entry | {"error": "permission denied"}, [], {}) == ""
@@ -156,7 +156,7 @@ def test_which_changes_are_reported(path, reported):
         ("update", "sys/control-group/authorize", True),
     ],
 )
-def test_which_requests_of_non_members_are_reported(operation, path, reported):
+def test_only_sensitive_requests_by_non_members_are_reported(operation, path, reported):
     entry = {"request": {"operation": operation, "path": path}, "auth": {"display_name": "approle", "policies": ["own"]}}
     assert bool(audit.danger(entry, ["teams/data/infra/open/"], {"approle": ["own"]})) == reported
 
@@ -197,7 +197,7 @@ def metadata(**noted):
         ({"in_use": "0"}, 2, "", True),
     ],
 )
-def test_when_a_root_password_is_due_and_when_it_is_late(noted, hours, why, alert):
+def test_root_password_rotation_is_due_by_age_or_after_a_read_and_alerts_when_late(noted, hours, why, alert):
     now, schedule = STORED + timedelta(hours=hours), root_password.Schedule(timedelta(days=30), timedelta(hours=1))
     assert root_password.reason(metadata(**noted), {"created": CREATED, "shadow": "s"}, "s", schedule, now) == why
     assert bool(watch.problem("infra/root/web1", metadata(**noted), now, 14)) == alert

@@ -163,7 +163,7 @@ SOME = st.frozensets(st.sampled_from(["a", "b", "c"]), min_size=1, max_size=2)
 def test_all_clients_can_connect_after_every_step(
     trusts: list[tuple[frozenset[str], frozenset[str]]], by: list[frozenset[str]], new: list[frozenset[str] | None]
 ) -> None:
-    """Also within a step, while clients and nodes change one after the other."""
+    """Clients can also connect during a step, while clients and nodes are updated one at a time."""
     users = [Client(str(place), str(place), now, declared) for place, (now, declared) in enumerate(trusts)]
     listeners = [Served(f"{place}:8200", str(place), each) for place, each in enumerate(by)]
     late = [Renewal(str(place), each) for place, each in enumerate(new) if each and place < len(by)]
@@ -190,7 +190,7 @@ def test_all_clients_can_connect_after_every_step(
         pytest.param(BOTH, NEW, NEW, [], True, id="step 3"),
     ],
 )
-def test_only_a_change_of_ca_needs_every_member(trusts, declared, by, new, refused):
+def test_only_a_ca_change_is_refused_while_a_member_is_absent(trusts, declared, by, new, refused):
     found = decide(clients(trusts, declared), served(by), new, NAMES, absent=["vault-ifca"])
 
     assert ["vault-ifca" in problem for problem in found.problems] == [True] * refused

@@ -124,7 +124,7 @@ def test_another_ca_with_the_same_name_is_refused() -> None:
     assert "does not chain to ca_variable" in check(*Issuer("root").issue()).problems[0]
 
 
-def test_intermediate_certificate_in_the_certificate_file() -> None:
+def test_certificate_file_must_include_the_intermediate_certificate() -> None:
     middle = Issuer("middle", ROOT)
     certificate, key = middle.issue()
 
@@ -154,7 +154,7 @@ def test_wildcard_covers_one_label(pattern: str, name: str, covered: bool) -> No
     assert validate.covers(pattern, name) is covered
 
 
-def test_expired_certificate_is_refused_and_warned_about_before() -> None:
+def test_expired_certificate_is_refused_and_expiring_one_causes_a_warning() -> None:
     assert "expired on" in check(*ROOT.issue(days=-1)).problems[0]
     soon = check(*ROOT.issue(days=20))
     assert (soon.problems, len(soon.warnings)) == ((), 1)
@@ -165,7 +165,7 @@ def test_no_warning_before_the_last_quarter_of_the_lifetime() -> None:
     assert [len(check(certificate, key, now=NOW - dt.timedelta(days=55 + left)).warnings) for left in (14, 11)] == [0, 1]
 
 
-def test_an_earlier_warning_is_given_as_the_inventory_says() -> None:
+def test_the_expiry_warning_period_is_configurable() -> None:
     assert len(check(*ROOT.issue(), now=NOW + dt.timedelta(days=40), warn_days=60).warnings) == 1
 
 
@@ -186,7 +186,7 @@ def test_invalid_key_is_not_quoted() -> None:
     assert "SECRET" not in str(refused.value)
 
 
-def test_result_names_the_cas_that_a_certificate_is_valid_with() -> None:
+def test_result_lists_the_cas_that_a_certificate_chains_to() -> None:
     old, new = Issuer("old"), Issuer("new")
     result = check(*new.issue(), ca=pem(old.certificate) + pem(new.certificate))
     assert result.problems == ()
@@ -278,7 +278,7 @@ def test_warning_about_an_intermediate_certificate_that_expires_first() -> None:
     assert "the intermediate certificate 'CN=middle', expires in 20 days" in warning
 
 
-def test_a_chain_with_the_root_first_is_refused_for_its_order() -> None:
+def test_a_chain_with_the_root_first_is_refused_as_wrongly_ordered() -> None:
     certificate, key = ROOT.issue()
 
     with pytest.raises(PemError, match="wrong order: the server's certificate is number 2 of 2"):
@@ -294,7 +294,7 @@ def test_the_signature_of_a_root_may_be_sha_1(tmp_path) -> None:
     assert check(*ROOT.issue(), ca=old_root).problems == ()
 
 
-def test_a_key_in_der_is_refused_as_such() -> None:
+def test_a_der_key_is_refused_as_binary() -> None:
     form, lock = serialization.PrivateFormat.PKCS8, serialization.NoEncryption()
 
     with pytest.raises(PemError, match="is binary"):

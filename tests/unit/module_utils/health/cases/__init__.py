@@ -1,4 +1,6 @@
-"""An example for each health check. Each file has CASES: the name of a check → what differs from a healthy node.
+"""A failing example for each health check.
+
+Each file defines CASES, which maps the name of a check to the differences from a healthy node.
 
 `service.parts` describes most keys. `node` is the affected node if that is not the active one.
 `series` has what only Prometheus sees: a series → its values, one each minute.
@@ -17,5 +19,5 @@ CASES = {
 
 
 def on_node(name):
-    """Return the node of an example, and what differs there."""
+    """Return the affected node of a check's example, and its differences from a healthy node."""
     return CASES[name].get("node", FIRST), {key: each for key, each in CASES[name].items() if key not in ("node", "series")}

@@ -1,4 +1,4 @@
-"""What only Prometheus sees."""
+"""Failing examples for the health checks that only Prometheus can evaluate."""
 
 RISING = "0+100x5"
 

@@ -1,4 +1,4 @@
-"""A host that stores backups, in memory. The decisions are those of the program, in the order of its runs."""
+"""An in-memory backup host. It calls the backup program's real decision functions, in the same order as the program."""
 
 from __future__ import annotations
 
@@ -33,7 +33,10 @@ def settings_of(host, members=MEMBERS):
 
 
 class Host:
-    """The member a. `time` is the true time, and its clock is `ahead` of that. `disk`: bytes that backups may take."""
+    """The simulated backup host "a".
+
+    `time` is the true time, `ahead` is the offset of the host's clock, and `disk` is the space for backups in bytes.
+    """
 
     def __init__(self, disk=100 * GB):
         self.settings, self.disk = settings_of("a"), disk
@@ -78,7 +81,7 @@ class Host:
         return refusal
 
     def live(self, hours, size, senders="bc"):
-        """Let each sender send every three hours. Return the refusals."""
+        """Simulate `hours` hours in which each sender sends a backup every three hours. Return the reasons for refusals."""
         refusals = []
         for _ in range(hours):
             self.time += HOUR

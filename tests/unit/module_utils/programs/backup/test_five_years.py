@@ -1,7 +1,7 @@
 """Simulates five unattended years, hour by hour, with the default limits and the programs' own decisions.
 
-The members b and c send backups to a, which also keeps its audit files, and follows a hold. Only files and servers are left
-out.
+Hosts b and c send backups to host a, which also prunes its audit files and evaluates when holds expire. No real files or
+servers are used.
 """
 
 from __future__ import annotations
@@ -58,10 +58,12 @@ class Years:
         self.sent, self.last_sent = {name: {} for name in MEMBERS}, {}
         self.honest, self.refused, self.most_used = [], [], 0  # arrivals and refusals of legitimate backups
         self.warned, self.unannounced = None, []
-        self.days = {}  # day → alerts, age of the backup that a restore would take, and age of the oldest of b
+        # Day → (alerts, age of the backup that a restore would use, age of the oldest backup from host b).
+        self.days = {}
         self.ages, self.files, self.made = Ages(Elapsed(0, 0)), {}, {}
         self.expired, self.deleted, self.audit_warned, self.most_audit = [], [], None, 0
-        self.hold, self.held = None, {}  # the hold and its date; hour of each hold → the hours in which it has counted
+        # `hold` is the latest hold with its timestamps. `held` maps each hold's start hour to the hours when it applied.
+        self.hold, self.held = None, {}
         for self.hour in range(5 * 365 * 24):
             self.step(self.hour // 24)
 
@@ -176,7 +178,7 @@ def test_the_warning_comes_before_any_backup_is_pruned(years):
 def test_older_backups_are_pruned_at_a_bounded_rate_even_in_a_flood(years):
     for sender in "bc":
         thinned = [(when, each) for when, each in years.host.thinned if each.sender == sender]
-        # Those of the last day before a host was off count as recent.
+        # Skip day 560, when host a comes back: backups from the day before its downtime still count as recent.
         older = [when for when, each in thinned if when - each.taken > DAY + 3 * HOUR and (when - BEGIN) // DAY != 560]
         assert min(later - earlier for earlier, later in pairwise(older)) >= 6 * HOUR
 
@@ -188,7 +190,7 @@ def test_monthly_backups_and_the_last_backup_before_a_restore_are_kept(years):
     assert years.host.time - others[0].taken < YEAR + DAY
 
 
-def test_a_restore_takes_a_new_backup_whatever_the_clock_was(years):
+def test_a_restore_selects_a_recent_backup_despite_clock_jumps(years):
     late = [day for day, (_, age, _) in years.days.items() if age > 2 * HOUR]
     assert late == []
 
@@ -220,7 +222,7 @@ def test_no_hold_applies_for_longer_than_its_duration(years):
 
 
 def test_a_sender_that_fills_the_disk_displaces_no_backup_of_another():
-    """From the second year on, b sends the largest backup that is accepted, hourly on ten of every hundred days."""
+    """From the second year on, host b sends the largest accepted backup every hour, on ten out of every hundred days."""
     flooded = Host(disk=9 * GB)
     for hour in range(5 * 365 * 24):
         assert flooded.live(1, 20 * MB, "c") == []
@@ -236,7 +238,7 @@ def test_a_sender_that_fills_the_disk_displaces_no_backup_of_another():
 
 
 @pytest.mark.parametrize("size", [2900 * MB, 3400 * MB])
-def test_very_large_backups_continue_and_only_what_blocks_the_next_one_is_pruned(size):
+def test_very_large_backups_are_accepted_and_prune_no_more_than_necessary(size):
     host = Host()
     host.live(365 * 24, 20 * MB, "b")
     for _ in range(4 * 365 * 24):

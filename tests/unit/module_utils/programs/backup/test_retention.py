@@ -28,7 +28,7 @@ def test_with_enough_disk_space_nothing_is_pruned_early(host):
     assert (host.thinned, host.alerts()) == ([], set())
 
 
-def test_a_later_backup_removes_none_of_the_last_day(host):
+def test_all_backups_of_the_last_24_hours_are_kept(host):
     for _ in range(2):
         host.time += 60
         host.receive("b", MB)
@@ -77,7 +77,7 @@ def test_a_host_that_an_earlier_release_has_filled_accepts_backups_again():
 
 
 def test_a_flood_removes_older_backups_slowly():
-    """It never removes the oldest, or the last before a restore."""
+    """A flood of backups never displaces the oldest backup, or the last one before a restore."""
     host = Host()
     host.live(20 * 24, 100 * MB)
     host.restored, protected = host.clock + 1, [host.of("b")[0], host.of("b")[-1]]
@@ -160,7 +160,7 @@ def test_a_stored_history_is_read():
     assert (len(found.arrived), len(found.before_restore), list(history.senders_low_on_space(found, "b"))) == (4, 2, ["b"])
 
 
-def test_the_history_is_stored_and_another_format_is_not_read(host, tmp_path):
+def test_the_history_round_trips_and_an_invalid_file_is_ignored(host, tmp_path):
     history.write(tmp_path, host.history)
     assert history.read(tmp_path) == host.history
     for text in ('{"format": 2}', '{"format": 1}', "[", ""):

@@ -1,4 +1,4 @@
-"""Who sends a backup when, and what the status says of the hosts that are on."""
+"""The schedule by which hosts take turns to send backups, and the status of the remaining hosts when one is down."""
 
 from __future__ import annotations
 
@@ -17,7 +17,10 @@ BEGIN, HOUR, TIMER = 1_800_000_000, 3600, 300
 
 
 def play(members, off, seconds):
-    """Run the timers for a day; some hosts are off from noon. Return what each has received, and its longest wait."""
+    """Simulate the backup timers for a day, with the hosts in `off` down from noon.
+
+    Return the backups that each host received, and the maximum age that its newest verified backup reached.
+    """
     rng = random.Random(1)  # noqa: S311 - not a secret
     sent, received = {host: {} for host in members}, {host: [] for host in members}
     longest = dict.fromkeys(members, 0)

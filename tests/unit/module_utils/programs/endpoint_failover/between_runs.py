@@ -1,4 +1,4 @@
-"""A checker between two runs: the last one has ended, and the next one has not yet seen that the lock is free."""
+"""Simulates the handover between two checker runs: the old run has exited, and the new one has not yet taken the lock."""
 
 from __future__ import annotations
 

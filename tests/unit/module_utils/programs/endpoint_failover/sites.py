@@ -22,7 +22,7 @@ from tests.unit.module_utils.programs.endpoint_failover.servers import Request, 
 
 NAME, SECOND = "vault.services.test", "secrets.egi.test"
 SITES = {"iisas": "127.0.0.11", "infn": "127.0.0.12", "ifca": "127.0.0.13"}
-# Long enough for a busy machine, and short enough for tests with hanging servers.
+# These timeouts are long enough for a busy machine, and short enough for tests with hanging servers.
 RULES = replace(Rules(), timeout=2.0, dns_timeout=1.5, dyndns_timeout=2.0)
 LIFE = 1200.0
 HOST_SECRET = "host-secret-of-the-test"

@@ -148,7 +148,7 @@ def test_updates_without_effect_stop_until_an_operator_acts(reply: UpdateReply, 
     assert env.updates(checker) == ["ifca"]
 
 
-def test_two_names_cannot_pull_one_host_to_different_sites() -> None:
+def test_names_that_share_a_dyndns_host_must_have_the_same_candidates() -> None:
     settings = Environment().checker().settings
     other = replace(settings.names[0], name="other.test", candidates=("iisas",))
     assert "would move it back and forth" in " ".join(problems(replace(settings, names=(settings.names[0], other))))

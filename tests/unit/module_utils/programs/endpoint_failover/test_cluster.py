@@ -45,7 +45,8 @@ def token_of(cluster: ClusterClient) -> str:
 
 def test_the_first_login_uses_the_stored_credentials(sites: Sites) -> None:
     cluster = sites.cluster()
-    assert token_of(cluster) == subject.DUMMY_TOKEN  # its refusal proves that requests are forwarded
+    # A 403 response to this invalid token proves that the request reached the active node.
+    assert token_of(cluster) == subject.DUMMY_TOKEN
 
     cluster.log_in(ALL)
 
@@ -148,8 +149,8 @@ def test_a_refused_token_is_replaced_at_once(sites: Sites) -> None:
 
 
 @pytest.mark.parametrize("login", [(200, auth("s.other")), (400, {"errors": ["invalid role or secret ID"]}), (403, {})])
-def test_repeated_logins_become_rare(sites: Sites, login: tuple[int, Any]) -> None:
-    """Each login creates a lease in the cluster, also if the token has no permissions."""
+def test_repeated_logins_back_off(sites: Sites, login: tuple[int, Any]) -> None:
+    """Each login creates a lease in the cluster, even if the token has no permissions."""
     sites.answers["auth/approle/login"] = login
     cluster = sites.cluster()
     tried = []
@@ -166,7 +167,7 @@ def test_repeated_logins_become_rare(sites: Sites, login: tuple[int, Any]) -> No
     assert (waits[0], waits[-1]) == (LOGIN_WAIT_MIN, LOGIN_WAIT_MAX)
 
 
-def test_an_unreachable_cluster_is_no_login_error_and_logins_are_not_repeated_in_each_check(
+def test_an_unavailable_cluster_causes_no_login_error_and_no_immediate_retry(
     sites: Sites,
 ) -> None:
     for status_code in (500, 503, 429):
@@ -237,7 +238,7 @@ def test_the_next_site_is_used_if_one_fails(sites: Sites, certified: ssl.SSLCont
     assert "ifca" not in sites.asked("login")
 
 
-def test_a_hanging_site_takes_one_timeout_for_all_names(sites: Sites, tmp_path: Path, authority: Authority) -> None:
+def test_a_hanging_site_is_tried_only_once_for_all_names(sites: Sites, tmp_path: Path, authority: Authority) -> None:
     names = tuple(name_of(tmp_path, name, port=sites.settings.names[0].port) for name in (NAME, SECOND))
     sites.settings = replace(sites.settings, names=names)
     sites.servers["iisas"].behave = servers.silent
@@ -257,7 +258,7 @@ def test_the_client_connects_with_a_name_that_has_a_valid_certificate(
     assert (token_of(cluster), sites.asked("login")) == ("s.first", ["iisas"])
 
 
-def test_a_lease_is_written_through_one_site(sites: Sites) -> None:
+def test_a_lease_is_written_only_through_the_given_site(sites: Sites) -> None:
     path = f"operations/data/failover/lease/{NAME}"
     sites.answers[path] = (500, {})
     assert sites.cluster().write_lease(NAME, LEASE, 4, "ifca") == 0
@@ -360,7 +361,7 @@ def test_a_released_hold_is_ignored(sites: Sites) -> None:
         ({"until": "nan"}, Hold()),
         ({"until": "inf"}, Hold()),
         ({"until": -1}, Hold()),
-        ({"until": 1795457000000}, Hold()),  # milliseconds
+        ({"until": 1795457000000}, Hold()),  # milliseconds instead of seconds
         ({"until": 5, "by": "a\x1b[2J\nb", "why": ["x"]}, Hold(5.0, "a [2J b", "['x']")),
     ],
 )
@@ -388,11 +389,11 @@ def test_an_invalid_lease_is_read_as_none_but_keeps_its_version(sites: Sites, co
 
 
 @pytest.mark.parametrize("status", [403, 429, 500, 503])
-def test_an_incomplete_reading_is_discarded(sites: Sites, status: int) -> None:
+def test_shared_state_is_discarded_if_one_key_cannot_be_read(sites: Sites, status: int) -> None:
     assert read(sites, **{"failover/views/ifca": (status, {})}) is None
 
 
-def test_an_unreadable_list_of_holds_is_not_an_empty_one(sites: Sites) -> None:
+def test_an_unreadable_list_of_holds_is_not_treated_as_empty(sites: Sites) -> None:
     sites.answers["operations/metadata/holds"] = (403, {})
     assert sites.cluster().read_shared([NAME], ALL) is None
 

@@ -1,4 +1,4 @@
-"""Effects of a check: which ones, in which order, and which events are reported."""
+"""The I/O requests ("effects") that one failover check yields, their order, and the events that the check reports."""
 
 from __future__ import annotations
 
@@ -60,7 +60,7 @@ GOOD = UpdateReply(UpdateStatus.SENT, "good")
 
 @dataclass
 class FakeEnvironment:
-    """Returns configured results for effects, and records the effects.
+    """A mock environment that records a check's I/O requests ("effects") and returns configured results.
 
     The results do not depend on each other, in contrast to simulation/service.py.
 
@@ -104,7 +104,7 @@ class FakeEnvironment:
         return Checker(settings, Memory(), lambda: self.now)
 
     def check(self, checker: Checker) -> float:
-        """Make one check, and return its result. `effects` has its effects."""
+        """Run one check, record its effects in `effects`, and return the seconds until the next check."""
         self.effects = []
         running, result = cycle.check(checker), None
         while True:
@@ -204,7 +204,7 @@ def kill(env: FakeEnvironment, site: str = "infn") -> None:
 # --- observing
 
 
-def test_the_first_check_includes_everything(env: FakeEnvironment) -> None:
+def test_the_first_check_observes_all_sites_and_names(env: FakeEnvironment) -> None:
     env.check(env.checker())
 
     look = only(Observe, env.effects)[0]
@@ -270,7 +270,7 @@ def test_after_a_new_failure_the_other_sites_are_probed_at_once(env: FakeEnviron
     assert {site for look in only(Observe, env.effects) for site in look.sites} == set(SITES)
 
 
-def test_while_something_is_unclear_reports_are_exchanged_in_each_check(env: FakeEnvironment, checker: Checker) -> None:
+def test_reports_are_exchanged_in_each_check_while_a_sites_status_is_unclear(env: FakeEnvironment, checker: Checker) -> None:
     env.outcomes["infn"] = DEAD
 
     wait = env.check(checker)
@@ -280,7 +280,7 @@ def test_while_something_is_unclear_reports_are_exchanged_in_each_check(env: Fak
     assert wait == checker.settings.rules.retry
 
 
-def test_the_view_that_is_published_is_from_this_check(env: FakeEnvironment, checker: Checker) -> None:
+def test_the_published_report_includes_the_current_probe_results(env: FakeEnvironment, checker: Checker) -> None:
     env.outcomes["infn"] = DEAD
     env.check(checker)
 
@@ -294,7 +294,7 @@ def test_a_lasting_fault_does_not_cause_frequent_checks(env: FakeEnvironment, ch
     assert env.check(checker) == checker.settings.rules.interval
 
 
-def test_the_alarm_about_a_name_without_a_target_continues_with_normal_checks(
+def test_the_no_target_alarm_persists_after_checks_return_to_the_normal_interval(
     env: FakeEnvironment, checker: Checker
 ) -> None:
     env.holds = {"ifca": Hold()}
@@ -306,7 +306,7 @@ def test_the_alarm_about_a_name_without_a_target_continues_with_normal_checks(
     assert reported(effects, "cleared") == []
 
 
-def test_while_no_site_accepts_a_write_the_cluster_is_not_used(env: FakeEnvironment, checker: Checker) -> None:
+def test_shared_state_is_not_accessed_while_no_site_accepts_writes(env: FakeEnvironment, checker: Checker) -> None:
     env.outcomes = dict.fromkeys(SITES, STANDBY)
 
     effects = env.pass_checks(checker, 20)
@@ -319,7 +319,7 @@ def test_while_no_site_accepts_a_write_the_cluster_is_not_used(env: FakeEnvironm
     )
 
 
-def test_after_a_pause_the_checker_starts_to_count_again(env: FakeEnvironment, checker: Checker) -> None:
+def test_a_long_gap_between_checks_resets_the_site_status_to_unclear(env: FakeEnvironment, checker: Checker) -> None:
     env.now += checker.settings.rules.view_ttl + 1
 
     env.check(checker)
@@ -399,7 +399,7 @@ def test_without_the_lease_no_update_is_sent(env: FakeEnvironment, checker: Chec
 
 @dataclass
 class Meanwhile(FakeEnvironment):
-    """Calls `happens` while the lease is written."""
+    """An environment that simulates a concurrent event: it calls `happens` while the checker takes the lease."""
 
     happens: Any = None
 
@@ -420,14 +420,14 @@ def meanwhile(happens: Any) -> list[Effect]:
     return env.effects
 
 
-def test_nothing_is_sent_when_the_target_is_held_meanwhile() -> None:
+def test_no_update_is_sent_if_the_target_is_held_during_the_move() -> None:
     effects = meanwhile(lambda env: env.holds.update(ifca=Hold()))
 
     assert [lease.lease.phase for lease in only(WriteLease, effects)] == [Phase.MOVING, Phase.FAILED]
     assert not only(SendUpdate, effects)
 
 
-def test_nothing_is_sent_when_another_checker_has_moved_the_name_meanwhile() -> None:
+def test_no_update_is_sent_if_another_checker_moves_the_name_first() -> None:
     effects = meanwhile(lambda env: env.place.update(primary="ifca", secondary="ifca"))
 
     assert [lease.lease.phase for lease in only(WriteLease, effects)] == [Phase.MOVING, Phase.DONE]
@@ -468,20 +468,20 @@ def test_a_recorded_move_is_repeated_if_dns_does_not_have_it(env: FakeEnvironmen
     assert only(SendUpdate, env.pass_checks(checker, 3)) == [SendUpdate(NAME, "ifca")]
 
 
-def test_nothing_is_sent_when_the_others_report_the_site_as_up_meanwhile() -> None:
+def test_no_update_is_sent_if_other_checkers_see_the_site_recover_during_the_move() -> None:
     effects = meanwhile(lambda env: env.views.clear())
 
     assert [lease.lease.phase for lease in only(WriteLease, effects)] == [Phase.MOVING, Phase.FAILED]
     assert not only(SendUpdate, effects)
 
 
-def test_nothing_is_sent_when_the_cluster_cannot_be_read_meanwhile() -> None:
+def test_no_update_is_sent_if_the_cluster_becomes_unreadable_during_the_move() -> None:
     effects = meanwhile(lambda env: setattr(env, "readable", False))
 
     assert not only(SendUpdate, effects)
 
 
-def test_nothing_is_sent_when_another_takes_the_lease_meanwhile() -> None:
+def test_no_update_is_sent_if_another_checker_takes_the_lease_during_the_move() -> None:
     other = Lease("ifca", Phase.MOVING, "infn", "ifca", "because")
     effects = meanwhile(lambda env: setattr(env, "lease", (other, 9)))
 
@@ -489,7 +489,7 @@ def test_nothing_is_sent_when_another_takes_the_lease_meanwhile() -> None:
 
 
 @pytest.mark.parametrize("effect", [Observe, ReadSharedState, WriteLease])
-def test_nothing_is_sent_after_the_process_was_frozen(effect: type, env: FakeEnvironment, checker: Checker) -> None:
+def test_no_update_is_sent_after_the_process_was_suspended(effect: type, env: FakeEnvironment, checker: Checker) -> None:
     kill(env)
     env.pass_checks(checker, 2)
     env.takes = {effect: checker.settings.rules.view_ttl + 1}
@@ -499,7 +499,7 @@ def test_nothing_is_sent_after_the_process_was_frozen(effect: type, env: FakeEnv
     assert not only(SendUpdate, env.effects)
 
 
-def test_the_last_checker_sends_nothing_after_it_was_frozen(env: FakeEnvironment, checker: Checker) -> None:
+def test_the_only_running_checker_sends_no_update_after_it_was_suspended(env: FakeEnvironment, checker: Checker) -> None:
     env.silent = {"infn", "ifca"}
     env.pass_checks(checker, 30)
     kill(env)
@@ -596,7 +596,7 @@ def test_a_changed_account_is_tried_at_once_after_a_refusal(env: FakeEnvironment
     assert len(only(SendUpdate, env.pass_checks(checker, 10))) == 1
 
 
-def test_a_lock_applies_to_all_names_of_the_domain(env: FakeEnvironment) -> None:
+def test_a_dyndns_lock_applies_to_all_names_of_the_domain(env: FakeEnvironment) -> None:
     checker = env.checker(names=2)
     env.pass_checks(checker, 20)
     kill(env)
@@ -608,7 +608,7 @@ def test_a_lock_applies_to_all_names_of_the_domain(env: FakeEnvironment) -> None
     assert checker.memory.last[SECOND] == "dnserr"
 
 
-def test_a_lock_does_not_apply_to_names_of_another_service(env: FakeEnvironment) -> None:
+def test_a_dyndns_lock_does_not_apply_to_names_at_another_dyndns_service(env: FakeEnvironment) -> None:
     checker = env.checker(names=2)
     first, second = checker.settings.names
     elsewhere = replace(second, dyndns=replace(second.dyndns, url="https://other.test/nic/update"))
@@ -642,7 +642,7 @@ def test_a_requested_move_starts_at_once(env: FakeEnvironment, checker: Checker)
     assert [(send.name, send.site) for send in only(SendUpdate, env.effects)] == [(NAME, "ifca")]
 
 
-def test_a_hold_moves_a_name_away_once_it_is_read(env: FakeEnvironment, checker: Checker) -> None:
+def test_a_name_moves_away_from_a_held_site(env: FakeEnvironment, checker: Checker) -> None:
     env.holds = {"infn": Hold(EPOCH + env.now + 3600, "alice", "new disk")}
 
     effects = env.pass_checks(checker, 20)
@@ -839,7 +839,7 @@ def test_an_outage_of_all_sites_raises_an_alarm(env: FakeEnvironment, checker: C
     assert reported(env.pass_checks(checker, 10), "alarm") == [Mentions("No site accepts a write (no answer)")]
 
 
-def test_alarms_of_the_program_are_reported_too(env: FakeEnvironment, checker: Checker) -> None:
+def test_alarms_about_the_checker_itself_are_reported(env: FakeEnvironment, checker: Checker) -> None:
     checker.run_alarms = [Alarm("disk", "The disk is full.")]
 
     assert reported(env.pass_checks(checker, 10), "alarm") == ["The disk is full."]

@@ -1,4 +1,4 @@
-"""The rules of the decision."""
+"""The rules that decide whether a site is up, and when and where a generic name moves."""
 
 from __future__ import annotations
 
@@ -168,13 +168,13 @@ def all_of(outcome: ProbeResult, **others: ProbeResult) -> dict[str, ProbeResult
     return {**dict.fromkeys(SITES, outcome), **others}
 
 
-def test_a_site_is_up_after_rise_successes() -> None:
+def test_a_site_is_up_after_enough_consecutive_successes() -> None:
     assert status_of(scores_after(*[all_of(OK)] * 2)["infn"], RULES) is SiteStatus.UNCLEAR
     assert status_of(scores_after(*[all_of(OK)] * 3)["infn"], RULES) is SiteStatus.UP
 
 
 @pytest.mark.parametrize("outcome", [LOCAL, WRITE])
-def test_a_site_is_down_after_fall_failures_while_another_serves(outcome: ProbeResult) -> None:
+def test_a_site_is_down_after_enough_consecutive_failures_while_another_serves(outcome: ProbeResult) -> None:
     failing = all_of(OK, infn=outcome)
 
     assert status_of(scores_after(*[all_of(OK)] * 3, *[failing] * 2)["infn"], RULES) is SiteStatus.UNCLEAR
@@ -189,7 +189,7 @@ def test_a_success_resets_the_count_of_failures() -> None:
     assert (found.fails, status_of(found, RULES)) == (2, SiteStatus.UNCLEAR)
 
 
-def test_a_site_that_was_down_is_up_only_after_rise_successes() -> None:
+def test_a_site_that_was_down_is_up_only_after_enough_consecutive_successes() -> None:
     back = [all_of(OK)] * 2
     found = scores_after(*[all_of(OK, infn=LOCAL)] * 3, *back)
 
@@ -197,7 +197,7 @@ def test_a_site_that_was_down_is_up_only_after_rise_successes() -> None:
     assert status_of(score(found, all_of(OK), RULES, NOW)["infn"], RULES) is SiteStatus.UP
 
 
-def test_http_403_in_time_counts_as_a_success() -> None:
+def test_http_403_counts_as_a_successful_probe() -> None:
     found = scores_after(*[all_of(ProbeResult(ProbeStatus.FORBIDDEN, "HTTP 403"))] * 3)
 
     assert {status_of(each, RULES) for each in found.values()} == {SiteStatus.UP}
@@ -215,14 +215,14 @@ def test_failures_of_all_sites_are_not_counted() -> None:
     assert [each.fails for each in found.values()] == [0, 0, 0]
 
 
-def test_during_an_election_a_fault_of_the_site_is_counted_up_to_a_limit() -> None:
+def test_a_sites_failure_count_is_capped_during_an_election() -> None:
     election = all_of(WRITE, infn=LOCAL)
     found = scores_after(*[all_of(OK)] * 3, *[election] * 50)
 
     assert (found["infn"].fails, found["ifca"].fails) == (RULES.fall - 2, 0)
 
 
-def test_after_an_election_two_more_failures_are_enough() -> None:
+def test_two_more_failures_after_an_election_mark_a_site_as_down() -> None:
     after = all_of(OK, infn=LOCAL)
 
     assert status_of(scores_after(*[all_of(OK)] * 3, all_of(WRITE, infn=LOCAL), after)["infn"], RULES) is SiteStatus.UNCLEAR
@@ -241,7 +241,7 @@ def test_a_site_that_was_not_probed_keeps_its_history() -> None:
     assert score({"ifca": UP}, {"infn": OK}, RULES, NOW)["ifca"] == UP
 
 
-def test_the_score_has_time_and_reason() -> None:
+def test_the_score_records_when_and_why_a_site_went_down() -> None:
     found = scores_after(*[all_of(OK)] * 3, *[all_of(OK, infn=LOCAL)] * 5)["infn"]
 
     assert (found.since, found.why) == (NOW + 5, "refused")
@@ -254,7 +254,7 @@ def test_after_an_outage_the_status_of_sites_that_were_up_is_unknown() -> None:
 
 
 @given(st.lists(st.fixed_dictionaries({site: st.sampled_from((OK, LOCAL, WRITE)) for site in SITES}), max_size=30))
-def test_down_means_that_it_failed_at_least_twice_while_another_served(checks: list[dict[str, ProbeResult]]) -> None:
+def test_a_site_is_down_only_if_it_failed_twice_while_another_served(checks: list[dict[str, ProbeResult]]) -> None:
     for site, found in scores_after(*checks).items():
         if status_of(found, RULES) is SiteStatus.DOWN:
             since = max((n for n, each in enumerate(checks) if each[site].serves), default=-1)
@@ -263,7 +263,9 @@ def test_down_means_that_it_failed_at_least_twice_while_another_served(checks: l
 
 
 @given(st.lists(st.fixed_dictionaries({site: st.sampled_from((OK, LOCAL, WRITE)) for site in SITES}), max_size=30))
-def test_up_means_that_it_served_in_the_last_rise_checks_that_count(checks: list[dict[str, ProbeResult]]) -> None:
+def test_a_site_is_up_only_if_it_passed_the_latest_checks_in_which_any_site_served(
+    checks: list[dict[str, ProbeResult]],
+) -> None:
     for site, found in scores_after(*checks).items():
         if status_of(found, RULES) is SiteStatus.UP and found.oks == RULES.rise:
             proofs = [each for each in checks if any(outcome.serves for outcome in each.values())]
@@ -423,11 +425,11 @@ def test_reports_about_another_name_do_not_count() -> None:
         ({"views": {"infn": fresh(ifca=SiteStatus.DOWN), "ifca": fresh(ifca=SiteStatus.UP)}}, True),
     ],
 )
-def test_a_target_serves_now_and_is_not_held(overrides: dict[str, Any], eligible: bool) -> None:
+def test_a_site_is_an_eligible_target_only_if_it_serves_and_is_not_held(overrides: dict[str, Any], eligible: bool) -> None:
     assert is_eligible(situation(**overrides), "ifca") is eligible
 
 
-# --- staying
+# --- cases in which a name does not move
 
 
 @pytest.mark.parametrize(
@@ -565,7 +567,7 @@ def test_the_cluster_must_be_read_before_an_update() -> None:
         ({"place": at(NO_RECORD, "infn")}, "uneven"),
     ],
 )
-def test_each_reason_moves_the_name_once_it_has_lasted(overrides: dict[str, Any], trouble: str) -> None:
+def test_each_kind_of_persistent_problem_starts_a_move(overrides: dict[str, Any], trouble: str) -> None:
     memory = NameMemory(trouble=trouble, trouble_since=NOW - RULES.settle)
 
     decision = decide.decide(situation(**overrides, memory=memory))
@@ -585,7 +587,7 @@ def test_each_reason_moves_the_name_once_it_has_lasted(overrides: dict[str, Any]
         ({"down": ["infn"], "place": at("infn", "ifca")}, RULES.settle),
     ],
 )
-def test_a_reason_must_have_lasted_before_the_name_moves(overrides: dict[str, Any], patience: float) -> None:
+def test_a_move_starts_only_after_the_grace_period_for_its_cause(overrides: dict[str, Any], patience: float) -> None:
     first = decide.decide(situation(**overrides))
     acts = [
         decide.decide(situation(**overrides, memory=replace(first.memory, trouble_since=NOW - lasted))).action
@@ -689,7 +691,7 @@ def test_an_obstacle_that_has_ended_delays_nothing(overrides: dict[str, Any]) ->
     assert decided(situation(["infn"], **overrides))[0] is Action.TAKE_LEASE
 
 
-def test_an_account_that_was_refused_stays_blocked() -> None:
+def test_a_refused_dyndns_account_stays_blocked() -> None:
     memory = moving(lease=0, not_before=NOW + 900, wait="badauth", blocked="same")
 
     assert decide.decide(situation(["infn"], memory=memory, account="same")).why == "badauth"
@@ -719,7 +721,7 @@ def test_the_checker_waits_until_dns_has_the_update() -> None:
     assert decide.decide(s).why == "DNS does not have the update to ifca yet"
 
 
-def test_the_checker_waits_for_an_update_that_is_no_longer_needed() -> None:
+def test_the_checker_waits_for_a_sent_update_even_if_it_is_no_longer_needed() -> None:
     assert decided(situation(memory=moving(sent_at=NOW - 1), lease=OURS))[0] is Action.WAIT
 
 
@@ -828,13 +830,13 @@ def test_the_wait_after_failures_doubles_up_to_a_bound() -> None:
     assert waits == [2, 4, 8, 16, 32, 60, 60, 60]
 
 
-def test_old_updates_no_longer_count() -> None:
+def test_old_updates_do_not_count_towards_the_rate_limit() -> None:
     memory = moving(sends=(NOW - decide.RATE_WINDOW, NOW - 1))
 
     assert decide.after_send(memory, UpdateReply(UpdateStatus.SENT, "good"), NOW, "").sends == (NOW - 1, NOW)
 
 
-def test_a_lease_starts_before_its_request_was_sent() -> None:
+def test_the_lease_duration_counts_from_before_its_request_was_sent() -> None:
     wanted = Lease("iisas", Phase.MOVING, "infn", "ifca", "infn is down")
 
     found = decide.after_lease(NameMemory(), wanted, 9, NOW - 0.5)
@@ -896,7 +898,7 @@ def test_names_only_move_to_candidates_that_serve_and_are_not_held(s: Situation)
 
 
 @given(situations)
-def test_no_name_is_moved_to_where_all_servers_have_it(s: Situation) -> None:
+def test_a_name_is_never_moved_to_the_site_that_it_already_points_to(s: Situation) -> None:
     decision = acts(s)
 
     if decision is not None:
@@ -913,7 +915,7 @@ def test_no_update_is_sent_without_a_lease_that_was_just_read(s: Situation) -> N
 
 
 @given(situations)
-def test_a_lease_is_written_over_the_version_that_was_read(s: Situation) -> None:
+def test_a_lease_is_taken_with_check_and_set_on_the_version_that_was_read(s: Situation) -> None:
     decision = decide.decide(s)
 
     if decision.action is Action.TAKE_LEASE:

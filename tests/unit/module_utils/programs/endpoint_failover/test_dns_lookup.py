@@ -41,7 +41,7 @@ def test_queries_do_not_ask_for_recursion() -> None:
 
 
 @pytest.mark.parametrize("answer", [with_addresses(), servers.refusing(dns.rcode.NXDOMAIN)])
-def test_no_record_is_an_answer_and_not_an_error(answer: Answerer) -> None:
+def test_a_missing_record_gives_an_empty_answer_and_no_error(answer: Answerer) -> None:
     def with_authority(question: dns.message.Message) -> dns.message.Message:
         response = answer(question)
         assert isinstance(response, dns.message.Message)
@@ -75,8 +75,8 @@ def test_a_truncated_answer_is_requested_by_tcp() -> None:
 
 
 @pytest.mark.parametrize("by_tcp", [None, servers.mute])
-def test_a_server_that_does_not_answer_takes_one_timeout(by_tcp: Answerer | None) -> None:
-    """The timeout is for UDP and TCP together. With one for each, this would take 1.8 timeouts."""
+def test_udp_and_tcp_queries_share_one_timeout(by_tcp: Answerer | None) -> None:
+    """With a separate timeout for each protocol, this lookup would take 1.8 times the timeout."""
     timeout = 4.0  # long compared with the delay of a busy machine
 
     def late(question: dns.message.Message) -> dns.message.Message:
@@ -137,7 +137,7 @@ def test_other_records_are_ignored() -> None:
 
 
 @pytest.mark.parametrize("same_zone", [True, False])
-def test_a_cname_is_only_followed_to_the_host_that_updates_change(same_zone: bool) -> None:
+def test_a_cname_is_followed_only_to_the_configured_dyndns_host(same_zone: bool) -> None:
     def alias(question: dns.message.Message) -> dns.message.Message:
         response, asked = dns.message.make_response(question), str(question.question[0].name)
         response.flags |= dns.flags.AA

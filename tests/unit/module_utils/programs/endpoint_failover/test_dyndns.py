@@ -175,7 +175,7 @@ def test_without_a_host_secret_nothing_is_sent(
     assert str(file) in reply.text
 
 
-def test_another_secret_host_or_server_is_another_account(account: Dyndns, tmp_path: Path) -> None:
+def test_the_account_id_changes_with_the_secret_host_or_server(account: Dyndns, tmp_path: Path) -> None:
     others = [replace(account, host="other.test"), replace(account, url="https://other.test/nic/update")]
     before = dyndns.account_of(account)
     Path(account.secret_file).write_text("another", encoding="ascii")

@@ -1,4 +1,4 @@
-"""The daily handshake and the command try-dyndns, with a TLS server on loopback."""
+"""The daily TLS connection test to the DynDNS server, and the command try-dyndns. The server runs on loopback."""
 
 from __future__ import annotations
 
@@ -65,7 +65,7 @@ def let_pass(settings: Settings, seconds: float) -> None:
     handshakes.store(settings.state_dir, {key: replace(each, at=each.at - seconds) for key, each in found.items()})
 
 
-def test_one_handshake_a_day_for_all_names_and_no_request(settings: Settings, server: TcpServer) -> None:
+def test_all_names_share_one_daily_handshake_that_sends_no_request(settings: Settings, server: TcpServer) -> None:
     counted = []
     for seconds in (0, DAY - 600, 600, -365 * DAY):
         let_pass(settings, seconds)
@@ -75,7 +75,7 @@ def test_one_handshake_a_day_for_all_names_and_no_request(settings: Settings, se
     assert (tracker.alarms(), tracker.reached(), server.requests) == ([], {NAME, SECOND}, [])
 
 
-def test_an_expired_certificate_is_an_alarm_until_a_minute_after_its_renewal(
+def test_an_expired_certificate_raises_an_alarm_that_clears_after_its_renewal(
     settings: Settings, server: TcpServer, authority: Authority
 ) -> None:
     server.behave = with_certificate(authority, -1)
@@ -89,7 +89,7 @@ def test_an_expired_certificate_is_an_alarm_until_a_minute_after_its_renewal(
     assert after_a_run(settings).alarms() == []
 
 
-def test_one_lost_connection_is_no_alarm(settings: Settings, server: TcpServer) -> None:
+def test_a_single_lost_connection_raises_no_alarm(settings: Settings, server: TcpServer) -> None:
     good = server.behave
 
     def first_fails(*given) -> None:
@@ -138,6 +138,8 @@ def test_try_dyndns_connects_immediately_and_the_running_checker_gets_the_result
     assert "expired" in status.report(settings)["handshakes"][f"dyndns.test:{server.port}"]["error"]
 
 
-def test_an_update_needs_a_running_checker(settings: Settings, tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
+def test_try_dyndns_update_fails_without_a_running_checker(
+    settings: Settings, tmp_path: Path, capsys: pytest.CaptureFixture[str]
+) -> None:
     assert run(write(tmp_path, settings), "try-dyndns", "--update") == 1
     assert "is not running, so no update was sent" in capsys.readouterr().err

@@ -47,7 +47,9 @@ def request_error(behave: Behaviour, authority: Authority, timeout: float = GENE
     return caught.value
 
 
-def test_a_request_and_its_response(authority: Authority, certified: ssl.SSLContext) -> None:
+def test_a_request_sends_its_headers_and_body_and_returns_the_response(
+    authority: Authority, certified: ssl.SSLContext
+) -> None:
     with TcpServer(servers.responding(certified, lambda _: servers.http(204, ""))) as server:
         assert ask(server.port, authority) == Response(204, b"")
 
@@ -95,7 +97,7 @@ def test_a_body_without_a_json_object_is_an_empty_object(body: str) -> None:
         (lambda context: servers.after_request(context, servers.cutting(b"SSH-2.0-OpenSSH_9\r\n")), "answer"),
     ],
 )
-def test_each_fault_of_a_server_ends_in_time_with_its_stage(
+def test_each_server_fault_fails_within_the_timeout_and_reports_the_failed_stage(
     authority: Authority, certified: ssl.SSLContext, behave: Callable[[ssl.SSLContext], Behaviour], stage: str
 ) -> None:
     def failure_with(timeout: float) -> tuple[str, bool]:
@@ -115,7 +117,7 @@ def test_a_stopped_process_accepts_connections_and_times_out(authority: Authorit
     assert with_growing_timeouts(failure_with, expected) == expected
 
 
-def test_a_host_that_drops_packets_takes_one_timeout() -> None:
+def test_connecting_to_a_host_that_drops_packets_times_out() -> None:
     with socket.socket() as full, in_time(), pytest.raises(UnreachableError) as caught:
         full.bind(("127.0.0.1", 0))
         full.listen(0)
@@ -145,7 +147,7 @@ def test_an_invalid_host_name_is_a_connection_error(authority: Authority) -> Non
     assert caught.value.stage == "connect"
 
 
-def test_a_hanging_resolver_takes_one_timeout(authority: Authority, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_hanging_dns_resolver_causes_a_timeout(authority: Authority, monkeypatch: pytest.MonkeyPatch) -> None:
     def hang(*_: object, flags: int = 0, **__: object) -> list[object]:
         if flags & socket.AI_NUMERICHOST:
             raise socket.gaierror(socket.EAI_NONAME, "Name or service not known")

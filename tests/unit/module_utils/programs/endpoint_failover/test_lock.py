@@ -91,7 +91,7 @@ def test_a_hanging_run_is_killed_after_the_timeout(tmp_path: Path) -> None:
         assert deaf.wait(GENEROUS_TIMEOUT) == -signal.SIGKILL
 
 
-def test_a_stopped_run_is_killed_too(tmp_path: Path) -> None:
+def test_a_suspended_lock_holder_is_killed(tmp_path: Path) -> None:
     with started(tmp_path) as stopped:
         eventually(lambda: lock_is_taken(tmp_path))
         stopped.send_signal(signal.SIGSTOP)
@@ -100,7 +100,7 @@ def test_a_stopped_run_is_killed_too(tmp_path: Path) -> None:
         assert stopped.wait(GENEROUS_TIMEOUT) == -signal.SIGKILL
 
 
-def test_a_third_run_ends_at_once(tmp_path: Path) -> None:
+def test_a_third_run_gives_up_if_a_second_is_already_waiting_for_the_lock(tmp_path: Path) -> None:
     with started(tmp_path, IGNORES_SIGTERM), ExitStack() as stack:
         eventually(lambda: lock_is_taken(tmp_path))
         second = stack.enter_context(started(tmp_path))
@@ -111,7 +111,7 @@ def test_a_third_run_ends_at_once(tmp_path: Path) -> None:
     assert journal(tmp_path) == ["in"]
 
 
-def test_of_many_runs_that_start_together_one_stays(tmp_path: Path) -> None:
+def test_only_one_of_many_concurrent_runs_keeps_running(tmp_path: Path) -> None:
     with ExitStack() as stack:
         runs = [stack.enter_context(started(tmp_path)) for _ in range(8)]
         eventually(lambda: sum(run.poll() is None for run in runs) == 1 and lock_is_taken(tmp_path))
@@ -144,7 +144,7 @@ def test_the_lock_holder_is_found_even_if_the_lock_file_is_empty(tmp_path: Path)
 
 
 def test_the_content_of_the_lock_file_is_ignored(tmp_path: Path) -> None:
-    """Process ids are reused."""
+    """PIDs are reused, so a PID in the file could belong to an unrelated process."""
     with subprocess.Popen(["/bin/sleep", "30"]) as unrelated:
         try:
             (tmp_path / "run.lock").write_text(f'{{"pid": {unrelated.pid}, "began": {start_time(unrelated.pid)}}}')
@@ -222,8 +222,8 @@ def test_a_link_is_not_followed(tmp_path: Path) -> None:
     assert not (tmp_path / "elsewhere").exists()
 
 
-def test_a_run_that_does_not_end_gives_a_message(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    """For example a process of another user."""
+def test_a_lock_holder_that_cannot_be_killed_causes_an_error(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    """This can happen if the lock holder belongs to another user."""
     monkeypatch.setattr(f"{PACKAGE}.lock.KILL_TIMEOUT", 0.1)
     with started(tmp_path, IGNORES_SIGTERM):
         eventually(lambda: lock_is_taken(tmp_path))

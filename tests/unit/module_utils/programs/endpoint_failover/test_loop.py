@@ -218,7 +218,7 @@ def test_many_triggers_do_not_block(env: Environment) -> None:
         run.run()
 
 
-def test_a_completed_request_is_removed(env: Environment) -> None:
+def test_a_completed_move_request_is_removed(env: Environment) -> None:
     run = Run(env.settings)
     move_requests.add(env.settings.state_dir, {NAME: "ifca"}, 60)
     run.check()

@@ -160,10 +160,10 @@ def test_an_impossible_move_is_refused(
     assert not (tmp_path / "state" / move_requests.FILE).exists()
 
 
-def test_a_move_without_a_running_checker_ends_with_a_reason(
+def test_a_move_without_a_running_checker_fails_with_an_explanation(
     file: Path, tmp_path: Path, capsys: pytest.CaptureFixture[str]
 ) -> None:
-    """An old state file is not used, even if it has the name at the requested site."""
+    """A stale state file does not count as success, even if it shows the name at the requested site."""
     write_healthy_state(tmp_path)
     for site in ("ifca", "infn"):
         with in_time():
@@ -196,7 +196,9 @@ def test_the_reach_command_reports_names_without_an_address(
 # --- root
 
 
-def test_root_becomes_the_checkers_user(file: Path, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_command_run_as_root_switches_to_the_checkers_user(
+    file: Path, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
     """Otherwise the checker could not read the files that root writes."""
     became: list[tuple[str, object]] = []
     owner = os.stat_result((0o40700, 1, 1, 1, 4711, 4712, 0, 0, 0, 0))
@@ -235,7 +237,7 @@ def started(file: Path, *arguments: str) -> Iterator[subprocess.Popen[str]]:
 
 @pytest.fixture
 def busy(sites: Sites, tmp_path: Path) -> Iterator[tuple[Sites, Path, list[float]]]:
-    """Three sites that accept reports, the settings file, and the times of the reports."""
+    """Yield three mock sites that accept checker reports, the settings file, and a list of the reports' arrival times."""
     beats: list[float] = []
 
     def note(_: servers.Request) -> dict[str, Any]:
@@ -277,7 +279,7 @@ def test_runs_follow_each_other_without_a_gap(busy: tuple[Sites, Path, list[floa
             second.send_signal(signal.SIGTERM)
             assert second.wait(GENEROUS_TIMEOUT) == 0
         assert first.stdout is not None and "Traceback" not in first.stdout.read()
-    assert len(sites.asked("login")) == 1  # the token too
+    assert len(sites.asked("login")) == 1  # the new run reuses the token of the previous one
 
 
 @contextmanager
@@ -348,7 +350,7 @@ def no_package(file: Path) -> None:
 
 
 def an_error_that_quotes_a_secret(file: Path) -> None:
-    """Like the error of http.client for an invalid header."""
+    """Make the start fail with an error that contains a secret, as http.client does for an invalid header."""
     (file.parent / "dns.py").write_text("raise ValueError('Invalid header value s.secret')")
 
 

@@ -31,13 +31,13 @@ def alarms(**remembered) -> dict[str, str]:
         (NOW - 1, 8 * DAY, False),
     ],
 )
-def test_a_hold_is_old_after_four_hours_without_an_end_or_after_a_week(until: int, age: int, is_old: bool) -> None:
+def test_a_hold_raises_an_alarm_after_a_week_or_after_four_hours_if_open_ended(until: int, age: int, is_old: bool) -> None:
     found = alarms(holds={"iisas": Hold(until, "alice")}, held_since={"iisas": NOW - age})
     assert ("restore_site -e site=iisas" in found.get("hold iisas", "")) == is_old
 
 
 @pytest.mark.parametrize(("age", "is_old"), [(6 * DAY, False), (8 * DAY, True)])
-def test_a_booking_is_old_after_a_week(age: int, is_old: bool) -> None:
+def test_a_booked_downtime_raises_an_alarm_after_a_week(age: int, is_old: bool) -> None:
     found = alarms(bookings=(Booking("iisas", NOW - age, NOW - age + 60, NOW + DAY, "alice", "new disks"),))
     assert ("cancel_booking -e site=iisas" in found.get("hold iisas", "")) == is_old
 

@@ -135,7 +135,7 @@ def test_errors_of_any_type_are_reported_on_one_line(
     assert why.isprintable()
 
 
-def test_a_standby_without_an_active_node_does_not_respond_to_the_write(
+def test_a_write_timeout_on_a_responsive_standby_counts_as_a_failed_write(
     tmp_path: Path, authority: Authority, certified: ssl.SSLContext
 ) -> None:
     cut_off = hanging(certified, vault(certified, health=STANDBY))
@@ -172,7 +172,7 @@ def test_a_stopped_process_and_a_closed_port_are_site_faults(tmp_path: Path, aut
 # --- more than one name
 
 
-def test_one_write_is_enough_but_each_name_needs_its_certificate(
+def test_a_probe_writes_once_but_verifies_the_certificate_of_each_name(
     tmp_path: Path, authority: Authority, certified: ssl.SSLContext
 ) -> None:
     only_first = authority.context(NAME)
@@ -208,7 +208,7 @@ def test_the_second_name_is_down_if_its_port_is_closed(
     )
 
 
-def test_a_write_that_fails_fails_for_both_names(tmp_path: Path, authority: Authority, certified: ssl.SSLContext) -> None:
+def test_a_failed_write_applies_to_both_names(tmp_path: Path, authority: Authority, certified: ssl.SSLContext) -> None:
     with site(vault(certified, write=500), vault(certified)) as (_, ports):
         found = look(tmp_path, authority, *ports).outcomes
     assert (found[NAME].kind, found[SECOND].kind, found[SECOND].role) == (

@@ -1,4 +1,4 @@
-"""Invalid settings are refused with messages that have the setting, its value and the valid values."""
+"""Invalid settings are refused. Each message names the setting, its value and the valid values."""
 
 from __future__ import annotations
 
@@ -43,7 +43,7 @@ CONTENT: dict[str, Any] = {
 
 
 def changed(path: str, value: Any) -> dict[str, Any]:
-    """Return the content with one value changed: `names.0.port`; None: removed."""
+    """Return the settings with `value` at a dotted path such as `names.0.port`. None removes the key."""
     content = copy.deepcopy(CONTENT)
     *parents, last = path.split(".")
     place: Any = content

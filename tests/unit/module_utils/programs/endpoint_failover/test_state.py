@@ -88,7 +88,7 @@ def stored(directory: Path) -> Path:
     return directory / FILE
 
 
-def test_the_example_sets_all_fields() -> None:
+def test_the_example_state_uses_non_default_values() -> None:
     same = {field.name for field in fields(Memory) if getattr(MEMORY, field.name) == getattr(Memory(), field.name)}
     assert same == {"served_at", "fenced_at"}
 
@@ -183,7 +183,7 @@ def _put(content: Any, place: tuple[Any, ...], value: Any) -> None:
 
 
 @pytest.mark.parametrize("what", ["directory", "link to nowhere"])
-def test_a_directory_or_link_is_no_state_file(tmp_path: Path, what: str) -> None:
+def test_a_directory_or_dangling_link_is_loaded_as_empty_state(tmp_path: Path, what: str) -> None:
     if what == "directory":
         (tmp_path / FILE).mkdir()
     else:

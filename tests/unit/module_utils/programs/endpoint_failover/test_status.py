@@ -156,17 +156,17 @@ def test_the_table_shows_sites_names_and_alarms(settings: Settings) -> None:
     assert lines[-2].startswith("To do") and "Disk is full." in lines[-1]
 
 
-def test_the_table_without_alarms(settings: Settings) -> None:
+def test_the_table_says_that_no_action_is_needed_if_there_are_no_alarms(settings: Settings) -> None:
     assert status.table(report(settings, healthy_memory())).endswith("\nNothing needs doing.\n")
 
 
-def test_the_table_of_a_checker_that_never_ran(settings: Settings) -> None:
+def test_the_table_says_if_the_checker_has_never_run(settings: Settings) -> None:
     text = status.table(status.report(settings))
     assert "has made no check yet. It is not running." in text
     assert "unknown" in text
 
 
-def test_an_unreadable_state_file_is_shown(settings: Settings) -> None:
+def test_an_unreadable_state_file_is_reported(settings: Settings) -> None:
     (settings.state_dir / FILE).write_text("no JSON")
     found = status.report(settings)
     assert "cannot be read" in status.table(found)
@@ -174,7 +174,7 @@ def test_an_unreadable_state_file_is_shown(settings: Settings) -> None:
 
 
 @pytest.mark.parametrize("at", [float("inf"), -1.0, 1.8e12 * 1000, 0.0])
-def test_invalid_times_are_shown(settings: Settings, at: float) -> None:
+def test_invalid_timestamps_do_not_crash_the_table(settings: Settings, at: float) -> None:
     lease = Lease("ifca", Phase.FAILED, "ifca", "infn", "x", at=at)
     memory = healthy_memory(leases={NAME: WatchedKey(lease, 3, 0.0, 0.0, 0.0)}, holds={"ifca": Hold(max(at, EPOCH * 2))})
     assert "failed to infn" in status.table(report(settings, memory))
@@ -194,7 +194,7 @@ def test_a_name_at_a_site_that_does_not_serve_is_critical(settings: Settings) ->
 
 
 @pytest.mark.parametrize("place", [Place(None, ()), Place("no record", ("no record",)), Place("10.9.9.9", ("10.9.9.9",))])
-def test_a_name_at_no_site_is_critical(settings: Settings, place: Place) -> None:
+def test_a_name_that_points_to_no_known_site_is_critical(settings: Settings, place: Place) -> None:
     assert nagios(settings, healthy_memory(places={NAME: place, SECOND: Place("infn", ("infn",))}))[0] == CRITICAL
 
 
@@ -219,7 +219,7 @@ def test_other_problems_are_a_warning(settings: Settings, memory: Memory) -> Non
     assert (code, line.startswith("WARNING: ")) == (WARNING, True)
 
 
-def test_a_stopped_checker_is_unknown(settings: Settings) -> None:
+def test_nagios_status_is_unknown_for_a_stopped_checker(settings: Settings) -> None:
     assert nagios(settings, healthy_memory(checked_at=time.monotonic() - 91))[0] == UNKNOWN
     assert nagios(settings, healthy_memory(checked_at=time.monotonic() - 60))[0] == OK
 

@@ -8,7 +8,7 @@ from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_fail
 from tests.unit.module_utils.programs.endpoint_failover.between_runs import between_runs
 
 
-def test_between_two_runs_the_status_asks_the_next_one_for_a_check(tmp_path, monkeypatch):
+def test_a_check_triggered_between_two_runs_reaches_the_next_run(tmp_path, monkeypatch):
     monkeypatch.setattr(wake, "_CHECKER_STATE", tmp_path)
     with between_runs(tmp_path) as asked:
         wake.trigger_check()

@@ -1,4 +1,4 @@
-"""When a certificate is ordered, and what a failed order says."""
+"""When a node orders a new certificate, and how a failed order is reported."""
 
 from __future__ import annotations
 

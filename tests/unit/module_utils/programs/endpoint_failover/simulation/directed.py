@@ -10,7 +10,7 @@ from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_fail
 
 SITES = ("infn", "ifca")
 ALL = ("iisas", *SITES)
-# No fault: the simulation continues until this time.
+# A no-op fault that keeps the simulation running until second 100.
 REST = Fault(100, "clock", "iisas", "0")
 
 
@@ -106,7 +106,7 @@ def holder_of_the_lease_dies(rng: random.Random) -> Directed:
 
 
 def two_are_cut(rng: random.Random) -> Directed:
-    """The two candidates are cut from each other, and the third checker is dead: one report against one.
+    """The link between the two candidates is cut, and the third checker is dead, so the checkers' votes are tied.
 
     If the third site's node is active, all sites serve. Otherwise the site that is cut from the active node does not, and
     the name may leave it once.

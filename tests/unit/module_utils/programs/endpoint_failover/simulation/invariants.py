@@ -34,8 +34,8 @@ DECISION_GRACE = 2.0
 CLOCK_LAG = 4.0
 # A failure may move a name for this many seconds: the time for `fall` checks and for the exchange of reports.
 FAILURE_WINDOW = 15.0
-# A site that was down for AWAY seconds while others served must serve in `rise` checks before it is a target. Clocks run at
-# different speeds, so only a SHARE of this time is required.
+# A site that was down for AWAY seconds while others served must pass `rise` checks before a name may move to it. Clocks run
+# at different speeds, so the invariant requires only the fraction SHARE of the time that these checks take.
 AWAY, SHARE = 20.0, 0.9
 # In seconds. A site without a name is probed only every `idle_interval` (30 s). A checker can miss a shorter outage.
 UNNOTICED_OUTAGE = 35.0
@@ -80,7 +80,7 @@ class TimedCondition:
         self.now = so
 
     def within(self, so: bool, at: float, seconds: float) -> bool:
-        """Whether its value was `so` at some time in the last seconds."""
+        """Return whether the condition had the value `so` at any time in the last `seconds`."""
         return self.now == so or at - (self.yes if so else self.no) <= seconds
 
 
@@ -95,7 +95,7 @@ class Invariants:
         most: largest number of updates that are needed, if known.
         trouble: whether the DynDNS server ever locked the domain, refused, did not answer, or reported a false success.
         refused: whether it ever refused a checker's account.
-        wiped: the starts of checkers without their memory.
+        wiped: events in which a checker started without its saved state.
     """
 
     only: str = ""

@@ -1,4 +1,4 @@
-"""Versions of the decision with one error each. The invariants must find them."""
+"""Variants of the failover logic with one deliberate bug each. The invariants must detect every one."""
 
 from __future__ import annotations
 
@@ -199,7 +199,7 @@ def _never_fences(checker: Checker) -> Generator[Any, Any, list[Any]]:
 
 
 def _fences_anyway(checker: Checker) -> Generator[Any, Any, list[Any]]:
-    """Stop an active node that cannot write, also if the others are no quorum."""
+    """Stop an active node that cannot write, even if the remaining nodes have no quorum."""
     own = checker.outcomes.get(checker.settings.names[0].name, {}).get(checker.settings.observer)
     stalled = own is not None and own.kind is ProbeStatus.WRITE_FAILED and own.role == "active"
     checker.memory.stalled = checker.memory.stalled + 1 if stalled else 0

@@ -38,7 +38,7 @@ def happens(service, at, *fault):
 
 
 def state(service, at):
-    """Return the site of the name, and whether infn is active."""
+    """Run the simulation until `at`. Return the site that the name points to, and whether infn is the active node."""
     service.run(at)
     return *service.secondary.records.values(), service.leader == "infn"
 
@@ -106,7 +106,7 @@ def test_a_name_leaves_the_booked_site_again_when_the_hold_of_the_other_expires(
     assert [state(service, START + seconds)[0] for seconds in (55, 100)] == ["infn", "ifca"]
 
 
-def test_a_name_that_cannot_leave_is_an_alarm():
+def test_a_name_that_cannot_leave_the_booked_site_raises_an_alarm():
     service = booked()
     happens(service, 20, "dyndns", "", "down")
     service.run(START - 10)
@@ -114,7 +114,7 @@ def test_a_name_that_cannot_leave_is_an_alarm():
 
 
 @pytest.mark.parametrize(("seconds", "expected"), [("60", False), ("0", True)])
-def test_work_on_another_site_is_an_alarm_only_if_it_lasts_until_the_downtime(seconds, expected):
+def test_maintenance_of_another_site_raises_an_alarm_only_if_it_overlaps_the_downtime(seconds, expected):
     service = booked()
     happens(service, 15, "hold", "iisas", seconds)
     happens(service, 16, "server", "iisas", "dead")

@@ -1,4 +1,4 @@
-"""The invariants hold in random simulations, and each of them finds a wrong decision.
+"""The invariants hold in random simulations, and each invariant detects a deliberate bug.
 
 About fifty histories here; FAILOVER_HISTORIES=10000 plays that many (.ci/long-simulation).
 """
@@ -118,7 +118,7 @@ def test_each_invariant_has_a_mutant() -> None:
 # --- faults that the simulation has found --------------------------------------------------------------------------------
 
 
-def test_the_lock_of_a_domain_applies_to_all_names_in_it() -> None:
+def test_a_dyndns_domain_lock_applies_to_all_names_in_the_domain() -> None:
     history = [
         Fault(1.0, "checker", "ifca", "killed"),
         Fault(1.0, "dns", "primary", "refuses updates"),
@@ -128,7 +128,7 @@ def test_the_lock_of_a_domain_applies_to_all_names_in_it() -> None:
     play(history, default_settings(2), 0)
 
 
-def test_a_refused_update_is_tried_again_with_normal_checks() -> None:
+def test_a_refused_update_is_retried_during_regular_checks() -> None:
     history = [
         Fault(61.6, "alone", "ifca", "yes"),
         Fault(65.2, "dyndns", "", "refuses"),
@@ -138,7 +138,7 @@ def test_a_refused_update_is_tried_again_with_normal_checks() -> None:
     play(history, default_settings(2), 30694)
 
 
-def test_an_outage_between_two_probes_of_an_idle_site_is_no_flapping() -> None:
+def test_an_outage_between_two_probes_of_an_idle_site_does_not_count_as_flapping() -> None:
     play_seed(9066)
 
 
@@ -155,7 +155,7 @@ several = pytest.mark.parametrize("seed", range(max(1, HISTORIES // 1000)))
 @several
 @pytest.mark.parametrize("how", ["cut", "one-way"])
 @pytest.mark.parametrize("pair", ["infn-ifca", "ifca-infn", "iisas-infn", "ifca-iisas"])
-def test_candidates_cut_from_each_other_move_the_name_once_at_most(pair: str, how: str, seed: int) -> None:
+def test_a_partition_between_two_sites_moves_the_name_at_most_once(pair: str, how: str, seed: int) -> None:
     # If one of the two nodes is active, the other one does not serve, and the name may leave it once.
     assert updates(Fault(10, "link", pair, how), Fault(90, "link", pair, "up"), seed=seed) <= 1
 

@@ -93,7 +93,7 @@ def test_a_checker_that_cannot_reach_the_server_sends_no_test_update():
 
 
 @pytest.mark.parametrize("fault", ["its site is held", "a DNS server is down"])
-def test_an_unstable_name_gets_no_test_update(fault):
+def test_no_test_update_is_sent_while_the_site_is_held_or_a_dns_server_is_down(fault):
     service = started()
     service.hold("ifca", 0)
     if fault == "its site is held":
