@@ -42,13 +42,15 @@ REKEYED_FORMAT = 2
 FILE_MODE = 0o600
 DIRECTORY_MODE = 0o700
 
-# Seconds. A younger temporary file may belong to a run that is about to rename it.
-_STALE_AFTER = 600
+# Age in seconds at which a temporary file counts as abandoned. A newer one may belong to a run that is about to rename it.
+_TEMPORARY_FILE_MAX_AGE = 600
 
 USE_ANOTHER_BACKUP = "Use another backup."
-_COPY_AGAIN = "Then run egi.secrets.operate.unseal, which replaces it with an intact copy."
-_NODE_FILES = " or ".join(f"{each.paths['config_dir']}/unseal-bundle.json ({each.title})" for each in PRODUCTS.values())
-_REPAIR_ON_NODE = f"On that node, move {_NODE_FILES} to /root. {_COPY_AGAIN}"
+_COPY_AGAIN_HINT = "Then run egi.secrets.operate.unseal, which replaces it with an intact copy."
+_NODE_BUNDLE_PATHS = " or ".join(
+    f"{each.paths['config_dir']}/unseal-bundle.json ({each.title})" for each in PRODUCTS.values()
+)
+_REPAIR_ON_NODE_HINT = f"On that node, move {_NODE_BUNDLE_PATHS} to /root. {_COPY_AGAIN_HINT}"
 
 _FIELDS = {"format", "bundle_id", "cluster_name", "created", "threshold", "shares", "root_token"}
 _REKEY_FIELDS = {"serial", "replaces", "pending", "previous"}
@@ -98,7 +100,7 @@ class Bundle:
 
     @property
     def keys(self) -> KeySet:
-        """The valid keys. While `pending.closing` is set, the new ones may be valid instead."""
+        """The current key set. During the last step of a rekey (`pending.closing`), the new set may be valid instead."""
         return KeySet(self.threshold, self.shares)
 
     @property
@@ -108,7 +110,7 @@ class Bundle:
 
     @property
     def known_ids(self) -> set[str]:
-        """The ids of these keys and of all earlier ones of this cluster."""
+        """The ids of the current key set and of all key sets that this cluster had before."""
         return {self.bundle_id, *(each.bundle_id for each in self.replaces)}
 
     def candidates(self, node: str) -> list[KeySet]:
@@ -120,9 +122,10 @@ class Bundle:
         return [self.keys]
 
     def fitting(self, node: str, numbers: Numbers) -> list[KeySet]:
-        """Return the key sets that fit the threshold and share count that a node reports, each with that threshold.
+        """Return the key sets that can unseal a node that reports this threshold and share count.
 
-        Exact matches come first. Others are included if the node reports outdated numbers: see stored_numbers.py.
+        Exact matches come first. If the node reports values from before a rekey (see stored_numbers.py), the key sets that
+        still work with those values follow. Every returned set has the threshold that the node reports.
         """
         history = [*((each.threshold, each.shares) for each in self.replaces), self.keys.numbers]
         earlier = {self.keys: history[:-1]} | ({self.previous.keys: history[:-2]} if self.previous else {})
@@ -134,7 +137,10 @@ class Bundle:
         ]
 
     def known_numbers(self) -> set[tuple[int, int]]:
-        """Return every threshold and number of shares that a member may report. A standby reports startup values."""
+        """Return every (threshold, share count) pair that a member may report.
+
+        This includes the pairs of replaced keys, because a standby reports the values that it read at startup.
+        """
         pending = [self.pending.keys.numbers] if self.pending is not None and self.pending.closing else []
         return {self.keys.numbers, *pending, *((each.threshold, each.shares) for each in self.replaces)}
 
@@ -154,10 +160,10 @@ class Bundle:
             "shares": [f"{share.index}: {share.operator} {share.fingerprint}" for share in self.shares],
             "root_token": f"{self.root_token.operator} {self.root_token.fingerprint}",
             "root_token_revoked_at": self.root_token.revoked_at,
-            "rekey": self._rekey(),
+            "rekey": self._describe_rekey(),
         }
 
-    def _rekey(self) -> str:
+    def _describe_rekey(self) -> str:
         if self.pending is not None:
             stage = "finishing" if self.pending.closing else "verifying" if self.pending.shares else "started"
             return f"{stage}: {self.pending.attempt.threshold} of {len(self.pending.attempt.holders)} shares"
@@ -166,7 +172,7 @@ class Bundle:
         return "none"
 
 
-def parse(text: str, place: str, advice: str = _REPAIR_ON_NODE) -> Bundle:
+def parse(text: str, place: str, advice: str = _REPAIR_ON_NODE_HINT) -> Bundle:
     """Parse a bundle.
 
     Args:
@@ -191,7 +197,7 @@ def parse(text: str, place: str, advice: str = _REPAIR_ON_NODE) -> Bundle:
             created=typed(content, "created", str),
             threshold=keys.threshold,
             shares=keys.shares,
-            root_token=_root_token(typed(content, "root_token", dict)),
+            root_token=_parse_root_token(typed(content, "root_token", dict)),
         )
         if kind == REKEYED_FORMAT:
             bundle = replace(
@@ -208,7 +214,7 @@ def parse(text: str, place: str, advice: str = _REPAIR_ON_NODE) -> Bundle:
     return bundle
 
 
-def _root_token(content: dict[str, Any]) -> RootToken:
+def _parse_root_token(content: dict[str, Any]) -> RootToken:
     require_fields(content, _ROOT_FIELDS, "root_token")
     revoked_at = content["revoked_at"]
     if revoked_at is not None and not isinstance(revoked_at, str):
@@ -252,7 +258,7 @@ def reconcile(copies: Mapping[str, Bundle]) -> Bundle:
 
 
 def _recency(bundle: Bundle) -> tuple[int, int, bool, str]:
-    """Return a sort key: the newest copy is the greatest. Interrupted runs can leave two copies with the same serial."""
+    """Return a sort key that puts the newest copy last. It breaks ties, because interrupted runs can reuse a serial."""
     pending = bundle.pending
     return len(bundle.replaces), bundle.serial, pending is not None and pending.closing, bundle.render()
 
@@ -291,7 +297,9 @@ def read(path: Path) -> BundleFile | None:
         raise BundleError(
             f"The unseal bundle {path} cannot be read ({reason}). Correct the file or its permissions."
         ) from None
-    return BundleFile(parse(text, str(path), f"Move that file to another directory. {_COPY_AGAIN}"), text, mode == FILE_MODE)
+    return BundleFile(
+        parse(text, str(path), f"Move that file to another directory. {_COPY_AGAIN_HINT}"), text, mode == FILE_MODE
+    )
 
 
 def require(path: str) -> Bundle:
@@ -312,16 +320,16 @@ def require(path: str) -> Bundle:
 def restored(backup: Bundle, current: Bundle | None, accepted: str) -> Bundle:
     """Return the bundle that a cluster has after it was restored from a backup.
 
-    The ids of the keys are compared, because the backup is from a host that may be stolen: its owner could have added shares
-    of their own, and would know the keys of the restored service.
+    The backup may come from a compromised host. An attacker who put their own shares into it would know the keys of the
+    restored service. So the controller's bundle must list the backup's key id, or an operator must confirm that id.
 
     Args:
         backup: the bundle in the backup.
         current: the controller's current copy; None: it has none.
-        accepted: id that an operator compared; empty: none.
+        accepted: the `bundle_id` that an operator has confirmed, or an empty string.
 
     Raises:
-        BundleError: the keys of the backup are not known.
+        BundleError: the backup's key id is neither listed in `current` nor confirmed.
     """
     if current is None or backup.bundle_id not in current.known_ids:
         if backup.bundle_id == accepted:
@@ -334,7 +342,8 @@ def restored(backup: Bundle, current: Bundle | None, accepted: str) -> Bundle:
         )
     if backup.bundle_id == current.bundle_id:  # the keys are unchanged, or the restore is being repeated
         return replace(current, pending=backup.pending, previous=None)
-    # The keys were replaced after the backup, and are valid again. This copy must count as newer than those with later keys.
+    # The restore undoes a rekey. Mark the current keys as replaced, so that this copy takes precedence over copies that
+    # still have them.
     replaced = Retired(current.bundle_id, current.threshold, len(current.shares))
     return replace(
         current,
@@ -361,9 +370,9 @@ def check_directory(path: Path) -> None:
     directory = path.absolute().parent
     existing = next(each for each in (directory, *directory.parents) if each.exists())
     if not existing.is_dir():
-        raise _not_writable(directory, "Not a directory")
+        raise _not_writable_error(directory, "Not a directory")
     if not os.access(existing, os.W_OK | os.X_OK):
-        raise _not_writable(directory, "Permission denied")
+        raise _not_writable_error(directory, "Permission denied")
     if existing == directory and directory.stat().st_mode & (stat.S_IWGRP | stat.S_IWOTH):
         raise BundleError(
             f"Other users can write to {directory}, the directory of the unseal bundle. Run `chmod go-w {directory}`, "
@@ -382,10 +391,10 @@ def prepare_directory(path: Path) -> None:
         check_directory(path)
         _write_temporary(path, "x" * 65536).unlink()
     except OSError as error:
-        raise _not_writable(path.parent, error.strerror) from None
+        raise _not_writable_error(path.parent, error.strerror) from None
 
 
-def _not_writable(directory: Path, reason: str | None) -> BundleError:
+def _not_writable_error(directory: Path, reason: str | None) -> BundleError:
     return BundleError(
         f"Cannot write to {directory}, the directory of the unseal bundle ({reason}). Make it writable, or set another "
         "vault_cluster_bundle_file."
@@ -411,7 +420,7 @@ def write(path: Path, text: str) -> None:
     finally:
         os.close(directory)
     for stale in interrupted_writes(path):
-        if time.time() - stale.stat().st_mtime > _STALE_AFTER:
+        if time.time() - stale.stat().st_mtime > _TEMPORARY_FILE_MAX_AGE:
             stale.unlink(missing_ok=True)
 
 
@@ -430,7 +439,7 @@ def _write_temporary(path: Path, text: str) -> Path:
 
 
 def retired_file(path: Path, key_id: str) -> Path:
-    """Return the file for replaced keys, beside the bundle file."""
+    """Return the path at which a replaced key set is archived, next to the bundle file."""
     return path.with_name(f"{path.stem}.retired-{key_id[:12]}{path.suffix}")
 
 
@@ -450,7 +459,7 @@ def archive(path: Path, old: Bundle) -> None:
 def archive_abandoned(path: Path, old: Bundle, new: Bundle) -> None:
     """Write the new keys of a cancelled rekey to their own file beside the bundle, if they could have become valid.
 
-    According to the servers they are not needed. If that is ever wrong, these shares are the only ones that unseal.
+    This is a precaution. If the cluster did switch to the new keys, only these shares can unseal it.
 
     Args:
         path: the bundle file.

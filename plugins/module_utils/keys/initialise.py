@@ -149,7 +149,7 @@ def compare_with_inventory(current: Bundle, plan: Plan) -> list[str]:
     if current.pending is not None:
         return rekey_progress.remaining_steps(current)
     if (present, current.threshold) == (declared, plan.threshold):
-        return [*_replaced_keys(current, plan), *node_holders.differences(current.keys, plan.nodes)]
+        return [*_changed_pgp_key_messages(current, plan), *node_holders.differences(current.keys, plan.nodes)]
     return [
         f"The inventory declares {plan.threshold} of {_shares_text(declared)}, but the cluster has {current.threshold} of "
         f"{_shares_text(present)}. Run egi.secrets.operate.rekey, or correct vault_cluster_operators and "
@@ -157,8 +157,8 @@ def compare_with_inventory(current: Bundle, plan: Plan) -> list[str]:
     ]
 
 
-def _replaced_keys(current: Bundle, plan: Plan) -> Iterator[str]:
-    """Yield a message for each operator who has a new PGP key. The preflight checks report files without a key."""
+def _changed_pgp_key_messages(current: Bundle, plan: Plan) -> Iterator[str]:
+    """Yield a message for each operator who has a new PGP key. Skip files without a key, which preflight.py reports."""
     for operator in plan.operators:
         old, declared = current.keys.operator_keys[operator.name], fingerprints_in(operator.pgp_key_file)
         if declared and old not in declared:

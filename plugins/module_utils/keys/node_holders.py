@@ -1,7 +1,8 @@
-"""Nodes as holders of shares: docs/auto-unseal.md.
+"""Determines which nodes hold key shares for auto-unseal, and loads their public keys. See docs/auto-unseal.md.
 
-A node holds a threshold of shares, unlike any operator. So nodes are never in vault_cluster_operators: their keys come from
-the members themselves. The operators must still have a threshold without the nodes.
+Unlike an operator, a node holds enough shares to unseal on its own. Nodes are therefore never listed in
+vault_cluster_operators, and their public keys are read from the nodes. The operators must still be able to reach the
+threshold without the nodes' shares.
 """
 
 from __future__ import annotations
@@ -14,16 +15,16 @@ from ..errors import CeremonyError, PgpError
 from .pgp import PublicKey, load_public_key
 from .shares import NODE_PREFIX, KeySet
 
-_REKEY = "egi.secrets.operate.rekey"
+_REKEY_PLAYBOOK = "egi.secrets.operate.rekey"
 
 
 def declared(members: Collection[str]) -> tuple[str, ...]:
-    """Return the members that hold shares. A single member holds none, because no other site could decrypt its key."""
+    """Return the members that should hold shares: all, except in a one-node cluster, where no peer can decrypt the key."""
     return tuple(sorted(members)) if len(members) > 1 else ()
 
 
 def check(threshold: int, *, risk_accepted: bool) -> list[str]:
-    """Return why the nodes must not hold shares."""
+    """Validate the settings that auto-unseal requires, and return a message for each problem."""
     failures = []
     if not risk_accepted:
         failures.append(
@@ -52,7 +53,9 @@ def load(public_keys: Mapping[str, str], threshold: int, *, risk_accepted: bool)
     keys = {}
     for node, text in public_keys.items():
         if not text:
-            raise CeremonyError(f"The key of {node} was not read. Run {_REKEY} while all members can be reached by SSH.")
+            raise CeremonyError(
+                f"The key of {node} was not read. Run {_REKEY_PLAYBOOK} while all members can be reached by SSH."
+            )
         with tempfile.NamedTemporaryFile("w", encoding="utf-8") as file:
             file.write(text)
             file.flush()
@@ -67,7 +70,7 @@ def load(public_keys: Mapping[str, str], threshold: int, *, risk_accepted: bool)
 
 
 def refuse_shared_keys(keys: Mapping[str, PublicKey]) -> None:
-    """Refuse a node that has the key of another holder, who would get its shares too.
+    """Reject a node that has the same PGP key as another share-holder, who could then decrypt the node's shares.
 
     Raises:
         CeremonyError: there is such a node.
@@ -87,7 +90,7 @@ def differences(keys: KeySet, nodes: Collection[str]) -> list[str]:
         return []
     return [
         f"The inventory declares shares for {_listed(nodes)} (auto_unseal_enabled), but the cluster has shares for "
-        f"{_listed(keys.nodes)}. Run {_REKEY}."
+        f"{_listed(keys.nodes)}. Run {_REKEY_PLAYBOOK}."
     ]
 
 

@@ -289,7 +289,7 @@ def _gpg(
         command += ["--homedir", str(path)]
     if not agent:
         command.append("--no-autostart")  # an agent would keep running after its temporary home is removed
-    environment = {**os.environ, "LC_ALL": "C.UTF-8"}  # our messages quote those of gpg
+    environment = {**os.environ, "LC_ALL": "C.UTF-8"}  # force English, because our error messages quote gpg's output
     try:
         return subprocess.run(
             [*command, *arguments], input=stdin, capture_output=True, timeout=timeout, check=False, env=environment

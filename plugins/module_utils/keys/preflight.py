@@ -18,7 +18,8 @@ from .clock import Judgement, Offset, judge, narrow, observe
 from .pgp import EXTEND_KEY, PublicKey, load_public_key
 from .shares import NODE_PREFIX
 
-# Clock measurement: seconds between requests, and the maximum number of requests. Its precision is about one pause.
+# Seconds between the requests that measure the clocks, and the maximum number of requests. The measurement is accurate to
+# about one such interval.
 _CLOCK_PAUSE = 0.11
 _CLOCK_REQUESTS = 14
 
@@ -230,7 +231,7 @@ def measure_clocks(
 
 
 def measure_clock(api: Api) -> tuple[Health, Offset]:
-    """Ask one node for its time until its second changes. Return its health, and how far it is ahead of the controller.
+    """Poll a node until its clock ticks to the next second. Return its health and its clock offset from the controller.
 
     Raises:
         SecretsError: it does not respond.

@@ -38,11 +38,11 @@ from .unseal import MISSING_KEY_HINT, OperatorShares
 PLAYBOOK = "egi.secrets.operate.rekey"
 Step = Literal["begin", "give", "verify", "close"]
 
-_MATCH = "The keys match the inventory."
+_KEYS_MATCH_MESSAGE = "The keys match the inventory."
 
 
 class UnsafeLeaderError(CeremonyError):
-    """The active node may not store the new threshold and share count. Nothing was sent to it."""
+    """The active node might fail to store the new threshold and share count, so no share was sent to it."""
 
 
 @dataclass(frozen=True)
@@ -80,7 +80,7 @@ class RekeyResult:
         changed: whether the server or the bundle was changed.
         messages: messages for the operator.
         retired: a bundle with the replaced keys.
-        replaces_keys: whether this run may replace the keys, and no earlier one can have done that.
+        replaces_keys: whether this run may replace the keys, which no earlier run can have replaced already.
         problem: why the rekey has failed although the keys were replaced. The nodes must still get the bundle.
     """
 
@@ -96,7 +96,7 @@ class RekeyResult:
 def run(
     params: Mapping[str, Any], product: Product, apis: list[Api], request: Request, step: Step, *, check_mode: bool
 ) -> RekeyResult:
-    """Run one step. Does nothing if it is not the next one.
+    """Run one step of the rekey. Do nothing if that step is not due.
 
     Args:
         params: the operation's options; see `session.as_operator`.
@@ -140,7 +140,7 @@ def run(
             if result.bundle.keys != bundle.keys:
                 this_run.confirm()
         if step == "begin" and result.retired is None:
-            this_run.return_retired()
+            this_run.add_retired_keys_to_result()
     return result
 
 
@@ -151,7 +151,7 @@ def _declared_keys(request: Request, keys: Mapping[str, PublicKey]) -> DeclaredK
 
 
 def _needs_repair(bundle: Bundle, server: RekeyServer) -> bool:
-    """Return whether the stored threshold and share count are outdated. Raise if the shares cannot unseal with them."""
+    """Return whether Raft stores an outdated threshold and share count. Raise if that makes unsealing impossible."""
     if not bundle.replaces or bundle.pending is not None:
         return False
     stored = server.stored_numbers()
@@ -217,7 +217,7 @@ class _Run:
     def describe(self, decision: Decision) -> None:
         """Say what a run without check mode would do."""
         description = {
-            "nothing": _MATCH,
+            "nothing": _KEYS_MATCH_MESSAGE,
             "begin": f"New shares would be made: {self.declared.threshold} of {len(self.declared.holders)}.",
             "give": "Your old shares would be submitted to the rekey in progress.",
             "verify": "Your new shares would be submitted to verify them.",
@@ -233,13 +233,13 @@ class _Run:
         if step == "begin":
             self._begin(decision)
         elif step == "give" and decision.action == "give" and attempt:
-            self._give(attempt)
+            self._submit_old_shares(attempt)
         elif step == "give" and decision.action == "prove" and attempt:
-            self._prove(attempt)
+            self._test_which_shares_are_valid(attempt)
         elif step == "verify" and decision.action == "verify" and attempt:
             self._verify(attempt)
         elif step == "close" and decision.action == "verify" and attempt:
-            self._close(attempt)
+            self._submit_last_new_share(attempt)
         elif step == "close" and decision.action in ("begin", "begin proof", "switch") and self.bundle.pending is not None:
             # Another node became active since the first step of this run.
             why = "The server now has a different rekey attempt." if decision.cancel else decision.why
@@ -247,8 +247,11 @@ class _Run:
                 why = "The new shares are valid, but the unseal bundle does not record this yet."
             self.result.messages.append(f"{why} Run {PLAYBOOK} again.")
 
-    def return_retired(self) -> None:
-        """Return the keys that were replaced last, in case that run was interrupted before all nodes had them."""
+    def add_retired_keys_to_result(self) -> None:
+        """Put the most recently replaced keys into `result.retired`, so that the caller copies them to the nodes.
+
+        The run that replaced them may have been interrupted before every node had its copy.
+        """
         if not self.bundle.replaces:
             return
         key_id = self.bundle.replaces[-1].bundle_id
@@ -267,8 +270,8 @@ class _Run:
         elif previous is not None and previous.keys.key_id == key_id:
             retired = replace(self.bundle, threshold=previous.threshold, shares=previous.shares)
         else:
-            return  # this controller did not run that rekey, and those that did return the keys
-        # Every controller must return the same text, no matter when it wrote the file.
+            return  # the old keys are not available here; a controller that took part in that rekey will supply them
+        # Normalise the archived bundle, so that it is identical on all controllers, whenever they wrote their files.
         self.result.retired = bundles.mark_revoked(_without_rekey(retired), self.bundle.root_token.revoked_at)
 
     def _begin(self, decision: Decision) -> None:
@@ -278,34 +281,35 @@ class _Run:
             self.server.cancel()
             self.result.changed = True
         if decision.action == "begin":
-            self._write(pending=Pending(self._recorded(self._start_attempt()), _now()))
+            self._write(pending=Pending(self._to_recorded_attempt(self._start_attempt()), _now()))
         elif decision.action == "begin proof":
-            # If the server reports another number of shares than the new set has, the new set might never be complete.
+            # Try the old shares first if the server may expect a different number of shares than the new set has. An attempt
+            # with the new set might then never complete.
             status = self.leader.seal_status()
             likely = (self.bundle.keys.numbers, (status.threshold, status.shares))
             first = "new" if self.pending.keys.numbers in likely else "old"
-            proof = self._recorded(self._start_attempt())
+            proof = self._to_recorded_attempt(self._start_attempt())
             self._write(pending=replace(self.pending, proof=proof, proving=self.pending.proving or first))
         elif decision.action == "switch":
-            self._switch()
+            self._switch_to_new_keys()
         elif decision.action == "nothing":
             if self.bundle.pending is not None:
                 self._write(pending=None)
-            self.result.messages.append(_MATCH)
+            self.result.messages.append(_KEYS_MATCH_MESSAGE)
 
     def _start_attempt(self) -> Attempt:
         encoded = {key.fingerprint: base64.b64encode(key.binary).decode() for key in self.keys.values()}
         return self.server.start(self.declared.holders, self.declared.threshold, encoded)
 
-    def _recorded(self, attempt: Attempt) -> RecordedAttempt:
+    def _to_recorded_attempt(self, attempt: Attempt) -> RecordedAttempt:
         return RecordedAttempt(attempt.nonce, self.declared.threshold, self.declared.holders)
 
-    def _give(self, attempt: Attempt) -> None:
+    def _submit_old_shares(self, attempt: Attempt) -> None:
         keys = replace(self.bundle.keys, threshold=attempt.required)  # the cluster may store an earlier threshold
         own = OperatorShares(keys, self.request.gnupg_homes)
         shares = own.decrypt()
         with initialise.signals_blocked():  # the server returns the new shares only once
-            submitted = self._submitted(self.server.submit(attempt, shares), attempt.progress)
+            submitted = self._report_submission(self.server.submit(attempt, shares), attempt.progress)
             if submitted.complete:
                 self._write(pending=replace(self.pending, shares=self._new_shares(self.pending.attempt, submitted)))
                 return
@@ -316,11 +320,11 @@ class _Run:
             )
         self._report_missing(keys, own, attempt.required - submitted.progress, "The rekey")
 
-    def _prove(self, attempt: Attempt) -> None:
-        """Submit one set of shares to see whether it is valid.
+    def _test_which_shares_are_valid(self, attempt: Attempt) -> None:
+        """Find out whether the old or the new shares are valid, by submitting them to a trial rekey attempt.
 
-        A wrong share of somebody else also makes the server refuse a set. So the two sets are tried alternately until one is
-        accepted. Only a complete set of our own shares shows that a set is not valid.
+        The server also rejects a valid set if somebody else has added a wrong share. So the two sets are tried alternately
+        until one is accepted. A rejection is conclusive only if this run submitted all of the shares.
         """
         refused: set[str] = set()
         while True:  # this terminates, because only the first attempt can contain other operators' shares
@@ -329,9 +333,9 @@ class _Run:
             own = OperatorShares(keys, self.request.gnupg_homes)
             shares = own.decrypt()
             with initialise.signals_blocked():
-                submitted = self._submitted(self.server.submit(attempt, shares), attempt.progress)
+                submitted = self._report_submission(self.server.submit(attempt, shares), attempt.progress)
                 if submitted.complete:
-                    self._proved(proving_set, submitted)
+                    self._record_valid_shares(proving_set, submitted)
                     return
             if not (submitted.wrong or submitted.restarted):
                 subject = f"The check whether the {proving_set} shares are valid"
@@ -344,10 +348,13 @@ class _Run:
                     "belongs to another cluster, or somebody else did a rekey. Keep every copy of the bundle, and do not "
                     "restart any unsealed node."
                 )
-            attempt = self._prove_other(proving_set, submitted)
+            attempt = self._try_other_key_set(proving_set, submitted)
 
-    def _prove_other(self, refused: str, submitted: SubmitResult) -> Attempt:
-        """Start an attempt for the other set. Its new nonce shows runs with an older bundle that it is another attempt."""
+    def _try_other_key_set(self, refused: str, submitted: SubmitResult) -> Attempt:
+        """Start a new trial attempt for the other key set.
+
+        The attempt gets a new nonce, so a run with an outdated bundle cannot mistake it for the previous attempt.
+        """
         other = "old" if refused == "new" else "new"
         if submitted.wrong:
             message = f"The {refused} shares are not valid. The {other} ones are tried."
@@ -362,34 +369,34 @@ class _Run:
         self.result.messages.append(message)
         self.server.cancel()
         started = self._start_attempt()
-        self._write(pending=replace(self.pending, proof=self._recorded(started), proving=other))
+        self._write(pending=replace(self.pending, proof=self._to_recorded_attempt(started), proving=other))
         return started
 
-    def _proved(self, valid: str, submitted: SubmitResult) -> None:
+    def _record_valid_shares(self, valid: str, submitted: SubmitResult) -> None:
         proof = self.pending.proof
         if valid == "new" or proof is None:
-            self.server.cancel()  # this attempt's own new shares are not needed
-            self._switch()
+            self.server.cancel()  # discard the shares that the trial attempt has generated
+            self._switch_to_new_keys()
         elif rekey_needed(self.bundle, self.declared):
             self._write(pending=Pending(proof, self.pending.started, self._new_shares(proof, submitted)))
         else:
             self.server.cancel()
             self._write(pending=None)
-            self.result.messages.append(f"The old shares are valid. {_MATCH}")
+            self.result.messages.append(f"The old shares are valid. {_KEYS_MATCH_MESSAGE}")
 
     def _verify(self, attempt: Attempt) -> None:
         """Submit new shares, except the last one. Record in the bundle that the last one may be submitted."""
-        progress = self._verification(attempt)
-        own, available = self._unverified()
+        progress = self._sync_verification_progress(attempt)
+        own, available = self._unverified_shares()
         early = available[: max(self.pending.keys.threshold - 1 - progress, 0)]
         if early:
             progress = self._submit_new(progress, early, own).progress
         if len(available) > len(early) and progress == self.pending.keys.threshold - 1 and not self.pending.closing:
             self._write(pending=replace(self.pending, closing=True))
 
-    def _close(self, attempt: Attempt) -> None:
-        progress = self._verification(attempt)
-        own, available = self._unverified()
+    def _submit_last_new_share(self, attempt: Attempt) -> None:
+        progress = self._sync_verification_progress(attempt)
+        own, available = self._unverified_shares()
         keys = self.pending.keys
         if self.pending.closing and available and progress == keys.threshold - 1:
             progress = self._submit_new(progress, available[:1], own).progress
@@ -397,8 +404,8 @@ class _Run:
             all_own = OperatorShares(keys, self.request.gnupg_homes)
             self._report_missing(keys, all_own, keys.threshold - progress, "The verification of the new shares")
 
-    def _verification(self, attempt: Attempt) -> int:
-        """Return how many new shares the verification has. If they are not the recorded ones, start it again."""
+    def _sync_verification_progress(self, attempt: Attempt) -> int:
+        """Return how many new shares were submitted for verification. Restart the verification if the bundle disagrees."""
         progress, pending = self.server.verification_progress(attempt), self.pending
         if (pending.verifying, len(pending.verified)) == (attempt.verifying, progress):
             return progress
@@ -411,8 +418,8 @@ class _Run:
         self._write(pending=replace(pending, verifying=nonce, verified=()))
         return 0
 
-    def _unverified(self) -> tuple[OperatorShares, list[Share]]:
-        """Return the available new shares that the verification does not have."""
+    def _unverified_shares(self) -> tuple[OperatorShares, list[Share]]:
+        """Return the new shares that this run can decrypt and that were not submitted for verification yet."""
         keys = self.pending.keys
         left = tuple(share for share in keys.shares if share.index not in self.pending.verified)
         own = OperatorShares(KeySet(keys.threshold, left), self.request.gnupg_homes)
@@ -421,9 +428,9 @@ class _Run:
     def _submit_new(self, progress: int, shares: list[Share], own: OperatorShares) -> SubmitResult:
         secrets = own.decrypt()[: len(shares)]
         with initialise.signals_blocked():
-            submitted = self._submitted(self.server.verify(self.pending.verifying, progress, secrets), progress)
+            submitted = self._report_submission(self.server.verify(self.pending.verifying, progress, secrets), progress)
             if submitted.complete:
-                self._switch()
+                self._switch_to_new_keys()
                 return submitted
             verified = (*self.pending.verified, *(share.index for share in shares))
             self._write(pending=None if submitted.wrong else replace(self.pending, verified=verified))
@@ -435,7 +442,7 @@ class _Run:
             )
         return submitted
 
-    def _submitted(self, submitted: SubmitResult, before: int) -> SubmitResult:
+    def _report_submission(self, submitted: SubmitResult, before: int) -> SubmitResult:
         if submitted.restarted and (submitted.complete or self.pending.proof is None):
             again = "" if submitted.complete else " Operators who ran this before must run it again."
             self.result.messages.append(
@@ -458,7 +465,7 @@ class _Run:
             for index, (holder, message) in enumerate(zip(attempt.holders, submitted.messages, strict=True), start=1)
         )
 
-    def _switch(self) -> None:
+    def _switch_to_new_keys(self) -> None:
         """Replace the old shares in the bundle. Keep them in a separate file, and in `previous` for nodes that need them."""
         old, new = self.bundle, self.pending.keys
         previous = Previous(

@@ -10,10 +10,11 @@ from .bundle import Bundle
 from .rekey_server import Attempt
 from .shares import Holder, KeySet, Pending
 
-# `begin proof` and `prove` find out which shares are valid, `switch` records that the new ones are.
+# After an interrupted rekey, `begin proof` and `prove` test whether the old or the new shares are valid. `switch` records in
+# the bundle that the new shares are valid.
 Action = Literal["nothing", "begin", "give", "verify", "prove", "begin proof", "switch"]
 
-_STILL_VALID = "The old shares are still valid."
+_STILL_VALID_NOTE = "The old shares are still valid."
 
 
 @dataclass(frozen=True)
@@ -35,7 +36,7 @@ class DeclaredKeys:
         return (keys.threshold, keys.holders) == (self.threshold, self.holders)
 
     def match_attempt(self, pending: Pending) -> bool:
-        """Return whether the rekey in progress makes these keys."""
+        """Return whether the rekey in progress has the threshold and the share-holders that the inventory declares."""
         return (pending.attempt.threshold, pending.attempt.holders) == (self.threshold, self.holders)
 
 
@@ -70,20 +71,20 @@ def decide(bundle: Bundle, declared: DeclaredKeys, attempt: Attempt | None, numb
     if pending.closing and not (recorded and recorded.verifying):
         return _find_valid_keys(bundle, pending, attempt, numbers)
     if recorded is None:
-        why = f"The server lost the attempt, because another node became active. A new one is started. {_STILL_VALID}"
+        why = f"The server lost the attempt, because another node became active. A new one is started. {_STILL_VALID_NOTE}"
         return _start(bundle, declared, attempt, why)
-    return _continue(bundle, pending, recorded, declared)
+    return _decide_for_recorded_attempt(bundle, pending, recorded, declared)
 
 
-def _continue(bundle: Bundle, pending: Pending, attempt: Attempt, declared: DeclaredKeys) -> Decision:
-    """Return the next step if the server has the recorded attempt."""
+def _decide_for_recorded_attempt(bundle: Bundle, pending: Pending, attempt: Attempt, declared: DeclaredKeys) -> Decision:
+    """Return the next step when the server's rekey attempt is the one that the bundle records."""
     if not declared.match_attempt(pending):
-        why = f"The inventory changed since the rekey was started, so that rekey is cancelled. {_STILL_VALID}"
+        why = f"The inventory changed since the rekey was started, so that rekey is cancelled. {_STILL_VALID_NOTE}"
         return Decision("begin" if rekey_needed(bundle, declared) else "nothing", why, cancel=True)
     if pending.shares and attempt.verifying:
         return Decision("verify")
     if pending.shares or attempt.verifying:
-        why = f"The response with the new shares was lost, so the rekey is started again. {_STILL_VALID}"
+        why = f"The response with the new shares was lost, so the rekey is started again. {_STILL_VALID_NOTE}"
         return Decision("begin", why, cancel=True)
     return Decision("give")
 
@@ -95,7 +96,7 @@ def rekey_needed(bundle: Bundle, declared: DeclaredKeys) -> bool:
 
 
 def _start(bundle: Bundle, declared: DeclaredKeys, attempt: Attempt | None, why: str) -> Decision:
-    """Return the next step if the server does not have the recorded attempt."""
+    """Return the next step when the server has no rekey attempt, or one that the bundle does not record."""
     action: Action = "begin" if rekey_needed(bundle, declared) else "nothing"
     if attempt is None:
         return Decision(action, why)
@@ -103,8 +104,9 @@ def _start(bundle: Bundle, declared: DeclaredKeys, attempt: Attempt | None, why:
 
 
 def _find_valid_keys(bundle: Bundle, pending: Pending, attempt: Attempt | None, numbers: tuple[int, int]) -> Decision:
-    """Return how to find out which shares are valid, after the last share of the verification may have been sent."""
-    # A threshold and share count that earlier keys also had prove nothing: they may be stale. See stored_numbers.py.
+    """Return the next step when an interrupted run may have completed the rekey, so that either key set may be valid."""
+    # If the server reports the new threshold and share count, the rekey has completed, unless earlier keys had the same
+    # values. In that case the values may just be stale: see stored_numbers.py.
     earlier = {(each.threshold, each.shares) for each in bundle.replaces}
     if numbers == pending.keys.numbers != bundle.keys.numbers and numbers not in earlier:
         return Decision("switch", cancel=attempt is not None)

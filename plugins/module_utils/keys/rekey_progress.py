@@ -12,7 +12,7 @@ from ..health.checks.keys import bundle_in, open_rekey
 from .bundle import Bundle
 
 TIMEOUT = 5.0  # seconds. Standbys catch up quickly, and later runs check the remaining nodes again
-SEALED = -1  # instead of the Raft index of a sealed node
+SEALED = -1  # placeholder for the Raft index of a sealed node
 _POLL = 0.2  # seconds
 
 

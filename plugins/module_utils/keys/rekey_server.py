@@ -57,7 +57,7 @@ class Attempt:
     verifying: str
 
     def matches(self, recorded: RecordedAttempt | None) -> bool:
-        """Return whether it is the recorded attempt, for the same shares and keys."""
+        """Return whether this is the attempt that the bundle records, with the same nonce, threshold and PGP keys."""
         if recorded is None:
             return False
         fingerprints = tuple(holder.fingerprint for holder in recorded.holders)
@@ -155,7 +155,7 @@ class RekeyServer:
     def submit(self, attempt: Attempt, shares: list[Secret]) -> SubmitResult:
         """Submit old shares until the new ones are made or no share is left.
 
-        If the server refuses a set that also has shares of others, submits the shares again without them.
+        If the server rejects a set that includes shares submitted by others, retry with only the given shares.
         """
         try:
             return self._submit(attempt, attempt.progress, shares)
@@ -172,15 +172,15 @@ class RekeyServer:
         return SubmitResult(0, wrong=True, restarted=True)
 
     def verification_progress(self, attempt: Attempt) -> int:
-        """Return the number of new shares that the verification has."""
+        """Return how many new shares have been submitted for verification."""
         return int(self._request("GET", "rekey_verify").get("progress") or 0) if attempt.verifying else 0
 
     def restart_verification(self) -> str:
-        """Remove the shares of the verification, and return its new nonce."""
+        """Discard the shares that were submitted for verification, and return the new verification nonce."""
         return str(self._request("DELETE", "rekey_verify").get("nonce") or "")
 
     def verify(self, nonce: str, progress: int, shares: list[Secret]) -> SubmitResult:
-        """Submit new shares that the verification does not have yet."""
+        """Submit new shares for verification. None of them may have been submitted before."""
         for share in shares:
             try:
                 response = self._request("POST", "rekey_verify", {"key": share.reveal(), "nonce": nonce})

@@ -1,6 +1,6 @@
-"""Replace a root token made from key shares by one that expires, and revoke it.
+"""Exchanges a root token that was generated from key shares for one that expires, and revokes both kinds.
 
-The server's root tokens never expire. So the token from the shares is valid for seconds only: it creates another root token
+A generated root token never expires, so it is kept for a few seconds only. It is used to create another root token
 with a time to live, which is encrypted to its operator and written to a file. Then the first token is revoked, together with
 root tokens that killed runs left. Tokens in clear text exist only in the memory of this process.
 """
@@ -25,10 +25,10 @@ from ..node.root_record import DISCARD, PLAYBOOK, Record, format_time
 from . import bundle as bundles
 from .pgp import Keyrings, PublicKey, encrypt
 
-MARK = "generate-root"  # in the metadata of the tokens that this module creates
+MARK = "generate-root"  # metadata value that identifies the tokens that this module creates
 _CONCURRENCY = 8
 # Responses to a lookup of an expired token. HashiCorp Vault: 403 or 404; OpenBao 2.7.2: 400 with this reason.
-_EXPIRED = (403, 404)
+_EXPIRED_STATUSES = (403, 404)
 _EXPIRED_REASON = "invalid accessor"
 _CLOCK_TOLERANCE = 2.0  # seconds. Clocks of members may differ by one second, and times are rounded to whole seconds
 _FROM_SHARES = "the root token from the shares"
@@ -36,7 +36,7 @@ _FROM_SHARES = "the root token from the shares"
 
 @dataclass
 class TokenResult:
-    """The result of `grant` and `discard`: the new record (None: remove it), whether anything changed, and messages."""
+    """The result of `grant` and `discard`. `record` is the root token state to save, or None to delete the saved state."""
 
     record: Record | None
     changed: bool
@@ -44,13 +44,14 @@ class TokenResult:
 
 
 def grant(apis: list[Api], record: Record, key: PublicKey, homes: list[str], *, path: Path, ttl: int) -> TokenResult:
-    """Replace the token from the shares by one that expires, and write that one to a file, encrypted to its operator.
+    """Exchange the generated root token for one that expires. Write the new token to a file, encrypted to its operator.
 
-    An interrupted run can be repeated: a token that it created and that nobody has is found by its mark, and revoked.
+    It is safe to retry after an interruption: a token that the interrupted run created is recognised by its metadata, and
+    revoked.
 
     Args:
         apis: APIs of the members.
-        record: the record with the encrypted token from the shares.
+        record: the saved state of the attempt, which contains the generated token in encrypted form.
         key: PGP key of the operator.
         homes: GnuPG homes to search for the secret key.
         path: file for the new token on this controller.
@@ -87,7 +88,7 @@ def grant(apis: list[Api], record: Record, key: PublicKey, homes: list[str], *, 
 
 
 def _with_token(record: Record, accessor: str, expires: float, path: Path, now: float) -> Record:
-    """Return the record for a token that is in a file on this controller."""
+    """Return `record` updated with the new token's accessor and expiry time, and the checksum of the token file."""
     digest = _digest(path.read_bytes())
     return replace(record, message="", nonce="", given=(), accessor=accessor, expires=expires, digest=digest, written=now)
 
@@ -107,9 +108,9 @@ def token_message(record: Record, path: Path) -> str:
 def discard(apis: list[Api], record: Record | None, homes: list[str], path: Path) -> TokenResult:
     """Revoke the operator's root token before it expires, and verify this.
 
-    Also revokes a token from the shares that was not replaced yet, and the tokens created with it: a run that was killed
-    then has not recorded them. Does not cancel an attempt, which is done on the node. Does not remove the file, which the
-    caller does when no node records the token any more.
+    If a killed run left the generated root token valid, also revoke that token and the unrecorded tokens created with it.
+    Cancelling a generate-root attempt happens separately, on the node. The caller deletes the token file once no node
+    records the token any more.
 
     Args:
         apis: APIs of the members.
@@ -153,7 +154,7 @@ def discard(apis: list[Api], record: Record | None, homes: list[str], path: Path
 
 
 def remaining_record(record: Record | None, now: float) -> Record | None:
-    """Return what must stay recorded after an attempt was cancelled or a token has become invalid. None: nothing.
+    """Return the state to keep after a generate-root attempt was cancelled or its token became invalid, or None.
 
     The attempt may have made a token whose response was lost, or the search for root tokens may have failed. The next run
     revokes such a token. For that it needs the time of the attempt, and the nonces that a node may still have in memory.
@@ -169,7 +170,7 @@ def remaining_record(record: Record | None, now: float) -> Record | None:
 
 
 def _search_leftovers(api: Api, generated: Secret, record: Record) -> tuple[list[str], bool]:
-    """Revoke what a killed run created with the token from the shares, if that token is still valid."""
+    """If the generated root token is still valid, revoke the tokens that a killed run created with it."""
     if api.token_policies(generated) != ["root"]:  # the run that revoked this token has already searched for leftovers
         return [], not record.unswept
     with Server(api.node, api.ca_file, api.timeout, _CONCURRENCY) as server:
@@ -200,7 +201,7 @@ def _token_request(record: Record, ttl: int) -> dict[str, Any]:
 
 
 def _resume(api: Api, record: Record, homes: list[str], path: Path) -> TokenResult:
-    """Continue after a run that was killed when it had revoked the token from the shares."""
+    """Finish the work of a run that was killed after it had revoked the generated root token."""
     left = remaining_record(record, float(api.health().second))
     if not path.is_file():
         message = "The root token from the shares is no longer valid, and no other token was handed over. Start again."
@@ -243,7 +244,7 @@ def _check_root_tokens(server: Server, record: Record, keep: set[str]) -> list[s
             server.write("auth/token/revoke-accessor", {"accessor": token["accessor"]})
             messages.append(f"The root token that a killed run created on {created} is revoked.")
         else:
-            ends = token.get("expire_time")  # with the server's offset
+            ends = token.get("expire_time")  # ISO 8601, in the server's time zone
             expiry = f"expires on {format_time(datetime.fromisoformat(ends).timestamp())}" if ends else "never expires"
             messages.append(
                 f"There is another root token. It was created on {created} and {expiry}. If nobody needs it, revoke it by "
@@ -253,7 +254,10 @@ def _check_root_tokens(server: Server, record: Record, keep: set[str]) -> list[s
 
 
 def is_leftover(token: Mapping[str, Any], record: Record) -> bool:
-    """Return whether a killed run left this root token: it has our mark, or was made from shares since the attempt began."""
+    """Return whether a killed run left this root token behind.
+
+    That is the case if its metadata contains `MARK`, or if it was generated from key shares after the attempt began.
+    """
     if (token.get("meta") or {}).get("made_by") == MARK:
         return True
     return token.get("path") == "auth/token/root" and float(token["creation_time"]) >= record.since - _CLOCK_TOLERANCE
@@ -262,8 +266,8 @@ def is_leftover(token: Mapping[str, Any], record: Record) -> bool:
 def _lookup(server: Server, accessor: str) -> dict[str, Any]:
     try:
         response = server.write("auth/token/lookup-accessor", {"accessor": accessor})
-    except RefusedError as error:  # it has just expired
-        if error.status in _EXPIRED or any(_EXPIRED_REASON in reason for reason in error.reasons):
+    except RefusedError as error:  # the token may have expired since it was listed
+        if error.status in _EXPIRED_STATUSES or any(_EXPIRED_REASON in reason for reason in error.reasons):
             return {}
         raise
     return dict(response.get("data") or {})

@@ -1,6 +1,7 @@
 """Generate a root token from key shares: the part on the controller.
 
-Chooses the recipient, decrypts the operator's shares, and keeps the record with which the next operator's run continues.
+Chooses the recipient, decrypts the operator's shares, and tracks the progress in a `Record`, so that the next operator's run
+can continue.
 """
 
 from __future__ import annotations
@@ -69,7 +70,7 @@ def continue_attempt(
 
 
 def task_result(record: Record, bundle: Bundle, *, changed: bool, messages: list[str]) -> dict[str, Any]:
-    """Return the result of the task."""
+    """Return the Ansible task result of the operation generate_root."""
     return {
         "changed": changed,
         "record": record.render(),
@@ -108,9 +109,10 @@ def recipient_key(name: str, operators: Sequence[Operator], bundle: Bundle) -> P
 
 
 def next_record(record: Record | None, new: Record) -> Record:
-    """Return the record to continue from.
+    """Decide whether to continue the saved generate-root attempt or to start a new one, and return its record.
 
-    If a token was made for another operator but not handed over, a new attempt may start. The next token revokes it.
+    If a token was made for another operator but not handed over, a new attempt may start. The unused token is revoked when
+    the next one is issued.
 
     Args:
         record: the newest record.
@@ -150,7 +152,7 @@ def unused_token_message(record: Record) -> str:
 
 
 def select_shares(bundle: Bundle, record: Record, keyrings: Keyrings) -> list[Share]:
-    """Return the shares to decrypt: those that the attempt needs, does not have, and that the keyrings can decrypt.
+    """Return the shares that the generate-root attempt still needs and that the available keyrings can decrypt.
 
     The recipient's shares are last, and only included if they complete the attempt. Otherwise gpg would ask for a PIN that
     is not needed.
@@ -180,7 +182,7 @@ def decrypt_shares(shares: Sequence[Share], record: Record, keyrings: Keyrings) 
 
 
 def updated_record(record: Record, response: Mapping[str, Any]) -> Record:
-    """Return the record with the result of the module root_attempt."""
+    """Return `record` updated with the progress that the module root_attempt has reported."""
     nonce = str(response["nonce"])
     return replace(
         record,

@@ -16,7 +16,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import asdict, dataclass
 from typing import Any
 
-# With auto-unseal, nodes hold shares too. The field `operator` has this prefix then, and the Raft node id.
+# With auto-unseal, nodes also hold shares. The `operator` field of such a share is this prefix plus the Raft node id.
 NODE_PREFIX = "node:"
 
 Numbers = tuple[int, int]  # the threshold, and the number of shares
@@ -65,7 +65,10 @@ class KeySet:
         return hashlib.sha256(covered.encode()).hexdigest()
 
     def fits(self, stored: Numbers) -> bool:
-        """Return whether these shares work with another stored threshold. The server combines exactly that many shares."""
+        """Return whether these shares can unseal a server that stores a different threshold.
+
+        The server combines exactly as many shares as its stored threshold says.
+        """
         return self.threshold <= stored[0] <= len(self.shares)
 
     @property
@@ -174,7 +177,7 @@ class Previous:
 
 @dataclass(frozen=True)
 class Retired:
-    """Identifies replaced keys, so that a copy of the bundle with them counts as older, not as another cluster's."""
+    """Identifies a replaced key set. A bundle copy that still has these keys is outdated, not from another cluster."""
 
     bundle_id: str
     threshold: int
@@ -192,8 +195,8 @@ def require_fields(content: Mapping[str, Any], fields: set[str], what: str) -> N
         raise ValueError(f"{what} has missing or unknown fields: {', '.join(wrong)}")
 
 
-def typed(content: Mapping[str, Any], key: str, kind: type) -> Any:  # noqa: ANN401  # of that kind
-    """Return a value of the given type. A bool does not count as an int.
+def typed(content: Mapping[str, Any], key: str, kind: type) -> Any:  # noqa: ANN401  # the return type is `kind`
+    """Return `content[key]` after checking that its type is `kind`. A bool does not count as an int.
 
     Raises:
         TypeError: it has another type.

@@ -37,7 +37,7 @@ def problem(bundle: Bundle, keys: KeySet, stored: Numbers) -> str:
 
 
 def problems(bundle: Bundle, reported: Mapping[str, Numbers]) -> list[str]:
-    """Return a message if a node reports the numbers of earlier keys, and cannot have these keys any more.
+    """Return a message if a node should have applied a rekey, but still reports the earlier threshold and share count.
 
     Args:
         bundle: the cluster's unseal bundle.

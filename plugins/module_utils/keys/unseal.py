@@ -16,9 +16,9 @@ Behaviour of the server (OpenBao 2.7.2) that this code depends on:
 * A node that joins tries its shares once, on the first keyring that it receives. If it replays a log with a rekey, that can
   be an older keyring. It then stays sealed, and needs the shares again.
 
-After a rekey, a node that was down may need the old shares, and does not always show this. The next operator sees only the
-nonce of an attempt, so the nonce must show which of the two sets it has: an attempt is started again until the last bit of
-its nonce is the one for that set.
+After a rekey, a node that was down may need the old shares, and does not always show this. The next operator must know
+whether an unseal attempt contains old or new shares, but sees only its nonce. So the last bit of the nonce (the "mark")
+encodes the key set: an attempt is restarted until its random nonce has the right bit.
 """
 
 from __future__ import annotations
@@ -48,11 +48,11 @@ _POLL = 0.15  # seconds between requests
 _SUBMIT_TIMEOUT = 15.0
 # A joining node that does not respond for this many seconds has received a wrong key.
 _BLOCKED_AFTER = 30.0
-# Attempts to get a nonce with the right last bit. Each succeeds with a probability of 50 %.
+# Maximum number of tries to get a nonce whose last bit identifies the key set (see `mark_of`). Half of all tries succeed.
 _NONCE_ATTEMPTS = 40
-# Responses to a last share while the node is joining with the shares of an earlier run. It looks like any sealed node then.
-# The second one means that the node has joined, but the cluster's encrypted root key has not arrived yet.
-_JOINING = ("raft is already initialized", "invalid key size 0")
+# Errors that the final share causes if the node looks sealed, but is already joining with the shares of an earlier run. The
+# second error means that the node has joined, but has not received the cluster's encrypted root key yet.
+_JOIN_IN_PROGRESS_ERRORS = ("raft is already initialized", "invalid key size 0")
 
 
 class _StillSealedError(NodeError):
@@ -181,7 +181,7 @@ class OperatorShares:
         return [self._decrypt(share) for share in self.selected]
 
     def decrypt_possible(self) -> list[Secret]:
-        """Decrypt up to a threshold of shares, without those that gpg cannot decrypt. `errors` has their messages."""
+        """Decrypt up to `threshold` shares. Skip those that gpg cannot decrypt, and collect the reasons in `errors`."""
         decrypted: list[Secret] = []
         for share in self._available():
             if len(decrypted) < self._keys.threshold and share.index not in self._errors:
@@ -193,7 +193,7 @@ class OperatorShares:
 
     @property
     def errors(self) -> list[str]:
-        """The errors of `decrypt_possible`. A keyring can list a key whose smart card is not inserted."""
+        """Why `decrypt_possible` skipped shares, for example because a key's smart card is not inserted."""
         return list(self._errors.values())
 
     def for_keys(self, keys: KeySet) -> OperatorShares:
@@ -216,14 +216,14 @@ class OperatorShares:
 
 
 def mark_of(nonce: str) -> int:
-    """Return the mark in a nonce, 0 or 1, which shows which of two key sets an unseal attempt has."""
+    """Return the last bit of a nonce (the "mark"), which encodes which of two key sets the unseal attempt uses."""
     return int(nonce[-1:] or "0", 16) & 1
 
 
 def submit(api: Api, shares: list[Secret], status: SealStatus, mark: int | None = None) -> SubmitResult:
     """Send shares to one node until it is unsealed or no share is left.
 
-    If an attempt fails that also had shares of others, it is started again once, with only these shares.
+    If an attempt that includes shares submitted by others fails, retry once with only the given shares.
 
     Args:
         api: a node that is initialised and sealed.
@@ -271,7 +271,7 @@ def _submit_shares(api: Api, shares: list[Secret], status: SealStatus, mark: int
         begins, completes = status.progress == 0, status.progress + 1 >= status.threshold
         status = api.submit_share(share, _SUBMIT_TIMEOUT)
         if not status.sealed or (completes and status.progress == 0):
-            break  # unsealed, or joining: the progress of a complete key is 0
+            break  # the node is unsealed or joining: the server resets the progress to 0 when it has enough shares
         if begins and mark is not None:
             for _ in range(_NONCE_ATTEMPTS):
                 if mark_of(status.nonce) == mark:
@@ -296,7 +296,7 @@ def is_wrong_key(error: RefusedError) -> bool:
 
 
 def _is_joining(error: RefusedError) -> bool:
-    return any(message in reason for message in _JOINING for reason in error.reasons)
+    return any(message in reason for message in _JOIN_IN_PROGRESS_ERRORS for reason in error.reasons)
 
 
 def run(
@@ -376,7 +376,7 @@ def _check_states(states: list[NodeState], damages: list[str]) -> None:
         raise CeremonyError(f"No reachable node is initialised. {first}Run egi.secrets.site to initialise the cluster.")
 
 
-def _refuse_old_numbers(bundle: Bundle, name: str, numbers: Numbers) -> None:
+def _refuse_outdated_threshold(bundle: Bundle, name: str, numbers: Numbers) -> None:
     if old := stored_numbers.problems(bundle, {name: numbers}):
         raise NodeError(name, f"{name} cannot be unsealed. {old[0]} See {stored_numbers.RUNBOOK}.")
 
@@ -394,7 +394,7 @@ class _Run:
     shares_of_keys: dict[KeySet, OperatorShares] = field(default_factory=dict)
 
     def unseal(self) -> None:
-        """Unseal the members first: another node needs an active node to join."""
+        """Unseal the existing members before the new nodes, because a new node can join only through an active node."""
         members = [api for api in self.apis if self._is_sealed(api, initialized=True)]
         self._decrypt_shares(members)
         self._for_each(members, self._unseal_member)
@@ -498,13 +498,14 @@ class _Run:
         return [*self.bundle.candidates(name), *fitting]
 
     def _candidates(self, api: Api, status: SealStatus, *, joining: bool) -> list[tuple[int | None, KeySet]]:
-        """Return the key sets that may unseal a node, each with its mark. The set of the current attempt is first."""
+        """Return (nonce mark, key set) for each key set that may unseal a node. A set that is already in use comes first."""
         name, numbers = api.node.name, (status.threshold, status.shares)
-        # A joining node gets its challenge from the active node, so the previous keys would block it.
+        # Never send the previous keys to a joining node. Its challenge comes from the active node, which has the current
+        # keys, and a wrong key makes it hang.
         bundle = replace(self.bundle, previous=None) if joining else self.bundle
         matching = bundle.fitting(name, numbers)
         if not matching:
-            _refuse_old_numbers(bundle, name, numbers)
+            _refuse_outdated_threshold(bundle, name, numbers)
             possible = sorted({keys.numbers for keys in bundle.candidates(name)})
             expected = " or ".join(f"{threshold} of {number}" for threshold, number in possible)
             raise NodeError(
@@ -520,7 +521,7 @@ class _Run:
             )
         if len(matching) == 1:
             return [(None, matching[0])]
-        # The mark depends on the set itself, not on its position, which changes during a rekey.
+        # Assign the nonce marks by key id, because the order of the key sets changes during a rekey.
         first = min(matching, key=lambda keys: keys.key_id)
         marked: list[tuple[int | None, KeySet]] = [(int(keys != first), keys) for keys in matching]
         if status.progress:
@@ -531,7 +532,8 @@ class _Run:
         node = self.results[api.node.name]
         try:
             self._try_key_sets(api)
-        except _StillSealedError:  # retry only now: shares sent during the server's own attempt would unseal it twice
+        # Retry only after the timeout. Shares sent while the server is still unsealing would unseal it twice.
+        except _StillSealedError:
             if not node.joining or self._ask(api, api.is_joining):
                 raise
             node.attempt_reset = True
@@ -552,7 +554,8 @@ class _Run:
         skipped: list[KeySet] = []
         for number, (mark, keys) in enumerate(candidates, start=1):
             shares = self._shares_of(keys).decrypt_possible()
-            # Do not end another operator's attempt with the other set, unless these shares alone can unseal the node.
+            # If another operator has started with the other key set, keep that progress, unless our shares alone can unseal
+            # the node.
             if not shares or (skipped and status.progress and len(shares) < status.threshold):
                 skipped.append(keys)
                 continue
@@ -574,11 +577,11 @@ class _Run:
             return
         name, numbers = api.node.name, (status.threshold, status.shares)
         if not self.bundle.keys.fits(numbers):
-            _refuse_old_numbers(replace(self.bundle, previous=None), name, numbers)
+            _refuse_outdated_threshold(replace(self.bundle, previous=None), name, numbers)
         raise NodeError(name, f"{name} does not accept the shares in the unseal bundle. {WRONG_BUNDLE}")
 
     def _submit_set(self, api: Api, shares: list[Secret], mark: int | None, *, only: bool) -> bool:
-        """Send the shares of one key set to a node. Return True if they are not its key.
+        """Send the shares of one key set to a node. Return True if this is the wrong key set for the node.
 
         Args:
             api: the node.
@@ -609,7 +612,7 @@ class _Run:
         if result.wrong:
             return True
         if result.restarted and not only and result.status.sealed and result.status.progress:
-            # The shares of other operators were of the other set. Continue with that one.
+            # The attempt failed although it had enough shares, so the node may need the other key set. Try that set next.
             api.reset_unseal()
             return True
         if result.status.sealed and result.status.progress == 0 and len(shares) + status.progress >= status.threshold:
@@ -630,7 +633,7 @@ class _Run:
         self._unseal_member(api)
 
     def _ask(self, api: Api, request: Callable[[], Result]) -> Result:
-        """Return the response to a request. Wait for it while the node joins with the shares of another run."""
+        """Send a request and return the response. Retry while the node is unresponsive because it is joining the cluster."""
         wait = Wait(_BLOCKED_AFTER)
         while True:
             try:
@@ -638,7 +641,7 @@ class _Run:
             except UnreachableError:
                 api.health()  # raises if the server is down
             if wait.is_over(f"{api.node.name} is joining."):
-                raise self._blocked(api)
+                raise self._hung_node_error(api)
             time.sleep(_POLL)
 
     def _wait_until_unsealed(self, api: Api) -> None:
@@ -655,15 +658,15 @@ class _Run:
                 break
             time.sleep(_POLL)
         if not responds:
-            raise self._blocked(api)
+            raise self._hung_node_error(api)
         raise _StillSealedError(
             name,
             f"{name} has all its shares, but is still sealed after {self.timeouts.unseal:g} s. Read its journal. A node "
             "that joins must reach the active node on the cluster port (8201).",
         )
 
-    def _blocked(self, api: Api) -> NodeError:
-        """Record whether a node that does not respond hangs in its join, and return the error."""
+    def _hung_node_error(self, api: Api) -> NodeError:
+        """Return the error for an unresponsive node. If the node was joining, mark it as needing a restart."""
         api.health()  # raises if the server is down
         node = self.results[api.node.name]
         node.blocked = node.joining or not node.before.initialized
