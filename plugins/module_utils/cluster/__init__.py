@@ -1,1 +1,1 @@
-"""Changes of the cluster: the lock of a run, health, members, releases and restarts. Runs on the controller."""
+"""Cluster maintenance on the controller: locking, waiting for health, membership changes, downloads and restarts."""

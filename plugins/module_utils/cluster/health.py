@@ -94,7 +94,8 @@ def _restart_problems(found: standbys.Standbys, node: str) -> list[str]:
             f"{node} has not caught up with the rotation of the encryption key, so a restart would not repair it yet. "
             "Run this again when it has."
         ]
-    # Without a known node, this only explains why autopilot reports a standby as unhealthy.
+    # If no node is named for a restart, report only standbys that lack the encryption key. That explains why autopilot
+    # reports them as unhealthy.
     relevant = [each for each in found.unsealed if node or each.missing_key]
     return [str(each) for each in takeover.against_stop(relevant, node)]
 
@@ -135,15 +136,16 @@ class AutopilotState:
         )
 
     def with_indexes(self, indexes: Mapping[str, int]) -> AutopilotState:
-        """Return the same state with the indexes that the nodes themselves report, which are newer."""
+        """Return a copy with the Raft indexes that the nodes report directly, which are more recent than autopilot's."""
         peers = {name: replace(peer, index=indexes.get(name, peer.index)) for name, peer in self.peers.items()}
         return replace(self, peers=peers)
 
     def for_repair(self, unsealed: Sequence[takeover.Standby], node: str) -> AutopilotState:
-        """Return the state that decides whether a node may stop. It differs only if that node cannot take over.
+        """Return the state, adjusted so that a standby that cannot become active may be restarted to repair it.
 
-        The node's own health does not matter then. A standby that reports a missing key sends autopilot no heartbeats, but
-        it still votes and stores entries. It counts as healthy, because two such standbys would block each other's repair.
+        If `node` is not such a standby, the state is unchanged. Otherwise `node` counts as healthy, and so does every
+        standby that lacks the encryption key. Those send autopilot no heartbeats, but still vote and store entries. Without
+        this adjustment, two of them would block each other's restart.
         """
         if not any(each.name == node and each.obstacle for each in unsealed):
             return self

@@ -11,10 +11,17 @@ from urllib.parse import urlsplit
 from ..products import PRODUCTS, UnknownProductError, product_named
 
 _LABEL = r"[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?"
-_FQDN = re.compile(rf"{_LABEL}(\.{_LABEL})+", re.IGNORECASE)
+_FQDN_RE = re.compile(rf"{_LABEL}(\.{_LABEL})+", re.IGNORECASE)
 _VERSION = re.compile(r"\d+\.\d+\.\d+([-+.][0-9A-Za-z.+-]+)?")
-_TEXTS = ("site_name", "vault_node_id", "vault_node_fqdn", "vault_api_address", "vault_cluster_address", "vault_product")
-_UNIQUE = ("vault_node_id", "vault_node_fqdn", "vault_api_address", "vault_cluster_address")
+_STRING_VARIABLES = (
+    "site_name",
+    "vault_node_id",
+    "vault_node_fqdn",
+    "vault_api_address",
+    "vault_cluster_address",
+    "vault_product",
+)
+_UNIQUE_VARIABLES = ("vault_node_id", "vault_node_fqdn", "vault_api_address", "vault_cluster_address")
 _SHARED = ("vault_product", "vault_version", "vault_cluster_name", "vault_generic_names")
 
 
@@ -37,8 +44,8 @@ def problems(members: Mapping[str, Mapping[str, object]], *, with_addresses: boo
             for each in _peer_problems(host, members[host].get("vault_peer_addresses"))
         ),
         *(message for release in releases for message in _release_problems(*release)),
-        *_not_unique(members),
-        *_not_shared(members),
+        *_duplicate_value_problems(members),
+        *_differing_value_problems(members),
     ]
 
 
@@ -53,7 +60,8 @@ def audit_problems(members: Mapping[str, Mapping[str, object]], default: object)
     """
     devices = {host: variables.get("vault_server_audit_devices", default) for host, variables in members.items()}
     usual = {name: product.paths["log_dir"] for name, product in PRODUCTS.items()}
-    log_dirs = {  # the path of the default file device contains it
+    # Also compare the log directories, because the default audit device writes its file there.
+    log_dirs = {
         host: variables.get("vault_server_log_dir", usual.get(str(variables.get("vault_product"))))
         for host, variables in members.items()
         if "vault_server_audit_devices" not in variables
@@ -69,11 +77,11 @@ def audit_problems(members: Mapping[str, Mapping[str, object]], default: object)
 
 
 def _host_problems(host: str, variables: Mapping[str, object]) -> Iterator[str]:
-    for name in _TEXTS:
+    for name in _STRING_VARIABLES:
         if not isinstance(variables.get(name), str) or not variables[name]:
             yield f"{host} has no {name}. Set it in host_vars/{host}.yml or group_vars."
     fqdn = variables.get("vault_node_fqdn")
-    if isinstance(fqdn, str) and fqdn and not _FQDN.fullmatch(fqdn):
+    if isinstance(fqdn, str) and fqdn and not _FQDN_RE.fullmatch(fqdn):
         yield f"{host}: vault_node_fqdn {fqdn!r} is not a fully qualified DNS name."
     for name, port in (("vault_api_address", "vault_api_port"), ("vault_cluster_address", "vault_cluster_port")):
         yield from _address_problems(host, name, variables.get(name), variables.get(port))
@@ -125,8 +133,8 @@ def _peer_problems(host: str, addresses: object) -> Iterator[str]:
             yield f"{host}: {address!r} in vault_peer_addresses is not an IP address. The firewall does not accept names."
 
 
-def _not_unique(members: Mapping[str, Mapping[str, object]]) -> Iterator[str]:
-    for name in _UNIQUE:
+def _duplicate_value_problems(members: Mapping[str, Mapping[str, object]]) -> Iterator[str]:
+    for name in _UNIQUE_VARIABLES:
         count = Counter(str(variables[name]) for variables in members.values() if variables.get(name))
         for value, times in count.items():
             if times > 1:
@@ -134,7 +142,7 @@ def _not_unique(members: Mapping[str, Mapping[str, object]]) -> Iterator[str]:
                 yield f"{name} is {value!r} on {hosts}. Each member needs a different one."
 
 
-def _not_shared(members: Mapping[str, Mapping[str, object]]) -> Iterator[str]:
+def _differing_value_problems(members: Mapping[str, Mapping[str, object]]) -> Iterator[str]:
     for name in _SHARED:
         values = {host: variables.get(name) for host, variables in members.items()}
         first = next(iter(values), "")

@@ -1,4 +1,4 @@
-"""Rotates the encryption key, and records which members miss that. node/missing_key.py explains why it matters."""
+"""Rotates the encryption key, and records which members did not receive the new key. See node/missing_key.py for why."""
 
 from __future__ import annotations
 
@@ -16,7 +16,9 @@ from ..waiting import Wait
 from . import standbys
 from .health import AUTOPILOT, AutopilotState
 
-_REPLICATION_TIMEOUT = 20.0  # seconds for a healthy standby to apply an entry; much less than the server's two minutes
+# Seconds to wait for a healthy standby to apply a Raft entry. This is well below the two minutes that a standby has to pick
+# up a new key.
+_REPLICATION_TIMEOUT = 20.0
 # By this index, Raft has removed the start of its log: it takes a snapshot every 8192 entries, and keeps about 10,000.
 _COMPACTED_INDEX = 20_000
 _PAUSE = 0.2
@@ -24,7 +26,7 @@ _PAUSE = 0.2
 
 @dataclass(frozen=True)
 class Rotation:
-    """The members that have missed a rotation, and whether the cluster has recorded them."""
+    """The result of a key rotation: the members that missed the new key, and whether that list was saved in the cluster."""
 
     missed: Sequence[str]
     recorded: bool = True
@@ -44,7 +46,7 @@ def rotate(server: Server, apis: list[Api], path: str, term: int, *, check_mode:
     index, absent = _absent_members(server, apis)
     if check_mode:
         return Rotation(sorted({*absent, *earlier} - {server.node.name}))
-    # Before the rotation, because the run can be interrupted directly after it.
+    # Record the absent members first, because the run may be interrupted right after the rotation.
     _record(server, absent, Position(index + 1, term))
     server.write(path, {})
     index, still_absent = _absent_members(server, apis)
@@ -56,8 +58,8 @@ def rotate(server: Server, apis: list[Api], path: str, term: int, *, check_mode:
 def record_new_member(server: Server, leader: Api, name: str, *, check_mode: bool) -> bool:
     """Return whether a new member may lack the current encryption key. If so, record that it needs a restart.
 
-    While the log is complete, a new member replays it, and is unsealed with the first keyring that it sees. Later it gets a
-    snapshot, which has the current keyring.
+    Until the Raft log is compacted, a new member replays it from the start, and is unsealed with the first keyring that it
+    sees. After compaction, a new member gets a snapshot, which contains the current keyring.
     """
     now = Position(leader.raft_index(), standbys.read_record(server).rotated)
     at_risk = now.term > 0 and now.index < _COMPACTED_INDEX
@@ -75,7 +77,7 @@ def _absent_members(server: Server, apis: list[Api]) -> tuple[int, list[str]]:
         states, raft = observe_nodes(apis), AutopilotState(0, {})
         with suppress(KeyError, TypeError):  # autopilot has no state directly after an election
             raft = AutopilotState.from_response(server.read(AUTOPILOT) or {})
-        # Autopilot also knows a member that this controller cannot reach.
+        # Fall back to autopilot's index for members that this controller cannot reach.
         indexes = {name: peer.index for name, peer in raft.peers.items()} | applied_indexes(apis, states)
         roles = {state.name: state.role for state in states}
         absent = [
@@ -91,7 +93,7 @@ def _absent_members(server: Server, apis: list[Api]) -> tuple[int, list[str]]:
 
 
 def _record(server: Server, missed: Collection[str], rotation: Position, replacing: Collection[str] = ()) -> bool:
-    """Record who missed a rotation, and drop the entries in `replacing`. Return False if the record is not writable."""
+    """Save which members missed a key rotation, after clearing those in `replacing`. Return False if the write is denied."""
 
     def change(record: Record) -> Record:
         entries = {**record.without(*replacing).missed, **dict.fromkeys(missed, rotation)}

@@ -19,7 +19,7 @@ from ..waiting import Wait
 from . import standbys
 
 ATTEMPTS = 5  # a node that has stepped down may win the next election
-_COOLDOWN = 10.0  # seconds for which a node cannot become active after a step-down; the API does not report this
+_STEP_DOWN_COOLDOWN = 10.0  # seconds for which a node cannot become active after a step-down; the API does not report this
 _PAUSE = 0.1
 
 
@@ -96,14 +96,16 @@ def move_to(options: Mapping[str, Any], apis: list[Api], names: Collection[str])
         if leaders[-1] in names:
             break
         if attempt:
-            time.sleep(_COOLDOWN)  # if Raft elected the previous node earlier, no node would be active until then
+            # Wait until the previous leader may become active again. If Raft re-elected it sooner, the cluster would have no
+            # active node until its cooldown ends.
+            time.sleep(_STEP_DOWN_COOLDOWN)
         with session.as_operator(options, next(api for api in apis if api.node.name == leaders[-1])) as server:
             leaders.append(step_down(server, apis, leaders[-1]).leader)
     return leaders
 
 
 def successor(server: Server) -> str:
-    """Guess which voter will become active next. If all have caught up, Raft takes the first one."""
+    """Guess which voter will become active next. If all have caught up, Raft picks the first one in its configuration."""
     peers = (server.read("sys/storage/raft/configuration") or {})["config"]["servers"]
     return next((str(peer["node_id"]) for peer in peers if peer["voter"] and not peer["leader"]), server.node.name)
 

@@ -23,7 +23,7 @@ from ..errors import LockedError, RefusedError
 from .lock_owner import Process
 
 PATH = "operations/data/lock/run"
-_METADATA = PATH.replace("/data/", "/metadata/")
+_METADATA_PATH = PATH.replace("/data/", "/metadata/")
 _ATTEMPTS = 5
 
 State = Literal["free", "own", "lost", "held", "unreadable", "expired", "ended", "abandoned"]
@@ -60,12 +60,12 @@ class Lease:
 
     @property
     def label(self) -> str:
-        """An id for `-e take_over`. It is valid only for this run's lock, not for a later one."""
+        """The id that an operator passes in `-e take_over=` to break this lock. A later lock has a different id."""
         return hashlib.sha256(f"{self.run.process.identity} {self.since}".encode()).hexdigest()[:8]
 
     @classmethod
     def parse(cls, content: Mapping[str, Any]) -> Lease | None:
-        """Return the lease in the content of the key, or None if it has none."""
+        """Parse the content of the lock's KV entry. Return None if it is not a lease."""
         try:
             run, process = content["run"], content["run"]["process"]
             return cls(
@@ -103,7 +103,7 @@ class StoredLock:
 
     @property
     def label(self) -> str:
-        """An id for `-e take_over` if the lock is unreadable. It is valid only until the key is written again."""
+        """The id that an operator passes in `-e take_over=` to break an unreadable lock. It changes with every write."""
         return f"version-{self.version}"
 
 
@@ -148,7 +148,7 @@ def decide(stored: StoredLock, run: Run, now: int, *, kept: int, take_over: str,
     if kept and stored.version != kept:
         return "lost"
     if lease is None:
-        return _without_lease(stored, take_over)
+        return _state_without_lease(stored, take_over)
     if lease.until <= now:
         return "expired"
     if ended(lease.run.process):
@@ -156,7 +156,7 @@ def decide(stored: StoredLock, run: Run, now: int, *, kept: int, take_over: str,
     return "abandoned" if take_over == lease.label else "held"
 
 
-def _without_lease(stored: StoredLock, take_over: str) -> State:
+def _state_without_lease(stored: StoredLock, take_over: str) -> State:
     if not stored.unreadable:
         return "free"
     return "abandoned" if take_over == stored.label else "unreadable"
@@ -210,20 +210,20 @@ def release(server: Server, run: Run, *, check_mode: bool = False) -> LockResult
     own = stored.lease is not None and stored.lease.run.process.identity == run.process.identity
     if not own or check_mode:
         return LockResult(before=stored.lease, after=None if own else stored.lease)
-    _write(server, {}, stored.version)  # if another run has written it since, this run does not hold it either
+    _write(server, {}, stored.version)  # a version conflict is harmless: it means that this run has already lost the lock
     return LockResult(before=stored.lease)
 
 
 def read(server: Server) -> StoredLock:
     """Return the lock in the cluster."""
-    version = int((server.read(_METADATA) or {}).get("current_version") or 0)
+    version = int((server.read(_METADATA_PATH) or {}).get("current_version") or 0)
     content = (server.read(PATH) or {}).get("data") or {}
     lease = Lease.parse(content)
     return StoredLock(lease, version, unreadable=bool(content) and lease is None)
 
 
 def _write(server: Server, content: Mapping[str, Any], replaces: int) -> int:
-    """Write the key and return its new version, or 0 if its version is not `replaces` any more."""
+    """Write the lock with check-and-set. Return the new version, or 0 if the stored version is no longer `replaces`."""
     try:
         response = server.write(PATH, {"options": {"cas": replaces}, "data": content})
     except RefusedError as error:

@@ -1,4 +1,4 @@
-"""Finds the process of the current ansible-playbook run, and whether that of another run has ended.
+"""Identifies the process of the current ansible-playbook run, and detects whether another run's process has ended.
 
 Process ids are reused, so a process is identified by its id, its start time, the boot of its host, and its pid namespace.
 
@@ -39,7 +39,7 @@ class Process:
 
     @property
     def identity(self) -> tuple[str, int, int]:
-        """Values that identify it."""
+        """The boot id, process id and start time, which together identify the process."""
         return self.boot, self.pid, self.started
 
 
@@ -90,9 +90,9 @@ def _is_playbook(arguments: Sequence[str]) -> bool:
 
 
 def playbook_of(arguments: Sequence[str]) -> str:
-    """Return the playbook in the arguments of ansible-playbook, by its name in the collection if it is ours.
+    """Extract the playbook's name from an ansible-playbook command line, as `egi.secrets.*` for this collection's playbooks.
 
-    Other arguments may be secret.
+    The other arguments are left out, because they may contain secrets.
     """
     named = [each for each in arguments if re.fullmatch(r"egi\.secrets(\.\w+)+", each)]
     if named:

@@ -146,7 +146,7 @@ def next_step(hosts: Sequence[Host], peers: Sequence[Peer] | None, request: Requ
         broken = [host.broken for host in hosts if host.broken]
         if broken and 2 * len(broken) >= len(hosts):
             return Step(Kind.REFUSE, why=" ".join(["No node is active.", *broken]))
-        return Step(Kind.WAIT, why=" ".join([_no_active_node(hosts), *broken]))
+        return Step(Kind.WAIT, why=" ".join([_no_active_node_message(hosts), *broken]))
     planner = _Planner(hosts, peers, request)
     for rule in (
         planner.refuse_unlisted_members,
@@ -164,8 +164,8 @@ def next_step(hosts: Sequence[Host], peers: Sequence[Peer] | None, request: Requ
     return Step(Kind.DONE)
 
 
-def _no_active_node(hosts: Sequence[Host]) -> str:
-    """Return why no active node responded. It may be missing in the inventory, and is not asked then."""
+def _no_active_node_message(hosts: Sequence[Host]) -> str:
+    """Return a message that explains why no active node responded. One possible cause is that the inventory omits it."""
     active = [host.name for host in hosts if host.role == "active"]
     if len(active) == 1:
         return f"{active[0]} is the active node but does not return the members. Check its journal, then run this again."
@@ -184,7 +184,7 @@ def _no_active_node(hosts: Sequence[Host]) -> str:
 
 
 def notes(hosts: Sequence[Host], peers: Sequence[Peer] | None, request: Request) -> list[str]:
-    """Return which parts of the request are not carried out but do not stop the run."""
+    """Return a warning for each part of the operator's request that is skipped without failing the run."""
     if peers is None:
         return []
     planner = _Planner(hosts, peers, request)
@@ -287,7 +287,11 @@ class _Planner:
         ]
 
     def refuse_unlisted_members(self) -> Step | None:
-        """Refuse members that are neither in the inventory nor named for removal, or that a firewall would block."""
+        """Refuse to continue if a Raft member is missing from the inventory and is not named for removal.
+
+        Also refuse to add hosts while a running member is missing from the inventory, because the firewalls would block it
+        before its replacement is a voter.
+        """
         unlisted = [name for name in self.peers if name not in self.hosts and name not in self.request.remove]
         if unlisted:
             return Step(
@@ -319,7 +323,10 @@ class _Planner:
         )
 
     def refuse_damaged_hosts(self) -> Step | None:
-        """Refuse at once, because waiting does not help. `add_missing_hosts` deals with a former member's data."""
+        """Refuse to continue if a host's server cannot run, because waiting would not help.
+
+        Hosts that are not members but still have data are left to `add_missing_hosts`.
+        """
         for name, host in self.hosts.items():
             if host.broken and (name in self.peers or not host.has_data):
                 return Step(Kind.REFUSE, name, host.broken)
@@ -427,7 +434,7 @@ class _Planner:
         return None
 
     def _quorum_problem(self, name: str) -> str:
-        """Return why the voters that remain without a member are not a quorum; empty if they are."""
+        """Return a message if removing this member would leave too few healthy voters for a quorum, or else ""."""
         voters = [peer for peer in self.peers.values() if peer.voter and peer.name != name]
         healthy = sum(peer.healthy for peer in voters)
         if healthy >= len(voters) // 2 + 1:

@@ -21,7 +21,7 @@ from .membership import DEAD, Host, Kind, Request, Step, next_step, notes, peers
 
 _PAUSE = 0.3
 _COMMIT_WAIT = 15.0  # seconds for Raft to commit a removal
-# Seconds after which a dead member must still seem dead: a new active node reports the others as unhealthy at first.
+# Seconds to wait before confirming that a member is dead. A newly elected node briefly reports all others as unhealthy.
 _RECHECK_DELAY = 10.0
 _CONFIGURATION = "sys/storage/raft/configuration"
 
@@ -81,7 +81,7 @@ def make_plan(inputs: Inputs, patience: float) -> Plan:
 
 
 def remove_member(inputs: Inputs, name: str) -> None:
-    """Remove a member from Raft, if that is still the next step. The active node steps down first.
+    """Remove a member from Raft, if that is still the next step of the plan. If the member is active, it steps down first.
 
     Args:
         inputs: the inputs of the membership change.
@@ -101,7 +101,8 @@ def remove_member(inputs: Inputs, name: str) -> None:
                     raise
                 advice = f"A restart needs all members, so first put {name} back into the group vault: {pages.ROTATE_KEY}."
                 raise LeadershipError(f"{error} {advice}") from None
-        step = _next_step(inputs, patience=_COMMIT_WAIT)  # the new active node reports the others as unhealthy at first
+        # Allow time to settle, because a newly elected node briefly reports all others as unhealthy.
+        step = _next_step(inputs, patience=_COMMIT_WAIT)
     if step == Step(Kind.REMOVE, name, DEAD):
         time.sleep(_RECHECK_DELAY)
         step = _next_step(inputs, patience=0)
@@ -112,7 +113,8 @@ def remove_member(inputs: Inputs, name: str) -> None:
     with session.as_operator(inputs.options, leader) as server:
         server.request("POST", "sys/storage/raft/remove-peer", {"server_id": name})
         _wait_until_removed(server, name)
-        standbys.change_record(server, lambda record: record.without(name))  # a new member can have the same name
+        # Clear the member's entry in the takeover record, so that a new member with the same name does not inherit it.
+        standbys.change_record(server, lambda record: record.without(name))
 
 
 def _next_step(inputs: Inputs, patience: float) -> Step:

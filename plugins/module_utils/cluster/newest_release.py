@@ -18,7 +18,7 @@ from ..common.http_client import FAILURES
 from ..node.version import numbers
 
 _TIMEOUT = 3  # seconds. Short, because operators wait for the status during an incident.
-_LATEST = re.compile(r"(https://api\.github\.com/repos/[^/]+/[^/]+/releases)/latest/?")
+_LATEST_RELEASE_URL_RE = re.compile(r"(https://api\.github\.com/repos/[^/]+/[^/]+/releases)/latest/?")
 
 
 class UnknownError(Exception):
@@ -27,7 +27,7 @@ class UnknownError(Exception):
 
 def list_url(url: str) -> str:
     """Convert GitHub's latest-release URL to the URL of the release list. Other URLs are returned unchanged."""
-    found = _LATEST.fullmatch(url)
+    found = _LATEST_RELEASE_URL_RE.fullmatch(url)
     return f"{found[1]}?per_page=10" if found else url
 
 
@@ -56,12 +56,12 @@ def newest(url: str) -> str:
 def newer_pattern(version: str) -> str:
     """Return a regular expression that matches newer release tags, because the blackbox exporter cannot compare versions."""
     parts = [str(each) for each in numbers(version)]
-    forms = [[*parts[:at], f"({_greater(parts[at])})", *[r"\d+"] * (2 - at)] for at in range(len(parts))]
+    forms = [[*parts[:at], f"({_greater_than_pattern(parts[at])})", *[r"\d+"] * (2 - at)] for at in range(len(parts))]
     return '"tag_name": *"v?(' + "|".join(r"\.".join(form) for form in forms) + ')"'
 
 
-def _greater(number: str) -> str:
-    """Return a regular expression for greater numbers: those with more digits, or with a greater digit at some place."""
+def _greater_than_pattern(number: str) -> str:
+    """Return a regular expression that matches the integers that are greater than `number`."""
     same_length = [
         f"{number[:at]}[{int(digit) + 1}-9]" + r"\d" * (len(number) - at - 1)
         for at, digit in enumerate(number)

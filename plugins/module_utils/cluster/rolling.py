@@ -29,7 +29,7 @@ class Node:
         active: it is the active node.
         names: generic names that point to its site.
         free_space: path → free space of its filesystem, in percent.
-        repair: its place among the standbys that cannot take over; None if it is not one of them.
+        repair: its position in the restart order of the standbys that cannot take over; None if it is not one of them.
     """
 
     name: str
@@ -100,7 +100,7 @@ def _change_problems(product: Product, node: Node, old: Numbers, new: Numbers) -
 
 
 def upgrade_notes(nodes: Sequence[Node]) -> list[str]:
-    """Return the minor versions whose upgrade notes must be read first. Upstream supports skipping versions only then.
+    """Return the minor versions whose upgrade notes the operator must read. Upstream requires this for skipped versions.
 
     Args:
         nodes: all members.

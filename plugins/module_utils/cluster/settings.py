@@ -56,7 +56,8 @@ def problems(wanted: Wanted, states: States) -> list[str]:
     found = list(_node_problems(wanted, own)) if own.get("settings") else []
     drop_ins = (own.get("settings") or {}).get("writable_by_drop_ins", [])
     writable = [wanted.data_dir, wanted.log_dir, *drop_ins]
-    # The active node has the stored audit devices. If it is not known, any running member may have them.
+    # Compare with the active node's audit devices, which are the ones that the cluster stores. If no active node is known,
+    # it is enough to be compatible with any running member.
     members = [each for each in states.values() if each.get("settings") and each["running"] and each["has_raft_data"]]
     active = [each for each in members if Member.from_node_state("", each).active]
     audit = [_audit_problem(wanted, writable, each["settings"]) for each in active or members]
@@ -64,7 +65,7 @@ def problems(wanted: Wanted, states: States) -> list[str]:
 
 
 def warnings(wanted: Wanted, states: States) -> list[str]:
-    """Return a message if the node gets another name, which works only while the old name resolves to it."""
+    """Return a warning if the node's host name changes. Raft keeps using the old name, so that name must stay in DNS."""
     own = states[wanted.name]
     stored = (own.get("settings") or {}).get("raft_address", "").rpartition(":")[0]
     if not own.get("has_raft_data") or stored in ("", wanted.raft_address.rpartition(":")[0]):
@@ -78,7 +79,7 @@ def warnings(wanted: Wanted, states: States) -> list[str]:
 def addresses_to_keep(name: str, states: States, declared: Mapping[str, Sequence[str]]) -> list[str]:
     """Return the addresses that the firewall of a node must still admit, although no member has them in the inventory.
 
-    An address is closed only if the active node shows that no voter needs it.
+    An address is removed from the firewall only if the active node shows that no voter needs it.
 
     Args:
         name: Raft node id of the node.
@@ -95,8 +96,8 @@ def addresses_to_keep(name: str, states: States, declared: Mapping[str, Sequence
         return sorted(dropped)
     used = {address for state in states.values() for address in state.get("cluster_peers", ())}
     healthy = [voter for voter, is_healthy in voters.items() if is_healthy]
-    # A connection to a host that has moved stays open until the firewall ends it. That is safe only if the healthy voters
-    # use their addresses from the inventory.
+    # An unhealthy voter may have moved, and the connection to its old address stays open until the firewall blocks it.
+    # Blocking the old addresses is safe only if all healthy voters already use their addresses from the inventory.
     if len(healthy) < len(voters) and all(used & _normalised(declared.get(voter, ())) for voter in healthy):
         return []
     return sorted(dropped & used)
@@ -107,7 +108,7 @@ def _normalised(addresses: Iterable[str]) -> set[str]:
     for address in addresses:
         try:
             found.add(str(ipaddress.ip_address(address)))
-        except ValueError:  # a network that somebody has added to the file is not the address of a member
+        except ValueError:  # skip network ranges that were added to the firewall rules manually; they are not members
             continue
     return found
 
@@ -152,7 +153,7 @@ def _audit_problem(wanted: Wanted, writable: Sequence[str], active: Mapping[str,
             f"has it with {_shown(wanted.audit[changed[0]])}. Set vault_server_log_dir and vault_server_audit_devices back, "
             "or give the device a new name on all nodes."
         )
-    # If the active node already has a file outside these directories, it reaches it in another way, such as a link.
+    # Accept audit files outside the writable directories if the active node already uses them, for example through a link.
     other_way = unwritable_devices(stored, before)
     if outside := [name for name in unwritable_devices(wanted.audit, writable) if name not in other_way]:
         return (

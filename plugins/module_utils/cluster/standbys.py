@@ -1,4 +1,7 @@
-"""Reads the facts for the rule in node/takeover.py from the cluster, and changes the takeover record."""
+"""Collects the data with which node/takeover.py decides whether each standby can become active.
+
+Also reads and updates the takeover record, the KV entry that lists the standbys that cannot become active.
+"""
 
 from __future__ import annotations
 
@@ -40,7 +43,7 @@ class Standbys:
 
 
 def read(server: Server, apis: list[Api], states: Sequence[NodeState], hosts: Sequence[HostFacts] = ()) -> Standbys:
-    """Return the facts about the standbys.
+    """Return the state of the standbys, as far as it affects whether they can become active.
 
     Args:
         server: API of the active node, logged in as an operator.
@@ -74,7 +77,7 @@ def without_key(apis: list[Api], names: Sequence[str]) -> list[str]:
 
 
 def _positions(apis: list[Api], names: Sequence[str]) -> dict[str, Position]:
-    """Return each node's replication position. A node that lacks a key may report that key's term instead of an index."""
+    """Return each node's Raft index. A node that lacks an encryption key may report that key's term (version) instead."""
     asked = [api for api in apis if api.node.name in names]
     found = dict.fromkeys(names, Position())
     for api, result in zip(asked, in_parallel(asked, lambda api: api.raft_index()), strict=True):
@@ -108,7 +111,7 @@ def change_record(server: Server, change: Callable[[Record], Record]) -> bool:
         except RefusedError as error:
             if not error.outdated or tried == record.version:
                 raise
-            tried = record.version  # a node has written it in the meantime
+            tried = record.version  # check-and-set conflict: a node has written the record in the meantime, so retry
         else:
             return True
     return False

@@ -23,7 +23,7 @@ class Publisher:
 
 
 def archive(release: Release, publisher: Publisher, architecture: str, cache: Path) -> Release:
-    """Convert a release to the source `archive`, with its URL and its signed checksum.
+    """Resolve an upstream release to one with `source="archive"`, a download URL, and a checksum from the signed list.
 
     Args:
         release: its location is the URL of the folder with a folder v<version> for each release. Its checksum may be empty.
@@ -46,9 +46,10 @@ def archive(release: Release, publisher: Publisher, architecture: str, cache: Pa
     private_directory(cache)
     checksum_file = cache / f"{name}.signed-by-{fingerprint}"
     if not checksum_file.exists():
-        # The name has the version, so a mirror cannot give an older release with its valid signature.
+        # The file name includes the version, so a mirror cannot substitute an older release that is also validly signed.
         line = re.search(
-            rf"(?m)^([0-9a-f]{{64}}) [ *]{re.escape(name)}$", _signed_list(folder, publisher.key_url, fingerprint)
+            rf"(?m)^([0-9a-f]{{64}}) [ *]{re.escape(name)}$",
+            _download_verified_checksums(folder, publisher.key_url, fingerprint),
         )
         if not line:
             raise ReleaseError(f"{folder}/checksums.txt does not list {name}. Nothing was installed.")
@@ -59,13 +60,14 @@ def archive(release: Release, publisher: Publisher, architecture: str, cache: Pa
     return replace(release, source="archive", location=f"{folder}/{name}", sha256=sha256)
 
 
-def _signed_list(folder: str, key_url: str, fingerprint: str) -> str:
+def _download_verified_checksums(folder: str, key_url: str, fingerprint: str) -> str:
     with tempfile.TemporaryDirectory() as directory:
         scratch = Path(directory)
         checksums = download(f"{folder}/checksums.txt", scratch / "checksums")
         signature = download(f"{folder}/checksums.txt.gpgsig", scratch / "signature")
         status = gpg_verify(download(key_url, scratch / "key"), signature, checksums, scratch)
-        # doc/DETAILS of GnuPG: VALIDSIG ends with the primary key. It is also printed for a revoked or expired key.
+        # The VALIDSIG line ends with the primary key's fingerprint (see GnuPG's doc/DETAILS). gpg prints it even for a
+        # revoked or expired key, so check for those separately.
         valid = re.search(rf"(?m)^\[GNUPG:\] VALIDSIG .* {fingerprint}$", status)
         if not valid or re.search(r"(?m)^\[GNUPG:\] (EXPSIG|EXPKEYSIG|REVKEYSIG) ", status):
             raise ReleaseError(
