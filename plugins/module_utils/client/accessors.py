@@ -50,15 +50,18 @@ def look_up_all(server: Server, token: Secret | None = None) -> Listing:
     responses, refused = server.try_each(
         _list_accessors(server, token), lambda each: _accessor_request(server, "lookup", each, token)
     )
-    if refused and not any(responses):  # even the lookup of our own token failed
+    if refused and not any(responses):  # every lookup failed, including that of our own token, so the login is at fault
         raise next(iter(refused.values()))
-    # The second list fails if the login token has become invalid, which also gives `permission denied`.
+    # An invalid login token also causes `permission denied`. List the accessors again, which raises in that case.
     unreadable = {each: refused[each] for each in _list_accessors(server, token) if each in refused} if refused else {}
     return Listing(list(filter(None, responses)), unreadable)
 
 
 def revoke(server: Server, accessors: Sequence[str], token: Secret | None = None) -> list[str]:
-    """Revoke tokens, and verify it. Return the accessors of those that may still be valid. See `look_up_all`."""
+    """Revoke tokens, then look them up again. Return the accessors of those that may still be valid.
+
+    `token` has the same meaning as in `look_up_all`.
+    """
     _, refused = server.try_each(accessors, lambda each: _accessor_request(server, "revoke", each, token))
     responses, _ = server.try_each(accessors, lambda each: _accessor_request(server, "lookup", each, token))
     return sorted({*refused, *(each["accessor"] for each in responses if each)})
@@ -70,7 +73,7 @@ def _list_accessors(server: Server, token: Secret | None) -> list[str]:
 
 
 def _accessor_request(server: Server, operation: str, accessor: str, token: Secret | None) -> dict[str, Any]:
-    """Return the data of the response; empty if the token has expired or was revoked."""
+    """Look up or revoke a token by its accessor. Return the response's `data`, or {} if the token is no longer valid."""
     try:
         response = server.request("POST", f"auth/token/{operation}-accessor", {"accessor": accessor}, token=token)
     except RefusedError as error:

@@ -1,7 +1,7 @@
 """The calls of the server's HTTP API that the key ceremony needs.
 
-There is one `Api` for each node. It repeats no request: sys/init responds only once, a share counts each time, and a check
-of health must report a failure.
+There is one `Api` for each node. Requests are never retried: sys/init returns the shares only once, submitting a share is
+not idempotent, and a health check must report a failure.
 
 Source of the calls: https://openbao.org/api-docs/system/ (the same in HashiCorp Vault).
 """
@@ -23,7 +23,7 @@ try:
 except ImportError as missing:
     raise ImportError(f"{missing}. {install_advice()}") from missing
 
-# sys/init bootstraps Raft before it responds (2 s when measured). The response is given only once.
+# Seconds. sys/init bootstraps Raft first (measured: 2 s). The timeout is generous, because a lost response loses the shares.
 INIT_TIMEOUT = 60.0
 
 _HTTP_OK = 200
@@ -104,7 +104,7 @@ class Api:
 
     def seal_status(self) -> SealStatus:
         """Return whether the node is initialised and sealed (GET sys/seal-status)."""
-        return _seal_status(self._checked(self._sys.read_seal_status, "return its seal status"))
+        return _seal_status(self._request_json(self._sys.read_seal_status, "return its seal status"))
 
     def health(self) -> Health:
         """Return the node's role and time (GET sys/health)."""
@@ -123,7 +123,7 @@ class Api:
 
     def raft_index(self) -> int:
         """Return the last Raft index that this node has applied to its disk (GET sys/leader), or 0 if it returns none."""
-        response = self._checked(self._sys.read_leader_status, "return its Raft index")
+        response = self._request_json(self._sys.read_leader_status, "return its Raft index")
         return int(response.get("raft_applied_index") or 0)
 
     def initialise(self, share_keys: list[str], threshold: int, root_token_key: str) -> InitResponse:
@@ -146,8 +146,8 @@ class Api:
             "pgp_keys": share_keys,
             "root_token_pgp_key": root_token_key,
         }
-        # hvac's own method has no timeout parameter.
-        response = self._checked(
+        # Send the request directly, because hvac's own method has no timeout parameter.
+        response = self._request_json(
             lambda: self._transport.send("PUT", "sys/init", json=body, timeout=INIT_TIMEOUT), "initialise"
         )
         shares, token = response.get("keys_base64"), response.get("root_token")
@@ -173,7 +173,7 @@ class Api:
             UnreachableError: no response in time.
         """
         return _seal_status(
-            self._checked(
+            self._request_json(
                 lambda: self._transport.send("PUT", "sys/unseal", json={"key": share.reveal()}, timeout=timeout),
                 "accept a share",
             )
@@ -181,17 +181,18 @@ class Api:
 
     def reset_unseal(self) -> SealStatus:
         """Remove all shares of the current unseal attempt (PUT sys/unseal, reset)."""
-        response = self._checked(lambda: self._sys.submit_unseal_key(reset=True), "reset its unseal attempt")
+        response = self._request_json(lambda: self._sys.submit_unseal_key(reset=True), "reset its unseal attempt")
         return _seal_status(response)
 
     def is_joining(self) -> bool:
-        """Return whether the node lacks the cluster's data. Its seal status does not show that once it has a challenge.
+        """Return whether the node has yet to receive the cluster's data.
 
-        The request is a join without a leader (POST sys/storage/raft/join), which changes nothing. A node with data
-        answers that it has joined. Any other one fails to get a challenge. Never name a leader: see keys/unseal.py.
+        The seal status cannot tell, because a node reports itself as initialised once it has a join challenge. So this sends
+        a join request without a leader address (POST sys/storage/raft/join), which changes nothing: a node with data
+        responds that it has joined, and any other node returns an error. Never add a leader address: see keys/unseal.py.
         """
         try:
-            self._checked(
+            self._request_json(
                 lambda: self._transport.send("POST", "sys/storage/raft/join", json={"retry": False}),
                 "report whether it has joined",
             )
@@ -216,12 +217,12 @@ class Api:
 
     def revoke_token(self, token: Secret) -> None:
         """Revoke `token` and its children (PUT auth/token/revoke-self)."""
-        self._checked(
+        self._request_json(
             lambda: self._transport.send("PUT", "auth/token/revoke-self", token),
             "revoke the token",
         )
 
-    def _checked(self, call: Callable[[], Response], action: str) -> Mapping[str, Any]:
+    def _request_json(self, call: Callable[[], Response], action: str) -> Mapping[str, Any]:
         return self._accepted(self._call(call), action)
 
     def _accepted(self, response: Response, action: str) -> Mapping[str, Any]:
@@ -296,7 +297,7 @@ def connect(nodes: Iterable[Node], ca_file: str, timeout: float) -> list[Api]:
 
 
 def in_parallel(items: list[Item], call: Callable[[Item], Result]) -> list[Result | SecretsError]:
-    """Call `call` for all items at the same time. Return the results in order, with a SecretsError in place of a result."""
+    """Run `call` on all items in parallel, and return the results in order. A SecretsError is returned, not raised."""
 
     def guarded(item: Item) -> Result | SecretsError:
         try:

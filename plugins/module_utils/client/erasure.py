@@ -7,7 +7,8 @@ from collections.abc import Iterable
 from ..errors import UnreachableError, shortened
 from .server import Server
 
-_LONG = 1024  # characters. A path of many kilobytes takes the server seconds, and slows down the other requests
+# Paths with more characters are processed last. The server needs seconds for a very long path, which delays other requests.
+_LONG_PATH_LENGTH = 1024
 
 
 def erase(server: Server, folders: Iterable[str]) -> tuple[int, str]:
@@ -35,9 +36,9 @@ def erase(server: Server, folders: Iterable[str]) -> tuple[int, str]:
             server.delete(path)
             deleted.append(path)
         except UnreachableError:
-            if len(path) <= _LONG:
+            if len(path) <= _LONG_PATH_LENGTH:
                 raise
-            server.read("sys/leader")  # fails if the node is at fault, and not the path
+            server.read("sys/leader")  # raises if the node is down; otherwise the long path caused the timeout
             errors.append(
                 f"{server.node.name} did not respond in time for {shortened(path)}. For such a long name, add "
                 "-e vault_cluster_request_timeout=60."
@@ -45,7 +46,10 @@ def erase(server: Server, folders: Iterable[str]) -> tuple[int, str]:
         return []
 
     while pending:
-        short, long = [path for path in pending if len(path) <= _LONG], [path for path in pending if len(path) > _LONG]
+        short, long = (
+            [path for path in pending if len(path) <= _LONG_PATH_LENGTH],
+            [path for path in pending if len(path) > _LONG_PATH_LENGTH],
+        )
         batch, pending = (short, long) if short else (long, [])  # long paths come last
         listed, refused = server.try_each(batch, visit)
         pending += [path for entries in listed for path in entries]

@@ -1,4 +1,4 @@
-"""The login of a run: a token, or an operator's access token."""
+"""Logs a playbook run in and out, with either a token of the service or an operator's access token."""
 
 from __future__ import annotations
 
@@ -15,10 +15,14 @@ from .transport import Secret
 
 CLIENT_CLAIMS = ("azp", "client_id")  # the choices of vault_config_client_claim
 OPERATORS_AUTH = "jwt"  # path of the auth method that operators log in at
-REVIEW = "egi_secrets_review"  # the auth method and the role of the job that reviews changes
+REVIEW = "egi_secrets_review"  # name of both the auth method and the role for the CI job that reviews pull requests
 _RUNBOOK = "docs/runbooks/logins-fail.md"
-_PROVIDER_ERRORS = ("error configuring token validator", "fetching keys")  # the server's errors; the status is always 400
-_NOT_CONFIGURED = ('" could not be found', "could not load configuration")  # errors for a missing role or configuration
+# Errors that mean that the server cannot get the identity provider's keys. The status does not show this: it is always 400.
+_PROVIDER_ERRORS = ("error configuring token validator", "fetching keys")
+_NOT_CONFIGURED_ERRORS = (
+    '" could not be found',
+    "could not load configuration",
+)  # errors for a missing role or configuration
 _PAUSE = 0.2
 _TEMPORARY_TTL = "30m"
 
@@ -40,7 +44,7 @@ class Credentials:
 
 @contextmanager
 def logged_in(server: Server, credentials: Credentials) -> Iterator[str]:
-    """Log in for the requests of `server`, and revoke afterwards a token that was created for them.
+    """Authenticate `server` within a `with` block. If that creates a token, revoke the token on exit.
 
     Yields:
         The login that is used, for messages.
@@ -52,12 +56,14 @@ def logged_in(server: Server, credentials: Credentials) -> Iterator[str]:
         server.act_with(credentials.token)
         yield "the given token"
     elif credentials.jwt.reveal():
-        token = _log_in_job(server, credentials.jwt) if credentials.login_role == REVIEW else _log_in(server, credentials)
+        token = (
+            _log_in_review_job(server, credentials.jwt) if credentials.login_role == REVIEW else _log_in(server, credentials)
+        )
         server.act_with(token)
         try:
             yield f"role {credentials.login_role}"
         except BaseException:
-            with suppress(SecretsError):  # the first error matters
+            with suppress(SecretsError):  # do not mask the original exception
                 server.request("POST", "auth/token/revoke-self", token=token)
             raise
         _log_out(server, token)
@@ -110,7 +116,7 @@ def temporary_approle(server: Server, name: str, policy: str) -> Iterator[dict[s
 
 
 def _log_out(server: Server, token: Secret) -> None:
-    """Revoke the token of a login. If the active node changes, repeat this for as long as an election can take."""
+    """Revoke the login token. On server or connection errors, retry for as long as a leader election can take."""
     deadline = time.monotonic() + ELECTION
     while True:
         try:
@@ -124,12 +130,12 @@ def _log_out(server: Server, token: Secret) -> None:
 
 
 def is_about_the_client(error: RefusedError) -> bool:
-    """Return whether a login was refused because of the client of its access token."""
+    """Return whether a login was refused because the role does not accept the OIDC client of the access token."""
     return any(f'"{claim}"' in reason for claim in CLIENT_CLAIMS for reason in error.reasons)
 
 
 def _raise_if_provider_failed(error: RefusedError) -> None:
-    """Raise ReconcileError if the server could not check a token at all."""
+    """Raise ReconcileError if the login failed because the server cannot get the identity provider's keys."""
     reasons = "; ".join(error.reasons)
     if any(words in reasons for words in _PROVIDER_ERRORS):
         raise ReconcileError(
@@ -145,7 +151,7 @@ def _log_in(server: Server, credentials: Credentials) -> Secret:
         if error.redirected:
             raise
         _raise_if_provider_failed(error)
-        if any(words in reason for words in _NOT_CONFIGURED for reason in error.reasons):
+        if any(words in reason for words in _NOT_CONFIGURED_ERRORS for reason in error.reasons):
             raise NoLoginYetError(
                 f"The role {credentials.login_role} at auth/{OPERATORS_AUTH} is not configured. After a migration, the "
                 "operator with the first root token creates it with egi.secrets.site. If it was deleted, see "
@@ -170,7 +176,7 @@ def _log_in(server: Server, credentials: Credentials) -> Secret:
     return token
 
 
-def _log_in_job(server: Server, id_token: Secret) -> Secret:
+def _log_in_review_job(server: Server, id_token: Secret) -> Secret:
     try:
         return log_in(server, id_token, REVIEW, REVIEW)[0]
     except RefusedError as error:
@@ -182,7 +188,11 @@ def _log_in_job(server: Server, id_token: Secret) -> Secret:
 
 
 def _auth_method_is_missing(server: Server) -> bool:
-    """A blocked user also gets 403, but an existing auth method returns 400 for an empty request."""
+    """Return whether the operators' auth method does not exist.
+
+    A 403 for a real login is ambiguous, because blocked users get it too. So send an empty login, for which an existing auth
+    method returns 400.
+    """
     try:
         server.request("POST", f"auth/{OPERATORS_AUTH}/login", {"jwt": ""})
     except RefusedError as error:

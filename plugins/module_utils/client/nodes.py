@@ -79,7 +79,7 @@ def _observe_node(api: Api) -> NodeState:
     try:
         return NodeState(name, health.role, api.seal_status(), product=health.product, second=health.second)
     except UnreachableError:
-        # It hangs while joining (see unseal.py): only sys/health responds.
+        # Only sys/health responds, which means that the server hangs while joining (see keys/unseal.py).
         raise UnreachableError(name, hung_server_message(name)) from None
 
 
@@ -129,7 +129,7 @@ def active_node(apis: list[Api], patience: float = RESTART) -> tuple[Api, Health
 
 
 def _health_as_it_arrives(apis: list[Api]) -> Iterator[tuple[Api, Health]]:
-    """Yield the health of the nodes that respond, the fastest first. A caller that stops does not wait for a silent node."""
+    """Yield each node's health as soon as it responds, so that the caller need not wait for an unresponsive node."""
     pool = ThreadPoolExecutor(max(1, len(apis)))
     asked = {pool.submit(api.health): api for api in apis}
     pool.shutdown(wait=False)

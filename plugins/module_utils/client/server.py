@@ -1,4 +1,4 @@
-"""The active node's API with a login: parallel requests, which are repeated during an election or a rate limit."""
+"""An authenticated client for the active node. It sends requests in parallel, and retries on elections and rate limits."""
 
 from __future__ import annotations
 
@@ -16,17 +16,17 @@ from ..raft import ELECTION
 from ..waiting import Wait
 from .transport import Node, NoResponseError, Response, Secret, TimedOutError, Transport, original_error
 
-RATE_LIMIT_PATIENCE = 30.0  # seconds; the limits for users also apply to this address
+RATE_LIMIT_PATIENCE = 30.0  # seconds to keep retrying; the users' rate limits also apply to the controller
 TOO_MANY = 429
 FORBIDDEN = 403
 NOT_FOUND = 404
 METHOD_NOT_ALLOWED = 405
 SERVER_ERROR = 500
 _OK = range(200, 300)
-_REDIRECT = range(300, 400)
+_REDIRECT_STATUSES = range(300, 400)
 _PAUSE = 0.5
 _CHUNK = 1 << 20
-_FIRST_BYTE = 60.0  # seconds; the active node writes the whole snapshot before it sends it
+_FIRST_BYTE_TIMEOUT = 60.0  # seconds; the active node writes the whole snapshot before it sends it
 
 Item = TypeVar("Item")
 Result = TypeVar("Result")
@@ -70,7 +70,7 @@ class Server:
         return [str(name) for name in ((response or {}).get("data") or {}).get("keys") or []]
 
     def fields(self, path: str) -> set[str]:
-        """Return the fields that the server reads in a write to a path; empty if it lists none (`bao path-help`)."""
+        """Return the parameters that an API path accepts, according to its help text (`bao path-help`). May be empty."""
         response = self._send("GET", path, self._token, params={"help": "1"})
         return set(re.findall(r"^ {4}(\w+) \(.+\)$", str(_object(response.content).get("help", "")), re.MULTILINE))
 
@@ -114,7 +114,9 @@ class Server:
             if status == TOO_MANY:
                 finished = limit.is_over(f"{self.node.name} limits the rate of requests.")
             else:
-                finished = not _no_leader(status, text) or election.is_over("no node is active. An election is in progress.")
+                finished = not _is_no_leader_response(status, text) or election.is_over(
+                    "no node is active. An election is in progress."
+                )
             if finished:
                 break
             time.sleep(_PAUSE)
@@ -125,7 +127,7 @@ class Server:
         raise self._refusal(method, path, status, text)
 
     def _send(self, method: str, path: str, token: Secret | None, **options: object) -> Response:
-        """Send a request. If the connection breaks, retry a read once, but no write: it may have succeeded."""
+        """Send a request. If the connection breaks, retry a read once. Never retry a write, which may have succeeded."""
         may_repeat = method in ("GET", "LIST")
         while True:
             try:
@@ -137,7 +139,7 @@ class Server:
 
     def _refusal(self, method: str, path: str, status: int, text: bytes) -> RefusedError:
         reasons = [" ".join(str(reason).split()).rstrip(".") for reason in _object(text).get("errors") or []]
-        # Users choose the names of secrets, and the server's reason can repeat the name.
+        # Truncate the path, also inside the server's error text, because users can choose very long secret names.
         path, why = shortened(path), " ".join(map(shortened, "; ".join(reasons).replace(path, shortened(path)).split()))
         message = f"{self.node.name} refused {method} {path}: HTTP {status}, {why or 'without a reason'}."
         error = RefusedError(self.node.name, status, reasons, message)
@@ -169,7 +171,7 @@ class Server:
             RefusedError: the server responded with an error.
             UnreachableError: it did not respond, or the response is incomplete.
         """
-        timeout = max(self._timeout, _FIRST_BYTE)
+        timeout = max(self._timeout, _FIRST_BYTE_TIMEOUT)
         try:
             with self._transport.send("GET", path, self._token, timeout=timeout, stream=True) as response:
                 if response.status_code not in _OK:
@@ -220,9 +222,9 @@ class Server:
         return [result for results in self.each(items, attempt) for result in results], refused
 
 
-def _no_leader(status: int, text: bytes) -> bool:
-    """Return whether a standby did nothing because it has no connection to an active node."""
-    return status in _REDIRECT or (status == SERVER_ERROR and b"active cluster node not found" in text)
+def _is_no_leader_response(status: int, text: bytes) -> bool:
+    """Return whether a response means that a standby could not forward the request to an active node."""
+    return status in _REDIRECT_STATUSES or (status == SERVER_ERROR and b"active cluster node not found" in text)
 
 
 def _object(text: bytes) -> dict[str, Any]:

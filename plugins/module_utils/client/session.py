@@ -89,7 +89,7 @@ class ActiveNode:
         return "token is expired" in str(self.refusal)
 
     def read(self, apis: list[Api], states: Sequence[NodeState], reader: Callable[[Server], Result]) -> Result | None:
-        """Return what a function reads from the active node; None if there is none, or if it does not respond.
+        """Call `reader` on the active node, and return its result. Return None if no node is active or the read fails.
 
         Args:
             apis: APIs of all members.
@@ -113,7 +113,7 @@ class ActiveNode:
             self.name = active[0]
         try:
             return reader(self._server) if self._server else None
-        except (RefusedError, UnreachableError) as error:  # it may have stepped down
+        except (RefusedError, UnreachableError) as error:  # the node may have stepped down, so log in again next time
             self.read_error = str(error)
             self._log_out()
         except (KeyError, TypeError, ValueError):

@@ -27,10 +27,10 @@ except ImportError as missing:
 
 Response = requests.Response
 NoResponseError = requests.RequestException
-HandshakeError = requests.exceptions.SSLError  # a NoResponseError
-TimedOutError = requests.Timeout  # a NoResponseError
+HandshakeError = requests.exceptions.SSLError  # subclass of NoResponseError
+TimedOutError = requests.Timeout  # subclass of NoResponseError
 
-LOST_TIMEOUT = 1.0  # seconds
+LOST_TIMEOUT = 1.0  # connect timeout in seconds for a node whose host SSH could not reach
 
 
 class Secret:
@@ -113,7 +113,7 @@ class Transport(RawAdapter):  # type: ignore[misc]  # hvac has no types
 
     @staticmethod
     def urljoin(address: str, path: str) -> str:
-        """Return a URL. hvac would remove a slash at the end, which is part of a path for the server's policies."""
+        """Join an address and a path. Unlike hvac, keep a trailing slash, because it affects which policy rule matches."""
         return address.rstrip("/") + path
 
     def send(self, method: str, path: str, token: Secret | None = None, **options: object) -> Response:
@@ -132,7 +132,7 @@ class Transport(RawAdapter):  # type: ignore[misc]  # hvac has no types
         headers = {"X-Vault-Token": token.reveal()} if token else {}
         try:
             response: Response = self.request(method, api_path(path), headers, **options)
-        except (requests.exceptions.InvalidHeader, UnicodeError):  # the exception would show the token
+        except (requests.exceptions.InvalidHeader, UnicodeError):  # replace the exception, which would leak the token
             raise RefusedError(
                 self.node.name,
                 0,
@@ -162,7 +162,7 @@ class _VerifiedHttps(HTTPAdapter):
         )
 
     def cert_verify(self, conn: Any, url: str, verify: object, cert: object) -> None:  # noqa: ANN401
-        """Do not add the CAs of the Python package certifi, as the base class does."""
+        """Require a valid certificate. Unlike the base class, do not add the CAs of the Python package certifi."""
         conn.cert_reqs = "CERT_REQUIRED"
 
     def send(self, request: requests.PreparedRequest, *args: Any, **kwargs: Any) -> requests.Response:  # noqa: ANN401
