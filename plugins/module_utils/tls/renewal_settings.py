@@ -7,11 +7,11 @@ import re
 from collections.abc import Iterator, Mapping
 from typing import Any
 
-_SHORTEST, _LONGEST = 10, 86400  # seconds between two runs of the timer
+_SHORTEST, _LONGEST = 10, 86400  # allowed range for the renewal timer, in seconds
 
 
 def problems(settings: Mapping[str, Any]) -> list[str]:
-    """Return a message for each mistake. Only the settings of the node's own source are read.
+    """Return a message for each invalid setting. Settings for certificate sources that the node does not use are ignored.
 
     Args:
         settings: as in roles/node_certificate/tasks/preflight.yml.
@@ -32,12 +32,12 @@ def _acme_problems(settings: Mapping[str, Any]) -> Iterator[str]:
         yield f"node_certificate_acme_directory is '{directory}', but must be the https:// URL of the CA's ACME directory."
     if not re.match(r"([^@\s,]+@[^@\s,]+)?$", str(email)):
         yield f"node_certificate_acme_email is '{email}', but must be one mail address, or empty."
-    yield from _binding_problems(settings["eab_kid"], settings["eab_key"])
+    yield from _account_binding_problems(settings["eab_kid"], settings["eab_key"])
     if settings["has_ca_file"] and not settings["ca"]:
         yield "node_certificate_acme_ca_file has no certificate."
 
 
-def _binding_problems(kid: object, key: object) -> Iterator[str]:
+def _account_binding_problems(kid: object, key: object) -> Iterator[str]:
     if not isinstance(kid, str) or not isinstance(key, str):
         yield "node_certificate_acme_eab_kid and node_certificate_acme_eab_key must be strings. Put them in quotes."
     elif bool(kid) != bool(key):

@@ -33,12 +33,12 @@ class Client:
 
     @property
     def new(self) -> frozenset[str]:
-        """The declared CAs that it does not trust yet; empty if it did not respond."""
+        """The CAs in the inventory that this client does not trust yet. Empty if the client did not respond."""
         return frozenset() if self.trusts is None else self.declared - self.trusts
 
     @property
     def removed(self) -> frozenset[str]:
-        """The CAs that it still trusts, but that are not declared any more."""
+        """The CAs that this client still trusts, although they were removed from the inventory."""
         return (self.trusts or frozenset()) - self.declared
 
 
@@ -104,7 +104,7 @@ def decide(
         absent: members that are not in this run, so that their certificates and CAs are unknown.
     """
     phase = _phase(clients, renewals)
-    problems = [*_removed_cas(clients, served, names), *_untrusted_renewals(clients, served, renewals, names, phase)]
+    problems = [*_removed_ca_problems(clients, served, names), *_untrusted_renewals(clients, served, renewals, names, phase)]
     if absent and _changes_ca(phase, clients, served, renewals):
         problems.append(ca_change_refusal(absent))
     return Plan(
@@ -116,7 +116,7 @@ def decide(
 
 
 def ca_change_refusal(absent: Sequence[str]) -> str:
-    """Return why the CA cannot be changed without these members."""
+    """Return the error message for an attempt to change the CA while these members are not part of the run."""
     return (
         f"A change of CA needs every member, but this run has not reached {_and(absent)}. A member that misses a step "
         "cannot verify the other nodes, or is not trusted by them. Keep the current CAs in the inventory until all members "
@@ -125,7 +125,7 @@ def ca_change_refusal(absent: Sequence[str]) -> str:
 
 
 def skips_steps(node: Client, served: frozenset[str], new: frozenset[str]) -> bool:
-    """Return whether a node would change to another CA in one step.
+    """Return whether a node would switch to another CA directly, without a period in which both CAs are trusted.
 
     Args:
         node: the node, which is a client of the others.
@@ -135,7 +135,7 @@ def skips_steps(node: Client, served: frozenset[str], new: frozenset[str]) -> bo
     if not node.trusts:
         return False
     if not served:
-        return bool(node.removed)  # the certificate could need any of them
+        return bool(node.removed)  # the current certificate's CA is unknown, so removing any CA is unsafe
     return not (served & node.declared and new & node.trusts)
 
 
@@ -150,19 +150,19 @@ def _phase(clients: Sequence[Client], renewals: Sequence[Renewal]) -> Phase:
 
 
 def _changes_ca(phase: Phase, clients: Sequence[Client], served: Sequence[Served], renewals: Sequence[Renewal]) -> bool:
-    """Return whether this is a step of a change of CA. Giving the current CA to a new client is not."""
+    """Return whether this phase is part of a switch to another CA. Giving the current CA to a new client does not count."""
     if phase == "certificates":
-        return bool(_from_another_ca(served, renewals))
+        return bool(_renewals_from_another_ca(served, renewals))
     return bool(_new_cas(clients) - _cas_of(served)) or any(client.removed for client in clients)
 
 
-def _from_another_ca(served: Sequence[Served], renewals: Sequence[Renewal]) -> list[Renewal]:
+def _renewals_from_another_ca(served: Sequence[Served], renewals: Sequence[Renewal]) -> list[Renewal]:
     """Return the renewals whose CA is not that of the node's current certificate."""
     return [new for new in renewals if not new.authorities & _cas_of(each for each in served if each.node == new.node)]
 
 
-def _removed_cas(clients: Sequence[Client], served: Sequence[Served], names: Mapping[str, str]) -> list[str]:
-    """Refuse to remove a CA from a file while a listener still needs it, or could need it."""
+def _removed_ca_problems(clients: Sequence[Client], served: Sequence[Served], names: Mapping[str, str]) -> list[str]:
+    """Return a message for each CA file that lacks a CA that a listener's certificate needs, or may need."""
     problems = []
     for variable, group in _by_variable(clients).items():
         needed = [each for each in served if each.authorities and any(not each.authorities & c.declared for c in group)]
@@ -189,7 +189,7 @@ def _untrusted_renewals(
     names: Mapping[str, str],
     phase: Phase,
 ) -> list[str]:
-    """Refuse certificates of a CA that a client would not trust when they are served."""
+    """Return messages about new certificates whose CA some client may not trust."""
     problems = []
     for variable, group in _by_variable(clients).items():
         untrusted = [each for each in renewals if any(not each.authorities & c.declared for c in group)]
@@ -200,7 +200,7 @@ def _untrusted_renewals(
                 "need. Add it, and run this again."
             )
     if phase == "certificates":
-        other_ca = _from_another_ca(served, renewals)
+        other_ca = _renewals_from_another_ca(served, renewals)
         problems += [
             f"{client.name} did not respond, so its CAs are unknown, but {_and(each.node for each in other_ca)} would get "
             "certificates of another CA. Start it, and run this again."
@@ -279,7 +279,7 @@ def _new_cas(clients: Iterable[Client]) -> set[str]:
 
 
 def _cas_of(certificates: Iterable[Served | Renewal]) -> set[str]:
-    """Return the CAs of certificates."""
+    """Return the SHA-256 fingerprints of all CAs that validate any of these certificates."""
     return {sha for each in certificates for sha in each.authorities}
 
 

@@ -20,7 +20,7 @@ from ..node.certificates import Certificate
 
 MAX_CHAIN = 8
 Extension = TypeVar("Extension", bound=x509.ExtensionType)
-_CURVES = (ec.SECP256R1, ec.SECP384R1, ec.SECP521R1)  # supported by Go's crypto/tls
+_SUPPORTED_CURVES = (ec.SECP256R1, ec.SECP384R1, ec.SECP521R1)  # supported by Go's crypto/tls
 _RSA_BITS = 2048
 _SHA1 = (SignatureAlgorithmOID.RSA_WITH_SHA1, SignatureAlgorithmOID.ECDSA_WITH_SHA1)
 _USUAL_WARN_DAYS = 30
@@ -77,7 +77,7 @@ def check(
     chain, roots, private = _certificates(certificate), _certificates(ca, whole=not system), _private_key(key)
     leaf = chain[0]
     _refuse_wrong_order(chain, private, certificate)
-    valid_with = [root for root in roots if _leads_to(chain, root, now)]
+    valid_with = [root for root in roots if _chains_to_root(chain, root, now)]
     problems = (
         *_key_problems(leaf, private, certificate, key),
         *_chain_problems(chain, valid_with, certificate, ca),
@@ -115,7 +115,8 @@ def _expiry_warnings(chain: Sequence[x509.Certificate], now: dt.datetime, warn_d
     left = first.not_valid_after_utc - now
     lifetime = chain[0].not_valid_after_utc - chain[0].not_valid_before_utc
     limit = dt.timedelta(days=warn_days)
-    if warn_days <= _USUAL_WARN_DAYS:  # a longer warning period is not capped
+    # Shorten the warning period for short-lived certificates, unless the operator has set a longer period than usual.
+    if warn_days <= _USUAL_WARN_DAYS:
         limit = min(limit, lifetime * certificates.WARNING_SHARE)
     if dt.timedelta(0) <= left < limit:
         which = "" if first == chain[0] else f", the intermediate certificate {first.subject.rfc4514_string()!r},"
@@ -134,7 +135,7 @@ def _browser_warnings(leaf: x509.Certificate, key: Pem) -> Iterator[str]:
 def _certificates(pem: Pem, *, whole: bool = True) -> list[x509.Certificate]:
     try:
         parsed = x509.load_pem_x509_certificates(pem.text.encode())
-        for cert in parsed if whole else ():  # the library parses these parts only when they are used
+        for cert in parsed if whole else ():  # the library parses lazily, so access each field to detect errors now
             _ = cert.subject, cert.issuer, cert.extensions, cert.public_key(), _identity(cert)
     except Exception as error:  # the library raises many different exception types
         raise PemError(f"{pem} contains an invalid certificate: {error}. Have it issued again.") from error
@@ -145,17 +146,17 @@ def _private_key(pem: Pem) -> PrivateKeyTypes:
     try:
         return serialization.load_pem_private_key(pem.text.encode(), password=None)
     except (ValueError, UnsupportedAlgorithm):
-        # Without the parser's message, which could contain a part of the key.
+        # Omit the parser's message, which could contain a part of the key.
         raise PemError(f"{pem} contains an invalid private key. Copy the file again.") from None
 
 
-def _public(key: object) -> bytes:
+def _public_key_der(key: object) -> bytes:
     encoding, form = serialization.Encoding.DER, serialization.PublicFormat.SubjectPublicKeyInfo
     return key.public_bytes(encoding, form)  # type: ignore[attr-defined, no-any-return]
 
 
 def _refuse_wrong_order(chain: Sequence[x509.Certificate], private: PrivateKeyTypes, certificate: Pem) -> None:
-    keys, own = [_public(cert.public_key()) for cert in chain], _public(private.public_key())
+    keys, own = [_public_key_der(cert.public_key()) for cert in chain], _public_key_der(private.public_key())
     if own in keys[1:] and own != keys[0]:
         raise PemError(
             f"{certificate} has the wrong order: the server's certificate is number {keys.index(own) + 1} of {len(keys)}. "
@@ -164,7 +165,7 @@ def _refuse_wrong_order(chain: Sequence[x509.Certificate], private: PrivateKeyTy
 
 
 def _key_problems(leaf: x509.Certificate, private: PrivateKeyTypes, certificate: Pem, key: Pem) -> Iterator[str]:
-    if _public(leaf.public_key()) != _public(private.public_key()):
+    if _public_key_der(leaf.public_key()) != _public_key_der(private.public_key()):
         yield f"{key} is not the key of {certificate}. Use the key and the certificate of the same request."
     if not _is_supported(private):
         yield (
@@ -174,15 +175,15 @@ def _key_problems(leaf: x509.Certificate, private: PrivateKeyTypes, certificate:
 
 
 def _is_supported(private: PrivateKeyTypes) -> bool:
-    """Return whether Go's TLS library supports a key. With another one, the server would not start again."""
+    """Return whether Go's TLS library supports a key. With an unsupported key, the server would fail to restart."""
     if isinstance(private, rsa.RSAPrivateKey):
         return private.key_size >= _RSA_BITS
     if isinstance(private, ec.EllipticCurvePrivateKey):
-        return isinstance(private.curve, _CURVES)
+        return isinstance(private.curve, _SUPPORTED_CURVES)
     return isinstance(private, ed25519.Ed25519PrivateKey)
 
 
-def _leads_to(chain: Sequence[x509.Certificate], root: x509.Certificate, now: dt.datetime) -> bool:
+def _chains_to_root(chain: Sequence[x509.Certificate], root: x509.Certificate, now: dt.datetime) -> bool:
     """Return whether the chain leads from the server's certificate to a certificate in the CA file."""
     if not _valid(root, now):
         return False
@@ -236,7 +237,7 @@ def _ca_problems(roots: Sequence[x509.Certificate], ca: Pem) -> Iterator[str]:
 def _strict_problems(
     chain: Sequence[x509.Certificate], valid_with: Sequence[x509.Certificate], certificate: Pem, ca: Pem
 ) -> Iterator[str]:
-    """Refuse what clients with Python 3.13 refuse (VERIFY_X509_STRICT; RFC 5280, section 4.2.1)."""
+    """Report certificates that fail Python 3.13's strict verification (VERIFY_X509_STRICT; RFC 5280, section 4.2.1)."""
     without = [cert for cert in chain if not _is_root(cert) and not _issuers_key_id(cert)]
     if without:
         yield (
@@ -244,7 +245,7 @@ def _strict_problems(
             "Have it issued again with this extension."
         )
     intermediates = [cert for cert in chain[1:] if not _is_root(cert)]
-    # Clients need only one CA that has all required extensions.
+    # Report the CAs only if all of them lack an extension, because one valid CA is enough for clients.
     incomplete = valid_with if all(_missing_extensions(cert) for cert in valid_with) else ()
     for source, certs in ((certificate, intermediates), (ca, incomplete)):
         if refused := [cert for cert in certs if _missing_extensions(cert)]:
@@ -283,7 +284,10 @@ def _extension(cert: x509.Certificate, kind: type[Extension]) -> x509.Extension[
 
 
 def _is_ambiguous(cert: x509.Certificate, other: x509.Certificate) -> bool:
-    same_name, same_key = cert.subject == other.subject, _public(cert.public_key()) == _public(other.public_key())
+    same_name, same_key = (
+        cert.subject == other.subject,
+        _public_key_der(cert.public_key()) == _public_key_der(other.public_key()),
+    )
     return same_name and not same_key and (not _key_id(cert) or _key_id(cert) == _key_id(other))
 
 
