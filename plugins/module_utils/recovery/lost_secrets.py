@@ -1,4 +1,4 @@
-"""Write lost secrets of one folder back to the cluster: the temporary AppRole, and the messages for operators."""
+"""Supports the restore of one folder's secrets: creates the temporary AppRole, and builds the messages for operators."""
 
 from __future__ import annotations
 
@@ -19,12 +19,14 @@ from ..keys.shares import KeySet
 from ..programs.backup import places
 
 NAME = "restore-secrets"  # name of the policy and the AppRole, which exist only during the restore
-_PLAIN = re.compile(r"[\w .@:…-]+")  # path segments without special characters of policies
-_BESIDE = "If a kept secret was overwritten, run this again with -e beside=true, which restores it under another name."
+_SAFE_SEGMENT_RE = re.compile(r"[\w .@:…-]+")  # a path segment that is safe to put into a policy
+_RESTORE_BESIDE_HINT = (
+    "If a kept secret was overwritten, run this again with -e beside=true, which restores it under another name."
+)
 
 
 def folder_of(text: str) -> str:
-    """Return the folder or secret of a user, VO or team that an operator has typed, without `secrets/` in front.
+    """Validate the path of a user's, VO's or team's folder or secret, and return it without the prefix `secrets/`.
 
     Raises:
         CeremonyError: the text is not such a path.
@@ -33,11 +35,12 @@ def folder_of(text: str) -> str:
         mount, *parts = values.path(text).split("/")
     except ValueError as error:
         raise CeremonyError(f"folder {error} Nothing was changed.") from None
-    if mount == "teams" and parts and _PLAIN.fullmatch(parts[0]):
+    if mount == "teams" and parts and _SAFE_SEGMENT_RE.fullmatch(parts[0]):
         return "/".join([mount, *parts])
-    if mount == "secrets" and parts and "@" in parts[0] and _PLAIN.fullmatch(parts[0]):  # the older layout
+    # The older folder layout: `secrets/<subject>/`.
+    if mount == "secrets" and parts and "@" in parts[0] and _SAFE_SEGMENT_RE.fullmatch(parts[0]):
         return "/".join(parts)
-    if mount != "secrets" or not parts[1:] or parts[0] not in ("users", "vos") or not _PLAIN.fullmatch(parts[1]):
+    if mount != "secrets" or not parts[1:] or parts[0] not in ("users", "vos") or not _SAFE_SEGMENT_RE.fullmatch(parts[1]):
         raise CeremonyError(
             f"{text!r} is not the folder of a user or VO, such as users/<subject at Check-in> or vos/<name>. Nothing was "
             "changed."
@@ -48,16 +51,17 @@ def folder_of(text: str) -> str:
 def _policy(folder: str, suffix: str) -> str:
     """Return a policy that allows creating missing secrets in a folder, but not reading or changing existing ones."""
     parts = folder_of(folder).split("/")
-    plain = list(takewhile(_PLAIN.fullmatch, parts))
+    plain = list(takewhile(_SAFE_SEGMENT_RE.fullmatch, parts))
     created = [f"{'/'.join(plain)}/*"]
     listed = list(created)
-    if plain == parts and parts[2:]:  # it may be one secret
+    if plain == parts and parts[2:]:  # the path may name a single secret instead of a folder
         created += sorted({"/".join(parts), "/".join(parts) + suffix})
-        listed += [f"{'/'.join(parts[:-1])}/", "/".join(parts)]  # if it is a folder, the server takes this rule to list it
+        # If the path is a folder, the server applies the exact-path rule to LIST too, so that rule must also allow `list`.
+        listed += [f"{'/'.join(parts[:-1])}/", "/".join(parts)]
     rules = defaultdict(list)
     for path in created:
         rules[places.data(path)].append("create")
-        if places.has_versions(path):  # the metadata has the secret's owner and date
+        if places.has_versions(path):  # also allow restoring the metadata, which has the secret's owner and date
             rules[places.metadata(path)].append("update")
     for path in listed:
         rules[places.metadata(path)].append("list")
@@ -79,7 +83,7 @@ def writer(server: Server, folder: str, suffix: str = "") -> Iterator[dict[str, 
     Raises:
         CeremonyError: the folder or the suffix is not valid.
     """
-    if not re.fullmatch(r"(\.restored-\w+)?", suffix):  # it becomes part of a policy
+    if not re.fullmatch(r"(\.restored-\w+)?", suffix):  # validate strictly, because the suffix is inserted into a policy
         raise CeremonyError(f"The host returned the invalid suffix {suffix!r} for secret names. Nothing was restored.")
     with temporary_approle(server, NAME, _policy(folder, suffix)) as login:
         yield login
@@ -102,7 +106,7 @@ def missing(state: Mapping[str, Any], keys: KeySet, playbook: str) -> str:
 
 
 def outcome(state: Mapping[str, Any]) -> str:
-    """Return what was done, from the response of the program that did it.
+    """Return a summary for the operator, from the response of the program that restored the secrets.
 
     Raises:
         CeremonyError: the backup has no secrets in the folder.
@@ -127,6 +131,6 @@ def outcome(state: Mapping[str, Any]) -> str:
             *(f"NOT RESTORED  {places.shown(each)}: {reason}" for each, reason in failed.items()),
             f"{written} secret{'' if written == 1 else 's'} of {path} restored, as of {taken} UTC. Not changed, because "
             f"they exist: {len(state['kept'])}. Not restored: {len(failed)}. {advice}",
-            *([_BESIDE] if state["kept"] and not state.get("suffix") else []),
+            *([_RESTORE_BESIDE_HINT] if state["kept"] and not state.get("suffix") else []),
         ]
     )

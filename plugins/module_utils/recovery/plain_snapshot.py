@@ -12,13 +12,13 @@ from ..backup_base.errors import BackupError
 from ..keys import bundle as bundles
 from ..programs.backup import package
 
-_GZIP = b"\x1f\x8b"  # RFC 1952. A backup is an OpenPGP message
+_GZIP_MAGIC = b"\x1f\x8b"  # RFC 1952. Snapshots are gzip files, whereas backups are OpenPGP messages
 
 
 def is_snapshot(path: Path) -> bool:
     """Return whether a file is a snapshot, not a backup."""
     with path.open("rb") as file:
-        return file.read(len(_GZIP)) == _GZIP
+        return file.read(len(_GZIP_MAGIC)) == _GZIP_MAGIC
 
 
 def unpack(snapshot: Path, directory: Path, bundle_file: Path, bundle_id: str) -> dict[str, Any]:
@@ -48,7 +48,10 @@ def unpack(snapshot: Path, directory: Path, bundle_file: Path, bundle_id: str) -
 
 
 def _keys(bundle_file: Path, bundle_id: str) -> bundles.Bundle:
-    """Return the bundle with the snapshot's keys. Without a quorum, they cannot be identified from the snapshot."""
+    """Return the current or archived unseal bundle whose id starts with `bundle_id`.
+
+    The operator must choose if there are several, because a sealed snapshot does not show which keys it needs.
+    """
     current = bundles.read(bundle_file)
     if current is None:
         raise BackupError(f"a snapshot has no key shares. Copy the unseal bundle to {bundle_file}. Nothing was changed.")

@@ -29,12 +29,12 @@ def check(file: Path) -> None:
     )
 
 
-def _moment(seconds: float) -> str:
+def _format_time(seconds: float) -> str:
     return f"{dt.datetime.fromtimestamp(seconds, dt.UTC):%Y-%m-%d %H:%M} UTC"
 
 
 def entry(state: Mapping[str, Any], keys: KeySet, host: str, now: float) -> str:
-    """Return the entry for a rehearsal in which the shares have opened the backup, or have failed to.
+    """Return the Markdown entry for a recovery test, which says whether the key shares unsealed the restored backup.
 
     Args:
         state: response of the program that has the backup open.
@@ -42,7 +42,7 @@ def entry(state: Mapping[str, Any], keys: KeySet, host: str, now: float) -> str:
         host: where it was open.
         now: seconds since 1970.
     """
-    rows = {"Backup": f"{state['backup']}, taken {_moment(state['taken'])}, restored on {host}"}
+    rows = {"Backup": f"{state['backup']}, taken {_format_time(state['taken'])}, restored on {host}"}
     if state["problem"]:
         rows["Problem"] = " ".join(state["problem"].split())
     else:
@@ -51,7 +51,7 @@ def entry(state: Mapping[str, Any], keys: KeySet, host: str, now: float) -> str:
         rows["Tested"] = "a temporary server restored the backup, the shares unsealed it, and its data was decrypted"
         rows["Not tested"] = "reading users' secrets, new hosts, and the move of the DNS names"
     rows["Playbook"] = f"egi.secrets.operate.rehearse_restore of version {VERSION}"
-    title = f"## Recovery test of {_moment(now)}: {'FAILED' if state['problem'] else 'passed'}\n\n"
+    title = f"## Recovery test of {_format_time(now)}: {'FAILED' if state['problem'] else 'passed'}\n\n"
     return title + "".join(f"- {name}: {text}\n" for name, text in rows.items())
 
 

@@ -1,4 +1,4 @@
-"""A snapshot of the cluster on the controller. It gets its name, and replaces an older one, only after it was verified."""
+"""Downloads a snapshot to the controller and verifies it. Until then it is a temporary file, and replaces no older one."""
 
 from __future__ import annotations
 
@@ -97,7 +97,7 @@ class Draft:
         self.downloaded = True
 
     def keep(self, number: int) -> Snapshot:
-        """Give the verified snapshot its name, and remove the oldest ones.
+        """Rename the verified snapshot to its final name, and prune the oldest snapshots with the same label.
 
         Args:
             number: how many of this label are kept, this one included.
@@ -116,7 +116,7 @@ class Draft:
         return Snapshot(path, path.stat().st_size, self._index, digest)
 
     def close(self) -> None:
-        """Remove the file unless it was kept."""
+        """Delete the temporary file, unless `keep` has renamed it."""
         with suppress(OSError):
             self.path.unlink(missing_ok=True)
         with suppress(OSError):
@@ -125,7 +125,9 @@ class Draft:
 
 @contextmanager
 def draft(directory: Path, label: str) -> Iterator[Draft]:
-    """Start a snapshot on the controller. It is removed unless it is kept, as are those of killed runs.
+    """Yield a temporary snapshot file, which is deleted on exit unless `Draft.keep` is called.
+
+    Also deletes the temporary files that killed runs left behind.
 
     Args:
         directory: for snapshots; created with mode 0700 if it does not exist.
