@@ -11,12 +11,16 @@ from ..programs.endpoint_failover.bookings import KEY, Booking, parse, shown, st
 from . import holds
 
 PATH = f"{holds.MOUNT}/data/{KEY}"
-# A drain starts this many seconds plus the TTL before a downtime. That allows a retry if the DynDNS domain is locked.
+# A drain starts this many seconds, plus the DNS TTL, before a downtime. That leaves time to retry if the DynDNS service has
+# locked the domain.
 DRAIN_AHEAD = 300
-OPEN_HOLD = 2 * 3600  # seconds. For a new booking, a hold without an end is assumed to last this long.
-ONE_RESTART = 600  # seconds. A rolling restart checks for bookings in its total time, then in this time before each node.
+# Seconds that a hold without an end time is assumed to last, when a new booking is checked for conflicts.
+OPEN_HOLD = 2 * 3600
+# Seconds that restarting one node is assumed to take. A rolling restart first checks that no booking overlaps the whole run.
+# Before each node, it checks again for this many seconds ahead.
+ONE_RESTART = 600
 UNREADABLE = f"{PATH} is damaged, or a later release wrote it: docs/runbooks/book-downtime.md."
-_MAX_ADVANCE = 366 * 86400  # seconds
+_MAX_ADVANCE = 366 * 86400  # how far ahead a downtime can be booked, in seconds
 
 
 def parse_time(name: str, text: str, zone: str) -> int:
@@ -83,7 +87,7 @@ def cancelled(booked: Sequence[Booking], site: str, start: int | None) -> list[B
 
 
 def require_free(booked: Sequence[Booking] | None, site: str, now: float, seconds: float) -> None:
-    """Raise HoldError if work on a site for some seconds would overlap the downtime of another site."""
+    """Raise HoldError if another site has a downtime booked within the next `seconds`."""
     if booked is None:
         raise HoldError(UNREADABLE)
     for booking in booked:
@@ -101,14 +105,14 @@ def cancel_advice(booking: Booking) -> str:
 
 
 def read(server: Server, now: float) -> tuple[list[Booking] | None, int]:
-    """Return the bookings that have not ended, or None if they cannot be read, and the version of their key."""
+    """Return the current and future bookings (None if they are unreadable), and the version of their KV entry."""
     version = int((server.read(f"{holds.MOUNT}/metadata/{KEY}") or {}).get("current_version") or 0)
     found = parse((server.read(PATH) or {}).get("data"))
     return None if found is None else [each for each in found if each.end > now], version
 
 
 def write(server: Server, booked: Sequence[Booking], version: int) -> None:
-    """Replace the bookings. Raise HoldError if their key no longer has this version."""
+    """Write the bookings with check-and-set. Raise HoldError if they have changed since `version`."""
     try:
         server.write(PATH, {"options": {"cas": version}, "data": stored(booked)})
     except RefusedError as error:

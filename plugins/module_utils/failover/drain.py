@@ -173,7 +173,7 @@ def _dns_problems(service: Service, site: str) -> list[str]:
 
 
 def leaving_problems(service: Service, site: str) -> list[str]:
-    """Return which names may still point to a site, as messages."""
+    """Return a message for each generic name that may still point to the site."""
     return _dns_problems(service, site) + [
         f"{name} still points to {place}."
         for name, each in service.names.items()
@@ -183,7 +183,7 @@ def leaving_problems(service: Service, site: str) -> list[str]:
 
 
 def silent_dns_servers(service: Service, site: str) -> list[str]:
-    """Return a message for each DNS server that does not respond for a name that may be at a site."""
+    """Return a message for each unresponsive DNS server that may still have the site's address for a generic name."""
     names = [each for each in service.names.values() if site in each.candidates]
     silent = {server for each in names for server, answer in each.answers.items() if answer is None}
     return [f"DNS server {server} does not respond, and may still have the address of {site}." for server in sorted(silent)]
@@ -194,14 +194,14 @@ def ttl_left(service: Service, site: str) -> int:
     left = 0.0
     for name in service.names.values():
         if name.last_move.get("source") == site:
-            # Before the lease says "done", or after a failed move, the time of the change in DNS is unknown: assume now.
+            # If the move is unfinished or has failed, it is unknown when DNS changed. Assume that it changed just now.
             since = name.last_move["at"] if name.last_move["phase"] == "done" else service.now
             left = max(left, since + name.ttl + 1 - service.now)
     return math.ceil(left)
 
 
 def release_problems(service: Service, site: str) -> list[str]:
-    """Return why a site cannot be released yet, as messages. The report of its own checker does not count."""
+    """Return why the hold on a site cannot be released yet. Another site's checker must confirm that the site serves."""
     if why := service.node_problem(site):
         playbook = "unseal" if why == "sealed" else "show_status"
         return [f"{site} is not available ({why}). Run egi.secrets.operate.{playbook}."]

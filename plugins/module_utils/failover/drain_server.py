@@ -1,4 +1,4 @@
-"""Reads what drain.py decides on: nodes, holds and the checkers' reports from the cluster, and the names from DNS."""
+"""Collects the input for drain.py: node states, holds and checker reports from the cluster, and addresses from DNS."""
 
 from __future__ import annotations
 
@@ -66,7 +66,7 @@ def read_service(
 
 
 def _read_report(server: Server, site: str, oldest: float) -> tuple[dict[str, dict[str, str]] | None, bool]:
-    """Return a checker's report, and whether it reads bookings.
+    """Return a failover checker's report, and whether that checker supports booked downtimes.
 
     The report is None if it is missing, unreadable, or from before `oldest` (seconds since the epoch).
     """
@@ -86,16 +86,18 @@ def _read_name(options: Mapping[str, Any], server: Server, declared: Mapping[str
         for dns_server, found in records.items()
     }
     ttl = max((ttl for found in records.values() if found for ttl in found.values()), default=0)
-    # Read the lease after DNS. A checker writes the lease before it updates DNS, so the lease is never the older one.
+    # A checker records a move in the name's lease before it updates DNS. So read the lease last, to be sure that it covers
+    # any move that DNS has shown.
     lease = server.read(f"{holds.MOUNT}/data/failover/lease/{declared['name']}") or {}
     aliases = [alias for alias, name in options["aliases"].items() if name == declared["name"]]
     return Name(declared.get("candidates") or list(options["sites"]), answers, ttl, lease.get("data") or {}, aliases)
 
 
 def _lookup(name: str, dns_server: Mapping[str, Any], host: str = "") -> dict[str, int] | None:
-    """Return address → TTL in s; None without an authoritative answer. Some networks pass only one of UDP and TCP.
+    """Query one DNS server for a name. Return address → TTL in seconds, or None if there is no authoritative answer.
 
-    A CNAME is followed to `host`, the name that updates change. Any other is returned in place of an address.
+    Tries UDP and then TCP, because some networks block one of them. A CNAME is followed only if it points to `host`, the
+    name that DynDNS updates. Any other CNAME target is returned in place of an address.
     """
     query = dns.message.make_query(name, "A", flags=0)
     for send in (dns.query.udp, dns.query.tcp):

@@ -1,4 +1,4 @@
-"""The generic names in the inventory (endpoint_names): which of them checkers move, and what is wrong with them."""
+"""Validates the generic names in the inventory (endpoint_names), and selects those that the failover checkers move."""
 
 from __future__ import annotations
 
@@ -8,12 +8,12 @@ from typing import Any
 
 Entry = Mapping[str, Any]
 
-_HOST_NAME = re.compile(r"[a-z0-9_-]+(\.[a-z0-9_-]+)*\.?", re.IGNORECASE)
-_ONLY_FOR_MOVES = ("candidates", "dyndns_host", "dyndns_url", "dns_servers", "dns_primary")
+_HOST_NAME_RE = re.compile(r"[a-z0-9_-]+(\.[a-z0-9_-]+)*\.?", re.IGNORECASE)
+_FAILOVER_ONLY_FIELDS = ("candidates", "dyndns_host", "dyndns_url", "dns_servers", "dns_primary")
 
 
 def movable(names: Iterable[Entry] | None, dyndns_url: str | None) -> list[Entry]:
-    """Return the names that checkers move: all but the aliases, and none without a DynDNS service.
+    """Return the generic names that the checkers move: all except aliases, or none if no DynDNS service is configured.
 
     Args:
         names: entries of endpoint_names.
@@ -29,12 +29,12 @@ def aliases(names: Iterable[Entry] | None) -> dict[str, str]:
 
 
 def problems(names: Sequence[Entry]) -> list[str]:
-    """Return what is wrong with the entries, with or without a DynDNS service, as messages."""
+    """Return a message for each invalid entry of endpoint_names. These checks apply even without a DynDNS service."""
     host_names = [str(entry.get("name") or "") for entry in names]
     messages = [
         f"endpoint_names has the name '{name}'. Write a host name, such as vault.example.org."
         for name in host_names
-        if not _HOST_NAME.fullmatch(name)
+        if not _HOST_NAME_RE.fullmatch(name)
     ]
     messages += [
         f"endpoint_names has {name} more than once. Declare each name once."
@@ -50,7 +50,7 @@ def problems(names: Sequence[Entry]) -> list[str]:
                 f"alias_of of {name} is '{entry['alias_of']}'. Set it to a name in endpoint_names that is not an alias "
                 f"({', '.join(targets) or 'there is none'})."
             )
-        if unused := [key for key in _ONLY_FOR_MOVES if entry.get(key)]:
+        if unused := [key for key in _FAILOVER_ONLY_FIELDS if entry.get(key)]:
             messages.append(f"{name} is an alias, which is never moved. Remove its {', '.join(unused)} in endpoint_names.")
     return messages
 

@@ -1,7 +1,7 @@
 """Holds: no generic name is moved to a held site until the hold is released or expires.
 
 Holds are stored in the cluster (`operations/data/holds/<site>`), where all checkers read them. They expire by the cluster's
-clock. Each write names the version that it replaces, so two operators cannot overwrite each other's hold unnoticed.
+clock. Writes use check-and-set, so two operators cannot overwrite each other's hold unnoticed.
 
 Source of the API: https://openbao.org/api-docs/secret/kv/kv-v2/
 """
@@ -20,7 +20,7 @@ from ..errors import HoldError, RefusedError
 from ..programs.endpoint_failover.model import Hold
 
 MOUNT = "operations"
-_LONGEST = 10 * 365 * 86400  # seconds
+_LONGEST = 10 * 365 * 86400  # maximum duration of a hold, in seconds
 
 
 def seconds(text: str) -> int:
@@ -61,12 +61,13 @@ def active(server: Server, now: int) -> dict[str, Hold]:
 
 
 def place(server: Server, site: str, hold: Hold, now: int, *, check_mode: bool = False) -> tuple[Hold | None, Hold]:
-    """Hold a site.
+    """Put a maintenance hold on a site.
 
     Args:
         server: the API, with an operator's login.
         site: the site.
-        hold: the new hold. It can add an end time to the same operator's open-ended hold, but never makes one earlier.
+        hold: the new hold. It can add an end time to the same operator's open-ended hold, but never moves an end time
+            earlier.
         now: the cluster's clock, in seconds since the epoch.
         check_mode: change nothing.
 
@@ -83,7 +84,7 @@ def place(server: Server, site: str, hold: Hold, now: int, *, check_mode: bool =
             f"operator. Any operator can release it: egi.secrets.operate.restore_site -e site={site}."
         )
     if before and before.is_active(now) and (before.until == hold.until or 0 < hold.until <= before.until):
-        return before, before  # it ends no sooner than the new hold, so it stays as it is, with its reason
+        return before, before  # the existing hold lasts at least as long, so keep it and its reason
     if before and before.is_active(now) and not hold.why:
         hold = replace(hold, why=before.why)
     if not check_mode:
@@ -97,7 +98,7 @@ def place(server: Server, site: str, hold: Hold, now: int, *, check_mode: bool =
 
 
 def release(server: Server, site: str, *, check_mode: bool = False) -> Hold | None:
-    """Release a site. Return its previous hold, expired or not."""
+    """Remove the maintenance hold from a site. Return that hold, even if it had expired."""
     before, _ = read(server, site)
     if before and not check_mode:
         server.delete(f"{MOUNT}/data/holds/{site}")

@@ -21,12 +21,12 @@ def checker_reports(hosts: Iterable[Mapping[str, Any]]) -> list[Report | None]:
 
 
 def can_take(report: Report, site: str, name: str) -> bool:
-    """Whether a name can be moved to a site, if the site is a candidate."""
+    """Return whether a name can move to a candidate site: the site serves the name, is not held, and breaks no alias."""
     return serves(report, site, name) and not report["sites"][site]["hold"] and not _lost_aliases(report, site, name)
 
 
 def _lost_aliases(report: Report, site: str, name: str) -> list[str]:
-    """Return the aliases of a name that its current site serves, and another site does not."""
+    """Return the aliases of a name that work at its current site, but would stop working after a move to `site`."""
     aliases = [alias for alias, each in report.get("aliases", {}).items() if each["alias_of"] == name]
     at = report["names"][name]["at"] if aliases else ""
     return [
@@ -45,7 +45,7 @@ def at_site(report: Report, site: str) -> list[str]:
 
 
 def _has_no_answer(name: Mapping[str, Any]) -> bool:
-    """Whether no DNS server answers for a name. Then it may be at any candidate."""
+    """Return whether no DNS server answers for a name. The name could then point to any of its candidate sites."""
     return all(answer.get("error") for answer in name["servers"].values())
 
 
@@ -103,10 +103,10 @@ def move_problems(report: Report | None, site: str, names: Sequence[str]) -> lis
 
 
 def destinations(report: Report | None, site: str, excluded: Collection[str]) -> dict[str, list[str]]:
-    """Return where to move the names that are at a site: site → names.
+    """Choose a new site for each generic name that points to `site`. Return new site → names.
 
-    A checker would choose the first candidate that serves, which may be a site that is stopped next. Names without another
-    choice are left out.
+    The choice is not left to the checkers, because they might pick a site that is stopped next. Names without a suitable
+    destination are omitted.
 
     Args:
         report: a checker's report; None: there is none.
