@@ -23,11 +23,12 @@ Objects = Mapping[Ident, Mapping[str, Any]]
 Texts = set[tuple[str, str]]  # name and text of policies
 
 EVERY_TOKEN = "every token and locker"  # noqa: S105
-_CHECK_IN = ("jwt", "oidc", "vo")  # a subject is the same user at each of these auth methods
-_USERS = Ident("role", "jwt/personal")
-_OWN_ID = re.compile(r"\{\{identity\.entity\.aliases\.[^}]*\.name\}\}")
-_FOR_ONE_GROUP = re.compile(r"\{\{identity\.groups\.names\.([^.}]+)\.metadata\.folder\}\}")  # see programs.py
-_SERVER_TTL = 768 * 3600  # seconds; the lifetime of a token if its role sets none
+_CHECK_IN_AUTH_PATHS = ("jwt", "oidc", "vo")  # a subject is the same user at each of these auth methods
+_USERS_ROLE = Ident("role", "jwt/personal")
+_SUBJECT_TEMPLATE_RE = re.compile(r"\{\{identity\.entity\.aliases\.[^}]*\.name\}\}")
+# Matches the policy template that restricts a path to one service account's group. See programs.py.
+_GROUP_TEMPLATE_RE = re.compile(r"\{\{identity\.groups\.names\.([^.}]+)\.metadata\.folder\}\}")
+_DEFAULT_TOKEN_TTL = 768 * 3600  # seconds; the lifetime of a token if its role sets none
 _MAX_LISTED = 4  # maximum number of roles or policies in a message
 _REVOKE_ADVICE = (
     "To revoke a user's tokens now, run egi.secrets.operate.block_user, and then egi.secrets.operate.unblock_user. For a "
@@ -49,7 +50,7 @@ class Change:
 def changes(declared: Iterable[DeclaredObject], plan: Plan) -> list[Change]:
     """Return the changes of access, gains first."""
     before, after = _states(declared, plan)
-    (old, old_baseline), (new, new_baseline) = _holders(before), _holders(after)
+    (old, old_baseline), (new, new_baseline) = _policies_by_holder(before), _policies_by_holder(after)
     found = []
     for who in sorted(who for who in {*old, *new} if old[who] != new[who]):
         had, has = _permissions(old[who], old_baseline[who]), _permissions(new[who], new_baseline[who])
@@ -76,12 +77,14 @@ def lingering_permissions(declared: Iterable[DeclaredObject], plan: Plan) -> lis
     closed, removed = {step.ident for step in closed_logins(plan)}, plan.removed
     found: dict[float, dict[str, set[str]]] = defaultdict(dict)  # seconds → role → policies
     for role in (step.ident for step in plan.steps if step.ident.kind == "role"):
-        if Ident("auth", role.name.partition("/")[0]) in removed:  # the server revokes its tokens
+        # Removing an auth method revokes all its tokens, so no permissions linger.
+        if Ident("auth", role.name.partition("/")[0]) in removed:
             continue
         old, new = before[role], after.get(role, {})
         lost = _policies(old) - (set() if role in closed else _policies(new))
-        if any(is_user for _, is_user in _logins(role.name, old)):  # they keep their own folder anyway
-            lost -= {*_policies(after.get(_USERS, {})), "personal-vo"}
+        # Ordinary users keep access to their personal folder in any case, so do not report those policies.
+        if any(is_user for _, is_user in _logins(role.name, old)):
+            lost -= {*_policies(after.get(_USERS_ROLE, {})), "personal-vo"}
         if kept := {name for name in lost if Ident("policy", name) not in removed}:
             found[max(_lifetime(each, before) for each in (old, new) if each)][role.name] = kept
     notes = [
@@ -113,9 +116,9 @@ def _lifetime(role: Mapping[str, Any], objects: Objects) -> float:
     texts = {name: objects.get(Ident("policy", name), {}).get("policy", "") for name in {"default", *_policies(role)}}
     paths = [path.partition(" (")[0].replace("+", "*") for each in texts.items() for path, _ in _parse_policy(*each)]
     if any(fnmatchcase("auth/token/renew-self", path) for path in paths):
-        seconds = math.inf if period else longest or _SERVER_TTL
+        seconds = math.inf if period else longest or _DEFAULT_TOKEN_TTL
     else:
-        seconds = period or ttl or longest or _SERVER_TTL
+        seconds = period or ttl or longest or _DEFAULT_TOKEN_TTL
     return min(seconds, limit or math.inf)
 
 
@@ -137,8 +140,8 @@ def _accepts_fewer(step: Step) -> bool:
     )
 
 
-def _holders(objects: Objects) -> tuple[dict[str, Texts], dict[str, Texts]]:
-    """Return who has which policies; and for members of VOs, the policies that they have as users anyway."""
+def _policies_by_holder(objects: Objects) -> tuple[dict[str, Texts], dict[str, Texts]]:
+    """Return the policies of each user or group, and the baseline policies that VO members have as ordinary users."""
 
     def texts(content: Mapping[str, Any]) -> Texts:
         return {(name, objects.get(Ident("policy", name), {}).get("policy", "")) for name in _policies(content)}
@@ -154,15 +157,15 @@ def _holders(objects: Objects) -> tuple[dict[str, Texts], dict[str, Texts]]:
     for ident, content in objects.items():
         for who, is_user in _logins(ident.name, content) if ident.kind == "role" else ():
             if is_user:
-                baseline[who] = texts(objects.get(_USERS, {}))
+                baseline[who] = texts(objects.get(_USERS_ROLE, {}))
             for name, text in texts(content):
-                groups = _FOR_ONE_GROUP.findall(text)
+                groups = _GROUP_TEMPLATE_RE.findall(text)
                 if (
                     len(set(groups)) == 1
                     and groups[0] in members
-                    and all(_FOR_ONE_GROUP.search(path) for path, _ in _parse_policy(name, text))
+                    and all(_GROUP_TEMPLATE_RE.search(path) for path, _ in _parse_policy(name, text))
                 ):
-                    held[members[groups[0]]].add((name, _FOR_ONE_GROUP.sub("vos", text)))
+                    held[members[groups[0]]].add((name, _GROUP_TEMPLATE_RE.sub("vos", text)))
                 else:
                     held[who].add((name, text))
     return held, baseline
@@ -170,7 +173,7 @@ def _holders(objects: Objects) -> tuple[dict[str, Texts], dict[str, Texts]]:
 
 def _member(group: Mapping[str, Any], claims: Mapping[str, str]) -> str:
     auth, alias = group.get("auth", ""), group["alias"]
-    if isinstance(alias, Mapping):  # a group that is removed has the form of the server's response
+    if isinstance(alias, Mapping):  # a group that is being removed comes from the server, where `alias` is an object
         auth, alias = alias.get("mount_path", "").removeprefix("auth/").rstrip("/"), alias["name"]
     return _at(auth, f"{claims.get(auth, 'group')} = {alias}")
 
@@ -182,17 +185,17 @@ def _logins(name: str, role: Mapping[str, Any]) -> Iterator[tuple[str, bool]]:
         claim: listed(bound) for claim, bound in (role.get("bound_claims") or {}).items() if claim not in CLIENT_CLAIMS
     }
     subjects = claims.get(role.get("user_claim", ""), ())
-    some_users = auth in _CHECK_IN and len(claims) > 1 and any("*" in each for each in subjects)
+    some_users = auth in _CHECK_IN_AUTH_PATHS and len(claims) > 1 and any("*" in each for each in subjects)
     if some_users:
         del claims[role["user_claim"]]
-    if auth not in _CHECK_IN:
+    if auth not in _CHECK_IN_AUTH_PATHS:
         claims = {claim: [" or ".join(sorted(values))] for claim, values in claims.items()}
     for conditions in product(*([f"{claim} = {value}" for value in values] for claim, values in sorted(claims.items()))):
         yield _at(auth, " and ".join(conditions)) if conditions else f"whoever logs in with the role {name}", some_users
 
 
 def _at(auth: str, who: str) -> str:
-    return who if auth in _CHECK_IN else f"{who} at auth/{auth}"
+    return who if auth in _CHECK_IN_AUTH_PATHS else f"{who} at auth/{auth}"
 
 
 def _permissions(texts: Texts, baseline: Texts) -> dict[tuple[str, str], str]:
@@ -204,7 +207,7 @@ def _permissions(texts: Texts, baseline: Texts) -> dict[tuple[str, str], str]:
 @cache
 def _parse_policy(name: str, text: str) -> set[tuple[str, str]]:
     try:
-        found = policies.capabilities(name, _OWN_ID.sub("<own ID>", text))
+        found = policies.capabilities(name, _SUBJECT_TEMPLATE_RE.sub("<own ID>", text))
     except (DeclarationError, AttributeError):  # written on the server, in another syntax
         found = set()
     return found or {(f"the paths of the policy {name}", "unknown permissions")}

@@ -1,4 +1,4 @@
-"""Applies a plan. Operators can log in at any moment in between, and an interrupted run can be repeated."""
+"""Applies planned configuration changes. Operators can log in throughout, and an interrupted run can be retried."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ from .plan import Plan, Step
 
 VERSIONS_TIMEOUT = 15.0  # seconds until a new KV mount can store versions
 MOUNTED = ("mount", "auth")
-_FETCHED_URLS = ("oidc_discovery_url", "jwks_url", "jwks_pairs")  # the server connects to these when they are written
+_FETCHED_URL_FIELDS = ("oidc_discovery_url", "jwks_url", "jwks_pairs")  # the server connects to these when they are written
 
 
 @dataclass(frozen=True)
@@ -84,7 +84,8 @@ class Run:
         live = lives.read(self.server, self._declared({}), stored.managed["auth"])
         declared = self._declared(live.accessors)
         budgets.ignore_write_block(live, declared)
-        # An object that was deleted by hand is no longer managed: a new one with its name belongs to others.
+        # Stop managing undeclared objects that were deleted manually, so that we never remove a later object that somebody
+        # else creates with the same name.
         ledger = (
             stored if self.access_only else replace(stored, managed=plans.without_missing(stored.managed, declared, live))
         )
@@ -119,7 +120,7 @@ class Run:
         return Result(plan, changed, notes)
 
     def _skips(self, declared: DeclaredObject) -> bool:
-        return self.isolated and any(declared.content.get(field) for field in _FETCHED_URLS)
+        return self.isolated and any(declared.content.get(field) for field in _FETCHED_URL_FIELDS)
 
     def _unknown_removals(self, live: Live, ledger: Ledger) -> list[str]:
         existing = {str(ident) for ident in live.present} | {f"vo:{name}" for name in ledger.managed[ledgers.VOS]}
@@ -141,7 +142,7 @@ class Run:
     # --- validation ----------------------------------------------------------------------------------------------------
 
     def _validate(self, plan: Plan, *, check_mode: bool) -> list[str]:
-        """Refuse a plan that cannot be applied. In check mode, return notes for what only the real run refuses."""
+        """Raise if a plan cannot be applied. In check mode, a missing access token is returned as a note instead."""
         problems: list[str] = []
         for step in plan.steps:
             if step.ident.kind == "policy" and step.declared:
@@ -180,7 +181,7 @@ class Run:
     def _apply(self, plan: Plan, live: Live, stored: Ledger, managed: Mapping[str, set[str]]) -> None:
         mount = Ident("mount", ledgers.MOUNT)
         first = [step for step in plan.steps if step.ident == mount and step.action == "create"]
-        for step in first:  # the ledger needs its mount
+        for step in first:  # the ledger cannot be written until its mount exists
             self._write(step, live)
             self._wait_for_versions(step.ident.name)
         steps = [step for step in plan.steps if step not in first]
@@ -241,7 +242,10 @@ class Run:
                 return
 
     def _hashes(self, steps: Iterable[Step], ledger: Ledger) -> dict[str, str]:
-        """Return the hashes of secret fields. They are stored after the fields, so an interrupted write is repeated."""
+        """Return the ledger's hashes of secret fields, updated for these steps.
+
+        The hashes are saved after the fields, so that the next run repeats an interrupted write.
+        """
         hashes = dict(ledger.hashes)
         for step in steps:
             if step.declared:
@@ -268,7 +272,7 @@ class Run:
             if step.action == "create":
                 body = {key: value for key, value in content.items() if key != "tune" and value}
                 self.server.write(path, body | {"config": tune})
-                if LOCKOUT in tune:  # the server ignores it for a new method
+                if LOCKOUT in tune:  # the server ignores lockout settings when it creates an auth method
                     self.server.write(f"{path}/tune", {LOCKOUT: tune[LOCKOUT]})
             else:
                 options = {"options": content["options"]} if content.get("options") else {}

@@ -33,7 +33,7 @@ _LOGIN = Ident("role", "approle/backup")
 
 
 def added_to(declaration: Declaration) -> Declaration:
-    """Return a declaration with these groups and policies added. It must have the policy `default`."""
+    """Return the declaration plus the groups and policies that enforce storage quotas. It must declare `default`."""
     parents = ["secrets/users", "secrets"]  # after a migration, an old policy can allow the older folder layout
     accessors = [policies.accessor_variable(path) for path in LOGINS if path in declaration.auth_paths]
     own = [
@@ -42,16 +42,16 @@ def added_to(declaration: Declaration) -> Declaration:
     lockers = ["cubbyhole/*", "auth/token/create"]
     texts = {
         STOPPED: _rules(STOPPED, own),
-        STOPPED_VOS: _rules(STOPPED, _vos(STOPPED_VOS)),
+        STOPPED_VOS: _rules(STOPPED, _vo_path_templates(STOPPED_VOS)),
         PAUSED: _rules(STOPPED, own),
-        PAUSED_VOS: _rules(STOPPED, _vos(PAUSED_VOS)),
+        PAUSED_VOS: _rules(STOPPED, _vo_path_templates(PAUSED_VOS)),
         PAUSED_LOCKERS: _rules(STOPPED, lockers),
-        SUSPENDED: _rules(SUSPENDED, [*own, *_vos(SUSPENDED), *lockers, "auth/token/lookup-self"]),
+        SUSPENDED: _rules(SUSPENDED, [*own, *_vo_path_templates(SUSPENDED), *lockers, "auth/token/lookup-self"]),
         SUSPENDED_LOCKERS: _template(SUSPENDED_LOCKERS),
     }
     groups = [DeclaredObject(Ident("group", name), {"type": "internal", "policies": [name]}) for name in texts]
     default = next(declaration.templates[each.file] for each in declaration.policies if each.name == "default").strip()
-    # The texts that the quota job may write as the policy `default`. The job of release 1.1.0 writes the second one.
+    # The quota job may set the policy `default` only to one of these texts. The second is for the job of release 1.1.0.
     allowed = [default, joined(default, texts[STOPPED]), joined(default, *(texts[name] for name in BRAKE))]
     texts[JOB] = _template(JOB).replace("${default_texts}", json.dumps(allowed, ensure_ascii=False))
     objects = [
@@ -77,8 +77,8 @@ def ignore_write_block(live: Live, declared: Iterable[DeclaredObject]) -> None:
         live.content[DEFAULT] = {"policy": plain}
 
 
-def _vos(group: str) -> list[str]:
-    """Return a templated VO path for each metadata slot of a group. The server ignores the rules of unused slots."""
+def _vo_path_templates(group: str) -> list[str]:
+    """Return templated policy paths for the VOs that a group's metadata names. The server ignores unset metadata keys."""
     return ["secrets/vos/{{" + f"identity.groups.names.{group}.metadata.{slot}" + "}}/*" for slot in range(VO_SLOTS)]
 
 

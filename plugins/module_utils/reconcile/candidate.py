@@ -17,13 +17,13 @@ from ..errors import ReconcileError, RefusedError, SecretsError
 from .ledger import MOUNT
 from .objects import DeclaredObject, Ident, api_path
 
-OPERATORS_ROLES = ("operator", "configurator")  # the last one changes the configuration
+OPERATORS_ROLES = ("operator", "configurator")  # `configurator` is the role that may change the configuration
 CANDIDATE_POLICY = ".candidate"
 CANDIDATE_AUTH = "_candidate"
-SHORTEST_LOGIN = 60  # seconds; a run needs a login for at least as long
+SHORTEST_LOGIN = 60  # minimum token lifetime, in seconds, that a playbook run needs
 DEFAULT = Ident("policy", "default")
-_COPY = OPERATORS_AUTH + CANDIDATE_AUTH  # path of the copy
-_OTHER_CLIENT = (
+_COPY = OPERATORS_AUTH + CANDIDATE_AUTH  # path of the temporary auth method for the login test
+_WRONG_OIDC_CLIENT_HINT = (
     " The client of your access token is not in vault_config_operator_client_ids (if it is empty, vault_config_client_ids)."
     " If the list is right, set OIDC_ACCESS_TOKEN to a token of a client in it: docs/runbooks/operators.md."
     " If the claim is missing, correct vault_config_client_claim."
@@ -38,7 +38,7 @@ def login_objects(declared: Iterable[DeclaredObject]) -> set[Ident]:
 
 
 def copies(changed: Iterable[Ident]) -> set[Ident]:
-    """Return the objects that a test of these changes creates and removes."""
+    """Return the temporary auth method and policy copies that the login test creates for these changes."""
     policies = {Ident("policy", ident.name + CANDIDATE_POLICY) for ident in changed if ident.kind == "policy"}
     return policies | {Ident("auth", _COPY)}
 
@@ -62,7 +62,7 @@ class Candidate:
     required: Mapping[str, set[str]]
 
     def test(self) -> None:
-        """Log in with each of the operators' roles, then remove the copy.
+        """Create a temporary copy of the auth method, log in there with each operator role, and remove the copy.
 
         Raises:
             ReconcileError: a login failed, or its role cannot do what is required. The real login was not changed.
@@ -79,7 +79,7 @@ class Candidate:
                     "run this again."
                 ) from None
         except BaseException:
-            with suppress(SecretsError):  # the first error matters, and the next run removes the copy too
+            with suppress(SecretsError):  # do not mask the original exception; the next run cleans up
                 self._remove()
             raise
         self._remove()
@@ -107,7 +107,7 @@ class Candidate:
             token, seconds = log_in(self.server, self.jwt, _COPY, name)
         except RefusedError as error:
             reasons = "; ".join(error.reasons) or f"HTTP {error.status}"
-            advice = _OTHER_CLIENT if is_about_the_client(error) else ""
+            advice = _WRONG_OIDC_CLIENT_HINT if is_about_the_client(error) else ""
             raise ReconcileError(f"a login with role {name} was refused ({reasons}).{advice}") from None
         if seconds < SHORTEST_LOGIN:
             raise ReconcileError(
@@ -118,7 +118,7 @@ class Candidate:
             self._require_capabilities(name, token)
 
     def _policy(self, name: str) -> str:
-        """Return the name of the policy in the test. Writes a copy of the policy if it will change."""
+        """Return the policy name to use in the login test. If the policy will change, create a copy with the new text."""
         policy = Ident("policy", name)
         if policy not in self.changed or policy not in self.declared:
             return name
@@ -130,7 +130,7 @@ class Candidate:
             body = {"paths": list(self.required)}
             response = self.server.request("POST", "sys/capabilities-self", body, token=token) or {}
         except RefusedError:
-            response = {}  # it has no access to this path either
+            response = {}  # the token may not even query its capabilities, so assume that it has none
         found = response.get("data") or {}
         for path, capabilities in self.required.items():
             granted = set(found.get(path) or [])
@@ -147,7 +147,7 @@ def required_capabilities(declared: Sequence[DeclaredObject]) -> Iterator[tuple[
     yield f"{MOUNT}/data/ledger/role", {"create", "update", "read"}
     yield "sys/capabilities-self", {"update"}
     yield from ((path, {"read"}) for path in ("sys/mounts", "sys/auth"))
-    # The server checks a LIST with a slash at the end of the path.
+    # These paths end in a slash, because the server appends one when it authorises a LIST request.
     lists = ("sys/policies/acl/", "sys/policies/detailed/acl/", "identity/group/name/", "sys/quotas/rate-limit/")
     yield from ((path, {"list"}) for path in lists)
     for item in declared:

@@ -8,7 +8,7 @@ from typing import Any
 
 from .. import values
 
-_ONE_ADDRESS = re.compile(r"/(32|128)$")
+_SINGLE_HOST_PREFIX_RE = re.compile(r"/(32|128)$")
 
 # Default values of the server that are not empty (OpenBao 2.7, Vault 1.14 and 2.0).
 _DEFAULTS = {
@@ -98,7 +98,7 @@ def _is_default(key: str, value: object) -> bool:
 
 
 def _is_set(key: str, value: object) -> bool:
-    """Return whether a field differs from its default, also where the default is true and the value false."""
+    """Return whether a field differs from its default. False counts as set if the default is True."""
     switched_off = value is False and _DEFAULTS.get(key) is True
     return switched_off or not (is_empty(value) or _is_default(key, value))
 
@@ -121,7 +121,7 @@ def _as_set(value: object) -> set[str]:
         value = [part.strip() for part in value.split(",")] if "," in value else [value]
     if not isinstance(value, Sequence):
         value = [] if is_empty(value) else [value]
-    return {_ONE_ADDRESS.sub("", str(each)) for each in value if not is_empty(each)}
+    return {_SINGLE_HOST_PREFIX_RE.sub("", str(each)) for each in value if not is_empty(each)}
 
 
 def _same_scalar(declared: object, live: object) -> bool:

@@ -19,13 +19,13 @@ from .objects import DeclaredObject, Ident
 
 BUILT_IN_POLICIES = ("root", "default", "default-ceiling", "response-wrapping")
 BUILT_IN_MOUNTS = ("sys", "cubbyhole", "identity", "token")
-KNOWN_TYPES = ("jwt", "oidc", "approle")  # compare.py knows the default values of their fields
+KNOWN_TYPES = ("jwt", "oidc", "approle")  # auth method types whose default values compare.py knows
 LOWEST_RATE = 5  # requests a second; a login and the first requests after it must fit into one second
 REMOVABLE = ("mount", "auth", "vo")
 _NAME = re.compile(r"[a-z0-9][a-z0-9._-]{0,199}")  # the server converts most names to lower case
 _PATH = re.compile(r"[a-z0-9_]+(/[a-z0-9_]+)*")
-_DURATIONS = ("_ttl", "_period")
-_GLOB = re.compile(r"[*+?\s]")
+_DURATION_SUFFIXES = ("_ttl", "_period")
+_GLOB_CHARACTER_RE = re.compile(r"[*+?\s]")
 
 
 @dataclass(frozen=True)
@@ -137,7 +137,7 @@ def read(declared: Mapping[str, Any], policy_dir: Path, remove: Iterable[str]) -
     texts = [Policy(each["name"], each["file"], each["variables"], each["access"]) for each in declared["policies"]]
     texts += _vo_policies(vos, template)
     objects = [*_listed_objects(declared), *_vo_objects(vos, template)]
-    objects = [replace(each, content=_for_server("", each.content)) for each in objects]
+    objects = [replace(each, content=_normalise_setting("", each.content)) for each in objects]
     removals = frozenset(remove)
     problems = [
         *_duplicates([each.ident for each in objects] + [Ident("policy", each.name) for each in texts]),
@@ -186,15 +186,15 @@ def _listed_objects(declared: Mapping[str, Any]) -> Iterator[DeclaredObject]:
         yield DeclaredObject(Ident("quota", quota["name"]), quota["settings"], exact=True)
 
 
-def _for_server(key: str, value: Any) -> Any:  # noqa: ANN401
+def _normalise_setting(key: str, value: Any) -> Any:  # noqa: ANN401
     """Return a setting with its strings stripped, and with durations in a format that the server accepts."""
     if isinstance(value, Mapping):
-        return {name: _for_server(str(name), each) for name, each in value.items()}
+        return {name: _normalise_setting(str(name), each) for name, each in value.items()}
     if isinstance(value, list):
-        return [_for_server(key, each) for each in value]
+        return [_normalise_setting(key, each) for each in value]
     if not isinstance(value, str):
         return value
-    return values.duration_text(value) if key.endswith(_DURATIONS) and seconds(value) is not None else value.strip()
+    return values.duration_text(value) if key.endswith(_DURATION_SUFFIXES) and seconds(value) is not None else value.strip()
 
 
 def _vo_policy(vo: str, permission: str) -> str:
@@ -228,7 +228,7 @@ def _vo_objects(vos: Iterable[Vo], template: Mapping[str, Any]) -> Iterator[Decl
         if not template["web_auth"]:
             continue
         for number, (entitlement, permission) in enumerate(vo.entitlements):
-            # `read` or `write` is not part of the name, so a change of it updates the group.
+            # The group's name omits the permission, so that switching between `read` and `write` updates the same group.
             suffix = "" if number == 0 else f"-writers-{number}"
             content = {"policies": [_vo_policy(vo.name, permission)], "auth": template["web_auth"], "alias": entitlement}
             yield DeclaredObject(Ident("group", f"vo-{vo.name}{suffix}"), content)
@@ -297,7 +297,7 @@ def _vo_problems(vos: Iterable[Vo]) -> Iterator[str]:
                 f"{CANDIDATE_POLICY}."
             )
         for entitlement, _ in vo.entitlements:
-            if not entitlement or _GLOB.search(entitlement):
+            if not entitlement or _GLOB_CHARACTER_RE.search(entitlement):
                 yield (
                     f"vos: {vo.name} has the entitlement {entitlement!r}, which "
                     f"{'is empty' if not entitlement else 'can match several'}. Write one complete entitlement."
@@ -348,7 +348,7 @@ def _wildcard_claims(objects: Iterable[DeclaredObject]) -> Iterator[str]:
 def _invalid_durations(objects: Iterable[DeclaredObject]) -> Iterator[str]:
     for item in objects:
         for key, value in item.content.items():
-            if key.endswith(_DURATIONS) and isinstance(value, str) and seconds(value) is None:
+            if key.endswith(_DURATION_SUFFIXES) and isinstance(value, str) and seconds(value) is None:
                 yield f"{item.ident}: {key} is {value!r}. Write a duration such as 90s, 1h or 30d."
 
 

@@ -1,7 +1,8 @@
 """Finds permissions that were granted outside the inventory.
 
-A token gets policies from the role that it logged in with, from its entity, and from the entity's groups. Others may keep
-such objects for their own mounts. One counts here only if it gives access to a path of this service.
+A token gets policies from the role that it logged in with, from its entity, and from the entity's groups. Other
+administrators may create such objects for their own mounts, so an object is reported only if it gives access to a path of
+this service.
 """
 
 from __future__ import annotations
@@ -20,9 +21,9 @@ from .objects import DeclaredObject, Ident
 
 Json = Mapping[str, Any]
 
-_CORE = ("sys", "auth", "identity")
+_SYSTEM_MOUNTS = ("sys", "auth", "identity")
 _HARMLESS = re.compile(r"(auth/token|sys)/\w+-self|sys/(internal/ui|wrapping|tools)/.*|sys/(renew|leases/(renew|lookup))")
-# Where the auth methods that are built into the servers keep their policies.
+# The endpoints below `auth/<path>/` whose entries assign policies, in the servers' built-in auth methods.
 LOGIN_LISTS = ("role", "users", "groups", "certs")
 
 
@@ -65,7 +66,7 @@ def find(
     def gives_access(policy: str) -> bool:
         if policy == "root" or Ident("policy", policy) in objects:
             return policy != "default"
-        return opens_service(str((server.read(f"sys/policies/acl/{policy}") or {}).get("policy", "")), mounts)
+        return grants_service_access(str((server.read(f"sys/policies/acl/{policy}") or {}).get("policy", "")), mounts)
 
     @cache
     def declared_group(group_id: str) -> DeclaredObject | None:
@@ -100,7 +101,7 @@ def find(
             grants.append(Grant(ident, f"gives the policy {', '.join(policies)} to {names}", path, remedy))
         elif aliases[1:] and any(Ident("auth", each.get("mount_path", "")[5:-1]) in objects for each in aliases):
             grants.append(Grant(ident, f"gives each of these logins the permissions of the others: {names}", path, delete))
-        elif groups := _unearned_groups(entity, filter(None, map(declared_group, entity.get("group_ids") or ()))):
+        elif groups := _suspicious_groups(entity, filter(None, map(declared_group, entity.get("group_ids") or ()))):
             grants.append(
                 Grant(ident, f"keeps the group {', '.join(groups)} of another auth method for {names}", path, delete)
             )
@@ -110,27 +111,28 @@ def find(
 
 
 def _policy_removal(path: str, kept: Collection[str]) -> str:
-    """Return how to remove policies from an entity. A configurator may only empty the list."""
+    """Return the command that removes policies from an entity. Keeping any of its policies requires a root token."""
     login = ", with a root token because the entity keeps other policies" if kept else ""
     return f"To remove the policy{login}: bao write {path} policies={shlex.quote(','.join(sorted(kept)))}"
 
 
-def opens_service(policy: str, mounts: Collection[str]) -> bool:
+def grants_service_access(policy: str, mounts: Collection[str]) -> bool:
     """Return whether a policy has a rule for one of these mounts, or for the server's configuration. Pure function."""
-    # In HCL and in JSON, the path of a rule is a quoted text before a block.
+    # Find the path of each policy rule. In both HCL and JSON, it is a quoted string before a block.
     for path in re.findall(r'"/?([^"]*)"\s*[:=]?\s*[{\[]', policy):
         fixed = re.split(r"[*+{]", path)[0]
         is_pattern = fixed != path
-        for area in (f"{each}/" for each in (*mounts, *_CORE)):
+        for area in (f"{each}/" for each in (*mounts, *_SYSTEM_MOUNTS)):
             if (fixed.startswith(area) or (is_pattern and area.startswith(fixed))) and not _HARMLESS.fullmatch(path):
                 return True
     return False
 
 
-def _unearned_groups(entity: Json, groups: Iterable[DeclaredObject]) -> list[str]:
-    """Return those of an entity's groups that it may have from somebody else's login.
+def _suspicious_groups(entity: Json, groups: Iterable[DeclaredObject]) -> list[str]:
+    """Return the external groups that an entity may belong to only because of another user's login.
 
-    Only a login at a group's auth method ends a membership. So it stays after a merge, and after its alias is deleted.
+    The server updates a membership only at a login through the group's auth method. So the membership survives when entities
+    are merged, or when the entity's alias for that auth method is deleted.
     """
     logins = {each.get("mount_path") for each in entity.get("aliases") or ()}
     merged = entity.get("merged_entity_ids")

@@ -90,10 +90,10 @@ def lockout_of_all_vos(plan: Plan, live: Live, ledger: Ledger) -> str:
 
 
 def lockout_of_all_users(plan: Plan, declared: Iterable[DeclaredObject], of_programs: Collection[str] = ()) -> str:
-    """Return an error message if a plan replaces all users' clients with untested ones; otherwise an empty string.
+    """Return an error message if a plan replaces all of the users' OIDC clients with untested ones, or else "".
 
-    The test of the operators' login tries only the operators' clients. Those of portals and service accounts, `of_programs`,
-    do not count.
+    Only the operators' clients count as tested, because the login test uses no others. `of_programs` lists the clients of
+    portals and service accounts, which are ignored.
     """
 
     def clients(role: Mapping[str, Any]) -> set[str]:

@@ -1,4 +1,4 @@
-"""The ledger lists the objects that this project manages. Policies, roles and groups do not show who created them.
+"""Reads and writes the ledger, the list of objects that this project manages. The server does not record who created them.
 
 It has one document for each kind in a KV mount (version 2) that only operators can read. Documents are written with
 check-and-set and before the changes themselves, so an interrupted run leaves too many names in it, which does no harm. The
@@ -107,7 +107,7 @@ def configured_by(server: Server) -> str:
 
 
 def record_version(server: Server) -> None:
-    """Store that this version has configured the service."""
+    """Record the current version of this collection as the one that last configured the service."""
     if configured_by(server) != VERSION:
         server.write(_VERSION, {"data": {"version": VERSION}})
 
@@ -135,7 +135,7 @@ def _document(server: Server, document: str) -> dict[str, Any] | None:
     try:
         return server.read(_path(document))
     except RefusedError as error:
-        if document == SECRETS and error.status == FORBIDDEN:  # the job that reviews changes gets no hashes
+        if document == SECRETS and error.status == FORBIDDEN:  # the CI job that reviews changes may not read the hashes
             return None
         raise
 

@@ -88,9 +88,9 @@ def _add_mount(live: Live, ident: Ident, entry: Mapping[str, Any]) -> None:
 
 
 def _tune(config: Mapping[str, Any]) -> dict[str, Any]:
-    """Return a mount's tuning as it is written. The server returns the fields of the lockout with other names."""
+    """Convert a mount's tuning to the format for writes. In responses, the lockout fields have the prefix `user_`."""
     lockout = {name.removeprefix("user_"): value for name, value in (config.get(LOCKOUT) or {}).items()}
-    if lockout.get("lockout_disable"):  # then the others have no effect
+    if lockout.get("lockout_disable"):  # the other lockout fields have no effect then, so ignore them
         lockout = {"lockout_disable": True}
     return {**config, LOCKOUT: lockout} if lockout else dict(config)
 

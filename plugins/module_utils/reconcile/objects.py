@@ -16,9 +16,9 @@ _API_PATHS = {
     "group": "identity/group/name/{}",
     "quota": "sys/quotas/rate-limit/{}",
 }
-# They contain users' data or logins, so they are removed only when vault_config_remove names them.
+# Objects of these kinds contain users' data or logins, so they are removed only if vault_config_remove names them.
 KEPT_KINDS = ("mount", "auth", "config")
-LOCKOUT = "user_lockout_config"  # in the tuning of an auth method
+LOCKOUT = "user_lockout_config"  # the tuning field with an auth method's lockout settings
 
 
 @dataclass(frozen=True, order=True)

@@ -1,4 +1,4 @@
-"""The older layout of EGI's service: a user's folder is `secrets/<subject>/`, and the client sends the role `demo`."""
+"""Supports EGI's older layout, in which a user's folder is `secrets/<subject>/` and clients log in with the role `demo`."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ Json = Mapping[str, Any]
 
 VARIABLE = "vault_config_older_folders"
 POLICY = "older-folder"
-SHARED = ("users", "vos")  # the other folders in secrets/
+SHARED = ("users", "vos")  # folders in secrets/ that do not belong to a single user
 _EXTRA_POLICIES = {"personal": POLICY, "web": f"{POLICY}-web", "personal-vo": f"{POLICY}-web"}
 
 

@@ -1,4 +1,4 @@
-"""Prevents access tokens of users' clients from getting operator permissions.
+"""Ensures that only access tokens from the operators' own OIDC clients give operator permissions.
 
 Whoever runs a client at Check-in gets the access tokens of all who sign in there. A claim names that client.
 """
@@ -32,7 +32,8 @@ def problems(declared: Json, client_ids: Sequence[str]) -> Iterator[str]:
     for role in declared["roles"] if client_ids else ():
         settings = role["settings"]
         given = {*listed(settings.get("token_policies")), *listed(settings.get("policies"))} & set(OPERATORS_ROLES)
-        # A role of the type oidc, which is the default, takes no access token. Other issuers have other clients.
+        # Check only jwt roles for the operators' issuer. Roles of type oidc (the default) accept no access tokens, and the
+        # client list does not apply to other issuers.
         if given and settings.get("role_type") == "jwt" and issuers.get(role["auth"], set()) & issuers[OPERATORS_AUTH]:
             accepted = clients_of(settings)
             if others := sorted(set(accepted) - {each.strip() for each in client_ids}) if accepted else ["every client"]:
@@ -44,7 +45,7 @@ def problems(declared: Json, client_ids: Sequence[str]) -> Iterator[str]:
 
 
 def clients_of(role: Json) -> list[str]:
-    """Return the clients that the settings of a role are bound to. Empty: it accepts all."""
+    """Return the OIDC client ids in a role's bound claims. An empty list means that the role accepts every client."""
     claims = role.get("bound_claims") or {}
     return next((listed(claims[claim]) for claim in CLIENT_CLAIMS if claims.get(claim)), [])
 

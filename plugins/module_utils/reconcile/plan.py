@@ -14,7 +14,7 @@ from .objects import KEPT_KINDS, KINDS, DeclaredObject, Ident
 
 HIDDEN = "(hidden)"
 LISTED = ("mount", "auth", "policy", "role", "group", "quota")  # kinds of which live.py lists all names
-_READ_ONLY = {"quota": ("name", "type", "inheritable"), "config": ("status",), "role": ("role_id",)}
+_READ_ONLY_FIELDS = {"quota": ("name", "type", "inheritable"), "config": ("status",), "role": ("role_id",)}
 
 
 @dataclass(frozen=True)
@@ -99,10 +99,12 @@ def make(
     removable, declared_vos = set(remove), set(vos)
     removals, kept, foreign = [], [], []
     for ident in sorted(live.present - objects.keys() - {DEFAULT}):
-        if str(ident) in removable or (ledger.has(ident) and (ident.kind not in KEPT_KINDS or _is_candidate(ident))):
+        if str(ident) in removable or (
+            ledger.has(ident) and (ident.kind not in KEPT_KINDS or _is_login_test_leftover(ident))
+        ):
             removals.append(Step("remove", ident))
         elif ident.kind == "role" and f"auth:{ident.name.rpartition('/')[0]}" in removable:
-            continue  # the server removes it with its auth method
+            continue  # the server deletes this object together with its auth method
         elif ledger.has(ident):
             kept.append(str(ident))
         elif ident.kind != "config":
@@ -115,7 +117,7 @@ def make(
 
 
 def without_missing(managed: Mapping[str, set[str]], declared: Iterable[DeclaredObject], live: Live) -> dict[str, set[str]]:
-    """Return the managed names without those that neither exist nor are declared.
+    """Return the ledger's object names, except for objects that are neither on the server nor in the inventory.
 
     Args:
         managed: names by kind in the ledger.
@@ -174,7 +176,7 @@ def _step(desired: DeclaredObject, live: Live, ledger: Ledger) -> Step | None:
 def _comparable(desired: DeclaredObject, current: Mapping[str, Any]) -> dict[str, Any]:
     """Return the current fields without read-only and secret ones, and without default values in a mount's tuning."""
     kind, fields = desired.ident.kind, dict(current)
-    for key in (*_READ_ONLY.get(kind, ()), *desired.secrets):
+    for key in (*_READ_ONLY_FIELDS.get(kind, ()), *desired.secrets):
         if key not in desired.content:
             fields.pop(key, None)
     if kind in ("mount", "auth"):
@@ -184,6 +186,6 @@ def _comparable(desired: DeclaredObject, current: Mapping[str, Any]) -> dict[str
     return fields
 
 
-def _is_candidate(ident: Ident) -> bool:
-    """Return whether an interrupted run left this auth method when it tested a login."""
+def _is_login_test_leftover(ident: Ident) -> bool:
+    """Return whether this is a temporary auth method that an interrupted login test (candidate.py) left behind."""
     return ident.kind == "auth" and ident.name.endswith(CANDIDATE_AUTH)

@@ -75,7 +75,7 @@ def read_template(directory: Path, name: str, file: str) -> str:
 
 
 def override_warnings(directory: Path, templates: Mapping[str, str]) -> list[str]:
-    """Return a message for each file of the operator that is used instead of a built-in one with other rules.
+    """Return a warning for each custom policy file that overrides a built-in policy and has different rules.
 
     Args:
         directory: the operator's policies.
@@ -120,14 +120,14 @@ def problems(name: str, text: str) -> list[str]:
 
 
 def capabilities(name: str, text: str) -> set[tuple[str, str]]:
-    """Return each path of a policy and its conditions, with each capability. Raise DeclarationError for invalid HCL."""
+    """Return a policy's (path with conditions, capability) pairs. Raise DeclarationError for invalid HCL."""
     return {
         (path.strip('"') + _conditions(rules), str(capability).strip('"'))
         for block in _parse(name, text).get("path", [])
         for path, rules in block.items()
         if not path.startswith("__")
         for key, value in rules.items()
-        if key.strip('"') in ("capabilities", "policy")  # `policy` is the older form, with one word
+        if key.strip('"') in ("capabilities", "policy")  # `policy = "read"` is the legacy syntax for capabilities
         for capability in (value if isinstance(value, list) else [value])
     }
 
@@ -145,7 +145,7 @@ def _parse(name: str, text: str) -> dict[str, Any]:
     except ImportError as missing:
         raise ImportError(f"{missing}. {install_advice()}") from missing
 
-    # The server's own templates, {{identity…}}, are part of strings in HCL.
+    # The server's `{{identity…}}` templates need no special handling, because they are inside HCL strings.
     try:
         return dict(hcl2.loads(text.rstrip() + "\n"))
     except Exception as error:  # the library passes on the exceptions of its parser
@@ -166,7 +166,7 @@ def _block_problems(name: str, content: Mapping[str, Any]) -> Iterator[str]:
 
 def _path_problems(name: str, path: str, rules: Mapping[str, Any]) -> Iterator[str]:
     fields = {key.strip('"'): value for key, value in rules.items() if not key.startswith("__")}
-    # Only team policies may have `control_group`, because we check only for teams that the server enforces it.
+    # Allow `control_group` only in team policies. For other policies, nothing verifies that the server enforces it.
     unknown = sorted(fields.keys() - FIELDS - ({"control_group"} if name.startswith("team.") else set()))
     if unknown:
         yield f"Policy {name}, path {path!r}: unknown field {unknown[0]!r}. Valid fields are {', '.join(sorted(FIELDS))}."

@@ -25,7 +25,7 @@ _USERS_ROLES = tuple(f"role:{path}/" for path in USERS_LOGINS)
 
 
 def keeps_its_name(ident: str) -> bool:
-    """Return whether an old object with this id stays as it is, although the inventory declares the same id."""
+    """Return whether a migrated object takes precedence over a declared one with the same id while legacy access is open."""
     of_operators = ident in (f"role:{OPERATORS_AUTH}/{name}" for name in OPERATORS_ROLES)
     return ident in USERS_POLICIES or (ident.startswith(_USERS_ROLES) and not of_operators)
 
@@ -71,7 +71,7 @@ class Postponed:
 
 
 def read(server: Server) -> Postponed:
-    """Return what is postponed. An old object that an operator has deleted does not count."""
+    """Read the postponed changes from the migration record. Ignore old objects that an operator has deleted since."""
     stored = (server.read(f"{ledger.MOUNT}/data/ledger/migration") or {}).get("data") or {}
     record = json.loads(stored.get("record") or "{}")
     if "moved" not in record:  # no migration, or its record has format 1

@@ -1,7 +1,8 @@
 """Portals and service accounts: programs that log in with an access token of their own client, and send no role.
 
 They share the role `personal` with all users, so that role cannot simply have a VO's policy. Neither can a group, because
-lockers inherit the policies of groups. So the role gets a policy whose path is complete only for the member of a group.
+lockers inherit the policies of groups. So the role gets a policy with a templated path that resolves only for the member of
+the service account's group.
 """
 
 from __future__ import annotations
@@ -16,9 +17,10 @@ from ..client.login import OPERATORS_AUTH
 Json = Mapping[str, Any]
 
 PORTALS, ACCOUNTS = "vault_config_portals", "vault_config_service_accounts"
-_NAME = re.compile(r"[a-z0-9][a-z0-9_-]{0,63}")  # a dot would end the group's name in a policy
-_CLIENT = re.compile(r"[!-)+-~]+")  # visible ASCII without *
-_SUBJECT = re.compile(r"(?!(users|vos)$)[A-Za-z0-9][A-Za-z0-9@._:=-]*")  # it names a folder
+_NAME = re.compile(r"[a-z0-9][a-z0-9_-]{0,63}")  # no dots, because they are separators in policy templates
+_CLIENT_ID_RE = re.compile(r"[!-)+-~]+")  # visible ASCII without *
+# The subject becomes a folder name, so `users` and `vos` are reserved.
+_SUBJECT = re.compile(r"(?!(users|vos)$)[A-Za-z0-9][A-Za-z0-9@._:=-]*")
 
 
 def with_vo_folders(declared: Json) -> dict[str, Any]:
@@ -62,7 +64,7 @@ def problems(
     clients: Sequence[str],
     vos: Sequence[Json],
 ) -> Iterator[str]:
-    """Return a message for each mistake in the two lists of the inventory.
+    """Validate vault_config_portals and vault_config_service_accounts, and return a message for each mistake.
 
     Args:
         portals: `name` and `client_id` of each portal.
@@ -76,7 +78,7 @@ def problems(
             name, client = str(program["name"]), _text(program["client_id"])
             if not _NAME.fullmatch(name):
                 yield f"{variable}: {name!r} is not a valid name. Use up to 64 lower-case letters, digits, dashes and _."
-            if not _CLIENT.fullmatch(client):
+            if not _CLIENT_ID_RE.fullmatch(client):
                 yield f"{variable}: {name} has the client_id {client!a}. Write the complete value, without * or spaces."
             elif client in map(_text, clients):
                 yield (

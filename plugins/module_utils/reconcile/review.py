@@ -18,8 +18,8 @@ from .objects import Ident
 from .plan import HIDDEN, Plan
 
 LONGEST = 60_000  # bytes. GitHub refuses a comment with more than 65,536 characters.
-_BACKTICKS = 8
-_WITH_CONTENT = ("mount", "auth")
+_MAX_BACKTICKS = 8
+_KINDS_WITH_DATA = ("mount", "auth")
 _MAX_LISTED = 8  # maximum number of objects that are listed for one change
 
 
@@ -32,7 +32,7 @@ def markdown(declaration: Declaration, plan: Plan, problems: Sequence[str], note
         problems: differences that the plan does not correct.
         notes: further messages.
     """
-    lost = sorted(str(ident) for ident in plan.removed if ident.kind in _WITH_CONTENT)
+    lost = sorted(str(ident) for ident in plan.removed if ident.kind in _KINDS_WITH_DATA)
     sections = {
         "Deleted permanently, with all content": [_code(each) for each in [*lost, *(f"vo:{vo}" for vo in plan.removed_vos)]],
         "Access": [_describe_change(each) for each in access.changes(declaration.all_objects({}), plan)],
@@ -53,17 +53,17 @@ def markdown(declaration: Declaration, plan: Plan, problems: Sequence[str], note
 def _describe_change(change: access.Change) -> str:
     verb = "gains" if change.gains else "loses"
     return (
-        f"{_code(change.who)} **{verb}** {_code(', '.join(change.capabilities))} on {_codes(change.paths)} "
-        f"(policy {_codes(change.policies)})"
+        f"{_code(change.who)} **{verb}** {_code(', '.join(change.capabilities))} on {_code_spans(change.paths)} "
+        f"(policy {_code_spans(change.policies)})"
     )
 
 
 def _objects(plan: Plan, generated: Collection[Ident]) -> list[str]:
-    """Return a line for each kind of change, with its objects. The settings of generated ones are not shown."""
+    """Return one line per kind of change, listing the affected objects. Omit the settings of new objects in `generated`."""
     found: dict[str, list[str]] = defaultdict(list)
     for step in plan.steps:
-        if step.action == "remove" and step.ident.kind in _WITH_CONTENT:
-            continue  # it has a section of its own
+        if step.action == "remove" and step.ident.kind in _KINDS_WITH_DATA:
+            continue  # removed mounts and auth methods are listed in a separate section
         if step.action == "create" and step.ident.kind in ("role", "config") and step.ident not in generated:
             found[f"New, with {_code({key: each for key, each in step.after.items() if not key.endswith('_pem')})}"].append(
                 str(step.ident)
@@ -76,7 +76,7 @@ def _objects(plan: Plan, generated: Collection[Ident]) -> list[str]:
             for line in _fields("", step.before, step.after):
                 found[line].append(str(step.ident))
     return [
-        f"{what}: {_codes(ids[:_MAX_LISTED])}" + (f" and {len(ids) - _MAX_LISTED} more" if ids[_MAX_LISTED:] else "")
+        f"{what}: {_code_spans(ids[:_MAX_LISTED])}" + (f" and {len(ids) - _MAX_LISTED} more" if ids[_MAX_LISTED:] else "")
         for what, ids in found.items()
     ]
 
@@ -87,16 +87,16 @@ def _fields(name: str, before: object, after: object) -> Iterator[str]:
             yield from _fields(f"{name}.{key}".lstrip("."), before.get(key), after.get(key))
     elif isinstance(before, list) and isinstance(after, list) and before and after:
         if added := [each for each in after if each not in before]:
-            yield f"{_code(name)} gets {_codes(added)}"
+            yield f"{_code(name)} gets {_code_spans(added)}"
         if removed := [each for each in before if each not in after]:
-            yield f"{_code(name)} no longer has {_codes(removed)}"
+            yield f"{_code(name)} no longer has {_code_spans(removed)}"
     elif after == HIDDEN or (name.endswith("_pem") and not same(after, before)):
         yield f"{_code(name)} changes"
     elif not same(after, before):
         yield f"{_code(name)} changes from {_code(before)} to {_code(after)}"
 
 
-def _codes(values: Iterable[object]) -> str:
+def _code_spans(values: Iterable[object]) -> str:
     return ", ".join(map(_code, values))
 
 
@@ -106,6 +106,6 @@ def _code(value: object) -> str:
     text = value if isinstance(value, str) else json.dumps(value, ensure_ascii=False)
     text = "".join(each if each.isprintable() else ascii(each)[1:-1] for each in text)
     inner = max(re.findall("`+", text), key=len, default="")
-    if len(inner) > _BACKTICKS:  # GitHub's parser does not accept very long runs of backticks as delimiters
+    if len(inner) > _MAX_BACKTICKS:  # GitHub's parser does not accept very long runs of backticks as delimiters
         text, inner = text.replace("`", r"\x60"), ""
     return f"`{inner} {text} {inner}`" if inner else f"`{text}`"

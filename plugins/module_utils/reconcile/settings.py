@@ -1,4 +1,4 @@
-"""Settings of the role vault_config: the objects of services, and checks of logins and lifetimes."""
+"""Builds the policies and AppRoles for services, and validates the login and lifetime settings of the role vault_config."""
 
 from __future__ import annotations
 
@@ -12,11 +12,11 @@ from ..errors import DeclarationError
 from ..products import Product
 from .compare import seconds
 
-_SUBJECTS = re.compile(r"\*@[A-Za-z0-9.-]+|\*(-\*){4}")  # *@domain, or *-*-*-*-* for UUIDs: the only wildcard is *
+_SUBJECT_PATTERN_RE = re.compile(r"\*@[A-Za-z0-9.-]+|\*(-\*){4}")  # *@domain, or *-*-*-*-* for UUIDs: the only wildcard is *
 SERVICE_TTL = "20m"  # enough for one job; a longer one renews its token
 SERVICE_MAX_TTL = "24h"
-_ON_NODES = ("backup", "checker")  # their programs log in to the server of their own node
-_VO_SECRET = re.compile(r"secrets/vos/[^/*+]+/([^*+]+/)?(\*|[^/*+]+)")
+_NODE_LOCAL_SERVICES = ("backup", "checker")  # services that log in to the server on their own node
+_VO_SECRET_PATH_RE = re.compile(r"secrets/vos/[^/*+]+/([^*+]+/)?(\*|[^/*+]+)")
 
 
 def service_policies(services: Iterable[Mapping[str, Any]]) -> list[dict[str, Any]]:
@@ -84,7 +84,7 @@ def login_problems(
             "user. Add the clients whose tokens are accepted."
         )
     patterns = subjects if isinstance(subjects, Sequence) and not isinstance(subjects, str) else [subjects]
-    if not patterns or not all(_SUBJECTS.fullmatch(str(pattern)) for pattern in patterns):
+    if not patterns or not all(_SUBJECT_PATTERN_RE.fullmatch(str(pattern)) for pattern in patterns):
         problems.append(
             f"vault_config_subjects is {subjects!r}. Set it to a star and the end of all subjects, such as *@egi.eu, "
             "to *-*-*-*-* for UUIDs, or to a list of such patterns. Subjects are the names of users' folders."
@@ -93,7 +93,7 @@ def login_problems(
 
 
 def folder_problems(product: Product, version: str, subjects: str | Sequence[str], *, older_folders: bool) -> list[str]:
-    """Return a message for each setting with which a subject that has a slash would open the folder of another user.
+    """Return a message for each setting that could let a subject containing `/`, `*` or `+` access another user's folder.
 
     Args:
         product: the servers' product.
@@ -134,7 +134,7 @@ def _policies(service: Mapping[str, Any]) -> list[dict[str, Any]]:
     if service.get("secrets") is None:
         return [{"name": f"service-{name}", "file": f"service-{name}.hcl"}]
     for path in service["secrets"]:
-        if not _VO_SECRET.fullmatch(path):
+        if not _VO_SECRET_PATH_RE.fullmatch(path):
             raise DeclarationError(
                 f"vault_config_orchestrators: {name} has the path {path!r}. Write secrets/vos/<vo>/<path>, or "
                 "secrets/vos/<vo>/<folder>/* for all secrets in a folder."
@@ -153,7 +153,7 @@ def _cidr_blocks(name: str, addresses: Sequence[str]) -> list[str]:
             f"The service {name} has no addresses, so it could log in from anywhere. Add its addresses, or remove the "
             "service."
         )
-    local = [own_server.SOURCE] if name in _ON_NODES else []
+    local = [own_server.SOURCE] if name in _NODE_LOCAL_SERVICES else []
     try:
         return [str(ip_network(str(address), strict=False)) for address in (*listed, *local)]
     except ValueError as error:

@@ -1,7 +1,7 @@
-"""Stores what programs/users_path checks: the logins, policies and rate limits of users, and the accessor of each mount.
+"""Records the configuration that the health check of user access (programs/users_path) expects.
 
-A mount that is deleted and created again has another accessor. The record is in the cluster, so a restore brings back both
-the mounts and the record that fits them.
+This covers the users' logins, policies and rate limits, and the accessor of each mount. A changed accessor reveals that a
+mount was deleted and created again. The record is stored in the cluster, so it still matches the mounts after a restore.
 """
 
 from __future__ import annotations
@@ -23,7 +23,8 @@ def known_mounts(server: Server) -> dict[str, str]:
     """Return the accessor that each mount should have. Call it before a run creates missing mounts."""
     if stored := _stored(server):
         return dict(stored["mounts"])
-    # Release 1.2.0 kept no record. But an installation creates its mounts before its policies.
+    # Release 1.2.0 did not record accessors. Mounts are created before policies, so if this policy exists without the mount
+    # `secrets`, the mount was deleted.
     is_lost = "secrets" not in _accessors(server) and server.read(f"sys/policies/acl/{budgets.JOB}")
     return {"secrets": "unknown"} if is_lost else {}
 
@@ -57,7 +58,9 @@ def record(
     }
     if not check_mode:
         stored = _stored(server)
-        expected["applied"] = _applied(server, declaration, expected["policies"], stored.get("applied") if stored else None)
+        expected["applied"] = _read_applied_settings(
+            server, declaration, expected["policies"], stored.get("applied") if stored else None
+        )
         if stored != expected:
             server.write(EXPECTED, packed(expected))
     return lost, sorted(changed.keys() - lost.keys())
@@ -80,11 +83,13 @@ def _stored(server: Server) -> Expected | None:
     return shapes.parse_or_none(Expected, unpacked(server.read(EXPECTED) or {}))
 
 
-def _applied(server: Server, declaration: Declaration, policies: list[str], before: access.Applied | None) -> access.Applied:
-    """Read back what a run has applied, because the server normalises it.
+def _read_applied_settings(
+    server: Server, declaration: Declaration, policies: list[str], before: access.Applied | None
+) -> access.Applied:
+    """Read the applied policies and rate limits back from the server, which normalises them.
 
-    A run leaves undeclared rate limits in place. One that blocks users is accepted only if it was there before the first
-    record, as after a migration. Otherwise a run would end the alarm without repairing anything.
+    An undeclared rate limit that blocks users is recorded as expected only if it existed before the first recording, for
+    example after a migration. A run does not remove such a limit, so recording it would clear the alarm without a fix.
     """
     texts = {name: found["policy"] for name in policies if (found := server.read(api_path(Ident("policy", name))))}
     limits = access.rate_limits(server.names(access.RATE_LIMITS), server.read)
@@ -121,7 +126,7 @@ def _logins(declaration: Declaration) -> Iterator[Login]:
             "kind": "token" if role.get("role_type") == "jwt" else oidc_kind,
             "role": ident.name.rpartition("/")[2],
             "redirect_uri": next(iter(role.get("allowed_redirect_uris") or ()), ""),
-            # Only `vault login` needs the http URI, and Check-in may refuse to register it.
+            # Check only https URIs. The http URI is just for `vault login`, and Check-in may refuse to register it.
             "web_uris": [uri for uri in role.get("allowed_redirect_uris") or () if uri.startswith("https:")],
             "issuer": config["oidc_discovery_url"],
             "ca": config.get("oidc_discovery_ca_pem") or "",
