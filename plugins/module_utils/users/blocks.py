@@ -22,7 +22,7 @@ from ..errors import UserError
 
 PLAYBOOK = "egi.secrets.operate.block_user"
 PREFIX = "blocked-"  # the disabled entity is named PREFIX + subject
-REMOVAL = "the folder is being removed"  # the reason of the temporary block during a user's removal
+REMOVAL = "the folder is being removed"  # reason that is recorded for the temporary block while a user is being removed
 POLICY = """
 path "sys/auth" { capabilities = ["read"] }
 path "identity/entity" { capabilities = ["update"] }
@@ -32,7 +32,7 @@ path "identity/entity-alias/id/*" { capabilities = ["update"] }
 path "identity/lookup/entity" { capabilities = ["update"] }
 """
 _LOGIN_TYPES = ("jwt", "oidc")
-_ENTITY_ID = re.compile("(?:entity )?([0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12})")
+_ENTITY_ID_RE = re.compile("(?:entity )?([0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12})")
 _SUBJECT = re.compile(r"\w[\w.@:=|~-]*")  # no character that has a meaning in a path or a policy
 _MAX_STORED_IDS = 12  # maximum number of stored entity ids, because a metadata value is limited to 512 characters
 
@@ -78,7 +78,7 @@ def subject_of(server: Server, user: str, patterns: Sequence[str]) -> str:
         UserError: `user` does not identify exactly one user.
     """
     text = values.subject(user)
-    if entity_id := _ENTITY_ID.fullmatch(text):
+    if entity_id := _ENTITY_ID_RE.fullmatch(text):
         matches = _subjects([server.read(f"identity/entity/id/{entity_id[1]}") or {}], logins(server))
         if not matches and text == entity_id[1] and any(fnmatch.fnmatchcase(text, each) for each in patterns):
             matches = {text}  # subjects can be UUIDs too
@@ -90,7 +90,7 @@ def subject_of(server: Server, user: str, patterns: Sequence[str]) -> str:
         listed = f"several users: {', '.join(sorted(matches))}" if matches else "nobody who has logged in"
         raise UserError(f"person is {text!r}, which is {listed}. Write the whole subject. Nothing was changed.")
     subject = matches.pop()
-    # The server matches aliases case-insensitively, but folder names are case-sensitive.
+    # Use the capitalisation that the server has stored: aliases are case-insensitive, but folder names are not.
     names = _subjects(entities_of(server, subject).values(), logins(server))
     spellings = sorted(each for each in names if each.lower() == subject.lower())
     subject = spellings[0] if spellings and subject not in spellings else subject
@@ -121,7 +121,7 @@ def entities_of(server: Server, subject: str) -> dict[str, Entity]:
 
 
 def record_of(server: Server, subject: str) -> Entity:
-    """Return the disabled entity of a block; empty if there is none."""
+    """Return the disabled entity that records that this user is blocked, or {} if there is none."""
     return _look_up(server, name=PREFIX + subject)
 
 
@@ -146,7 +146,8 @@ def block(server: Server, subject: str, reason: Mapping[str, str], replaces: str
         UserError: the server does not show the block afterwards.
     """
     methods, record, before = logins(server), record_of(server, subject), entities_of(server, subject)
-    for accessor in methods.keys() - before.keys():  # from now on, no login of the user creates an entity
+    # Create the missing aliases first, so that a concurrent login cannot create a new, enabled entity.
+    for accessor in methods.keys() - before.keys():
         server.write("identity/entity-alias", {"name": subject, "mount_accessor": accessor})
     moving = {key: each for key, each in entities_of(server, subject).items() if each["id"] != record.get("id")}
     former = list(dict.fromkeys([*_former_entity_ids(record), *(each["id"] for each in moving.values())]))
@@ -177,12 +178,12 @@ def unblock(server: Server, subject: str) -> bool:
 
 
 def is_blocked(server: Server, subject: str) -> bool:
-    """Return whether `unblock` would change anything."""
+    """Return whether a user is fully or partly blocked, which means that `unblock` has something to delete."""
     return bool(_blocked_entity_ids(server, subject))
 
 
 def is_complete(server: Server, subject: str) -> bool:
-    """Return whether `block` would change nothing."""
+    """Return whether a user is fully blocked, so that `block` has nothing left to do."""
     record, entities = record_of(server, subject), entities_of(server, subject)
     if not record.get("disabled") or not stays_blocked(server, subject):
         return False
@@ -191,7 +192,7 @@ def is_complete(server: Server, subject: str) -> bool:
 
 
 def stays_blocked(server: Server, subject: str) -> bool:
-    """Return whether a user stays blocked after being removed."""
+    """Return whether a user is blocked for another reason than the temporary block during their removal."""
     if record := record_of(server, subject):
         return bool((record.get("metadata") or {}).get("why") != REMOVAL)
     return is_blocked(server, subject)

@@ -12,8 +12,8 @@ from typing import Any
 
 from .. import values
 
-_DNS_NAME = re.compile("([a-z0-9]([a-z0-9-]*[a-z0-9])?[.])+[a-z][a-z0-9-]*$")
-_TSIG_KEY = re.compile("([A-Za-z0-9+/]{4}){10,}([A-Za-z0-9+/]{2}==|[A-Za-z0-9+/]{3}=)?$")  # base64 of 30 bytes or more
+_DNS_NAME_RE = re.compile("([a-z0-9]([a-z0-9-]*[a-z0-9])?[.])+[a-z][a-z0-9-]*$")
+_TSIG_KEY_RE = re.compile("([A-Za-z0-9+/]{4}){10,}([A-Za-z0-9+/]{2}==|[A-Za-z0-9+/]{3}=)?$")  # base64 of 30 bytes or more
 
 
 def problems(settings: Mapping[str, Any]) -> list[str]:
@@ -33,7 +33,7 @@ def problems(settings: Mapping[str, Any]) -> list[str]:
 
 
 def _type_problems(settings: Mapping[str, Any]) -> Iterator[str]:
-    """Yield the settings that the other checks cannot read."""
+    """Yield a message for each setting that has the wrong type. The other checks rely on the types."""
     domains = settings["domains"]
     if not isinstance(domains, list) or not all(isinstance(domain, Mapping) for domain in domains):
         yield "user_dns_domains must be a list of entries with name, primary and secondaries."
@@ -59,7 +59,7 @@ def _host_problems(host: str, groups: list[str], count: int) -> Iterator[str]:
 
 
 def _name_problems(name: str, domain_names: list[str], service_names: list[str]) -> Iterator[str]:
-    if not _DNS_NAME.match(name):
+    if not _DNS_NAME_RE.match(name):
         yield f"The domain '{name}' must be a DNS name in lower case, without a final dot."
     for service_name in service_names:
         if _is_within(service_name, name):
@@ -69,7 +69,7 @@ def _name_problems(name: str, domain_names: list[str], service_names: list[str])
 
 
 def _domain_problems(name: str, domain: Mapping[str, Any], update_key: object) -> Iterator[str]:
-    if not _TSIG_KEY.match(str(update_key)):
+    if not _TSIG_KEY_RE.match(str(update_key)):
         yield f"user_dns_update_keys needs a key for {name}. Create one with `head -c 32 /dev/urandom | base64`."
     primary, secondaries = domain["primary"], domain["secondaries"]
     if not _has_entries(secondaries) or not all(values.is_ip_address(server) for server in [primary, *secondaries]):

@@ -14,14 +14,14 @@ from ..values import size_text
 from .tokens import folders_of
 
 LOCKERS, REST = "lockers and wrapped answers", "the service's own data, and other mounts"
-# Paths in a snapshot. The id of a mount is in clear text, but not its name.
+# Storage paths in a snapshot. They contain a mount's id but not its name, so folders and lockers are recognised by pattern.
 _FOLDER = re.compile(r"logical/[0-9a-f-]+/((?:users|vos)/[^/]+|[^/]+@[^/]+)/")
-_CUBBYHOLE = re.compile(r"logical/[0-9a-f-]+/[0-9A-Za-z]{24,}/")
+_CUBBYHOLE_PATH_RE = re.compile(r"logical/[0-9a-f-]+/[0-9A-Za-z]{24,}/")
 
 
 @dataclass(frozen=True)
 class Usage:
-    """The number of records of a folder, and their size in bytes."""
+    """The number of storage entries in a folder, and their total size in bytes."""
 
     folder: str
     records: int
@@ -37,7 +37,7 @@ def usage(records: Iterable[tuple[str, int]]) -> list[Usage]:
     counts: Counter[str] = Counter()
     sizes: Counter[str] = Counter()
     for path, size in records:
-        folder = found[1] if (found := _FOLDER.match(path)) else LOCKERS if _CUBBYHOLE.match(path) else REST
+        folder = found[1] if (found := _FOLDER.match(path)) else LOCKERS if _CUBBYHOLE_PATH_RE.match(path) else REST
         counts[folder] += 1
         sizes[folder] += size
     return [Usage(folder, counts[folder], size) for folder, size in sizes.most_common()]

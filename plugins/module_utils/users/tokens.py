@@ -42,7 +42,11 @@ class Revoked:
 
 
 def folders_of(subject: str) -> tuple[str, ...]:
-    """Return a user's folders in the current and the older layout. In the latter, only names with @ are surely users."""
+    """Return the paths of a user's folders.
+
+    The older layout, `secrets/<subject>/`, is included only if the subject contains `@`. Any other name there may be a
+    folder that does not belong to a user.
+    """
     return (f"{USERS}{subject}/", *([f"secrets/{subject}/"] if "@" in subject else []))
 
 
