@@ -1,7 +1,7 @@
 """Finds policies and roles that bypass an approval.
 
 The server uses only the most specific rule for a path, and of two rules with the same path it may keep the control group of
-only one. So each other rule that reaches such a path counts, whatever its capabilities.
+only one. So any other rule that matches a protected path is reported as a bypass, whatever its capabilities.
 """
 
 from __future__ import annotations
@@ -13,9 +13,9 @@ from typing import Any
 from . import objects
 from .declaration import Team
 
-# In HCL and in JSON, the path of a rule is a quoted text before a block. Comments can stand between them.
+# Matches the path of a policy rule in HCL or JSON: a quoted string before a block, possibly with comments in between.
 _RULE = re.compile(r'"((?:[^"\\\n]|\\.)*)"(?=(?:[\s:=\[]|(?:#|//).*\n|(?>/\*[\s\S]*?\*/))*\{)')
-_UNKNOWN = re.compile(r"\{\{|\$\{|\\")  # a template or an escape: the rest of the path could match anything
+_TEMPLATE_OR_ESCAPE_RE = re.compile(r"\{\{|\$\{|\\")  # a template or an escape: the rest of the path could match anything
 
 
 def in_policies(teams: Sequence[Team], texts: Mapping[str, str]) -> list[str]:
@@ -53,14 +53,14 @@ def in_roles(teams: Sequence[Team], roles: Iterable[Mapping[str, Any]]) -> Itera
 
 
 def reaches(rule: str, path: str) -> bool:
-    """Return whether the path of a rule matches `path`, or something below a `path` that ends in a slash."""
-    literal, *unknown = _UNKNOWN.split(rule.lstrip("/"), maxsplit=1)
+    """Return whether a policy rule matches `path`. If `path` ends in a slash, a match anywhere in that folder counts."""
+    literal, *unknown = _TEMPLATE_OR_ESCAPE_RE.split(rule.lstrip("/"), maxsplit=1)
     is_prefix = bool(unknown) or literal.endswith("*")
     parts, wanted = literal.removesuffix("*").split("/"), path.split("/")
     for number, part in enumerate(parts):
         if number == len(wanted):
             return False
-        if number == len(wanted) - 1 and not wanted[number]:  # the rule has entered the folder
+        if number == len(wanted) - 1 and not wanted[number]:  # the rule matches something inside the folder
             return True
         if is_prefix and number == len(parts) - 1:
             return part == "+" or wanted[number].startswith(part)

@@ -1,4 +1,7 @@
-"""Reads and validates `team_secrets_teams`. An unknown field is an error: a misspelt `approve` would release secrets."""
+"""Reads and validates `team_secrets_teams`.
+
+Unknown fields are errors, because a misspelt `approve` would make secrets readable without an approval.
+"""
 
 from __future__ import annotations
 
@@ -12,7 +15,8 @@ from typing import Any
 from .. import products, spelling, values
 from ..errors import DeclarationError
 
-RESERVED = {"root": "root passwords", "tls": "TLS keys", "keys": "the certificates of signing keys"}  # folders
+# Folder names that a team cannot declare, and what each is reserved for.
+RESERVED = {"root": "root passwords", "tls": "TLS keys", "keys": "the certificates of signing keys"}
 APPROVAL_TTL = "15m"
 _APPROVAL_SECONDS = range(1, 4 * 3600 + 1)
 _NAME = re.compile(r"[a-z0-9]([a-z0-9-]{0,38}[a-z0-9])?")  # no dots, because they are separators in policy names
@@ -217,7 +221,7 @@ def _approval_ttl(team: str, value: object) -> str:
 
 
 def _conflicts(teams: Sequence[Team]) -> Iterator[str]:
-    # The server finds a subject in any letter case.
+    # Compare subjects case-insensitively, as the server does.
     members = {(name, subject) for team in teams for name, subject in team.members.items()}
     for name in _repeated([name for name, _ in members]):
         yield f"{name} has two subjects. A name must mean the same person in all teams."

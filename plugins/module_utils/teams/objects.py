@@ -17,8 +17,8 @@ from .declaration import RESERVED, Names, Team
 
 AUTH, SECRETS, KEYS = "team", "teams", "team_keys"  # paths of the auth method and the mounts
 WATCH_ROLE, KEYS_ROLE = "team-watch", "team-keys"  # AppRoles, each with the policy of that name
-_APPROVER = "team-approver"
-_SERVICE = {"token_type": "batch", "token_no_default_policy": True, "token_ttl": "5m", "token_max_ttl": "5m"}
+_APPROVER_POLICY = "team-approver"
+_SERVICE_TOKEN_SETTINGS = {"token_type": "batch", "token_no_default_policy": True, "token_ttl": "5m", "token_max_ttl": "5m"}
 
 Json = dict[str, Any]
 
@@ -58,7 +58,7 @@ def approved_paths(teams: Sequence[Team]) -> list[str]:
     """Return the API paths that need an approval. A path that ends in a slash includes everything below it."""
     folders = [f"{SECRETS}/data/{team.name}/{each.name}/" for team in teams for each in team.folders if each.approve]
     keys = [f"{team.name}.{key.name}" for team in teams for key in team.backup_keys]
-    # Anybody who can change a key's settings can make it exportable.
+    # Protect the key's `config` endpoint too, because it can make the key exportable.
     endpoints = ("decrypt/{}", "keys/{}/config", "export/encryption-key/{}", "export/encryption-key/{}/", "backup/{}")
     return folders + [f"{KEYS}/{endpoint.format(key)}" for key in keys for endpoint in endpoints]
 
@@ -80,7 +80,7 @@ def policies(teams: Sequence[Team]) -> list[Policy]:
     approvers = tuple(sorted({name for team in teams for each in team.approved for name in each.approve}))
     return [
         *(policy for team in teams for policy in _team_policies(team)),
-        *([Policy(_APPROVER, "team-approver.hcl", holders=approvers)] if approvers else []),
+        *([Policy(_APPROVER_POLICY, "team-approver.hcl", holders=approvers)] if approvers else []),
         *(Policy(name, f"{name}.hcl") for name in (WATCH_ROLE, KEYS_ROLE)),
     ]
 
@@ -155,10 +155,11 @@ def _group(member: str) -> str:
 
 
 def _member_role(name: str, subject: str, service: Mapping[str, Any]) -> Json:
-    """Return the role of a member. The server records the role's name in the entity, where approvers see it."""
+    """Return a team member's login role. The server stores the role's name in the entity, so approvers see who is asking."""
     common, claim = service["role"], service["role"].get("user_claim", "sub")
     operators = service.get("operators") or {claim: []}
-    # Through a users' client, an operator gets only the permissions of a user.
+    # A member who is also an operator must use an operators' OIDC client. With any other client, an operator gets only the
+    # permissions of an ordinary user.
     clients = operators if subject in (each.strip() for each in operators[claim]) else {}
     own = {
         "bound_claims": {**common["bound_claims"], **clients, claim: [subject]},
@@ -171,4 +172,8 @@ def _member_role(name: str, subject: str, service: Mapping[str, Any]) -> Json:
 def _service_role(name: str, addresses: Sequence[str], **more: object) -> Json:
     networks = [each if "/" in each else f"{each}/{128 if ':' in each else 32}" for each in addresses]
     bound = {"token_bound_cidrs": networks, "secret_id_bound_cidrs": networks}
-    return {"auth": "approle", "name": name, "settings": {**_SERVICE, "token_policies": [name], **bound, **more}}
+    return {
+        "auth": "approle",
+        "name": name,
+        "settings": {**_SERVICE_TOKEN_SETTINGS, "token_policies": [name], **bound, **more},
+    }

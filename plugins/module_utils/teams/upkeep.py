@@ -55,7 +55,7 @@ def former_members(server: Server, teams: Sequence[Team]) -> dict[str, str]:
     return {
         key: aliases[0]["name"]
         for key, entity in blocks.all_entities(server).items()
-        # The entity of a blocked user has the aliases of all auth methods, and must stay.
+        # Skip the entity that keeps a user blocked, which has an alias for every auth method and must not be deleted.
         if len(aliases := entity.get("aliases") or []) == 1
         and aliases[0]["mount_accessor"] in accessors
         and aliases[0]["name"].casefold() not in current
