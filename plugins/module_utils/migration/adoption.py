@@ -1,4 +1,4 @@
-"""Prepares the old objects in a restored copy, so that their users lose nothing when the inventory is applied."""
+"""Adapts the old service's roles, policies and groups after a restore, so that applying the inventory removes no access."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ from .succession import read_role
 from .target import Facts, Target
 
 _OLD_DEFAULT_HEADING = "# The policy default of the old service, for tokens that have this policy too."
-_OLD_DEFAULT = "default.old"
+_OLD_DEFAULT_POLICY = "default.old"
 
 
 def adopt(server: Server, target: Target, tokens: Sequence[Mapping[str, Any]]) -> None:
@@ -29,7 +29,8 @@ def adopt(server: Server, target: Target, tokens: Sequence[Mapping[str, Any]]) -
     """
     facts = read_facts.configuration(server)
     old, adopted = target.old_objects(facts), target.adopted_groups(facts)
-    # A locker inherits the policies of its owner's groups, so the old `default` rules are not added to these.
+    # Do not append the old `default` rules to policies that only groups use. Lockers inherit the policies of their owner's
+    # groups, and would gain those rules.
     inherited = {name for group in facts["groups"].values() for name in group["policies"]}
     inherited -= {name for each in (*tokens, *facts["roles"].values()) for name in _policies_of(each)}
     for name, text in facts["policies"].items():
@@ -59,16 +60,20 @@ def adopt(server: Server, target: Target, tokens: Sequence[Mapping[str, Any]]) -
 
 
 def _prepare_roles(server: Server, facts: Facts, old: Collection[str]) -> list[str]:
-    """Make old roles record each login's client, and keep the old policy `default`. Return the ids of new objects."""
+    """Update the old roles to record the OIDC client of each login, and to keep granting the old `default` rules.
+
+    Return the ids of the objects that this creates.
+    """
     added = []
     for name in (each for each in facts["roles"] if f"role:{each}" in old):
         role = read_role(server, name)
         changes: dict[str, Any] = {}
-        if role.get("user_claim"):  # the audit log has only a hash of the access token, but the metadata in clear text
+        # Copy the claims into the token metadata, which the audit log shows in clear text. The access token is hashed there.
+        if role.get("user_claim"):
             changes["claim_mappings"] = role.get("claim_mappings", {}) | CLAIMS
         if not role.get("token_no_default_policy") and not any(f"policy:{each}" in old for each in _policies_of(role)):
-            server.write(f"sys/policies/acl/{_OLD_DEFAULT}", {"policy": facts["policies"]["default"]})
-            changes["token_policies"], added = [*_policies_of(role), _OLD_DEFAULT], [f"policy:{_OLD_DEFAULT}"]
+            server.write(f"sys/policies/acl/{_OLD_DEFAULT_POLICY}", {"policy": facts["policies"]["default"]})
+            changes["token_policies"], added = [*_policies_of(role), _OLD_DEFAULT_POLICY], [f"policy:{_OLD_DEFAULT_POLICY}"]
         if changes:
             server.write(api_path(Ident("role", name)), role | changes)
     return added

@@ -1,4 +1,4 @@
-"""Counts the logins of clients with old roles, and proposes inventory entries for those that would be locked out."""
+"""Counts logins with old roles per OIDC client, and proposes inventory entries for clients that would be locked out."""
 
 from __future__ import annotations
 
@@ -40,7 +40,7 @@ class Client:
 
 
 def recorded(uses: Iterable[Mapping[str, Any]]) -> list[Client]:
-    """Return the clients that the nodes have recorded, the most frequent first."""
+    """Return the OIDC clients whose logins with old roles the nodes have recorded, the most frequent first."""
     clients: dict[str, Client] = {}
     for key, logins in (each for node in uses for each in node.get(LOGINS, {}).items()):
         role, _, name = key.partition(" ")
@@ -75,12 +75,12 @@ class Successor:
         return self._accepts("azp", client) and self._accepts("client_id", client)
 
     def refused_subjects(self, client: Client) -> list[str]:
-        """Return the subjects of a client that the role refuses."""
+        """Return the subjects that have logged in through this client, and that the new role would reject."""
         return sorted(each for each in client.subjects if not self._accepts("sub", each))
 
     @property
     def missing_audiences(self) -> list[str]:
-        """The old audiences, if the role takes access tokens and accepts none of them."""
+        """The old role's audiences, if the new role is of type jwt and accepts none of them. Otherwise empty."""
         shared = set(self.audiences) & set(self.role.get("bound_audiences") or ())
         return [] if shared or self.role.get("role_type") != "jwt" else sorted(self.audiences)
 
@@ -129,7 +129,7 @@ def program(client: str) -> dict[str, str]:
 
 
 def pattern_of(subject: str) -> str:
-    """Return the entry of vault_config_subjects that matches all subjects of this form."""
+    """Return a pattern for vault_config_subjects that matches this subject and similar ones, such as `*@egi.eu`."""
     if "@" in subject:
         return f"*@{subject.rpartition('@')[2]}"
     return "*-*-*-*-*" if re.fullmatch(r"[0-9a-f]+(-[0-9a-f]+){4}", subject) else subject

@@ -1,4 +1,4 @@
-"""Closes legacy access, and reports beforehand who would be locked out."""
+"""Removes the old service's logins, tokens and policies ("legacy access"), and previews who would be locked out."""
 
 from __future__ import annotations
 
@@ -27,7 +27,9 @@ BATCH_TOKENS = (
 _TEMPORARY_POLICY = f"""{tokens.POLICY}
 path "auth/token/revoke-self" {{ capabilities = ["update"] }}
 """
-_NO_PLUGIN = "cannot write to storage during setup"  # the server's error for a mount whose plugin has not started
+_PLUGIN_NOT_STARTED_ERROR = (
+    "cannot write to storage during setup"  # the server's error for a mount whose plugin has not started
+)
 
 
 @dataclass
@@ -50,7 +52,7 @@ class Outcome:
 
     @property
     def closed(self) -> str:
-        """What was closed, as a part of a message."""
+        """A comma-separated list of the removed objects and revoked tokens, for use in a message."""
         return listed(self.removed) if self.tokens_revoked else ", ".join(self.removed) or "nothing"
 
     @contextmanager
@@ -59,7 +61,9 @@ class Outcome:
         try:
             yield
         except SecretsError as error:
-            no_plugin = isinstance(error, RefusedError) and any(_NO_PLUGIN in reason for reason in error.reasons)
+            no_plugin = isinstance(error, RefusedError) and any(
+                _PLUGIN_NOT_STARTED_ERROR in reason for reason in error.reasons
+            )
             cause = (
                 " The server lacks its plugin, so it cannot be deleted, and nobody can log in there." if no_plugin else ""
             )
@@ -67,7 +71,7 @@ class Outcome:
 
 
 def listed(objects: Iterable[str]) -> str:
-    """Return the ids of old objects, and the old tokens, as a part of a message."""
+    """Join the object ids for a message, and append a phrase for the tokens and lockers from before the cutover."""
     return ", ".join([*objects, "the tokens and lockers from before the cutover"])
 
 
@@ -101,7 +105,8 @@ def losses(server: Server, record: Record, uses: Iterable[Mapping[str, Any]]) ->
 def close(server: Server, record: Record) -> Outcome:
     """Remove the old logins, revoke the old tokens and lockers, and delete the old policies and groups, in this order.
 
-    No failure skips a later step. The record is deleted only if all steps succeed, so the run can be repeated.
+    If a step fails, the later steps still run. The migration record is deleted only if all steps succeed, so the run can be
+    repeated.
 
     Args:
         server: the API, with the login of a configurator.
@@ -111,7 +116,8 @@ def close(server: Server, record: Record) -> Outcome:
         MigrationError: the declared auth methods do not exist yet.
     """
     require_declared_logins(server)
-    stored, outcome = old_access.as_stored(server), Outcome()  # `stored` also has what an earlier run has deleted
+    # Unlike `record`, `stored` still lists the objects that an earlier run has deleted.
+    stored, outcome = old_access.as_stored(server), Outcome()
 
     # Auth methods and roles come first, so that nobody gets a new token.
     with outcome.attempt("Replace the old roles with the declared ones (until this succeeds, users' logins may fail)"):
@@ -143,8 +149,8 @@ def close(server: Server, record: Record) -> Outcome:
         if not outcome.failures:
             old_access.remove(server, record)
         elif outcome.tokens_revoked:
-            # The drift check accepts each name in the record, so removed objects must leave it. The exception is an
-            # object whose replacement has failed, because the next run finds it there.
+            # Drop removed objects from the migration record, because the drift check ignores every name in it. Keep those
+            # whose replacement has failed, so that the next run retries them.
             declared = old_access.declared(ledger.read(server))
             remaining = record.objects.keys() - set(outcome.removed)
             gone = {name for name in stored.objects if name not in remaining and name + NEW not in declared}
@@ -172,7 +178,7 @@ def _revoke(server: Server, wanted: list[str], token: Secret) -> None:
 
 
 def _revoke_later_tokens(server: Server, stored: Record, token: Secret) -> list[str]:
-    """Revoke the tokens that old objects have created since the cutover, and return messages about them."""
+    """Revoke the tokens that were issued through legacy access after the cutover, and return messages about them."""
     listing = accessors.look_up_all(server, token)
     revoked, spared = old_tokens.split_for_revocation(
         listing.tokens,

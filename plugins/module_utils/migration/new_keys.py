@@ -27,7 +27,7 @@ from ..waiting import Wait
 SUBMIT = "egi.secrets.migrate.submit_shares"
 _POLL = 0.5
 _RESUBMIT_INTERVAL = 8.0  # seconds. Another operator's run can reset a node's unseal attempt, so shares are sent again
-_MAX_WAIT, _SSH_POLL = 3600.0, 10.0  # seconds: the time limit of submit_shares, and its interval of SSH checks
+_MAX_WAIT, _SSH_POLL = 3600.0, 10.0  # seconds: the timeout of submit_shares, and the interval between its checks over SSH
 _TIMEOUTS = unseal.Timeouts(join=300.0, unseal=120.0, leader=120.0)
 
 
@@ -57,7 +57,7 @@ def bundle_of(plan: Plan, converted: Mapping[str, Any]) -> Bundle:
     keys = initialise.load_keys(plan.operators, plan.threshold)
     created = f"{dt.datetime.now(dt.UTC):%Y-%m-%dT%H:%M:%SZ}"
     bundle = initialise.make_bundle(converted["shares"], converted["root_token"], plan, keys, created)
-    # Until it restarts, the first node can report the old threshold and number of shares.
+    # Record the old threshold and share count as replaced keys, because the first node may report them until it restarts.
     old = Retired(hashlib.sha256(b"plain keys").hexdigest(), converted["threshold"], converted["old_shares"])
     return replace(bundle, replaces=(old,))
 
@@ -135,7 +135,7 @@ def submit_when_needed(
                     unseal_all(apis, bundle, homes, _TIMEOUTS.join)
                 except PgpError:
                     raise
-                except SecretsError as error:  # the other run may be deleting its copy
+                except SecretsError as error:  # not fatal: the other operator's run may be deleting the restored cluster
                     sys.stderr.write(f"{error}\n")
             time.sleep(2 * _POLL)
         if wait.is_over("the other operator's run has not ended."):

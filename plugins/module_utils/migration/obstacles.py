@@ -12,10 +12,11 @@ from . import permissions
 from .target import Facts, Target, access_objects
 
 REMOVE_PEER = "If a member no longer exists, remove it: `vault operator raft remove-peer <node ID>`."
-# Every user has these policies. Except for `default`, the old ones keep their rules until legacy access is closed.
+# Name conflicts are harmless for these policies, because every user has them. Except for `default`, the old versions keep
+# their rules until legacy access is closed.
 _HARMLESS = ("policy:default", "policy:personal", "policy:web", "policy:personal-vo")
 # The plugins that are built into OpenBao 2.7.2 (`bao plugin list`). Any other type needs an external plugin.
-_IN_OPENBAO = {
+_OPENBAO_BUILT_IN_PLUGINS = {
     *("approle", "cert", "jwt", "kubernetes", "oidc", "userpass"),
     *("database", "kv", "pki", "rabbitmq", "ssh", "totp", "transit"),
 }
@@ -41,7 +42,7 @@ def blockers(facts: Facts, target: Target) -> list[str]:
 
 def lacks_plugin(kind: str, facts: Facts, target: Target) -> bool:
     """Return whether the new servers cannot run a type of secrets engine or auth method."""
-    if kind in _IN_OPENBAO or kind in BUILT_IN:
+    if kind in _OPENBAO_BUILT_IN_PLUGINS or kind in BUILT_IN:
         return False
     external = facts.get("settings", {}).get("plugins") or ()
     return target.product == OPENBAO or any(plugin.partition("/")[2] == kind for plugin in external)
@@ -77,7 +78,10 @@ def _server_problems(facts: Facts, target: Target) -> Iterator[str]:
 
 
 def _member_problems(facts: Facts) -> Iterator[str]:
-    """The cutover can close only the hosts in the inventory. Another member could accept writes after the snapshot."""
+    """Yield a message if the old cluster has members that are missing from the inventory.
+
+    The cutover cannot block users' access to such a member, so it could accept writes after the snapshot.
+    """
     members = facts.get("members", ())
     if len(members) > len(facts.get("addresses", members)):
         dead = f" Not healthy: {', '.join(facts['dead_peers'])}." if facts.get("dead_peers") else ""
@@ -112,7 +116,8 @@ def _name_conflicts(facts: Facts, target: Target) -> Iterator[str]:
     adopted = target.adopted_groups(facts)
     for name in access_objects(facts):
         kind, _, short = name.partition(":")
-        # The holders of its tokens or secret IDs, or its members, would get the permissions of the declared object.
+        # For these kinds, a name conflict would give the declared object's permissions to existing tokens, secret IDs or
+        # group members.
         grants_access = (
             kind == "policy" or name.startswith("role:approle/") or (kind == "group" and adopted.get(short) != short)
         )

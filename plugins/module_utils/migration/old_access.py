@@ -22,7 +22,7 @@ from . import clients, succession
 CLOSE = "egi.secrets.migrate.close_old_access"
 FORMAT = 2
 _RECORD = "ledger/migration"
-_TOKENS_PER_DOCUMENT = 10_000  # a request may have 1 MiB
+_TOKENS_PER_DOCUMENT = 10_000  # keeps each write below the request size limit of 1 MiB
 
 
 @dataclass(frozen=True)
@@ -51,7 +51,7 @@ class Record:
 
 
 def create(server: Server, record: Record, tokens: Sequence[str]) -> None:
-    """Store the record, and the accessors of all old tokens."""
+    """Store the migration record, and the accessors of all old tokens."""
     server.write(f"sys/mounts/{ledger.MOUNT}", {"type": "kv", "options": {"version": "2"}})
     parts = [tokens[start : start + _TOKENS_PER_DOCUMENT] for start in range(0, len(tokens), _TOKENS_PER_DOCUMENT)]
     for number, part in enumerate(parts):
@@ -60,7 +60,7 @@ def create(server: Server, record: Record, tokens: Sequence[str]) -> None:
 
 
 def store(server: Server, record: Record) -> None:
-    """Write the record. The accessors stay as they are."""
+    """Write the migration record, without changing the stored token accessors."""
     # The record is one JSON string, because OpenBao limits the number of strings in a request.
     _store(server, _RECORD, {"format": FORMAT, "record": json.dumps(asdict(record))})
 
@@ -70,7 +70,7 @@ def _store(server: Server, name: str, content: Mapping[str, Any]) -> None:
     while True:
         try:
             server.write(f"{ledger.MOUNT}/data/{name}", {"data": content})
-        except RefusedError as error:  # a new mount first converts itself to version 2
+        except RefusedError as error:  # retry, because a new KV mount rejects writes while it upgrades to version 2
             if wait.is_over(str(error)):
                 raise
             time.sleep(0.1)
@@ -79,7 +79,7 @@ def _store(server: Server, name: str, content: Mapping[str, Any]) -> None:
 
 
 def as_stored(server: Server) -> Record:
-    """Return the record as the cutover stored it. It is empty after legacy access is closed.
+    """Return the stored migration record, including objects that no longer exist. It is empty once legacy access is closed.
 
     Raises:
         MigrationError: the record was written by a later release.
@@ -116,7 +116,7 @@ def accessors(server: Server, record: Record) -> list[str]:
 
 
 def remove(server: Server, record: Record) -> None:
-    """Delete the record."""
+    """Delete the migration record."""
     for name in (*(f"{_RECORD}-{number}" for number in range(record.documents)), _RECORD):
         server.delete(f"{ledger.MOUNT}/metadata/{name}")
 

@@ -19,7 +19,7 @@ from ..programs.migration.opening import LEFT_OUT
 from ..recovery.snapshot import draft
 
 TOKEN_VARIABLE = "OLD_VAULT_TOKEN"  # noqa: S105 - its name
-_DOWN = "migration_old_hosts_down"
+_HOSTS_DOWN_VARIABLE = "migration_old_hosts_down"
 _CONCURRENCY = 4  # low, because the old service is still in production
 
 
@@ -54,16 +54,20 @@ def host_problems(apis: Mapping[str, Api], down: Collection[str]) -> list[str]:
         MigrationError: a host in `down` is not an old host, or still serves users.
     """
     if unknown := sorted(set(down) - apis.keys()):
-        raise MigrationError(f"{_DOWN} has {', '.join(unknown)}, which is not in the group old_vault. Remove it there.")
+        raise MigrationError(
+            f"{_HOSTS_DOWN_VARIABLE} has {', '.join(unknown)}, which is not in the group old_vault. Remove it there."
+        )
     problems = []
     for name, health in zip(apis, in_parallel(list(apis.values()), lambda api: api.health()), strict=True):
         if not isinstance(health, SecretsError):
             if name in down and health.role in ("active", "standby"):
-                raise MigrationError(f"{name} serves users, so the cutover must block access to it. Remove it from {_DOWN}.")
+                raise MigrationError(
+                    f"{name} serves users, so the cutover must block access to it. Remove it from {_HOSTS_DOWN_VARIABLE}."
+                )
         elif name not in down:
             problems.append(
                 f"The old host {name} does not respond at {apis[name].node.url}. Repair it. Or make sure that it stays off, "
-                f"and add it to {_DOWN}."
+                f"and add it to {_HOSTS_DOWN_VARIABLE}."
             )
     return problems
 
@@ -91,7 +95,7 @@ def logged_in(apis: list[Api], token: str) -> Iterator[Server]:
 
 
 def survey(server: Server, *, content: bool) -> dict[str, Any]:
-    """Return the facts for the survey. `content`: also count secrets and tokens, which can take minutes."""
+    """Read the old service's configuration. If `content` is true, also count secrets and tokens, which can take minutes."""
     seal = server.request("GET", "sys/seal-status") or {}
     found = facts.configuration(server) | {"seal": seal, "version": seal["version"]}
     found["audit"] = {path.rstrip("/"): each["type"] for path, each in (server.read("sys/audit") or {}).items()}
@@ -110,7 +114,7 @@ def survey(server: Server, *, content: bool) -> dict[str, Any]:
 
 
 def _if_readable(server: Server, read: Callable[[Server], list[str]]) -> list[str] | None:
-    """Return None if the server refuses a request, as it does for a token with the policy of an earlier release."""
+    """Return `read(server)`, or None if it is refused. A token with an earlier release's policy may lack the permission."""
     try:
         return read(server)
     except RefusedError:
@@ -123,7 +127,7 @@ def _dead_peers(server: Server) -> list[str]:
 
 
 def take_snapshot(server: Server, target: Path) -> None:
-    """Write a snapshot of the active node to a file, without the records that a copy must not have.
+    """Save a snapshot of the active node, without the storage entries that must not be migrated (`LEFT_OUT`).
 
     Raises:
         MigrationError: the snapshot lacks writes that the node had committed.

@@ -31,7 +31,7 @@ def split_for_revocation(
         details, role = token.get("meta") or {}, uses.role_of(token["path"], token.get("meta") or {})
         from_old_role = role and uses.SUBJECT in details
         sources = {f"role:{role}", f"token-role:{token.get('role')}", *(f"policy:{name}" for name in token["policies"])}
-        sources.add(f"auth:{role.rpartition('/')[0]}")  # an auth method that could not be deleted
+        sources.add(f"auth:{role.rpartition('/')[0]}")  # also match tokens of an old auth method whose deletion failed
         if not from_old_role and sources.isdisjoint(old):
             continue
         accepted = (

@@ -1,4 +1,4 @@
-"""What the survey says about settings that the inventory does not manage. None of them stops the cutover."""
+"""Reports the old service's settings that the inventory does not manage. None of them prevents the cutover."""
 
 from __future__ import annotations
 

@@ -18,13 +18,13 @@ from .target import Facts, Target
 Rules = dict[str, set[str]]  # path → capabilities
 
 SUBJECT = "<subject>"
-_ALIAS = re.compile(r"\{\{\s*identity\.entity\.aliases\.[^.}]+\.name\s*\}\}")
-_TEXT_OR_COMMENT = re.compile(r'("(?:\\.|[^"\\])*")|(?:#|//)[^\n]*|/\*.*?\*/', re.DOTALL)
+_ALIAS_TEMPLATE_RE = re.compile(r"\{\{\s*identity\.entity\.aliases\.[^.}]+\.name\s*\}\}")
+_STRING_OR_COMMENT_RE = re.compile(r'("(?:\\.|[^"\\])*")|(?:#|//)[^\n]*|/\*.*?\*/', re.DOTALL)
 _RULE = re.compile(r'\bpath"?\s+"/?([^"]*)"\s*=?\s*\{')
 _CAPABILITIES = re.compile(r'\bcapabilities"?\s*=\s*\[([^\]]*)\]')
-_LEVEL = re.compile(r'\bpolicy"?\s*=\s*"(\w+)"')  # the older way to write capabilities
-_WRITE = {"create", "read", "update", "delete", "list"}
-_LEVELS = {"read": {"read", "list"}, "write": _WRITE, "sudo": {*_WRITE, "sudo"}}
+_LEGACY_LEVEL_RE = re.compile(r'\bpolicy"?\s*=\s*"(\w+)"')  # the older way to write capabilities
+_WRITE_CAPABILITIES = {"create", "read", "update", "delete", "list"}
+_CAPABILITIES_BY_LEVEL = {"read": {"read", "list"}, "write": _WRITE_CAPABILITIES, "sudo": {*_WRITE_CAPABILITIES, "sudo"}}
 # Paths in the policy `default` of a new server.
 _BUILT_IN_PATHS = re.compile(r"auth/token/\w+-self|cubbyhole/|sys/|identity/(entity|oidc)/|agent-registry/")
 _OPERATOR_POLICIES = ("policy:operator", "policy:configurator")
@@ -52,17 +52,17 @@ def rules(*policies: str) -> Rules:
     """Return the combined rules of several policies."""
     found: Rules = {}
     for policy in policies:
-        _, *parts = _RULE.split(_TEXT_OR_COMMENT.sub(lambda each: each[1] or "", as_hcl(policy)))
+        _, *parts = _RULE.split(_STRING_OR_COMMENT_RE.sub(lambda each: each[1] or "", as_hcl(policy)))
         for path, body in zip(parts[::2], parts[1::2], strict=True):
-            allowed = found.setdefault(_ALIAS.sub(SUBJECT, path), set())
+            allowed = found.setdefault(_ALIAS_TEMPLATE_RE.sub(SUBJECT, path), set())
             allowed.update(re.findall(r"\w+", " ".join(_CAPABILITIES.findall(body))))
-            allowed.update(*(_LEVELS.get(level, {"deny"}) for level in _LEVEL.findall(body)))
+            allowed.update(*(_CAPABILITIES_BY_LEVEL.get(level, {"deny"}) for level in _LEGACY_LEVEL_RE.findall(body)))
     return {path: allowed for path, allowed in found.items() if "deny" not in allowed}
 
 
 def only_in_vault(policy: str) -> list[str]:
     """Return the capabilities and keys of a policy that HashiCorp Vault has, and that OpenBao refuses."""
-    text = _TEXT_OR_COMMENT.sub(lambda each: each[1] or "", as_hcl(policy))
+    text = _STRING_OR_COMMENT_RE.sub(lambda each: each[1] or "", as_hcl(policy))
     capabilities = set(re.findall(r"\w+", " ".join(_CAPABILITIES.findall(text))))
     return sorted({*(capabilities & {"subscribe", "recover"}), *re.findall(r'\b(subscribe_event_types)"?\s*=', text)})
 
@@ -152,6 +152,6 @@ def _without(these: Rules, others: Rules) -> Rules:
 
 def _format_rules(found: Rules) -> str:
     def words(allowed: Iterable[str]) -> str:
-        return "read and write" if allowed == _WRITE else ", ".join(sorted(allowed))
+        return "read and write" if allowed == _WRITE_CAPABILITIES else ", ".join(sorted(allowed))
 
     return ", ".join(f"{path} ({words(allowed)})" for path, allowed in sorted(found.items()) if allowed) or "nothing"

@@ -1,7 +1,7 @@
-"""Compares the secrets in two snapshots without decrypting one.
+"""Compares the secrets in two snapshots without decrypting them.
 
-A restore copies each record as it is. So a secret whose ciphertext is the same has the same value, and each write, even of
-the same value, gives another ciphertext.
+A restore copies each storage entry unchanged. So a secret whose ciphertext is the same has the same value, and each write,
+even of the same value, gives another ciphertext.
 """
 
 from __future__ import annotations
@@ -46,7 +46,10 @@ class Difference:
 
 
 def compare(server: Server, snapshot: Path) -> Difference:
-    """Compare a snapshot with what a server has now, in KV mounts and lockers. The token may only need to list mounts."""
+    """Compare the KV mounts and lockers in a snapshot with the server's current data.
+
+    The token must be able to list mounts and take a snapshot, but need not be able to read secrets.
+    """
     with draft(snapshot.parent, "migration") as now:
         stores, _ = _mounts(server)
         now.download(server)
@@ -54,7 +57,7 @@ def compare(server: Server, snapshot: Path) -> Difference:
 
 
 def compare_all(server: Server, snapshot: Path) -> tuple[Difference, Difference]:
-    """Return the result of `compare`, and the same for the other secrets engines, which also write without a user."""
+    """Like `compare`, but also return the differences in the other secrets engines, which can change without user action."""
     with draft(snapshot.parent, "migration") as now:
         stores, others = _mounts(server)
         now.download(server)
@@ -62,7 +65,7 @@ def compare_all(server: Server, snapshot: Path) -> tuple[Difference, Difference]
 
 
 def _mounts(server: Server) -> tuple[dict[str, str], dict[str, str]]:
-    """Return uuid → path of the KV mounts and lockers, and of the other secrets engines."""
+    """Return two maps of mount UUID → path: one for KV mounts and lockers, and one for the other secrets engines."""
     mounts = {path: mount for path, mount in facts.mounts(server).items() if path != MOUNT}
     return (
         {mount["uuid"]: path for path, mount in mounts.items() if mount["type"] in ("kv", "cubbyhole")},
@@ -121,12 +124,13 @@ def _failure(server: Server, path: str) -> str:
     try:
         return "" if server.read(path) is not None else f"  {path}: not found"
     except RefusedError as error:
-        cause = re.sub(r"number \S+", "a number", "; ".join(error.reasons))  # the server quotes the value
+        # Redact the number that the server quotes in its error, because it is part of the secret.
+        cause = re.sub(r"number \S+", "a number", "; ".join(error.reasons))
         return f"  {path}: HTTP {error.status}, {cause or 'without a reason'}"
 
 
 def _digests(snapshot: Path, stores: Mapping[str, str]) -> dict[tuple[str, str], bytes]:
-    """Return (mount, path in it) → digest of the record, for the mounts in `stores`: uuid → path."""
+    """Return (mount, relative path) → digest for each storage entry in the mounts of `stores`, which maps UUID → path."""
     found = {}
     for name, record in snapshots.read_values(snapshot, lambda name: name.startswith("logical/")).items():
         uuid, _, path = name.removeprefix("logical/").partition("/")

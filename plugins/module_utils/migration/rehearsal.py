@@ -1,4 +1,4 @@
-"""Checks that only the rehearsal makes, with the copy's root token."""
+"""Extra checks for a migration rehearsal. They run on the restored copy of the old service, with its root token."""
 
 from __future__ import annotations
 
@@ -12,19 +12,20 @@ from ..reconcile import ledger
 from ..reconcile.grants import LOGIN_LISTS
 from ..reconcile.objects import Ident
 
-_MAX_STRINGS = 1000  # in a request: the default of OpenBao's listener option max_request_json_strings
-_SMALLEST_STRING = len('"",')
+_MAX_STRINGS = 1000  # maximum number of JSON strings in a request: OpenBao's default for max_request_json_strings
+_MIN_BYTES_PER_STRING = len('"",')
 _SHOWN = 10
 
 
 def unwritable_secrets(server: Server, snapshot: Path) -> list[str]:
     """Return the lines of a warning about secrets that OpenBao can read, but would refuse in a write."""
-    large = [name for name, size in snapshots.sizes(snapshot) if size > _MAX_STRINGS * _SMALLEST_STRING]
-    versions: dict[str, str] = {}  # by the path of a secret
+    large = [name for name, size in snapshots.sizes(snapshot) if size > _MAX_STRINGS * _MIN_BYTES_PER_STRING]
+    versions: dict[str, str] = {}  # path of a secret → KV version of its mount
     for path, mount in facts.mounts(server).items():
         prefix = f"logical/{mount['uuid']}/"
         stored = [f"{path}/{name.removeprefix(prefix)}" for name in large if name.startswith(prefix)]
-        if stored and mount["type"] == "kv":  # version 2 hides the names in its storage
+        # KV version 2 hides secret names in its storage paths, so list those secrets through the API.
+        if stored and mount["type"] == "kv":
             paths = stored if mount["version"] == "1" else facts.secret_paths(server, path, "2")
             versions |= dict.fromkeys(paths, mount["version"])
 
@@ -43,7 +44,7 @@ def unwritable_secrets(server: Server, snapshot: Path) -> list[str]:
 
 def _count_strings(content: object) -> int:
     count, pending = 0, [content]
-    while pending:  # no recursion, because users choose the depth
+    while pending:  # iterate instead of recursing, because users can nest a secret arbitrarily deep
         value = pending.pop()
         count += isinstance(value, str)
         if isinstance(value, dict):
@@ -54,13 +55,13 @@ def _count_strings(content: object) -> int:
 
 
 def leases_not_tried(server: Server) -> list[str]:
-    """Return a message about the leases in other systems, if there are any."""
+    """Return a note that the rehearsal could not test revoking leases in external systems, if there are such leases."""
     mounts = ", ".join(facts.lease_mounts(server))
     return [f"Not tried, because the copy cannot reach other systems: revoking the leases in {mounts}."] if mounts else []
 
 
 def remaining_credentials(server: Server) -> list[str]:
-    """Return lines about the old credentials that can still log in after the closing."""
+    """Return report lines that list the old credentials that would still work after legacy access is closed."""
     found = [f"  {path}" for path in _credentials(server)]
     if not found:
         return ["No old password, certificate or secret ID would still work."]

@@ -20,19 +20,19 @@ _OLDER_FIELDS = ("policies", "ttl", "max_ttl", "period", "num_uses", "bound_cidr
 
 
 def read_role(server: Server, name: str) -> dict[str, Any]:
-    """Return a role in a form that can be written. A write of only some fields resets others, such as `role_type`."""
+    """Read a whole role in a form that can be written back. A partial write would reset fields such as `role_type`."""
     found = server.read(api_path(Ident("role", name))) or {}
     return {key: value for key, value in found.items() if value not in (None, "") and key not in _OLDER_FIELDS}
 
 
 def declared_role(server: Server, managed: ledger.Ledger, name: str) -> dict[str, Any]:
-    """Return the role that will have this name after legacy access is closed; empty if there is none."""
+    """Read the inventory's version of a role, which may still be stored as `<name>.new`. Return {} if there is none."""
     names = [each for each in (name + NEW, name) if managed.has(Ident("role", each))]
     return next(filter(None, (read_role(server, each) for each in names)), {})
 
 
 def replace_roles(server: Server, old: Collection[str], default_roles: Mapping[str, Sequence[str]]) -> list[str]:
-    """Give the declared roles their final names, and use them for logins without a role.
+    """Rename the declared roles from `<name>.new` to `<name>`, and switch each auth method to its declared default role.
 
     Args:
         server: the API, with the login of a configurator.
@@ -54,8 +54,8 @@ def replace_roles(server: Server, old: Collection[str], default_roles: Mapping[s
             with suppress(NodeError):
                 server.write(f"auth/{path}/config", settings | {"default_role": declared})
                 continue
-        # Writing these settings needs the client's secret, and a connection to the identity provider. Until
-        # egi.secrets.site has written them, the old name stands for the new role.
+        # Changing the default role needs the OIDC client secret and a connection to the identity provider, so leave it to
+        # egi.secrets.site. Until then, store a copy of the new role under the old default role's name.
         unfinished[path] = f"{path}/{current}"
         if current and declared and not ledger.read(server).has(Ident("role", unfinished[path])):
             _copy_role(server, f"{path}/{declared}", unfinished[path])
@@ -73,7 +73,7 @@ def remove_group_policies(server: Server, name: str, policies: Sequence[str]) ->
 
 
 def replace_policies(server: Server, old: Collection[str]) -> None:
-    """Give the declared policies their final names."""
+    """Rename the declared policies from `<name>.new` to `<name>`, which replaces the old policies."""
     for name in _postponed_names(server, "policy", old):
         if new := server.read(api_path(Ident("policy", name + NEW))):
             server.write(api_path(Ident("policy", name)), {"policy": new["policy"]})

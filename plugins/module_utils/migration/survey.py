@@ -16,18 +16,18 @@ from ..reconcile.postponed import keeps_its_name
 from . import clients, obstacles, other_settings, permissions
 from .target import Facts, Target, access_objects
 
-_WIDTH = 110
+_LINE_WIDTH = 110
 _SHOWN = 10  # subjects or folders that are listed
-_ENTITLEMENT = re.compile(r"urn:mace:egi\.eu:group:([a-z0-9._-]+)(?::role=member)?#aai\.egi\.eu")
-_SUPPORTED = "1.14.1"  # https://openbao.org/docs/migration-guide
+_ENTITLEMENT_RE = re.compile(r"urn:mace:egi\.eu:group:([a-z0-9._-]+)(?::role=member)?#aai\.egi\.eu")
+_SUPPORTED = "1.14.1"  # the only Vault version that OpenBao supports: https://openbao.org/docs/migration-guide
 
 
 def report(facts: Facts, target: Target) -> str:
     """Return the survey as text."""
     sections = {
         "The old service": [*_overview(facts), *_support_warning(facts, target)],
-        "Adopted: their data and users stay, and the inventory manages them": _adopted(facts, target),
-        "Replaced": _replaced(facts, target),
+        "Adopted: their data and users stay, and the inventory manages them": _describe_adopted(facts, target),
+        "Replaced": _describe_replaced(facts, target),
         "Kept": _kept(facts, target),
         "Permissions today, and after close_old_access": permissions.comparison(facts, target),
         "Cannot work": [
@@ -47,7 +47,12 @@ def report(facts: Facts, target: Target) -> str:
     for heading, messages in sections.items():
         wrapped = [
             textwrap.fill(
-                each, _WIDTH, initial_indent="  - ", subsequent_indent="    ", break_long_words=False, break_on_hyphens=False
+                each,
+                _LINE_WIDTH,
+                initial_indent="  - ",
+                subsequent_indent="    ",
+                break_long_words=False,
+                break_on_hyphens=False,
             )
             for each in messages
         ]
@@ -68,7 +73,7 @@ def proposal(facts: Facts, target: Target) -> dict[str, object]:
         for value in _bound_values(role, claim)
     ]
     vos = {name: f"urn:mace:egi.eu:group:{name}:role=member#aai.egi.eu" for name in facts["vo_folders"]}
-    vos |= {found[1]: found[0] for found in map(_ENTITLEMENT.fullmatch, texts) if found}
+    vos |= {found[1]: found[0] for found in map(_ENTITLEMENT_RE.fullmatch, texts) if found}
     older = _older_folders(facts, target)
     logins = facts["auth"].values()
     proposed = {
@@ -106,13 +111,13 @@ def _overview(facts: Facts) -> Iterator[str]:
         yield f"Tokens that last longer than 32 days, without root tokens: {tokens['long_lived']}"
 
 
-def _adopted(facts: Facts, target: Target) -> Iterator[str]:
+def _describe_adopted(facts: Facts, target: Target) -> Iterator[str]:
     names = [*(f"mount:{path}" for path in facts["mounts"]), *(f"auth:{path}" for path in facts["auth"])]
     yield from (name for name in names if name in target.objects)
     yield from (f"group:{old}, as group:{new}" for old, new in target.adopted_groups(facts).items())
 
 
-def _replaced(facts: Facts, target: Target) -> Iterator[str]:
+def _describe_replaced(facts: Facts, target: Target) -> Iterator[str]:
     yield "At the cutover: PGP-encrypted shares replace the unseal keys. Root tokens are revoked, but not their children."
     yield "At the cutover: the inventory's audit devices and rate limits replace all old ones."
     same = [name for name in access_objects(facts) if name in target.objects and name.startswith(("role:", "policy:"))]
