@@ -19,10 +19,7 @@ REVIEW = "egi_secrets_review"  # name of both the auth method and the role for t
 _RUNBOOK = "docs/runbooks/logins-fail.md"
 # Errors that mean that the server cannot get the identity provider's keys. The status does not show this: it is always 400.
 _PROVIDER_ERRORS = ("error configuring token validator", "fetching keys")
-_NOT_CONFIGURED_ERRORS = (
-    '" could not be found',
-    "could not load configuration",
-)  # errors for a missing role or configuration
+_NOT_CONFIGURED_ERRORS = ('" could not be found', "could not load configuration")  # missing role or configuration
 _PAUSE = 0.2
 _TEMPORARY_TTL = "30m"
 
