@@ -470,7 +470,7 @@
 - fault: A run that meets a moment without a leader fails
   promise: A run waits for an election when a majority is unsealed
   file: plugins/module_utils/client/server.py
-  old: return status in _REDIRECT or (status == SERVER_ERROR and b"active cluster node not found" in text)
+  old: return status in _REDIRECT_STATUSES or (status == SERVER_ERROR and b"active cluster node not found" in text)
   new: return False
   test: tests/unit/module_utils/client/test_server.py::test_requests_wait_for_an_election
 
@@ -640,7 +640,7 @@
 - fault: An orchestrator can be given the secrets of all VOs, or of users
   promise: docs/orchestrators.md, "The members of the VO decide"
   file: plugins/module_utils/reconcile/settings.py
-  old: if not _VO_SECRET.fullmatch(path)
+  old: if not _VO_SECRET_PATH_RE.fullmatch(path)
   new: if not path
   test: tests/unit/module_utils/reconcile/test_config.py::test_orchestrators_get_secrets_of_named_vos_only
 

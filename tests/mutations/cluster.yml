@@ -42,7 +42,7 @@
 - fault: A certificate with the key of another one is accepted.
   promise: docs/runbooks/rotate-tls.md, what it refuses
   file: plugins/module_utils/tls/validate.py
-  old: if _public(leaf.public_key()) != _public(private.public_key())
+  old: if _public_key_der(leaf.public_key()) != _public_key_der(private.public_key())
   new: if not private
   test: tests/unit/module_utils/tls/test_validate.py::test_key_of_another_certificate_is_refused
 
@@ -299,8 +299,8 @@
 - fault: A signed list of checksums that lacks the release's proves it.
   promise: docs/security.md, release
   file: plugins/module_utils/cluster/releases.py
-  old: if signature.of_url and not _lists(
-  new: if not signature.of_url and not _lists(
+  old: if signature.of_url and not _contains_checksum(
+  new: if not signature.of_url and not _contains_checksum(
   test: tests/unit/module_utils/cluster/test_releases.py::test_a_signed_list_must_have_the_checksum_of_the_release
 
 - fault: A release that is asked for with a signature is taken from the cache, where nobody proved one.
@@ -746,8 +746,8 @@
 - fault: If a user's token expires at the wrong moment, a root token that never expires is not revoked.
   promise: docs/runbooks/generate-root.md
   file: plugins/module_utils/keys/root_grant.py
-  old: if error.status in _EXPIRED or any(
-  new: if error.status in _EXPIRED and any(
+  old: if error.status in _EXPIRED_STATUSES or any(
+  new: if error.status in _EXPIRED_STATUSES and any(
   test: tests/unit/module_utils/keys/test_generate_root.py::test_a_token_that_expires_during_the_search_is_skipped
 
 - fault: discard_root removes the record of a valid root token on a controller with the file of an earlier one.
@@ -795,7 +795,7 @@
 - fault: Right after leadership has moved an operator's run ends with "HTTP 307".
   promise: Playbooks wait until a new active node accepts logins
   file: plugins/module_utils/client/server.py
-  old: "return status in _REDIRECT or "
+  old: "return status in _REDIRECT_STATUSES or "
   new: "return "
   test: tests/unit/module_utils/client/test_server.py::test_requests_wait_for_an_election
 
@@ -1456,7 +1456,7 @@
 - fault: A folder with a wildcard gives the login permissions on other users' secrets.
   promise: docs/runbooks/restore-secrets.md, the login is for this folder
   file: plugins/module_utils/recovery/lost_secrets.py
-  old: not _PLAIN.fullmatch(parts[1])
+  old: not _SAFE_SEGMENT_RE.fullmatch(parts[1])
   new: not parts[1]
   test: tests/unit/module_utils/test_values.py::test_only_the_folder_of_one_user_or_vo_is_restored
 

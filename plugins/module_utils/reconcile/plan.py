@@ -99,9 +99,7 @@ def make(
     removable, declared_vos = set(remove), set(vos)
     removals, kept, foreign = [], [], []
     for ident in sorted(live.present - objects.keys() - {DEFAULT}):
-        if str(ident) in removable or (
-            ledger.has(ident) and (ident.kind not in KEPT_KINDS or _is_login_test_leftover(ident))
-        ):
+        if str(ident) in removable or (ledger.has(ident) and (ident.kind not in KEPT_KINDS or _is_login_test_copy(ident))):
             removals.append(Step("remove", ident))
         elif ident.kind == "role" and f"auth:{ident.name.rpartition('/')[0]}" in removable:
             continue  # the server deletes this object together with its auth method
@@ -186,6 +184,6 @@ def _comparable(desired: DeclaredObject, current: Mapping[str, Any]) -> dict[str
     return fields
 
 
-def _is_login_test_leftover(ident: Ident) -> bool:
+def _is_login_test_copy(ident: Ident) -> bool:
     """Return whether this is a temporary auth method that an interrupted login test (candidate.py) left behind."""
     return ident.kind == "auth" and ident.name.endswith(CANDIDATE_AUTH)
