@@ -17,10 +17,10 @@ _RELEASED_SEVERITIES = {
     "warning": "FailoverProblem HostUnreachable MembersWrong NodeProblem NodeSealed ServerStopped TestAlarm",
     "info": "OperatorKeyExpires ReleaseUnknown RestartPending RestoreNotRehearsed TeamSecretDue",
 }
-_SELECTOR = re.compile(r"\b((?:vault|secrets|endpoint_failover|mtail|node)_\w+)(?:\{([^}]*)\})?")
-# This alert ends two minutes after the hold, because the metrics of a restarted server can arrive late.
-# An old hold suppresses nothing, nor does the last report of a checker that has stopped.
-_SITE_HELD = f"""max by (site) (max_over_time(endpoint_failover_site_held[2m])
+_METRIC_SELECTOR_RE = re.compile(r"\b((?:vault|secrets|endpoint_failover|mtail|node)_\w+)(?:\{([^}]*)\})?")
+# SecretsSiteHeld suppresses alerts during maintenance. It ends two minutes after the hold, because the metrics of a
+# restarted server can arrive late. It ignores overdue holds, and stale metrics of a failover checker that has stopped.
+_SITE_HELD_PROMQL = f"""max by (site) (max_over_time(endpoint_failover_site_held[2m])
     unless on (instance) time() - endpoint_failover_last_check_timestamp_seconds > 600) == 1
     unless on (site) {OLD_HOLD.promql}"""
 
@@ -29,11 +29,11 @@ def rules() -> list[dict[str, Any]]:
     """Return a rule for each check that has an alert expression, and one that reports maintenance to Alertmanager."""
     held = {
         "alert": "SecretsSiteHeld",
-        "expr": _with_job_label(_SITE_HELD),
+        "expr": _with_job_label(_SITE_HELD_PROMQL),
         "labels": {"severity": "none", "check_severity": "none"},
         "annotations": {"summary": "{{ $labels.site }} is held for maintenance.", "runbook": RESTORE_SITE},
     }
-    return [*(_rule(check) for check in catalogue.checks().values() if check.expression), held]
+    return [*(_alert_rule(check) for check in catalogue.checks().values() if check.expression), held]
 
 
 def severity_label(check: Check) -> str:
@@ -42,7 +42,7 @@ def severity_label(check: Check) -> str:
     return next((label for label, names in _RELEASED_SEVERITIES.items() if name in names.split()), check.severity)
 
 
-def _rule(check: Check) -> dict[str, Any]:
+def _alert_rule(check: Check) -> dict[str, Any]:
     # Several nodes can report the same problem of the service. Merge their results into one alert.
     grouping = "without (check, severity, scope)" if check.scope == HOST else f"by ({', '.join(check.labels)})"
     node_results = f'max {grouping} ({METRIC}{{check="{check.name}"}}) == 1'
@@ -64,4 +64,4 @@ def _with_job_label(expression: str) -> str:
         name, labels = match[1], match[2] or ""
         return match[0] if "job=" in labels else f'{name}{{job="secrets"{labels and ", "}{labels}}}'
 
-    return _SELECTOR.sub(with_job, " ".join(expression.split()))
+    return _METRIC_SELECTOR_RE.sub(with_job, " ".join(expression.split()))

@@ -83,14 +83,14 @@ def _results(facts: Facts) -> Iterator[Result]:
 
 
 def failure(what: str, error: Exception) -> list[Result]:
-    """Return the results for checks that have raised an exception. `what` names them."""
+    """Return a CheckFailed finding and a `NotChecked` for an exception. `what` names the checks or file that raised it."""
     frame = traceback.extract_tb(error.__traceback__)[-1]
     reason = f"{type(error).__name__}: {error} ({Path(frame.filename).name}, line {frame.lineno})"
     return [FAILED.found(f"The evaluation of {what} failed with {reason}."), NotChecked(what)]
 
 
 def causes(findings: Sequence[Finding]) -> list[Finding]:
-    """Return the findings with the critical ones first, and without warnings that a broken unit explains."""
+    """Return the findings, critical ones first. Drop warnings that are only symptoms of a broken systemd unit."""
     broken = [(finding.host, unit) for finding in findings if (unit := dict(finding.labels).get("unit"))]
 
     def is_explained(finding: Finding) -> bool:

@@ -94,7 +94,7 @@ class Unreadable(NamedTuple):
 
 @dataclass(frozen=True)
 class Facts(ServiceFacts):
-    """All facts with their types, and what several checks derive from them. `parsing.parse` creates it.
+    """The validated input of the health checks, with derived values that several of them use. See `parsing.parse`.
 
     Attributes:
         hosts: the nodes of the inventory.
@@ -158,7 +158,7 @@ class Facts(ServiceFacts):
     def _nodes(self) -> list[NodeStatus]:
         newest = active_index(self.states, self.members)
         nodes = [node_status(host, self.members, list(self.members), newest, self.clocks) for host in self.hosts]
-        return [replace(node, api_role=node.api_role or self._role_for_checkers(node)) for node in nodes]
+        return [replace(node, api_role=node.api_role or self._infer_role_from_checkers(node)) for node in nodes]
 
     @cached_property
     def down(self) -> list[NodeStatus]:
@@ -172,7 +172,7 @@ class Facts(ServiceFacts):
 
     @cached_property
     def checker(self) -> CheckerReport | None:
-        """The most reliable report of a checker."""
+        """The most reliable of the failover checkers' reports."""
         return checker_reports.freshest(self.checkers)
 
     @cached_property
@@ -186,15 +186,15 @@ class Facts(ServiceFacts):
         return {node.node: holds[node.site] for node in self.nodes if node.site in current}
 
     def printed(self, source: Source[T]) -> dict[str, T | None]:
-        """Return node → the object that a source has printed there; None if it printed none."""
+        """Return node → the parsed JSON output of the source's command; None if the command printed no JSON object."""
         outputs = self.outputs.get(source.name, {})
         return {node: cast("T | None", outputs[node]) for node in self.states if node in outputs}
 
     def now(self, node: str) -> float:
-        """Return the time of a node that was read, in seconds since the epoch."""
+        """Return a node's clock at the time when its state was read, in seconds since the epoch."""
         return self.states[node]["time"]
 
-    def _role_for_checkers(self, node: NodeStatus) -> str:
+    def _infer_role_from_checkers(self, node: NodeStatus) -> str:
         """Infer `active` or `standby` for a node whose SSH timed out, if the checkers report that it serves."""
         report = self.checker
         if not (report and report["names"] and node.site in report["sites"] and _SLOW_SSH.search(node.why)):

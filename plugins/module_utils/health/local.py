@@ -18,7 +18,7 @@ from .nodes import NOT_ASKED
 
 
 def read(settings: Mapping[str, Any], apt_cache: Path | None = None) -> Facts:
-    """Read this node as the status does, and query the APIs of the other nodes.
+    """Collect this node's facts in the same way as the status playbook, and query the APIs of the other nodes.
 
     Args:
         settings: `node` (Raft node id), `options` (of the module node_state), `member` (options of the module member_state),
@@ -26,7 +26,7 @@ def read(settings: Mapping[str, Any], apt_cache: Path | None = None) -> Facts:
         apt_cache: see `report.read`.
     """
     node, members, options = settings["node"], settings["members"], dict(settings["options"])
-    # The firewall and the version can change without a new deployment of these settings.
+    # Read the firewall rules and the server version from disk, because they can change after `settings` was deployed.
     options["firewall_definition"] = state.text_of(Path(settings["firewall_file"]))
     options["version"] = Path(options["install_dir"], "current").resolve().name
     installed = ("", *units.registered())

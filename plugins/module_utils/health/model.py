@@ -72,12 +72,12 @@ class Check:
 
     @property
     def expression(self) -> str:
-        """The expression of its alert rule; empty if it has none."""
+        """The PromQL expression of the check's alert rule; empty if there is no alert."""
         return self.promql or ("" if self.why_not_local else FOUND)
 
     @property
     def alert(self) -> str:
-        """The name of its alert; empty if only the status reports it."""
+        """The name of the check's alert; empty if only the status playbook reports this check."""
         return self.alert_name or (f"Secrets{self.name}" if self.expression else "")
 
     @property
@@ -94,7 +94,7 @@ class Check:
 
 
 def node_problem(name: str, severity: Literal["critical", "warning"], runbook: str, summary: str, remedy: str) -> Check:
-    """Return one of the checks that share the alert SecretsNodeProblem."""
+    """Create a check whose alert is the shared SecretsNodeProblem."""
     return Check(
         name, severity, HOST, runbook, summary, remedy, delay="5m", alert_name="SecretsNodeProblem", labels=("what",)
     )
@@ -118,16 +118,16 @@ class Finding:
 
     @property
     def runbook(self) -> str:
-        """The runbook of its check."""
+        """The runbook of the check that found this problem."""
         return self.check.runbook
 
     @property
     def alert(self) -> str:
-        """The alert of its check."""
+        """The alert name of the check that found this problem."""
         return self.check.alert
 
     def as_json(self) -> dict[str, str]:
-        """Return it as an item of `todo` in the JSON of the status."""
+        """Return the finding as an item of the list `todo` in the JSON status output."""
         check = {"check": self.check.name, "severity": self.check.severity, "scope": self.check.scope}
         return {
             "what": self.what,

@@ -14,12 +14,12 @@ VARIABLE = "monitoring_muted_warnings"
 MAX_DAYS = 90
 _SUGGESTED_DAYS = 14
 _DAY = 86_400
-_REQUIRED = ("check", "until", "reason")
+_REQUIRED_FIELDS = ("check", "until", "reason")
 
 
 @dataclass(frozen=True)
 class Mute:
-    """A mute that has not expired.
+    """An unexpired entry of monitoring_muted_warnings, which silences one check.
 
     Attributes:
         check: name of the muted check.
@@ -34,7 +34,7 @@ class Mute:
     reason: str
 
     def covers(self, check: str, host: str) -> bool:
-        """Return whether it mutes a check on a host."""
+        """Return whether this mute applies to the given check and host."""
         return check == self.check and (not self.hosts or host in self.hosts)
 
 
@@ -61,9 +61,9 @@ def read(entries: object, hosts: Mapping[str, str], now: float) -> tuple[list[Mu
 def _parse(entry: object, hosts: Mapping[str, str], now: float) -> Mute | None:
     if not isinstance(entry, Mapping):
         raise ValueError("it must have the keys check, until and reason.")
-    if unknown := sorted(map(str, entry.keys() - {*_REQUIRED, "host"})):
+    if unknown := sorted(map(str, entry.keys() - {*_REQUIRED_FIELDS, "host"})):
         raise ValueError(f"the key {unknown[0]} is unknown. Use check, host, until and reason.")
-    if missing := [key for key in _REQUIRED if not str(entry.get(key) or "").strip()]:
+    if missing := [key for key in _REQUIRED_FIELDS if not str(entry.get(key) or "").strip()]:
         raise ValueError(f"set {' and '.join(missing)}.")
     try:
         until = values.time(entry["until"]).timestamp()
@@ -80,7 +80,7 @@ def _parse(entry: object, hosts: Mapping[str, str], now: float) -> Mute | None:
 def _warning_check(name: str) -> Check:
     checks = catalogue.checks()
     if name not in checks:
-        raise ValueError(f"there is no health check {name}.{_suggestion(name, checks)}")
+        raise ValueError(f"there is no health check {name}.{_spelling_hint(name, checks)}")
     if checks[name].severity == CRITICAL:
         raise ValueError(f"{name} is critical, and only warnings can be muted.")
     return checks[name]
@@ -94,10 +94,10 @@ def _host_names(host: str, check: Check, hosts: Mapping[str, str]) -> frozenset[
     for names in hosts.items():
         if host in names:
             return frozenset(names)
-    raise ValueError(f"the inventory has no host {host}.{_suggestion(host, hosts)}")
+    raise ValueError(f"the inventory has no host {host}.{_spelling_hint(host, hosts)}")
 
 
-def _suggestion(name: str, candidates: Iterable[str]) -> str:
+def _spelling_hint(name: str, candidates: Iterable[str]) -> str:
     return f" Did you mean {nearest}?" if (nearest := spelling.nearest(name, list(candidates))) else ""
 
 

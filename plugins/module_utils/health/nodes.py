@@ -53,7 +53,7 @@ class NodeStatus:
 
     @property
     def serves(self) -> bool:
-        """Whether it is known to be unsealed. If SSH fails, this comes from its API."""
+        """Whether the node is known to be unsealed. If SSH fails, the role that its API reports is used."""
         return self.state in UNSEALED or (self.state in ("unreachable", "failed") and self.api_role in UNSEALED)
 
 
@@ -93,7 +93,7 @@ def node_status(
         version=state["versions"]["running"],
         up=state["time"] - process["started"] if process else None,
         voter=_is_voter(name, members, expected),
-        # A node that was read after the active one may seem to be ahead of it.
+        # Clamp to 0, because a node that was read after the active one may seem to be ahead of it.
         behind=None if index is None or newest is None or state_name not in UNSEALED else max(0, newest - index),
         clock=clocks.get(name),
         tls_days=round(days_left(served, state["time"]), 1) if served else None,
@@ -131,7 +131,7 @@ def _state_name(member: Member, *, running: bool) -> str:
 def served_by(state: NodeState) -> list[Certificate]:
     """Return the certificates that a node's listeners serve.
 
-    If a certificate is the one on disk, the result has the expiry of the whole file: an intermediate may expire earlier.
+    For the certificate on disk, use the earliest expiry in its chain file, because an intermediate may expire first.
     """
     file = state["tls"]["file"]
     served = [listener["certificate"] for listener in state["tls"]["listeners"] if listener["certificate"]]

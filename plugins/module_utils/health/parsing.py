@@ -53,6 +53,7 @@ class _Parser:
         self.unreadable: list[Unreadable] = []
 
     def one(self, shape: type[T], what: str, host: str, report: object) -> T | None:
+        """Validate one report. If it is invalid, record the error and return None."""
         try:
             return shapes.parse(shape, report)
         except shapes.ShapeError as error:
@@ -64,6 +65,7 @@ class _Parser:
         return {host: report for host, report in parsed.items() if report is not None}
 
     def part(self, shape: type[T], name: str) -> dict[str, T]:
+        """Validate the named section of each host's report, and return the valid ones by host."""
         reports = {host: parts[name] for host, parts in self.parts.items() if name in parts}
         return self.by_host(shape, f"the report `{name}`", reports)
 

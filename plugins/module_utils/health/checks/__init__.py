@@ -1,1 +1,1 @@
-"""One file for each subject, with its checks and their rules. ../catalogue.py describes these files."""
+"""The health checks and the rules that evaluate them, one module per topic. ../catalogue.py describes the layout."""

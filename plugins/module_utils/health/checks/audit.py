@@ -18,14 +18,16 @@ from ..model import (
 )
 from ..reports.state import NodeState
 
-AUDIT_SECONDS = 120.0  # maximum age of the active node's last audit entry. Checkers write every few seconds
-FAILED_LOGINS = 50  # in ten minutes
+# Maximum age of the active node's last audit entry. The failover checkers cause an entry every few seconds.
+MAX_AUDIT_SILENCE = 120.0
+FAILED_LOGINS = 50  # alert threshold, per ten minutes
 
 # fmt: off
-# A request that its client cancels counts as a failure too. So failures must last, and be a quarter of all entries.
-# The third condition: the active node has requests, but mtail reads no lines. mtail creates its counter at the first line.
+# The server also counts cancelled requests as audit failures, so alert only if a quarter of the entries keep failing. The
+# third condition detects an active node that handles requests while mtail reads no audit lines. It uses `unless`, because
+# mtail's counter does not exist before the first line.
 FAILS = Check("AuditFails", CRITICAL, HOST, pages.FULL_DISK,
-    f"The audit log cannot be written, or the active node has written nothing for {AUDIT_SECONDS:g} s.",
+    f"The audit log cannot be written, or the active node has written nothing for {MAX_AUDIT_SILENCE:g} s.",
     "Free disk space for the audit log, or correct its permissions with `egi.secrets.site`. Then run `systemctl reload "
     "openbao` on the node.", delay="2m",
     promql=f"""increase(vault_audit_log_request_failure[1m]) > 0
@@ -67,7 +69,7 @@ ROOT_USED = Check("RootTokenUsed", CRITICAL, SERVICE, pages.REVOKE_ROOT,
 
 @rule(FAILS)
 def findings(facts: Facts) -> Iterator[Finding]:
-    """Yield the problems of the active node's audit files. Standbys forward requests and write little."""
+    """Yield the problems with the active node's audit files. Standbys are skipped, because they log very little."""
     for name, state in facts.states.items():
         if facts.members[name].active:
             yield from _audit_findings(name, state, has_checkers=bool(facts.names) or facts.checker is not None)
@@ -81,6 +83,6 @@ def _audit_findings(name: str, state: NodeState, *, has_checkers: bool) -> list[
         elif audit.get("open") is False:
             text = f"The audit file {path} on {name} was replaced, and the server still writes to the old one."
             messages.append(f"{text} Reload it (systemctl reload on that host).")
-        elif has_checkers and (age := state["time"] - audit["modified"]) > AUDIT_SECONDS:
+        elif has_checkers and (age := state["time"] - audit["modified"]) > MAX_AUDIT_SILENCE:
             messages.append(f"The active node {name} has written nothing to {path} for {age:.0f} s.")
     return [FAILS.found(message, name) for message in messages]

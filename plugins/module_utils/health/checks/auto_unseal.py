@@ -33,7 +33,7 @@ SOURCE = Source(
     unit="auto-unseal.service",
 )
 _MAX_REPORT_AGE = 300  # seconds
-_TOO_MANY_UNSEALS = 4  # per hour. A run of update_hosts causes two
+_TOO_MANY_UNSEALS = 4  # per hour; a normal run of the playbook update_hosts causes two
 
 # fmt: off
 STOPPED = Check("AutoUnsealStopped", WARNING, HOST, pages.AUTO_UNSEAL,
@@ -52,13 +52,14 @@ RESTARTS = Check("RepeatedRestarts", WARNING, HOST, pages.AUTO_UNSEAL,
 
 @rule(STOPPED, PROBLEM, RESTARTS)
 def findings(facts: Facts) -> Iterator[Finding]:
-    """Yield what would keep a node sealed, and the nodes that restart again and again."""
+    """Yield a finding for each node whose auto-unseal is stopped or has a problem, or that keeps restarting."""
     for name, report in facts.printed(SOURCE).items():
         if not report or facts.now(name) - report["time"] > _MAX_REPORT_AGE:
             message = f"auto-unseal does not run on {name}. See `journalctl -u auto-unseal` there, or run egi.secrets.site."
             yield STOPPED.found(message, name)
             continue
-        if not facts.away:  # the Tang server of an absent node cannot respond
+        # While another node is down or in maintenance, errors about its Tang (key) server are expected.
+        if not facts.away:
             yield from (PROBLEM.found(problem, name) for problem in report["problems"])
         if report["unseals"] >= _TOO_MANY_UNSEALS:
             message = f"{name} has unsealed itself {report['unseals']} times in the last hour. Find out why it restarts."

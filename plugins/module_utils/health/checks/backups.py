@@ -22,26 +22,27 @@ from ..reports.backups import Backup, BackupReport, Rehearsal
 
 MISSED = 2  # backups in a row that a host may miss
 GRACE = 900.0  # additional seconds to send and verify a backup
-_DEPLOY = "Run egi.secrets.deploy.backup."
+_DEPLOY_ADVICE = "Run egi.secrets.deploy.backup."
 _HOUR = 3600.0
 _DAY = 24 * _HOUR
-_REHEARSE = "egi.secrets.operate.rehearse_restore"
-REHEARSAL = 35 * _DAY  # seconds between two rehearsals of a restore: a month, and some days for the operators to meet
-KEY_WARNING = 60 * _DAY  # seconds before an operator's PGP key expires
-RAFT_KEY = 26 * _HOUR  # seconds after which the active node must have replaced the TLS key of Raft; it does so daily
+_REHEARSAL_PLAYBOOK = "egi.secrets.operate.rehearse_restore"
+# Maximum seconds between restore rehearsals: a month, plus a few days for the operators to meet.
+MAX_REHEARSAL_INTERVAL = 35 * _DAY
+KEY_EXPIRY_WARNING_SECONDS = 60 * _DAY  # warn this many seconds before an operator's PGP key expires
+RAFT_KEY = 26 * _HOUR  # maximum age of Raft's TLS key in seconds; the active node rotates it daily
 
 Reports = Mapping[str, BackupReport | None]
 
 # A host that only stores backups runs no checks, so Prometheus reads the metrics of its backup job.
-_STORE, _ANY = '{job="secrets-backup"}', '{job=~"secrets|secrets-backup"}'
+_STORE, _ALL_HOSTS_SELECTOR = '{job="secrets-backup"}', '{job=~"secrets|secrets-backup"}'
 
 # fmt: off
 MISSING = Check("BackupMissing", WARNING, SERVICE, pages.BACKUP,
     f"No host has verified a backup for {MISSED + 1} times backup_interval.",
     "Read `journalctl -u secrets-backup` on the nodes, and fix the error that it shows.",
     delay="15m", why_not_local=COMPARISON,
-    promql=f"""time() - max(secrets_backup_verified_timestamp_seconds{_ANY} < time() + {TOLERANCE:g})
-    > {MISSED + 1} * max(secrets_backup_interval_seconds{_ANY})""")
+    promql=f"""time() - max(secrets_backup_verified_timestamp_seconds{_ALL_HOSTS_SELECTOR} < time() + {TOLERANCE:g})
+    > {MISSED + 1} * max(secrets_backup_interval_seconds{_ALL_HOSTS_SELECTOR})""")
 NOT_STORED = Check("BackupNotStored", WARNING, HOST, pages.BACKUP,
     f"The newest backup is damaged, or older than {MISSED} times backup_interval and {GRACE / 60:g} min.",
     "Read `journalctl -u secrets-backup` on this host and on the nodes that send to it. Check its disk space and SSH "
@@ -60,14 +61,14 @@ DISK_SPACE_LOW = Check("BackupRoomLow", WARNING, HOST, pages.BACKUP,
     "Raise `backup_limit`, free disk space, or shorten the retention.",
     routine=True, promql=f"{FOUND} or secrets_backup_room_low{_STORE} > 0")
 NOT_REHEARSED = Check("RestoreNotRehearsed", WARNING, SERVICE, pages.REHEARSE,
-    f"No restore was rehearsed for {REHEARSAL / _DAY:g} days, or since the last rekey.",
+    f"No restore was rehearsed for {MAX_REHEARSAL_INTERVAL / _DAY:g} days, or since the last rekey.",
     "Operators run `egi.secrets.operate.rehearse_restore` one after the other, until the threshold of shares is reached.",
     why_not_local=COMPARISON,
-    promql=f"""time() - max(secrets_backup_rehearsed_timestamp_seconds{_ANY}) > {REHEARSAL:.0f}
+    promql=f"""time() - max(secrets_backup_rehearsed_timestamp_seconds{_ALL_HOSTS_SELECTOR}) > {MAX_REHEARSAL_INTERVAL:.0f}
     or count(topk(1, secrets_backup_keys_timestamp_seconds) unless on (seal) secrets_backup_rehearsed_keys)
         and max(secrets_backup_ever_rehearsed) == 1""")
 KEY_EXPIRES = Check("OperatorKeyExpires", WARNING, SERVICE, pages.BACKUP,
-    f"An operator's PGP key expires within {KEY_WARNING / _DAY:g} days.",
+    f"An operator's PGP key expires within {KEY_EXPIRY_WARNING_SECONDS / _DAY:g} days.",
     "Put the extended key into the operator's `pgp_key_file`, and run `egi.secrets.deploy.backup`.", labels=("operator",))
 KEY_UNUSABLE = Check("OperatorKeyUnusable", WARNING, SERVICE, pages.BACKUP,
     "An operator's PGP key has expired or is revoked, and cannot decrypt new backups.",
@@ -84,11 +85,11 @@ RAFT_KEY_OLD = Check("RaftKeyNotReplaced", WARNING, SERVICE, pages.CLOCK,
 
 @rule(NOT_STORED)
 def storage(facts: Facts) -> list[Finding]:
-    """Return the hosts without a recent backup. Without an active node, missing backups are only a symptom."""
+    """Return findings for hosts without a recent valid backup. Its age is ignored while no node is active."""
     reports = facts.backups
     without = ", ".join(host for host, report in reports.items() if report is None)
-    findings = [NOT_STORED.found(f"{without} cannot take or store backups. {_DEPLOY}", without)] if without else []
-    return findings + _by_cause(
+    findings = [NOT_STORED.found(f"{without} cannot take or store backups. {_DEPLOY_ADVICE}", without)] if without else []
+    return findings + _findings_by_cause(
         NOT_STORED, facts, lambda host, own: _storage_problem(host, own, reports, has_leader=facts.has_leader)
     )
 
@@ -96,23 +97,23 @@ def storage(facts: Facts) -> list[Finding]:
 @rule(NOT_COPIED)
 def copies(facts: Facts) -> list[Finding]:
     """Return the hosts that do not copy their backups to the remote storage."""
-    return _by_cause(NOT_COPIED, facts, lambda _, report: _copy_problem(report))
+    return _findings_by_cause(NOT_COPIED, facts, lambda _, report: _copy_problem(report))
 
 
 @rule(FUTURE)
 def future_dates(facts: Facts) -> list[Finding]:
     """Return the hosts with backups that are dated in the future."""
-    return _by_cause(FUTURE, facts, lambda _, report: _date_problem(report))
+    return _findings_by_cause(FUTURE, facts, lambda _, report: _future_date_problem(report))
 
 
 @rule(DISK_SPACE_LOW)
 def disk_space(facts: Facts) -> list[Finding]:
     """Return the hosts with too little disk space for their backups."""
-    return _by_cause(DISK_SPACE_LOW, facts, lambda _, report: _disk_space_problem(report))
+    return _findings_by_cause(DISK_SPACE_LOW, facts, lambda _, report: _disk_space_problem(report))
 
 
-def _by_cause(check: Check, facts: Facts, problem_of: Callable[[str, BackupReport], str]) -> list[Finding]:
-    """Return one finding for all hosts with the same problem. `problem_of` returns a message with `{}` for the hosts."""
+def _findings_by_cause(check: Check, facts: Facts, problem_of: Callable[[str, BackupReport], str]) -> list[Finding]:
+    """Return one finding per distinct problem. `problem_of` returns a message in which `{}` stands for the host names."""
     problems: dict[str, list[str]] = {}
     for host, report in facts.backups.items():
         if report and (problem := problem_of(host, report)):
@@ -130,12 +131,12 @@ def operator_keys(facts: Facts) -> list[Finding]:
             name = key["operator"]
             if key["problem"]:
                 state = f"{key['problem']}, so {name} cannot decrypt new backups"
-            elif key["expires"] and key["expires"] - report["now"] < KEY_WARNING:
+            elif key["expires"] and key["expires"] - report["now"] < KEY_EXPIRY_WARNING_SECONDS:
                 state = f"expires on {dt.datetime.fromtimestamp(key['expires'], dt.UTC):%Y-%m-%d}"
             else:
                 continue
             message = (
-                f"The PGP key of {name} {state}. Put an extended or new key into pgp_key_file. {_DEPLOY} "
+                f"The PGP key of {name} {state}. Put an extended or new key into pgp_key_file. {_DEPLOY_ADVICE} "
                 "A new key also needs egi.secrets.operate.rekey."
             )
             findings.append((KEY_UNUSABLE if key["problem"] else KEY_EXPIRES).found(message, operator=name))
@@ -157,11 +158,11 @@ def rehearsal(facts: Facts) -> list[Finding]:
         why = "The key shares were replaced since a restore was last rehearsed"
     elif is_future(since, median_time(reports)):
         why = "No restore was rehearsed since the installation, whose date is in the future"
-    elif median_time(reports) - since > REHEARSAL:
+    elif median_time(reports) - since > MAX_REHEARSAL_INTERVAL:
         why = f"No restore was rehearsed for {(median_time(reports) - since) / _DAY:.0f} days"
     else:
         return []
-    return [NOT_REHEARSED.found(f"{why}. Run {_REHEARSE} with the other share-holders, one at a time.")]
+    return [NOT_REHEARSED.found(f"{why}. Run {_REHEARSAL_PLAYBOOK} with the other share-holders, one at a time.")]
 
 
 @rule(AUDIT_ALTERED)
@@ -193,7 +194,7 @@ def raft_key(facts: Facts) -> list[Finding]:
 
 
 def last_rehearsal(reports: Reports) -> Rehearsal | None:
-    """Return the record of the last rehearsal on any host."""
+    """Return the most recent restore rehearsal that any host reports."""
     records = [last for report in reports.values() if report and (last := report.get("rehearsed"))]
     past = [record for record in records if not is_future(record["time"], median_time(reports))]
     return max(past, key=lambda record: record["time"], default=None)
@@ -249,7 +250,7 @@ def _copy_problem(report: BackupReport) -> str:
     return f"The backups of {{}} are not copied to {report['copy_to']}: {reason}"
 
 
-def _date_problem(report: BackupReport) -> str:
+def _future_date_problem(report: BackupReport) -> str:
     future = [backup["name"] for backup in report["backups"] if is_future(backup["received"], report["now"])]
     if not future:
         return ""

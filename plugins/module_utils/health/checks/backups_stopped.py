@@ -1,6 +1,6 @@
-"""Detects that backups have stopped on all hosts.
+"""A backup outage on all hosts.
 
-A node sees only the backups that it sends and receives. So the check counts only if all serving nodes agree.
+A node sees only the backups that it sends and receives. So the alert fires only if all serving nodes agree.
 """
 
 from __future__ import annotations
@@ -31,8 +31,8 @@ STOPPED = Check("BackupsStopped", CRITICAL, SERVICE, pages.BACKUP,
 
 
 @rule(STOPPED)
-def all_backups(facts: Facts) -> Iterator[Finding]:
-    """Yield a problem if no host that was read knows of a recent backup."""
+def backup_outage(facts: Facts) -> Iterator[Finding]:
+    """Yield a finding if none of the hosts that were queried reports a recent backup."""
     # After an outage or a restore, all backups are old. The nodes then need time to take and verify a new one.
     if not facts.backups or stable_seconds(facts.states.values()) < GRACE:
         return
@@ -51,5 +51,5 @@ def _has_recent_backup(report: BackupReport, hosts_read: Collection[str]) -> boo
         return True
     if received := [backup for backup in past_backups(report, report["now"]) if is_recent(arrival(backup)[0])]:
         return any(backup["verified"] for backup in received)
-    # An off-site host may be the only one that still receives backups.
+    # Also count backups sent to hosts that were not queried: an off-site host may be the only one that still receives them.
     return any(is_recent(sent["time"]) for host, sent in report["sent"].items() if host not in hosts_read)

@@ -20,8 +20,10 @@ from ..nodes import days_left, first_to_expire, served_by
 from ..reports.host import Host
 from ..reports.state import Listener, NodeState
 
-TLS_DAYS = 30  # a certificate that expires sooner is a problem, but only in the last part of its lifetime
-CA_DAYS = 120  # longer, because a change of CA takes three playbook runs, and users need time between them
+# Warn this many days before a certificate expires, but only in the last `WARNING_SHARE` of its lifetime.
+TLS_DAYS = 30
+# Warn earlier about an expiring CA, because replacing it takes three playbook runs, and users need time between them.
+CA_DAYS = 120
 _DAY = 86_400.0
 
 # fmt: off
@@ -62,7 +64,7 @@ def authorities(facts: Facts) -> Iterator[Finding | Note]:
     """Yield one problem for all nodes whose CA expires, and a note for each unused CA."""
     expiring: dict[tuple[str, str], list[str]] = {}
     for name, state in facts.states.items():
-        # A CA may expire if the certificate is also valid under another trusted one.
+        # If the certificate is valid under several trusted CAs, only the CA that expires last matters.
         issuers = [ca for ca in state["tls"]["trust"] if ca["sha256"] in state["tls"]["authorities"]]
         last = max(issuers, key=lambda ca: float(ca["not_after_seconds"]), default=None)
         if last and days_left(last, state["time"]) < CA_DAYS:
@@ -80,7 +82,7 @@ def certificate_findings(name: str, state: NodeState) -> list[Finding]:
         name: Raft node id of the node.
         state: result of the module node_state.
     """
-    # If the server does not respond on its Unix socket either, that is reported instead.
+    # Skip the listeners if the server does not even respond on its Unix socket, because another check reports that.
     findings = _listener_findings(name, state["tls"]["listeners"]) if state["running"] and state.get("server") else []
     # If no listener responds, check the certificate on disk, because the server will load it.
     certificate = first_to_expire(served_by(state)) or state["tls"]["file"]

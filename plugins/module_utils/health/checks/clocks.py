@@ -21,18 +21,19 @@ from ..model import (
 from ..reports.state import NodeState
 
 CLOCK_SECONDS = 1.0  # largest allowed difference between two nodes' clocks, after subtracting the measurement error
-PROMETHEUS_SECONDS = 5.0  # largest allowed difference from Prometheus; it includes the duration of the scrape
-_KEY_DATE_TOLERANCE = 300.0  # seconds. A Raft key within this limit becomes valid before an operator could react
+MAX_PROMETHEUS_SKEW = 5.0  # largest allowed difference from Prometheus; it includes the duration of the scrape
+# Seconds. Ignore a Raft key that is dated less far ahead, because it becomes valid before an operator could react.
+_KEY_DATE_TOLERANCE = 300.0
 
 # fmt: off
 DIFFER = Check("ClockWrong", WARNING, SERVICE, pages.CLOCK,
     f"The clocks of two nodes differ by more than {CLOCK_SECONDS:g} s.",
     "Run `timedatectl` on both nodes, and repair the time service. Do not restart any server before that.", delay="2m")
 PROMETHEUS = Check("ClockDiffersFromPrometheus", WARNING, HOST, pages.CLOCK,
-    f"The clock differs from that of Prometheus by more than {PROMETHEUS_SECONDS:g} s.",
+    f"The clock differs from that of Prometheus by more than {MAX_PROMETHEUS_SKEW:g} s.",
     "Run `timedatectl` on this host and on the Prometheus host, and repair the time service.",
     delay="2m", alert_name="SecretsClockWrong", why_not_local=ELSEWHERE,
-    promql=f"abs(node_time_seconds{{{ALL_HOSTS}}} - timestamp(node_time_seconds{{{ALL_HOSTS}}})) > {PROMETHEUS_SECONDS:g}")
+    promql=f"abs(node_time_seconds{{{ALL_HOSTS}}} - timestamp(node_time_seconds{{{ALL_HOSTS}}})) > {MAX_PROMETHEUS_SKEW:g}")
 RAFT_KEY = node_problem("RaftKeyFromFuture", WARNING, pages.CLOCK, "The node has written a Raft key with a future date.",
     "Do not restart any server. Correct the clock, and then choose one of the runbook's repairs.")
 # fmt: on
@@ -53,7 +54,7 @@ def raft_keys(facts: Facts) -> Iterator[Finding]:
 
 def clock_findings(clocks: Mapping[str, tuple[float, float]]) -> list[Finding]:
     """Return a finding if two clocks differ too much. `clocks` has each node's offset and possible error, in seconds."""
-    # The pair with the largest measured difference may be the one with the largest error.
+    # Subtract the measurement errors before choosing the worst pair, because a large difference may be only a large error.
     lower_bounds = {
         (behind, ahead): clocks[ahead][0] - clocks[ahead][1] - clocks[behind][0] - clocks[behind][1]
         for behind, ahead in permutations(clocks, 2)

@@ -55,7 +55,8 @@ TWO_CLUSTERS = Check("TwoClusters", CRITICAL, SERVICE, pages.RECOVER, "The nodes
 UNREACHABLE = Check("HostUnreachable", CRITICAL, HOST, pages.INDEX, "The host, or its node exporter, does not respond.",
     "Start the host or repair its network. If it has rebooted, run `egi.secrets.operate.unseal`.",
     delay="2m", why_not_local=SILENCE, promql='up{job="secrets"} == 0')
-# The server's own metrics are newer than the node's check, so a short restart causes neither of the next two alerts.
+# The next two alerts use the server's live metrics instead of the periodic health check, so that a short restart does not
+# trigger them.
 STOPPED = Check("ServerStopped", CRITICAL, HOST, pages.INDEX, "The server is stopped or does not respond.",
     "Find the cause in `journalctl -u openbao`. Then run `systemctl start openbao`, and `egi.secrets.operate.unseal`.",
     delay="1m", promql='up{job="secrets"} == 1 unless on (instance) vault_core_unsealed')
@@ -102,8 +103,8 @@ NOT_READ = Check("NodeNotRead", WARNING, HOST, pages.INDEX, "The controller cann
     why_not_local=CONTROLLER)
 # fmt: on
 
-_BY_STATE = {"unreachable": UNREACHABLE, "failed": NOT_READ, "stopped": STOPPED, "no answer": STOPPED}
-_BY_STATE |= {damage.CRASHED: CRASHED, damage.DAMAGED: DAMAGED, "not joined": SEALED}
+_CHECK_BY_NODE_STATE = {"unreachable": UNREACHABLE, "failed": NOT_READ, "stopped": STOPPED, "no answer": STOPPED}
+_CHECK_BY_NODE_STATE |= {damage.CRASHED: CRASHED, damage.DAMAGED: DAMAGED, "not joined": SEALED}
 
 
 @rule(NO_QUORUM, NOT_INSTALLED, TWO_CLUSTERS, UNREACHABLE, STOPPED, SEALED, CRASHED, DAMAGED, NO_MEMBER, NOT_READ)
@@ -111,7 +112,7 @@ def servers(facts: Facts) -> Iterator[Finding | Note]:
     """Yield the nodes that do not serve."""
     non_members = not_members(facts)
     down = [node for node in facts.down if node.node not in non_members]
-    planned = [node for node in down if _is_planned(node, facts)]
+    planned = [node for node in down if _is_planned_downtime(node, facts)]
     yield from non_members.values()
     yield from _down_findings([node for node in down if node not in planned], len(facts.nodes))
     yield from (_maintenance_note(node, facts.maintenance[node.node]) for node in planned)
@@ -121,7 +122,8 @@ def servers(facts: Facts) -> Iterator[Finding | Note]:
 def membership(facts: Facts) -> Iterator[Finding]:
     """Yield the problems of the cluster that are not caused by a node that is down or lagging."""
     lagging = [node.node for node in facts.nodes if (node.behind or 0) > BEHIND and node.voter is not False]
-    lagging += [name for name, member in facts.members.items() if member.missing_key]  # they send no Raft heartbeats
+    # A node without the current encryption key sends no Raft heartbeats, so treat it as lagging.
+    lagging += [name for name, member in facts.members.items() if member.missing_key]
     yield from _membership_findings(facts, {*not_members(facts), *(node.node for node in facts.down), *lagging, *facts.away})
 
 
@@ -129,8 +131,9 @@ def not_members(facts: Facts) -> dict[str, Finding]:
     """Return node → problem, for the nodes that unsealing would not bring back into the cluster."""
     states = facts.states
     disks = _new_host_findings(states, facts.members) | _disk_findings(states, list(facts.members.values()))
-    damaged = [node.node for node in facts.nodes if node.state == damage.DAMAGED]  # their files must be moved away first
-    return {name: finding for name, finding in disks.items() if name not in damaged} | _left_behind_findings(
+    # Leave out damaged nodes, because their first repair step is different: their files must be moved away.
+    damaged = [node.node for node in facts.nodes if node.state == damage.DAMAGED]
+    return {name: finding for name, finding in disks.items() if name not in damaged} | _pre_recovery_data_findings(
         states, facts.nodes
     )
 
@@ -173,8 +176,8 @@ def lag(facts: Facts) -> Iterator[Finding]:
             yield LAG.found(f"{message} If it does not catch up in a minute, check its journal.", node.node)
 
 
-def _is_planned(node: NodeStatus, facts: Facts) -> bool:
-    """Return whether a node may be down, because an operator has drained its site and the others serve."""
+def _is_planned_downtime(node: NodeStatus, facts: Facts) -> bool:
+    """Return whether a node's downtime is planned: an operator has drained its site, and another node is active."""
     hold, broken = facts.maintenance.get(node.node), node.state in ("failed", damage.CRASHED, damage.DAMAGED)
     has_active = any(member.active for member in facts.members.values())
     return hold is not None and hold["by"] != ROLLING_RESTART and has_active and not broken
@@ -196,7 +199,7 @@ def _down_findings(down: Sequence[NodeStatus], members: int) -> Iterator[Finding
         yield NO_QUORUM.found(f"{text} If they are permanently lost, run egi.secrets.operate.recover_quorum.")
     for node in down:
         if node.state != "sealed":
-            yield (NOT_READ if node.serves else _BY_STATE[node.state]).found(_down_message(node), node.node)
+            yield (NOT_READ if node.serves else _CHECK_BY_NODE_STATE[node.state]).found(_down_message(node), node.node)
     if sealed := [node.node for node in down if node.state == "sealed"]:
         hosts, (are, them) = ", ".join(sealed), ("are", "them") if sealed[1:] else ("is", "it")
         yield SEALED.found(f"{hosts} {are} sealed. Unseal {them} with egi.secrets.operate.unseal.", hosts)
@@ -218,7 +221,7 @@ def _down_message(node: NodeStatus) -> str:
     }[node.state]
 
 
-def _left_behind_findings(states: Mapping[str, NodeState], nodes: Sequence[NodeStatus]) -> dict[str, Finding]:
+def _pre_recovery_data_findings(states: Mapping[str, NodeState], nodes: Sequence[NodeStatus]) -> dict[str, Finding]:
     """Return node → problem, for the nodes whose data is from before a quorum recovery."""
     roles = {node.node: node.api_role or node.state for node in nodes}
     all_states = {node.node: states.get(node.node) for node in nodes}

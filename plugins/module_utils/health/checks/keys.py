@@ -22,7 +22,7 @@ from ..model import (
 from ..reports.host import RootAttempt
 
 # These alerts use their own metric, because it has the label `what`, which operators' alert routes may match.
-_OPEN = 'max by (what) (secrets_ceremony_open{{what="{}"}}) == 1'
+_OPEN_CEREMONY_PROMQL = 'max by (what) (secrets_ceremony_open{{what="{}"}}) == 1'
 
 # fmt: off
 ROOT_VALID = Check("RootTokenValid", WARNING, SERVICE, pages.GENERATE_ROOT, "An operator has a valid root token.",
@@ -32,14 +32,14 @@ ROOT_ATTEMPT = Check("RootAttemptOpen", WARNING, SERVICE, pages.GENERATE_ROOT,
     "An attempt to generate a root token is not finished.",
     "Finish the attempt with `egi.secrets.operate.generate_root`, or cancel it with `egi.secrets.operate.discard_root`. "
     "Never submit a share to an unknown attempt.", delay="1d", alert_name="SecretsCeremonyOpen",
-    promql=_OPEN.format("attempt to make a root token"))
+    promql=_OPEN_CEREMONY_PROMQL.format("attempt to make a root token"))
 REKEY = Check("RekeyOpen", WARNING, SERVICE, pages.REKEY, "A rekey is not finished.",
     "Continue it with `egi.secrets.operate.rekey`, or cancel it. If a node has missed the rekey, run "
     "`egi.secrets.operate.unseal`.",
-    delay="1d", alert_name="SecretsCeremonyOpen", promql=_OPEN.format("rekey"))
+    delay="1d", alert_name="SecretsCeremonyOpen", promql=_OPEN_CEREMONY_PROMQL.format("rekey"))
 INSTALLATION = Check("InstallationOpen", WARNING, SERVICE, pages.CEREMONY, "The first root token is still valid.",
     "The operator who can decrypt the token runs `egi.secrets.site` with an access token, which revokes it.",
-    delay="1d", alert_name="SecretsCeremonyOpen", why_not_local=HISTORY, promql=_OPEN.format("installation"))
+    delay="1d", alert_name="SecretsCeremonyOpen", why_not_local=HISTORY, promql=_OPEN_CEREMONY_PROMQL.format("installation"))
 DAMAGED = Check("BundleDamaged", WARNING, HOST, pages.CEREMONY, "The copy of the unseal bundle is damaged or unreadable.",
     "Move the file away on that node, and run `egi.secrets.operate.unseal`, which copies an intact one.",
     delay="5m", alert_name="SecretsBundlesDiffer")
@@ -85,7 +85,7 @@ def root_tokens(facts: Facts) -> Iterator[Finding]:
 
 
 def bundle_in(text: str) -> dict[str, Any]:
-    """Return the content of a bundle file; empty if it is damaged. Only the controller also validates the shares."""
+    """Parse an unseal bundle; return an empty dict if it is damaged. The shares are validated only on the controller."""
     try:
         content = json.loads(text)
     except ValueError:
@@ -116,7 +116,7 @@ def root_token_findings(records: Iterable[str], attempts: Sequence[RootAttempt],
     """Return the findings about valid root tokens and unfinished attempts.
 
     Args:
-        records: the records on the nodes, as JSON.
+        records: each node's root token record (node/root_record.py), as JSON.
         attempts: response of each node to sys/generate-root/attempt.
         now: present time in seconds since the epoch.
     """

@@ -19,8 +19,8 @@ from ..model import (
 from ..reports.backups import ExceededQuota, LimitsJob
 
 _MAX_JOB_AGE = 900  # seconds
-_AUDIT_FRACTION = 0.7
-_DELETION_WARNING = 3 * 86400  # seconds
+_AUDIT_WARNING_FRACTION = 0.7
+_DELETION_WARNING_DURATION = 3 * 86400  # seconds
 
 # fmt: off
 WRITES_STOPPED = Check("WritesStopped", CRITICAL, SERVICE, pages.BUDGETS,
@@ -36,15 +36,15 @@ JOB_FAILS = Check("LimitsFail", WARNING, HOST, pages.BUDGETS,
     delay="5m", labels=("part",),
     caused_by=tuple(f"secrets-{job}.{kind}" for job in ("budgets", "audit-limit") for kind in ("service", "timer")))
 AUDIT_LARGE = Check("AuditLarge", WARNING, HOST, pages.AUDIT,
-    f"The audit log has reached {100 * _AUDIT_FRACTION:g} % of the size at which files are deleted. "
+    f"The audit log has reached {100 * _AUDIT_WARNING_FRACTION:g} % of the size at which files are deleted. "
     "Copy those that you need.",
     "Copy the rotated files to another host. Then find out who sends so many requests, or give the log more disk space.")
 AUDIT_DELETED = Check("AuditDeleted", WARNING, HOST, pages.AUDIT,
-    f"Audit files were deleted early in the last {_DELETION_WARNING // 86400} days. "
+    f"Audit files were deleted early in the last {_DELETION_WARNING_DURATION // 86400} days. "
     "Somebody may be flooding the log on purpose.",
     "Search the audit log for the source of the requests, and block that user. If the load is normal, give the log more "
     "disk space.")
-# Use the minimum, because users' data grows on all nodes. The data of a single node also grows when it joins.
+# Use the smallest growth of any node: users' writes enlarge all nodes, whereas a node that joins grows alone.
 DATA_GROWS = Check("DataGrows", WARNING, SERVICE, pages.REMOVE_USER,
     "The data has grown by more than 200 MB in an hour. Run egi.secrets.operate.show_usage.",
     "Find the largest folders, and contact their owners. Block a user who abuses the service.",
@@ -57,20 +57,22 @@ DATA_LARGE = Check("DataLarge", WARNING, SERVICE, pages.REMOVE_USER,
 # fmt: on
 
 _MAX_SHOWN = 5  # folders
-_STORED = "Writes to {folder} are refused: it stores {used}, and its storage quota is {budget}."
+_STORAGE_QUOTA_MESSAGE = "Writes to {folder} are refused: it stores {used}, and its storage quota is {budget}."
 _WRITTEN = "Writes of {folder} to {place} are refused: they count {used} {period}, and the limit is {budget}."
-_WRAPPED = "Reads and writes of {folder} are refused: wrapped responses count {used} {period}, and the limit is {budget}."
-_GUESSED = (
+_WRAP_LIMIT_MESSAGE = (
+    "Reads and writes of {folder} are refused: wrapped responses count {used} {period}, and the limit is {budget}."
+)
+_ESTIMATED_WRAP_LIMIT_MESSAGE = (
     "The lockers of {folder} are suspended: wrapped responses of unknown size count {used} {period}, and the limit is "
     "{budget}."
 )
-_REASONS = {"stored": _STORED, "written": _WRITTEN, "wrapped": _WRAPPED}
-_PERIODS = {"hour": "in the last hour", "day": "in the last day", "life": "until they expire"}
+_REASONS = {"stored": _STORAGE_QUOTA_MESSAGE, "written": _WRITTEN, "wrapped": _WRAP_LIMIT_MESSAGE}
+_PERIOD_PHRASES = {"hour": "in the last hour", "day": "in the last day", "life": "until they expire"}
 
 
 @rule(JOB_FAILS)
 def jobs(facts: Facts) -> Iterator[Finding]:
-    """Yield the jobs that have not worked recently. Earlier releases do not report these jobs."""
+    """Yield a finding for each quota or audit size job without a recent successful run. Older releases report no jobs."""
     for host, report in facts.limits.items():
         for job, last_run in report.get("limits", {}).items():
             if facts.has_leader and report["now"] - last_run["checked"] > _MAX_JOB_AGE:
@@ -81,10 +83,10 @@ def jobs(facts: Facts) -> Iterator[Finding]:
 
 @rule(WRITES_STOPPED, OVER_BUDGET)
 def quotas(facts: Facts) -> Iterator[Finding]:
-    """Yield the writes that are blocked."""
+    """Yield findings for writes that are blocked by a storage quota or by low disk space."""
     for host, report in facts.limits.items():
         if report.get("limits"):
-            yield from _blocked_writes(host, report["limits"]["budgets"])
+            yield from _blocked_write_findings(host, report["limits"]["budgets"])
 
 
 @rule(AUDIT_LARGE, AUDIT_DELETED)
@@ -92,32 +94,32 @@ def audit_logs(facts: Facts) -> Iterator[Finding]:
     """Yield the audit logs that are near their size limit, or have reached it."""
     for host, report in facts.limits.items():
         if report.get("limits"):
-            yield from _audit_log(host, report["limits"]["audit-limit"], report["now"])
+            yield from _audit_size_findings(host, report["limits"]["audit-limit"], report["now"])
 
 
-def _blocked_writes(host: str, budgets: LimitsJob) -> Iterator[Finding]:
+def _blocked_write_findings(host: str, budgets: LimitsJob) -> Iterator[Finding]:
     if budgets.get("everybody"):
         message = "The writes of all users are refused, because disks of nodes are nearly full. Free disk space."
         step_down_note = f" {host} does not step down: {budgets['stays_active']}." if budgets.get("stays_active") else ""
         yield WRITES_STOPPED.found(message + step_down_note)
-    # Release 1.1.0 reports one exceeded quota for each folder, without a place and a period.
+    # Release 1.1.0 reports one exceeded quota for each folder, without the fields `place` and `period`.
     by_folder: list[ExceededQuota] = [{"folder": folder, **stop} for folder, stop in budgets.get("stopped", {}).items()]
     exceeded = sorted(budgets.get("stops", by_folder), key=lambda quota: -quota["used"])
     for stop in exceeded[:_MAX_SHOWN]:
         fields = {"used": size_text(stop["used"]), "budget": size_text(stop["budget"])}
         fields["place"] = "their own folder" if stop.get("place") in (None, stop["folder"]) else stop["place"]
-        fields["period"] = _PERIODS.get(stop.get("period", ""), "lately")
-        template = _GUESSED if stop.get("place") == "guessed" else _REASONS[stop["reason"]]
+        fields["period"] = _PERIOD_PHRASES.get(stop.get("period", ""), "lately")
+        template = _ESTIMATED_WRAP_LIMIT_MESSAGE if stop.get("place") == "guessed" else _REASONS[stop["reason"]]
         message = template.format(folder=stop["folder"], **fields)
         yield OVER_BUDGET.found(message, folder=stop["folder"], reason=stop["reason"])
     if exceeded[_MAX_SHOWN:]:
         yield OVER_BUDGET.found(f"More folders exceed their quotas: {len(exceeded) - _MAX_SHOWN}.")
 
 
-def _audit_log(host: str, log: LimitsJob, now: float) -> Iterator[Finding]:
-    if log.get("used", 0) > _AUDIT_FRACTION * log.get("room", 0):
+def _audit_size_findings(host: str, log: LimitsJob, now: float) -> Iterator[Finding]:
+    if log.get("used", 0) > _AUDIT_WARNING_FRACTION * log.get("room", 0):
         text = f"The audit log of {host} takes {size_text(log['used'])}. Above {size_text(log['room'])}, files are deleted."
         yield AUDIT_LARGE.found(text, host)
-    if now - log.get("deleted", 0) < _DELETION_WARNING:
+    if now - log.get("deleted", 0) < _DELETION_WARNING_DURATION:
         text = f"{host} has deleted audit files early to free disk space, {(now - log['deleted']) / 3600:.0f} h ago."
         yield AUDIT_DELETED.found(text, host)

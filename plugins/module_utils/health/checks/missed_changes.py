@@ -10,7 +10,7 @@ from ...node.deployed import Recipients, Revision, Revisions
 from ..facts import Facts, rule
 from ..model import HOST, WARNING, Check, Finding, Note
 
-DEPLOYING = 120.0  # seconds that a deployment may take from one node to the next
+DEPLOYMENT_GRACE_SECONDS = 120.0  # seconds that a deployment may take from one node to the next
 
 # fmt: off
 RECIPIENTS = Check("BackupRecipientsOutdated", WARNING, HOST, pages.BACKUP,
@@ -32,11 +32,11 @@ def recipients(facts: Facts) -> Iterator[Finding | Note]:
         updated = max((revisions[node]["written"] for node, reason in reasons.items() if not reason), default=0.0)
         missed = {node: updated for node, reason in reasons.items() if reason}
     else:
-        missed = _missed(facts, revisions)
+        missed = _outdated_nodes(facts, revisions)
         reasons = dict.fromkeys(missed, "another node has newer ones")
     by_reason: dict[str, list[str]] = {}
     for node, changed in missed.items():
-        if _is_recent(facts, node, changed):
+        if _is_recent_change(facts, node, changed):
             yield Note(f"{node} does not have the new backup recipients yet. egi.secrets.deploy.backup may be running.")
         else:
             by_reason.setdefault(reasons[node], []).append(node)
@@ -48,13 +48,13 @@ def recipients(facts: Facts) -> Iterator[Finding | Note]:
 
 @rule(HOST_SECRET)
 def host_secrets(facts: Facts) -> Iterator[Finding | Note]:
-    """Compare the host secrets between the nodes. The status cannot decrypt those in the inventory."""
+    """Compare the DynDNS host secrets between nodes, because the status playbook cannot decrypt those in the inventory."""
     secrets = {node: entry["host_secrets"] for node, entry in _revisions(facts).items()}
     outdated: dict[str, list[str]] = {}
     for name in sorted({name for names in secrets.values() for name in names}):
         revisions = {node: names[name] for node, names in secrets.items() if name in names}
-        for node, changed in _missed(facts, revisions).items():
-            if _is_recent(facts, node, changed):
+        for node, changed in _outdated_nodes(facts, revisions).items():
+            if _is_recent_change(facts, node, changed):
                 yield Note(f"{node} does not have the new host secrets yet. egi.secrets.deploy.failover may be running.")
             else:
                 outdated.setdefault(node, []).append(name)
@@ -64,14 +64,17 @@ def host_secrets(facts: Facts) -> Iterator[Finding | Note]:
 
 
 def _revisions(facts: Facts) -> dict[str, Revisions]:
-    """Return the revisions of the members. A member that is down is left out, because no deployment could correct it."""
+    """Return the revisions of each member's backup recipients and host secrets.
+
+    Members that are down are left out, because no deployment could update them.
+    """
     present = facts.members.keys() - {*facts.away, *(node.node for node in facts.down)}
     shared = {node: entry for part in facts.deployed.values() for node, entry in part["shared"].items() if node in present}
     return shared | {node: part["own"] for node, part in facts.deployed.items()}
 
 
-def _missed(facts: Facts, revisions: Mapping[str, Revision]) -> dict[str, float]:
-    """Return each node that was read and lacks the newest revision, with the time of that revision."""
+def _outdated_nodes(facts: Facts, revisions: Mapping[str, Revision]) -> dict[str, float]:
+    """Return node → time of the newest revision, for each queried node that does not have that revision."""
     missed = {}
     for node in facts.states:
         if own := revisions.get(node):
@@ -83,8 +86,8 @@ def _missed(facts: Facts, revisions: Mapping[str, Revision]) -> dict[str, float]
     return missed
 
 
-def _is_recent(facts: Facts, node: str, changed: float) -> bool:
-    return abs(facts.now(node) - changed) < DEPLOYING
+def _is_recent_change(facts: Facts, node: str, changed: float) -> bool:
+    return abs(facts.now(node) - changed) < DEPLOYMENT_GRACE_SECONDS
 
 
 def _difference(installed: Recipients, declared: Recipients) -> str:

@@ -1,4 +1,4 @@
-"""Checks that metrics, alerts, heartbeats and the health checks themselves work."""
+"""Metrics, alerts, heartbeats, and the health checks themselves."""
 
 from __future__ import annotations
 
@@ -26,7 +26,8 @@ METRICS = Check("MetricsMissing", WARNING, HOST, pages.MONITORING,
     delay="5m", why_not_local=ELSEWHERE, promql=f"""up{{job="secrets"}} == 1
     unless on (instance) (secrets_logins_failed_total and on (instance) {METRIC})
     or time() - secrets_node_check_timestamp_seconds > 300""")
-# Alertmanager tries again every five minutes, so a single failure does not last this long. This alert stops its heartbeat.
+# Alertmanager retries every five minutes, so a single failure clears before the delay ends. While this alert fires,
+# Alertmanager's heartbeat stops, so that the heartbeat receiver notifies the operators.
 NOT_SENT = Check("AlertsNotSent", CRITICAL, SERVICE, pages.TEST_ALARM,
     "Alertmanager cannot send notifications. See `journalctl -u prometheus-alertmanager` on its host.",
     "Repair the mail server or the webhook, and then run `egi.secrets.operate.test_alarm`.",

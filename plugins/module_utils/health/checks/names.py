@@ -25,8 +25,9 @@ from ..model import (
 from ..reports.checker import Alarm, CheckerReport, Name
 from .cluster import not_members
 
-# Prometheus lets the running checkers vote, because one that is cut off has an outdated view of the other sites.
-_RUNNING = "and on (instance) time() - endpoint_failover_last_check_timestamp_seconds < 90"
+# Use only failover checkers that are still running. For holds they vote, because one that is cut off has an outdated view of
+# the other sites.
+_IF_CHECKER_RUNNING = "and on (instance) time() - endpoint_failover_last_check_timestamp_seconds < 90"
 
 # fmt: off
 NOT_SERVED = Check("NameNotServed", CRITICAL, SERVICE, pages.FAILOVER, "Users cannot reach a generic name.",
@@ -56,11 +57,11 @@ DYNDNS = Check("DynDnsFails", WARNING, SERVICE, pages.FAILOVER,
     "The DynDNS server cannot update a generic name, or its certificate expires soon.",
     "Run `endpoint-failover status` on a node to see the error. Correct the host secret, or repair the DynDNS server or "
     "its certificate.",
-    delay="3m", labels=("name",), promql=f"max by (name) (endpoint_failover_dyndns_problem {_RUNNING}) == 1")
+    delay="3m", labels=("name",), promql=f"max by (name) (endpoint_failover_dyndns_problem {_IF_CHECKER_RUNNING}) == 1")
 OLD_HOLD = Check("HoldTooLong", WARNING, SERVICE, pages.RESTORE_SITE,
     "A site has been held for too long. If its maintenance is over, run egi.secrets.operate.restore_site.",
     "If the maintenance continues, run `egi.secrets.operate.drain_site` again with an end time, such as `-e for=2h`.",
-    delay="1m", labels=("site",), promql=f"avg by (site) (endpoint_failover_hold_too_long {_RUNNING}) >= 0.5")
+    delay="1m", labels=("site",), promql=f"avg by (site) (endpoint_failover_hold_too_long {_IF_CHECKER_RUNNING}) >= 0.5")
 OUTAGE = Check("DowntimeIsOutage", WARNING, SERVICE, pages.BOOKING,
     "A booked downtime of a site will make the service unavailable.",
     "Bring back the other sites before it begins, or ask the site to move its downtime. Otherwise notify the users.",
@@ -76,10 +77,13 @@ DNS_HOST = Check("DnsHostUnreachable", WARNING, HOST, pages.DNS,
 # fmt: on
 
 NO_RECORD = "no record"  # as in the checker's model.py
-_REINSTALL = "Check `journalctl -t endpoint-failover` on the {nodes}, and reinstall {them} with egi.secrets.deploy.failover."
+_REINSTALL_ADVICE = (
+    "Check `journalctl -t endpoint-failover` on the {nodes}, and reinstall {them} with egi.secrets.deploy.failover."
+)
 _NAMES = "\0"  # placeholder for the names in a message, so that equal messages can be merged
-_NOT_MOVED = ("nowhere", "stuck", "cname")  # first word of the keys of alarms about a name that cannot be moved
-# First word of the key of an alarm → its check, if that is not PROBLEM.
+# Kinds of alarm (the first word of an alarm's key) that mean that a generic name cannot be moved.
+_CANNOT_MOVE_ALARMS = ("nowhere", "stuck", "cname")
+# Maps a kind of alarm to the health check that reports it. All other kinds are reported as PROBLEM.
 _CHECK_BY_ALARM = {"outage": OUTAGE, "dyndns": DYNDNS, "hold": OLD_HOLD, "cname": CNAME}
 _CHECK_BY_ALARM |= dict.fromkeys(("nowhere", "stuck", "cluster", "stalled"), STUCK)
 _MOVE = "The checkers move it to a site that serves it. If they do not, run egi.secrets.operate.move_endpoint."
@@ -87,12 +91,12 @@ _MOVE = "The checkers move it to a site that serves it. If they do not, run egi.
 
 @rule(NOT_SERVED, STUCK, PROBLEM, SILENT, DNS_SILENT, CNAME, DYNDNS, OLD_HOLD, OUTAGE, UNKNOWN_NAME)
 def findings(facts: Facts) -> list[Finding]:
-    """Return the problems with the names and the checkers."""
+    """Return the problems with the generic names and the failover checkers."""
     absent = {*not_members(facts), *facts.away, *(node.node for node in facts.down if node.state != "failed")}
     read = [node.site for node in facts.nodes if node.node in facts.states]
     down = [node.site for node in facts.nodes if node.node in absent]
     found = checker_findings(facts.checkers, facts.names, read, down, has_leader=facts.has_leader)
-    node_at = {node.site: node.node for node in facts.nodes}  # checkers know only sites
+    node_at = {node.site: node.node for node in facts.nodes}  # checker reports name sites, not nodes
     return [replace(finding, host=node_at.get(finding.host, "")) for finding in found]
 
 
@@ -116,14 +120,16 @@ def checker_findings(
     best, current = freshest(reports), fresh(reports)
     if best is None:
         problem = f"No checker made a check within {FRESH:g} s, so the generic names are not moved. "
-        expected = (names or any(reports)) and (sites or not down)  # if no host was reached, that is the reason
-        return [SILENT.found(problem + _REINSTALL.format(nodes="nodes", them="the checkers"))] if expected else []
+        # If no host was reached, missing reports are not a separate problem.
+        expected = (names or any(reports)) and (sites or not down)
+        return [SILENT.found(problem + _REINSTALL_ADVICE.format(nodes="nodes", them="the checkers"))] if expected else []
     raised = {str(alarm.get("key")) for report in current for alarm in _lasting_alarms(report)}
     # Keys of alarms that are consequences of other problems. Without an active node, no site serves and no checker can read
     # the reports of the others.
     suppressed = {f"observer {site}" for site in ({*sites, *down} if has_leader else best["sites"])}
     probed = [*best["names"], *best.get("aliases", {})]
-    held = holds(best).keys() - {entry["at"] for entry in best["names"].values()}  # no user is sent there
+    # A failure at a held site affects no user, unless a generic name still points to it.
+    held = holds(best).keys() - {entry["at"] for entry in best["names"].values()}
     suppressed |= {f"site {site} {name}" for name in probed for site in ({*down, *held} if has_leader else best["sites"])}
     if not has_leader:
         suppressed |= {"cluster", "login"} | {f"{kind} {name}" for kind in ("nowhere", "stuck") for name in best["names"]}
@@ -134,7 +140,8 @@ def checker_findings(
         if cname := location.get("cname"):
             found.append(CNAME.found(cname_problem(name, cname), name=name))
             suppressed |= {site_key, f"cname {name}", f"dns {name} differ"}
-        if site_key in suppressed or any(f"{kind} {name}" in raised for kind in _NOT_MOVED):  # the alarm has the reason
+        # Skip the name if another finding or alarm already reports the cause.
+        if site_key in suppressed or any(f"{kind} {name}" in raised for kind in _CANNOT_MOVE_ALARMS):
             continue
         if problem := _location_problem(location, best, name):
             misplaced.setdefault(problem, []).append(name)
@@ -147,12 +154,12 @@ def checker_findings(
 
 
 def _location_problem(location: Name, report: CheckerReport, name: str) -> str:
-    """Return what is wrong with the location of a name, with the placeholder `_NAMES`; empty if nothing is."""
+    """Return what is wrong with a generic name's DNS record, or "". `_NAMES` stands for the name in the message."""
     at, responses = location["at"], location["servers"].values()
     if at is None:
         if not responses:
             return f"No checker has asked the DNS servers for {_NAMES} yet. Run this again in a few seconds."
-        # If no DNS server responds, the checkers raise an alarm.
+        # Report nothing if no DNS server responds, because the failover checkers raise their own alarm for that.
         return (
             ""
             if all(response["error"] for response in responses)
@@ -183,11 +190,11 @@ def _stale_checker_findings(
             problem = f"has made no check yet{f' ({memory})' if (memory := report.get('memory')) else ''}"
         else:
             problem = f"has made no check for {report['age']:.0f} s"
-        yield SILENT.found(f"The checker at {site} {problem}. {_REINSTALL.format(nodes='node', them='it')}", site)
+        yield SILENT.found(f"The checker at {site} {problem}. {_REINSTALL_ADVICE.format(nodes='node', them='it')}", site)
 
 
 def _unknown_names(current: Sequence[CheckerReport], names: Collection[str]) -> Iterator[str]:
-    """Return the names of the inventory that checkers do not know."""
+    """Yield messages about generic names that are in the inventory, but are not deployed to the failover checkers."""
     for name in names:
         without = [entry["observer"] for entry in current if name not in entry["names"]]
         if without:

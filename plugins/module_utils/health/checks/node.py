@@ -19,16 +19,17 @@ from ..model import (
 )
 from ..reports.state import Filesystem, NodeState
 
-DISK_PERCENT = 10.0  # less free space in a filesystem is a problem
+MIN_FREE_DISK_PERCENT = 10.0  # minimum free space in a filesystem
 
 # fmt: off
-# A full disk can keep the node from writing its results. The exporter also sees other filesystems and hosts.
+# The alert uses the node exporter's metrics, because a node with a full disk may be unable to write its check results. The
+# exporter also covers other filesystems and hosts.
 DISK_FULL = Check("DiskFull", CRITICAL, HOST, pages.FULL_DISK,
-    f"Less than {DISK_PERCENT:g} % of a filesystem is free. Without space for the audit log, the server stops.",
+    f"Less than {MIN_FREE_DISK_PERCENT:g} % of a filesystem is free. Without space for the audit log, the server stops.",
     "Free disk space, for example with `apt-get clean`. Never delete `audit.log`, or files in the server's data "
     "directory.",
     delay="2m", labels=("mountpoint",), promql=f"node_filesystem_avail_bytes{{{ALL_HOSTS}}}"
-    f" / node_filesystem_size_bytes{{{ALL_HOSTS}}} < {DISK_PERCENT / 100} or on (instance) {FOUND}")
+    f" / node_filesystem_size_bytes{{{ALL_HOSTS}}} < {MIN_FREE_DISK_PERCENT / 100} or on (instance) {FOUND}")
 DISK_MISSING = node_problem("DiskUnreadable", CRITICAL, pages.INDEX, "A filesystem of the server cannot be read.",
     "Check that the directory exists, and that its disk is mounted.")
 PORT = node_problem("PortClosed", CRITICAL, pages.UNSEAL, "The server does not listen on one of its ports.",
@@ -81,9 +82,9 @@ def disks(facts: Facts) -> Iterator[Finding]:
 
 
 def _port_findings(name: str, state: NodeState, *, unsealed: bool) -> Iterator[Finding]:
-    """Yield the ports on which the server does not listen. Without its cluster port it can still be unsealed and active."""
+    """Yield the ports on which the server does not listen. Even an active server can lack its cluster port."""
     missing = {port: f"{process} uses it" for port, process in taken(state["ports"], state["process"]).items()}
-    if unsealed and not state["restart_pending"]:  # the restart may open a new port
+    if unsealed and not state["restart_pending"]:  # a newly configured port stays closed until the restart
         missing |= {port: "the port is closed" for port, holder in state["ports"].items() if not holder}
     for port, why in missing.items():
         message = (
@@ -102,7 +103,7 @@ def _filesystem_findings(name: str, filesystems: Mapping[str, Filesystem | None]
                 f"The filesystem of {path} on {name} cannot be read. Check that {path} exists and that its disk is mounted."
             )
             findings.append(DISK_MISSING.found(message, name))
-        elif filesystem["free_percent"] < DISK_PERCENT:
+        elif filesystem["free_percent"] < MIN_FREE_DISK_PERCENT:
             message = (
                 f"The filesystem of {path} on {name} has only {filesystem['free_percent']} % free. If the audit log cannot "
                 "be written, the server stops responding."

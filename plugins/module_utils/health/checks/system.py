@@ -8,15 +8,16 @@ from ...node import pages
 from ..facts import Facts, rule
 from ..model import ALL_HOSTS, CRITICAL, FOUND, HOST, WARNING, Check, Finding
 
-INODES_PERCENT = 5.0  # fewer free inodes in a filesystem are a problem
+MIN_INODES_PERCENT = 5.0  # minimum free inodes in a filesystem
 
 # fmt: off
-# Without inodes, the node may be unable to write its results. The exporter also sees other filesystems and hosts.
+# The alert uses the node exporter's metrics, because a node without free inodes may be unable to write its check results.
+# The exporter also covers other filesystems and hosts.
 INODES = Check("InodesLow", CRITICAL, HOST, pages.FULL_DISK,
-    f"Less than {INODES_PERCENT:g} % of the inodes of a filesystem are free.",
+    f"Less than {MIN_INODES_PERCENT:g} % of the inodes of a filesystem are free.",
     "Find the directory with many small files (`du -x --inodes`), and delete those that are not needed.",
     delay="2m", labels=("mountpoint",),
-    promql=f"node_filesystem_files_free{{{ALL_HOSTS}}} / node_filesystem_files{{{ALL_HOSTS}}} < {INODES_PERCENT / 100}"
+    promql=f"node_filesystem_files_free{{{ALL_HOSTS}}} / node_filesystem_files{{{ALL_HOSTS}}} < {MIN_INODES_PERCENT / 100}"
     f" or on (instance) {FOUND}")
 ROTATION = Check("AuditNotRotated", WARNING, HOST, pages.FULL_DISK, "logrotate.timer is stopped or disabled.",
     "Run `systemctl enable --now logrotate.timer` on the node.", delay="15m")
@@ -31,7 +32,7 @@ def inodes(facts: Facts) -> Iterator[Finding]:
     """Yield the filesystems with few free inodes."""
     for name, state in facts.states.items():
         for path, filesystem in state["filesystems"].items():
-            if filesystem and (free := filesystem.get("free_inodes_percent", 100)) < INODES_PERCENT:
+            if filesystem and (free := filesystem.get("free_inodes_percent", 100)) < MIN_INODES_PERCENT:
                 what = f"The filesystem of {path} on {name} has only {free} % of its inodes free. Delete unneeded files."
                 yield INODES.found(what, name, mountpoint=path)
 

@@ -24,7 +24,7 @@ from ..reports.host import Fault
 from ..reports.state import NodeState
 
 # fmt: off
-# The delay is long enough for the next run of a job that has failed during an election, or while another node was away.
+# The delay lets a job run again before the alert fires, in case it failed only because of an election or an absent node.
 FAILED = Check("UnitFailed", WARNING, HOST, pages.STATUS,
     "A systemd service or a scheduled job does not work.",
     "Read `journalctl -u <unit>` on the host, fix the cause, and run `systemctl restart <unit>`.",
@@ -33,7 +33,8 @@ TEST = Check("TestAlarm", CRITICAL, HOST, pages.TEST_ALARM, "This is a test alar
     "Wait until it ends, or run `systemctl stop secrets-test-alarm` on the node.")
 # fmt: on
 
-_SETTLING = 30.0  # s after a start or an election, in which a job that began before it can still fail
+# Seconds after a server start or an election during which a job that was already running may still fail.
+_RESTART_GRACE_SECONDS = 30.0
 _MESSAGES = {
     "failed": "{unit} on {host} has failed: {reason}. Read `journalctl -u {unit}` there. After the repair, run "
     "`systemctl restart {unit}`.",
@@ -70,7 +71,7 @@ def fault_message(host: str, fault: Fault) -> str:
 def stable_seconds(states: Iterable[NodeState | None]) -> float:
     """Return for how many seconds these nodes have served without a restart or an election.
 
-    A node that does not serve is left out while another one is active, because no job needs it. Otherwise the result is 0.
+    A node that does not serve makes the result 0, unless another node is active: then no job depends on it.
 
     Args:
         states: results of the module node_state; None for a node that is down.
@@ -97,4 +98,4 @@ def is_explained_by_restart(fault: Fault, stable: float | None) -> bool:
         fault: a fault that `units.read` has found.
         stable: result of `stable_seconds`; None for a host that is not a node.
     """
-    return stable is not None and "ago" in fault and fault["ago"] > stable - _SETTLING
+    return stable is not None and "ago" in fault and fault["ago"] > stable - _RESTART_GRACE_SECONDS

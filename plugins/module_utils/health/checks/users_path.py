@@ -14,10 +14,10 @@ from ..reports.users_path import Change, Logins, PathReport, PathResult
 from .units import stable_seconds
 
 SOURCE = Source("users_path", "cat /var/lib/secrets-users-path/report.json", PathReport)
-FAILED_PROBES = 2  # in a row
-OLD_MINUTES = 15  # the job runs each minute
-CHANGED_MINUTES = 5  # a playbook records its own changes within this time
-_STARTUP_GRACE = 300.0  # s after a start or an election, in which an old result is no problem
+FAILED_PROBES = 2  # consecutive failed login probes before a problem is reported
+STALE_MINUTES = 15  # maximum age of a result; the job runs every minute
+CHANGE_GRACE_MINUTES = 5  # grace period, in which a playbook records a change as its own
+_STARTUP_GRACE = 300.0  # seconds after a server start or an election during which a stale result is tolerated
 
 # fmt: off
 LOGIN = Check("LoginMethodFails", CRITICAL, SERVICE, pages.LOGINS,
@@ -38,11 +38,11 @@ BLOCKED = Check("UsersAccessBlocked", CRITICAL, SERVICE, pages.DRIFT,
     "Run `egi.secrets.deploy.config`. If the rate limit is not in the inventory, log in as a configurator and run "
     "`bao delete sys/quotas/rate-limit/<name>`.", delay="2m")
 CHANGED = Check("UsersAccessChanged", WARNING, SERVICE, pages.DRIFT,
-    f"A users' policy or rate limit has differed for {CHANGED_MINUTES} minutes from what a playbook last applied.",
+    f"A users' policy or rate limit has differed for {CHANGE_GRACE_MINUTES} minutes from what a playbook last applied.",
     "Review the change with `egi.secrets.operate.show_drift`, and add it to the inventory if you want to keep it. Then run "
     "`egi.secrets.deploy.config`.")
 OLD = Check("UsersPathNotChecked", WARNING, HOST, pages.LOGINS,
-    f"Auth methods, mounts and policies were not checked for {OLD_MINUTES} minutes.",
+    f"Auth methods, mounts and policies were not checked for {STALE_MINUTES} minutes.",
     "Run `egi.secrets.site`, which installs the job and gives it its permissions.",
     delay="5m", caused_by=("secrets-users-path.timer", "secrets-users-path.service"))
 # fmt: on
@@ -69,9 +69,9 @@ _SUBJECT = "the users' logins and mounts"
 
 @rule(OLD)
 def age(facts: Facts) -> Iterator[Finding | NotChecked]:
-    """Yield the nodes without a recent result."""
+    """Yield a finding for each node whose result of the job secrets-users-path is stale."""
     reports = _reports(facts)
-    if old := [node for node, report in reports.items() if _is_old(report, facts.states[node])]:
+    if old := [node for node, report in reports.items() if _is_stale(report, facts.states[node])]:
         why = next(filter(None, (reports[node].get("error") for node in old)), "the job does not run on each node")
         message = f"There is no recent check of {_SUBJECT} on {', '.join(old)}: {why}. Run egi.secrets.site."
         yield OLD.found(message, ", ".join(old))
@@ -88,7 +88,7 @@ def secrets(facts: Facts) -> Iterator[Finding]:
 
 @rule(LOGIN, REDIRECT)
 def logins(facts: Facts) -> Iterator[Finding | Note | NotChecked]:
-    """Yield the failed probes in the newest result."""
+    """Yield the failed login probes in the newest result of secrets-users-path."""
     if newest := _newest_result(facts):
         yield from _login_results(newest["logins"])
 
@@ -119,7 +119,7 @@ def access(facts: Facts) -> Iterator[Finding | Note | NotChecked]:
 
 
 def _is_reportable(change: Change, result: PathResult) -> bool:
-    return change["blocks"] or result["time"] - change["since"] >= 60 * CHANGED_MINUTES
+    return change["blocks"] or result["time"] - change["since"] >= 60 * CHANGE_GRACE_MINUTES
 
 
 def last_checked(facts: Facts) -> float:
@@ -128,7 +128,7 @@ def last_checked(facts: Facts) -> float:
 
 
 def without_symptoms(facts: Facts) -> Facts:
-    """Return the facts without the drift and the failed login that these checks report with better advice."""
+    """Remove the drift and the login error that this module's checks already report, with better advice, from the facts."""
     if not (newest := _newest_result(facts)):
         return facts
     deleted = {Difference("create", f"mount:{path}") for path in newest["lost_mounts"]}
@@ -149,7 +149,10 @@ def _reports(facts: Facts) -> dict[str, PathReport]:
 
 
 def _newest_result(facts: Facts) -> PathResult | None:
-    """Return the newest result; None if there is none. The controller can see a deletion before the job does."""
+    """Return the newest result of secrets-users-path on any node; None if there is none.
+
+    If the drift shows that `secrets/` was deleted, add it to the lost mounts, because the job may not have noticed yet.
+    """
     results = [report["result"] for report in _reports(facts).values() if report["result"]]
     if not results:
         return None
@@ -158,10 +161,10 @@ def _newest_result(facts: Facts) -> PathResult | None:
     return {**newest, "lost_mounts": newest["lost_mounts"] | deleted}
 
 
-def _is_old(report: PathReport, state: NodeState) -> bool:
+def _is_stale(report: PathReport, state: NodeState) -> bool:
     result = report.get("result")
     minutes = abs(state["time"] - result["time"]) / 60 if result else report.get("errors", 0)
-    return bool(minutes > OLD_MINUTES and stable_seconds([state]) > _STARTUP_GRACE)
+    return bool(minutes > STALE_MINUTES and stable_seconds([state]) > _STARTUP_GRACE)
 
 
 def _mount_and_policy_findings(result: PathResult) -> Iterator[Finding]:

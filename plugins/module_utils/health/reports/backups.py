@@ -35,7 +35,7 @@ class DiskSpace(TypedDict):
 
 
 class Rehearsal(TypedDict):
-    """The last time that operators opened a backup with their shares."""
+    """The last restore rehearsal, in which operators unsealed a backup with their key shares."""
 
     time: float
     seal: str

@@ -6,7 +6,7 @@ from typing import NotRequired, TypedDict
 
 
 class Hold(TypedDict):
-    """The maintenance of a site."""
+    """A maintenance hold on a site."""
 
     by: str
     until: float  # seconds since the epoch, or 0 for no end
@@ -14,7 +14,7 @@ class Hold(TypedDict):
 
 
 class Probe(TypedDict):
-    """Whether a site serves one name."""
+    """Whether a site serves one generic name."""
 
     serving: bool | None
     why: str
@@ -35,7 +35,7 @@ class DnsResponse(TypedDict):
 
 
 class Move(TypedDict):
-    """The last move of a name."""
+    """The last move of a generic name from one site to another."""
 
     at: float
     source: str

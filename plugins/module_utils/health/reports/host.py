@@ -1,4 +1,4 @@
-"""A node of the inventory, and the small parts of a host's report (node/report.py)."""
+"""Types for a node of the inventory, and for the smaller sections of a host's report (node/report.py)."""
 
 from __future__ import annotations
 
@@ -59,7 +59,7 @@ class Root(TypedDict):
 
 
 class KeyFiles(TypedDict):
-    """The part `member`: the text of the unseal bundle, its path, and the root token record."""
+    """The section `member` of a host's report: the unseal bundle, its path, and the state of root token generation."""
 
     bundle: str
     path: NotRequired[str]

@@ -15,7 +15,7 @@ class Process(TypedDict):
 
 
 class Versions(TypedDict):
-    """The server's releases."""
+    """The version of the running server."""
 
     running: str | None
 

@@ -1,4 +1,4 @@
-"""A node's copy of the takeover record (programs/users_path/standby.py)."""
+"""A node's copy of the record of standbys that cannot become active. programs/users_path/standby.py writes it."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ FRESH = 900  # maximum age of a copy in seconds; the job runs every minute
 
 
 class TakeoverReport(TypedDict):
-    """The text of the record, and when the node has read it."""
+    """The takeover record as text, and the time at which the node read it from the cluster."""
 
     record: str
     time: float

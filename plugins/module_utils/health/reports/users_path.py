@@ -35,7 +35,7 @@ class Change(TypedDict):
 
 
 class Comparison(TypedDict):
-    """The comparison of the users' policies and rate limits."""
+    """How the users' policies and rate limits differ from those that were last applied."""
 
     changes: dict[str, Change]  # by the id of the object, such as policy:personal
     error: str  # why the comparison was not possible
@@ -54,7 +54,7 @@ class PathResult(TypedDict):
 
 
 class PathReport(TypedDict):
-    """A node's copy of the newest result."""
+    """A node's copy of the newest `PathResult`, and the errors of its own runs of the job."""
 
     result: PathResult | None
     error: str  # why the last run failed; empty after a success
