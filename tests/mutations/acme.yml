@@ -26,7 +26,7 @@
 - fault: A timer that does not run causes no problem
   promise: docs/acme.md, "If a renewal fails"
   file: plugins/module_utils/node/renewal_record.py
-  old: '> 2 * renewal["interval"] + _LONGEST_RUN'
+  old: '> 2 * renewal["interval"] + _RENEWAL_TIMEOUT'
   new: "< 0"
   test: tests/unit/module_utils/status/test_renewal.py::test_a_renewal_that_fails_or_does_not_run_is_reported
 - fault: The account on a stolen disk can still order certificates

@@ -12,15 +12,15 @@
 - fault: A damaged certificate in a CA file is skipped in silence.
   promise: docs/runbooks/rotate-tls.md, what it refuses
   file: plugins/module_utils/node/pem.py
-  old: if _STRAY_BOUNDARY.search(
-  new: if not text and _STRAY_BOUNDARY.search(
+  old: if _STRAY_BOUNDARY_RE.search(
+  new: if not text and _STRAY_BOUNDARY_RE.search(
   test: tests/unit/module_utils/node/test_pem.py::test_damaged_files_are_refused
 
 - fault: A private key in a certificate file is accepted.
   promise: docs/runbooks/rotate-tls.md, what it refuses
   file: plugins/module_utils/node/pem.py
-  old: if any(label.endswith(_SECRET)
-  new: if any(label == _SECRET * 2
+  old: if any(label.endswith(_KEY_LABEL_SUFFIX)
+  new: if any(label == _KEY_LABEL_SUFFIX * 2
   test: tests/unit/module_utils/node/test_pem.py::test_private_key_in_a_certificate_file_is_refused_and_not_quoted
 
 - fault: A private key with a passphrase is refused without the remedy.
@@ -656,7 +656,7 @@
 - fault: wipe_backups deletes the site's own files in the directory of the backups.
   promise: docs/runbooks/replace-site.md
   file: plugins/module_utils/node/leftovers.py
-  old: if _RECEIVED.fullmatch(file.name) and file.is_file()
+  old: if _RECEIVED_FILE_RE.fullmatch(file.name) and file.is_file()
   new: if file.is_file()
   test: tests/unit/module_utils/node/test_leftovers.py::test_only_the_backups_and_their_key_are_deleted
 

@@ -1,8 +1,9 @@
 """Searches the audit log of a node.
 
-A day of it can have 1 GB, mostly test writes of the checkers. So lines are searched as bytes, and only matches are parsed.
+One day's log can reach 1 GB, mostly from the failover checkers' test writes. So lines are searched as bytes, and only
+matches are parsed.
 
-Format: https://openbao.org/docs/audit/. Values and tokens are HMACs there. Nothing here returns them.
+Format: https://openbao.org/docs/audit/. The log has only HMACs of values and tokens, and this module never returns them.
 OpenBao begins an entry with its time. HashiCorp Vault 2 sorts the keys, so the time is near the end.
 """
 
@@ -27,23 +28,26 @@ from ..values import SHORTENED
 
 Json = Mapping[str, Any]
 
-MAX_TOKEN_USES = 50_000  # per search. All are kept in memory, and sent to the controller
-_MAX_TRACKED = 10_000  # refused requests whose response may still follow, and damaged lines
+MAX_TOKEN_USES = 50_000  # per search, because all results are kept in memory and sent to the controller
+# Memory limit: the most damaged lines, and the most refused requests awaiting a response, that a search remembers.
+_MAX_TRACKED = 10_000
 OTHERS = "(others)"
 _COUNTED_FIELDS = ("person", "operation", "address", "outcome", "path")
 _MAX_VALUES = 1000
 _FORMAT_ERRORS = (ValueError, KeyError, TypeError, AttributeError, OverflowError, RecursionError)
 _TIME = rb'"time":"(\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d)(?:\.\d+)?Z","type":"re(?:quest|sponse)"'
-_TIME_FIRST, _TIME_LAST = re.compile(b"{" + _TIME), re.compile(_TIME + b"}$")
-_TAIL = 80  # bytes at the end of a line that are searched for `_TIME_LAST`
-_READS = ("read", "list", "scan", "help", "login")  # prefixes of the operations that change nothing
-_LOGINS = ("/login", "/oidc/callback")
-_POLL = "/oidc/poll"  # of the device flow. The log does not show whether it still waits, or was refused
+_TIME_AT_START_RE, _TIME_AT_END_RE = re.compile(b"{" + _TIME), re.compile(_TIME + b"}$")
+_TAIL_BYTES = 80  # bytes at the end of a line that are searched for `_TIME_AT_END_RE`
+_READ_OPERATIONS = ("read", "list", "scan", "help", "login")  # prefixes of the operations that change nothing
+_LOGIN_PATH_SUFFIXES = ("/login", "/oidc/callback")
+# Polled during a device login. The log does not show whether a poll without a token is pending or was refused.
+_POLL = "/oidc/poll"
 _UNWRAP_PATHS = ("sys/wrapping/unwrap", "sys/wrapping/rewrap")
 _SECRET_PATHS = ("secrets/", "teams/data/", "team_keys/decrypt/")
 _CERTIFICATE = re.compile("teams/data/[^/]+/keys/")  # the certificate of a signing key, which is public
-_APPROVALS = ("teams/data/", "team_keys/decrypt/")  # their wrapping tokens are reusable, which the log does not show
-_TOKEN_MARKS = (b'"wrap_info":', b'"path":"cubbyhole/', b'"path":"sys/wrapping/', b'"path":"auth/token/')
+# Wrapping tokens for these paths are not tracked, because they are reusable and the log does not show that.
+_APPROVAL_PATHS = ("teams/data/", "team_keys/decrypt/")
+_TOKEN_ENTRY_MARKERS = (b'"wrap_info":', b'"path":"cubbyhole/', b'"path":"sys/wrapping/', b'"path":"auth/token/')
 
 
 @dataclass(frozen=True)
@@ -79,12 +83,12 @@ class Request:
 
 @dataclass(frozen=True)
 class Totals:
-    """The number of requests for each person, operation, address, outcome and path. Clients control some values."""
+    """Request counts by person, operation, address, outcome and path, bounded because clients control some values."""
 
     counts: dict[str, Counter[str]] = field(default_factory=lambda: {name: Counter() for name in _COUNTED_FIELDS})
 
     def add(self, request: Request) -> None:
-        """Count a request. Values beyond the first `_MAX_VALUES` of a field count as `OTHERS`."""
+        """Count a request. Once a field has `_MAX_VALUES` distinct values, new ones are counted under `OTHERS`."""
         for name, counter in self.counts.items():
             value = getattr(request, name)
             counter[value if value in counter or len(counter) < _MAX_VALUES else OTHERS] += 1
@@ -139,12 +143,14 @@ def lines(files: Iterable[Path], since: str, until: str, damaged: list[str] | No
     places, ended = [] if damaged is None else damaged, False
     for path in files:
         try:
-            ended |= yield from _lines_of(path, since.encode(), until.encode(), places, verify=not ended)
+            ended |= yield from _entries_in_file(path, since.encode(), until.encode(), places, verify=not ended)
         except audit_files.DAMAGE:
             places.insert(0, f"a part of {path}")
 
 
-def _lines_of(path: Path, first: bytes, last: bytes, damaged: list[str], *, verify: bool) -> Generator[bytes, None, bool]:
+def _entries_in_file(
+    path: Path, first: bytes, last: bytes, damaged: list[str], *, verify: bool
+) -> Generator[bytes, None, bool]:
     """Yield the entries of a period in one file, and return whether the file has later ones."""
     last_valid, last_invalid = 0, -1  # line numbers
     time = b""
@@ -164,7 +170,7 @@ def _lines_of(path: Path, first: bytes, last: bytes, damaged: list[str], *, veri
                 last_invalid = number
                 if len(damaged) < _MAX_TRACKED:
                     damaged.append(f"line {number} of {path}")
-        # Damage can give wrong lines and wrong times, and only the checksum at the end shows it.
+        # Read to the end to verify the gzip checksum, because nothing else reveals corrupted lines or timestamps.
         if path.suffix == ".gz" and (verify or last_invalid > 0):
             file.seek(0, os.SEEK_END)
     if last_invalid > 0 and not last_valid:
@@ -174,7 +180,7 @@ def _lines_of(path: Path, first: bytes, last: bytes, damaged: list[str], *, veri
 
 def _timestamp_and_entry(line: bytes) -> tuple[bytes, bytes]:
     """Return the UTC timestamp of an entry, and the entry as compact JSON. Both are empty if the line is not an entry."""
-    found = _TIME_FIRST.match(line) or _TIME_LAST.search(line[-_TAIL:])
+    found = _TIME_AT_START_RE.match(line) or _TIME_AT_END_RE.search(line[-_TAIL_BYTES:])
     if found and line.startswith(b'{"') and line.endswith(b"}\n") and b'"request":{' in line:
         return found[1], line
     try:  # slow, but works with any order of keys and any time zone
@@ -190,7 +196,7 @@ def _timestamp_and_entry(line: bytes) -> tuple[bytes, bytes]:
 
 @contextmanager
 def _report_format_errors() -> Iterator[None]:
-    """Report an entry that is valid JSON, but has other fields or types than the server writes."""
+    """Raise ValueError for an entry that is valid JSON, but has unexpected fields or types."""
     try:
         yield
     except _FORMAT_ERRORS[1:] as error:
@@ -200,8 +206,8 @@ def _report_format_errors() -> Iterator[None]:
 @_report_format_errors()
 def requests(log: Iterable[bytes], search: Search, limit: int, totals: Totals | None = None) -> tuple[list[Request], int]:
     """Return the newest `limit` requests that match, oldest first, and how many match. `totals` counts all of them."""
-    paths = [f'"path":"{_escaped(path.partition(SHORTENED)[0])}'.encode() for path in search.paths]
-    user_marks = [_escaped(search.person.partition(SHORTENED)[0]).encode()] if search.person else []
+    paths = [f'"path":"{_json_escape(path.partition(SHORTENED)[0])}'.encode() for path in search.paths]
+    user_marks = [_json_escape(search.person.partition(SHORTENED)[0]).encode()] if search.person else []
     person, below = _pattern([search.person], ""), _pattern(search.paths, "(/.*)?")
     newest: list[tuple[str, int, Request]] = []  # a heap: the log is not exactly in the order of time
     count, seen_paths = 0, set[str]()
@@ -210,20 +216,20 @@ def requests(log: Iterable[bytes], search: Search, limit: int, totals: Totals | 
         return all(not marks or any(mark in line for mark in marks) for marks in (paths, user_marks))
 
     for entry in _final_entries(log, may_match):
-        request, entity = _request(entry), _entity(entry)
+        request, entity = _request(entry), _entity_id(entry)
         if search.person:
             if not person.fullmatch(request.person) and entity.encode() not in user_marks:
                 continue
             if entity and entity.encode() not in user_marks:
                 user_marks.append(entity.encode())  # requests with the user's lockers have only the entity id
-        if search.changes and request.operation.startswith(_READS):
+        if search.changes and request.operation.startswith(_READ_OPERATIONS):
             continue
         if search.refused and request.outcome == "ok":
             continue
         if search.paths and not below.fullmatch(request.path):
             continue
         if search.rotate:
-            if request.path in seen_paths or not _shows_value(entry):
+            if request.path in seen_paths or not _exposes_secret_value(entry):
                 continue
             seen_paths.add(request.path)
         (heapq.heappush if len(newest) < limit else heapq.heappushpop)(newest, (request.time, count, request))
@@ -233,8 +239,8 @@ def requests(log: Iterable[bytes], search: Search, limit: int, totals: Totals | 
     return [request for _, _, request in sorted(newest)], count
 
 
-def _shows_value(entry: Json) -> bool:
-    """Return whether a secret was read or written. A wrapped read counts, also one that may not have been approved."""
+def _exposes_secret_value(entry: Json) -> bool:
+    """Return whether a request read or wrote a secret's value. Wrapped reads count, even if never approved."""
     request, response = entry["request"], entry.get("response") or {}
     if entry.get("error") or not request["path"].startswith(_SECRET_PATHS) or _CERTIFICATE.match(request["path"]):
         return False
@@ -256,7 +262,7 @@ def token_uses(log: Iterable[bytes]) -> list[TokenUse]:
     Raises:
         ValueError: there are more than `MAX_TOKEN_USES`.
     """
-    entries = _final_entries(log, lambda line: any(mark in line for mark in _TOKEN_MARKS))
+    entries = _final_entries(log, lambda line: any(mark in line for mark in _TOKEN_ENTRY_MARKERS))
     uses = (use for entry in entries for use in (_token_creation(entry), _token_use(entry)) if use)
     found = list(islice(uses, MAX_TOKEN_USES + 1))
     if len(found) > MAX_TOKEN_USES:
@@ -289,7 +295,7 @@ def _final_entries(log: Iterable[bytes], matches: Callable[[bytes], bool]) -> It
         yield entry
 
 
-def _escaped(text: str) -> str:
+def _json_escape(text: str) -> str:
     """Return a text as the server writes it in JSON."""
     return _json(text)[1:-1]
 
@@ -304,7 +310,7 @@ def _request(entry: Json) -> Request:
     path, operation = str(request.get("path", "")), str(request.get("operation", ""))
     error = str(entry.get("error") or "")
     outcome = "ok" if not error else "refused" if "permission denied" in error else "failed"
-    if path.startswith("auth/") and path.endswith((*_LOGINS, _POLL)):
+    if path.startswith("auth/") and path.endswith((*_LOGIN_PATH_SUFFIXES, _POLL)):
         operation = "login"
         role = (auth.get("metadata") or {}).get("role")
         if not response.get("auth"):  # a refused login has no error in the log
@@ -318,7 +324,7 @@ def _request(entry: Json) -> Request:
     return Request(_time(entry), _user_of(auth), operation, str(request.get("remote_address", "")), outcome, path)
 
 
-def _entity(entry: Json) -> str:
+def _entity_id(entry: Json) -> str:
     return str((entry.get("auth") or {}).get("entity_id") or "")
 
 
@@ -344,7 +350,7 @@ def _token_id(hmac: object) -> str:
 def _token_creation(entry: Json) -> TokenUse | None:
     request, response = _request(entry), entry.get("response") or {}
     wrapped, created = response.get("wrap_info"), response.get("auth") or {}
-    if wrapped and not request.path.startswith(_APPROVALS):
+    if wrapped and not request.path.startswith(_APPROVAL_PATHS):
         hmac, kind, path, ttl = wrapped["token"], "wrapped", str(wrapped.get("creation_path", "")), wrapped.get("ttl", 0)
     elif request.path.startswith("auth/token/create") and created.get("num_uses"):
         hmac, kind, path, ttl = created["client_token"], "locker", "", created.get("token_ttl", 0)
@@ -359,7 +365,7 @@ def _token_use(entry: Json) -> TokenUse | None:
     request, auth = _request(entry), entry.get("auth") or {}
     raw_request = entry["request"]
     inner = raw_request.get("client_token")
-    hmac = auth.get("client_token") or inner  # they differ with HashiCorp Vault
+    hmac = auth.get("client_token") or inner  # HashiCorp Vault logs different HMACs in `auth` and `request`
     if request.path.startswith("sys/wrapping/"):
         hmac = (raw_request.get("data") or {}).get("token") or hmac
         if request.path == "sys/wrapping/lookup" and "waiting" in (raw_request.get("data") or {}):  # `secrets-for-vm --wait`

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 TOLERANCE = 900.0  # seconds by which a date may be ahead of a clock
-_MAX_TRANSFER = 3 * 3600  # seconds between the snapshot and the arrival of a backup
+_MAX_TRANSFER_SECONDS = 3 * 3600  # seconds between the snapshot and the arrival of a backup
 
 
 def is_future(date: float, now: float) -> bool:
@@ -18,6 +18,6 @@ def dates(received: float, taken: float) -> tuple[float, float]:
         received: the time of arrival by the receiver's clock, in seconds since the epoch.
         taken: the time of the snapshot by the active node's clock; 0 if it is not known.
     """
-    if not taken or abs(received - taken) < _MAX_TRANSFER:
+    if not taken or abs(received - taken) < _MAX_TRANSFER_SECONDS:
         return received, received
     return min(received, taken), max(received, taken)

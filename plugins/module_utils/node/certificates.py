@@ -13,10 +13,10 @@ from collections.abc import Iterator
 from dataclasses import dataclass, replace
 
 WARNING_SHARE = 1 / 4  # warn only if less than this fraction of the lifetime is left. Renewal starts at a third
-_PEM = re.compile(r"-----BEGIN CERTIFICATE-----.+?-----END CERTIFICATE-----", re.DOTALL)
+_PEM_CERTIFICATE_RE = re.compile(r"-----BEGIN CERTIFICATE-----.+?-----END CERTIFICATE-----", re.DOTALL)
 _VERSION, _UTC_TIME, _BMP_STRING = 0xA0, 0x17, 0x1E  # DER tags (X.690): [0] EXPLICIT, UTCTime, BMPString
-_LONG_FORM = 0x80
-_ATTRIBUTES = {  # DER of X.520 object identifiers
+_LONG_FORM_LENGTH_BIT = 0x80
+_ATTRIBUTE_NAMES_BY_OID = {  # DER of X.520 object identifiers
     b"\x55\x04\x03": "CN",
     b"\x55\x04\x06": "C",
     b"\x55\x04\x07": "L",
@@ -83,7 +83,7 @@ def from_pem(text: str) -> list[bytes]:
     Raises:
         ValueError: a certificate is not valid base64.
     """
-    return [ssl.PEM_cert_to_DER_cert(match[0]) for match in _PEM.finditer(text)]
+    return [ssl.PEM_cert_to_DER_cert(match[0]) for match in _PEM_CERTIFICATE_RE.finditer(text)]
 
 
 def fingerprints(text: str) -> list[str]:
@@ -102,11 +102,11 @@ def read(der: bytes) -> Certificate:
     Raises:
         ValueError, IndexError: this is not a certificate.
     """
-    parts = list(_children(_first(_first(der))))
+    parts = list(_der_elements(_first_element(_first_element(der))))
     if parts[0][0] == _VERSION:
         parts = parts[1:]
     (_, serial), _algorithm, (_, issuer), (_, validity), (_, subject) = parts[:5]
-    not_before, not_after = (_time(tag, text) for tag, text in _children(validity))
+    not_before, not_after = (_time(tag, text) for tag, text in _der_elements(validity))
     return Certificate(
         sha256=fingerprint(der),
         serial=serial.lstrip(b"\0").hex().upper(),
@@ -119,7 +119,7 @@ def read(der: bytes) -> Certificate:
 
 
 def first(text: str) -> Certificate:
-    """Return the first certificate in a PEM text, with the earliest expiry of all, because clients verify the whole chain.
+    """Return the first certificate of a PEM chain, but with the chain's earliest expiry, because clients verify it all.
 
     Raises:
         ValueError, IndexError: there is no certificate, or one is not valid.
@@ -136,29 +136,29 @@ def _time(tag: int, text: bytes) -> dt.datetime:
 def _name(der: bytes) -> str:
     """Return a distinguished name as text: RDNSequence → SET → SEQUENCE of type and value."""
     attributes = []
-    for _, relative in _children(der):
-        for _, attribute in _children(relative):
-            (_, kind), (tag, value) = _children(attribute)
+    for _, relative in _der_elements(der):
+        for _, attribute in _der_elements(relative):
+            (_, kind), (tag, value) = _der_elements(attribute)
             text = value.decode("utf-16-be" if tag == _BMP_STRING else "utf-8", errors="replace")
-            attributes.append(f"{_ATTRIBUTES.get(kind, kind.hex())}={text}")
+            attributes.append(f"{_ATTRIBUTE_NAMES_BY_OID.get(kind, kind.hex())}={text}")
     return ",".join(reversed(attributes))
 
 
-def _first(der: bytes) -> bytes:
-    """Return the content of the first element."""
-    for _, content in _children(der):
+def _first_element(der: bytes) -> bytes:
+    """Return the content of the first DER element."""
+    for _, content in _der_elements(der):
         return content
     raise ValueError("not valid DER")
 
 
-def _children(der: bytes) -> Iterator[tuple[int, bytes]]:
+def _der_elements(der: bytes) -> Iterator[tuple[int, bytes]]:
     """Yield tag and content of each element of a DER sequence (X.690, section 8.1)."""
     offset = 0
     while offset < len(der):
         tag, length = der[offset], der[offset + 1]
         offset += 2
-        if length & _LONG_FORM:
-            octets = length & ~_LONG_FORM
+        if length & _LONG_FORM_LENGTH_BIT:
+            octets = length & ~_LONG_FORM_LENGTH_BIT
             length = int.from_bytes(der[offset : offset + octets], "big")
             offset += octets
         yield tag, der[offset : offset + length]

@@ -11,7 +11,8 @@ R = TypeVar("R", bound=Report)
 
 # Maximum age of a report in seconds. A checker makes a check every few seconds.
 FRESH = 20.0
-ROLLING_RESTART = "the rolling restart"  # `by` of its holds. If such a restart is interrupted, an operator must act
+# The author (`by`) of holds that a rolling restart sets. If the restart is interrupted, an operator must act on them.
+ROLLING_RESTART = "the rolling restart"
 
 
 def report_in(result: Mapping[str, Any]) -> Report | None:
@@ -24,33 +25,33 @@ def report_in(result: Mapping[str, Any]) -> Report | None:
 
 
 def fresh(reports: Iterable[R | None]) -> list[R]:
-    """Return the reports that show the current state."""
+    """Return the reports that are at most `FRESH` seconds old."""
     return [report for report in reports if report and report.get("age") is not None and report["age"] <= FRESH]
 
 
 def freshest(reports: Iterable[R | None]) -> R | None:
     """Return the most reliable fresh report; None if there is none.
 
-    A checker that the cluster refuses (403) has old holds and leases. One that has just started does not know yet which
-    sites serve. Reports of other checkers are preferred.
+    Two kinds of failover checker rank last: one that gets HTTP 403 from the cluster, because its holds and leases are stale,
+    and one that has just started, because it does not know yet which sites serve.
 
     Args:
         reports: report of each host; None for a host without one.
     """
-    return min(fresh(reports), key=_unreliability, default=None)
+    return min(fresh(reports), key=_reliability_sort_key, default=None)
 
 
-def _unreliability(report: Report) -> tuple[bool, int, float]:
+def _reliability_sort_key(report: Report) -> tuple[bool, int, float]:
     return not report.get("identity", True), _unknown_count(report), float(report["age"])
 
 
 def _unknown_count(report: Report) -> int:
-    """Return for how many sites and names the report does not know whether they serve."""
+    """Return the number of (site, generic name) pairs whose serving state is still unknown."""
     return sum(probe["serving"] is None for site in report["sites"].values() for probe in site["names"].values())
 
 
 def serves(report: Report, site: str, name: str) -> bool:
-    """Whether a site is up for a name, and served in the last check."""
+    """Return whether a site counts as serving a generic name, and also passed the latest probe."""
     probe = report["sites"][site]["names"][name]
     return probe["serving"] is True and not probe["why"]
 

@@ -13,12 +13,13 @@ from concurrent.futures import ThreadPoolExecutor
 
 OPEN, CLOSED, BLOCKED, UNKNOWN = "open", "closed", "blocked", "unknown"
 _TIMEOUT = 8.0  # seconds, in which Linux sends the SYN packet at least four times
-# IP_RECVERR and IPV6_RECVERR of Linux keep an ICMP error, for which connect() gives the same errno as for a reset: ip(7).
-_KEEP_ERRORS = {socket.AF_INET: (socket.IPPROTO_IP, 11), socket.AF_INET6: (socket.IPPROTO_IPV6, 25)}
+# connect() gives the same errno for an ICMP rejection as for a TCP reset. Linux's IP_RECVERR and IPV6_RECVERR queue the ICMP
+# error, so that the two can be told apart. See ip(7).
+_RECVERR_SOCKET_OPTIONS = {socket.AF_INET: (socket.IPPROTO_IP, 11), socket.AF_INET6: (socket.IPPROTO_IPV6, 25)}
 
 
 def states(targets: Sequence[tuple[Sequence[str], int]]) -> list[str]:
-    """Try all targets at the same time. Each has the addresses or names of one host, and a port.
+    """Probe all targets in parallel. A target is a pair: the addresses or names of one host, and a TCP port.
 
     Returns:
         For each, the state at the first address that responds. BLOCKED if none does, UNKNOWN if no name resolves.
@@ -48,7 +49,7 @@ def _state(names: Sequence[str], port: int) -> str:
 def _connect(probe: socket.socket, address: tuple[object, ...]) -> str:
     linux = sys.platform == "linux"
     if linux:
-        probe.setsockopt(*_KEEP_ERRORS[probe.family], 1)
+        probe.setsockopt(*_RECVERR_SOCKET_OPTIONS[probe.family], 1)
     probe.settimeout(_TIMEOUT)
     try:
         probe.connect(address)

@@ -3,7 +3,8 @@
 The API does not show damage: without vault.db, a server asks for shares like any sealed one, and then never joins. With
 a truncated file, it can start, and crash when it reads the missing part.
 
-The files are those of bbolt. Their first page is described in https://github.com/etcd-io/bbolt, internal/common/meta.go.
+The data files are bbolt databases. Their first page is described in https://github.com/etcd-io/bbolt,
+internal/common/meta.go.
 """
 
 from __future__ import annotations
@@ -21,16 +22,18 @@ Damage = Mapping[str, str]  # `kind` is DAMAGED or CRASHED. `why` continues the 
 _TERM, _KEYRING = b"CurrentTerm", b"core/keyring"
 _BLOCK = 1 << 20
 _META = struct.Struct("=16xI4xI28xQ")  # magic number, size of a page, number of pages
-_MAGIC = 0xED0CDAED
+_BBOLT_MAGIC = 0xED0CDAED
 # systemd results that mean a failure, as opposed to a deliberate stop or kill.
 _FAILURES = ("exit-code", "core-dump", "oom-kill", "protocol", "resources", "start-limit-hit")
-_GO_CRASH = ("panic: ", "fatal error: ", "[signal ")
-_LOGGED = re.compile(r"\d{4}-\d\d-\d\dT|\{")  # the log and audit records, which can contain untrusted text
-_JOURNAL_LINES, _REASON_LENGTH = 20_000, 400  # Go prints the stacks of all goroutines after the reason
+_GO_CRASH_PREFIXES = ("panic: ", "fatal error: ", "[signal ")
+# Matches log and audit lines. They are never quoted as a crash reason, because they can contain untrusted text.
+_LOG_LINE_RE = re.compile(r"\d{4}-\d\d-\d\dT|\{")
+# Many journal lines are needed, because Go prints the stacks of all goroutines after the reason for a crash.
+_JOURNAL_LINES, _REASON_LENGTH = 20_000, 400
 
 
 def of_server(data: str, crash: str) -> Damage | None:
-    """Return the damage of a server, by the results of `data_problem` and `crash_reason`; None if it has none."""
+    """Combine the results of `data_problem` and `crash_reason` into a `Damage`; None if both are empty."""
     if data:
         return {"kind": DAMAGED, "why": f"cannot use its data: {data}" + (f". It crashes: {crash}" if crash else "")}
     return {"kind": CRASHED, "why": f"crashes, or fails to start: {crash}"} if crash else None
@@ -63,7 +66,7 @@ def has_raft_data(log: Path) -> bool:
         return contains(log, _TERM)
     except PermissionError:
         raise
-    except OSError:  # `data_problem` reports it. Such a disk must not count as empty
+    except OSError:  # an unreadable disk must not count as empty; `data_problem` reports the error
         return True
 
 
@@ -77,7 +80,7 @@ def data_problem(log: Path) -> str:
     """
     database = log.parent.parent / "vault.db"
     try:
-        if truncated := _truncation(database) or _truncation(log):
+        if truncated := _truncation_problem(database) or _truncation_problem(log):
             return truncated
         has_keyring, has_term = contains(database, _KEYRING), contains(log, _TERM)
     except PermissionError:  # this process lacks permission, which is not damage
@@ -101,20 +104,24 @@ def crash_reason(unit: Mapping[str, object], runner: Callable[[Sequence[str]], s
         return ""
     query = ["journalctl", "--quiet", "--output=cat", f"--lines={_JOURNAL_LINES}", "_TRANSPORT=stdout"]
     printed = runner([*query, f"_SYSTEMD_INVOCATION_ID={unit['invocation']}"]) if unit["invocation"] else ""
-    return _reason_in(printed) or f"systemd reports {unit['result']}"
+    return _extract_crash_reason(printed) or f"systemd reports {unit['result']}"
 
 
-def _reason_in(printed: str) -> str:
-    lines = [line for line in printed.splitlines() if line.strip() and not _LOGGED.match(line)]
-    reason = [line for line in lines if line.startswith(_GO_CRASH)][:2]
-    if not reason and not any(line.startswith("==> ") for line in lines):  # after the banner, output is not an error message
+def _extract_crash_reason(printed: str) -> str:
+    lines = [line for line in printed.splitlines() if line.strip() and not _LOG_LINE_RE.match(line)]
+    reason = [line for line in lines if line.startswith(_GO_CRASH_PREFIXES)][:2]
+    # Without the startup banner (`==> `), the server failed early, and its last lines are the error message.
+    if not reason and not any(line.startswith("==> ") for line in lines):
         reason = lines[-3:]
     text = "; ".join(" ".join(line.split()).rstrip(".") for line in reason)
     return "".join(filter(str.isprintable, text))[:_REASON_LENGTH]
 
 
-def _truncation(file: Path) -> str:
-    """Return a message if a file ends before its last page. bbolt grows a file before it counts the new pages."""
+def _truncation_problem(file: Path) -> str:
+    """Return a message if a bbolt file is shorter than its header says; otherwise an empty string.
+
+    A growing file is never reported, because bbolt extends the file before it updates the page count.
+    """
     try:
         with file.open("rb") as handle:
             first, size = handle.read(_META.size), file.stat().st_size
@@ -122,7 +129,7 @@ def _truncation(file: Path) -> str:
         return ""
     magic, page_size, pages = _META.unpack(first.ljust(_META.size, b"\0"))
     needed = page_size * pages
-    return f"{file} is truncated after {size} of {needed} bytes" if magic == _MAGIC and size < needed else ""
+    return f"{file} is truncated after {size} of {needed} bytes" if magic == _BBOLT_MAGIC and size < needed else ""
 
 
 def contains(file: Path, text: bytes) -> bool:

@@ -17,10 +17,10 @@ SHARED = Path("/var/lib/secrets-users-path/revisions.json")  # this node's copy 
 
 
 class Revision(TypedDict):
-    """One version of a deployed value."""
+    """Identifies one version of the backup recipients or of a host secret."""
 
     digest: str
-    key_id: str  # only digests with the same key can be compared
+    key_id: str  # identifies the HMAC key; digests are comparable only if it is the same
     written: float  # seconds since the epoch
 
 
@@ -39,7 +39,7 @@ class Recipients(TypedDict):
 
 
 class Deployed(TypedDict):
-    """The part `deployed` of a node's report."""
+    """The backup recipients and host secret revisions on a node: the section `deployed` of its report."""
 
     recipients: Recipients | None
     own: Revisions
@@ -61,12 +61,15 @@ class _CheckerSettings(TypedDict):
 
 
 def read() -> Deployed:
-    """Read the deployed values, which needs root. Skip a missing or damaged file, because its own program reports that."""
+    """Read this node's backup recipients and host secret revisions. Needs root.
+
+    Missing or damaged files are skipped, because the programs that use them report that.
+    """
     deployed = Deployed(recipients=None, own=Revisions(recipients=None, host_secrets={}), shared={})
     with suppress(OSError, ValueError):
         deployed["recipients"], deployed["own"]["recipients"] = _recipients()
     with suppress(OSError, ValueError):
-        deployed["own"]["host_secrets"] = _host_secrets()
+        deployed["own"]["host_secrets"] = _host_secret_revisions()
     with suppress(OSError):
         deployed["shared"] = _valid_entries(files.read_or_empty(SHARED))
     return deployed
@@ -97,7 +100,7 @@ def _recipients() -> tuple[Recipients, Revision]:
     )
 
 
-def _host_secrets() -> dict[str, Revision]:
+def _host_secret_revisions() -> dict[str, Revision]:
     """Return an HMAC of each secret, because a plain hash would let a reader test guesses.
 
     The key is the checkers' role id, which is random, equal on all nodes, and in no report. The HMAC has only 32 bits, so

@@ -86,7 +86,7 @@ class Change:
 
 
 def entry_from(options: Mapping[str, Any]) -> Entry:
-    """Return an entry of the module's option `files`.
+    """Create an `Entry` from one item of the Ansible module's option `files`.
 
     Raises:
         HostFileError: its options contradict each other.
@@ -136,7 +136,7 @@ def plan(entries: Sequence[Entry], *, check_mode: bool = False) -> list[Change]:
             current = read(entry.path, new_directories=[str(Path(entry.path).parent)])
         else:
             current = read(entry.path, new_directories=new_directories)
-        if current.state not in (ABSENT, entry.state) and (current.state, entry.state) not in _REPLACEABLE:
+        if current.state not in (ABSENT, entry.state) and (current.state, entry.state) not in _ALLOWED_TYPE_CHANGES:
             raise HostFileError(
                 f"{entry.path} is a {current.state}, but must be a {entry.state}. Find out what created it, move it away, "
                 "and run this playbook again."
@@ -171,7 +171,7 @@ def validate(changes: Iterable[Change]) -> list[str]:
 
 
 def _accepted(entry: Entry, words: Sequence[str], copy: Path) -> bool:
-    """Return whether a command accepts `copy`, or False if it is not installed.
+    """Run a validation command on `copy`. Return True if it passes, or False if the command is not installed.
 
     Raises:
         HostFileError: the command rejected the content, or could not run.
@@ -230,7 +230,7 @@ def read(path: str, *, new_directories: Iterable[str] = ()) -> Current:
     try:
         with parent_of(path) as (directory, name):
             status = os.stat(name, dir_fd=directory, follow_symlinks=False)
-            kind = _kind(status.st_mode)
+            kind = _file_type(status.st_mode)
             return Current(
                 state=kind,
                 content=_read_file(directory, name) if kind == FILE else b"",
@@ -279,7 +279,7 @@ def _open_component(directory: int, component: str, path: str) -> int:
     return os.open(component, flags | os.O_NOFOLLOW, dir_fd=directory)
 
 
-_REPLACEABLE = {
+_ALLOWED_TYPE_CHANGES = {
     (LINK, FILE),  # a rename replaces the link itself, not its target
     (FILE, LINK),
     (FILE, ABSENT),
@@ -288,7 +288,7 @@ _REPLACEABLE = {
 }
 
 
-def _kind(mode: int) -> str:
+def _file_type(mode: int) -> str:
     for test, kind in ((stat.S_ISREG, FILE), (stat.S_ISDIR, DIRECTORY), (stat.S_ISLNK, LINK)):
         if test(mode):
             return kind
@@ -315,7 +315,7 @@ def _group_id(name: str) -> int | None:
         return None
 
 
-def _ids(entry: Entry) -> tuple[int, int]:
+def _uid_and_gid(entry: Entry) -> tuple[int, int]:
     uid, gid = _owner_id(entry.owner), _group_id(entry.group)
     if uid is None or gid is None:
         missing = f"user {entry.owner}" if uid is None else f"group {entry.group}"
@@ -336,7 +336,7 @@ def _differs(entry: Entry, current: Current) -> bool:
 
 def _make_directory(change: Change) -> None:
     entry = change.entry
-    uid, gid = _ids(entry)
+    uid, gid = _uid_and_gid(entry)
     with parent_of(entry.path) as (directory, name):
         if change.current.state == ABSENT:
             os.mkdir(name, 0o700, dir_fd=directory)
@@ -350,10 +350,10 @@ def _make_directory(change: Change) -> None:
 
 def _stage(entry: Entry) -> str:
     """Write the complete new file or link beside the old one, and return its temporary name."""
-    uid, gid = _ids(entry)
+    uid, gid = _uid_and_gid(entry)
     with parent_of(entry.path) as (directory, name):
         for leftover in os.listdir(directory):  # noqa: PTH208 - an open directory, not a path
-            # A power cut before the rename leaves this file, which can be a private key.
+            # Remove temporary files that a power cut has left behind, because they can contain a private key.
             if re.fullmatch(rf"\.{re.escape(name)}\.[0-9a-f]{{12}}", leftover):
                 os.unlink(leftover, dir_fd=directory)
         temporary = f".{name}.{secrets.token_hex(6)}"  # hidden: profile.d and logrotate.d must not pick it up
@@ -395,7 +395,7 @@ def _describe(state: str, content: bytes, target: str, *, hide: bool) -> str:
 def _current_attributes(current: Current) -> str:
     if current.state in (ABSENT, LINK):
         return current.state
-    return f"{current.state}, {_names_of(current.uid, current.gid)}, {current.mode:04o}"
+    return f"{current.state}, {_owner_and_group_names(current.uid, current.gid)}, {current.mode:04o}"
 
 
 def _expected_attributes(entry: Entry) -> str:
@@ -404,7 +404,7 @@ def _expected_attributes(entry: Entry) -> str:
     return f"{entry.state}, {entry.owner}:{entry.group}, {entry.mode:04o}"
 
 
-def _names_of(uid: int, gid: int) -> str:
+def _owner_and_group_names(uid: int, gid: int) -> str:
     try:
         return f"{pwd.getpwuid(uid).pw_name}:{grp.getgrgid(gid).gr_name}"
     except KeyError:

@@ -1,7 +1,7 @@
 """Identifies the node on this host from its server's configuration. Needs only the standard library.
 
-Host names are unreliable, because cloud images set their own. The configuration is reliable: each deployment makes this
-check before it writes the file.
+Host names are unreliable, because cloud images set their own. The configuration is reliable: each deployment verifies the
+node id before it overwrites the file.
 """
 
 from __future__ import annotations
@@ -16,7 +16,7 @@ from . import settings
 def another_node(node_id: str, members: Collection[str], root: Path = Path("/")) -> str:
     """Return the node id in this host's configuration if it differs from `node_id`; otherwise an empty string.
 
-    A former member without data can take a new name.
+    The id of a former member without Raft data is ignored, so that the host can be reused under a new name.
 
     Args:
         node_id: the node that the run expects here.

@@ -1,7 +1,7 @@
 """Finds servers on this host that no release of this collection installed. Needs only the standard library.
 
-A deployment writes the configuration first, and nothing removes it. So a host on which a deployment was killed
-either has it, or has no unit and no data. A retired host keeps it.
+Our own server is recognised by its configuration file, which a deployment writes first and never removes. So the unit and
+data of an interrupted deployment, or of a retired host, are not mistaken for another server's.
 """
 
 from __future__ import annotations
@@ -13,8 +13,8 @@ from pathlib import Path
 
 from ..products import PRODUCTS, Product
 
-# Words in the second line of server.hcl.j2, as each release wrote it. The first line depends on Ansible's settings.
-_OUR_CONFIGURATION = ("It restarts the servers one after the other.", "which only the gated rolling restart makes.")
+# Phrases that identify our server.hcl, from its second line in each release. The first line depends on Ansible's settings.
+_OUR_CONFIGURATION_MARKERS = ("It restarts the servers one after the other.", "which only the gated rolling restart makes.")
 
 _NAMES = ("vault", "openbao", "bao")
 _CONFIG_DIRS = ("etc/{}", "etc/{}.d", "usr/local/etc/{}", "usr/local/etc/{}.d", "opt/{}", "opt/{}/config")
@@ -22,8 +22,9 @@ _DATA_DIRS = ("var/lib/{}", "opt/{}", "srv/{}", "{}")
 _UNIT_DIRS = ("etc/systemd/system", "usr/local/lib/systemd/system", "usr/lib/systemd/system", "lib/systemd/system")
 _DATA_FILES = ("vault.db", "raft/raft.db", "core/_keyring")  # the last one is of the storage backend `file`
 
-_STORAGE = re.compile(r'^[^#\n]*\b(storage|backend)"?\s*(["{:]|\w+\s*\{)', re.MULTILINE)  # HCL or JSON; only servers
-_RUNS_SERVER = re.compile(r"^\s*ExecStart\s*=.*\b(vault|bao)[\s\\]+server\b", re.MULTILINE)
+# Matches a storage block in HCL or JSON, which only the configuration of a server has.
+_STORAGE_BLOCK_RE = re.compile(r'^[^#\n]*\b(storage|backend)"?\s*(["{:]|\w+\s*\{)', re.MULTILINE)
+_SERVER_EXEC_START_RE = re.compile(r"^\s*ExecStart\s*=.*\b(vault|bao)[\s\\]+server\b", re.MULTILINE)
 
 
 @dataclass(frozen=True)
@@ -62,8 +63,8 @@ def find(product: Product, data_dir: str, *, data_is_ours: bool = False, root: P
     bases = [own_data, *_candidate_dirs(root, _DATA_DIRS)]
     folders = [folder for base in bases for folder in (base, *base.glob("*/"))]
 
-    others = {file for file in configurations if _STORAGE.search(_text(file))}
-    others |= {file for file in units if _RUNS_SERVER.search(_text(file))}
+    others = {file for file in configurations if _STORAGE_BLOCK_RE.search(_text(file))}
+    others |= {file for file in units if _SERVER_EXEC_START_RE.search(_text(file))}
     others |= {folder for folder in folders if any((folder / name).is_file() for name in _DATA_FILES)}
     others -= ours
     if installed or data_is_ours:
@@ -81,7 +82,7 @@ def _files(product: Product, root: Path) -> tuple[Path, Path]:
 def _our_files(product: Product, root: Path) -> list[Path]:
     """Return the configuration file and the unit file if this collection wrote them, even if they were edited since."""
     configuration, unit = _files(product, root)
-    marks = {configuration: _OUR_CONFIGURATION, unit: (f" -t {product.paths['started_dir']} ",)}
+    marks = {configuration: _OUR_CONFIGURATION_MARKERS, unit: (f" -t {product.paths['started_dir']} ",)}
     return [file for file, words in marks.items() if any(marker in _text(file) for marker in words)]
 
 

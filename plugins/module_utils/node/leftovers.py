@@ -13,18 +13,18 @@ from pathlib import Path
 from ..products import Product
 
 _BACKUP_SETTINGS = "etc/secrets-backup/settings.json"
-_BACKUP_STATE = "var/lib/secrets-backup"  # with the PGP key, and decrypted backups of a run that was killed
-_ACME_ACCOUNT = "var/lib/secrets-certificate"
-# The directory of the backups can be shared, so only these are deleted: backups, their records, and interrupted transfers.
-_RECEIVED = re.compile(r"\d{8}T\d{6}Z-.+\.(backup|json)|.+\.audit\.json|\.\w+\.partial")
+_BACKUP_STATE_DIR = "var/lib/secrets-backup"  # with the PGP key, and decrypted backups of a run that was killed
+_ACME_ACCOUNT_DIR = "var/lib/secrets-certificate"
+# The backup directory may contain unrelated files, so delete only backups, their metadata, and partial transfers.
+_RECEIVED_FILE_RE = re.compile(r"\d{8}T\d{6}Z-.+\.(backup|json)|.+\.audit\.json|\.\w+\.partial")
 _PATH = r'^\s*"?{}"?\s*=\s*"(/[^"]*)"'
 
 
 @dataclass(frozen=True)
 class FormerMember:
-    """A host whose server is stopped.
+    """A host that has been removed from the cluster, and whose server is stopped.
 
-    A host that has left the group vault has lost that group's variables, so its own files say where its directories are.
+    Its directories are read from its own files, because it no longer has the variables of the inventory group `vault`.
 
     Attributes:
         product: OpenBao or Vault.
@@ -41,11 +41,11 @@ class FormerMember:
         return self._at(self.product.paths["config_dir"])
 
     def had_server(self) -> bool:
-        """Return whether a server was ever installed here. Nothing removes its configuration."""
+        """Return whether a server was ever installed here, judging by its configuration file, which is never removed."""
         return (self._config_dir / self.product.config_file).is_file()
 
     def backup_directories(self) -> list[str]:
-        """Return the directories that may have backups. The settings are removed with the program."""
+        """Return the backup directories from the inventory, and from the backup program's settings if they still exist."""
         directories = list(self.backup_dirs)
         with suppress(FileNotFoundError, ValueError, KeyError, TypeError):
             directories.append(json.loads((self.root / _BACKUP_SETTINGS).read_text())["storage"])
@@ -54,8 +54,8 @@ class FormerMember:
     def backup_files(self) -> list[Path]:
         """Return what `delete_backups` deletes, the key first."""
         found = [file for folder in self.backup_directories() for file in self._at(folder).glob("*")]
-        received = [file for file in found if _RECEIVED.fullmatch(file.name) and file.is_file()]
-        return [*sorted((self.root / _BACKUP_STATE).glob("*")), *received]
+        received = [file for file in found if _RECEIVED_FILE_RE.fullmatch(file.name) and file.is_file()]
+        return [*sorted((self.root / _BACKUP_STATE_DIR).glob("*")), *received]
 
     def delete_backups(self) -> None:
         """Delete the received backups, and the key that decrypts them."""
@@ -67,21 +67,23 @@ class FormerMember:
 
     def left(self) -> dict[str, list[str]]:
         """Return the paths that are left, by kind: `server`, `copy`, `backups`, `backup_key` and `audit`."""
-        data = [self._at(path) for path in self._configured("path")]
+        data = [self._at(path) for path in self._configured_paths("path")]
         copies = [path.with_name(f"{path.name}-before-recovery") for path in data]  # recover_quorum creates these
         data = [path for path in data if any(path.glob("**/*.db"))]
         keys = [*self._config_dir.glob("*/server.key"), *self._config_dir.glob("unseal-bundle*.json")]
-        logs = {self._at(path).parent for path in self._configured("file_path")} | {self._at(self.product.paths["log_dir"])}
+        logs = {self._at(path).parent for path in self._configured_paths("file_path")} | {
+            self._at(self.product.paths["log_dir"])
+        }
         found: dict[str, Iterable[Path]] = {
-            "server": [*data, *keys, *self.root.glob(_ACME_ACCOUNT)],
+            "server": [*data, *keys, *self.root.glob(_ACME_ACCOUNT_DIR)],
             "copy": [path for path in copies if path.exists()],
             "backups": {file.parent for file in self.backup_files() if file.suffix in (".backup", ".partial")},
-            "backup_key": (self.root / _BACKUP_STATE).glob("gnupg"),
+            "backup_key": (self.root / _BACKUP_STATE_DIR).glob("gnupg"),
             "audit": [folder for folder in logs if any(folder.glob("*"))],
         }
         return {kind: sorted(f"/{path.relative_to(self.root)}" for path in paths) for kind, paths in found.items()}
 
-    def _configured(self, setting: str) -> list[str]:
+    def _configured_paths(self, setting: str) -> list[str]:
         file = self._config_dir / self.product.config_file
         return re.findall(_PATH.format(setting), file.read_text(errors="replace"), re.MULTILINE) if file.is_file() else []
 

@@ -64,7 +64,7 @@ class ListenerState:
 
     @property
     def serves(self) -> bool:
-        """Whether the server processes requests, with a certificate of the CA file."""
+        """Whether the server processes requests, and its certificate was issued by a CA in the CA file."""
         return self.status in SERVING
 
     def as_dict(self) -> dict[str, object]:
@@ -88,7 +88,7 @@ def check(listener: Listener, ca: str) -> ListenerState:
         listener: the listener.
         ca: content of the clients' CA file, PEM.
     """
-    roots = _roots(ca)
+    roots = _parse_ca_certificates(ca)
     try:
         chain = _handshake(listener, _unverified_context())
         return ListenerState(
@@ -129,7 +129,7 @@ def problems(state: ListenerState, expected: str | None = None) -> list[str]:
     return messages
 
 
-def _roots(ca: str) -> list[bytes]:
+def _parse_ca_certificates(ca: str) -> list[bytes]:
     try:
         return certificates.from_pem(ca)
     except ValueError:  # `ListenerState.errors` will contain the reason
@@ -158,7 +158,7 @@ def _handshake(listener: Listener, context: ssl.SSLContext, name: str = "") -> l
         socket.create_connection((listener.address, listener.port), timeout=TIMEOUT) as raw,
         context.wrap_socket(raw, server_hostname=name or listener.names[0]) as secured,
     ):
-        # Python 3.13 has a public method for this, which does the same.
+        # Uses a private API, because the equivalent public method needs Python 3.13.
         sent = secured._sslobj.get_unverified_chain() or ()  # type: ignore[attr-defined]
         return [certificate.public_bytes(_DER) for certificate in sent]
 

@@ -1,4 +1,4 @@
-"""Reads the state of a member, on its host: whether it is settled, and its root token attempts."""
+"""Runs on a member: waits until its server reaches a stable state, and reads the state of root token generation."""
 
 from __future__ import annotations
 
@@ -31,7 +31,7 @@ def wait_until_settled(
     read: Callable[[Path], Mapping[str, Any]] = state.server_of,
     absent: Sequence[str] = (),
 ) -> SettledState:
-    """Wait until the server on this host is settled; see `members.is_settled`.
+    """Wait until the server on this host reaches a stable state, as `members.is_settled` defines it.
 
     Args:
         socket: the server's Unix socket.
@@ -54,7 +54,7 @@ def wait_until_settled(
 
 
 def root_attempt(socket: Path, path: str, record: str) -> dict[str, Any]:
-    """Return the state of root token attempts: our record, and the attempt in progress, which others can have started.
+    """Return our record of root token generation, and the server's current attempt, which anybody may have started.
 
     Args:
         socket: the server's Unix socket.

@@ -82,7 +82,7 @@ class Member:
 
 
 def voter_problems(autopilot: Autopilot, expected: Sequence[str], reported: Collection[str] = ()) -> list[str]:
-    """Return how the servers in Raft's configuration differ from the expected members, all of them healthy voters.
+    """Check that Raft's configuration has exactly the expected members, and that all of them are healthy voters.
 
     A cluster of n healthy voters survives the loss of (n - 1) // 2. If n is odd and one of the servers does not vote, it
     survives fewer. If n is even, the metrics do not show a single server that does not vote.
@@ -125,7 +125,7 @@ def voter_problems(autopilot: Autopilot, expected: Sequence[str], reported: Coll
 
 
 def member_problems(members: Sequence[Member], expected: Sequence[str]) -> list[str]:
-    """Return how the nodes differ from one cluster of exactly the expected members. A minority may be absent.
+    """Check that the nodes are unsealed and form one cluster of exactly the expected members. A minority may be absent.
 
     Args:
         members: reports of the nodes that were reached.
@@ -145,11 +145,12 @@ def member_problems(members: Sequence[Member], expected: Sequence[str]) -> list[
             problems.append(f"{member.name} has not joined the cluster yet. It joins when another node is unsealed.")
         elif member.sealed:
             problems.append(f"{member.name} is sealed. Unseal it with egi.secrets.operate.unseal.")
-        # The repair is a restart, which needs all members. Until then, deployments must remain possible.
+        # Report a missing encryption key only if all members are reachable. The repair is a restart, which needs them all,
+        # and deployments must not be blocked in the meantime.
         elif not absent and (obstacle := Standby(member.name, missing_key=member.missing_key).obstacle):
             problems.append(str(obstacle))
     reported = [*absent, *(member.name for member in members if member.missing_key)]
-    # A host that SSH cannot reach can be the active node.
+    # If all reachable nodes know a leader, do not report a missing active node: it may be a host that SSH cannot reach.
     active_is_absent = bool(absent) and all(member.leader for member in members)
     return problems + cluster_problems(members, expected, all_unsealed=not (problems or active_is_absent), reported=reported)
 
@@ -157,7 +158,7 @@ def member_problems(members: Sequence[Member], expected: Sequence[str]) -> list[
 def cluster_problems(
     members: Sequence[Member], expected: Sequence[str], *, all_unsealed: bool, reported: Collection[str] = ()
 ) -> list[str]:
-    """Return how the responding nodes differ from one cluster of exactly the expected members.
+    """Check that the responding nodes form one cluster of exactly the expected members.
 
     Args:
         members: reports of the nodes that were reached.

@@ -15,10 +15,10 @@ from ..common import commands
 
 Runner = Callable[[Sequence[str], str], "subprocess.CompletedProcess[str]"]
 
-_IDENTIFIER = re.compile(r"[a-z][a-z0-9_]{0,30}")
+_IDENTIFIER_RE = re.compile(r"[a-z][a-z0-9_]{0,30}")
 _TIMEOUT = 30  # s
-# Two commands in the same namespace: `list` in the same batch as the definition would print the state before it.
-_LOAD_AND_LIST = 'nft -f - && nft --stateless list table "$1" "$2"'
+# Runs nft twice, because a `list` in the same batch as the definition would print the table from before the change.
+_LOAD_AND_LIST_SCRIPT = 'nft -f - && nft --stateless list table "$1" "$2"'
 
 
 class NftError(Exception):
@@ -33,7 +33,7 @@ class Table:
     name: str
 
     def __post_init__(self) -> None:
-        if not (_IDENTIFIER.fullmatch(self.family) and _IDENTIFIER.fullmatch(self.name)):
+        if not (_IDENTIFIER_RE.fullmatch(self.family) and _IDENTIFIER_RE.fullmatch(self.name)):
             msg = f"'{self.family} {self.name}' is not a valid table name. Use lower-case letters, digits and underscores."
             raise NftError(msg)
 
@@ -74,7 +74,7 @@ def normalised(table: Table, definition: str, runner: Runner = run) -> str:
     Raises:
         NftError: nft refuses it, or it does not define the table.
     """
-    command = ["unshare", "--net", "sh", "-c", _LOAD_AND_LIST, "sh", table.family, table.name]
+    command = ["unshare", "--net", "sh", "-c", _LOAD_AND_LIST_SCRIPT, "sh", table.family, table.name]
     result = runner(command, replacing(table, definition))
     if result.returncode != 0:
         msg = f"nft refuses the definition of table {table.family} {table.name}: {result.stderr.strip()}"

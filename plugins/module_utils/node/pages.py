@@ -1,4 +1,4 @@
-"""The pages of the documentation that say how to solve a problem of the status."""
+"""Paths of the runbooks and manual pages to which health checks and error messages refer."""
 
 ACME = "docs/acme.md"
 ASK_AUDIT = "docs/runbooks/ask-audit.md"

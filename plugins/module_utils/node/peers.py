@@ -13,7 +13,7 @@ from urllib.parse import urlsplit
 from ..common import http_client
 
 _TIMEOUT = 3.0  # s
-_REQUESTS, _PAUSE = 10, 0.1  # one second in total, so that the server's timestamp changes once
+_REQUESTS, _PAUSE = 10, 0.1  # poll for up to one second, to see the server's whole-second timestamp change
 
 
 @dataclass(frozen=True)

@@ -16,14 +16,14 @@ from pathlib import Path
 from ..errors import PemError
 
 _BLOCK = re.compile(r"-----BEGIN ([A-Z0-9 ]+)-----(.*?)-----END \1-----", re.DOTALL)
-_STRAY_BOUNDARY = re.compile(
+_STRAY_BOUNDARY_RE = re.compile(
     r"\b(BEGIN|END) [A-Z0-9 ]*(CERTIFICATE|PRIVATE KEY)\b"
 )  # first or last line of an incomplete block
-_CERTIFICATES = ("CERTIFICATE", "X509 CERTIFICATE")
-_KEYS = ("PRIVATE KEY", "RSA PRIVATE KEY", "EC PRIVATE KEY")  # supported by Go's crypto/tls
-_SECRET = "PRIVATE KEY"  # noqa: S105 - end of the labels of keys
+_CERTIFICATE_LABELS = ("CERTIFICATE", "X509 CERTIFICATE")
+_KEY_LABELS = ("PRIVATE KEY", "RSA PRIVATE KEY", "EC PRIVATE KEY")  # supported by Go's crypto/tls
+_KEY_LABEL_SUFFIX = "PRIVATE KEY"  # the end of all PEM labels for private keys
 _DER = b"\x30"  # tag SEQUENCE, the first byte of every certificate
-_COLUMNS = 64
+_BASE64_LINE_LENGTH = 64
 
 
 def certificates_in(file: str | Path, variable: str) -> str:
@@ -61,12 +61,12 @@ def certificates(content: bytes) -> str:
         found = [content]
     else:
         blocks = _blocks(content)
-        if any(label.endswith(_SECRET) for label, _ in blocks):
+        if any(label.endswith(_KEY_LABEL_SUFFIX) for label, _ in blocks):
             raise PemError(
                 "contains a private key, but certificate files are readable by everyone. Remove the key from the file. If "
                 "others could read the file, create a new key."
             )
-        found = [_decode(body, "certificate") for label, body in blocks if label in _CERTIFICATES]
+        found = [_decode(body, "certificate") for label, body in blocks if label in _CERTIFICATE_LABELS]
     if not found:
         raise PemError(
             "contains no certificate. Use a PEM file, which begins with -----BEGIN CERTIFICATE-----. To convert a .p7b "
@@ -80,7 +80,7 @@ def certificates(content: bytes) -> str:
             raise PemError(
                 f"contains a certificate that cannot be read ({number} of {len(found)}). Copy the file again, as PEM."
             ) from None
-    return "".join(_encode(_CERTIFICATES[0], der) for der in found)
+    return "".join(_encode(_CERTIFICATE_LABELS[0], der) for der in found)
 
 
 def private_key(content: bytes) -> str:
@@ -95,7 +95,7 @@ def private_key(content: bytes) -> str:
             "is binary (DER or PKCS #12), not PEM. Convert it with `openssl pkey -inform DER -in FILE`, or a .p12 file "
             "with `openssl pkcs12 -nocerts -noenc -in FILE`."
         )
-    keys = [(label, body) for label, body in _blocks(content) if label.endswith(_SECRET)]
+    keys = [(label, body) for label, body in _blocks(content) if label.endswith(_KEY_LABEL_SUFFIX)]
     if len(keys) > 1:
         raise PemError(f"contains {len(keys)} private keys. Keep only the key of the certificate.")
     label, body = keys[0] if keys else ("", "")
@@ -104,7 +104,7 @@ def private_key(content: bytes) -> str:
             "has a passphrase, which the server cannot enter. Remove it with `openssl pkey -in FILE`, and encrypt the file "
             "with ansible-vault."
         )
-    if label not in _KEYS:
+    if label not in _KEY_LABELS:
         raise PemError("contains no private key that the server can read. Use the PEM that `openssl pkey -in FILE` prints.")
     return _encode(label, _decode(body, "key"))
 
@@ -120,7 +120,7 @@ def _blocks(content: bytes) -> list[tuple[str, str]]:
     text = text_of(content)
     if "\0" in text:
         raise PemError("mixes UTF-8 and UTF-16, as after `>>` in PowerShell. Save it as UTF-8.")
-    if _STRAY_BOUNDARY.search(_BLOCK.sub("", text)):
+    if _STRAY_BOUNDARY_RE.search(_BLOCK.sub("", text)):
         raise PemError("is damaged: a first or last line (such as -----BEGIN …-----) is incomplete. Copy the file again.")
     return _BLOCK.findall(text)
 
@@ -134,5 +134,5 @@ def _decode(body: str, what: str) -> bytes:
 
 def _encode(label: str, der: bytes) -> str:
     text = base64.b64encode(der).decode("ascii")
-    lines = [text[at : at + _COLUMNS] for at in range(0, len(text), _COLUMNS)]
+    lines = [text[at : at + _BASE64_LINE_LENGTH] for at in range(0, len(text), _BASE64_LINE_LENGTH)]
     return "\n".join([f"-----BEGIN {label}-----", *lines, f"-----END {label}-----", ""])

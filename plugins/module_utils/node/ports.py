@@ -34,9 +34,9 @@ def listening(address: str, ports: Sequence[int], proc: Path = PROC) -> dict[str
     server_address = _address(address)
     inodes: dict[int, str] = {}
     for bound, port, inode in _sockets(proc):
-        if port in ports and _conflict(bound, server_address):
+        if port in ports and _addresses_overlap(bound, server_address):
             inodes.setdefault(port, inode)
-    owners = _owners(set(inodes.values()), proc) if inodes else {}
+    owners = _socket_owners(set(inodes.values()), proc) if inodes else {}
     return {
         str(port): owners.get(inodes[port], {"pid": None, "command": None}) if port in inodes else None for port in ports
     }
@@ -75,7 +75,7 @@ def _address(text: str) -> Address:
         return _ALL_ADDRESSES
 
 
-def _conflict(one: Address, other: Address) -> bool:
+def _addresses_overlap(one: Address, other: Address) -> bool:
     # Go binds [::] to all IPv4 addresses too.
     if _ALL_ADDRESSES in (one, other):
         return True
@@ -107,7 +107,7 @@ def _decoded(text: str) -> Address:
     return getattr(address, "ipv4_mapped", None) or address
 
 
-def _owners(inodes: set[str], proc: Path) -> dict[str, Json]:
+def _socket_owners(inodes: set[str], proc: Path) -> dict[str, Json]:
     """Return the owner of each socket, by inode."""
     owners: dict[str, Json] = {}
     links = {f"socket:[{inode}]": inode for inode in inodes}

@@ -1,6 +1,7 @@
 """Finds nodes whose data is from before a recovery of the quorum. If unsealed, they would form a second cluster.
 
-recover_quorum writes a record to the nodes that are left, and each node that joins later gets it before it has data.
+The playbook recover_quorum writes a recovery record to the surviving nodes, and nodes that join later get it before any
+data. So a node that has data but lacks the newest record has missed the recovery.
 """
 
 from __future__ import annotations
@@ -15,7 +16,7 @@ States = Mapping[str, Mapping[str, Any] | None]
 
 
 def newest(records: Iterable[str]) -> str:
-    """Return the text of the newest record; empty if there is none."""
+    """Return the text of the newest recovery record; empty if there is none."""
     return max(filter(None, records), key=_time, default="")
 
 
@@ -31,8 +32,8 @@ def left_behind(states: States, roles: Mapping[str, str]) -> list[str]:
     with_data = [name for name, state in reached.items() if state.get("has_raft_data")]
     if last:
         return [name for name in with_data if reached[name].get("recovery", "") != last]
-    # Without a record: SSH does not reach the node that has it, or an earlier release has recovered the quorum. A node can
-    # only be active without a majority of the inventory if that majority is not in its cluster.
+    # No recovery record was found: its node may be unreachable, or an older release may have done the recovery. Infer it
+    # instead: if a node is active while most nodes of the inventory are sealed, those nodes cannot be in its cluster.
     members = [Member.from_node_state(name, state) for name, state in reached.items()]
     voters = {name for member in members if member.active and member.autopilot for name in member.autopilot.nodes}
     waiting = [name for name in with_data if roles.get(name) == "sealed" and name not in voters]

@@ -1,4 +1,4 @@
-"""Whether a node renews its own certificate, and how its last run ended. Both files are in the TLS directory."""
+"""Stores and reads the state of a node's automatic certificate renewal, in two files in the TLS directory."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from ..common import files, shapes
 
 SETTINGS = "renewal.json"  # the role node_certificate writes it first, and removes it last
 RESULT = "renewal-result.json"
-_LONGEST_RUN = 900.0  # s, as in secrets-certificate.service
+_RENEWAL_TIMEOUT = 900.0  # s, as in secrets-certificate.service
 
 
 class Renewal(TypedDict):
@@ -26,7 +26,7 @@ class Renewal(TypedDict):
 
 
 def write(directory: Path, error: str) -> None:
-    """Record the end of a run. `error` is empty after a success."""
+    """Record the result of a renewal run. `error` is empty after a success."""
     files.write(directory / RESULT, json.dumps({"time": time.time(), "error": error}))
 
 
@@ -57,7 +57,7 @@ def problem(state: Mapping[str, Any]) -> str:
     if not renews(state):
         return ""
     renewal: Renewal = state["tls"]["renewal"]
-    if (age := state["time"] - renewal["time"]) > 2 * renewal["interval"] + _LONGEST_RUN:
+    if (age := state["time"] - renewal["time"]) > 2 * renewal["interval"] + _RENEWAL_TIMEOUT:
         return (
             f"No run has ended for {age / 3600:.1f} h. Read `journalctl -u secrets-certificate`, and run egi.secrets.site."
         )

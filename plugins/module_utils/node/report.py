@@ -39,7 +39,7 @@ def read(
         node: options of the module node_state, for a host of the group vault.
         member: `bundle`, `root_record` and `attempt_path` of the module member_state, for such a host.
         commands: name of an optional part → the shell command that prints its report.
-        wake: a function to call before the checker's report is read.
+        wake: triggers a check by the failover checker, before its report is read.
         apt_cache: cache file for the output of apt, if the caller cannot write to /run.
 
     Raises:

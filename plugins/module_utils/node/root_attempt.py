@@ -23,7 +23,7 @@ from ..products import AUDIT_LOG
 from ..raft import ELECTION
 
 MAX_ATTEMPTS = 5  # how often one run starts a new attempt if somebody else keeps replacing it
-_NO_LEADER = 500  # status of a standby that knows no active node
+_NO_LEADER_STATUS = 500  # status of a standby that knows no active node
 _OK = range(200, 300)
 _RESUBMIT_ADVICE = "Operators who had submitted a share must run this again; their shares are still valid."
 
@@ -104,7 +104,7 @@ class AttemptResult:
 
 
 def restart_reason(attempt: Attempt, request: AttemptRequest, nonce: str, given: Sequence[int]) -> str | None:
-    """Return why a new attempt must be started, or "" for the first one. None: the recorded attempt is in progress."""
+    """Return why a new attempt must be started: "" if none was started yet, or None if the recorded one can continue."""
     if not attempt.started:
         if not nonce:
             return ""
@@ -113,7 +113,7 @@ def restart_reason(attempt: Attempt, request: AttemptRequest, nonce: str, given:
             f"{_RESUBMIT_ADVICE}"
         )
     if attempt.nonce != nonce:
-        return _other_attempt(attempt, request.earlier)
+        return _unexpected_attempt_message(attempt, request.earlier)
     if attempt.fingerprint != request.fingerprint.upper():
         return (
             f"The attempt in progress was for the PGP key {attempt.fingerprint or '(none)'}, not for that of "
@@ -128,7 +128,7 @@ def restart_reason(attempt: Attempt, request: AttemptRequest, nonce: str, given:
     return None
 
 
-def _other_attempt(attempt: Attempt, earlier: Sequence[str]) -> str:
+def _unexpected_attempt_message(attempt: Attempt, earlier: Sequence[str]) -> str:
     if attempt.nonce in earlier:
         return (
             "The active node still had an earlier attempt, from the last time that it was active. It was cancelled, no "
@@ -228,7 +228,7 @@ def _is_wrong_key(error: RefusedError) -> bool:
 def _refusal_message(error: RefusedError, wrong_sets: int) -> str:
     if not _is_wrong_key(error):
         return f"The attempt changed while shares were submitted ({'; '.join(error.reasons)}). Its status was read again."
-    if wrong_sets > 1:  # the first time, somebody else may have sent a share at the same moment
+    if wrong_sets > 1:  # tolerate one failure, which somebody else's concurrent share can cause
         raise NodeError("", f"The server does not accept the shares in the unseal bundle. No token was made. {WRONG_BUNDLE}")
     return (
         "The attempt contained a share that does not belong to this cluster (anybody can send one). The server removed all "
@@ -256,7 +256,7 @@ class SocketApi:
             try:
                 return Attempt.parse(self._request("GET", self._attempt))
             except RefusedError as error:
-                if not (error.redirected or error.status == _NO_LEADER) or time.monotonic() > deadline:
+                if not (error.redirected or error.status == _NO_LEADER_STATUS) or time.monotonic() > deadline:
                     raise
             time.sleep(0.5)
 
@@ -289,7 +289,7 @@ class SocketApi:
             parsed = {}
         if response.status in _OK:
             return parsed
-        # The part after the semicolon contains the correct nonce.
+        # Drop the text after the semicolon, because it contains the correct nonce.
         reasons = [str(reason).partition(";")[0] for reason in parsed.get("errors") or []]
         raise RefusedError(
             "",

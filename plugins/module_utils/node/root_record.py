@@ -1,4 +1,4 @@
-"""The record of generating a root token: a file on every node, with which another operator's run continues the attempt.
+"""Stores the progress of root token generation in a file on every node, so that another operator can continue it.
 
 Only root can read the file. It contains no secret in clear text: the token is PGP ciphertext.
 """
@@ -32,7 +32,7 @@ class Record:
         accessor: accessor of the token that expires. Empty: none.
         expires: expiry of that token.
         digest: SHA-256 of the file with that token. Empty: an earlier release wrote this record.
-        unswept: whether the search for root tokens of killed runs failed, so that one may still be valid.
+        unswept: whether the cleanup of root tokens left by killed runs failed, so that one may still be valid.
     """
 
     operator: str

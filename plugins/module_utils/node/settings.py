@@ -17,12 +17,14 @@ from . import damage
 
 Devices = Mapping[str, Mapping[str, Any]]  # name of an audit device → its `type` and `options`
 
-_STRING = r'"(?:[^"\\\n]|\\.)*"'
-_ASSIGNMENT = re.compile(rf"^\s*(\w+)\s*=\s*({_STRING})", re.MULTILINE)
-_AUDIT = re.compile(rf"^audit ({_STRING}) ({_STRING}) \{{(.*?)^\}}", re.MULTILINE | re.DOTALL)
-_API_PORT = re.compile(r'^\s*address\s*=\s*"[^"]*:(\d+)"', re.MULTILINE)
-_WRITABLE = re.compile(r"^ReadWritePaths=(.*)", re.MULTILINE)
-_ADMITTED = re.compile(r"saddr \{([^}]*)\} accept")
+_QUOTED_STRING_PATTERN = r'"(?:[^"\\\n]|\\.)*"'
+_ASSIGNMENT_RE = re.compile(rf"^\s*(\w+)\s*=\s*({_QUOTED_STRING_PATTERN})", re.MULTILINE)
+_AUDIT_BLOCK_RE = re.compile(
+    rf"^audit ({_QUOTED_STRING_PATTERN}) ({_QUOTED_STRING_PATTERN}) \{{(.*?)^\}}", re.MULTILINE | re.DOTALL
+)
+_API_PORT_RE = re.compile(r'^\s*address\s*=\s*"[^"]*:(\d+)"', re.MULTILINE)
+_READ_WRITE_PATHS_RE = re.compile(r"^ReadWritePaths=(.*)", re.MULTILINE)
+_ALLOWED_ADDRESSES_RE = re.compile(r"saddr \{([^}]*)\} accept")
 
 
 def read(config: Path, unit: Path, started_dir: Path | None, data_dir: Path, cluster_port: int) -> dict[str, Any] | None:
@@ -41,20 +43,22 @@ def read(config: Path, unit: Path, started_dir: Path | None, data_dir: Path, clu
     if not started:
         return None
     return {
-        # A reload adds the devices of the file on disk, but cannot change one that the server already has.
+        # Audit devices from the last start take precedence, because a reload can add devices but cannot change them.
         "audit": audit_devices(_text(config)) | audit_devices(started),
-        "api_ports": [int(port) for port in _API_PORT.findall(started)],
+        "api_ports": [int(port) for port in _API_PORT_RE.findall(started)],
         "raft_address": _raft_address(assignments(started).get("cluster_addr", ""), data_dir, cluster_port),
         "other_data_dir": _other_data_dir(storage(started).get("path", ""), data_dir),
-        "writable": _writable([started_unit]),
-        "writable_by_drop_ins": _writable(map(_text, unit.with_name(f"{unit.name}.d").glob("*.conf"))),
-        "admitted": " ".join(_ADMITTED.findall(_text(config.with_name("firewall.nft")))).replace(",", " ").split(),
+        "writable": _writable_paths([started_unit]),
+        "writable_by_drop_ins": _writable_paths(map(_text, unit.with_name(f"{unit.name}.d").glob("*.conf"))),
+        "admitted": " ".join(_ALLOWED_ADDRESSES_RE.findall(_text(config.with_name("firewall.nft"))))
+        .replace(",", " ")
+        .split(),
     }
 
 
 def assignments(text: str) -> dict[str, str]:
     """Return the first string value of each key in a part of the configuration."""
-    return {key: _unquoted(value) for key, value in reversed(_ASSIGNMENT.findall(text))}
+    return {key: _unquoted(value) for key, value in reversed(_ASSIGNMENT_RE.findall(text))}
 
 
 def storage(configuration: str) -> dict[str, str]:
@@ -81,12 +85,15 @@ def audit_devices(configuration: str) -> dict[str, dict[str, Any]]:
     """Return the audit devices in a configuration, by name."""
     return {
         _unquoted(name): {"type": _unquoted(kind), "options": assignments(body)}
-        for kind, name, body in _AUDIT.findall(configuration)
+        for kind, name, body in _AUDIT_BLOCK_RE.findall(configuration)
     }
 
 
 def _raft_address(url: str, data_dir: Path, port: int) -> str:
-    """Return the node's `host:port` in Raft. Raft's data overrides the configuration, so a wrong port can be reverted."""
+    """Return the `host:port` under which Raft knows this node.
+
+    Raft's data takes precedence over the configuration file, so that an operator can revert a wrongly configured port.
+    """
     configured = urlsplit(url).netloc
     wanted = f"{configured.rpartition(':')[0]}:{port}"
     if configured not in ("", wanted):
@@ -104,8 +111,8 @@ def _other_data_dir(configured: str, wanted: Path) -> str:
     return ""
 
 
-def _writable(units: Iterable[str]) -> list[str]:
-    return [path.lstrip("-+") for unit in units for line in _WRITABLE.findall(unit) for path in line.split()]
+def _writable_paths(units: Iterable[str]) -> list[str]:
+    return [path.lstrip("-+") for unit in units for line in _READ_WRITE_PATHS_RE.findall(unit) for path in line.split()]
 
 
 def _unquoted(value: str) -> str:

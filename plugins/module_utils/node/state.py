@@ -1,7 +1,7 @@
 """Reads the state of a node, on the node: process, files, listeners, filesystems. Changes nothing and needs no token.
 
 A restart is pending if the process runs other files than those on disk. File times do not show that reliably. So the unit
-copies its configuration and unit file into a directory of root at each start, and this module compares the copies, and
+copies its configuration and unit file into a root-owned directory at each start, and this module compares the copies, and
 `/proc/PID/exe`, with the files on disk.
 """
 
@@ -37,7 +37,7 @@ _START_TIMEOUT = 4.0  # seconds; a server that cannot start fails within this ti
 _SAMPLE = re.compile(r"^(?P<name>[a-zA-Z_:][\w:]*)(?:\{(?P<labels>[^}]*)\})?\s+(?P<value>\S+)")
 _LABEL = re.compile(r'(\w+)="((?:[^"\\]|\\.)*)"')
 # With these parameters the status is always 200. The body has the node's state.
-_HEALTH = "sys/health?standbyok=true&perfstandbyok=true&sealedcode=200&uninitcode=200"
+_HEALTH_PATH = "sys/health?standbyok=true&perfstandbyok=true&sealedcode=200&uninitcode=200"
 
 
 @dataclass(frozen=True)
@@ -191,7 +191,7 @@ def process_of(pid: int) -> Json | None:
 
 
 def versions_of(install_dir: Path, binary: str, process: Json | None) -> Json:
-    """Return the installed releases, the one that `current` selects, and the running one."""
+    """Return the installed server versions, the target of the symlink `current`, and the running version."""
     installed = sorted(path.parent.name for path in install_dir.glob(f"*/{binary}") if not path.parent.is_symlink())
     current = running = None
     with suppress(OSError):
@@ -230,7 +230,7 @@ def has_rollback_copies(node: Node) -> bool:
 
 
 def settings_of(node: Node, *, running: bool) -> Json | None:
-    """Return the settings that the server has now. `started_files` begins with its configuration and ends with its unit."""
+    """Return the server's effective settings. In `started_files`, the configuration is first and the unit file last."""
     if not node.started_files:
         return None
     config, unit, data_dir = node.started_files[0], node.started_files[-1], node.raft_log.parent.parent
@@ -320,27 +320,31 @@ def damage_of(node: Node, unit: Json, server: Json | None, runner: Runner = run)
     if ((server or {}).get("health") or {}).get("sealed") is False:
         return None
     data = damage.data_problem(node.raft_log)
-    # Check the port after the files, because a joining server opens its cluster port before it writes them.
+    # A joining server has incomplete files, which is not damage. It opens its cluster port before it writes them, so
+    # checking the port after the files avoids a race.
     if data and server and any(tcp_ports.listening(node.listen_address, [node.cluster_port]).values()):
         return None
     return damage.of_server(data, damage.crash_reason(unit, runner))
 
 
 def audit_of(path: Path, pid: int) -> Json | None:
-    """Return when a file changed, and whether the process has it open (None: not known); or None if it does not exist."""
+    """Return an audit file's modification time, and whether the server has it open (None if unknown).
+
+    The result is None if the file does not exist.
+    """
     try:
         file = path.stat()
     except OSError:
         return None
     is_open: bool | None
     try:
-        is_open = any(_is_file(descriptor, file) for descriptor in (_PROC / str(pid) / "fd").iterdir())
+        is_open = any(_refers_to_file(descriptor, file) for descriptor in (_PROC / str(pid) / "fd").iterdir())
     except OSError:
         is_open = None
     return {"modified": file.st_mtime, "open": is_open}
 
 
-def _is_file(descriptor: Path, file: os.stat_result) -> bool:
+def _refers_to_file(descriptor: Path, file: os.stat_result) -> bool:
     try:
         status = descriptor.stat()
     except OSError:  # the process has closed it
@@ -371,7 +375,7 @@ def get(unix_socket: Path, path: str, status: int = http.client.OK) -> str | Non
 
 def server_of(unix_socket: Path, getter: Callable[[Path, str], str | None] = get) -> Json:
     """Return the server's state from its API, which needs no token on the Unix socket."""
-    health, seal, leader = (_decoded(getter(unix_socket, path)) for path in (_HEALTH, "sys/seal-status", "sys/leader"))
+    health, seal, leader = (_decoded(getter(unix_socket, path)) for path in (_HEALTH_PATH, "sys/seal-status", "sys/leader"))
     metrics = getter(unix_socket, "sys/metrics?format=prometheus")
     errors = get(unix_socket, "sys/leader", http.client.INTERNAL_SERVER_ERROR) if health and not leader else None
     return {
@@ -452,7 +456,7 @@ def tls_of(node: Node) -> Json:
         "error": first.errors.get(node.name),
         "listeners": [state.as_dict() for state in states],
         "authorities": list(first.authorities),
-        "trust": _trust(trust, now),
+        "trust": _trusted_cas(trust, now),
         "renewal": renewal_record.read(node.certificate.parent),
     }
 
@@ -481,7 +485,7 @@ def _certificate_on_disk(path: Path, now: float) -> Json | None:
         return None
 
 
-def _trust(ca: str, now: float) -> list[Json]:
+def _trusted_cas(ca: str, now: float) -> list[Json]:
     try:
         return [certificates.read(der).as_dict(now) for der in certificates.from_pem(ca)]
     except (ValueError, IndexError):

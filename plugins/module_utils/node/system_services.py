@@ -1,4 +1,4 @@
-"""The services of the operating system that ours rely on: time and log rotation.
+"""Reads whether the operating system's time synchronisation and log rotation work.
 
 The site manages these services. So they are not registered like our own units, whose failures make site.yml fail.
 """
@@ -15,7 +15,7 @@ from . import units
 _TIME_SERVICES = ("systemd-timesyncd.service", "chrony.service", "ntpsec.service", "openntpd.service")
 _LOGROTATE = "logrotate.timer"
 _CONTAINER = Path("/run/systemd/container")
-_SYNC_GRACE = 900.0  # s after the start of a time service, in which it may have reached no server yet
+_SYNC_GRACE = 900.0  # seconds that a time service gets after its start to reach a time server
 _TIMEOUT = 10.0  # s
 
 
@@ -33,7 +33,7 @@ def read() -> dict[str, bool | None]:
 
 
 def _is_synchronised(services: list[units.Properties]) -> bool | None:
-    if not services or _CONTAINER.exists():  # the site has masked it, or the clock belongs to another host
+    if not services or _CONTAINER.exists():  # the time service is masked, or this is a container that uses its host's clock
         return None
     started = max(int(service["ExecMainStartTimestampMonotonic"]) for service in services) / 1e6
     if time.monotonic() - started < _SYNC_GRACE:

@@ -1,7 +1,8 @@
 """The rule that decides whether a standby can take over from the active node.
 
-Autopilot can report a standby as healthy in each of these cases. Callers supply the facts that they can read, and an unknown
-fact is never a cause. To add a cause, extend `Standby` and `Standby.obstacle`.
+Autopilot can report a standby as healthy even though it cannot take over; `Cause` lists the reasons. Callers supply the
+facts that they can read, and a missing fact never counts against a standby. To add a cause, extend `Standby` and
+`Standby.obstacle`.
 """
 
 from __future__ import annotations
@@ -43,7 +44,7 @@ class Standby:
 
     Attributes:
         name: its Raft node id.
-        missed_rotation: a rotation has recorded it as absent, and it was not restarted with the new data since.
+        missed_rotation: it was absent during a key rotation, and has not been restarted with the new data since.
         missing_key: the term of an encryption key that its server reports as missing; 0 if it reports none.
         changed_audit: the name of an audit device that differs from that of the active node.
         behind: the number of Raft entries by which it is behind the active node.
@@ -78,7 +79,8 @@ def obstacles(standbys: Sequence[Standby]) -> list[Obstacle]:
 def against_step_down(standbys: Sequence[Standby]) -> list[Obstacle]:
     """Return why the active node must not step down.
 
-    A step-down cannot name its successor. So every standby that Raft can elect must be able to take over, and one is needed.
+    The active node cannot choose its successor. So there must be an electable standby, and every electable standby must be
+    able to take over.
     """
     found = obstacles(standbys)
     return found if len(found) == len(standbys) else [obstacle for obstacle in found if obstacle.cause is not Cause.BEHIND]

@@ -1,4 +1,4 @@
-"""A record in the cluster of standbys that cannot become active, for reasons that the server's API does not show.
+"""A shared KV entry that lists the standbys that cannot become active, for reasons that the server's API does not show.
 
 Playbooks and all nodes write it, always with check-and-set.
 """
@@ -25,7 +25,7 @@ class Position:
     term: int = 0
 
     def includes(self, rotation: Position) -> bool:
-        """Return whether data at this position has the key of a rotation. The index or the term is enough."""
+        """Return whether this position is at or after a key rotation, by either the Raft index or the key term."""
         return self.index >= rotation.index or self.term >= rotation.term
 
 
@@ -57,7 +57,7 @@ class Record:
 
     @classmethod
     def from_response(cls, data: Mapping[str, Any] | None) -> Record:
-        """Parse the `data` of the server's response; None if the record does not exist."""
+        """Parse the `data` of the server's response. If the record does not exist, pass None to get an empty one."""
         content, metadata = ((data or {}).get(part) or {} for part in ("data", "metadata"))
         return replace(cls.from_text(str(content.get("record"))), version=int(metadata.get("version") or 0))
 
@@ -76,11 +76,11 @@ class Record:
             return cls()
 
     def text(self) -> str:
-        """Return the content as one string, because the audit log stores a hash of each value."""
+        """Serialise the record as one string. This keeps audit entries small, because they have a hash of each value."""
         return json.dumps({name: value for name, value in asdict(self).items() if name != "version"})
 
     def request_body(self) -> dict[str, object]:
-        """Return the request that stores the record, unless somebody else has written it since it was read."""
+        """Return the body of a check-and-set write, which fails if the record has changed since it was read."""
         return {"options": {"cas": self.version}, "data": {"record": self.text()}}
 
     @property

@@ -1,4 +1,4 @@
-"""Backup of a node's certificate and key while a new pair is tested.
+"""Backs up a node's certificate and key, so that they can be restored if a new pair does not work.
 
 An interruption at any point leaves a complete copy of the served pair in one of the two directories. A new pair is written
 with the certificate first, a restored pair with the key first. So an interruption between the two files always leaves the
@@ -61,9 +61,9 @@ def save(disk: Pair, backup: Pair, served: str, *, owner: str = "root", group: s
     if served and disk.sha256 == served:
         return [
             Entry(str(backup.directory), DIRECTORY, owner=owner, group=group, mode=0o700),
-            *_copies(disk, backup, owner=owner, certificate=(group, 0o600), key=(group, 0o600)),
+            *_copy_entries(disk, backup, owner=owner, certificate=(group, 0o600), key=(group, 0o600)),
         ]
-    if not served or (backup.sha256 and (backup.sha256 == served or _same(disk.key, backup.key))):
+    if not served or (backup.sha256 and (backup.sha256 == served or _same_content(disk.key, backup.key))):
         return []
     return [Entry(str(path), ABSENT, secret=True) for path in (backup.certificate, backup.key) if path.exists()]
 
@@ -83,11 +83,13 @@ def restore(disk: Pair, backup: Pair, *, owner: str = "root", group: str, key_gr
     """
     if backup.sha256 is None:
         raise NoBackupError(f"{backup.directory} has no certificate with a matching key. Nothing was restored.")
-    return _copies(backup, disk, owner=owner, certificate=(group, 0o644), key=(key_group, 0o640))
+    return _copy_entries(backup, disk, owner=owner, certificate=(group, 0o644), key=(key_group, 0o640))
 
 
-def _copies(source: Pair, target: Pair, *, owner: str, certificate: tuple[str, int], key: tuple[str, int]) -> list[Entry]:
-    """Return both files, the key first. A certificate file with a key in it gets the permissions of the key."""
+def _copy_entries(
+    source: Pair, target: Pair, *, owner: str, certificate: tuple[str, int], key: tuple[str, int]
+) -> list[Entry]:
+    """Return the entries that copy a pair, key first. A certificate file that contains a key gets the key's permissions."""
     has_key = b"PRIVATE KEY" in source.certificate.read_bytes()
     return [
         Entry(str(copy), FILE, original.read_bytes(), secret=secret, owner=owner, group=group, mode=mode)
@@ -98,5 +100,5 @@ def _copies(source: Pair, target: Pair, *, owner: str, certificate: tuple[str, i
     ]
 
 
-def _same(one: Path, other: Path) -> bool:
+def _same_content(one: Path, other: Path) -> bool:
     return one.is_file() and other.is_file() and one.read_bytes() == other.read_bytes()

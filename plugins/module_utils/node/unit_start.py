@@ -1,7 +1,7 @@
 """Starts, restarts and stops units for the module `units`, and runs jobs.
 
-A restart is decided by comparing the times of files with the start of the service. A handler would be lost if a run is
-interrupted after it has written the files.
+A service is restarted if its files were modified after it started. Ansible handlers are not used, because they are lost if a
+run is interrupted after it has written the files.
 """
 
 from __future__ import annotations
@@ -19,8 +19,8 @@ from . import units
 from .units import Properties
 
 SYSTEMD = Path("/etc/systemd/system")
-SERVERS = ("openbao", "vault")  # a restart would seal them
-_TIMEOUT = 2000.0  # s, enough for the longest time limit of a job, and to stop it
+SERVERS = ("openbao", "vault")  # this module refuses these units, because a restart would seal the server
+_TIMEOUT = 2000.0  # seconds; covers the longest job timeout, plus the time to stop that job
 _RETRY_DELAY = 10.0  # seconds before a failed job is retried; long enough for an election
 _RESULT_DROP_IN = """\
 # Managed by Ansible. Records the end of each run, for the status.
@@ -91,7 +91,7 @@ def last_run_succeeded(job: str) -> bool:
 
 
 def run_jobs(unless_worked: Collection[str], last: Collection[str]) -> None:
-    """Run each registered job, and a second time if it fails before its time limit. `units.read` has the results.
+    """Run each registered job, and retry once after any failure except a timeout. `units.read` has the results.
 
     Args:
         unless_worked: jobs that are not run if their last run was a success.
@@ -159,7 +159,7 @@ def _modification_times(path: Path) -> Iterator[float]:
         yield path.stat().st_mtime
 
 
-def _drop_in(job: str) -> Path:
+def _drop_in_path(job: str) -> Path:
     return SYSTEMD / f"{job}.d" / "result.conf"
 
 
@@ -168,12 +168,12 @@ def _register(wanted: DesiredUnit) -> bool:
     if wanted.state in ("stopped", "current"):
         return False
     job = units.job_of(wanted.name)
-    texts = {_drop_in(job): _RESULT_DROP_IN.format(file=units.result_file(job))} if job else {}
+    texts = {_drop_in_path(job): _RESULT_DROP_IN.format(file=units.result_file(job))} if job else {}
     texts[units.REGISTER / wanted.name] = ""
     missing = {path: text for path, text in texts.items() if not path.is_file() or path.read_text() != text}
     for path, text in missing.items():
         path.parent.mkdir(exist_ok=True)
-        path.parent.chmod(0o755)  # the status reads the monitoring host without root
+        path.parent.chmod(0o755)  # on the monitoring host, the status playbook reads this without root
         files.write(path, text, 0o644)
     return bool(missing)
 
@@ -182,9 +182,9 @@ def _unregister(name: str) -> None:
     (units.REGISTER / name).unlink(missing_ok=True)
     if job := units.job_of(name):
         units.result_file(job).unlink(missing_ok=True)
-        _drop_in(job).unlink(missing_ok=True)
+        _drop_in_path(job).unlink(missing_ok=True)
         with suppress(OSError):  # it has other drop-ins
-            _drop_in(job).parent.rmdir()
+            _drop_in_path(job).parent.rmdir()
 
 
 def _systemctl(verb: str, *names: str) -> None:

@@ -63,7 +63,7 @@ def show(names: Iterable[str]) -> dict[str, Properties]:
 
 
 def instances(name: str, unit: Properties) -> list[str]:
-    """Return the instances of an umbrella unit. postgresql.service stays active while postgresql@15-main.service is down."""
+    """Return the instances of an umbrella unit such as postgresql.service, which stays active even if they are down."""
     return [
         dependency
         for dependency in unit.get("Wants", "").split()
@@ -142,7 +142,8 @@ def _job_fault(name: str, unit: Properties) -> dict[str, Any] | None:
     if unit["LoadState"] == "not-found":
         return None
     result, run, ended = last_result(name) or ("", "", time.time())
-    if unit["ActiveState"] == "failed":  # also on a full disk, where the record stays empty
+    # systemd's state takes precedence, because the result file stays empty if the disk is full.
+    if unit["ActiveState"] == "failed":
         result, run = unit["Result"], unit["InvocationID"]
     if result not in ("", "success"):
         why = f"it did not end within {unit['TimeoutStartUSec']}" if result == "timeout" else reason(run, result)

@@ -41,7 +41,7 @@ class HostUpdates:
 
     @classmethod
     def from_simulation(cls, lines: Sequence[str]) -> HostUpdates:
-        """Read what `SCRIPT` prints: new kernels, Debian's mark for a reboot, and what apt would do."""
+        """Parse the output of `SCRIPT`: new kernels, Debian's reboot-required flag, and a simulated apt upgrade."""
         packages = [line for line in lines if line.startswith("Inst ")]
         security = [line for line in packages if "-security" in line]
         reboot = any(line.startswith(("/boot/", "/run/reboot-required")) for line in lines)

@@ -1,4 +1,4 @@
-"""The version of this collection, and the one that has deployed a host."""
+"""Compares the version of this collection with the version that last deployed a host."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ FILE = Path("/etc/egi-secrets-version")
 
 
 def numbers(version: str) -> tuple[int, ...]:
-    """Return major, minor and patch of a version such as v2.7.2; nothing for any other text."""
+    """Return (major, minor, patch) for a version such as v2.7.2; an empty tuple for any other text."""
     match = re.match(r"v?(\d+)\.(\d+)\.(\d+)", version)
     return tuple(map(int, match.groups())) if match else ()
 
