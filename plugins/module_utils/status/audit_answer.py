@@ -12,9 +12,9 @@ from .. import values
 from ..node.audit_log import OTHERS, Request, TokenUse
 
 LIMIT = 200  # default number of lines per page
-MOST_LINES = 20_000
-_TOP = 3  # most frequent values in the summary, unless a page has more than `LIMIT` lines
-LAST_PAGE = 100
+MAX_LINES = 20_000
+_TOP_VALUES_SHOWN = 3  # values per field in the summary; more are shown if the page size is above `LIMIT`
+MAX_PAGE = 100
 QUESTIONS = """\
 Ask one of these questions:
   -e path=secrets/vos/<vo>       who used this path, or a path below it; -e changes=true leaves out reads,
@@ -50,10 +50,10 @@ def question(options: Mapping[str, Any], operators: Iterable[Mapping[str, str]],
         if rotate and (not person or policy or options["changes"] or options["refused"]):
             raise ValueError("rotate=true needs a person, and cannot be combined with policy, changes or refused.")
         page, lines = options.get("page", 1), options.get("lines", LIMIT)
-        if not 1 <= lines <= MOST_LINES // max(page, 1) and page <= LAST_PAGE:
-            raise ValueError(f"lines is {lines}. Write 1 to {MOST_LINES // max(page, 1)}, or ask for a shorter period.")
-        if not 1 <= page <= LAST_PAGE:
-            raise ValueError(f"page is {page}. Write 1 to {LAST_PAGE}, or ask for a shorter period.")
+        if not 1 <= lines <= MAX_LINES // max(page, 1) and page <= MAX_PAGE:
+            raise ValueError(f"lines is {lines}. Write 1 to {MAX_LINES // max(page, 1)}, or ask for a shorter period.")
+        if not 1 <= page <= MAX_PAGE:
+            raise ValueError(f"page is {page}. Write 1 to {MAX_PAGE}, or ask for a shorter period.")
         path = _parse_option(values.path, "path", path) if path else ""
         until = _parse_option(values.time, "before", options["before"]) if options["before"] else now
         earliest = datetime.fromtimestamp(0, UTC) if rotate else until - timedelta(days=1)
@@ -71,14 +71,14 @@ def question(options: Mapping[str, Any], operators: Iterable[Mapping[str, str]],
         "tokens": bool(options["tokens"]),
         "since": f"{since:{_FORMAT}}",
         "until": f"{until:{_FORMAT}}",
-        "limit": MOST_LINES if rotate else lines * page,
+        "limit": MAX_LINES if rotate else lines * page,
         **({"rotate": True} if rotate else {}),
     }
     return {"problem": "", "search": search}
 
 
 def _api_paths(path: str) -> list[str]:
-    """Return the paths to search. `bao kv` hides the second part of a path in the teams' mount, so users omit it."""
+    """Return the API paths to search. For `teams/`, add the segments such as `data/` that `bao kv` hides from users."""
     if path == "teams":
         return [path, "team_keys"]
     mount, _, rest = path.partition("/")
@@ -109,8 +109,9 @@ def screen(
     """
     names = {operator["subject"].strip(): operator["name"] for operator in operators}
     lines = search["limit"] if search.get("rotate") else lines  # the list of secrets to rotate must be complete
-    top = lines if lines > LIMIT and not search.get("rotate") else _TOP
-    page = slice(-search["limit"], lines - search["limit"] or None)  # `limit` reaches to the end of the page
+    top = lines if lines > LIMIT and not search.get("rotate") else _TOP_VALUES_SHOWN
+    # `limit` counts the lines of this page and all newer pages.
+    page = slice(-search["limit"], lines - search["limit"] or None)
     searched = [result for result in results.values() if "count" in result]
     if search["tokens"]:
         uses = [TokenUse(**use) for result in searched for use in result["token_uses"]]
@@ -157,7 +158,7 @@ def screen(
         if count
         else [error(results) or no_match]
     )
-    text = [*summary, *_coverage(results, search["since"]), *(["", *_aligned(table)] if count else [])]
+    text = [*summary, *_coverage_lines(results, search["since"]), *(["", *_align_columns(table)] if count else [])]
     if count > search["limit"]:
         next_page = f"-e before={search['until']} -e page={search['limit'] // lines + 1} -e lines={lines}"
         text.append(f"{count - search['limit']} older lines are not shown. To see them, add {next_page}")
@@ -166,7 +167,11 @@ def screen(
         *(value for counter in totals.values() for value, _ in counter.most_common(top)),
     ]
     subjects = sorted({match[0] for cell in cells for match in _SUBJECT.finditer(cell)} | _subjects_in(table, names))
-    text += ["", *(f"{names.get(subject, _short(subject))} is {subject}" for subject in subjects)] if subjects else []
+    text += (
+        ["", *(f"{names.get(subject, _shorten_for_display(subject))} is {subject}" for subject in subjects)]
+        if subjects
+        else []
+    )
     missing = [
         f"{node} is missing from this result: {_reason(result)}."
         for node, result in results.items()
@@ -176,7 +181,7 @@ def screen(
 
 
 def _totals(results: Iterable[Mapping[str, Any]], names: Mapping[str, str]) -> dict[str, Counter[str]]:
-    """Return the totals of all nodes, with the names of operators."""
+    """Sum the request counts of all nodes, and replace operators' subjects with their names."""
     totals: dict[str, Counter[str]] = defaultdict(Counter)
     for result in results:
         for field, pairs in result.get("totals", {}).items():
@@ -189,13 +194,13 @@ def _totals(results: Iterable[Mapping[str, Any]], names: Mapping[str, str]) -> d
 def _summary(totals: Mapping[str, Counter[str]], top: int) -> Iterator[str]:
     """Yield a line for each field, with its most frequent values."""
     for field, counter in totals.items():
-        frequent = [f"{_short(value)} ({count})" for value, count in counter.most_common(top)]
+        frequent = [f"{_shorten_for_display(value)} ({count})" for value, count in counter.most_common(top)]
         frequent += [f"and {len(counter) - top}{' or' if OTHERS in counter else ''} more"] if len(counter) > top else []
-        yield f"  {field + ':':<11}" + (", " if top == _TOP else "\n" + " " * 13).join(frequent)
+        yield f"  {field + ':':<11}" + (", " if top == _TOP_VALUES_SHOWN else "\n" + " " * 13).join(frequent)
 
 
-def _coverage(results: Mapping[str, Mapping[str, Any]], since: str) -> list[str]:
-    """Return which period the files cover. Each node only logs while it is active."""
+def _coverage_lines(results: Mapping[str, Mapping[str, Any]], since: str) -> list[str]:
+    """Return lines that say when each node's audit files begin. A node logs requests only while it is active."""
     begins = {node: result["begins"] for node, result in results.items() if "begins" in result}
     if not begins:
         return []
@@ -233,15 +238,15 @@ def _subjects_in(table: Sequence[Sequence[str]], names: Mapping[str, str]) -> se
     return {subject for subject, name in names.items() if any(row[1] == name for row in table)}
 
 
-def _aligned(table: Sequence[Sequence[str]]) -> Iterator[str]:
-    cells = [[_short(cell) or "-" for cell in row] for row in table]
+def _align_columns(table: Sequence[Sequence[str]]) -> Iterator[str]:
+    cells = [[_shorten_for_display(cell) or "-" for cell in row] for row in table]
     widths = [max(map(len, column)) for column in zip(*cells, strict=True)]
     for row in cells:
         yield "  ".join(cell.ljust(width) for cell, width in zip(row, widths, strict=True)).rstrip()
 
 
-def _short(text: str) -> str:
-    """Return a text with short subjects, and without control characters, which a client may have sent in a path."""
+def _shorten_for_display(text: str) -> str:
+    """Abbreviate the users' subjects in a text, and mask control characters, which a client may have sent in a path."""
     return _SUBJECT.sub(r"\1…", "".join(char if char.isprintable() else "?" for char in text))
 
 
@@ -272,7 +277,7 @@ def _token_rows(uses: Sequence[TokenUse], until: str, names: Mapping[str, str]) 
 
 
 def _addresses(history: Iterable[TokenUse], what: str) -> str:
-    """Return the addresses of these uses, each with its first time."""
+    """List the client addresses of the token uses of kind `what`, each with the time when it first appears."""
     first: dict[str, str] = {}
     for use in history:
         if use.what == what:

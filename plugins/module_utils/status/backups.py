@@ -17,7 +17,7 @@ class NewestBackup:
 
     Attributes:
         age: seconds since it was received.
-        hosts: the hosts whose newest verified backup is less than half an interval older.
+        hosts: the hosts that have a verified backup of about this age, within half a backup interval.
         rehearsed: seconds since the operators' shares last opened a backup; None: never.
     """
 
@@ -61,7 +61,7 @@ def newer_backup_warning(reports: Reports, taken: float) -> str:
 
 
 def to_open(reports: Reports, folder: str, before: str) -> dict[str, Any]:
-    """Choose the backup that the operators open with their shares.
+    """Choose the backup that operators will unseal on a temporary server, to restore secrets or rehearse a restore.
 
     Args:
         reports: member → the output of `secrets-backup status` there.
@@ -96,7 +96,7 @@ def _until(before: str) -> float:
 
 
 def _newest(reports: Reports, before: str) -> tuple[float, str, str]:
-    """Return when the newest verified backup from before a time was received, its host and its name."""
+    """Return (arrival time, host, name) of the newest verified backup that is older than `before`."""
     until = _until(before)
     candidates = [
         (arrival(backup)[0], host, backup["name"])

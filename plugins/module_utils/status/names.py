@@ -1,4 +1,4 @@
-"""Where the generic names are, and when they last moved, from the reports of the checkers."""
+"""Extracts from the failover checkers' reports where each generic name points, and when it last moved."""
 
 from __future__ import annotations
 
@@ -30,7 +30,7 @@ def last_accepted(reports: Sequence[CheckerReport | None]) -> dict[str, float | 
 
 
 def served(report: CheckerReport | None, down: Collection[str]) -> bool | None:
-    """Return whether each name is at a site that serves it, and that is not in `down`; None without a report."""
+    """Return whether every generic name points to a serving site that is not in `down`; None without a report."""
     if report is None:
         return None
     places = {name: entry["at"] for name, entry in report["names"].items()}

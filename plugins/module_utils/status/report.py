@@ -109,7 +109,7 @@ def status_of(
         moves=last_moves(facts.checkers),
         todo=[*results.findings, *more],
         notes=[
-            *_limit_note(nodes),
+            *_excluded_nodes_note(nodes),
             *unreachable.notes,
             *results.notes,
             *_clock_note(nodes, facts),
@@ -121,7 +121,7 @@ def status_of(
 
 
 def with_reports(status: Status, reports: Sequence[Report], muted: Sequence[mutes.Mute] = ()) -> Status:
-    """Return the status with what the optional parts report. Each cause is listed once, critical ones first."""
+    """Add the reports of the optional components to the status. Each problem is listed once, critical ones first."""
     findings = status.todo + [finding for report in reports for finding in report.findings]
     explained = {finding.alert for finding in findings}
     symptoms = [symptom for report in reports for symptom in report.symptoms if symptom.alert not in explained]
@@ -143,7 +143,7 @@ def _not_checked(nodes: Sequence[NodeStatus], facts: ServiceFacts) -> list[str]:
 
 
 def _cluster(facts: Facts) -> str:
-    """Return the summary of the cluster's state. Autopilot notices a lost member late, so node states count too."""
+    """Summarise the cluster's state. Also use the nodes' own states, because autopilot is slow to notice a lost member."""
     active = next((member for member in facts.members.values() if member.active and member.autopilot), None)
     if active is None or active.autopilot is None:
         by_api = [node.node for node in facts.nodes if node.serves and "active" in (node.state, node.api_role)]
@@ -178,7 +178,7 @@ def _configuration(facts: ServiceFacts, *, has_leader: bool) -> str:
     return "Configuration: not compared. Set OIDC_ACCESS_TOKEN or VAULT_TOKEN, and run this again."
 
 
-def _limit_note(nodes: Sequence[NodeStatus]) -> list[str]:
+def _excluded_nodes_note(nodes: Sequence[NodeStatus]) -> list[str]:
     excluded = [node.node for node in nodes if node.state == "not asked"]
     return [f"Only a part of the service was checked, without {', '.join(excluded)} (--limit)."] if excluded else []
 

@@ -22,7 +22,7 @@ from .report import Status
 
 WIDTH = 110
 HEADINGS = ("NODE", "SITE", "STATE", "VERSION", "UP", "VOTER", "LAG", "CLOCK", "TLS", "DISK", "AUDIT", "RESTART")
-_BLOCKED_SHOWN = 3
+_MAX_BLOCKED_USERS_SHOWN = 3
 _MUTE_ADVICE = (
     "To mute a warning that you cannot fix now, add its line to group_vars/all.yml, fill in the reason, and run "
     "egi.secrets.deploy.monitoring:"
@@ -34,13 +34,13 @@ def screen(status: Status, operators: Mapping[str, str] | None = None) -> str:
     """Return the status as text. `operators` maps subjects to names, because a hold stores only its author's subject."""
 
     def lines(*messages: str) -> list[str]:
-        return [line for message in messages for line in _wrapped(_with_operator_names(message, operators or {})) or [""]]
+        return [line for message in messages for line in _wrap_text(_with_operator_names(message, operators or {})) or [""]]
 
     table = [list(HEADINGS), *(_row(node) for node in status.nodes)]
     widths = [max(len(row[column]) for row in table) for column in range(len(HEADINGS))]
     rows = ["  ".join(cell.ljust(width) for cell, width in zip(row, widths, strict=True)).rstrip() for row in table]
     notes = [f"Note: {note}" for note in status.notes]
-    facts = lines("", status.cluster, status.configuration, *_facts(status), *notes)
+    facts = lines("", status.cluster, status.configuration, *_fact_lines(status), *notes)
     if how_to_mute := mutes.suggested_lines(status.todo, time.time()):
         facts += [*lines("", _MUTE_ADVICE), *how_to_mute]
     muted = [
@@ -58,7 +58,7 @@ def _with_operator_names(text: str, operators: Mapping[str, str]) -> str:
 
 def _problems(status: Status) -> Iterator[str]:
     if not status.todo:
-        yield _no_problem(status)
+        yield _all_clear_message(status)
         return
     critical, warnings = (
         [finding for finding in status.todo if finding.check.severity == kind] for kind in (CRITICAL, WARNING)
@@ -70,7 +70,7 @@ def _problems(status: Status) -> Iterator[str]:
     yield from (f"To do: {finding} [{finding.check.severity}: {finding.check.name}]" for finding in (*critical, *warnings))
 
 
-def _no_problem(status: Status) -> str:
+def _all_clear_message(status: Status) -> str:
     left_out = f" Not checked: {', '.join(status.not_checked)}." if status.not_checked else ""
     if count := len(status.muted):
         return f"No problem was found, except {count} muted warning{'s' * (count > 1)}.{left_out}"
@@ -81,14 +81,14 @@ def _no_problem(status: Status) -> str:
     )
 
 
-def _facts(status: Status) -> Iterator[str]:
+def _fact_lines(status: Status) -> Iterator[str]:
     if deployed := {node.deployed_with for node in status.nodes if node.deployed_with is not None}:
         versions = " and ".join(version or "before 1.1.0" for version in sorted(deployed))
         advice = "" if deployed == {VERSION} else " See docs/upgrading.md."
         yield f"The nodes were deployed with egi.secrets {versions}. This controller has {VERSION}.{advice}"
     if status.served is False:
         yield "A generic name is NOT served, or that is not known yet."
-    elif status.served and not _access_in_doubt(status):
+    elif status.served and not _users_may_be_locked_out(status):
         yield "Users are served."
     yield from _names(status)
     for site, hold in status.holds.items():
@@ -96,10 +96,10 @@ def _facts(status: Status) -> Iterator[str]:
     for booking in status.bookings:
         yield _booking(booking)
     blocked = sorted(status.blocked or (), key=lambda user: user["since"], reverse=True)
-    for user in blocked[:_BLOCKED_SHOWN]:
+    for user in blocked[:_MAX_BLOCKED_USERS_SHOWN]:
         reason = f" since {user['since']} by {user['by']} ({user['why']})" if user["since"] else ""
         yield f"Blocked: {user['subject']}{reason}."
-    if more := len(blocked[_BLOCKED_SHOWN:]):
+    if more := len(blocked[_MAX_BLOCKED_USERS_SHOWN:]):
         yield f"{more} more users are blocked. -e output=json lists all."
     if status.lock is not None:
         yield status.lock or "Nobody is changing the service."
@@ -117,7 +117,7 @@ def _facts(status: Status) -> Iterator[str]:
         )
 
 
-def _access_in_doubt(status: Status) -> bool:
+def _users_may_be_locked_out(status: Status) -> bool:
     """Return whether users may be locked out, although the generic names point to sites that work."""
     checks = {finding.check for finding in status.todo} | {finding.check for finding, _ in status.muted}
     outages = {check for check in checks if (check.severity, check.scope) == (CRITICAL, SERVICE)} - {backups_stopped.STOPPED}
@@ -156,7 +156,7 @@ def _time(seconds: float) -> str:
     return format_time(seconds) if 0 <= seconds < MAX_TIME else "an unknown time"
 
 
-def _wrapped(text: str) -> list[str]:
+def _wrap_text(text: str) -> list[str]:
     return textwrap.wrap(text, WIDTH, subsequent_indent="  ", break_long_words=False, break_on_hyphens=False)
 
 
@@ -166,18 +166,18 @@ def _row(node: NodeStatus) -> list[str]:
         node.site,
         node.state,
         node.version or "-",
-        _or_dash(node.up, duration),
+        _format_or_dash(node.up, duration),
         "?" if node.voter is None else "yes" if node.voter else "NO",
-        _or_dash(node.behind, str),
+        _format_or_dash(node.behind, str),
         "-" if node.clock is None else clock(*node.clock),
-        _or_dash(node.tls_days, lambda days: f"{days:.0f} d"),
-        _or_dash(node.disk_free, lambda percent: f"{percent:.0f} %"),
-        _or_dash(node.audit_age, duration),
+        _format_or_dash(node.tls_days, lambda days: f"{days:.0f} d"),
+        _format_or_dash(node.disk_free, lambda percent: f"{percent:.0f} %"),
+        _format_or_dash(node.audit_age, duration),
         "pending" if node.restart_pending else "-",
     ]
 
 
-def _or_dash(value: Any, text: Callable[[Any], str]) -> str:  # noqa: ANN401 - any number
+def _format_or_dash(value: Any, text: Callable[[Any], str]) -> str:  # noqa: ANN401 - any number
     return "-" if value is None else text(value)
 
 
