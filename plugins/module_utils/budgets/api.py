@@ -40,18 +40,18 @@ class Api:
         return self.ask("GET", f"{_RECORDS}/{name}").get("data") or {}
 
     def store(self, name: str, content: Mapping[str, Any]) -> None:
-        """Store a record for all nodes. OpenBao refuses JSON with more than a thousand strings, so join long lists."""
+        """Store a shared KV entry. Callers must join long lists: OpenBao refuses JSON with over 1,000 strings."""
         self.ask("POST", f"{_RECORDS}/{name}", {"data": content})
 
     def first_sizes(self, sizes: Mapping[str, int]) -> dict[str, int]:
-        """Return the sizes of large folders at the cluster's first measurement. On the first call, store `sizes`."""
+        """Return the baseline sizes of large folders, from the cluster's first measurement. If none exist, store `sizes`."""
         if record := self.record("first-sizes"):
             return dict(json.loads(record["sizes"]))
         self.store("first-sizes", {"sizes": json.dumps(sizes)})
         return dict(sizes)
 
     def secrets(self) -> Iterator[tuple[str, int]]:
-        """Yield the API path and the size of each secret, from a snapshot. Its values are encrypted."""
+        """Yield the API path and size of each secret. They come from a snapshot, so the job never sees a decrypted value."""
         if not (mount := self.ask("GET", "sys/mounts").get("secrets/")):
             return  # the mount was deleted, so there are no secrets
         prefix = f"logical/{mount['uuid']}/"

@@ -15,7 +15,7 @@ FORMAT = 1
 
 @dataclass(frozen=True)
 class Ages:
-    """The ages of the files.
+    """The ages of the rotated audit files.
 
     Attributes:
         clock: the elapsed time since this record was created.
@@ -45,5 +45,5 @@ def read(path: Path) -> Ages | None:
 
 
 def write(path: Path, ages: Ages) -> None:
-    """Replace the file."""
+    """Save the ages to a file, replacing its content."""
     json_files.write(path, {"format": FORMAT, **asdict(ages)})

@@ -1,7 +1,7 @@
 """`secrets-backup limit-audit`: keeps the audit files within their limit. It runs as the server's user.
 
-logrotate rotates once a day. This rotates a large file early, with a name that logrotate does not count, so a flood does not
-push out the files of earlier days. It deletes both kinds when their retention period ends.
+logrotate rotates once a day. This job rotates a large file early, under a name that logrotate ignores, so that a flood of
+requests does not push out the files of earlier days. It deletes all rotated files when their retention period ends.
 """
 
 from __future__ import annotations
@@ -24,10 +24,13 @@ from . import audit_ages, settings
 from .settings import MB, Limits
 
 JOB = "audit-limit"
-KEEP_FREE = 1.5  # keep this multiple of the disk reserve free, so that a request flood does not block users' writes
+FREE_RESERVE_FACTOR = (
+    1.5  # keep this multiple of the disk reserve free, so that a request flood does not block users' writes
+)
 _PARTS = 10  # rotate the current file when it takes 1/10 of the space that the files of earlier days leave free
-_SAVE_INTERVAL = 600  # seconds after which the ages are written, even if the files are the same
-_COMPRESS_DELAY = 60  # seconds, if disk space allows, because rsyslog ships only uncompressed files
+_SAVE_INTERVAL = 600  # seconds after which the ages are saved, even if no audit file was added or deleted
+# Seconds to leave a rotated file uncompressed if disk space allows, because rsyslog ships only uncompressed files.
+_COMPRESS_DELAY = 60
 _REOPEN_TIMEOUT = 2.0  # seconds to wait for the server's first entry in the new file
 _ROTATED = re.compile(r"-(early-)?\d{8}-(\d{10})(\.gz)?$")
 
@@ -96,7 +99,7 @@ class AuditLog:
         self._unfinished.unlink(missing_ok=True)
         self._expire()
         self._enforce_limit()
-        while uncompressed := [file for file in self._rotated() if file.early and file.path.suffix != ".gz"]:
+        while uncompressed := [file for file in self._rotated_files() if file.early and file.path.suffix != ".gz"]:
             can_wait = (
                 abs(time.time() - uncompressed[0].time) < _COMPRESS_DELAY and self._report["used"] < self._report["room"] / 2
             )
@@ -107,8 +110,8 @@ class AuditLog:
         return 0
 
     def _expire(self) -> None:
-        """Delete the files whose retention period has ended. For files found by the first run, it starts at that run."""
-        before, uptime, names = self._ages, time.monotonic(), [_name_without_gz(file.path) for file in self._rotated()]
+        """Delete the files whose retention period has ended. Files that predate this job are aged from its first run."""
+        before, uptime, names = self._ages, time.monotonic(), [_name_without_gz(file.path) for file in self._rotated_files()]
         self._ages = (
             before.advanced(names, uptime) if before else audit_ages.Ages(Elapsed(0, uptime), dict.fromkeys(names, 0))
         )
@@ -133,39 +136,39 @@ class AuditLog:
             self._report["deleted"] = time.time()
         used, capacity = self._measure()
         # Prefer compression to deletion: do not count one file that awaits compression, unless the disk is nearly full.
-        waiting = [file.size for file in self._counted() if file.early and file.path.suffix != ".gz"]
+        waiting = [file.size for file in self._files_subject_to_limit() if file.early and file.path.suffix != ".gz"]
         if waiting and settings.free(self._current.parent) > 2 * waiting[0]:
             used -= waiting[0]
-        for file in to_delete(self._counted(), used - self._limits.audit, used - capacity):
+        for file in to_delete(self._files_subject_to_limit(), used - self._limits.audit, used - capacity):
             file.path.unlink(missing_ok=True)
             self._report["deleted"] = time.time()
             print(f"Deleted {file.path.name} early, because the audit log is out of disk space", flush=True)
         self._publish()
 
     def _measure(self) -> tuple[int, int]:
-        """Return the bytes that count against the limit, and the bytes that they may take on this disk."""
-        used = sum(file.size for file in self._counted()) + _size(self._current)
+        """Return the audit log's current size and its allowed size, in bytes. Low disk space reduces the allowed size."""
+        used = sum(file.size for file in self._files_subject_to_limit()) + _size(self._current)
         directory = self._current.parent
         shared = directory.stat().st_dev == self._limits.data_dir.stat().st_dev
         free = settings.free(directory)
-        spare = free - (KEEP_FREE * self._limits.reserve if shared else (used + free) / _PARTS)
-        # A full disk must not erase the log.
+        spare = free - (FREE_RESERVE_FACTOR * self._limits.reserve if shared else (used + free) / _PARTS)
+        # Keep a minimum allowance, so that the audit log is not deleted when other data fills the disk.
         minimum = self._history_bytes() + self._limits.reserve / _PARTS if shared else 0
         return used, int(min(self._limits.audit, max(minimum, used + spare)))
 
     def _history_bytes(self) -> int:
-        """Return the bytes of the counted files that a flood did not cause."""
-        counted = self._counted()
+        """Return the total size of the rotated files that count towards the limit, except those from request floods."""
+        counted = self._files_subject_to_limit()
         return sum(file.size for file in set(counted) - set(_flood_files(counted)))
 
-    def _counted(self) -> list[Rotated]:
-        """Return the files that were rotated after the first run of this job. It deletes no others early."""
+    def _files_subject_to_limit(self) -> list[Rotated]:
+        """Return the files that count towards the limit and may be deleted early: those rotated since the job first ran."""
         since = self._report.get("since", time.time())
         if is_future(since, time.time()):
-            return [file for file in self._rotated() if file.early or file.seen]
-        return [file for file in self._rotated() if file.early or file.time > since]
+            return [file for file in self._rotated_files() if file.early or file.seen]
+        return [file for file in self._rotated_files() if file.early or file.time > since]
 
-    def _rotated(self) -> list[Rotated]:
+    def _rotated_files(self) -> list[Rotated]:
         named = ((path, _ROTATED.search(path.name)) for path in self._current.parent.glob(f"{self._current.name}-*"))
         seen, now = (self._ages.seen, self._ages.clock.seconds) if self._ages else ({}, 0.0)
         return sorted(
@@ -205,7 +208,8 @@ class AuditLog:
                         if not path.exists():
                             return
             files.sync(self._unfinished)
-            os.utime(self._unfinished, (path.stat().st_mtime,) * 2)  # readers choose files by their time
+            # Preserve the modification time, because searches use it to select files.
+            os.utime(self._unfinished, (path.stat().st_mtime,) * 2)
             self._unfinished.rename(f"{path}.gz")
             files.sync(path.parent)
             path.unlink()
@@ -221,7 +225,7 @@ class AuditLog:
             metrics.line("secrets_audit_deleted_timestamp_seconds", round(self._report.get("deleted", 0))),
             metrics.line("secrets_limits_checked_timestamp_seconds", round(time.time()), part=JOB),
         ]
-        with suppress(OSError):  # a full disk must not stop the job. The old time of the report causes an alert
+        with suppress(OSError):  # a full disk must not stop the job; the stale report will trigger an alert
             files.write(self._limits.report_file(JOB), json.dumps(self._report), 0o644)
             metrics.write(self._limits.metrics / JOB / "metrics.prom", lines)
 

@@ -29,11 +29,12 @@ from .tally import SMALL, Tally, key, names_key
 JOB = "budgets"
 _RECOUNT_INTERVAL, _RECOUNT_INTERVAL_BLOCKED = 3600, 300  # seconds between routine measurements of the storage
 _RECOUNT_PAUSE_FACTOR = 10  # after a measurement, wait at least this many times as long as it took
-_MAX_SHARED_COUNTS = 20  # so many of the largest locker and wrapping counts are saved for the next active node
+# How many usage counters for lockers and wrapped responses are saved for the next active node, largest first.
+_MAX_SHARED_COUNTS = 20
 
 
 def run(settings: Settings, limits: Limits) -> int:
-    """Check once, and write the report. Return 1 if that has failed."""
+    """Enforce the quotas once, and write the report. Return the exit status: 1 after a failure."""
     with (limits.state / JOB / "lock").open("a") as lock:
         fcntl.flock(lock, fcntl.LOCK_EX)
         before: dict[str, Any] = {"checked": time.time()} | json_files.read(limits.report_file(JOB))
@@ -52,7 +53,10 @@ def run(settings: Settings, limits: Limits) -> int:
 
 
 def _check(api: Api, limits: Limits, before: dict[str, Any]) -> dict[str, Any]:
-    """Return the new report. A block of all users is recorded in `before` at once, because later steps can fail."""
+    """Enforce the quotas, or on a standby report the disk space. Return the new report.
+
+    If all users get blocked, that is recorded in `before` immediately, so that it is reported even if a later step fails.
+    """
     leader, low = api.leader(), disks.is_low(limits, was_low=bool(before.get("low")))
     if not leader.get("is_self"):
         disk_report = (
@@ -64,7 +68,7 @@ def _check(api: Api, limits: Limits, before: dict[str, Any]) -> dict[str, Any]:
         print("This node has stepped down, because its disk is nearly full")
         return {"low": low}
     file, term = limits.state / JOB / "tally.db", str(leader.get("active_time"))
-    if before.get("term") != term:  # other nodes have been active, or the host has started again
+    if before.get("term") != term:  # the counters are stale: another node has been active, or this host has restarted
         file.unlink(missing_ok=True)
         before["term"] = term
     if low or before.get("everybody"):  # block first, because the following steps need disk space
@@ -76,7 +80,7 @@ def _check(api: Api, limits: Limits, before: dict[str, Any]) -> dict[str, Any]:
 
 
 def _try_step_down(api: Api) -> str:
-    """Step down, or return why not. An error must not keep the writes from being blocked."""
+    """Step down, or return why that is not possible. Errors are returned too, so that the caller still blocks writes."""
     try:
         return disks.step_down(api)
     except BackupError as error:
@@ -92,7 +96,7 @@ def _update_global_block(api: Api, limits: Limits, *, low: bool) -> dict[str, An
 
 @dataclass
 class _ActiveNodeRun:
-    """One run on the active node. `low`: whether its disk is low."""
+    """One run of the quota job on the active node. `low` is whether that node is low on disk space."""
 
     api: Api
     limits: Limits
@@ -101,10 +105,10 @@ class _ActiveNodeRun:
     low: bool
 
     def check(self, before: Mapping[str, Any], database: sqlite3.Connection) -> dict[str, Any]:
-        """Return the new report."""
+        """Update the usage counters from the audit log, enforce the limits, and return the new report."""
         if not self.tally.kept("audit"):
             self.api.log_sizes()
-            self._load_lasting_counts()
+            self._load_long_lived_counters()
         changed = self.tally.follow(self.limits.audit_file)
         if changed and self.api.log_sizes():  # a restore had disabled size logging, so discard the inflated counts
             database.rollback()
@@ -114,14 +118,17 @@ class _ActiveNodeRun:
         if "problem" in before:  # the last run failed, and may have changed only some of the groups
             self.tally.keep("applied", {})
         count, stopping = Count(**self.tally.kept("count")), bool(before.get("stopped") or before.get("everybody"))
-        if self._is_due(count, stopping=stopping):
+        if self._is_measurement_due(count, stopping=stopping):
             count = self._count(count)
         elif not (changed or stopping or "problem" in before or rules.decide(self.limits, count, [])):
             return dict(before)  # nothing to do, so avoid a login
         return self._enforce(count)
 
-    def _is_due(self, count: Count, *, stopping: bool) -> bool:
-        """Return whether to measure the storage now. That reads all data, so it waits until it can change a decision."""
+    def _is_measurement_due(self, count: Count, *, stopping: bool) -> bool:
+        """Return whether to measure the folder sizes now.
+
+        Measuring reads all data, so it is done only if a folder may have exceeded its quota, or the last result is old.
+        """
         age, grown = time.monotonic() - count.ended, self.tally.uncounted()
         may_exceed = any(
             count.stored.get(folder, 0) + size > count.budget(self.limits, folder) for folder, size in grown.items()
@@ -155,7 +162,7 @@ class _ActiveNodeRun:
         report, sent = _update_global_block(self.api, self.limits, low=self.low), self.tally.sent()
         exceeded = rules.decide(self.limits, count, sent)
         records = [asdict(stop) for stop in exceeded]
-        # Skip if unchanged, because each user costs API calls.
+        # Update the groups only after a change, because each blocked user takes several API calls.
         if self.tally.kept("applied") != (applied := {"count": count.ended, "stops": records}):
             user_blocks = [stop for stop in exceeded if stop.folder.startswith("users/")]
             suspended = [stop.folder for stop in user_blocks if stop.place == rules.WRAPPED]
@@ -165,11 +172,11 @@ class _ActiveNodeRun:
         writers = [(vo, entity) for vo, entity in self.tally.writers() if report["everybody"] or vo in full_vos]
         vos = list(dict.fromkeys([*(vo for vo, _ in writers), *full_vos]))[:VO_SLOTS]
         self.stops.block_vos(vos, [entity for vo, entity in writers if vo in vos])
-        self._save_lasting_counts(sent)
+        self._save_long_lived_counters(sent)
         return report | {"stops": records, "stopped": {record["folder"]: record for record in records}}
 
-    def _save_lasting_counts(self, sent: Iterable[Sent]) -> None:
-        """Store the counts that last for days. Otherwise each change of the active node would reset them."""
+    def _save_long_lived_counters(self, sent: Iterable[Sent]) -> None:
+        """Save the long-lived usage counters in the cluster, so that a change of the active node does not reset them."""
         largest = sorted((count for count in sent if count.period == LIFE), key=lambda count: -count.size)[
             :_MAX_SHARED_COUNTS
         ]
@@ -181,8 +188,11 @@ class _ActiveNodeRun:
             self.api.store("lasting", {**fields, "monotonic": now, "date": time.time()})
             self.tally.keep("lasting", stored)
 
-    def _load_lasting_counts(self) -> None:
-        """Load the counts that the previous active node saved. A wrong clock can end them early, or add up to an hour."""
+    def _load_long_lived_counters(self) -> None:
+        """Load the usage counters that the previous active node saved.
+
+        With a wrong clock, they can expire early, or up to an hour late.
+        """
         if record := self.api.record("lasting"):
             shift = time.monotonic() - record["monotonic"] - max(0, time.time() - record["date"])
             for user, place, parts in json.loads(record["rows"]) + json.loads(record.get("guesses", "[]")):
@@ -191,7 +201,10 @@ class _ActiveNodeRun:
 
 
 def _sum_sizes(secrets: Iterable[tuple[str, int]]) -> tuple[dict[str, int], dict[str, int]]:
-    """Return the size of each folder, and a map from `key` to the size of each large secret and of each folder's names."""
+    """Return two dicts: the total size of each folder, and the sizes needed to estimate wrapped responses.
+
+    The second has the size of each large secret under `key`, and of each folder's listing under `names_key`.
+    """
     folders, sizes = Counter[str](), Counter[str]()
     for path, size in secrets:
         folder = rules.folder_of(path)

@@ -13,16 +13,19 @@ from . import settings
 from .api import Api
 from .settings import Limits
 
-RESUME = 1.25  # this multiple of the reserve must be free before writes are unblocked, or a standby may take over
+RESUME_RESERVE_FACTOR = (
+    1.25  # this multiple of the reserve must be free before writes are unblocked, or a standby may take over
+)
 _REPORT_INTERVAL = 300  # seconds after which a standby repeats its report, unless its disk is low
-_MAX_ATTEMPTS = 3  # to send a standby's report before its job fails. An election can make one attempt fail
+# Consecutive failures to send a standby's disk report before the job fails. An election can cause a single failure.
+_MAX_ATTEMPTS = 3
 _HOUR = 3600
 _REKEY_PATHS = ("sys/rotate/root/init", "sys/rekey/init")  # OpenBao, HashiCorp Vault
 
 
 def is_low(limits: Limits, *, was_low: bool) -> bool:
     """Return whether this node has too little free space."""
-    return settings.free(limits.data_dir) < limits.reserve * (RESUME if was_low else 1)
+    return settings.free(limits.data_dir) < limits.reserve * (RESUME_RESERVE_FACTOR if was_low else 1)
 
 
 def report_space(api: Api, limits: Limits, last_report: dict[str, Any], *, low: bool) -> dict[str, Any]:
@@ -51,7 +54,7 @@ def most_are_low(api: Api) -> bool:
 
 
 def step_down(api: Api) -> str:
-    """Make this node step down, if that is safe. Return why it has not; empty if it has."""
+    """Make this node step down if that is safe. Return "" on success, or the reason why it stays active."""
     if not (obstacle := _step_down_obstacle(api)):
         # Store this first, because no node is active just after the step-down.
         api.store("step-down", {"node": api.node, "next": time.time() + _HOUR})

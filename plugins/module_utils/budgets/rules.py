@@ -1,4 +1,7 @@
-"""The rules of the quotas: docs/budgets.md. Sizes are in bytes. A folder is `users/<subject>` or `vos/<name>`."""
+"""Decides which storage quotas and write limits are exceeded. See docs/budgets.md.
+
+Sizes are in bytes. A folder is `users/<subject>` or `vos/<name>`.
+"""
 
 from __future__ import annotations
 
@@ -8,17 +11,18 @@ from typing import NamedTuple
 
 from .settings import Limits
 
-LOCKERS, WRAPPED = "lockers", "wrapped"  # places where a user stores data, apart from the folders
-GUESSED = "guessed"  # a pseudo-place for wrapped locker responses whose size is unknown
+# Writes are counted per destination (`place`): a folder, the user's lockers, or the user's wrapped responses.
+LOCKERS, WRAPPED = "lockers", "wrapped"
+GUESSED = "guessed"  # a separate destination for wrapped locker responses whose size can only be estimated
 # The periods over which writes are counted. LIFE lasts until the locker or wrapped response expires.
 HOUR, DAY, LIFE = "hour", "day", "life"
-# The limit for each period, as a multiple of the hourly limit (folders) or of the user's quota (other places).
+# The limit for each period, as a multiple of the hourly limit (folders) or of the user's quota (other destinations).
 # The worst case in docs/budgets.md is calculated from these.
-_FOLDER_FACTORS, _OTHER_FACTORS = {HOUR: 1, DAY: 4}, {DAY: 1, LIFE: 3}
+_FOLDER_LIMIT_FACTORS, _OTHER_LIMIT_FACTORS = {HOUR: 1, DAY: 4}, {DAY: 1, LIFE: 3}
 
 
 class Sent(NamedTuple):
-    """The bytes that a user has sent to a place in a period. The user is identified by their folder."""
+    """A usage counter: the bytes that a user has written to one destination in a period. `person` is the user's folder."""
 
     person: str
     place: str
@@ -27,7 +31,7 @@ class Sent(NamedTuple):
 
     @property
     def is_guess(self) -> bool:
-        """Whether it counts only guessed sizes. Such counts are stored apart, because release 1.2.0 fails on them."""
+        """Whether this counter has only estimated sizes. These are stored separately, because they break release 1.2.0."""
         return self.place == GUESSED or (self.period == LIFE and self.place not in (LOCKERS, WRAPPED))
 
 
@@ -57,7 +61,7 @@ class Stop:
     """An exceeded limit. The field names are those in the report.
 
     Attributes:
-        folder: the one that stores too much, or that of the user who has sent too much.
+        folder: the folder that exceeds its quota, or the personal folder of the user who has written too much.
         reason: `stored`, `written` or `wrapped`.
         used: the bytes that were stored or sent.
         budget: the limit in bytes.
@@ -74,8 +78,8 @@ class Stop:
 
 
 def periods(place: str) -> Iterable[str]:
-    """Return the periods for which a place has a limit."""
-    return _OTHER_FACTORS if place in (LOCKERS, WRAPPED, GUESSED) else _FOLDER_FACTORS
+    """Return the periods over which writes to a destination are limited."""
+    return _OTHER_LIMIT_FACTORS if place in (LOCKERS, WRAPPED, GUESSED) else _FOLDER_LIMIT_FACTORS
 
 
 def decide(limits: Limits, count: Count, sent: Iterable[Sent]) -> list[Stop]:
@@ -85,17 +89,17 @@ def decide(limits: Limits, count: Count, sent: Iterable[Sent]) -> list[Stop]:
     ]
     for user, place, period, size in sent:
         if place in (LOCKERS, WRAPPED, GUESSED):
-            limit = count.budget(limits, user) * _OTHER_FACTORS[period]
+            limit = count.budget(limits, user) * _OTHER_LIMIT_FACTORS[period]
         elif period == LIFE:  # wrapped responses from a folder, before a snapshot has measured them
             limit = count.budget(limits, user)
         else:  # the write limit scales with the quota of the user or of the folder
             scaled = (limits.hourly * count.budget(limits, owner) // limits.default(owner) for owner in (user, place))
-            limit = max(limits.hourly, *scaled) * _FOLDER_FACTORS[period]
+            limit = max(limits.hourly, *scaled) * _FOLDER_LIMIT_FACTORS[period]
         candidates.append(Stop(user, "wrapped" if place in (WRAPPED, GUESSED) else "written", size, limit, place, period))
     return sorted(stop for stop in candidates if stop.used > stop.budget)
 
 
 def folder_of(path: str) -> str:
-    """Return the folder whose quota a path in secrets/ uses. A folder of the older layout uses that of its owner."""
+    """Return the folder whose quota a secret counts towards. Legacy `secrets/<subject>` paths map to `users/<subject>`."""
     top, _, rest = path.removeprefix("secrets/").partition("/")
     return f"{top}/{rest.partition('/')[0]}" if top in ("users", "vos") else f"users/{top}"

@@ -56,7 +56,7 @@ class Limits:
     metrics: Path
 
     def default(self, folder: str) -> int:
-        """Return the quota of a folder that has no exception."""
+        """Return the default quota for a folder, which applies unless `exceptions` overrides it."""
         return self.vo if folder.startswith("vos/") else self.person
 
     def report_file(self, job: str) -> Path:

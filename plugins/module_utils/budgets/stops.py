@@ -10,28 +10,28 @@ from ..backup_base.errors import BackupError
 from .api import Api
 from .rules import GUESSED, LOCKERS, WRAPPED, Stop
 
-# Each name is both a group and its policy. The client recognises the cause of a refusal by these names. They block:
-STOPPED = "egi-secrets-stopped"  # writes to the user's folder, because it exceeds its quota
-STOPPED_VOS = "egi-secrets-stopped-vos"  # writes to VOs that store too much
-PAUSED = "egi-secrets-paused"  # writes to the user's folder, because the user has written too much
-PAUSED_VOS = "egi-secrets-paused-vos"  # the same for VOs
-PAUSED_LOCKERS = "egi-secrets-paused-lockers"  # new lockers, and writes to lockers
-SUSPENDED = "egi-secrets-suspended"  # reads too, after too many wrapped responses
-SUSPENDED_LOCKERS = "egi-secrets-suspended-lockers"  # reads of lockers, if the size of those responses is a guess
+# Each constant names both a group and its policy. The client uses these names to explain why a request was refused.
+STOPPED = "egi-secrets-stopped"  # blocks writes to the user's folder, which exceeds its quota
+STOPPED_VOS = "egi-secrets-stopped-vos"  # blocks writes to VO folders that exceed their quota
+PAUSED = "egi-secrets-paused"  # blocks writes to the user's folder, after the user has written too much
+PAUSED_VOS = "egi-secrets-paused-vos"  # blocks writes to VO folders to which the user has written too much
+PAUSED_LOCKERS = "egi-secrets-paused-lockers"  # blocks new lockers, and writes to lockers
+SUSPENDED = "egi-secrets-suspended"  # blocks reads and writes, after too many wrapped responses
+SUSPENDED_LOCKERS = "egi-secrets-suspended-lockers"  # blocks locker reads, after too many wrapped ones of unknown size
 BRAKE = (PAUSED_LOCKERS, STOPPED)  # appended to the policy `default` while all users are blocked
 
 VO_SLOTS = 32  # the maximum number of VOs that one group can block
 LOGINS = ("jwt", "oidc", "vo")  # auth mounts; a user has an entity for each
-_MAX_WRITERS = 2000  # a group must fit into one entry of Raft
+_MAX_WRITERS = 2000  # limits the group's size, because it must fit into one Raft entry
 
 
 def joined(*policies: str) -> str:
-    """Return the text of a policy that has the rules of several."""
+    """Concatenate several policies into one."""
     return "\n\n".join(policy.strip() for policy in policies)
 
 
 def without(policy: str, brake: Sequence[str]) -> str:
-    """Return the text of the policy `default` without the texts of `BRAKE` at its end."""
+    """Return a policy without the deny rules (`brake`) that were appended to it to block all users."""
     for rules in reversed(brake):
         policy = policy.strip().removesuffix(rules.strip())
     return policy.strip()
@@ -66,7 +66,7 @@ class Stops:
                 group = {LOCKERS: PAUSED_LOCKERS, WRAPPED: SUSPENDED, GUESSED: SUSPENDED_LOCKERS}.get(stop.place, PAUSED_VOS)
             if group == PAUSED_VOS:
                 vos[group].append(stop.place.removeprefix("vos/"))
-            members[group] |= self._entities(self._aliases(stop.folder.removeprefix("users/")))
+            members[group] |= self._existing_entity_ids(self._alias_lookups(stop.folder.removeprefix("users/")))
         members[PAUSED_LOCKERS] |= members[SUSPENDED_LOCKERS]  # the client needs this group to report the cause
         for name, entities in members.items():
             exempt = self._operators if entities and name not in (STOPPED, PAUSED) else set()
@@ -77,7 +77,7 @@ class Stops:
         members: set[str] = set()
         if vos:
             current = set(self._group(STOPPED_VOS).get("member_entity_ids") or ())
-            new = self._entities({"id": entity} for entity in set(writers[:_MAX_WRITERS]) - current)
+            new = self._existing_entity_ids({"id": entity} for entity in set(writers[:_MAX_WRITERS]) - current)
             members = (current | new) - self._operators
         self._set_group(STOPPED_VOS, members, vos)
 
@@ -90,19 +90,20 @@ class Stops:
 
     @cached_property
     def _operators(self) -> set[str]:
-        """The entities that the roles of operators share with their personal logins.
+        """The operators' entity ids, which are exempt from most blocks.
 
-        A rule for such an entity applies to all its tokens. Only rules for the personal folder do not affect these roles.
+        An operator's personal and administrative tokens share one entity, so a block would affect both. Only blocks on the
+        personal folder are harmless for administration.
         """
         role = self._ask("GET", "auth/jwt/role/operator")
         subjects = (role.get("bound_claims") or {}).get(role.get("user_claim")) or ()
-        return self._entities(alias for subject in subjects for alias in self._aliases(subject, ["jwt"]))
+        return self._existing_entity_ids(alias for subject in subjects for alias in self._alias_lookups(subject, ["jwt"]))
 
-    def _aliases(self, subject: str, logins: Sequence[str] = LOGINS) -> list[dict[str, str]]:
+    def _alias_lookups(self, subject: str, logins: Sequence[str] = LOGINS) -> list[dict[str, str]]:
         accessors = [accessor for login, accessor in self._accessors.items() if login in logins]
         return [{"alias_name": subject, "alias_mount_accessor": accessor} for accessor in accessors]
 
-    def _entities(self, lookups: Iterable[Mapping[str, str]]) -> set[str]:
+    def _existing_entity_ids(self, lookups: Iterable[Mapping[str, str]]) -> set[str]:
         """Return the ids of the entities that exist. The server rejects a group with an unknown member."""
         return {entity["id"] for lookup in lookups if (entity := self._ask("POST", "identity/lookup/entity", lookup))}
 
@@ -115,7 +116,8 @@ class Stops:
         slots = {str(slot): vo for slot, vo in enumerate(sorted(list(dict.fromkeys(vos))[:VO_SLOTS]))}
         group = self._group(name)
         if (set(group.get("member_entity_ids") or ()), group.get("metadata") or {}) != (members, slots):
-            listed: str | list[str] = ",".join(sorted(members)) or []  # OpenBao refuses more than a thousand strings
+            # Send the ids as one comma-separated string, because OpenBao refuses JSON with more than 1,000 strings.
+            listed: str | list[str] = ",".join(sorted(members)) or []
             self._ask("POST", f"identity/group/name/{name}", {"member_entity_ids": listed, "metadata": slots})
 
     @cached_property

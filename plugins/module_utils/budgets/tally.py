@@ -1,6 +1,6 @@
 """Counts the bytes that each user has sent since this node became active, from its audit log.
 
-All times are by `time.monotonic`, so a wrong date changes no count.
+All times come from `time.monotonic`, so that a wrong system clock does not affect the counters.
 """
 
 from __future__ import annotations
@@ -23,14 +23,14 @@ from .settings import MB
 Json = Mapping[str, Any]
 
 SMALL = 2000  # bytes; the sizes of smaller secrets are not recorded
-_OVERHEAD = 1000  # bytes that are added to the size of each request
-_ESCAPE_FACTOR = 6  # the server stores a character such as < in six bytes
+_REQUEST_OVERHEAD_BYTES = 1000  # bytes that are added to the size of each request
+_ESCAPE_FACTOR = 6  # worst-case growth from JSON escaping: the server stores a character such as < in six bytes
 _PATH_COPIES = 5  # how often the server stores the path of a wrapped response
 _MAX_TOKEN_TTL, _TEN_YEARS = 768 * 3600, 3650 * 86400
 _MAX_LOG_DELAY = 60  # seconds between the time in an entry and its arrival in the file
 _LINE_FILTER = re.compile(rb'"(operation":"(create|update|delete)"|wrap_info"|path":"auth/(oidc|vo)/oidc/callback")')
-_VO_POLICY = re.compile(r"vo-(.+)-write")
-_TABLES = """
+_VO_WRITE_POLICY_RE = re.compile(r"vo-(.+)-write")
+_SCHEMA_SQL = """
 CREATE TABLE IF NOT EXISTS kept (name PRIMARY KEY, json);
 CREATE TABLE IF NOT EXISTS people (entity PRIMARY KEY, folder);
 CREATE TABLE IF NOT EXISTS sent (person, place, period, until, size, PRIMARY KEY (person, place, period, until));
@@ -49,7 +49,7 @@ def key(path: str) -> str:
 
 
 def names_key(folder: str) -> str:
-    """Return the key under which the total length of the names in a folder is kept, like the size of a secret."""
+    """Return the key in the table `sizes` for a folder's listing, whose size is the total length of its secrets' names."""
     return key(f"names in {folder}")
 
 
@@ -63,7 +63,7 @@ class Tally:
     """
 
     def __init__(self, database: sqlite3.Connection, largest: int, look_up: Callable[[str], str]) -> None:
-        database.executescript(_TABLES)
+        database.executescript(_SCHEMA_SQL)
         self._run, self._largest, self._look_up = database.execute, largest, look_up
 
     def kept(self, name: str) -> dict[str, Any]:
@@ -96,20 +96,20 @@ class Tally:
         return changed
 
     def add(self, sent: Sent, until: float) -> None:
-        """Add bytes to a count. They expire at `until`."""
+        """Add bytes to a usage counter. They stop counting at the time `until`."""
         insert = "INSERT INTO guesses" if sent.is_guess else "INSERT INTO sent"
         query = f"{insert} VALUES (?, ?, ?, ?, ?) ON CONFLICT DO UPDATE SET size = size + excluded.size"
         self._run(query, [sent.person, sent.place, sent.period, int(until), sent.size])
 
     def sent(self) -> list[Sent]:
-        """Return the counts that are above the smallest possible limit."""
+        """Drop expired usage, and return the counters above 1 MB. Smaller ones cannot exceed any limit."""
         self._run("DELETE FROM sent WHERE until <= ?", [time.monotonic()])
         self._run("DELETE FROM guesses WHERE until <= ?", [time.monotonic()])
         query = "SELECT person, place, period, sum(size) FROM counts GROUP BY 1, 2, 3 HAVING sum(size) > ?"
         return [Sent(*row) for row in self._run(query, [MB])]
 
     def parts(self, sent: Sent) -> list[list[int]]:
-        """Return the parts of a count, each as its expiry time and its bytes."""
+        """Return a usage counter broken down by expiry time, as [expiry, bytes] pairs."""
         query = "SELECT until, size FROM counts WHERE person = ? AND place = ? AND period = ?"
         return [list(row) for row in self._run(query, [sent.person, sent.place, sent.period])]
 
@@ -129,7 +129,7 @@ class Tally:
             self._run("INSERT OR IGNORE INTO sizes VALUES (?, ?, '', 0)", [path, size])
 
     def writers(self) -> list[tuple[str, str]]:
-        """Return each VO with an entity that has written to it, or has logged in with write access. Newest first."""
+        """Return (VO, entity) pairs, newest first, for entities that wrote to a VO or logged in with write access to it."""
         return self._run("SELECT vo, entity FROM writers ORDER BY seen DESC").fetchall()
 
     def wrapped_from(self, users: Iterable[str]) -> list[str]:
@@ -148,7 +148,7 @@ class Tally:
 
     def _record_writer(self, entry: Json) -> None:
         request, login = entry["request"], (entry.get("response") or {}).get("auth") or {}
-        vos = [match[1] for match in map(_VO_POLICY.fullmatch, login.get("policies") or ()) if match]
+        vos = [match[1] for match in map(_VO_WRITE_POLICY_RE.fullmatch, login.get("policies") or ()) if match]
         if request.get("path", "").startswith("secrets/vos/") and _is_write(request) and not _was_denied(entry):
             vos, login = [request["path"].split("/")[2]], entry.get("auth") or {}
         for vo in vos if login.get("entity_id") else ():
@@ -156,8 +156,9 @@ class Tally:
 
     def _record(self, entry: Json, when: float) -> bool:
         request, auth = entry["request"], entry.get("auth") or {}
-        if _was_denied(entry):  # only a denial is certain: after other errors, the value may have been stored
-            return "entity_id" in auth  # triggers a check, so that a block is lifted even if a killed run never reported it
+        if _was_denied(entry):  # skip only denied requests: after any other error, the value may still have been stored
+            # Treat a user's denied request as a change, so that the job lifts a stale block that a killed run left behind.
+            return "entity_id" in auth
         path, wrapped = request.get("path", ""), (entry.get("response") or {}).get("wrap_info")
         changes = path.startswith(("secrets/", "cubbyhole/", "auth/token/create")) and request["operation"] != "read"
         if wrapped:
@@ -170,21 +171,24 @@ class Tally:
 
     def _record_write(self, entry: Json, when: float) -> None:
         request, auth, path = entry["request"], entry.get("auth") or {}, entry["request"]["path"]
-        length, user = _length(request), self._user_folder(auth)
+        length, user = _content_length(request), self._user_folder(auth)
         size, ttl = self._largest if length is None else length, float(_MAX_TOKEN_TTL)
         if path.startswith("secrets/"):
             place, ttl = rules.folder_of(path), 0
-            charged = _OVERHEAD + min(self._largest, len(path.encode(errors="replace")) + _ESCAPE_FACTOR * size)
+            charged = _REQUEST_OVERHEAD_BYTES + min(
+                self._largest, len(path.encode(errors="replace")) + _ESCAPE_FACTOR * size
+            )
             self._add_growth(place, charged)
         else:
-            place, charged = LOCKERS, _OVERHEAD + len(path.encode(errors="replace")) + size
+            place, charged = LOCKERS, _REQUEST_OVERHEAD_BYTES + len(path.encode(errors="replace")) + size
             if not path.startswith("cubbyhole/"):  # a new locker. If the request failed, none was created
                 response = entry.get("response") or {}
                 ttl = ttl if response.get("wrap_info") else (response.get("auth") or {}).get("token_ttl", 0)
             elif auth.get("token_policies") == ["default"]:  # a locker's TTL is final, but a login token can be renewed
                 ttl = auth.get("token_ttl", ttl)
         self._count(user, place, charged, when, ttl)
-        # An estimated size applies only to its writer. A write that may have failed never lowers the recorded size.
+        # Charge an estimated size only to the user who wrote the secret, not to other readers. A write that may have failed
+        # never lowers the recorded size.
         only_for = user if length is None or entry.get("error") else ""
         query = "INSERT INTO sizes VALUES (?, ?, ?, ?) ON CONFLICT DO UPDATE SET (size, only_for, until) = (?2, ?3, ?4)"
         row = [_size_key(auth, path), size, only_for, time.monotonic() + ttl]
@@ -196,12 +200,15 @@ class Tally:
         user = self._user_folder(auth)
         size, guessed = self._wrapped_size(request, auth, user)
         if user and guessed and path.startswith("secrets/"):
-            # The next snapshot measures it. Only a write makes it unknown again, so it is enough to limit the writes.
+            # Charge the estimate to the write limit, so that reads stay possible. That is enough, because the next snapshot
+            # measures the secret, and only another write can make its size unknown again.
             self._count(user, rules.folder_of(path), guessed, when, ttl)
             self.keep("unmeasured", {"wrapped": True})
         elif guessed:
             self._count(user, GUESSED, guessed, when, ttl)
-        size += _OVERHEAD + _PATH_COPIES * len(path.encode(errors="replace")) + len(auth.get("display_name", ""))
+        size += (
+            _REQUEST_OVERHEAD_BYTES + _PATH_COPIES * len(path.encode(errors="replace")) + len(auth.get("display_name", ""))
+        )
         self._count(user, WRAPPED, size, when, ttl)
         if user and path.startswith("secrets/vos/"):
             self._run("REPLACE INTO wrappers VALUES (?, ?, ?)", [path.split("/")[2], user, when])
@@ -210,9 +217,10 @@ class Tally:
         """Return the known and the estimated bytes of a wrapped response. The audit log does not record its size."""
         path, operation = request.get("path", ""), request["operation"]
         query = "SELECT size, only_for FROM sizes WHERE path = ? AND only_for IN ('', ?)"
-        if _is_write(request):  # a response can repeat its request
-            return (0, self._largest) if (length := _length(request)) is None else (length, 0)
-        if operation != "read" and path.startswith("secrets/"):  # a list: at most all names in its owner's folder
+        if _is_write(request):  # the response to a write can echo the request body, so assume the same size
+            return (0, self._largest) if (length := _content_length(request)) is None else (length, 0)
+        # A listing is at most as large as all names in the user's or VO's folder together.
+        if operation != "read" and path.startswith("secrets/"):
             folder = rules.folder_of(path)
             names, _ = self._run(query, [names_key(folder), user]).fetchone() or (0, "")
             (written,) = self._run("SELECT size FROM uncounted WHERE owner = ?", [folder]).fetchone() or (0,)
@@ -222,10 +230,11 @@ class Tally:
         if row := self._run(query, [_size_key(auth, path), user]).fetchone():
             size, is_guess = row
             return (0, size) if is_guess else (size, 0)
-        return 0, self._largest if path.startswith("cubbyhole/") else 0  # a snapshot has the size of each secret
+        # Without a recorded size, assume the maximum only for lockers. Snapshots record the size of every large secret.
+        return 0, self._largest if path.startswith("cubbyhole/") else 0
 
     def _count(self, user: str, place: str, size: int, when: float, ttl: float) -> None:
-        # Each expiry time needs a row, so these times are rounded. A wrapped response can have any TTL.
+        # Round expiry times to limit the number of rows: each needs its own, and a wrapped response can have any TTL.
         lasting = (ttl, 3600) if ttl <= _MAX_TOKEN_TTL else (min(ttl, _TEN_YEARS) + _MAX_TOKEN_TTL, _MAX_TOKEN_TTL)
         for period in {*rules.periods(place), *([LIFE] if ttl else [])} if user else ():
             seconds, step = {HOUR: (3600, 60), DAY: (86400, 600), LIFE: lasting}[period]
@@ -243,12 +252,12 @@ def _was_denied(entry: Json) -> bool:
     return "permission denied" in str(entry.get("error"))
 
 
-def _length(request: Json) -> int | None:
+def _content_length(request: Json) -> int | None:
     """Return the size of a request's body in bytes; None if it is unknown, as for a chunked request."""
     header = (request.get("headers") or {}).get("content-length", [""])[0]
     return int(header) if re.fullmatch(r"[0-9]{1,10}", header) else None
 
 
 def _size_key(auth: Json, path: str) -> str:
-    """Return the key in the table `sizes`. Each token has a cubbyhole of its own."""
+    """Return a path's key in the table `sizes`. Cubbyhole paths are per token, so their key includes the accessor."""
     return key(f"{auth.get('accessor')}/{path}" if path.startswith("cubbyhole/") else path)
