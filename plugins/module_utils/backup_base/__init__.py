@@ -1,5 +1,5 @@
-"""The parts of the backups that other code on hosts uses too: settings, login, snapshots and the temporary server.
+"""Backup code that other programs on the hosts share: settings, login, snapshots and the temporary server.
 
-The budgets, the heartbeat and the check of the users' path log in with the AppRole of the backups. The migration opens
-snapshots. The program `secrets-backup` itself is in programs/backup.
+The quota job, the heartbeat and secrets-users-path log in with the backup AppRole. The migration reads snapshots. The
+program `secrets-backup` itself is in programs/backup.
 """

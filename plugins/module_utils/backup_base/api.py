@@ -1,4 +1,4 @@
-"""The API of this node, with the settings and the AppRole of the backups. That role can read no user's secret."""
+"""A client for this node's API that uses the backup settings and AppRole. That role cannot read users' secrets."""
 
 from __future__ import annotations
 
@@ -51,15 +51,15 @@ class Api:
             return http_client.json_object(response.read()).get("data") or {}
 
     def record(self, path: str) -> dict[str, Any]:
-        """Return a stored record; empty if it does not exist."""
+        """Return the record that `store` wrote to a KV path; empty if it does not exist."""
         return unpacked(self.read(path))
 
     def store(self, path: str, record: Mapping[str, Any]) -> None:
-        """Store a record for all nodes."""
+        """Write a record to a KV path, where all nodes can read it."""
         self.write(path, packed(record))
 
     def write(self, path: str, body: Mapping[str, object]) -> None:
-        """Write an object."""
+        """Write `body` to an API path."""
         with cluster.request(self._settings, self._member, "POST", path, body, token=self._token):
             pass
 
@@ -69,7 +69,7 @@ class Api:
 
 
 def packed(record: Mapping[str, Any]) -> dict[str, Any]:
-    """Return the request body for a record. It is a single string, because the audit log stores a hash of every string."""
+    """Return the KV request body for a record, as one string. This keeps the audit log small, which hashes every string."""
     return {"data": {"record": json.dumps(record)}}
 
 

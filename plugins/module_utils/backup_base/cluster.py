@@ -1,4 +1,4 @@
-"""Send requests to the members with the login of the backups, and take a snapshot from the active node.
+"""Sends requests to cluster members with the backup AppRole, and takes a snapshot from the active node.
 
 A standby of OpenBao answers a snapshot request from its own disk, even when it is cut off from the others. So the request
 goes to the node that says it is active, and the snapshot must contain all entries that were committed before.
@@ -24,7 +24,8 @@ from .settings import Member, Settings
 
 _TIMEOUT = 10.0  # seconds to connect, and to wait for a response
 _SNAPSHOT_TIMEOUT = 120.0  # seconds: the server writes the snapshot before it sends it
-_REFUSED_LOCALLY: set[Member] = set()  # the local member, if the AppRole of an earlier release refuses local logins
+# The local member is added here if an older release's AppRole refuses a loopback login. Its public address is then used.
+_REFUSED_LOCALLY: set[Member] = set()
 
 
 def take(settings: Settings, target: Path) -> dict[str, int | str]:
@@ -116,7 +117,7 @@ def _unknown_leader(settings: Settings, standbys: list[Member]) -> str:
 
 
 def ask(settings: Settings, member: Member, method: str, path: str, body: Mapping[str, str] | None = None) -> dict[str, Any]:
-    """Send a request, and return the response's JSON object. If the local address is refused, try the public one."""
+    """Send a request, and return the JSON response. If a loopback login is refused, retry at the public address."""
     try:
         with request(settings, member, method, path, body) as response:
             content: dict[str, Any] = json.loads(response.read())
@@ -133,7 +134,7 @@ def ask(settings: Settings, member: Member, method: str, path: str, body: Mappin
 
 
 def ssh_family(settings: Settings, name: str) -> str:
-    """Return ssh's AddressFamily for a host name. Receivers accept this host's key only from its declared addresses."""
+    """Return ssh's AddressFamily for a backup receiver, which accepts this host's key only from its declared addresses."""
     with suppress(OSError, UnicodeError):  # ssh itself reports an unknown name
         if own_address := _own_address(settings):
             return "inet6" if ":" in http_client.addresses(name, own_address)[0] else "inet"

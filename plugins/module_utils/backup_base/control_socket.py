@@ -1,4 +1,4 @@
-"""Sends a request to the program that runs a temporary server: `secrets-backup open`, or that of the migration."""
+"""Sends a request to the process that controls a temporary server: `secrets-backup open`, or the migration program."""
 
 from __future__ import annotations
 

@@ -37,7 +37,7 @@ class LocalServer:
         self.seconds = seconds
 
     def replace_data(self, snapshot: Path) -> None:
-        """Replace the data of a server that is not initialised by a snapshot. It must be restarted afterwards.
+        """Restore a snapshot to an uninitialised server. The caller must restart the server afterwards.
 
         Raises:
             ServerError: it refused the snapshot.

@@ -33,7 +33,7 @@ _DAMAGE_ERRORS = (
     OverflowError,
     RecursionError,
 )
-_PATH_FIELD = 0x0A  # field 1, length-delimited
+_PATH_FIELD_TAG = 0x0A  # field 1, length-delimited
 
 # Records that a restored server must not have: the audit devices of other hosts, which may be impossible to open, and all
 # tokens and leases, since revoked ones would be valid again.
@@ -154,7 +154,7 @@ def version(path: Path) -> str:
 
 
 def approles(path: Path) -> list[str]:
-    """Return the names of the AppRoles in a snapshot. Other auth methods have roles too, but no role ids."""
+    """Return the names of the AppRoles in a snapshot. Their role ids distinguish them from other auth methods' roles."""
     matches = (re.fullmatch(r"auth/([0-9a-f-]+)/(role|role_id)/([\w.-]+)", name) for name in paths(path))
     records = [match.groups() for match in matches if match]
     methods = {method for method, kind, _ in records if kind == "role_id"}
@@ -162,7 +162,7 @@ def approles(path: Path) -> list[str]:
 
 
 def key_numbers(path: Path) -> tuple[int, int]:
-    """Return the threshold and the number of the shares that unseal a snapshot. This record is not encrypted.
+    """Return the threshold and the total number of unseal key shares, which a snapshot stores unencrypted.
 
     Raises:
         BackupError: the snapshot's server does not use a Shamir seal.
@@ -205,7 +205,7 @@ def _records(state: IO[bytes]) -> Iterator[tuple[str, bytes]]:
         if size > _MAX_RECORD_BYTES:
             raise ValueError("a record is too large")
         message = state.read(size)
-        if len(message) != size or not message or message[0] != _PATH_FIELD:
+        if len(message) != size or not message or message[0] != _PATH_FIELD_TAG:
             raise ValueError("truncated or unknown record")
         fields = io.BytesIO(message[1:])
         yield fields.read(_decode_varint(_read_varint(fields))).decode(errors="replace"), prefix + message

@@ -4,7 +4,8 @@ Seen with OpenBao 2.7.2 and HashiCorp Vault 1.14.3: a server without a TCP liste
 address; and audit devices whose paths cannot be opened leave it unsealed and never active, so they are filtered out first.
 
 The server listens on loopback only, to clients with a certificate whose key nobody has. Requests go through a Unix socket.
-An unreachable proxy blocks outgoing requests, because a copy must not act for the cluster. It exits with this process.
+An unreachable proxy blocks outgoing requests, because a restored copy must not act on behalf of the real cluster. The server
+exits with this process.
 """
 
 from __future__ import annotations
@@ -28,7 +29,7 @@ from .errors import ServerError
 from .local import LocalServer
 
 _START_TIMEOUT = 20.0  # seconds to start, and to restore a small snapshot
-_BYTES_PER_SECOND = 5e6  # the speed of a restore on a slow disk
+_RESTORE_BYTES_PER_SECOND = 5e6  # the speed of a restore on a slow disk
 _OPENSSL_TIMEOUT = 300.0  # seconds
 _LOOPBACK = "127.0.0.1"
 _PREFIX = "snapshot-trial-"
@@ -135,15 +136,15 @@ storage "raft" {{
         return int(status["t"]), int(status["n"])
 
     def until(self, condition: Callable[[], bool], action: str) -> None:
-        """See LocalServer. It also fails at once when the server has ended."""
+        """Wait like `LocalServer.until`, but fail immediately if the server process has exited."""
 
-        def ended_or_done() -> bool:
+        def check_process_and_condition() -> bool:
             if self._process is None or self._process.poll() is not None:
                 raise ServerError("The temporary server ended")
             return condition()
 
         try:
-            super().until(ended_or_done, action)
+            super().until(check_process_and_condition, action)
         except ServerError as error:
             log_tail = " | ".join(self._log.read_text(errors="replace").strip().splitlines()[-3:])
             raise ServerError(f"{error}: {log_tail}") from None
@@ -151,7 +152,7 @@ storage "raft" {{
 
 @contextmanager
 def temporary_server(binary: Path, size: int) -> Iterator[TemporaryServer]:
-    """Run a temporary server in a directory of its own. Both are removed afterwards, or by the next call after a kill.
+    """Run a temporary server in its own directory, and remove both afterwards. Also clean up after killed runs.
 
     Args:
         binary: `bao` or `vault`.
@@ -159,7 +160,7 @@ def temporary_server(binary: Path, size: int) -> Iterator[TemporaryServer]:
     """
     sweep(Path(tempfile.gettempdir()).glob(f"{_PREFIX}*"))
     with _locked_directory() as directory:
-        server = TemporaryServer(binary, directory, _START_TIMEOUT + size / _BYTES_PER_SECOND)
+        server = TemporaryServer(binary, directory, _START_TIMEOUT + size / _RESTORE_BYTES_PER_SECOND)
         try:
             server.start()
             yield server
@@ -168,7 +169,7 @@ def temporary_server(binary: Path, size: int) -> Iterator[TemporaryServer]:
 
 
 def sweep(paths: Iterable[Path]) -> None:
-    """Remove files and directories of killed runs: those of this user that no process has locked."""
+    """Remove the leftovers of killed runs: those of the paths that this user owns and no process has locked."""
     for path in paths:
         with suppress(OSError):  # another user's, in use, or gone
             descriptor = os.open(path, os.O_RDONLY | os.O_NOFOLLOW)
