@@ -22,7 +22,7 @@ _MAX_TRACKED_FILES = 50
 def since(current: Path, start: float) -> list[Path]:
     """Return the audit file and its rotated files, oldest first, without those that end before `start` (epoch seconds)."""
     rotated = {path for path in current.parent.glob(f"{current.name}-*") if path.is_file()}
-    # While logrotate compresses a file, both exist.
+    # Ignore a .gz file while its uncompressed original exists, because logrotate is still writing it.
     complete = [path for path in rotated if path.suffix != ".gz" or path.with_suffix("") not in rotated]
     dated = []
     for path in (*complete, current):
@@ -32,7 +32,7 @@ def since(current: Path, start: float) -> list[Path]:
 
 
 def opened(path: Path) -> BufferedIOBase:
-    """Open the uncompressed content of a file. This, and each read, can raise one of `DAMAGE`."""
+    """Open an audit file, decompressing it if needed. Opening and reading can raise the exceptions in `DAMAGE`."""
     if path.suffix != ".gz":
         with suppress(FileNotFoundError):
             return path.open("rb")

@@ -11,7 +11,7 @@ Result = TypeVar("Result")
 
 
 def start(call: Callable[[], Result]) -> Future[Result]:
-    """Start a call. Unlike with ThreadPoolExecutor, the program can end while the call hangs."""
+    """Run a function in a daemon thread. Unlike with ThreadPoolExecutor, the program can exit while the call hangs."""
     future: Future[Result] = Future()
 
     def run() -> None:

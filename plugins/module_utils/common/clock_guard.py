@@ -1,4 +1,7 @@
-"""Keeps a node sealed whose clock is far ahead. As the active node, it would damage Raft's TLS key: node/raft_key.py."""
+"""Keeps a node sealed if its clock is far ahead.
+
+If it became active, it would create a Raft TLS key that is not valid yet. See node/raft_key.py.
+"""
 
 from __future__ import annotations
 

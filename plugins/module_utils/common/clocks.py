@@ -6,7 +6,7 @@ from dataclasses import dataclass
 
 HOUR = 3600
 DAY = 24 * HOUR
-_MAX_STEP = HOUR  # the most that is counted between two runs. Even the uptime can jump after a VM was paused
+_MAX_STEP = HOUR  # caps the time counted between two runs, because even the uptime can jump after a VM was paused
 
 
 @dataclass(frozen=True)

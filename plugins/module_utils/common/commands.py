@@ -30,7 +30,7 @@ def run_bytes(
         merged: whether standard error is merged into `stdout`.
 
     Raises:
-        TimeoutError: it took too long. This is an OSError. The message has no argument and no output.
+        TimeoutError: it took too long. This is an OSError. The message omits the command's arguments and output.
         OSError: it cannot be started.
     """
     source, input_bytes = (stdin, None) if isinstance(stdin, int) else (PIPE, stdin)
@@ -40,7 +40,7 @@ def run_bytes(
     ) as child:
         try:
             output, errors = child.communicate(input_bytes, seconds)
-        except BaseException as error:  # also Ctrl-C, which does not reach another session
+        except BaseException as error:  # including Ctrl-C, which does not reach the child in its own session
             with suppress(ProcessLookupError):
                 os.killpg(child.pid, signal.SIGKILL)
             if isinstance(error, TimeoutExpired):

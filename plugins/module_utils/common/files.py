@@ -12,7 +12,7 @@ from typing import Any
 
 
 class DamagedError(ValueError):
-    """A file exists, but its content cannot be used. The message does not have the content."""
+    """A file exists, but its content is invalid. The error message never quotes the content."""
 
 
 def read_json(path: Path, /, **fields: type | tuple[type, ...]) -> dict[str, Any]:
@@ -38,7 +38,7 @@ def read_json(path: Path, /, **fields: type | tuple[type, ...]) -> dict[str, Any
 
 
 def read_or_empty(path: Path) -> dict[str, Any]:
-    """Return the object in a file; empty if it is missing or damaged. Only for state that the program can make again.
+    """Return the JSON object in a file; empty if it is missing or damaged. Use only for state that can be regenerated.
 
     Raises:
         OSError: it cannot be read.
@@ -56,12 +56,12 @@ def write(path: Path, text: str, mode: int = 0o600, *, durable: bool = True) -> 
         path: the file.
         text: its content.
         mode: its permissions. The umask has no effect.
-        durable: False does not wait for the disk. Then a power cut can leave the file old or empty.
+        durable: whether to fsync. Without that, a power cut can leave the file outdated or empty.
 
     Raises:
         OSError: it cannot be written.
     """
-    if durable:  # a kill is likely only during the wait for the disk
+    if durable:  # leftovers are likely only from writers that were killed during the slow fsync
         _remove_leftovers(path)
     new = path.with_name(f".{path.name}.{threading.get_native_id()}.new")
     descriptor = os.open(new, os.O_WRONLY | os.O_CREAT | os.O_TRUNC | os.O_NOFOLLOW, 0o600)

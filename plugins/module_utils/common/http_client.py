@@ -20,7 +20,7 @@ from urllib.parse import quote
 from . import own_server
 
 FAILURES = (OSError, HTTPException, ValueError)  # raised by a request, or by parsing its response as JSON
-_CREDENTIALS = struct.Struct("3i")  # pid, uid, gid: unix(7)
+_PEER_CREDENTIALS_STRUCT = struct.Struct("3i")  # pid, uid, gid: unix(7)
 
 Body = Mapping[str, Any] | bytes | Path | None
 
@@ -41,7 +41,9 @@ class UnixConnection(HTTPConnection):
         self.sock = socket.socket(socket.AF_UNIX)
         self.sock.settimeout(self.timeout)
         self.sock.connect(str(self._path))
-        self.pid = _CREDENTIALS.unpack(self.sock.getsockopt(socket.SOL_SOCKET, socket.SO_PEERCRED, _CREDENTIALS.size))[0]
+        self.pid = _PEER_CREDENTIALS_STRUCT.unpack(
+            self.sock.getsockopt(socket.SOL_SOCKET, socket.SO_PEERCRED, _PEER_CREDENTIALS_STRUCT.size)
+        )[0]
 
 
 class TlsConnection(HTTPSConnection):
@@ -146,7 +148,7 @@ def request(
 
 def api_path(path: str) -> str:
     """Return the URL path for an API path. It is quoted, because a secret's name can contain any character."""
-    # The server stores a name such as a//b, but redirects a request with a plain // to a/b.
+    # Escape double slashes: a//b is a valid name, but the server would redirect the unescaped path to a/b.
     return "/v1/" + quote(path).replace("//", "/%2F")
 
 

@@ -11,7 +11,7 @@ from . import files
 
 
 def read(path: Path) -> dict[str, Any]:
-    """Return the content of a file; empty if it is missing, damaged or unreadable. That must not stop a job."""
+    """Return a file's JSON object. A missing, damaged or unreadable file counts as empty, so that it cannot stop a job."""
     try:
         return files.read_or_empty(path)
     except OSError:

@@ -12,7 +12,7 @@ _ESCAPES = str.maketrans({"\\": r"\\", '"': r"\"", "\n": r"\n"})
 
 
 def line(name: str, value: float, /, **labels: str) -> str:
-    """Return one sample, without a line break. A label can have any text."""
+    """Format one metric sample, without a line break. Label values are escaped, so they can contain any text."""
     label_text = ",".join(
         f'{key}="{text.encode(errors="replace").decode().translate(_ESCAPES)}"' for key, text in labels.items()
     )
@@ -20,7 +20,7 @@ def line(name: str, value: float, /, **labels: str) -> str:
 
 
 def write(path: Path, lines: Iterable[str]) -> None:
-    """Replace a file that every user may read, without waiting for the disk. Equal lines are written once.
+    """Atomically write a world-readable metrics file, without fsync. Duplicate lines are dropped.
 
     Raises:
         OSError: it cannot be written.

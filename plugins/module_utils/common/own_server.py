@@ -1,9 +1,9 @@
-"""How a program on a node reaches the server of that node.
+"""Chooses the addresses with which a program on a node connects to the local server.
 
 Behind a floating address, a node may not reach its own public address. So programs connect inside the host, from `SOURCE`,
-and their AppRoles accept that address. They do not accept 127.0.0.1: requests that a proxy or an SSH tunnel on the node
-passes on come from there. The kernel drops packets from the network that claim a loopback address, and a standby forwards
-each request with the address of its client.
+and their AppRoles accept that address. They do not accept 127.0.0.1, which is the source of requests through a local proxy
+or SSH tunnel. Remote clients cannot spoof `SOURCE`: the kernel drops packets from the network that claim a loopback address,
+and a standby forwards each request with the address of its client.
 """
 
 from __future__ import annotations
@@ -41,12 +41,12 @@ def route(listener: str) -> Route:
     address = address.strip("[]")
     if address in ("", "::", "0.0.0.0"):  # noqa: S104 - nothing is bound here
         address = "127.0.0.1"
-    # SOURCE is IPv4, so it cannot reach a listener on a specific IPv6 address. The kernel then uses that address instead.
+    # SOURCE is IPv4. For a listener on a specific IPv6 address, let the kernel choose the source: the same IPv6 address.
     return Route(address, int(port), "" if ":" in address else SOURCE)
 
 
 def refuses_source(reasons: str) -> bool:
-    """Whether a login was refused for its address. The AppRoles of release 1.1.0 do not accept `SOURCE`.
+    """Return whether a login was refused because of its source address. The AppRoles of release 1.1.0 reject `SOURCE`.
 
     Args:
         reasons: the errors in the server's response, which has no other field for this.

@@ -10,7 +10,7 @@ from typing import Any, NotRequired, TypeVar, Union, cast, get_args, get_origin,
 T = TypeVar("T")
 
 _MAX_NUMBER = 2**64  # also excludes NaN and infinity
-_SCALARS = {str: "a string", bool: "true or false", int: "an integer", float: "a number"}
+_SCALAR_DESCRIPTIONS = {str: "a string", bool: "true or false", int: "an integer", float: "a number"}
 
 
 class ShapeError(ValueError):
@@ -35,7 +35,7 @@ def parse(shape: type[T], value: object) -> T:
 
 
 def parse_or_none(shape: type[T], value: object) -> T | None:
-    """Return the value if it matches a type, and otherwise None. Use it for data that its writer will replace."""
+    """Return the value if it matches a type, or else None. Use it where invalid data will simply be overwritten."""
     try:
         return parse(shape, value)
     except ShapeError:
@@ -56,7 +56,7 @@ def _check(shape: Any, value: object, path: tuple[str, ...]) -> None:  # noqa: A
     elif origin in (dict, Mapping) or is_typeddict(shape):
         _check_object(shape, value, path)
     elif shape not in (object, Any) and not _is_scalar(shape, value):
-        raise _error(path, f"is not {_SCALARS[shape]}")
+        raise _error(path, f"is not {_SCALAR_DESCRIPTIONS[shape]}")
 
 
 def _check_object(shape: Any, value: object, path: tuple[str, ...]) -> None:  # noqa: ANN401
