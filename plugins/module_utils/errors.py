@@ -8,17 +8,17 @@ from __future__ import annotations
 import sys
 from pathlib import Path
 
-# Follows a message that says why the unseal bundle does not match the cluster.
+# Advice to append to a message that says why the unseal bundle does not match the cluster.
 WRONG_BUNDLE = (
     "The bundle belongs to another cluster, or is from before a rekey. Copy the right one, such as unseal-bundle.json in "
     "the configuration directory of a node, to the path in vault_cluster_bundle_file."
 )
-_LONGEST_PATH = 300  # characters; the folder of a user alone has about 90
+_MAX_PATH_SHOWN = 300  # characters; the folder of a user alone has about 90
 
 
 def shortened(path: str) -> str:
     """Return a path for a message. A very long one is cut, and followed by its length."""
-    return path if len(path) <= _LONGEST_PATH else f"{path[: _LONGEST_PATH // 2]}... ({len(path)} characters)"
+    return path if len(path) <= _MAX_PATH_SHOWN else f"{path[: _MAX_PATH_SHOWN // 2]}... ({len(path)} characters)"
 
 
 def install_advice() -> str:
@@ -114,7 +114,7 @@ class NoLeaderError(SecretsError):
 
 
 class HoldError(SecretsError):
-    """A site cannot be held or released."""
+    """A maintenance hold on a site cannot be set or released."""
 
 
 class LeadershipError(SecretsError):

@@ -86,7 +86,7 @@ def _paths(name: str, config_dir: str) -> Mapping[str, str]:
         "log_dir": f"/var/log/{name}",
         "runtime_dir": f"/run/{name}",
         "socket": f"/run/{name}/{name}.sock",
-        # Outside runtime_dir, because the server must not be able to change these files of root.
+        # Outside runtime_dir, because the server must not be able to change these root-owned files.
         "started_dir": f"/run/{name}-started",
         # Backups for a rollback.
         "previous_dir": f"/run/{name}-started-before",
@@ -163,7 +163,7 @@ def product_named(name: str) -> Product:
 
 
 def product_of(version: str, *, has_vault_field: bool) -> Product:
-    """Return the product of a server. OpenBao began with version 2.0, which HashiCorp Vault has too.
+    """Identify a server's product. The version alone is not enough, because both products have 2.x releases.
 
     Args:
         version: as the server reports it.

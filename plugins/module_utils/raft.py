@@ -1,4 +1,4 @@
-"""A member of Raft, and limits for Raft. Imports only the standard library, because modules on nodes use it."""
+"""The type for a Raft peer, and limits for elections and lag. Uses only the standard library, because it runs on nodes."""
 
 from __future__ import annotations
 

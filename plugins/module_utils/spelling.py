@@ -1,22 +1,22 @@
-"""Finds the name that somebody meant to type."""
+"""Suggests the correct name for a misspelled one."""
 
 from __future__ import annotations
 
 import difflib
 from collections.abc import Collection
 
-_SHORT = 5  # letters; a longer word may have two mistakes
+_SHORT_WORD_LENGTH = 5  # words up to this length may have one typo, longer ones two
 _TOO_SHORT = 2  # letters. A name this short must match exactly, because it resembles many others
 
 
 def meant(name: str, valid_names: Collection[str]) -> list[str]:
     """Return the known names of which `name` is a misspelling, the closest first.
 
-    Only the words that differ count, because many names begin alike: vault_config_foo is not vault_config_vos.
+    Common leading and trailing words are ignored, so that vault_config_foo is not taken for a typo of vault_config_vos.
     """
     found, letters = [], set(name.lower())
     for other in valid_names:
-        # Each mistake adds one letter at most. This test is much faster than counting them.
+        # Skip names that cannot be within two typos. This is much faster than computing the edit distance.
         if abs(len(name) - len(other)) > _TOO_SHORT or len(letters.difference(other)) > _TOO_SHORT:
             continue
         typed, right = name.lower().split("_"), other.split("_")
@@ -24,13 +24,13 @@ def meant(name: str, valid_names: Collection[str]) -> list[str]:
             while typed and right and typed[end] == right[end]:
                 del typed[end], right[end]
         mistakes, length = _edit_distance("_".join(typed), "_".join(right)), len("_".join(right))
-        if mistakes <= (0 if len(other) <= _TOO_SHORT else 1 if length <= _SHORT else 2):
+        if mistakes <= (0 if len(other) <= _TOO_SHORT else 1 if length <= _SHORT_WORD_LENGTH else 2):
             found.append((mistakes, other))
     return [other for _, other in sorted(found)]
 
 
 def nearest(name: str, valid_names: Collection[str]) -> str:
-    """Return the known name that is most like `name`, also if it is no misspelling; empty if none is similar."""
+    """Return the valid name most similar to `name`, even if they differ by more than a typo; empty if none is similar."""
     return next(iter(meant(name, valid_names) or difflib.get_close_matches(name, valid_names, n=1)), "")
 
 

@@ -1,7 +1,7 @@
 """Parses user input: booleans, numbers, durations, times and paths of secrets. docs/input.md has the forms.
 
-A value from `-e name=value` is always text. Each function takes that text, or what YAML makes of it, and raises ValueError
-with the end of a sentence that begins with the name: "is 'maybe'. Write true or false."
+A value from `-e name=value` is always text. Each function accepts that text, or the value as parsed from YAML. Invalid input
+raises ValueError, with a message that the caller prefixes with the option's name: "is 'maybe'. Write true or false."
 """
 
 from __future__ import annotations
@@ -14,20 +14,20 @@ import re
 import shlex
 import zoneinfo
 
-SHORTENED = "…"  # follows the first 8 digits of a subject in tables
+SHORTENED = "…"  # marks a user's subject that a table has abbreviated to its first 8 digits
 _BOOLEANS = dict.fromkeys(("true", "yes", "on", "y", "t", "1"), True)  # as Ansible's modules read them
 _BOOLEANS |= dict.fromkeys(("false", "no", "off", "n", "f", "0"), False)
-_INTEGER = r"-?(?:0|[1-9][0-9]{0,17})"  # YAML and several programs read 010 as 8
+_INTEGER_PATTERN = r"-?(?:0|[1-9][0-9]{0,17})"  # no leading zeros, because YAML and several programs read 010 as octal
 _UNITS = {"ms": 0.001, "s": 1, "min": 60, "m": 60, "h": 3600, "d": 86400, "w": 604800, "y": 31536000}
-_DURATION = re.compile(rf"([0-9]{{1,12}}(?:\.[0-9]+)?) ?({'|'.join(_UNITS)}) ?")
-_FAR_WEST = "-09"  # a suffix such as -09:00 or -12:00 is more likely the end of a time range than a UTC offset
+_DURATION_RE = re.compile(rf"([0-9]{{1,12}}(?:\.[0-9]+)?) ?({'|'.join(_UNITS)}) ?")
+_AMBIGUOUS_OFFSET_START = "-09"  # a suffix such as -09:00 or -12:00 is more likely the end of a time range than a UTC offset
 _TIME = re.compile(
     r"([0-9]{4}-[0-9]{2}-[0-9]{2}|[0-9]{8})"
     r"(?:[T ]([0-9]{2}(?::[0-9]{2}(?::[0-9]{2}(?:\.[0-9]+)?)?|[0-9]{2}|[0-9]{4})?) ?([+-][0-9]{2}(?::?[0-5][0-9])?)?)?"
     r"(?(3)| ?(?:Z|UTC)?)"
 )
 _EXAMPLE = "2027-03-01T08:00Z"  # for messages: every option accepts this form
-_SHORT_SUBJECT = re.compile(r"([0-9a-f]{8,63})(?:…|\.\.\.)(?:@[\w.-]+)?")
+_SHORT_SUBJECT_RE = re.compile(r"([0-9a-f]{8,63})(?:…|\.\.\.)(?:@[\w.-]+)?")
 
 
 def boolean(value: object) -> bool:
@@ -41,7 +41,7 @@ def boolean(value: object) -> bool:
 def integer(value: object) -> int:
     """Return a whole number."""
     text = str(int(value) if isinstance(value, float) and value.is_integer() else value).strip()
-    if not re.fullmatch(_INTEGER, text):
+    if not re.fullmatch(_INTEGER_PATTERN, text):
         raise ValueError(f"is {_quoted(value)}. Write a whole number, with digits only and no leading zero.")
     return int(text)
 
@@ -49,7 +49,7 @@ def integer(value: object) -> int:
 def number(value: object) -> float:
     """Return a number, which may have a decimal point."""
     text = str(value).strip()
-    if not re.fullmatch(rf"(?:{_INTEGER}(?:\.[0-9]*)?|\.[0-9]+)(?:e[+-]?[0-9]{{1,2}})?", text):
+    if not re.fullmatch(rf"(?:{_INTEGER_PATTERN}(?:\.[0-9]*)?|\.[0-9]+)(?:e[+-]?[0-9]{{1,2}})?", text):
         raise ValueError(f"is {_quoted(value)}. Write a number, such as 5 or 0.5.")
     return float(text)
 
@@ -59,20 +59,20 @@ def duration(value: object, *, needs_unit: bool = False) -> float:
 
     Args:
         value: the duration.
-        needs_unit: refuse a number alone, which otherwise counts seconds.
+        needs_unit: reject a bare number instead of reading it as seconds.
     """
     text = str(value).strip()
     if re.fullmatch("[0-9]{1,12}", text) and not needs_unit:
         return float(text)
-    if not text or _DURATION.sub("", text):
+    if not text or _DURATION_RE.sub("", text):
         raise ValueError(
             f"is {_quoted(value)}, which is not a duration. Write numbers with units, such as 90s, 2h30m or 1d."
         )
-    return round(sum(float(amount) * _UNITS[unit] for amount, unit in _DURATION.findall(text)), 3)
+    return round(sum(float(amount) * _UNITS[unit] for amount, unit in _DURATION_RE.findall(text)), 3)
 
 
 def duration_text(value: object) -> str:
-    """Return a duration in a form that OpenBao, Vault and Prometheus all read. Such a form is returned as it is."""
+    """Return a duration in a format that OpenBao, Vault and Prometheus all accept; unchanged if it already has one."""
     seconds, text = duration(value), str(value).strip()
     if re.fullmatch("([0-9]+h)?([0-9]+m)?([0-9]+s)?|[0-9]+d", text):
         return text
@@ -80,7 +80,7 @@ def duration_text(value: object) -> str:
 
 
 def time(value: object) -> dt.datetime:
-    """Return a time in UTC. Without a zone it is in UTC; a date alone is the start of that day."""
+    """Parse a time, and convert it to UTC. The default zone is UTC, and a date alone means the start of that day."""
     match = _TIME.fullmatch(str(value).strip().upper())
     if match and _may_be_range(match):
         raise ValueError(
@@ -100,18 +100,18 @@ def time(value: object) -> dt.datetime:
 
 
 def _may_be_range(match: re.Match[str]) -> bool:
-    """Return whether the end of a time, as in 08:00-12:00, can be a second time of day."""
+    """Return whether a negative UTC offset could also be read as the end of a time range, as in 08:00-12:00."""
     _, clock, offset = match.groups("")
     if not offset.startswith("-") or clock.count(":") > 1 or (":" in clock and offset[1:].isdigit() and offset[3:]):
         return False  # no negative offset, or a timestamp in a format that programs print
     later = offset[1:].replace(":", "").ljust(6, "0") > clock.replace(":", "").ljust(6, "0")
     if "T" in match[0]:  # ISO 8601, as `date -Iminutes` prints it
-        return later and offset >= _FAR_WEST
+        return later and offset >= _AMBIGUOUS_OFFSET_START
     return later or f" {clock}-" in match[0]  # a range can also cross midnight: 22:00-02:00
 
 
 def zoned_time(value: object, zone: str = "") -> dt.datetime:
-    """Return a time in UTC. It must have a time of day and a zone, because a mistake of one hour would do harm.
+    """Parse a time, and convert it to UTC. Requires a time of day and a zone, for uses where an hour's error does harm.
 
     Args:
         value: the time.
@@ -122,7 +122,7 @@ def zoned_time(value: object, zone: str = "") -> dt.datetime:
     if not (match and match[2]):
         raise ValueError(f"is {_quoted(value)}, which has no time of day. Write it like {_EXAMPLE}.")
     is_zone = zone in zoneinfo.available_timezones() - {"localtime"}
-    if is_zone and (match[3] or "").startswith("-") and (match[2].count(":") <= 1 or match[3] >= _FAR_WEST):
+    if is_zone and (match[3] or "").startswith("-") and (match[2].count(":") <= 1 or match[3] >= _AMBIGUOUS_OFFSET_START):
         local = as_utc.astimezone(zoneinfo.ZoneInfo(zone))
         if local.utcoffset() != dt.datetime.fromisoformat(f"{match[1]}T00{match[3]}").utcoffset():
             raise ValueError(
@@ -158,9 +158,9 @@ def path(value: object) -> str:
 
 
 def subject(value: object) -> str:
-    """Return a subject of Check-in. One that a table has shortened ends in `SHORTENED`."""
+    """Parse a user's Check-in subject. An abbreviated one, copied from a table, is normalised to end in `SHORTENED`."""
     text = str(value).strip()
-    short = _SHORT_SUBJECT.fullmatch(text)
+    short = _SHORT_SUBJECT_RE.fullmatch(text)
     return short[1] + SHORTENED if short else text
 
 

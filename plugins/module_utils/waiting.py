@@ -1,6 +1,6 @@
-"""A wait for servers, with a time limit and progress messages.
+"""Timeouts and progress messages for loops that wait for servers.
 
-A playbook shows at once what an operation writes to standard error.
+Progress goes to standard error, which a playbook shows immediately.
 """
 
 from __future__ import annotations
@@ -8,12 +8,12 @@ from __future__ import annotations
 import sys
 import time
 
-FIRST_REPORT, REPORT_INTERVAL = 5.0, 15.0  # seconds
+FIRST_REPORT_DELAY, REPORT_INTERVAL = 5.0, 15.0  # seconds
 STUCK_TIMEOUT = 60.0  # seconds to wait for a node that is sealed or does not respond
 
 
 class Wait:
-    """A wait that starts when the object is created.
+    """The timeout of a polling loop. It starts when the object is created.
 
     Args:
         seconds: time limit.
@@ -24,10 +24,10 @@ class Wait:
         self._started = self._last_possible = time.monotonic()
         self._seconds = seconds
         self._stuck_timeout = stuck_timeout
-        self._next_report = FIRST_REPORT
+        self._next_report = FIRST_REPORT_DELAY
 
     def is_over(self, missing: str, *, possible: bool = True) -> bool:
-        """Return whether the time is up, and report from time to time what is missing.
+        """Return whether the wait has timed out. Until then, print a progress message periodically.
 
         Args:
             missing: the progress message.
