@@ -1,1 +1,1 @@
-"""Unseals a node after a restart, with its own key shares and the help of tang at another site: docs/auto-unseal.md."""
+"""Unseals a node after a restart. A tang server at another site helps decrypt its key shares. See docs/auto-unseal.md."""

@@ -7,7 +7,7 @@ from collections.abc import Mapping
 from ...common import commands
 from .errors import UnsealError
 
-_TIMEOUT = 60.0  # seconds; a command needs less than one, unless the host is busy booting
+_TIMEOUT = 60.0  # seconds; a command normally takes under a second, but longer while the host is booting
 _PATH = "/usr/sbin:/usr/bin:/sbin:/bin"
 
 
@@ -15,7 +15,7 @@ def run(*command: str, stdin: bytes = b"", variables: Mapping[str, str] | None =
     """Return the output of a command. It inherits no environment variables, such as proxy settings.
 
     Raises:
-        UnsealError: it is missing, failed or took too long.
+        UnsealError: the command is missing, failed or timed out.
     """
     environment = {"PATH": _PATH, "LC_ALL": "C.UTF-8", **(variables or {})}
     try:

@@ -8,7 +8,7 @@ class UnsealError(Exception):
 
 
 class DamagedError(UnsealError):
-    """A file exists, but its content cannot be used. That never counts as a missing file."""
+    """A file exists, but its content is invalid. Callers must not treat it as a missing file."""
 
     def __init__(self, path: Path) -> None:
         super().__init__(f'{path} is damaged. Repair it as in docs/auto-unseal.md, "A damaged file".')

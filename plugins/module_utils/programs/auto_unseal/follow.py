@@ -5,11 +5,11 @@ from __future__ import annotations
 from . import hold, peers, remote_hold, server
 from .settings import Settings
 
-_CHECKS_BEFORE_PAUSE = 5  # in a row, one per report. The active node can take 25 s to list a new member
+_CHECKS_BEFORE_PAUSE = 5  # consecutive checks, `report.INTERVAL` apart. The active node can take 25 s to list a new member
 
 
 class Follower:
-    """Counts the checks in a row in which the active node did not list this node as a member."""
+    """Tracks this node's membership: counts consecutive checks in which the active node did not list it as a member."""
 
     def __init__(self) -> None:
         self._unlisted_checks = 0

@@ -1,11 +1,11 @@
-"""Access control for tang, which has no authentication. Only members' addresses reach it, each with its own keys.
+"""An access-control proxy for tang, which has no authentication. Each member's IP address can use only its own keys.
 
-    GET /member         the clock, the last recovery of the quorum, the ids of the caller's keys, and what keeps it sealed
+    GET /member         this node's time and last quorum recovery; the caller's key IDs, membership and pause state
     PUT, DELETE /hold   pauses or resumes the caller's auto-unseal: remote_hold.py
     POST /rec/<id>      tang's part of decrypting the caller's key. Neither side can learn the key from it
 
-All other addresses get 403 before a byte of their request is read. That tells a former member to stay sealed; a firewall
-would look like a host that is down.
+All other addresses get 403 before their request is read. That tells a former member to stay sealed. If a firewall blocked
+the request instead, the former member would conclude only that this host is down.
 """
 
 from __future__ import annotations
@@ -29,13 +29,13 @@ from .settings import Settings
 
 log = logging.getLogger(__name__)
 
-_REFUSAL = b"HTTP/1.0 403 Forbidden\r\nContent-Length: 0\r\n\r\n"
+_FORBIDDEN_RESPONSE = b"HTTP/1.0 403 Forbidden\r\nContent-Length: 0\r\n\r\n"
 _MAX_BODY_BYTES = 2048  # a request has one public key of 250 bytes
 _REFUSAL_LOG_INTERVAL = 10.0  # seconds; so that a flood of refusals cannot push key requests out of the journal
 
 
 class Gate(socketserver.ThreadingTCPServer):
-    """Listens for tang. Reads the settings for each connection, so a change of the members applies at once."""
+    """The HTTP server in front of tang. Reloads the settings for each connection, so membership changes apply at once."""
 
     allow_reuse_address = True
     daemon_threads = True
@@ -49,7 +49,7 @@ class Gate(socketserver.ThreadingTCPServer):
         super().__init__((settings.address, settings.port), _Handler)
 
     def server_bind(self) -> None:
-        """Listen on IPv4 too, as the server does on [::]."""
+        """Bind the socket. On [::], also accept IPv4 connections, as OpenBao and Vault do."""
         if self.address_family == socket.AF_INET6:
             self.socket.setsockopt(socket.IPPROTO_IPV6, socket.IPV6_V6ONLY, 0)
         super().server_bind()
@@ -66,7 +66,7 @@ class Gate(socketserver.ThreadingTCPServer):
         if Settings.load(self.file).member_at(client_address[0]):
             return True
         with suppress(OSError):
-            request.send(_REFUSAL, socket.MSG_DONTWAIT)
+            request.send(_FORBIDDEN_RESPONSE, socket.MSG_DONTWAIT)
         if time.monotonic() - self._last_refusal_logged >= _REFUSAL_LOG_INTERVAL:
             self._last_refusal_logged = time.monotonic()
             log.warning("Refused %s, which is not a member.", client_address[0].removeprefix("::ffff:"))
@@ -93,7 +93,8 @@ class _Handler(BaseHTTPRequestHandler):
         if not member or not length.isdecimal() or int(length) > _MAX_BODY_BYTES:
             return HTTPStatus.BAD_REQUEST, b""
         body = self.rfile.read(int(length))
-        if hold.reason(settings.state) == hold.EXCLUDED:  # the caller may be excluded too, without knowing it
+        # A node that was excluded from the cluster helps nobody, because the caller may have been excluded with it.
+        if hold.reason(settings.state) == hold.EXCLUDED:
             return HTTPStatus.SERVICE_UNAVAILABLE, b""
         if (self.command, self.path) == ("GET", "/member"):
             listed = roster.is_member(settings, member, time.monotonic() - self.server.started)
@@ -111,7 +112,8 @@ class _Handler(BaseHTTPRequestHandler):
             return HTTPStatus.OK, b""
         if self.command != "POST" or not re.fullmatch(r"/rec/[\w-]{1,64}", self.path, re.ASCII):
             return HTTPStatus.NOT_FOUND, b""
-        settings.recovered()  # raises if the record is damaged: then this node cannot tell whether the caller was excluded
+        # Raises if the quorum recovery file is damaged, because this node then cannot tell whether the caller was excluded.
+        settings.recovered()
         return self._release(settings, member, body)
 
     def _release(self, settings: Settings, member: str, body: bytes) -> tuple[int, bytes]:

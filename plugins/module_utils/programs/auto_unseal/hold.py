@@ -1,7 +1,8 @@
-"""Whether this node may unseal itself, also after a reboot.
+"""Stores on disk whether auto-unseal is allowed or paused on this node, so that a pause survives a reboot.
 
 The state is the name of one empty file: `allowed`, or `hold.<reason>`. A pause renames it, which also works on a full disk.
-That matters because a full disk makes a checker stop its server. Without the file, the server was never seen unsealed.
+That matters because a full disk makes the failover checker stop the server. If neither file exists, the server has not been
+unsealed since auto-unseal was installed.
 """
 
 from __future__ import annotations
@@ -21,13 +22,13 @@ REASONS = {
     REMOTE: "it was sealed or stopped while its disk had failed",
     EXCLUDED: "another node reported that it is no longer a member",
 }
-_ALLOWED = "allowed"
+_ALLOWED_FILE = "allowed"
 
 
 def reason(state: Path) -> str:
     """Return why the node must not unseal itself, as a key of REASONS; empty if it may."""
     held = [name for name in REASONS if (state / f"hold.{name}").exists()]
-    return held[-1] if held else "" if (state / _ALLOWED).exists() else NEW
+    return held[-1] if held else "" if (state / _ALLOWED_FILE).exists() else NEW
 
 
 def place(state: Path, cause: str) -> None:
@@ -35,7 +36,7 @@ def place(state: Path, cause: str) -> None:
     if reason(state) not in ("", NEW):
         return
     try:
-        (state / _ALLOWED).rename(state / f"hold.{cause}")
+        (state / _ALLOWED_FILE).rename(state / f"hold.{cause}")
     except FileNotFoundError:
         (state / f"hold.{cause}").touch()
     sync(state)
@@ -43,7 +44,7 @@ def place(state: Path, cause: str) -> None:
 
 def lift(state: Path) -> None:
     """Allow the node to unseal itself."""
-    (state / _ALLOWED).touch()
+    (state / _ALLOWED_FILE).touch()
     for name in REASONS:
         (state / f"hold.{name}").unlink(missing_ok=True)
     sync(state)

@@ -48,7 +48,11 @@ def arguments() -> argparse.Namespace:
 
 
 def run_watch(file: Path) -> None:
-    """Watch the server. Other jobs have their own threads, so that an unresponsive member cannot hide a manual seal."""
+    """Watch the server, and unseal it after each start.
+
+    Reports and membership checks run in separate threads. Otherwise, while waiting for an unresponsive member, the watcher
+    could fail to notice that an operator has sealed the server.
+    """
     watcher = watch.Watch()
     Settings.load(file).runtime.mkdir(mode=0o700, exist_ok=True)
 
@@ -108,7 +112,7 @@ def test(settings: Settings) -> str:
 
 
 def release(settings: Settings) -> None:
-    """Resume auto-unseal. For a sealed node, only a threshold of operators can do that."""
+    """Resume auto-unseal. Fail if the server is sealed, because only a threshold of operators may then unseal it."""
     seal_status = server.seal_status(settings.socket)
     if seal_status is None or seal_status.sealed:
         raise UnsealError("The server is sealed or stopped. Auto-unseal resumes when operators unseal it.")
@@ -116,7 +120,10 @@ def release(settings: Settings) -> None:
 
 
 def revoke(settings: Settings, node: str) -> list[str]:
-    """Delete the keys on this host that a stolen copy of a node's disk contains or could use. Return the changes."""
+    """Revoke a node's keys on this host, so that a stolen copy of its disk is useless. Return the changes.
+
+    For another node, delete the tang keys that decrypt its PGP key. For this node, delete its PGP key and all tang keys.
+    """
     if node != settings.node:
         return tang.revoke(settings, node)
     changes = ["deleted its own key"] if node_key.file(settings).exists() else []
@@ -124,7 +131,7 @@ def revoke(settings: Settings, node: str) -> list[str]:
     return changes + [change for member in settings.peers for change in tang.revoke(settings, member)]
 
 
-def for_playbook(options: argparse.Namespace, settings: Settings) -> dict[str, object]:
+def run_playbook_command(options: argparse.Namespace, settings: Settings) -> dict[str, object]:
     """Run one of the commands for playbooks, and return its JSON result."""
     if options.command == "advertise":
         changes = tang.follow_members(settings)
@@ -161,7 +168,7 @@ def run(options: argparse.Namespace) -> int:
         case "test" | "wait":
             print({"test": test, "wait": wait}[options.command](settings))
         case _:
-            print(json.dumps(for_playbook(options, settings)))
+            print(json.dumps(run_playbook_command(options, settings)))
     return 0
 
 

@@ -1,7 +1,7 @@
-"""The node's PGP key. On the disk, its secret part is encrypted by clevis, once for the tang of each other member.
+"""Manages the node's PGP key. clevis encrypts one copy of the private key for each other member's tang server.
 
-`clevis encrypt sss` with a threshold of 1 would do the same. Separate copies can be added and removed while a member is
-down, and only one tang is asked at a time.
+`clevis encrypt sss` with a threshold of 1 would also let any one tang server decrypt the key. But separate copies can be
+added and removed while a member is down, and only one tang server is contacted at a time.
 """
 
 from __future__ import annotations
@@ -26,12 +26,12 @@ log = logging.getLogger(__name__)
 
 FORMAT = 1
 _URL = "http://tang"  # a placeholder that clevis stores. curl connects to the member's current address instead
-_CURL_SECONDS = 10  # clevis has no time limit
+_CURL_TIMEOUT = 10  # seconds; set for curl, because clevis has no timeout of its own
 
 
 @dataclass(frozen=True)
 class NodeKey:
-    """The content of key.json: fingerprint, armoured public key, and member → secret key as a JWE for its tang."""
+    """The content of key.json. `copies` maps each member to the private key, encrypted (as a JWE) for its tang server."""
 
     fingerprint: str
     public_key: str
@@ -39,7 +39,7 @@ class NodeKey:
 
     @property
     def key_ids(self) -> dict[str, str]:
-        """Member → id of the key of its tang, from the header of the JWE (RFC 7516)."""
+        """Member → ID of the tang key that decrypts its copy, read from the JWE header (RFC 7516)."""
         headers = {member: jwe.partition(".")[0] + "==" for member, jwe in self.copies.items()}
         return {member: json.loads(base64.urlsafe_b64decode(header))["kid"] for member, header in headers.items()}
 
@@ -69,11 +69,11 @@ def read(path: Path) -> NodeKey | None:
 
 
 def bind(settings: Settings, advertisements: Mapping[str, Mapping[str, Any]]) -> list[str]:
-    """Encrypt the key for each member that lacks a copy. Create a new key if no copy can be decrypted any more.
+    """Encrypt a copy of the node's key for each member's tang server that has none. If no copy is usable, create a new key.
 
     Args:
         settings: the settings of this node.
-        advertisements: member → result of `tang.advertisement`. A member that is down is missing, and keeps its copy.
+        advertisements: member → result of `tang.advertisement`. Members that are down are omitted; their copies are kept.
 
     Returns:
         What was changed.
@@ -112,10 +112,10 @@ def bind(settings: Settings, advertisements: Mapping[str, Mapping[str, Any]]) ->
 
 @contextmanager
 def opened(settings: Settings, key: NodeKey, helpers: Iterable[str]) -> Iterator[Path]:
-    """Yield a GnuPG home in memory that has the secret key.
+    """Decrypt the node's private key, and yield an in-memory GnuPG home that contains it.
 
     Raises:
-        UnsealError: none of these members has decrypted it.
+        UnsealError: none of the members in `helpers` could decrypt the key.
     """
     with _work_directory(settings) as work_dir:
         _gpg(work_dir, "--import", stdin=_decrypt_key(settings, key, helpers, work_dir))
@@ -129,7 +129,7 @@ def decrypt(home: Path, message: str) -> str:
         UnsealError: gpg failed.
     """
     share = _gpg(home, "--decrypt", stdin=base64.b64decode(message)).decode().strip()
-    if not share:  # gpg reports no error for a message that ends in its first packet
+    if not share:  # gpg reports no error for a message that is truncated within its first packet
         raise UnsealError("gpg failed: a share in the unseal bundle is incomplete.")
     return share
 
@@ -140,7 +140,7 @@ def _decrypt_key(settings: Settings, key: NodeKey, helpers: Iterable[str], work_
         address = settings.peers[member][0]
         target = f"[{address}]:{settings.port}" if ":" in address else f"{address}:{settings.port}"
         source = f'interface = "{settings.source}"\n' if settings.source else ""
-        (work_dir / ".curlrc").write_text(f'connect-to = "::{target}"\nmax-time = {_CURL_SECONDS}\n{source}')
+        (work_dir / ".curlrc").write_text(f'connect-to = "::{target}"\nmax-time = {_CURL_TIMEOUT}\n{source}')
         variables = {"CURL_HOME": str(work_dir), "TMPDIR": str(work_dir)}
         try:
             secret = commands.run("clevis", "decrypt", stdin=key.copies[member].encode(), variables=variables)
@@ -173,7 +173,7 @@ def _gpg(home: Path, *arguments: str, stdin: bytes = b"") -> bytes:
 
 @contextmanager
 def _work_directory(settings: Settings) -> Iterator[Path]:
-    """Yield an empty directory in memory, for one process at a time."""
+    """Yield an empty in-memory directory. A lock ensures that only one process uses it at a time."""
     settings.runtime.mkdir(mode=0o700, exist_ok=True)
     work_dir = settings.runtime / "work"
     with (settings.runtime / "lock").open("w") as lock:
@@ -193,5 +193,5 @@ def _remove(work_dir: Path) -> None:
         finally:
             for secret in work_dir.glob("private-keys-v1.d/*"):
                 secret.unlink()
-            # The agent removes its sockets at the same time.
+            # Ignore errors, because the exiting gpg-agent is deleting its sockets at the same time.
             shutil.rmtree(work_dir, ignore_errors=True)

@@ -70,8 +70,8 @@ def classify(responses: Mapping[str, PeerResponse | None], recovered: str, key_i
 
     Args:
         responses: member → its response, or None.
-        recovered: time of the last recovery that this node knows.
-        key_ids: member → id of its tang's key that opens this node's key.
+        recovered: the time of the last quorum recovery known to this node.
+        key_ids: member → ID of the tang key there that decrypts this node's key.
     """
     result = Survey(listed=any(response and response.listed for response in responses.values()))
     for member, response in responses.items():
@@ -96,7 +96,7 @@ def classify(responses: Mapping[str, PeerResponse | None], recovered: str, key_i
 
 
 def survey(settings: Settings, key_ids: Mapping[str, str]) -> Survey:
-    """Ask all other members. No key is released."""
+    """Ask all other members about this node's membership and keys, without decrypting anything."""
     responses = {member: _parse_response(*raw) for member, raw in _ask_all(settings, "GET", "/member").items()}
     result = classify(responses, settings.recovered(), key_ids)
     if not settings.ignore_clocks:

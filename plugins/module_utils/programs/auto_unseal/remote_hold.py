@@ -1,6 +1,7 @@
-"""Pauses auto-unseal for a node whose disk is read-only or hangs, which is one reason why a checker stops its server.
+"""Stores a node's auto-unseal pause on the other members when its own disk is read-only or hangs.
 
-The other members store the pause, as a file with the node's name, until the node says that operators have unsealed it.
+Such a disk failure is one reason why the failover checker stops a server. Each other member keeps a file named after the
+paused node, until that node reports that operators have unsealed it.
 """
 
 from __future__ import annotations
@@ -16,7 +17,7 @@ from .settings import Settings
 
 log = logging.getLogger(__name__)
 
-_DISK_SECONDS = 3.0
+_DISK_WRITE_TIMEOUT = 3.0
 
 
 def place_anywhere(settings: Settings, reason: str) -> None:
@@ -27,7 +28,7 @@ def place_anywhere(settings: Settings, reason: str) -> None:
     """
     pool = ThreadPoolExecutor(1)
     try:
-        pool.submit(hold.place, settings.state, reason).result(_DISK_SECONDS)
+        pool.submit(hold.place, settings.state, reason).result(_DISK_WRITE_TIMEOUT)
     except OSError as error:  # includes TimeoutError
         problem = f"The pause of auto-unseal could not be stored in {settings.state} ({error.strerror or 'the disk hangs'})"
         if not (held_by := peers.broadcast(settings, "PUT", "/hold")):
@@ -43,12 +44,12 @@ def end(settings: Settings) -> None:
 
 
 def file(settings: Settings, member: str) -> Path:
-    """Return the file that exists while this node stores the pause of a member."""
+    """Return the path of the marker file which records that another member's auto-unseal is paused."""
     return settings.state / "holds" / member
 
 
 def keep(settings: Settings, member: str, *, held: bool) -> None:
-    """Store or delete the pause of a member."""
+    """Record whether another member's auto-unseal is paused, by creating or deleting its marker file."""
     path = file(settings, member)
     if held == path.exists():
         return

@@ -1,4 +1,4 @@
-"""Finds what would keep this node sealed after a restart, and writes it for the status and for the alerts."""
+"""Reports problems that would keep this node sealed after a restart, for the status command and for alerts."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ _HOUR = 3600
 
 
 def count_unseal(settings: Settings, now: float) -> None:
-    """Record that the node has unsealed itself. A counter in memory would miss a host that reboots again and again."""
+    """Record on disk that the node has unsealed itself. An in-memory counter could not detect a reboot loop."""
     times = [now]
     with suppress(DamagedError):  # the file is only a counter, so it is safe to overwrite
         times = [*_recent_unseals(settings, now), now]
@@ -43,10 +43,10 @@ def status(settings: Settings) -> list[str]:
         with suppress(OSError, ValueError):
             obstacle = (settings.runtime / "obstacle").read_text(encoding="utf-8")
         obstacle = obstacle or "auto-unseal has reported no reason yet. Check it with `systemctl status auto-unseal`."
-    return _with_obstacle(settings, obstacle)
+    return _problems_with_seal_reason(settings, obstacle)
 
 
-def _with_obstacle(settings: Settings, obstacle: str) -> list[str]:
+def _problems_with_seal_reason(settings: Settings, obstacle: str) -> list[str]:
     messages = problems(settings)
     if obstacle and not hold.reason(settings.state):
         return [f"{settings.node} stays sealed. {obstacle}", *(message for message in messages if obstacle not in message)]
@@ -89,7 +89,7 @@ def write(settings: Settings, obstacle: str) -> None:
         settings: the settings of this node.
         obstacle: why the server is still sealed; empty if it is not.
     """
-    messages, now, unseals = _with_obstacle(settings, obstacle), time.time(), 0
+    messages, now, unseals = _problems_with_seal_reason(settings, obstacle), time.time(), 0
     try:
         unseals = len(_recent_unseals(settings, now))
     except DamagedError as error:

@@ -1,6 +1,7 @@
-"""The list of Raft members. The inventory does not know of a node that was removed with `raft remove-peer` alone.
+"""Tracks the Raft members, to detect a node that was removed with `raft remove-peer` but is still in the inventory.
 
-Only the active node knows it without a token, from its metrics. It writes the list, and gate.py informs the others.
+Only the active node can list the members without a token, from its metrics. It writes the list to a file, which gate.py uses
+to tell each other node whether it is still a member.
 """
 
 from __future__ import annotations
@@ -13,17 +14,19 @@ from . import server, stored
 from .errors import DamagedError
 from .settings import Settings
 
-_MAX_AGE = 30.0  # seconds; after that, another node may be active
+_MAX_AGE = 30.0  # seconds; an older member list is ignored, because another node may have become active
 
 
 def write(settings: Settings) -> None:
-    """Write the list, if this node is active."""
+    """Write the list of Raft members to a file, if this node is active."""
     if members := server.raft_members(settings.socket):
         files.write(settings.state / "raft.json", json.dumps({"time": time.time(), "members": members}), 0o644)
 
 
 def is_member(settings: Settings, member: str, uptime: float) -> bool | None:
-    """Return whether the member is in the cluster; None unless this node is active. A new one can be missing for 25 s.
+    """Return whether a node is in the Raft cluster; None if unknown, because this node is not active.
+
+    A new member can take 25 s to appear in the list.
 
     Args:
         settings: the settings of this node.

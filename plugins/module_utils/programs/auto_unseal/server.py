@@ -51,7 +51,7 @@ def unseal(path: Path, shares: Sequence[str]) -> bool:
 def raft_members(path: Path) -> list[str]:
     """Return the Raft node ids of the cluster; empty unless the server is active.
 
-    The JSON metrics cover only the last ten seconds. The Prometheus format would still list a removed node.
+    Use the JSON metrics, which cover only the last ten seconds. The Prometheus format would still list a removed node.
     """
     try:
         gauges = _request(path, "GET", "sys/metrics")[2].get("Gauges") or []
@@ -61,7 +61,7 @@ def raft_members(path: Path) -> list[str]:
 
 
 def has_raft_data(log: Path) -> bool:
-    """Return whether the server was ever a member of a cluster, as node/state.py does."""
+    """Return whether the server was ever a member of a cluster. node/state.py uses the same test."""
     try:
         with log.open("rb") as handle, mmap.mmap(handle.fileno(), 0, access=mmap.ACCESS_READ) as content:
             return content.find(b"CurrentTerm") >= 0

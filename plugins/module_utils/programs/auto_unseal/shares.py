@@ -23,10 +23,11 @@ def read(path: Path, fingerprint: str, numbers: tuple[int, int] | None = None) -
 
 
 def own(bundle: Mapping[str, Any], fingerprint: str, numbers: tuple[int, int] | None = None) -> list[list[str]]:
-    """Return the node's encrypted shares of each key set that may unseal it, if it has a threshold of them. Pure function.
+    """Return the node's encrypted shares: one list for each unseal key that the server may be using. Pure function.
 
-    At the end of a rekey the new set may be valid already. A node that was down during a rekey needs the previous one.
-    A server can report the threshold of an earlier key (keys/stored_numbers.py). It then needs that many shares.
+    A key is included only if the node has enough of its shares. Besides the current key, the server may use the new key of a
+    rekey that is finishing, or the previous key if it was down during a rekey. A server can also still report the threshold
+    of an earlier key (keys/stored_numbers.py), and then needs that many shares.
 
     Args:
         bundle: content of the unseal bundle.

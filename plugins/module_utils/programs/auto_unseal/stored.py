@@ -1,4 +1,4 @@
-"""Reads what this node has stored. A damaged file is an error that says how to repair it."""
+"""Reads the JSON state files of auto-unseal. A damaged file raises an error that points to the repair instructions."""
 
 from __future__ import annotations
 

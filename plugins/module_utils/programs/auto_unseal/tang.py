@@ -1,4 +1,4 @@
-"""The keys of this node's tang. Each other member has keys of its own, so one member can be revoked alone.
+"""Manages the keys of this node's tang server. Each other member has separate keys, so it can be revoked individually.
 
 tangd reads one HTTP request from its standard input, and writes the response to its standard output: tang(8).
 """
@@ -32,7 +32,7 @@ def key_ids(settings: Settings, member: str) -> list[str]:
 
 def ask(settings: Settings, member: str, method: str, path: str, body: bytes = b"") -> tuple[int, bytes]:
     """Return tang's status and response, using the keys for a member."""
-    if not key_ids(settings, member):  # tangd would create some
+    if not key_ids(settings, member):  # do not run tangd without keys, because it would generate new ones
         return HTTPStatus.NOT_FOUND, b""
     request = f"{method} {path} HTTP/1.1\r\nContent-Length: {len(body)}\r\n\r\n".encode() + body
     head, _, response = commands.run(_TANGD, str(directory(settings, member)), stdin=request).partition(b"\r\n\r\n")

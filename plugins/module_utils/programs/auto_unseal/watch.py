@@ -1,7 +1,7 @@
 """Watches the server, and unseals it after a start.
 
-A process that was unsealed and is sealed again was sealed by somebody. That pauses auto-unseal until operators unseal
-the server. A server that stops closes its socket before it seals itself, so a restart causes no pause.
+If the same server process goes from unsealed to sealed, somebody sealed it on purpose. Auto-unseal then pauses until
+operators unseal the server. A restart causes no pause, because a stopping server closes its socket before it seals itself.
 """
 
 from __future__ import annotations
@@ -22,21 +22,23 @@ log = logging.getLogger(__name__)
 
 INTERVAL = 0.25  # seconds between two checks of the server
 _RETRY_DELAY = 10.0  # seconds
-# Anybody can spoil an unseal attempt with a wrong share. After this many failures, operators must unseal the server.
+# Retry, because anybody can spoil an unseal attempt by submitting a wrong share. After this many failures, operators must
+# unseal the server.
 _MAX_ATTEMPTS = 5
 _LISTING_TIMEOUT = 60.0  # seconds; the active node can take 25 s to list a new member
-_MAX_DECRYPTIONS = 3  # of the node's key per server start, in case gpg or the server fails afterwards
+_MAX_DECRYPTIONS = 3  # how often the node's key may be decrypted per server start; allows retries if gpg or the server fails
 
 
 class Watch:
-    """The state that is kept between two checks. `obstacle` says why a sealed server is not unsealed."""
+    """Polls the server, and unseals it when allowed. `obstacle` is the reason why the server is still sealed."""
 
     def __init__(self) -> None:
         self.obstacle = ""
         self._written: str | None = None
         self._held_and_sealed = False
         self._decryptions: Counter[int] = Counter()  # by process id
-        self._helper_since: tuple[int, float] | None = None  # process ID, and when a member first had its key
+        # The server's process ID, and when a member that can decrypt this node's key first responded.
+        self._helper_since: tuple[int, float] | None = None
         self._next_try = 0.0
         self._removed: tuple[str, float] | None = None  # the first report that this node was removed, and its time
 
@@ -72,7 +74,7 @@ class Watch:
     def _handle_sealed(self, settings: Settings, status: SealStatus) -> None:
         try:
             was_unsealed = _unsealed_pid(settings) == status.pid
-        except DamagedError:  # somebody may have sealed it
+        except DamagedError:  # assume that somebody sealed the server on purpose
             self._held_and_sealed = True
             raise
         if was_unsealed and not self._held_and_sealed:
@@ -88,9 +90,11 @@ class Watch:
     def _try_unseal(self, settings: Settings, status: SealStatus) -> str:  # noqa: PLR0911, PLR0912 - one for each reason
         """Unseal the server, or return why not."""
         self._next_try = time.monotonic() + 1
-        if settings.rollback.exists():  # an older release must not open data that a newer one has opened
+        # Stay sealed while an upgrade can be rolled back: the older release must not open data that a newer one has opened.
+        if settings.rollback.exists():
             return "An upgrade can still roll it back. Run that playbook again."
-        if not server.has_raft_data(settings.raft_log):  # it would vote as the old member, with an empty log
+        # Without Raft data, stay sealed. Otherwise the node would vote under its old Raft ID with an empty log.
+        if not server.has_raft_data(settings.raft_log):
             return "It has no Raft data. Only operators unseal a node that joins."
         key = node_key.read(node_key.file(settings))
         if not key or not shares.read(settings.bundle, key.fingerprint):
@@ -101,20 +105,20 @@ class Watch:
                 "different threshold or total. Run egi.secrets.operate.unseal, which unseals it or says what to do."
             )
         survey = peers.survey(settings, key.key_ids)
-        if removed := self._await_listing(settings, survey):
+        if removed := self._check_membership(settings, survey):
             return removed
         if survey.objections or survey.held_by:
             self._held_and_sealed = True
             hold.place(settings.state, hold.EXCLUDED if survey.objections else hold.REMOTE)
             return " ".join(survey.objections) or f"Auto-unseal is paused, as recorded on {', '.join(survey.held_by)}."
-        if survey.wrong_clock:  # no pause: it unseals itself as soon as the clock is corrected
+        if survey.wrong_clock:  # do not pause auto-unseal, so that the node unseals itself as soon as the clock is corrected
             return survey.wrong_clock
         if not survey.helpers:
             self._helper_since = None
             return "No other member can decrypt its key."
-        if survey.silent and not self._has_waited(status.pid, settings.patience):
+        if survey.silent and not self._has_waited_for_peers(status.pid, settings.patience):
             return f"It waits for {', '.join(survey.silent)}, which may know of a recovery of the quorum."
-        if problem := damage.data_problem(settings.raft_log):  # last, because it can read the whole database
+        if problem := damage.data_problem(settings.raft_log):  # checked last, because it may read the whole database
             self._next_try = time.monotonic() + _RETRY_DELAY
             return f"It cannot use its data: {problem}."
         with node_key.opened(settings, key, survey.helpers) as home:
@@ -132,11 +136,11 @@ class Watch:
         self._decryptions[status.pid] = _MAX_DECRYPTIONS
         return "The server does not accept its shares."
 
-    def _await_listing(self, settings: Settings, survey: peers.Survey) -> str:
-        """Return why the node stays sealed after the active node has not listed it as a member.
+    def _check_membership(self, settings: Settings, survey: peers.Survey) -> str:
+        """Return why this node must stay sealed if the active node does not list it as a member; otherwise an empty string.
 
-        It may have just joined, so the pause begins after a delay. Until then it waits for an active node that lists it,
-        even if no member responds.
+        The node may have just joined, so auto-unseal is paused only after `_LISTING_TIMEOUT`. Until then, the node stays
+        sealed unless an active node confirms its membership, even if the other members stop responding.
         """
         if len(survey.objections) > survey.removed or survey.held_by or (survey.listed and not survey.removed):
             self._removed = None
@@ -151,8 +155,11 @@ class Watch:
         hold.place(settings.state, hold.EXCLUDED)
         return message
 
-    def _has_waited(self, pid: int, patience: float) -> bool:
-        """Whether `patience` has passed since the first response. Before that, this node's own network may be down."""
+    def _has_waited_for_peers(self, pid: int, patience: float) -> bool:
+        """Whether `patience` seconds have passed since a member that can decrypt the key first responded.
+
+        The wait starts only then, because this node's own network may have been down before.
+        """
         if self._helper_since is None or self._helper_since[0] != pid:
             self._helper_since = (pid, time.monotonic())
         return time.monotonic() - self._helper_since[1] >= patience
@@ -164,5 +171,5 @@ class Watch:
 
 
 def _unsealed_pid(settings: Settings) -> object:
-    """Return the last process that was seen unsealed. The file outlasts a restart of the watch, but not a reboot."""
+    """Return the PID of the last server seen unsealed. It is remembered if auto-unseal restarts, but not after a reboot."""
     return stored.read_json(settings.runtime / "unsealed.json", pid=int).get("pid")
