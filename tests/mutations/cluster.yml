@@ -1393,7 +1393,7 @@
 - fault: A host can overwrite the backups that it sent.
   promise: docs/backup.md, a stolen member cannot change backups
   file: plugins/module_utils/programs/backup/receive.py
-  old: "os.link(partial, settings.storage / name)  # fails where the name exists"
+  old: "os.link(partial, settings.storage / name)"
   new: Path(partial).replace(settings.storage / name)
   test: tests/integration/programs/test_backup.py::test_a_backup_with_the_same_timestamp_is_not_replaced
 

@@ -50,7 +50,7 @@
 - fault: An audit file that was damaged before its first digest is never reported
   promise: docs/audit.md, altered and missing files
   file: plugins/module_utils/programs/backup/audit.py
-  old: " or last.get(name) == _DAMAGED"
+  old: " or last.get(name) == _DAMAGED_DIGEST"
   new: ""
   test: tests/unit/module_utils/programs/test_damaged_audit_files.py::test_the_backup_digests_report_a_damaged_file_as_altered
 - fault: A rollback makes a certificate file with a key readable for all users

@@ -1,6 +1,7 @@
 """Digests of rotated audit files, which other hosts store so that they can detect tampering on this host.
 
-Each backup has the digests of its sender's files. A receiver keeps the first digest of each file.
+Each backup includes the digests of its sender's audit files. The receiver keeps the first digest that it gets for each file,
+and compares later ones with it.
 """
 
 from __future__ import annotations
@@ -16,12 +17,15 @@ from ...backup_base.errors import BackupError
 from ...common import audit_files, json_files
 from ...common.clocks import DAY
 
-_ROTATED = re.compile(r".+-\d{8}-(\d{10})")  # logrotate's name, with the time of the rotation; without .gz
-_SETTLE_TIME = 300.0  # seconds after a change in which the server or logrotate may still write to the file
+# The name that logrotate gives a rotated file, without .gz; captures the rotation time.
+_ROTATED = re.compile(r".+-\d{8}-(\d{10})")
+# In seconds. A file that changed more recently is not hashed, because the server or logrotate may still be writing it.
+_SETTLE_TIME = 300.0
 _TIME_LIMIT = 60.0  # seconds of hashing per backup. The remaining files are hashed for the next backup
 _MAX_FILES = 10_000  # per sender
-_MAX_MISSING = 1000  # missing files to remember, so that a flood of audit entries cannot make backups fail
-_DAMAGED = "damaged"  # in place of the digest of a file whose gzip cannot be read
+# Limits the deleted files that are tracked. Otherwise an audit flood could exceed _MAX_FILES and make backups fail.
+_MAX_MISSING_FILES = 1000
+_DAMAGED_DIGEST = "damaged"  # stored instead of a digest if the file cannot be decompressed
 
 
 class Now(NamedTuple):
@@ -48,7 +52,8 @@ def digests(directory: Path, state: Path) -> dict[str, str]:
     """
     cached, current = json_files.read(state / "audit.json"), {}
     begin = time.monotonic()
-    for path in sorted(directory.glob("*")):  # during compression both files exist, and the complete one sorts first
+    # During compression a file exists with and without .gz. The complete, uncompressed one sorts first.
+    for path in sorted(directory.glob("*")):
         name = path.name.removesuffix(".gz")
         if name in current or not _ROTATED.fullmatch(name):
             continue
@@ -68,7 +73,9 @@ def digests(directory: Path, state: Path) -> dict[str, str]:
 
 
 def remember(storage: Path, sender: str, sent: Mapping[str, str], days: int, now: Now) -> None:
-    """Keep the first digest of each file for as long as the sender keeps the file, and the last digests for the comparison.
+    """Store the digests of a sender's audit files, so that `problems` can compare the latest with the first received.
+
+    The first digest of a file is kept for as long as the sender must keep that file.
 
     Args:
         storage: directory for received backups.
@@ -86,7 +93,7 @@ def remember(storage: Path, sender: str, sent: Mapping[str, str], days: int, now
     seen = {name: record.get("seen", {}).get(name, now.elapsed) for name in first}
     gone = [name for name in first if name not in sent]
     expired = {name for name in gone if now.elapsed - seen[name] >= days * DAY}
-    for name in (*expired, *[file for file in gone if file not in expired][_MAX_MISSING:]):
+    for name in (*expired, *[file for file in gone if file not in expired][_MAX_MISSING_FILES:]):
         del first[name], seen[name]
     if len({*first, *sent}) > _MAX_FILES:
         raise BackupError(f"{sender} has more than {_MAX_FILES} rotated audit files")
@@ -109,9 +116,9 @@ def problems(storage: Path, days: Mapping[str, int]) -> dict[str, dict[str, list
             "altered": [
                 name
                 for name, digest in record["first"].items()
-                if last.get(name) not in (None, "", digest) or last.get(name) == _DAMAGED
+                if last.get(name) not in (None, "", digest) or last.get(name) == _DAMAGED_DIGEST
             ],
-            # Allow one day less, because this host learns of a file only hours after its rotation.
+            # Subtract a day from the retention period, because this host first sees a file hours after its rotation.
             "missing": [
                 name
                 for name in record["first"]
@@ -126,10 +133,13 @@ def _digest(path: Path) -> str:
         with audit_files.opened(path) as file:
             return hashlib.file_digest(file, "sha256").hexdigest()
     except audit_files.DAMAGE:
-        return _DAMAGED
+        return _DAMAGED_DIGEST
 
 
 def _age(name: str, seen: float, now: Now) -> float:
-    """Return a file's age in days: the larger of two estimates, because a clock may be wrong, or this host was off."""
+    """Return a file's age in days, from the date in its name or the time since it was first seen, whichever is greater.
+
+    Either can be too low: the first if a clock is wrong, the second if this host was powered off.
+    """
     rotated = _ROTATED.fullmatch(name)
     return max(now.date - int(rotated[1]), now.elapsed - seen) / DAY if rotated else float("inf")

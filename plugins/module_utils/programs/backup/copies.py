@@ -13,7 +13,8 @@ from . import storage
 from .storage import Stored
 
 RCLONE_CONFIG = "rclone.conf"  # in the settings' directory
-_TIME_LIMIT = 900.0  # seconds per run. No backup is taken meanwhile, and the unit times out after half an hour
+# Seconds per run; limited because copying delays the next backup, and the systemd unit times out after 30 minutes.
+_TIME_LIMIT = 900.0
 
 
 def run(settings: Settings, backups: Iterable[Stored]) -> list[Stored]:
@@ -35,7 +36,7 @@ def run(settings: Settings, backups: Iterable[Stored]) -> list[Stored]:
     )
     for backup in sorted(waiting, key=lambda stored: stored.received, reverse=True):
         seconds_left = deadline - time.monotonic()
-        if seconds_left < _TIME_LIMIT / 2 and tried:  # the next run continues
+        if seconds_left < _TIME_LIMIT / 2 and tried:  # leave the remaining backups for the next run
             break
         problem = _copy(settings, backup, seconds_left)
         tried.append(replace(backup, copied_to="" if problem else settings.copy_to, problem=problem))
@@ -56,5 +57,5 @@ def _copy(settings: Settings, backup: Stored, seconds: float) -> str:
         result = commands.run([*command, "copyto", settings.storage / backup.name, target], seconds)
     except TimeoutError:
         return f"The upload to {settings.copy_to} did not finish within {seconds:.0f} s"
-    # rclone repeats the reason after each of its own attempts.
+    # Return only the last error, because rclone prints one for each retry.
     return " ".join(re.split(r"Failed to [^:]+: ", result.stderr)[-1].split()) if result.returncode else ""

@@ -1,4 +1,4 @@
-"""What a host remembers about the backups that it stores: history.json, beside them.
+"""Keeps the arrival times and the retention state of this host's backups, in history.json in the backup directory.
 
 The date in a backup's name is wrong if the clock was wrong. So order and age come from `clocks.Elapsed`.
 """
@@ -26,7 +26,7 @@ class SenderSpace:
         size: the space available to the sender, given its limit and the free disk space.
         used: the space that its backups use.
         needed: the space that a full set of hourly, daily and monthly backups would use.
-        low_since: when the warning began; None while there is enough space.
+        low_since: when the low-space warning began; None while there is enough space.
         thinned: when an older backup was last pruned to free space; None: not during this warning.
     """
 
@@ -44,7 +44,7 @@ class History:
     """The history of the backups on a host.
 
     Attributes:
-        clock: the elapsed time, counted on from the date of the first run.
+        clock: a monotonic clock that starts at the date of the first run.
         arrived: name of each backup → when it arrived, by `clock`.
         periods: `hourly`, `daily` and `monthly` → the last periods that have had a verified backup.
         restored: date of the last restore of the cluster, in seconds since the epoch; 0 without one.
@@ -70,7 +70,7 @@ class History:
         return cls(Elapsed(max([now, *received.values()]), uptime), dict(received), {}, restored, before)
 
     def advance(self, received: Mapping[str, int], now: float, uptime: float, restored: float) -> None:
-        """Count the time since the last run, and note the backups that have arrived in it.
+        """Advance the history's clock, and record the backups that have arrived since the last run.
 
         Args:
             received: name of each backup on this host → its date.
@@ -88,7 +88,7 @@ class History:
         }
 
     def note_raft_key(self, digest: str) -> None:
-        """Note the digest of Raft's TLS key in a backup that was verified now; empty if it is not known."""
+        """Record the digest of the Raft TLS key in a backup that was just verified. `digest` is empty if it is unknown."""
         first = self.raft_key_seen[0] if digest and digest == self.raft_key else self.clock.seconds
         self.raft_key, self.raft_key_seen = digest, [first, self.clock.seconds]
 
@@ -100,7 +100,7 @@ def senders_low_on_space(history: History | None, members: Collection[str]) -> d
 
 
 def raft_key_age(history: History | None, members: Collection[str]) -> float:
-    """Return for how many seconds the backups have had the same TLS key of Raft. A single node does not use it."""
+    """Return for how many seconds the Raft TLS key in the backups has not changed; 0 for a single node, which needs none."""
     return history.raft_key_seen[1] - history.raft_key_seen[0] if history and len(members) > 1 else 0.0
 
 
@@ -117,5 +117,5 @@ def read(storage: Path) -> History | None:
 
 
 def write(storage: Path, history: History) -> None:
-    """Replace the history."""
+    """Write the history file, replacing the old one."""
     json_files.write(storage / FILE, {"format": FORMAT, **asdict(history)})

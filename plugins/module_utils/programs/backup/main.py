@@ -82,17 +82,19 @@ def work(config: settings.Settings, state: Path) -> int:
             return 0
         for leftover in state.glob("tmp*"):  # from a killed run
             shutil.rmtree(leftover)
-        # A backup can grow when it is decrypted and unpacked. It must not fill the disk, which the server may use too.
+        # Limit the file size: a backup can grow when it is decrypted and unpacked, and must not fill a disk shared with the
+        # server.
         disk = os.statvfs(state)
         resource.setrlimit(resource.RLIMIT_FSIZE, (disk.f_bavail * disk.f_frsize // 4,) * 2)
         if send.read_unreached(state):  # test again, so that the status stops reporting repaired receivers
             send.reach(config, state)
         received = storage.stored(config.storage)
-        requested = _requested(state)
+        requested = _backup_request_time(state)
         due = list(config.receivers) if requested else send.due(config, send.read_sent(state), received, time.time())
         keys = recipients.states(config)
         problems = _send(config, state, due, keys)
-        if requested and not problems and _requested(state) == requested:  # a later request needs a later snapshot
+        # Keep a request that was made during this run, because it needs a newer snapshot.
+        if requested and not problems and _backup_request_time(state) == requested:
             (state / REQUESTED).unlink()
         already_checked = {stored.name for stored in received if stored.verified is not None}
         backups = verify.run(config, state)
@@ -103,7 +105,8 @@ def work(config: settings.Settings, state: Path) -> int:
         for backup in copies.run(config, backups):
             print(f"{backup.name}: {backup.problem or f'copied to {config.copy_to}'}", flush=True)
             problems.append(backup.problem)
-        metrics.write(config, storage.stored(config.storage), opened.last_rehearsal(state), keys)  # with the new copies
+        # List the backups again, so that the metrics include the uploads above.
+        metrics.write(config, storage.stored(config.storage), opened.last_rehearsal(state), keys)
     return 1 if any(problems) else 0
 
 
@@ -124,7 +127,7 @@ def _send(
     return ["no host has received the backup"] if send.all_receivers_failed(config, sent) else []
 
 
-def _requested(state: Path) -> int:
+def _backup_request_time(state: Path) -> int:
     """Return when a playbook last requested a backup, in nanoseconds; 0 without a request."""
     try:
         return (state / REQUESTED).stat().st_mtime_ns

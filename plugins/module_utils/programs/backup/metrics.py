@@ -1,4 +1,4 @@
-"""Metrics for the Prometheus node exporter."""
+"""Writes the backup metrics for the Prometheus node exporter."""
 
 from __future__ import annotations
 
@@ -20,9 +20,9 @@ _FILE = Path("/var/lib/secrets-metrics/backup/backup.prom")  # for the textfile 
 def write(
     settings: Settings, backups: Iterable[Stored], rehearsed: Mapping[str, Any] | None, keys: Iterable[OperatorKey]
 ) -> None:
-    """Replace the file atomically. Without a backup or a rehearsal, its time is that of the installation.
+    """Replace the metrics file atomically.
 
-    A date in the future is ignored.
+    If there is no backup or restore rehearsal yet, the installation time is reported instead. Future dates are ignored.
 
     Args:
         settings: the settings of this host.
@@ -54,7 +54,7 @@ def write(
     if settings.copy_to:
         values["newest_copied"] = int(not verified or verified[-1].copied_to == settings.copy_to)
     lines = [_line(name, value) for name, value in values.items()]
-    # After a rekey, the keys of the newest backup are no longer those of the last rehearsal.
+    # The `seal` label identifies the unseal key. Different labels show that no restore was rehearsed since the last rekey.
     if verified:
         lines.append(_line("keys_timestamp_seconds", verified[-1].received, seal=verified[-1].seal))
     if rehearsed:

@@ -1,10 +1,11 @@
-"""A temporary server with a backup, which the operators open with their key shares, one after the other.
+"""Restores a backup to a temporary server, which the operators unseal by submitting their key shares one by one.
 
-This proves that the shares open the backups, or writes the lost secrets of one folder back to the cluster. The server has
-only the secrets of that folder, and no tokens. It runs on a member of the cluster, for a day at most.
+It is used to rehearse a restore, which proves that the shares can decrypt the backups, or to write the lost secrets of one
+folder back to the cluster. The server has only the secrets of that folder, and no tokens. It runs on a member of the
+cluster, for a day at most.
 
-The program keeps the shares in memory until there are enough, as a sealed server does. The server itself would need them
-twice: to be unsealed, and to make the token that reads the copy.
+This program collects the shares in memory, as a sealed server does, because they are needed twice: to unseal the server, and
+to generate the root token that reads the restored data.
 """
 
 from __future__ import annotations
@@ -34,15 +35,16 @@ from . import package, places, storage, write_back
 
 SOCKET = Path("/run/secrets-backup-open/socket")
 _OPEN_BACKUP_FILE = "copy.json"  # beside the socket. systemd removes both when the program exits
-RECORD = "rehearsal.json"  # in the program's state directory: when the shares last opened a backup
-_CANARY = "sys/policies/acl/operator"  # read as a test: it exists in every configured cluster, and is not secret
-_QUOTAS = "sys/quotas"  # they refuse requests through a Unix socket, which have no client address
+RECORD = "rehearsal.json"  # file in the state directory that records when operators last unsealed a backup
+_TEST_READ_PATH = "sys/policies/acl/operator"  # read as a test: it exists in every configured cluster, and is not secret
+# Not restored, because rate limit quotas reject Unix socket requests, which have no client address.
+_QUOTAS_PREFIX = "sys/quotas"
 _ATTEMPT, _UPDATE = "sys/generate-root/attempt", "sys/generate-root/update"
 
 
 @dataclass
 class Opened:
-    """The temporary server, and the shares that it has.
+    """A backup that was restored to a temporary server, and the key shares submitted for it so far.
 
     Attributes:
         server: it is sealed until there are enough shares.
@@ -53,7 +55,7 @@ class Opened:
         threshold: number of shares that open it.
         asked: `folder` as the operators gave it, perhaps with a shortened subject.
         shares: the shares by their index.
-        suffix: ending for the copies of secrets that exist. Empty until an operator asks for such copies.
+        suffix: appended to a restored secret's name if the secret still exists. If empty, such secrets are skipped.
     """
 
     server: TemporaryServer
@@ -70,11 +72,11 @@ class Opened:
         """Add an operator's shares. Once the threshold is reached, rehearse a restore or write the secrets back.
 
         Args:
-            request: `shares`, index → key. After there are enough: `login`, an AppRole that may write to the folder.
+            request: `shares` maps index to share. `login`, needed at the threshold, is an AppRole that can write the folder.
                 `beside`: also restore the secrets that exist, under another name.
 
         Returns:
-            The state, with `done`: whether the copy was used, and `problem`: why that failed.
+            The current state. `done` is true if the rehearsal or restore has finished; `problem` says why it failed.
         """
         self.shares |= {int(index): str(key) for index, key in request.get("shares", {}).items()}
         if request.get("beside"):
@@ -101,7 +103,7 @@ class Opened:
     def _rehearse_or_restore(self, login: Mapping[str, str]) -> dict[str, Any]:
         token = self._unseal()
         if not self.folder:
-            self.server.ask("GET", _CANARY, token=token)
+            self.server.ask("GET", _TEST_READ_PATH, token=token)
             return {}
         unlisted = {}
 
@@ -116,7 +118,7 @@ class Opened:
         parent, _, name = self.folder.rpartition("/")
         if "/" in parent and name in self._names(parent, token):
             paths.append(self.folder)
-        if places.has_versions(self.folder):  # such a mount also lists deleted secrets
+        if places.has_versions(self.folder):  # skip deleted secrets, which KV version 2 still lists
             paths = [path for path in paths if self._read(path, token)[0] != http.client.NOT_FOUND]
         outcome = write_back.create_missing(
             self.settings, login, sorted(paths), partial(self._read_data, token=token), self.suffix
@@ -160,20 +162,21 @@ class Opened:
 
 def record_filter(folder: str) -> Callable[[str], bool]:
     """Return a filter for the snapshot records to restore: no tokens, no quotas, and one folder or one secret only."""
-    # KV version 2 has an id of its own in each path, and encrypts the names. So all mounts of that version are restored.
+    # KV version 2 stores secrets under a UUID with encrypted names, so one folder cannot be selected. Restore all such
+    # mounts.
     inside = "[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}" if places.has_versions(folder) else re.escape(folder)
     selected = re.compile(rf"logical/[0-9a-f-]+/{inside}(/|\Z)") if folder else None
 
     def should_keep(path: str) -> bool:
         if path.startswith("logical/"):  # secrets, and the cubbyholes of tokens
             return bool(selected and selected.match(path))
-        return not path.startswith((*snapshots.TOKENS, _QUOTAS))
+        return not path.startswith((*snapshots.TOKENS, _QUOTAS_PREFIX))
 
     return should_keep
 
 
 def expand_subject(folder: str, snapshot: Path) -> str:
-    """Replace a subject that a table has shortened, as in `users/7d21c0aa…/app`, by the one in a snapshot.
+    """Expand an abbreviated subject, as in `users/7d21c0aa…/app`, to the full subject found in the snapshot.
 
     Raises:
         BackupError: several subjects have this prefix.
@@ -239,7 +242,7 @@ def serve(copy: Opened, state: Path, path: Path, before: str = "") -> None:
             with connection, connection.makefile("rw") as stream:
                 response = copy.answer(json.loads(stream.readline()))
                 done = response["done"]
-                if done:  # each use shows that the shares open the backups
+                if done:  # a real restore also counts as a rehearsal, because it proves that the shares work
                     json_files.write(state / RECORD, {"time": time.time(), "seal": copy.backup.seal})
                 stream.write(json.dumps(response) + "\n")
 
@@ -250,12 +253,12 @@ def temporary_server_info() -> dict[str, str] | None:
 
 
 def last_rehearsal(state: Path) -> dict[str, Any] | None:
-    """Return when the shares last opened a backup on this host, and with which keys; None: never."""
+    """Return when operators last unsealed a backup on this host, and with which unseal key; None if they never have."""
     return json_files.read(state / RECORD) or None
 
 
 def _notify_systemd() -> None:
-    """Notify systemd that the copy is ready (sd_notify(3)). `systemctl start` waits for this, or fails with the restore."""
+    """Notify systemd that the temporary server is ready (sd_notify(3)), so `systemctl start` reports a failed restore."""
     if address := os.environ.get("NOTIFY_SOCKET"):
         with socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM) as notify:
             notify.sendto(b"READY=1", address.replace("@", "\0", 1))

@@ -19,10 +19,10 @@ from ...common import commands
 
 FORMAT = 1  # `format` in the manifest. A manifest without it has format 1
 SNAPSHOT, MANIFEST, BUNDLE = "snapshot.snap", "manifest.json", "unseal-bundle.json"
-HOME = "gnupg"  # below the program's state directory: the host's own PGP key
-_BUNDLES = "unseal-bundle*.json"
+HOME = "gnupg"  # the GnuPG home with this host's PGP key, relative to the state directory
+_UNSEAL_BUNDLE_GLOB = "unseal-bundle*.json"
 _GPG_TIMEOUT = 1800.0  # seconds; the same as the unit's timeout
-_GPG = ("gpg", "--batch", "--no-tty", "--quiet", "--yes")
+_GPG_COMMAND = ("gpg", "--batch", "--no-tty", "--quiet", "--yes")
 
 
 def pack(snapshot: Path, bundles: Path, manifest: Mapping[str, Any], target: Path) -> None:
@@ -37,7 +37,7 @@ def pack(snapshot: Path, bundles: Path, manifest: Mapping[str, Any], target: Pat
     Raises:
         BackupError: there is no unseal bundle, which is needed to open the snapshot.
     """
-    bundle_files = sorted(bundles.glob(_BUNDLES))
+    bundle_files = sorted(bundles.glob(_UNSEAL_BUNDLE_GLOB))
     if bundles / BUNDLE not in bundle_files:
         raise BackupError(f"{bundles} has no {BUNDLE}, which is needed to open a snapshot")
     manifest_file = target.with_suffix(".manifest")
@@ -81,14 +81,14 @@ def unpack(backup: Path, directory: Path, home: Path | None) -> dict[str, Any]:
         Its manifest.
 
     Raises:
-        BackupError: no key of the home opens it, it was changed, it has a newer format, or it is not a backup.
+        BackupError: no available key decrypts the file, it was modified, it has a newer format, or it is not a backup.
     """
     decrypted = directory / "opened"
     decrypted.touch(mode=0o600)
     try:
         _run(home, "--output", decrypted, "--decrypt", backup)
         with tarfile.open(decrypted, "r:") as archive:
-            for member in archive:  # Debian 12's extractall() has no filter
+            for member in archive:  # validate each member here, because extractall() on Debian 12 has no safety filter
                 content = archive.extractfile(member)
                 if content is None or Path(member.name).name != member.name:
                     raise ValueError(f"{member.name} is not a file of a backup")
@@ -120,8 +120,8 @@ def _check_format(backup: Path, manifest: Mapping[str, Any]) -> None:
 
 def _run(home: Path | None, *arguments: str | Path) -> None:
     if home:
-        result = commands.run([*_GPG, "--homedir", home, *arguments], _GPG_TIMEOUT)
+        result = commands.run([*_GPG_COMMAND, "--homedir", home, *arguments], _GPG_TIMEOUT)
     else:  # gpg may ask the operator for a passphrase, so it keeps the terminal and has no time limit
-        result = subprocess.run([*_GPG, *arguments], capture_output=True, text=True, check=False)
+        result = subprocess.run([*_GPG_COMMAND, *arguments], capture_output=True, text=True, check=False)
     if result.returncode:
         raise BackupError(f"gpg failed: {' '.join(result.stderr.split()) or result.returncode}")

@@ -1,7 +1,7 @@
 """Maps the path of a secret to its API paths.
 
-The paths of this program are `users/…` and `vos/…`, below the mount `secrets` (KV version 1), or `teams/…`, which begin with
-their mount (KV version 2).
+In this program, `users/…` and `vos/…` are relative to the mount `secrets` (KV version 1). A path `teams/…` already includes
+its mount (KV version 2).
 """
 
 from __future__ import annotations
@@ -10,7 +10,7 @@ _TEAMS = "teams/"
 
 
 def has_versions(path: str) -> bool:
-    """Return whether a path is in the mount of teams."""
+    """Return whether a path is in the `teams` mount, which uses KV version 2."""
     return f"{path}/".startswith(_TEAMS)
 
 

@@ -1,6 +1,6 @@
-"""Store a backup that another host sends. This is the only thing that its SSH key can do here.
+"""Stores a backup that another host sends. The sender's SSH key is restricted to this command.
 
-The receiver chooses the name and never replaces a file, so a stolen sender can neither read, change nor remove backups.
+The receiver chooses the name and never replaces a file, so a compromised sender cannot read, change or remove backups.
 """
 
 from __future__ import annotations
@@ -23,7 +23,7 @@ from . import retention, storage
 from .storage import Stored
 
 _CHUNK = 1 << 20
-_MAX_UNVERIFIED = 2  # per sender
+_MAX_UNVERIFIED_BACKUPS = 2  # per sender
 _STORE = re.compile(r"store (\d{1,15}) ([0-9a-f]{64})")
 
 
@@ -69,7 +69,7 @@ def _store(settings: Settings, sender: str, size: int, digest: str, stream: Bina
             file.flush()
             os.fsync(file.fileno())
             name = storage.name_of(sender, time.time())
-            os.link(partial, settings.storage / name)  # fails where the name exists
+            os.link(partial, settings.storage / name)  # unlike a rename, this never overwrites an existing backup
         files.sync(settings.storage)
     except FileExistsError:
         raise BackupError("A backup with this timestamp already exists") from None
@@ -91,8 +91,8 @@ def refusal(settings: Settings, backups: Sequence[Stored], sender: str, size: in
         spare: bytes that backups may still take on the filesystem.
     """
     own = [backup for backup in backups if backup.sender == sender]
-    if sum(backup.verified is None for backup in own) >= _MAX_UNVERIFIED:
-        return f"{_MAX_UNVERIFIED} backups of {sender} are waiting for verification"
+    if sum(backup.verified is None for backup in own) >= _MAX_UNVERIFIED_BACKUPS:
+        return f"{_MAX_UNVERIFIED_BACKUPS} backups of {sender} are waiting for verification"
     used = sum(backup.size for backup in own)
     if used + size > settings.limit:
         return (

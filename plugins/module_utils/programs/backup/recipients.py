@@ -1,4 +1,4 @@
-"""The operators' PGP keys, which backups are encrypted to. gpg refuses a list of keys if one cannot be used."""
+"""Checks which operators' PGP keys can encrypt backups, because gpg fails if any one recipient's key is unusable."""
 
 from __future__ import annotations
 
@@ -9,7 +9,8 @@ from ...backup_base.settings import Settings
 from ...common import commands
 
 _GPG_TIMEOUT = 300.0  # seconds; long, because the unit runs with idle I/O priority
-_UNUSABLE = {"r": "is revoked", "e": "has expired", "i": "is invalid", "d": "is disabled"}  # GnuPG's doc/DETAILS
+# Keyed by validity code: see doc/DETAILS in GnuPG's source.
+_UNUSABLE_REASONS = {"r": "is revoked", "e": "has expired", "i": "is invalid", "d": "is disabled"}
 
 
 @dataclass(frozen=True)
@@ -28,7 +29,7 @@ class OperatorKey:
 
 
 def states(settings: Settings) -> list[OperatorKey]:
-    """Return the state of each of `settings.operators`, in their order."""
+    """Return the state of each operator's PGP key, in the order of `settings.operators`."""
     names = settings.operator_names or [f"operator {number + 1}" for number in range(len(settings.operators))]
     with tempfile.TemporaryDirectory() as home:
         return [_state(name, key, home) for name, key in zip(names, settings.operators, strict=True)]
@@ -41,9 +42,9 @@ def _state(name: str, armored: str, home: str) -> OperatorKey:
     if not keys:
         return OperatorKey(name, "cannot be read")
     primary = keys[0]
-    if primary[1] in _UNUSABLE:
-        return OperatorKey(name, _UNUSABLE[primary[1]])
-    usable = [key for key in keys if "e" in key[11] and key[1] not in _UNUSABLE]
+    if primary[1] in _UNUSABLE_REASONS:
+        return OperatorKey(name, _UNUSABLE_REASONS[primary[1]])
+    usable = [key for key in keys if "e" in key[11] and key[1] not in _UNUSABLE_REASONS]
     if not usable:
         return OperatorKey(name, "has no valid encryption subkey")
     ends = [primary[6], *([max((key[6] for key in usable), key=int)] if all(key[6] for key in usable) else [])]

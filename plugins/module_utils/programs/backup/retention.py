@@ -11,14 +11,16 @@ from .history import History, SenderSpace
 from .storage import Stored
 
 _MONTH = 365.25 * DAY / 12
-_FAILED_KEPT = 2  # failed backups to keep per sender, for troubleshooting
+_FAILED_BACKUPS_KEPT = 2  # failed backups to keep per sender, for troubleshooting
 _WARNING_FRACTION = 0.6  # warn if a sender needs more than this fraction of its disk space
 _FULL_FRACTION = 0.8  # prune above this fraction. The rest is for the next backup, which can be much larger than the last
-_HEADROOM = 1.1  # also keep at least this multiple of the newest backup's size free
-_SMALL_FRACTION = 0.1  # backups below this fraction of the newest are pruned only if the others cannot free enough
-_NOTICE_PERIOD = DAY  # how long the warning must last before an older backup is pruned early
-_PRUNE_INTERVAL = 6 * HOUR  # between two early prunes, so that a compromised member needs weeks to displace its backups
-_PRUNES_PER_BACKUP = 4  # early prunes allowed for each new backup, so pruning stops while no backup arrives
+_HEADROOM = 1.1  # pruning also aims to keep this multiple of the newest backup's size free
+# Backups smaller than this fraction of the newest one are pruned only if pruning larger ones cannot free enough space.
+_SMALL_FRACTION = 0.1
+_NOTICE_PERIOD = DAY  # how long the low-space warning must last before an older backup is pruned early
+# Minimum time between early deletions of older backups, so that a compromised member needs weeks to push them all out.
+_PRUNE_INTERVAL = 6 * HOUR
+_PRUNES_PER_BACKUP = 4  # early deletions allowed per new backup, so that pruning stops if backups stop arriving
 
 
 @dataclass
@@ -37,7 +39,7 @@ class Decision:
 
 
 def decide(settings: Settings, history: History, backups: Sequence[Stored], spare: float) -> Decision:
-    """Apply the schedule. Then free disk space for the next backup of each sender, among its own backups.
+    """Apply the retention schedule. Then prune each sender's own backups, if its next backup needs the space.
 
     Args:
         settings: the settings of this host.
@@ -45,7 +47,7 @@ def decide(settings: Settings, history: History, backups: Sequence[Stored], spar
         backups: the backups, in the order of their arrival.
         spare: bytes that backups may still take on the filesystem; negative if it is too full.
     """
-    kept = _scheduled(settings, history, backups)
+    kept = _kept_by_schedule(settings, history, backups)
     decision = Decision(expired=[backup for backup in backups if backup.name not in kept])
     by_sender: dict[str, list[Stored]] = {}
     for backup in backups:
@@ -65,17 +67,18 @@ def decide(settings: Settings, history: History, backups: Sequence[Stored], spar
 def share(settings: Settings, backups: Sequence[Stored], sender: str, spare: float) -> float:
     """Return the bytes of the filesystem that one sender may use. Arguments: see `decide`.
 
-    All members get the same share, whatever each has stored. So no sender can take the space of another.
+    The space is divided equally among the members, regardless of their usage, so no sender can take another's space.
     """
     senders = {sender, *settings.audit_days.keys() - {settings.host}}
     return (spare + sum(backup.size for backup in backups if backup.sender in senders)) / len(senders)
 
 
-def _scheduled(settings: Settings, history: History, backups: Sequence[Stored]) -> set[str]:
+def _kept_by_schedule(settings: Settings, history: History, backups: Sequence[Stored]) -> set[str]:
     """Return the names of the backups that are kept while there is enough disk space.
 
-    Each sender keeps its newest one of a period. So it cannot push out those of others, and unverified ones push out none.
-    Only periods with a verified backup count, so nothing expires while none arrives.
+    For each hour, day and month, the newest verified backup of each sender is kept. So a backup cannot displace another
+    sender's, and an unverified backup displaces none. Only periods with a verified backup count, so nothing expires if
+    backups stop arriving.
     """
     verified = [(history.arrived[backup.name], backup) for backup in backups if backup.verified]
     kept = {backup.name for backup in backups if backup.verified is None}
@@ -90,21 +93,21 @@ def _scheduled(settings: Settings, history: History, backups: Sequence[Stored]) 
     kept.update(_last_before_restore(history, [backup for _, backup in verified]))
     failed = [backup for backup in backups if backup.verified is False]
     for sender in {backup.sender for backup in failed}:
-        kept.update([backup.name for backup in failed if backup.sender == sender][-_FAILED_KEPT:])
+        kept.update([backup.name for backup in failed if backup.sender == sender][-_FAILED_BACKUPS_KEPT:])
     return kept
 
 
 def _last_before_restore(history: History, verified: Sequence[Stored]) -> set[str]:
-    """Return each sender's newest backup from before the last restore. The wrong one may have been restored."""
+    """Return each sender's newest backup from before the last restore. They are kept in case that restore was a mistake."""
     before = set(history.before_restore)
     return set({backup.sender: backup.name for backup in verified if backup.name in before}.values())
 
 
 def _free_space(settings: Settings, history: History, space: SenderSpace, own: Sequence[Stored], decision: Decision) -> None:
-    """Warn of a sender whose disk space gets low, and prune its backups if that makes space for its next one."""
+    """Update a sender's low-space warning, and select backups to prune if that makes room for its next backup."""
     verified, now = [backup for backup in own if backup.verified], history.clock.seconds
     newest = verified[-1].size if verified else 0
-    space.needed = max(space.used, int(newest * _number_kept(settings)))
+    space.needed = max(space.used, int(newest * _estimate_backups_kept(settings)))
     target = min(_FULL_FRACTION * space.size, space.size - _HEADROOM * newest)
     if space.needed <= _WARNING_FRACTION * space.size and space.used <= target:
         space.low_since = space.thinned = None
@@ -116,13 +119,13 @@ def _free_space(settings: Settings, history: History, space: SenderSpace, own: S
         failed = [backup for backup in own if backup.verified is False and backup.size]
         decision.emptied += failed
         space.used -= sum(backup.size for backup in failed)
-    # If the next backup would be refused, no new `credit` can arrive. So prune even without credit.
+    # Only a new backup renews the pruning allowance (`credit`). So if the next backup would not fit, ignore the allowance.
     stuck = space.used + newest > space.size and own[0].sender in settings.audit_days
     if not verified or space.used <= target:
         space.credit = 0
     elif space.credit or stuck:
         recent = history.arrived[verified[-1].name] - DAY
-        for backup in _to_prune(history, space, verified, target):
+        for backup in _select_backups_to_prune(history, space, verified, target):
             if history.arrived[backup.name] < recent:
                 space.thinned, space.credit = now, max(0, space.credit - 1)
             decision.thinned.append(backup)
@@ -131,11 +134,13 @@ def _free_space(settings: Settings, history: History, space: SenderSpace, own: S
             space.credit = 0
 
 
-def _to_prune(history: History, space: SenderSpace, verified: Sequence[Stored], target: float) -> list[Stored]:
+def _select_backups_to_prune(
+    history: History, space: SenderSpace, verified: Sequence[Stored], target: float
+) -> list[Stored]:
     """Return the backups to delete now, so that a sender uses at most `target` bytes. At most one is older than a day."""
-    prunable, fits = _prunable(history, space, verified), space.size - verified[-1].size
+    prunable, fits = _prunable_backups(history, space, verified), space.size - verified[-1].size
     lowest_usage = space.used - sum(stored.size for stored in prunable)
-    if lowest_usage > fits:  # no deletion lets the next backup fit
+    if lowest_usage > fits:  # the next backup would not fit even after pruning everything allowed
         return []
     excess = space.used - (target if lowest_usage <= target else fits)
     large = [stored for stored in prunable if stored.size >= _SMALL_FRACTION * verified[-1].size]
@@ -147,7 +152,7 @@ def _to_prune(history: History, space: SenderSpace, verified: Sequence[Stored], 
     remaining, chosen = list(verified), []
     while excess > 0:
         allowed = {stored.name for stored in prunable if may_be_old or history.arrived[stored.name] >= recent}
-        if (backup := _least_needed(history, remaining, allowed)) is None:
+        if (backup := _least_needed_backup(history, remaining, allowed)) is None:
             break
         may_be_old &= history.arrived[backup.name] >= recent
         remaining.remove(backup)
@@ -160,10 +165,11 @@ def _to_prune(history: History, space: SenderSpace, verified: Sequence[Stored], 
     return chosen
 
 
-def _prunable(history: History, space: SenderSpace, verified: Sequence[Stored]) -> list[Stored]:
-    """Return the backups that may be deleted early. The newest stays, and so does the last before a restore.
+def _prunable_backups(history: History, space: SenderSpace, verified: Sequence[Stored]) -> list[Stored]:
+    """Return the backups that may be deleted early: never the newest, or the last one from before a restore.
 
-    The oldest stays too, unless it is so large that it blocks the next backup. So a flood cannot delete a small one.
+    The oldest is also protected, so that a flood of new data cannot push it out, unless it is so large that it blocks the
+    next backup.
     """
     oldest, newest = verified[0], verified[-1]
     protected = {newest.name, *_last_before_restore(history, verified)}
@@ -173,8 +179,11 @@ def _prunable(history: History, space: SenderSpace, verified: Sequence[Stored]) 
     return [backup for backup in verified if backup.name not in protected]
 
 
-def _least_needed(history: History, verified: Sequence[Stored], allowed: Collection[str]) -> Stored | None:
-    """Return the allowed backup whose loss leaves the smallest gap for its age and size. So bursts are pruned first."""
+def _least_needed_backup(history: History, verified: Sequence[Stored], allowed: Collection[str]) -> Stored | None:
+    """Return the best backup in `allowed` to delete: the one that leaves the smallest time gap, relative to age and size.
+
+    As a result, backups that arrived in quick succession are pruned first.
+    """
     arrived = [history.arrived[backup.name] for backup in verified]
 
     def loss(position: int) -> float:
@@ -187,7 +196,7 @@ def _least_needed(history: History, verified: Sequence[Stored], allowed: Collect
     return verified[min(possible, key=loss)] if possible else None
 
 
-def _number_kept(settings: Settings) -> float:
-    """Return about how many backups of one sender the schedule keeps."""
+def _estimate_backups_kept(settings: Settings) -> float:
+    """Estimate how many backups per sender the retention schedule keeps."""
     between = settings.interval * max(1, len(settings.audit_days))  # the members take turns
     return max(DAY / between, settings.hourly * HOUR / max(between, HOUR)) + settings.daily + settings.monthly

@@ -19,8 +19,8 @@ from . import audit, package, recipients
 from .storage import Stored
 
 _LATE_INTERVALS = 1.25  # after so many intervals without a backup, another host takes one
-_STAGGER_INTERVALS = 0.25  # each further host waits this much longer
-_JITTER = 60  # seconds by which the timers of two hosts can differ
+_STAGGER_INTERVALS = 0.25  # extra delay for each later host in the rotation, so that they do not all take the overdue backup
+_TIMER_JITTER = 60  # seconds by which the timers of two hosts can differ
 _CONNECT_TIMEOUT = 10  # seconds
 _MIN_BYTES_PER_SECOND = 100_000  # determines the timeout of a transfer
 
@@ -40,7 +40,7 @@ class Sent:
     reason: str = ""
 
     def failed(self, error: Exception) -> Sent:
-        """Return this record after a failed attempt."""
+        """Return a copy of this record with the error of a failed attempt."""
         return replace(self, problem=str(error), reason=_reason(error))
 
 
@@ -62,12 +62,12 @@ def read_sent(state: Path) -> dict[str, Sent]:
         sent = {name: Sent(**attempt) for name, attempt in json_files.read(state / "sent.json").items()}
     except TypeError:  # another release has written the file
         return {}
-    now = time.time()  # the clock may have been wrong
+    now = time.time()  # times in the future are discarded below, because they came from a wrong clock
     return {name: replace(attempt, time=attempt.time if attempt.time <= now else 0.0) for name, attempt in sent.items()}
 
 
 def read_unreached(state: Path) -> dict[str, str]:
-    """Return the result of the last `reach`."""
+    """Return receiver → error for the SSH logins that failed in the last call of `reach`."""
     return json_files.read(state / "unreached.json")
 
 
@@ -87,8 +87,8 @@ def reach(settings: Settings, state: Path) -> dict[str, str]:
 def due(settings: Settings, sent: Mapping[str, Sent], received: Iterable[Stored], now: float) -> list[Receiver]:
     """Return the hosts that this host must send a backup to now. Pure function.
 
-    The hosts take turns, one per interval. If a backup is overdue, the following hosts send one. A member receives no backup
-    during its own turn, so it is sent one as soon as the next turn is missed.
+    The hosts take turns, one per interval. If a backup is overdue, the next hosts in the rotation send one. A host that has
+    received nothing for two intervals (its own turn, and one missed turn) is sent a backup at once.
 
     Args:
         settings: the settings of this host.
@@ -110,7 +110,7 @@ def due(settings: Settings, sent: Mapping[str, Sent], received: Iterable[Stored]
     def waited(name: str) -> float:
         return now - max([last_sent[name], *(when for sender, when in arrived if sender != name)])
 
-    return [receiver for receiver in settings.receivers if waited(receiver.name) > 2 * interval + _JITTER]
+    return [receiver for receiver in settings.receivers if waited(receiver.name) > 2 * interval + _TIMER_JITTER]
 
 
 def all_receivers_failed(settings: Settings, sent: Mapping[str, Sent]) -> bool:
@@ -154,7 +154,7 @@ def run(settings: Settings, state: Path, receivers: Iterable[Receiver]) -> dict[
 
 
 def _operator_keys(settings: Settings) -> list[str]:
-    """Return the operators' keys that can encrypt. Without one, nobody could open a backup after the loss of its host."""
+    """Return the operators' usable PGP keys. Fail if there is none, as only the receiver could then decrypt a backup."""
     states = recipients.states(settings)
     usable = [key for key, state in zip(settings.operators, states, strict=True) if not state.problem]
     if not usable:

@@ -1,4 +1,4 @@
-"""Received backups on this host."""
+"""Lists and removes the backups that this host has received, and stores their verification results."""
 
 from __future__ import annotations
 
@@ -75,7 +75,7 @@ def record(storage: Path, backup: Stored) -> None:
 
 
 def remove(storage: Path, backups: Iterable[Stored]) -> None:
-    """Remove backups, each before the record of its verification."""
+    """Remove backups. Each backup file is deleted first, and then its verification result."""
     for backup in backups:
         (storage / backup.name).unlink(missing_ok=True)
         _record_file(storage, backup).unlink(missing_ok=True)
@@ -84,7 +84,7 @@ def remove(storage: Path, backups: Iterable[Stored]) -> None:
 def spare(storage: Path) -> float:
     """Return the bytes that backups may still take on the filesystem; negative if it is too full.
 
-    Unfinished transfers count as free space. Otherwise a sender could stall one, and so shrink the shares of the others.
+    Unfinished transfers count as free space. Otherwise a sender could stall a transfer to reduce the other senders' space.
     """
     disk, unfinished = os.statvfs(storage), 0
     for path in storage.glob(".*.partial"):

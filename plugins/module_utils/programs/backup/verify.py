@@ -1,7 +1,8 @@
 """Verify received backups, unattended and without the operators' key shares.
 
-A verified backup is complete and newer than the ones before it. A server of the cluster's release accepts it, and its
-threshold is that of the unseal bundle in it. Only a restore with a threshold of operators proves that their shares open it.
+A backup passes if it is complete and not older than its sender's earlier backups, if a server of the cluster's release can
+restore it, and if the snapshot's threshold matches the included unseal bundle. This does not prove that the operators'
+shares can decrypt it: only a restore with those shares does.
 """
 
 from __future__ import annotations
@@ -25,9 +26,11 @@ from .storage import Stored
 
 RESTORED = "restored"  # file in the state directory: time of the last restore of the cluster, which began a new Raft log
 _RETRY_PERIOD = 3600.0  # seconds
-_SEAL = "core/hsm/barrier-unseal-keys"  # the cluster's root key, encrypted with the key that the shares make
-_RAFT_KEY = "core/raft/tls"  # encrypted. The active node replaces it each day: node/raft_key.py
-_TWO_KEYS_BYTES = 2400  # one key takes 1700. While a member is down, the record has two keys and does not change
+_ROOT_KEY_PATH = "core/hsm/barrier-unseal-keys"  # the cluster's root key, encrypted with the unseal key
+_RAFT_KEY_PATH = "core/raft/tls"  # the encrypted Raft TLS key, which the active node rotates daily: see node/raft_key.py
+# A Raft TLS entry of this size contains two keys (one takes 1700 bytes). Such an entry is ignored, because it does not
+# change while a member is down.
+_TWO_RAFT_KEYS_MIN_BYTES = 2400
 
 
 def run(settings: Settings, state: Path) -> list[Stored]:
@@ -52,7 +55,8 @@ def run(settings: Settings, state: Path) -> list[Stored]:
                 storage.record(settings.storage, backups[position])
     decision = retention.decide(settings, backup_history, backups, storage.spare(settings.storage))
     storage.remove(settings.storage, decision.expired)
-    history.write(settings.storage, backup_history)  # before pruning, so that its rate limit applies even if this fails
+    # Save first, so that a failed write cannot bypass the rate limit on pruning.
+    history.write(settings.storage, backup_history)
     for stored in decision.thinned:
         print(f"{stored.name}: deleted early, to free disk space for the next backup of {stored.sender}", flush=True)
     storage.remove(settings.storage, decision.thinned)
@@ -72,15 +76,17 @@ def _verify(settings: Settings, state: Path, backup: Stored, others: Iterable[St
             if snapshots.check(snapshot) != index:
                 raise BackupError("The snapshot is not the one that the manifest describes")
             if backup.name not in backup_history.before_restore:
-                _refuse_old(described, [other for other in others if other.name not in backup_history.before_restore])
+                _reject_outdated_snapshot(
+                    described, [other for other in others if other.name not in backup_history.before_restore]
+                )
             _try_restore(settings.binary, directory)
-            keys = snapshots.read_values(snapshot, lambda path: path in (_SEAL, _RAFT_KEY))
+            keys = snapshots.read_values(snapshot, lambda path: path in (_ROOT_KEY_PATH, _RAFT_KEY_PATH))
             if backup.sender in settings.audit_days and "audit" in manifest:  # older releases do not send it
                 now = audit.Now(min(time.time(), taken), backup_history.clock.seconds)
                 audit.remember(settings.storage, backup.sender, manifest["audit"], settings.audit_days[backup.sender], now)
-            raft_key = keys.get(_RAFT_KEY, b"")
-            backup_history.note_raft_key(_digest(raft_key) if 0 < len(raft_key) < _TWO_KEYS_BYTES else "")
-            return replace(described, verified=True, seal=_digest(keys.get(_SEAL, b"")))
+            raft_key = keys.get(_RAFT_KEY_PATH, b"")
+            backup_history.note_raft_key(_digest(raft_key) if 0 < len(raft_key) < _TWO_RAFT_KEYS_MIN_BYTES else "")
+            return replace(described, verified=True, seal=_digest(keys.get(_ROOT_KEY_PATH, b"")))
     except Exception as error:  # a compromised host can send anything, and that must not stop the other verifications
         problem = (
             str(error) if isinstance(error, BackupError | OSError) else f"It is damaged ({type(error).__name__}: {error})"
@@ -94,7 +100,7 @@ def _verify(settings: Settings, state: Path, backup: Stored, others: Iterable[St
 
 
 def _try_restore(binary: Path, directory: Path) -> None:
-    """Restore an unpacked backup to a temporary server, and check that its unseal bundle fits.
+    """Restore an unpacked backup to a temporary server, and check that its unseal bundle matches the snapshot.
 
     Args:
         binary: the server's binary.
@@ -118,8 +124,8 @@ def _digest(record: bytes) -> str:
     return hashlib.sha256(record).hexdigest()[:16]
 
 
-def _refuse_old(backup: Stored, others: Iterable[Stored]) -> None:
-    """Refuse a snapshot that ends before one that the same host sent earlier."""
+def _reject_outdated_snapshot(backup: Stored, others: Iterable[Stored]) -> None:
+    """Reject a snapshot whose Raft index is lower than that of an earlier backup from the same host."""
     newest = max((other.index for other in others if other.sender == backup.sender and other.verified), default=0)
     if backup.index < newest:
         raise BackupError(f"The snapshot is old: it ends at entry {backup.index}, an earlier backup at {newest}")

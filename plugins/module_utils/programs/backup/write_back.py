@@ -1,4 +1,4 @@
-"""Write secrets from a backup to the cluster, with the bytes that were stored. Secrets that exist there are kept."""
+"""Writes secrets from a backup to the cluster, byte for byte. Existing secrets are not overwritten."""
 
 from __future__ import annotations
 
@@ -23,9 +23,9 @@ _RETRY_DELAY = 1.0  # seconds; grows with each attempt
 
 @dataclass
 class Outcome:
-    """The result for each secret, by its path as in places.py. `not_restored` has the reason.
+    """The paths of the secrets (see places.py), grouped by restore result. `not_restored` maps each path to its error.
 
-    A secret that is restored beside the current one is in `kept`, and its copy in `written`.
+    If an existing secret is restored under a new name, the original path is in `kept`, and the new path in `written`.
     """
 
     written: list[str] = field(default_factory=list)
@@ -63,7 +63,7 @@ def create_missing(
 
 
 def data_of(response: bytes) -> bytes:
-    """Return the member `data` of a response, byte for byte. Parsed and written again, 1.10 would become 1.1.
+    """Return the raw bytes of a response's `data` field. Parsing and serialising it would turn 1.10 into 1.1.
 
     Raises:
         ValueError: the response is not a JSON object with that member, as the server writes it.
@@ -101,7 +101,8 @@ class _Writer:
             self.send("PUT", places.data(path), stored)
             return
         self.send("PUT", places.data(path), b'{"data":%s}' % data_of(stored))
-        if custom := json.loads(stored)["metadata"].get("custom_metadata"):  # the owner and the date
+        # Also restore the secret's owner and rotation date.
+        if custom := json.loads(stored)["metadata"].get("custom_metadata"):
             self.send("PUT", places.metadata(path), json.dumps({"custom_metadata": custom}).encode())
 
     def send(self, method: str, path: str, body: bytes | None = None) -> bytes:
