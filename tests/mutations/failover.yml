@@ -388,7 +388,7 @@
 - fault: After a nudge, a checker still learns of a new hold only half a minute later.
   promise: docs/failover.md, Settings (shared_interval)
   file: plugins/module_utils/programs/endpoint_failover/loop.py
-  old: self._full_checks = FULL_CHECKS
+  old: self._full_checks = FULL_CHECKS_AFTER_TRIGGER
   new: self._full_checks = 0
   test: tests/unit/module_utils/programs/endpoint_failover/test_loop.py::test_a_triggered_check_starts_at_once_and_reads_the_holds
 - fault: A checker that cannot start leaves no reason in the journal.

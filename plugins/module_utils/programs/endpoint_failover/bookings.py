@@ -1,7 +1,7 @@
 """Booked downtimes of sites, and their stored form. Times are seconds since the epoch, by the cluster's clock.
 
-All bookings are in one key, so check-and-set keeps them from overlapping. It is not below holds/, where a checker of an
-earlier release would take a booking for a hold.
+All bookings share one KV entry, so that check-and-set can prevent overlapping bookings. The entry is not under holds/, where
+a checker of an earlier release would mistake a booking for a hold.
 """
 
 from __future__ import annotations
@@ -15,7 +15,7 @@ from typing import Any
 from .model import MAX_TIME
 
 KEY = "bookings/all"
-WARN_AHEAD = 86400.0  # seconds before a downtime, from which the checkers warn if it will cause an outage
+WARN_AHEAD = 86400.0  # seconds; how far in advance the checkers warn that a booked downtime will cause an outage
 
 
 @dataclass(frozen=True, slots=True)
@@ -43,7 +43,7 @@ class Booking:
         return self.drain <= now < self.end
 
     def overlaps(self, since: float, until: float) -> bool:
-        """Whether the site must be drained at some time in a period."""
+        """Whether this booking, including its drain time, overlaps the period from `since` to `until`."""
         return self.drain < until and since < self.end
 
     def __str__(self) -> str:
@@ -59,7 +59,7 @@ def shown(time: float) -> str:
 
 
 def stored(bookings: Iterable[Booking]) -> dict[str, Any]:
-    """Return the content of the key. The list is one string, because the audit log stores a hash of each value."""
+    """Serialise bookings for the KV store. One JSON string keeps the audit log small, because it hashes each value."""
     return {
         "format": 1,
         "bookings": json.dumps([asdict(booking) for booking in sorted(bookings, key=lambda booking: booking.start)]),
@@ -67,7 +67,7 @@ def stored(bookings: Iterable[Booking]) -> dict[str, Any]:
 
 
 def parse(content: Mapping[str, Any] | None) -> tuple[Booking, ...] | None:
-    """Return the bookings in the content of the key; None if it is damaged, or has a newer format."""
+    """Parse the bookings from their KV entry. Return None if it is damaged, or has a newer format."""
     if not content:
         return ()
     try:

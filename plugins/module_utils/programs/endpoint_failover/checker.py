@@ -1,4 +1,4 @@
-"""The state of a running checker, with the queries and requests that several steps of a check use."""
+"""The state of a running failover checker, with helper methods that the steps of a check share."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from .memory import Memory
 from .model import Alarm, ProbeResult, ProbeStatus, Score, SiteStatus, View
 from .settings import Settings
 
-# Seconds after which a lasting fault no longer causes more frequent checks.
+# A fault makes checks more frequent. After this many seconds, they return to the normal interval even if it persists.
 ALERT_DURATION = 300.0
 
 
@@ -56,7 +56,7 @@ class Checker:
     outcomes: dict[str, dict[str, ProbeResult]] = field(default_factory=dict)
 
     def view(self) -> View:
-        """Return this checker's report for the others."""
+        """Return the report that this checker shares with the other checkers: the status of each site for each name."""
         return View(
             {
                 name.name: {site: self.status(name.name, site) for site in self.settings.sites}
@@ -84,7 +84,7 @@ class Checker:
             self.reported, self.reported_at = self.view(), self.clock()
 
     def read_cluster(self) -> Generator[Effect, Any, None]:
-        """Read the other checkers' reports, the leases, holds and bookings into the memory."""
+        """Read the other checkers' reports, and the leases, holds and bookings, from the cluster into `self.memory`."""
         memory, now = self.memory, self.clock()
         shared: SharedState | None = yield ReadSharedState(
             tuple(name.name for name in self.settings.names), self.usable_sites()
@@ -108,7 +108,7 @@ class Checker:
         self.cluster_read = True
 
     def results(self) -> list[tuple[str, ProbeResult]]:
-        """Return the results of this check's probes, one for each name: site, result."""
+        """Return this check's probe results as (site, result) pairs. A site appears once for each probed name."""
         return [result for outcomes in self.outcomes.values() for result in outcomes.items()]
 
     def usable_sites(self) -> tuple[str, ...]:
@@ -133,7 +133,7 @@ class Checker:
         )
 
     def is_unclear(self) -> bool:
-        """Whether the next check must follow soon, and include all sites and the cluster."""
+        """Whether a site's state is uncertain or a move is pending. If so, the next check is sooner and covers all sites."""
         now = self.clock()
         unclear = any(
             self.status(name.name, site) is SiteStatus.UNCLEAR
@@ -155,6 +155,6 @@ class Checker:
         return unclear or moving or at_down_site or bool(self.requested_sites) or self.has_new_failure()
 
     def is_outdated(self) -> bool:
-        """Whether this check's observations are too old to act on: the process was stopped, or an update took long."""
+        """Whether this check's results are too old to act on, as after a suspended process or a slow DynDNS update."""
         began = self.memory.checked_at
         return began is None or self.clock() - began > self.settings.rules.view_ttl

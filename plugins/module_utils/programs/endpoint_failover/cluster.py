@@ -1,7 +1,7 @@
-"""Uses the cluster: this checker's login, the reports of all checkers, the leases, holds and bookings.
+"""Logs in to the cluster, and reads and writes the checkers' shared state: reports, leases, holds and bookings.
 
-They are in a KV mount (version 2) that operators and checkers share. Content from others is parsed with care, because it may
-be from another release or written by hand.
+The state is in a KV mount (version 2) that operators and checkers share. Entries are parsed defensively, because they may be
+from another release or written by hand.
 """
 
 from __future__ import annotations
@@ -32,7 +32,7 @@ T = TypeVar("T")
 
 # Seconds between two login attempts. The wait doubles after each refusal.
 LOGIN_WAIT_MIN, LOGIN_WAIT_MAX = 15.0, 600.0
-# An invalid token. The active node refuses it with 403, which proves that the request was forwarded.
+# Sent when the checker has no token. The active node rejects it with 403, which still proves that forwarding works.
 DUMMY_TOKEN = "s.none"  # noqa: S105
 
 
@@ -57,7 +57,7 @@ class Token:
 
 
 class ClusterClient:
-    """Client of the cluster. It can use any site.
+    """The checker's API client, which can reach the cluster through any site.
 
     Args:
         settings: the checker's settings.
@@ -153,7 +153,7 @@ class ClusterClient:
             token = Token(str(content["value"]), float(content["renew_at"]), float(content["ends_at"]), str(content["boot"]))
         except (OSError, ValueError, KeyError, TypeError):
             return Token()
-        # After a reboot its age is unknown: renew it at once.
+        # After a reboot, the stored monotonic times are meaningless, so renew the token at once.
         return token if token.boot == self._boot else Token(token.value, 0.0, float("inf"), self._boot)
 
     # --- writing
@@ -161,13 +161,13 @@ class ClusterClient:
     def heartbeat(self, view: View) -> ProbeRequest:
         """Return the request that writes this checker's report."""
         path = self._path("data", f"failover/views/{self._settings.observer}")
-        # As one string: the audit log stores a hash of 64 characters for each value.
+        # Send one JSON string to keep the audit log small: it stores a 64-character hash for each value.
         names = json.dumps({name: dict(sites) for name, sites in view.names.items()}, separators=(",", ":"))
         body = json.dumps({"data": {"names": names, **({"bookings": True} if self.reads_bookings else {})}}).encode()
         return ProbeRequest(path, self._headers(), body)
 
     def publish(self, view: View, via: Sequence[str]) -> float | None:
-        """Write the report. Return the cluster's time, seconds since the epoch; None if that failed."""
+        """Write this checker's report. Return the cluster's commit time in epoch seconds, or None if the write failed."""
         write = self.heartbeat(view)
         for site in via:
             try:
@@ -179,7 +179,7 @@ class ClusterClient:
         return None
 
     def write_lease(self, name: str, lease: Lease, cas: int, site: str) -> int:
-        """Write the lease of a name through a site, if it still has version `cas`.
+        """Write a name's lease through `site` with check-and-set: the stored lease must still have version `cas`.
 
         Returns:
             Its new version; 0 if it was not written, or the result is unknown.
@@ -236,7 +236,8 @@ class ClusterClient:
 
     def _read_bookings(self, site: str) -> tuple[bookings.Booking, ...] | None:
         response = self._request(site, "GET", f"{self._settings.cluster.mount}/data/{bookings.KEY}")
-        if response.status == FORBIDDEN:  # the policy is from an earlier release. That must not stop a failover
+        # An earlier release's policy does not allow reading bookings. That must not prevent a failover.
+        if response.status == FORBIDDEN:
             return None
         if response.status not in (*OK, 404):
             raise UnreachableError("answer", f"HTTP {response.status}")
@@ -245,7 +246,7 @@ class ClusterClient:
     def _read_takeover_record(self) -> takeover_record.Record:
         try:
             response = self._read_key(self._settings.observer, takeover_record.KEY)
-        except UnreachableError:  # for example, the policy is of an earlier release
+        except UnreachableError:  # for example, an earlier release's policy does not allow this read
             return takeover_record.Record()
         return takeover_record.Record.from_response(response.part("data"))
 
@@ -310,14 +311,14 @@ def commit_time(response: Response) -> float | None:
 
 
 def _content(response: Response) -> tuple[dict[str, Any] | None, int]:
-    """Return content and version of a key. A deleted key has a version but no content, a missing one has version 0."""
+    """Return the content and version of a KV entry. A deleted entry has no content; a missing one also has version 0."""
     content = response.part("data").get("data")
     version = int(response.part("data", "metadata").get("version") or 0)
     return (content if isinstance(content, dict) else None), version
 
 
 def _time(metadata: Mapping[str, Any]) -> float | None:
-    """Return when a version of a key was written."""
+    """Return the creation time in a KV version's metadata, in epoch seconds; None if it is missing or invalid."""
     try:
         time_of_commit = datetime.fromisoformat(str(metadata.get("created_time") or ""))
     except ValueError:

@@ -1,6 +1,6 @@
 """One check of the service: observe, read the cluster, decide, act.
 
-A check performs no input or output itself. It is a generator that yields effects and receives their results. So the same
+A check performs no I/O itself. It is a generator that yields I/O requests (effects) and receives their results. So the same
 steps run on real servers (loop.py) and in a simulation of several checkers (simulation/service.py).
 """
 
@@ -22,7 +22,7 @@ from .steps.trial_update import try_updates
 
 
 def check(checker: Checker) -> Generator[Effect, Any, float]:
-    """Make one check.
+    """Run one failover check: probe the sites, move generic names if necessary, and report alarms.
 
     Yields:
         Effects. The caller carries them out and sends back their results.

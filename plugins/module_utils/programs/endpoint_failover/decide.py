@@ -36,24 +36,25 @@ from .settings import Name, Rules
 
 T = TypeVar("T")
 
-# All times are in seconds. After a failed update of the primary, the DynDNS server refuses the whole domain for 120 s
-# (docs/dns.md).
+# All times are in seconds. If the DynDNS server fails to update the primary DNS server, it locks the whole domain for 120 s
+# (docs/dns.md). Wait slightly longer than that.
 LOCK_WAIT = 125.0
-# After a refusal (password, host, abuse) an operator must act. More requests make it worse.
+# Retry slowly after a rejected update (wrong password, unknown host, abuse). An operator must fix the cause, and further
+# requests make it worse.
 REFUSED_WAIT = 900.0
-# An update while the primary is down would lock the domain. After this time, send it anyway: the primary may be unreachable
-# only from this node.
+# How long to delay an update while the primary DNS server is down, because the update would lock the domain. It is then sent
+# anyway, since the primary may be unreachable only from this node.
 PRIMARY_WAIT = 120.0
 RETRY_WAIT_MIN, RETRY_WAIT_MAX = 2.0, 60.0
 LOST_WAIT_MIN, LOST_WAIT_MAX = 5.0, 300.0
 RATE_WINDOW = 600.0
-# Updates without effect after which a checker stops. nsupdate.info counts them, and can delete the record for abuse.
+# Stop after this many rejected or ineffective updates. nsupdate.info counts them, and can delete the record for abuse.
 MAX_FUTILE = 8
 # A checker sends no update in the last seconds of its lease, because the update could arrive after the lease has expired.
 LEASE_MARGIN = 2.0
-# `NameMemory.trouble` while an operator requests another site. The value is stored in memory.json.
+# The value of `NameMemory.trouble` when an operator has requested a move. Do not change it: it is stored in memory.json.
 REQUESTED = "wish"
-# `NameMemory.trouble` while the name is at a site that is drained for a booked downtime.
+# The value of `NameMemory.trouble` when the name points to a site that is being drained for a booked downtime.
 BOOKED = "booked"
 
 
@@ -103,10 +104,10 @@ class Situation:
 def score(
     old: Mapping[str, Score], outcomes: Mapping[str, ProbeResult], rules: Rules, now: float, *, cluster_serves: bool = False
 ) -> dict[str, Score]:
-    """Return the probe histories after another check.
+    """Return each site's probe history, updated with the results of this check.
 
-    If no site serves, the cluster is electing a leader, or this checker is cut off. Then only faults of a site itself are
-    counted, and at most `fall - 2` of them: two more failures while another site serves are needed before it is down.
+    If no site serves, the cluster is electing a leader, or this checker is disconnected. In that case, only site-local
+    faults count, up to `fall - 2`. So a site is marked down only after it fails twice more while another site serves.
 
     Args:
         old: history of each site.
@@ -146,12 +147,12 @@ def _count_failure(before: Score, fails: int, why: str, rules: Rules, now: float
 
 
 def reset_after_pause(scores: Mapping[str, Score]) -> dict[str, Score]:
-    """Return the histories after a pause of this checker: it starts to count again."""
+    """Return the probe histories with their counters reset, because this checker has not run for a while."""
     return {site: replace(history, fails=0, oks=0, serving=None) for site, history in scores.items()}
 
 
 def reset_after_outage(scores: Mapping[str, Score]) -> dict[str, Score]:
-    """Return the histories after a time in which no site served: sites must show again that they serve."""
+    """Return the probe histories after an outage of all sites: each site needs new successful probes to count as up."""
     return {site: replace(history, oks=0, serving=None) if history.serving else history for site, history in scores.items()}
 
 
@@ -188,7 +189,7 @@ def place_of(answers: tuple[DnsAnswer, ...], site_of: Mapping[str, str], primary
 
 
 def watch(old: WatchedKey[T] | None, value: T | None, version: int, now: float) -> WatchedKey[T]:
-    """Return a watched key after it was read again.
+    """Return an updated `WatchedKey` after a KV entry was read, tracking when its version last changed.
 
     Args:
         old: the result of the previous reading; None: this is the first.
@@ -209,7 +210,7 @@ def is_fresh(watched: WatchedKey[View], rules: Rules, now: float) -> bool:
 
 
 def is_stale(watched: WatchedKey[View], rules: Rules, now: float) -> bool:
-    """Whether a checker has certainly written no report for `view_ttl`, or never."""
+    """Whether a checker's report is missing, or is known to be at least `view_ttl` old."""
     if now - watched.read_at > rules.view_ttl:
         return False
     return watched.value is None or watched.read_at - watched.seen_since >= rules.view_ttl
@@ -239,7 +240,7 @@ def is_down(s: Situation, site: str) -> bool:
 
 
 def is_eligible(s: Situation, site: str) -> bool:
-    """Whether a name may move to a site: it is up, served in this check, and is neither held nor down for a majority."""
+    """Whether a name may move to a site: it is up, passed this check, is not held, and no majority reports it down."""
     outcome = s.outcomes.get(site)
     return (
         outcome is not None
@@ -251,12 +252,12 @@ def is_eligible(s: Situation, site: str) -> bool:
 
 
 def _served_aliases(s: Situation, site: str) -> set[str]:
-    """Return the aliases of the name for which a site is up."""
+    """Return the name's aliases that the site serves, according to this checker's probes."""
     return {alias for alias, scores in s.aliases.items() if status_of(scores.get(site, Score()), s.rules) is SiteStatus.UP}
 
 
 def _failed_aliases(s: Situation, site: str) -> list[str]:
-    """Return the aliases of the name for which a majority reports a site as down."""
+    """Return the name's aliases that the site does not serve, according to a majority of the checkers."""
     return [
         alias
         for alias, scores in s.aliases.items()
@@ -264,7 +265,7 @@ def _failed_aliases(s: Situation, site: str) -> list[str]:
     ]
 
 
-def decide(s: Situation) -> Decision:  # noqa: PLR0911  # one for each state
+def decide(s: Situation) -> Decision:  # noqa: PLR0911  # one return per state
     """Decide on the next step for a name.
 
     Args:
@@ -276,7 +277,7 @@ def decide(s: Situation) -> Decision:  # noqa: PLR0911  # one for each state
     """
     memory = s.memory
     if memory.lease and s.lease is not None and s.lease.version != memory.lease:
-        memory = replace(memory, lease=0)  # another checker has taken it
+        memory = replace(memory, lease=0)  # another checker has taken the lease
         s = replace(s, memory=memory)
     if not s.place.places:
         alarm = Alarm(
@@ -286,7 +287,7 @@ def decide(s: Situation) -> Decision:  # noqa: PLR0911  # one for each state
     if s.place.cname:
         return _refuse_cname(s)
     if memory.target and s.place.agreed == memory.target:
-        return _completed(s)
+        return _finish_move(s)
     if memory.sent_at is not None:
         return _wait_for_dns(s)
 
@@ -303,13 +304,14 @@ def decide(s: Situation) -> Decision:  # noqa: PLR0911  # one for each state
         return _move(s, why, alarms)
     if memory.lease:
         return _release(s, "no longer needed", alarms)
-    # A reason to move also vanishes for a moment after a pause of this checker. That must not start the updates again.
+    # Reset the count of ineffective updates only if the site is known to be up. After this checker was suspended, the reason
+    # to move also disappears briefly, and that must not restart the updates.
     all_up = all(status_of(s.scores.get(place, Score()), s.rules) is SiteStatus.UP for place in s.place.places)
     return Decision(Action.STAY, "", replace(memory, target="", futile=0 if all_up else memory.futile), alarms=alarms)
 
 
 def _refuse_cname(s: Situation) -> Decision:
-    """Send nothing: DNS ignores an address for a CNAME, while the DynDNS server answers `good` or `nochg`."""
+    """Raise an alarm instead of updating a CNAME. DNS would ignore the update, though the DynDNS server reports success."""
     name, target = s.name.name, s.place.cname
     alarm = Alarm(
         f"cname {name}",
@@ -320,15 +322,16 @@ def _refuse_cname(s: Situation) -> Decision:
     return _postpone(replace(s, memory=idle), f"it is a CNAME to {target}", (alarm,))
 
 
-def _completed(s: Situation) -> Decision:
+def _finish_move(s: Situation) -> Decision:
     memory, version = s.memory, s.memory.lease
     if not memory.lease and memory.tries > 0:
         if s.lease is None:
             return Decision(Action.READ_CLUSTER, f"DNS now has the late update to {memory.target}", memory)
         last = s.lease.value
         if last is not None and (last.holder, last.phase, last.target) == (s.observer, Phase.FAILED, memory.target):
-            version = s.lease.version  # no other checker has had the lease since, so this move succeeded late
-    # Unless this checker had the lease and sent an update, another checker has made the move.
+            # No other checker has taken the lease since, so this checker's "failed" update has taken effect after all.
+            version = s.lease.version
+    # Report the move only if this checker held the lease and sent an update. Otherwise another checker made it.
     has_sent = memory.sent_at is not None or memory.tries > 0
     move = CompletedMove(memory.source, memory.target, memory.why, s.cluster_now) if version and has_sent else None
     cleared = NameMemory(lease=memory.lease, sends=memory.sends, last=move or memory.last)
@@ -356,7 +359,7 @@ def _dns_alarms(s: Situation) -> tuple[Alarm, ...]:
 
 
 def _place_problem(s: Situation, place: str) -> tuple[str, str]:
-    """Return why a name should not point to this place, as a kind and a message; both are empty if there is no problem."""
+    """Return (kind, message) if the name should not point to `place`, its target in DNS; otherwise two empty strings."""
     if place == NO_RECORD:
         return "no record", "it has no address record"
     if place not in s.sites:
@@ -372,7 +375,7 @@ def _place_problem(s: Situation, place: str) -> tuple[str, str]:
 
 
 def _alias_problem(s: Situation, place: str) -> tuple[str, str]:
-    """Like `_place_problem`, for a site that serves the name. A failed alias counts only if a move would help."""
+    """Return (kind, message) if a site fails for an alias and another site serves all aliases; otherwise empty strings."""
     failed = _failed_aliases(s, place)
     if failed and any(is_eligible(s, site) and _served_aliases(s, site) == set(s.aliases) for site in s.name.candidates):
         return "alias", f"{place} does not serve the alias {', '.join(failed)}"
@@ -380,11 +383,11 @@ def _alias_problem(s: Situation, place: str) -> tuple[str, str]:
 
 
 def _reason_to_move(s: Situation) -> tuple[str, str]:
-    """Return why the name should not stay where it is, as kind and text; both empty if it should."""
+    """Return (kind, message) if the name must move to another site; otherwise two empty strings."""
     faults = {place: _place_problem(s, place) for place in s.place.places}
     if s.place.agreed is None:
         bad = [fault for fault in faults.values() if fault[0]]
-        # If the primary is right, an update changes nothing: the secondary must follow by itself.
+        # If the primary DNS server already has a good address, an update would not help: the secondary has to catch up.
         if not bad or (s.place.primary is not None and not faults[s.place.primary][0]):
             return "", ""
         return "uneven", f"the DNS servers differ ({'; '.join(s.place.places)}), and {bad[0][1]}"
@@ -398,19 +401,19 @@ def _requested_move(s: Situation) -> tuple[str, str]:
     return "", ""
 
 
-def _required_duration(s: Situation) -> float:
+def _delay_before_move(s: Situation) -> float:
     """Return how long a reason to move must have lasted before the name moves, in seconds."""
     if s.memory.trouble == "uneven":
         return s.rules.settle
     if s.memory.trouble in ("down", "held", BOOKED, REQUESTED):
-        return 0.0  # "down" has lasted for `fall` checks already
+        return 0.0  # no extra delay; a site counts as "down" only after `fall` failed checks anyway
     return (s.rules.fall - 1) * s.rules.retry
 
 
 def _move(s: Situation, why: str, alarms: tuple[Alarm, ...]) -> Decision:
     """Return the next step of a move, or why it must wait."""
     name, target = s.name.name, _target(s)
-    if s.now - s.memory.trouble_since < _required_duration(s):
+    if s.now - s.memory.trouble_since < _delay_before_move(s):
         return _postpone(s, f"{why}, but not for long enough yet", alarms)
     if not target:
         obstacle = f"{why}, but all possible target sites are down or in maintenance"
@@ -426,7 +429,7 @@ def _move(s: Situation, why: str, alarms: tuple[Alarm, ...]) -> Decision:
 
 
 def _postpone(s: Situation, why: str, alarms: tuple[Alarm, ...]) -> Decision:
-    """Wait. If this checker has the lease, release it first."""
+    """Return a decision to postpone the move, releasing the lease first if this checker holds it."""
     if s.memory.lease and s.lease is not None:
         return _release(s, why, alarms)
     return Decision(Action.WAIT, why, s.memory, alarms=alarms)
@@ -441,12 +444,12 @@ def _target(s: Situation) -> str:
     eligible = [site for site in eligible if site not in s.booked] or (eligible if urgent else [])
     if s.memory.trouble == REQUESTED or s.requested_site in eligible:
         return s.requested_site if s.requested_site in eligible else ""
-    # If the DNS servers differ, prefer a site that one of them has already.
+    # If the DNS servers disagree, prefer a site to which one of them already points.
     return min(eligible, key=lambda site: (-len(_served_aliases(s, site)), site not in s.place.places), default="")
 
 
 def _wait_for_dns(s: Situation) -> Decision:
-    """Wait until DNS has the update that was sent, even if it is no longer needed: it can still take effect."""
+    """Wait for a sent update to appear in DNS. Wait even if it is no longer needed, because it can still take effect."""
     memory = s.memory
     if memory.sent_at is not None and s.now - memory.sent_at < s.rules.verify:
         return Decision(Action.WAIT, f"DNS does not have the update to {memory.target} yet", memory)
@@ -513,17 +516,17 @@ def _next_step(s: Situation, target: str, why: str, lease: WatchedKey[Lease], al
 
 
 def _release(s: Situation, why: str, alarms: tuple[Alarm, ...]) -> Decision:
-    """Give up a move."""
+    """Return a decision to abandon the move and release the lease."""
     memory = s.memory
     lease = Lease(s.observer, Phase.FAILED, memory.source, memory.target, why, lock=memory.lock, at=s.cluster_now)
     return Decision(Action.RELEASE_LEASE, why, memory, lease=lease, cas=memory.lease, alarms=alarms)
 
 
 def after_lease(memory: NameMemory, lease: Lease, version: int, asked_at: float) -> NameMemory:
-    """Return the memory after a lease was requested.
+    """Return the name's state, updated with the result of a lease request.
 
     Args:
-        memory: the memory before.
+        memory: the name's previous state.
         lease: the requested lease.
         version: its new version; 0 if this checker did not get it, or does not know.
         asked_at: monotonic time just before the request was sent, in seconds.
@@ -536,10 +539,10 @@ def after_lease(memory: NameMemory, lease: Lease, version: int, asked_at: float)
 
 
 def after_send(memory: NameMemory, reply: UpdateReply, now: float, account: str) -> NameMemory:
-    """Return the memory after an update was sent.
+    """Return the name's state, updated with the DynDNS server's response to an update.
 
     Args:
-        memory: the memory before.
+        memory: the name's previous state.
         reply: response of the DynDNS server.
         now: monotonic time, in seconds.
         account: fingerprint of the account that was used.
@@ -562,15 +565,15 @@ def after_send(memory: NameMemory, reply: UpdateReply, now: float, account: str)
 
 
 def after_retry_request(memory: NameMemory) -> NameMemory:
-    """Return the memory after an operator has asked for one more update. The wait for a locked domain is not shortened."""
+    """Return the name's state with one immediate retry allowed, as an operator requested. A domain lock still applies."""
     return replace(memory, not_before=NEVER, futile=min(memory.futile, MAX_FUTILE - 1)) if memory.blocked else memory
 
 
 def after_lock(memory: NameMemory, reply: UpdateReply, now: float) -> NameMemory:
-    """Return the memory after the DynDNS server locked the domain because of another name in it.
+    """Return the name's state with updates delayed, because another name's failed update has locked the domain.
 
     Args:
-        memory: the memory before.
+        memory: the name's previous state.
         reply: response of the DynDNS server.
         now: monotonic time, in seconds.
     """
@@ -578,5 +581,5 @@ def after_lock(memory: NameMemory, reply: UpdateReply, now: float) -> NameMemory
 
 
 def _back_off(tries: int, minimum: float, maximum: float) -> float:
-    """Return how long to wait after `tries` failures in a row, s. It doubles from `minimum` to `maximum`."""
+    """Return the exponential backoff in seconds after `tries` consecutive failures, from `minimum` up to `maximum`."""
     return min(maximum, minimum * 2.0 ** min(tries - 1, 16))

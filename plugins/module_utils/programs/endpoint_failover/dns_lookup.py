@@ -14,7 +14,7 @@ import dns.rdatatype
 from .model import DnsAnswer
 from .settings import DnsServer
 
-_ANSWERED = (dns.rcode.NOERROR, dns.rcode.NXDOMAIN)
+_VALID_RCODES = (dns.rcode.NOERROR, dns.rcode.NXDOMAIN)
 
 
 def lookup(name: str, server: DnsServer, timeout: float, host: str = "") -> DnsAnswer:  # noqa: PLR0911
@@ -35,7 +35,7 @@ def lookup(name: str, server: DnsServer, timeout: float, host: str = "") -> DnsA
             )
         except dns.message.Truncated:
             response = dns.query.tcp(query, server.address, max(0.0, deadline - time.monotonic()), server.port)
-        if response.rcode() not in _ANSWERED:
+        if response.rcode() not in _VALID_RCODES:
             return DnsAnswer(server.name, error=dns.rcode.to_text(response.rcode()))
         if not isinstance(response, dns.message.QueryMessage) or not response.flags & dns.flags.AA:
             return DnsAnswer(server.name, error="not authoritative for the zone")

@@ -1,4 +1,4 @@
-"""Adjusts alarms for maintenance: suppresses those of a booked downtime, and adds upcoming outages and old holds."""
+"""Suppresses alarms that are expected during a booked downtime, and adds alarms for coming outages and forgotten holds."""
 
 from __future__ import annotations
 
@@ -10,15 +10,15 @@ from .memory import Memory
 from .model import Alarm, NameMemory, Score
 from .settings import Settings
 
-OUTAGE = "outage"  # first word of the alarm's key; the second is the site
-MOVE_TIME = 30.0  # seconds; a name that has not left its site after this time is stuck
-OLD_HOLD = "hold"  # first word of the alarm's key; the second is the site
-# The age in seconds at which a hold raises an alarm: without an end time, and with one. A forgotten hold would hide alerts.
-LONGEST_OPEN_HOLD, LONGEST_HOLD = 4 * 3600.0, 7 * 86400.0
+OUTAGE = "outage"  # prefix of the alarm key `outage <site>`
+MOVE_TIMEOUT = 30.0  # seconds; a name that still points to a drained site after this time is reported as stuck
+OLD_HOLD = "hold"  # prefix of the alarm key `hold <site>`
+# A forgotten hold would hide alerts, so raise an alarm after 4 hours if it has no end time, and otherwise after 7 days.
+MAX_OPEN_ENDED_HOLD_AGE, MAX_HOLD_AGE = 4 * 3600.0, 7 * 86400.0
 
 
 def alarms(current: Iterable[Alarm], settings: Settings, memory: Memory, now: float) -> list[Alarm]:
-    """Return the alarms without those that a booking explains, and with coming outages and old holds.
+    """Return the alarms, minus those expected during a booked downtime, plus alarms for coming outages and old holds.
 
     Args:
         current: the alarms of this check.
@@ -33,20 +33,21 @@ def alarms(current: Iterable[Alarm], settings: Settings, memory: Memory, now: fl
     result = [alarm for alarm in current if alarm.key not in planned]
     if not memory.reads_bookings and any(booked.end > cluster_now for booked in memory.bookings):
         result.append(Alarm("bookings", "The booked downtimes can no longer be read. Run egi.secrets.site."))
-    for booking in reversed(memory.bookings):  # of two alarms for one site, the last one counts
+    # Reversed, so that the alarm for a site's earliest booking overrides those for later ones.
+    for booking in reversed(memory.bookings):
         soon = booking.site in settings.sites and booking.start - WARN_AHEAD <= cluster_now < booking.end
         if soon and (reason := _outage(booking, settings, memory, now)):
             text = f"The downtime of {booking.site} from {shown(booking.start)} will be an outage: {reason}."
             result.append(Alarm(f"{OUTAGE} {booking.site}", f"{text} Repair that, or ask the site to postpone its work."))
-    return result + _old_holds(settings, memory, cluster_now)
+    return result + _old_hold_alarms(settings, memory, cluster_now)
 
 
-def _old_holds(settings: Settings, memory: Memory, cluster_now: float) -> list[Alarm]:
+def _old_hold_alarms(settings: Settings, memory: Memory, cluster_now: float) -> list[Alarm]:
     booked, result = memory.booked(cluster_now), []
     for site, hold in memory.maintenance(cluster_now).items():
         by_hand = is_held(site, memory.holds, cluster_now)
         since = memory.held_since.get(site, cluster_now) if by_hand else booked[site].drain
-        if site in settings.sites and abs(cluster_now - since) > (LONGEST_HOLD if hold.until else LONGEST_OPEN_HOLD):
+        if site in settings.sites and abs(cluster_now - since) > (MAX_HOLD_AGE if hold.until else MAX_OPEN_ENDED_HOLD_AGE):
             playbook = f"egi.secrets.operate.{'restore_site' if by_hand else 'cancel_booking'} -e site={site}"
             text = (
                 f"{site} has been held since {shown(since)} by {hold.by or 'an unknown operator'}"
@@ -63,7 +64,7 @@ def _outage(booking: Booking, settings: Settings, memory: Memory, now: float) ->
     maintenance = memory.maintenance(cluster_now)
 
     def will_serve(site: str, name: str) -> bool:
-        if site in maintenance:  # it should be back when its hold ends
+        if site in maintenance:  # assume that the site serves again when its hold ends
             return not is_held(site, maintenance, booking.drain)
         return memory.scores.get(name, {}).get(site, Score()).serving is not False
 
@@ -84,6 +85,6 @@ def _outage(booking: Booking, settings: Settings, memory: Memory, now: float) ->
         ):
             return f"no other candidate can take {name.name}"
         move = memory.names.get(name.name, NameMemory())
-        if booking.is_active(cluster_now) and move.trouble == BOOKED and now - move.trouble_since > MOVE_TIME:
+        if booking.is_active(cluster_now) and move.trouble == BOOKED and now - move.trouble_since > MOVE_TIMEOUT:
             return f"{name.name} has not left the site"
     return ""

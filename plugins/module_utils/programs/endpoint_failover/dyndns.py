@@ -37,11 +37,11 @@ RETURN_CODES = {
 }
 OK, UNAUTHORIZED, FORBIDDEN = 200, 401, 403
 _ACCEPTED = (UpdateStatus.SENT, UpdateStatus.UNCHANGED)
-_MAX_QUOTED = 60
+_MAX_QUOTED_CHARS = 60
 
 
 def account_of(dyndns: Dyndns) -> str:
-    """Return a fingerprint of the account: after a refusal, a changed account is tried at once."""
+    """Return a hash of the DynDNS credentials, so that a rejected update can be retried as soon as they change."""
     try:
         secret = Path(dyndns.secret_file).read_bytes()
     except OSError:
@@ -69,7 +69,7 @@ def update(dyndns: Dyndns, address: str, context: SSLContext, timeout: float) ->
 
 
 def send(dyndns: Dyndns, secret: str, address: str, context: SSLContext, timeout: float) -> UpdateReply:
-    """Do the same as `update`, with a host secret that is not in a file."""
+    """Send a DynDNS update like `update`, but take the host secret as an argument instead of reading its file."""
     url = urlsplit(dyndns.url)
     credentials = base64.b64encode(f"{dyndns.host}:{secret}".encode()).decode()
     headers = {"Authorization": f"Basic {credentials}", "User-Agent": "endpoint-failover/1"}
@@ -102,7 +102,7 @@ def read(status: int, body: str, address: str) -> UpdateReply:
     """
     words = printable(body).split()
     first = words[0].lower() if words else ""
-    quoted = f"HTTP {status}, {' '.join(words)[:_MAX_QUOTED] or 'no text'}"
+    quoted = f"HTTP {status}, {' '.join(words)[:_MAX_QUOTED_CHARS] or 'no text'}"
     return_code = RETURN_CODES.get(first)
     if status in (UNAUTHORIZED, FORBIDDEN) and (return_code is None or return_code[0] is not UpdateStatus.REFUSED):
         return UpdateReply(UpdateStatus.REFUSED, f"the DynDNS server refuses this account ({quoted})")
@@ -112,5 +112,5 @@ def read(status: int, body: str, address: str) -> UpdateReply:
     if meaning in _ACCEPTED:
         if len(words) > 1 and words[1] != address:
             return UpdateReply(UpdateStatus.REFUSED, f"the DynDNS server set an address other than {address} ({quoted})")
-        return UpdateReply(meaning, " ".join(words)[:_MAX_QUOTED])
+        return UpdateReply(meaning, " ".join(words)[:_MAX_QUOTED_CHARS])
     return UpdateReply(meaning, f"the DynDNS server: {explanation} ({quoted})")

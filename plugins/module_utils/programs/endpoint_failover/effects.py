@@ -1,4 +1,4 @@
-"""The input and output that a check requests, and their results. loop.py carries them out."""
+"""Effects: the I/O operations that a check can request, and their result types. loop.py executes them."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from .model import DnsAnswer, Hold, Lease, ProbeResult, View
 
 @dataclass(frozen=True, slots=True)
 class Observe:
-    """Probe sites, and look up names on their DNS servers, all in parallel. A probe writes `view`; None: it is a ping."""
+    """Probe sites and look up names in parallel. Each probe writes the report `view`, or only pings if it is None."""
 
     sites: tuple[str, ...]
     names: tuple[str, ...]
@@ -64,7 +64,7 @@ class SharedState:
 
 @dataclass(frozen=True, slots=True)
 class WriteLease:
-    """Write a lease through a site, if it still has version `cas`. The result is its new version, or 0."""
+    """Write a lease through `site` if the stored version equals `cas`. The result is the new version, or 0 on failure."""
 
     name: str
     lease: Lease
@@ -89,7 +89,7 @@ class Pause:
 
 @dataclass(frozen=True, slots=True)
 class Fence:
-    """Request that root's unit stops this site's server."""
+    """Ask a privileged systemd unit to stop this site's server."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -102,7 +102,7 @@ class Notify:
     """Report an event to the journal and by mail.
 
     Args:
-        event: moved, alarm, cleared, fence, step-down, would.
+        event: moved, alarm, cleared, fence, step-down, or would (for an action that a dry run skips).
         text: the message.
         fields: details for programs that read the journal.
     """

@@ -1,14 +1,14 @@
-"""Errors whose messages say what to do."""
+"""The exceptions of the failover checker."""
 
 from __future__ import annotations
 
 
 class FailoverError(Exception):
-    """Ends the program. The message is for the operator."""
+    """A fatal error. Its message is written for the operator."""
 
 
 class SettingsError(FailoverError):
-    """The settings cannot be read, or do not fit together."""
+    """The settings cannot be read, or are invalid or inconsistent."""
 
 
 class UnreachableError(FailoverError):

@@ -25,9 +25,10 @@ from .trials import ALARM, DAY
 
 FILE = "handshakes.json"
 # All times are in seconds.
-AFTER_FAILURE, AFTER_WARNING = 60.0, 3600.0  # wait until the next handshake; short, so that a repair is noticed soon
+AFTER_FAILURE, AFTER_WARNING = 60.0, 3600.0  # delay until the next handshake; short, so that a repair is noticed soon
 SECOND_TRY = 5.0  # wait before a retry, so that a lost packet or a server restart does not count as a failure
-# Before a certificate expires, but at most a quarter of its lifetime, because renewal is due at a third.
+# Warn this long before a certificate expires. The period is capped at a quarter of its lifetime, because normal renewal
+# starts when a third is left.
 WARN_AHEAD = 21 * DAY
 
 
@@ -63,12 +64,12 @@ def server_of(account: Dyndns) -> str:
 
 
 def servers(settings: Settings) -> dict[str, Dyndns]:
-    """Return each DynDNS server once."""
+    """Return the distinct DynDNS servers, as a mapping from host and port to one account on that server."""
     return {server_of(name.dyndns): name.dyndns for name in settings.names}
 
 
 def make_handshake(account: Dyndns, timeout: float) -> Handshake:
-    """Make a handshake, and a second one if it fails. No request is sent."""
+    """Perform a TLS handshake with a DynDNS server, and retry once if it fails. No HTTP request is sent."""
     reason = ""
     for pause in (0.0, SECOND_TRY):
         time.sleep(pause)
@@ -100,7 +101,7 @@ def problem(server: str, last: Handshake) -> str:
 
 
 def read(directory: Path) -> dict[str, Handshake]:
-    """Return server → its last handshake; nothing without a readable file."""
+    """Return the last handshake result for each DynDNS server; empty if the file cannot be read."""
     try:
         return {
             server: Handshake(float(fields["at"]), str(fields["error"]), float(fields["begins"]), float(fields["expires"]))
@@ -111,7 +112,7 @@ def read(directory: Path) -> dict[str, Handshake]:
 
 
 def store(directory: Path, results: Mapping[str, Handshake]) -> None:
-    """Replace the file.
+    """Write the handshake results, replacing the previous file.
 
     Raises:
         OSError: it cannot be written.
@@ -120,7 +121,7 @@ def store(directory: Path, results: Mapping[str, Handshake]) -> None:
 
 
 class Handshakes:
-    """Makes the handshakes of a running checker, in the background: a server that hangs must not delay a check.
+    """Runs the TLS handshakes in a background thread, so that an unresponsive DynDNS server cannot delay a check.
 
     Attributes:
         results: server → its last handshake.
@@ -154,7 +155,7 @@ class Handshakes:
             store(self._settings.state_dir, self.results)
 
     def reached(self) -> set[str]:
-        """Return the names whose server this node has reached."""
+        """Return the generic names whose DynDNS server passed the last TLS handshake."""
         working = {server for server, last in self.results.items() if not last.error}
         return {name.name for name in self._settings.names if server_of(name.dyndns) in working}
 

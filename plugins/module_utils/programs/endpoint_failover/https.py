@@ -29,8 +29,8 @@ T = TypeVar("T")
 # In bytes. All expected responses are much shorter.
 MAX_RESPONSE = 256 * 1024
 _BLOCK = 16 * 1024
-_LENGTH = re.compile(rb"\r\ncontent-length:[ \t]*(\d+)[ \t]*\r\n", re.IGNORECASE)
-_CHUNKED = re.compile(rb"\r\ntransfer-encoding:[ \t]*chunked[ \t]*\r\n", re.IGNORECASE)
+_CONTENT_LENGTH_RE = re.compile(rb"\r\ncontent-length:[ \t]*(\d+)[ \t]*\r\n", re.IGNORECASE)
+_CHUNKED_ENCODING_RE = re.compile(rb"\r\ntransfer-encoding:[ \t]*chunked[ \t]*\r\n", re.IGNORECASE)
 
 
 @dataclass(frozen=True, slots=True)
@@ -47,7 +47,7 @@ class Response:
 
     @property
     def json(self) -> dict[str, Any]:
-        """The body as a JSON object; empty if it is none."""
+        """The body parsed as JSON; empty if it is not a JSON object."""
         try:
             content = json.loads(self.body)
         except ValueError:
@@ -83,7 +83,7 @@ def tls_context(ca_file: str) -> ssl.SSLContext:
 
 
 def printable(text: str) -> str:
-    """Return a text from outside as one line without control characters, safe for terminals and logs."""
+    """Return untrusted text as one line without control characters, safe for terminals and logs."""
     return " ".join("".join(char if char.isprintable() else " " for char in text).split())
 
 
@@ -120,7 +120,7 @@ class Connection:
             tcp.close()
             raise UnreachableError("tls", _describe(error)) from None
         try:
-            self._complete(self._socket.do_handshake)
+            self._run_until_complete(self._socket.do_handshake)
         except (OSError, ValueError) as error:
             self.close()
             raise UnreachableError("tls", _describe(error)) from None
@@ -131,7 +131,7 @@ class Connection:
             self._socket.close()
 
     def validity(self) -> tuple[float, float]:
-        """Return when the server's certificate begins and ends, seconds since the epoch."""
+        """Return the validity period of the server's certificate as (start, end), in seconds since the epoch."""
         certificate = self._socket.getpeercert() or {}
         begins, ends = (ssl.cert_time_to_seconds(str(certificate[field])) for field in ("notBefore", "notAfter"))
         return begins, ends
@@ -174,11 +174,11 @@ class Connection:
             return self._socket.send(unsent)
 
         while unsent:
-            unsent = unsent[self._complete(send) :]
+            unsent = unsent[self._run_until_complete(send) :]
 
     def _receive(self) -> Response:
         content = bytearray()
-        while not _is_complete(content) and (block := self._complete(self._receive_block)):
+        while not _is_complete(content) and (block := self._run_until_complete(self._receive_block)):
             content += block
             if len(content) > MAX_RESPONSE:
                 raise ValueError(f"a response of more than {MAX_RESPONSE // 1024} kB")
@@ -192,12 +192,12 @@ class Connection:
         try:
             return self._socket.recv(_BLOCK)
         except (ssl.SSLZeroReturnError, ssl.SSLEOFError):
-            return b""  # http.client finds a truncated response by its length
+            return b""  # treat this as EOF; http.client detects a truncated response from its declared length
 
-    def _complete(self, step: Callable[[], T]) -> T:
-        """Repeat a step until it no longer waits for the socket, and return its result."""
+    def _run_until_complete(self, step: Callable[[], T]) -> T:
+        """Retry a non-blocking TLS operation until it completes or the deadline passes. Return its result."""
         while True:
-            # Check here too, because a server that sends continuously never causes a wait.
+            # Check the deadline here as well as in `_wait`, which is never called if the server sends continuously.
             if time.monotonic() > self._deadline:
                 raise TimeoutError
             try:
@@ -218,7 +218,7 @@ class Connection:
 def _connect(route: own_server.Route, deadline: float) -> socket.socket:
     """Return a connection to the first address that accepts one.
 
-    IPv4 comes first, because every site has it. An address that does not answer leaves time for the others.
+    IPv4 comes first, because every site has it. The timeout is split among the addresses, so one cannot use all of it.
     """
     errors: list[OSError] = []
     addresses = _resolve(route.address, route.port, deadline - time.monotonic())
@@ -241,7 +241,7 @@ def _connect(route: own_server.Route, deadline: float) -> socket.socket:
 
 
 def _resolve(address: str, port: int, seconds: float) -> Sequence[tuple[Any, ...]]:
-    """Return the result of `getaddrinfo`, which has no timeout: names are resolved in a thread."""
+    """Call `getaddrinfo` with a timeout. It has none of its own, so host names are resolved in a thread."""
     with suppress(socket.gaierror):
         return socket.getaddrinfo(address, port, type=socket.SOCK_STREAM, flags=socket.AI_NUMERICHOST)
     results: queue.SimpleQueue[Sequence[tuple[Any, ...]] | Exception] = queue.SimpleQueue()
@@ -263,18 +263,18 @@ def _resolve(address: str, port: int, seconds: float) -> Sequence[tuple[Any, ...
 
 
 def _is_complete(content: bytes | bytearray) -> bool:
-    """Whether a response is complete by its headers: some servers keep the connection open."""
+    """Whether the whole response has arrived, by Content-Length or last chunk. Some servers do not close the connection."""
     head, end, body = content.partition(b"\r\n\r\n")
     if not end:
         return False
-    length = _LENGTH.search(head + b"\r\n")
+    length = _CONTENT_LENGTH_RE.search(head + b"\r\n")
     if length:
         return len(body) >= int(length[1])
-    return bool(_CHUNKED.search(head + b"\r\n")) and (b"\r\n" + body).endswith(b"\r\n0\r\n\r\n")
+    return bool(_CHUNKED_ENCODING_RE.search(head + b"\r\n")) and (b"\r\n" + body).endswith(b"\r\n0\r\n\r\n")
 
 
 class _ReceivedBytes:
-    """Received bytes in place of a socket, for http.client."""
+    """A fake socket from which http.client parses a response that was already received."""
 
     def __init__(self, content: bytes) -> None:
         self._content = content

@@ -11,11 +11,11 @@ from collections.abc import Mapping
 from contextlib import suppress
 
 SOCKET = "/dev/log"
-_TAG = "endpoint-failover"
+_SYSLOG_TAG = "endpoint-failover"
 
 
 def log_event(priority: int, event: str, fields: Mapping[str, str]) -> None:
-    """Write an event as one line of key=value, or to standard error (which cron mails) if the log does not accept it.
+    """Log an event as one line of key=value pairs. If syslog is unavailable, use standard error, which cron mails.
 
     Args:
         priority: a priority of syslog.
@@ -23,7 +23,7 @@ def log_event(priority: int, event: str, fields: Mapping[str, str]) -> None:
         fields: its details.
     """
     text = " ".join([f"event={event}", *(f"{key}={_quoted(value)}" for key, value in fields.items())])
-    line = f"<{syslog.LOG_DAEMON | priority}>{time.strftime('%b %e %H:%M:%S')} {_TAG}[{os.getpid()}]: {text}"
+    line = f"<{syslog.LOG_DAEMON | priority}>{time.strftime('%b %e %H:%M:%S')} {_SYSLOG_TAG}[{os.getpid()}]: {text}"
     try:
         with socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM) as log:
             log.setblocking(False)

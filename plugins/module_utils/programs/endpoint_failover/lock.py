@@ -1,4 +1,4 @@
-"""Lets one run of the checker follow another without a gap: the run that cron starts ends the previous one and takes over.
+"""Ensures that only one checker runs. Each process that cron starts stops the previous one, and takes over without a gap.
 
 The lock is a kernel lock (flock): a killed run leaves nothing behind, and the kernel knows which process holds it. Nothing
 is written, so a full disk or an old file has no effect.
@@ -18,11 +18,11 @@ from typing import Self
 from .errors import FailoverError
 
 # Seconds to wait for the previous run. It exits after its current check, which may be waiting for a DynDNS server.
-END_TIMEOUT = 25.0
+GRACEFUL_EXIT_TIMEOUT = 25.0
 # Seconds to wait after SIGKILL. The kernel releases the lock of a killed run at once.
 KILL_TIMEOUT = 3.0
 _POLL_INTERVAL = 0.05
-_LOCKS = Path("/proc/locks")
+_PROC_LOCKS_FILE = Path("/proc/locks")
 
 
 @dataclass(frozen=True, slots=True)
@@ -34,11 +34,11 @@ class Holder:
 
     @property
     def alive(self) -> bool:
-        """Whether this process still runs. Another process may have got its id."""
+        """Whether the process is still running. The start time is compared, because a PID can be reused."""
         return start_time(self.pid) == self.started
 
     def signal(self, number: signal.Signals) -> None:
-        """Send it a signal, if it still runs."""
+        """Send a signal to the process, if it is still running."""
         if self.alive:
             with suppress(OSError):
                 os.kill(self.pid, number)
@@ -63,8 +63,8 @@ class Lock:
         if self._handle >= 0:
             os.close(self._handle)
 
-    def take(self, timeout: float = END_TIMEOUT) -> bool:
-        """Take the lock. A run that holds it is asked to end.
+    def take(self, timeout: float = GRACEFUL_EXIT_TIMEOUT) -> bool:
+        """Acquire the lock. If another checker process holds it, terminate that process first.
 
         Args:
             timeout: how long it has to finish its check before it is killed, in seconds.
@@ -92,8 +92,8 @@ class Lock:
         return _holder(self._file)
 
     def runs(self) -> set[Holder]:
-        """Return the process that holds the lock, and the one that waits for it. Between two runs, none holds it."""
-        # In this order, because a run stops waiting only when it has the lock.
+        """Return the processes that hold the lock or wait for it. During a handover, there may be only a waiting one."""
+        # Look for the waiting process first, so that it is not missed if it acquires the lock between the two lookups.
         return {process for file in (self._queue, self._file) if (process := _holder(file))}
 
     def _wait_for_holder(self, timeout: float) -> None:
@@ -118,7 +118,7 @@ class Lock:
 def start_time(pid: int) -> int:
     """Return when a process started, in clock ticks after boot; 0 if it does not exist."""
     try:
-        # The second field is the command name in brackets, which may contain spaces and brackets.
+        # Split at the last ")", because the second field, the command name, may contain spaces and parentheses.
         return int(Path(f"/proc/{pid}/stat").read_text(encoding="utf-8", errors="replace").rpartition(")")[2].split()[19])
     except (OSError, ValueError, IndexError):
         return 0
@@ -134,20 +134,20 @@ def _locking_process(file: Path) -> int:
     """Return the id of the process that has locked a file; 0 if there is none."""
     try:
         status = file.stat()
-        lines = _LOCKS.read_text(encoding="ascii").splitlines()
+        lines = _PROC_LOCKS_FILE.read_text(encoding="ascii").splitlines()
     except OSError:
         return 0
-    # 7: FLOCK  ADVISORY  WRITE 4711 fe:00:2147285 0 EOF
+    # Example line of /proc/locks: "7: FLOCK  ADVISORY  WRITE 4711 fe:00:2147285 0 EOF"
     locks = [fields for fields in map(str.split, lines) if fields[1:4] == ["FLOCK", "ADVISORY", "WRITE"]]
     device = f"{os.major(status.st_dev):02x}:{os.minor(status.st_dev):02x}"
     for _, _, _, _, pid, file_id, *_ in locks:
-        # btrfs shows another device here than in stat: then check whether the process has the file open.
-        if file_id == f"{device}:{status.st_ino}" or (file_id.endswith(f":{status.st_ino}") and _has_open(pid, status)):
+        # On btrfs, /proc/locks and stat report different devices. So also accept the inode if the process has the file open.
+        if file_id == f"{device}:{status.st_ino}" or (file_id.endswith(f":{status.st_ino}") and _has_file_open(pid, status)):
             return int(pid)
     return 0
 
 
-def _has_open(pid: str, status: os.stat_result) -> bool:
+def _has_file_open(pid: str, status: os.stat_result) -> bool:
     with suppress(OSError):
         for descriptor in Path(f"/proc/{pid}/fd").iterdir():
             with suppress(OSError):

@@ -1,4 +1,4 @@
-"""A run of the checker: makes check after check on the real servers, until the next run takes over."""
+"""The checker's main loop: checks the real servers repeatedly, until the next process that cron starts takes over."""
 
 from __future__ import annotations
 
@@ -39,17 +39,17 @@ from .probe import PING, SiteProbe, node_role, probe
 from .settings import Settings
 from .state import StateFile, without_removed
 
-# Number of checks after `trigger_check` that include all sites and the cluster. The caller waits for their result.
-FULL_CHECKS = 3
+# How many checks after `trigger_check` probe all sites and read the shared state, because a caller waits for the result.
+FULL_CHECKS_AFTER_TRIGGER = 3
 # Seconds between two writes of the state file while nothing changes.
 SAVE_INTERVAL = 10.0
-_PRIORITY = {"alarm": syslog.LOG_WARNING, "fence": syslog.LOG_CRIT, "would": syslog.LOG_INFO}
+_SYSLOG_PRIORITIES = {"alarm": syslog.LOG_WARNING, "fence": syslog.LOG_CRIT, "would": syslog.LOG_INFO}
 # Events whose text goes to standard output, which cron mails.
-_MAILED = {"moved", "alarm", "cleared", "fence", "would"}
+_MAILED_EVENTS = {"moved", "alarm", "cleared", "fence", "would"}
 
 
 class Run:
-    """A run of the checker.
+    """One checker process: runs the checks, and performs the I/O that they request.
 
     Args:
         settings: the checker's settings.
@@ -70,7 +70,8 @@ class Run:
         self.checker = Checker(settings, without_removed(memory, settings), time.monotonic, dry_run=dry_run)
         self.handshakes = Handshakes(settings)
         self._stopped = False
-        # Signal handlers may put into a SimpleQueue at any time. threading.Event could block: the run may hold its lock.
+        # SimpleQueue is safe to use in a signal handler. threading.Event could deadlock if the interrupted code holds its
+        # lock.
         self._wake_up: queue.SimpleQueue[None] = queue.SimpleQueue()
         self._full_checks = 0
         self._refused = False
@@ -89,8 +90,8 @@ class Run:
         self._wake_up.put(None)
 
     def trigger_check(self, *_: object) -> None:
-        """Start the next check at once, and include everything in it."""
-        self._full_checks = FULL_CHECKS
+        """Start the next check at once, and make it probe all sites and read the shared state."""
+        self._full_checks = FULL_CHECKS_AFTER_TRIGGER
         self._wake_up.put(None)
 
     def install_signal_handlers(self) -> None:
@@ -102,7 +103,7 @@ class Run:
     # --- the loop
 
     def run(self, *, once: bool = False) -> None:
-        """Make checks until the run is stopped, for `run_for` at most.
+        """Run checks until `stop` is called, or `run_for` seconds have passed.
 
         Args:
             once: make only one check.
@@ -137,26 +138,27 @@ class Run:
         self._refused = False
         self.cluster.reads_bookings = checker.memory.reads_bookings
         checker.accounts = {name.name: dyndns.account_of(name.dyndns) for name in self.settings.names}
-        self._take_retry_requests()
+        self._consume_retry_requests()
         checker.requested_sites = move_requests.read(self.settings.state_dir)
         triggered = self._full_checks > 0
         self._full_checks -= triggered
         if triggered or checker.requested_sites:
             checker.memory.alert = True
             checker.memory.shared_at = float("-inf")
-        checker.run_alarms = [*self._run_alarms(), *self.handshakes.alarms()]
+        checker.run_alarms = [*self._internal_alarms(), *self.handshakes.alarms()]
         checker.may_try = self.handshakes.reached()
-        self._take_trial_request()
+        self._consume_test_update_request()
         before = self._reported_state()
         wait = self._carry_out(cycle.check(checker))
         self._remove_completed_requests()
         changed = before != self._reported_state()
-        self._save(force=changed or triggered)  # the caller of `trigger_check` reads the file
+        # Save at once after a triggered check, because its caller waits for the state file.
+        self._save(force=changed or triggered)
         self._write_metrics(force=changed)
         return wait
 
-    def _run_alarms(self) -> list[Alarm]:
-        """Return the problems of this program itself."""
+    def _internal_alarms(self) -> list[Alarm]:
+        """Return alarms about the checker's own problems: a failed login, or an unwritable state or metrics file."""
         alarms = []
         if self.cluster.login_error:
             alarms.append(Alarm("login", self.cluster.login_error))
@@ -174,13 +176,13 @@ class Run:
             alarms.append(Alarm("textfile", text))
         return alarms
 
-    def _take_retry_requests(self) -> None:
+    def _consume_retry_requests(self) -> None:
         names = self.checker.memory.names
         for name in names:
             if not self.dry_run and move_requests.take_retry(self.settings.state_dir, name):
                 names[name] = after_retry_request(names[name])
 
-    def _take_trial_request(self) -> None:
+    def _consume_test_update_request(self) -> None:
         if not self.dry_run:
             with suppress(OSError):  # no test update was requested
                 (self.settings.state_dir / try_dyndns.REQUEST).unlink()
@@ -208,7 +210,7 @@ class Run:
                 return float(end.value)
             result = self._execute(effect)
 
-    def _execute(self, effect: Effect) -> Any:  # noqa: ANN401, PLR0911  # depends on the effect
+    def _execute(self, effect: Effect) -> Any:  # noqa: ANN401, PLR0911  # the result type depends on the effect
         match effect:
             case Observe():
                 return self._observe(effect)
@@ -220,7 +222,8 @@ class Run:
                 return self.cluster.write_lease(effect.name, effect.lease, effect.cas, effect.site)
             case SendUpdate():
                 return self._send(effect)
-            case StepDown():  # a standby would forward the request to the active node
+            # Check the role first, because a standby would forward the request and make another node step down.
+            case StepDown():
                 return self._own_role() == "active" and self.cluster.step_down()
             case Pause():
                 time.sleep(effect.seconds)
@@ -281,10 +284,10 @@ class Run:
             self._notify(Notify("alarm", text, {"alarm": "fence"}))
 
     def _notify(self, event: Notify) -> None:
-        priority = _PRIORITY.get(event.event, syslog.LOG_NOTICE)
+        priority = _SYSLOG_PRIORITIES.get(event.event, syslog.LOG_NOTICE)
         journal.log_event(priority, event.event, {**event.fields, "text": event.text})
-        if event.event in _MAILED:
-            with suppress(OSError):  # the reader may have ended
+        if event.event in _MAILED_EVENTS:
+            with suppress(OSError):  # the process that reads standard output may have exited
                 sys.stdout.write(f"{event.text}\n")
                 sys.stdout.flush()
 
@@ -292,14 +295,15 @@ class Run:
 
     def _save(self, *, force: bool) -> None:
         now = time.monotonic()
-        in_progress = self.checker.memory.alert or bool(self.checker.requested_sites)  # the next run must know
+        # During a fault or a move, save after every check so that the next process can continue from there.
+        in_progress = self.checker.memory.alert or bool(self.checker.requested_sites)
         if self.dry_run or not (force or in_progress or now - self._saved_at >= SAVE_INTERVAL):
             return
         self.state.save(self.checker.memory, self.answers)
         self._saved_at = now
 
     def _reported_state(self) -> tuple[object, ...]:
-        """Return everything whose changes must be in the state file at once."""
+        """Return the parts of the state that must be saved immediately when they change."""
         memory = self.checker.memory
         leases = {name: watched.version for name, watched in memory.leases.items()}
         serving = {name: {site: score.serving for site, score in scores.items()} for name, scores in memory.scores.items()}

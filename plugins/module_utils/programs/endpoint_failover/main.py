@@ -26,7 +26,8 @@ CHECK_TIMEOUT = 5.0
 def main(arguments: Sequence[str] | None = None) -> int:
     """Run a command and return its exit status.
 
-    0: done; 1: not done, or `status` of a checker that makes no checks; 2: wrong usage. `status --nagios` returns 0 to 3.
+    0 is success, 1 is failure (for `status`: the checker is inactive), and 2 is a usage error. `status --nagios` returns 0
+    to 3.
     """
     options = _parser().parse_args(arguments)
     try:
@@ -107,7 +108,7 @@ def _seconds(text: str) -> float:
 
 
 def _load_settings(options: argparse.Namespace) -> Settings:
-    """Return the settings. Root becomes the checker's user, which could not read files that root writes."""
+    """Load the settings. If run as root, switch to the checker's user, so that the checker can read any new files."""
     settings = load(options.settings)
     with suppress(FileNotFoundError):  # the command reports a missing directory
         owner = settings.state_dir.stat()
@@ -119,14 +120,14 @@ def _load_settings(options: argparse.Namespace) -> Settings:
 
 
 def _check(options: argparse.Namespace) -> int:
-    """Start the checker. An error that ends it is also logged, because cron's mail is often not read."""
+    """Start the checker. Fatal errors also go to the journal, because cron's mail is often not read."""
     try:
         return _run(options)
     except FailoverError as error:
         journal.log_event(syslog.LOG_ERR, "failed", {"text": str(error)})
         raise
     except Exception as error:
-        # The text of other errors may contain a secret, such as a token in a refused header.
+        # Log the message only for these error types. Others may contain a secret, such as a token in a rejected header.
         reason = f": {error}" if isinstance(error, (ImportError, OSError)) else ""
         text = f"{type(error).__name__}{reason}. Run egi.secrets.deploy.failover: it installs everything that is needed."
         journal.log_event(syslog.LOG_ERR, "failed", {"text": text})
@@ -141,7 +142,7 @@ def _run(options: argparse.Namespace) -> int:
     if options.dry_run:
         Run(settings, dry_run=True).run(once=True)
         return 0
-    # Until the handler is installed, SIGUSR1 would end this process.
+    # Block SIGUSR1 until its handler is installed, because it would terminate this process.
     signal.pthread_sigmask(signal.SIG_BLOCK, {signal.SIGUSR1})
     with Lock(settings.state_dir) as lock:
         if not lock.take():
@@ -172,20 +173,20 @@ def _status(options: argparse.Namespace) -> int:
 
 
 def _fresh_report(settings: Settings) -> dict[str, Any]:
-    """Let the running checker check everything. Return its report, or the last one if that takes too long."""
+    """Trigger a full check, and return the resulting status report. On timeout, return the previous report."""
     from . import move_requests, status  # noqa: PLC0415
 
     began = time.monotonic()
     triggered = move_requests.trigger_check(settings.state_dir)
     while True:
-        # Read the clock first, because a report takes time.
+        # Read the clock first. Otherwise the time spent building the report could make an old check look new.
         elapsed, report = time.monotonic() - began, status.report(settings)
-        if not triggered or _is_newer(report, elapsed) or elapsed > CHECK_TIMEOUT:
+        if not triggered or _was_checked_within(report, elapsed) or elapsed > CHECK_TIMEOUT:
             return report
         time.sleep(0.05)
 
 
-def _is_newer(report: Mapping[str, Any], elapsed: float) -> bool:
+def _was_checked_within(report: Mapping[str, Any], elapsed: float) -> bool:
     """Whether the check in a report began within the last `elapsed` seconds."""
     age: float | None = report["age"]
     return age is not None and age + 0.001 < elapsed
@@ -199,12 +200,13 @@ def _move(options: argparse.Namespace) -> int:
     sites = dict.fromkeys(names, options.to)
     began, last = time.monotonic(), ""
     move_requests.add(settings.state_dir, sites, options.timeout)
-    move_requests.ask_retry(settings.state_dir, names)  # after the request, so that the update is for its site
+    # Ask for the retry only after the move request is stored, so that the update targets the requested site.
+    move_requests.ask_retry(settings.state_dir, names)
     try:
         while True:
-            elapsed, report = time.monotonic() - began, status.report(settings)  # read the clock first
+            elapsed, report = time.monotonic() - began, status.report(settings)  # clock first: see `_fresh_report`
             pending = [name for name in names if report["names"][name]["at"] != options.to]
-            newer = _is_newer(report, elapsed)
+            newer = _was_checked_within(report, elapsed)
             if newer and not pending:
                 break
             if elapsed > options.timeout:
@@ -214,7 +216,7 @@ def _move(options: argparse.Namespace) -> int:
                 sys.stdout.write(f"{elapsed:4.0f} s  {line}\n")
                 sys.stdout.flush()
                 last = line
-            # The checker may have overwritten the file.
+            # Add the request again if it was lost because the checker rewrote the file at the same time.
             if not move_requests.read(settings.state_dir).keys() >= set(pending):
                 move_requests.add(settings.state_dir, sites, options.timeout - elapsed)
             time.sleep(0.25)

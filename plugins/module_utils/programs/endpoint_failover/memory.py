@@ -55,7 +55,7 @@ class Memory:
         reads_bookings: whether the last attempt to read them succeeded.
         held_since: site → when its hold was written, seconds since the epoch.
         accounts: name → fingerprint of its DynDNS account in the last check.
-        trials_wanted: name → since when it needs a test update, although none is due.
+        trials_wanted: name → when an unscheduled test update was requested.
     """
 
     scores: dict[str, dict[str, Score]] = field(default_factory=dict)

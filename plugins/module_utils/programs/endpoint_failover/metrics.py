@@ -32,7 +32,7 @@ HELP = {
 
 
 def write(file: Path, settings: Settings, memory: Memory, answers: Mapping[str, tuple[DnsAnswer, ...]]) -> None:
-    """Replace the file. Every user may read it.
+    """Replace the metrics file, which is world-readable.
 
     Raises:
         OSError: it cannot be written.
@@ -41,9 +41,9 @@ def write(file: Path, settings: Settings, memory: Memory, answers: Mapping[str, 
 
 
 def lines(settings: Settings, memory: Memory, answers: Mapping[str, tuple[DnsAnswer, ...]]) -> Iterator[str]:
-    """Yield the lines of the file."""
+    """Yield the checker's metrics as lines in the Prometheus text format."""
     described: set[str] = set()
-    for metric, labels, value in _samples(settings, memory, answers):
+    for metric, labels, value in _metric_samples(settings, memory, answers):
         name = f"endpoint_failover_{metric}"
         if name not in described:
             described.add(name)
@@ -51,7 +51,7 @@ def lines(settings: Settings, memory: Memory, answers: Mapping[str, tuple[DnsAns
         yield metrics.line(name, value, **labels)
 
 
-def _samples(
+def _metric_samples(
     settings: Settings, memory: Memory, answers: Mapping[str, tuple[DnsAnswer, ...]]
 ) -> Iterator[tuple[str, dict[str, str], float]]:
     yield "last_check_timestamp_seconds", {}, round(time.time(), 3)
@@ -77,12 +77,12 @@ def _samples(
         yield "downtime_is_outage", {"site": site}, int(f"{OUTAGE} {site}" in memory.alarms)
     for site in settings.sites:
         yield "hold_too_long", {"site": site}, int(f"{OLD_HOLD} {site}" in memory.alarms)
-    yield from _trials(settings, memory)
+    yield from _dyndns_samples(settings, memory)
     yield "identity_valid", {}, int(not memory.identity)
     yield "alarms", {}, sum(key.partition(" ")[0] not in (trials.ALARM, OLD_HOLD) for key in memory.alarms)
 
 
-def _trials(settings: Settings, memory: Memory) -> Iterator[tuple[str, dict[str, str], float]]:
+def _dyndns_samples(settings: Settings, memory: Memory) -> Iterator[tuple[str, dict[str, str], float]]:
     for name in settings.names:
         keys = {f"{trials.ALARM} update {name.name}", f"{trials.ALARM} server {handshakes.server_of(name.dyndns)}"}
         yield "dyndns_problem", {"name": name.name}, int(not keys.isdisjoint(memory.alarms))

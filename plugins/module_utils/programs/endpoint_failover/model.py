@@ -15,7 +15,7 @@ from dataclasses import dataclass, field
 from typing import Any, Generic, TypeVar
 
 _MAX_CLOCK_SKEW = 900.0  # seconds by which the date of a hold may be ahead of the cluster's clock
-# The year 9999. A later end, such as one in milliseconds by mistake, means: until the hold is released.
+# The year 9999. A hold with a later end time, such as one given in milliseconds by mistake, lasts until it is released.
 MAX_TIME = 253_402_300_000.0
 
 T = TypeVar("T")
@@ -98,9 +98,9 @@ class View:
 
 @dataclass(frozen=True, slots=True)
 class WatchedKey(Generic[T]):
-    """A key in the cluster that other checkers write, and its age by this host's clock.
+    """A KV entry that other checkers write, with bounds on when it last changed, by this host's clock.
 
-    Its version shows whether it changed. So its age is known without comparing clocks.
+    Changes are detected from the version number, so the entry's age does not depend on other hosts' clocks.
 
     Args:
         value: its content; None if there is none.
@@ -133,7 +133,7 @@ class Hold:
 
     @staticmethod
     def parse_until(stored: Any) -> float:  # noqa: ANN401
-        """Return the stored end of a hold. An unreadable one means that the hold lasts until it is released."""
+        """Parse a hold's stored end time. If it is invalid, return 0: the hold then lasts until it is released."""
         try:
             until = float(stored or 0)
         except (ValueError, TypeError):
@@ -141,7 +141,7 @@ class Hold:
         return until if 0.0 < until < MAX_TIME else 0.0
 
     def is_active(self, now: float) -> bool:
-        """Whether it is valid at `now`, seconds since the epoch by the cluster's clock."""
+        """Whether the hold is in effect at `now`, in seconds since the epoch by the cluster's clock."""
         return self.until == 0 or self.until > now
 
     def is_misdated(self, written: float | None, now: float) -> bool:
@@ -155,7 +155,7 @@ class Hold:
 
 
 class Phase(enum.StrEnum):
-    """Progress of a move, as its lease says."""
+    """The progress of moving a generic name, as recorded in the name's lease."""
 
     MOVING = "moving"
     DONE = "done"
@@ -164,7 +164,7 @@ class Phase(enum.StrEnum):
 
 @dataclass(frozen=True, slots=True)
 class Trial:
-    """What is known about the last update of a name. Times are seconds since the epoch by the cluster's clock; 0: never.
+    """The result of a name's last DynDNS update. Times are epoch seconds by the cluster's clock; 0 means never.
 
     Args:
         accepted: when the DynDNS server last accepted an update.
@@ -190,8 +190,8 @@ class Lease:
         target: the new site.
         why: the reason of the move, or of its failure.
         lock: seconds during which no checker may send an update, counted from when each checker first reads this version.
-        at: when it was written, seconds since the epoch by the cluster's clock; for display only.
-        trial: the last update, if that is not this move. Checkers of release 1.1.0 do not keep it.
+        at: when it was written, in seconds since the epoch by the cluster's clock; not used for the lease's expiry.
+        trial: the result of the last DynDNS update, unless that was this move. Checkers of release 1.1.0 drop it.
     """
 
     holder: str
@@ -240,12 +240,12 @@ class Place:
 
     @property
     def agreed(self) -> str | None:
-        """The place, if all servers that answered agree on it; None if they differ, or none answered."""
+        """Where the name points, if all DNS servers that answered agree; None if they disagree, or none answered."""
         return self.places[0] if len(set(self.places)) == 1 else None
 
     @property
     def cname(self) -> str:
-        """The CNAME target according to the primary or, without its answer, any server; empty if there is no CNAME."""
+        """The CNAME target, or an empty string if there is none. The primary DNS server's answer takes precedence."""
         places = self.places if self.primary is None else (self.primary,)
         return next((place.removeprefix(CNAME_TO) for place in places if place.startswith(CNAME_TO)), "")
 
@@ -296,7 +296,7 @@ class Alarm:
 
 
 class Action(enum.StrEnum):
-    """Next step for a name."""
+    """The checker's next action for a generic name."""
 
     STAY = "stay"
     WAIT = "wait"
@@ -308,7 +308,7 @@ class Action(enum.StrEnum):
 
 @dataclass(frozen=True, slots=True)
 class CompletedMove:
-    """A move that is complete in DNS: from, to, why, and when by the cluster's clock."""
+    """A move of a generic name that DNS has confirmed. `at` is its time by the cluster's clock."""
 
     source: str
     target: str

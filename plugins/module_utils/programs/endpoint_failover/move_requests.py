@@ -1,4 +1,4 @@
-"""Requests of operators on this node to move a name. The running checker reads them from a file."""
+"""Passes operators' requests to move a generic name to the running checker, through a file."""
 
 from __future__ import annotations
 
@@ -64,9 +64,9 @@ def remove(directory: Path, names: Mapping[str, str]) -> None:
 
 
 def ask_retry(directory: Path, names: Iterable[str]) -> None:
-    """Let the checker send one update for each name at once, even if it is waiting after a refusal.
+    """Ask the checker to retry the DynDNS update of each name now, even if it is backing off after a rejection.
 
-    The checker removes each file when it reads it, so a request counts once, also when cron starts a new checker meanwhile.
+    Each request is a marker file that the checker deletes. So it causes only one retry, even if the checker restarts.
     """
     for name in names:
         with suppress(OSError):  # the checker then keeps waiting, and its status says why
@@ -83,7 +83,7 @@ def take_retry(directory: Path, name: str) -> bool:
 
 
 def trigger_check(directory: Path) -> bool:
-    """Let the running checker check everything at once, holds included. Return whether a checker is running."""
+    """Signal the running checker to probe all sites and reread the holds now. Return whether a checker is running."""
     runs = Lock(directory).runs()
     for run in runs:
         run.signal(signal.SIGUSR1)

@@ -1,9 +1,8 @@
-"""Tests whether a site serves, as a user would need it: TLS verified for the generic name, and a write that is committed.
+"""Probes whether a site serves users: its certificate must be valid for the generic name, and a write must commit.
 
-A standby that has lost the active node still passes health checks and answers reads with old data. Only a request that it
-must forward shows the fault. A probe sends one of two: a write of this checker's report, or a ping of the active node, which
-is not in the audit log. Each probe opens a new connection, because an open one does not show which certificate the next user
-gets.
+A standby that has lost the active node still passes health checks and serves stale reads. Only a request that it must
+forward reveals the fault. So a probe either writes this checker's report, or pings the active node, which creates no audit
+entry. Each probe opens a new connection, because a reused one would not show the certificate that the next user gets.
 """
 
 from __future__ import annotations
@@ -43,8 +42,8 @@ class ProbeRequest:
     method: str = "PUT"
 
 
-# Each standby forwards this path, also with standby reads. The active node refuses GET with 405 before it writes to its
-# audit log. Nothing steps down: that needs PUT and an operator's token.
+# This path makes a good ping: standbys always forward it, even if they serve reads, and the active node rejects a GET with
+# 405 without writing an audit entry. No node steps down, because that needs PUT and an operator's token.
 PING = ProbeRequest("/v1/sys/step-down", {}, b"", "GET")
 
 
@@ -80,7 +79,8 @@ def probe(site: Site, names: Sequence[Name | Alias], write: ProbeRequest, contex
         responses = list(
             pool.map(lambda target: _request(site, target, context, timeout, write if target is names[0] else None), names)
         )
-    # With a wrong certificate or port for the first name, users of another name may still be able to write.
+    # If the certificate or port is wrong for the first name, send the write with another name, whose users may be
+    # unaffected.
     writer = next((index for index, response in enumerate(responses) if _was_connected(response)), 0)
     if writer:
         seconds_left = max(timeout - (time.monotonic() - began), HEALTH_TIMEOUT)
@@ -112,12 +112,12 @@ def _request(
 
 
 def _was_connected(response: Response | UnreachableError) -> bool:
-    """Whether there was a verified connection."""
+    """Whether the TLS connection was established and verified, even if no response followed."""
     return isinstance(response, Response) or response.stage == "answer"
 
 
 def _write_result(response: Response | UnreachableError, role: Callable[[], str]) -> ProbeResult:
-    """Return the result for the name under which the write was sent."""
+    """Convert the response to the test write into a probe result."""
     if isinstance(response, UnreachableError):
         node = role() if response.stage == "answer" else ""
         if node:
@@ -135,14 +135,14 @@ def _write_result(response: Response | UnreachableError, role: Callable[[], str]
 
 
 def _result_without_write(verdict: ProbeResult, response: Response | UnreachableError) -> ProbeResult:
-    """Return the result for another name: its own fault if its TLS or port is wrong, otherwise the result of the write."""
+    """Return the probe result for a name that was not used for the write: its connection error, or the write's result."""
     if isinstance(response, UnreachableError) and (response.stage != "answer" or verdict.serves):
         return ProbeResult(ProbeStatus.SITE_FAULT, _reason(response))
     return verdict
 
 
 def node_role(site: Site, name: Name | Alias, context: SSLContext) -> str:
-    """Return a node's role by sys/health; empty if it does not answer."""
+    """Return the node's role, such as active or standby, from sys/health; empty if it does not respond."""
     response = _request(site, name, context, HEALTH_TIMEOUT, None)
     return ROLES.get(response.status, "") if isinstance(response, Response) else ""
 

@@ -30,13 +30,13 @@ class Rules:
         timeout: the time limit for each probe and each request to the cluster.
         fall: failures in a row after which a site is down.
         rise: successes in a row after which it is up again.
-        view_ttl: a checker whose report has not changed for so long is not counted.
+        view_ttl: a checker loses its vote if it has not written its report for this long.
         shared_interval: the time between reads of reports and holds, while there is no problem.
         lease_time: an unchanged lease expires after this time.
         dyndns_timeout: the time limit for an update.
         dns_timeout: the time limit for a DNS query.
-        settle: DNS servers may differ for so long, because the transfer to the secondary takes time.
-        verify: an update may take so long to reach all DNS servers.
+        settle: how long DNS servers may disagree, because the zone transfer to the secondary takes time.
+        verify: how long an update may take to reach all DNS servers.
         max_sends: the maximum number of updates of a name in ten minutes.
         run_for: longest time that one run lasts. Normally the next run, started by cron, ends it earlier.
         fence_after: checks in a row in which the active node cannot write before it is stopped.
@@ -214,7 +214,7 @@ class Settings:
         ca_file: PEM file of the CA of the nodes' certificates.
         state_dir: directory for state, token and lock.
         rules: intervals, timeouts and thresholds.
-        fence_file: the checker creates this file to have root's unit stop this site's server; empty: never.
+        fence_file: creating this file makes a privileged systemd unit stop this site's server; empty disables fencing.
         textfile: file for Prometheus metrics; empty: none.
         aliases: CNAMEs of the generic names.
     """
@@ -241,12 +241,12 @@ class Settings:
 
     @property
     def others(self) -> tuple[str, ...]:
-        """The other sites."""
+        """All sites except this checker's own."""
         return tuple(site for site in self.sites if site != self.observer)
 
     @property
     def site_of(self) -> dict[str, str]:
-        """Address → site."""
+        """A mapping from each site's IP address to its name."""
         return {site.address: name for name, site in self.sites.items()}
 
     def name(self, name: str) -> Name:
@@ -388,7 +388,7 @@ def _read(kind: Any, value: Any, where: str) -> Any:  # noqa: ANN401  # any type
 
 
 def _read_object(kind: Any, content: Mapping[str, Any], prefix: str) -> Any:  # noqa: ANN401
-    """Return a dataclass. Missing keys get its defaults."""
+    """Build a dataclass from a JSON object, using the dataclass's defaults for missing keys."""
     types, unread, values = typing.get_type_hints(kind), dict(content), {}
     for setting in dataclasses.fields(kind):
         key = setting.metadata.get("key", setting.name)

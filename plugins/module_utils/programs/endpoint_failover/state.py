@@ -1,7 +1,7 @@
 """Stores what the checker remembers from one run to the next, in one JSON file that is replaced atomically.
 
-The file is not synced to disk: after a power failure, an old file or none only costs a few checks. Its times are those of
-the monotonic clock of one boot, so setting the clock has no effect. After a reboot only the holds are kept.
+The file is not synced to disk, because losing it in a power failure only costs a few extra checks. It uses monotonic times,
+so setting the clock has no effect. Those times are invalid after a reboot, so only the holds are then kept.
 """
 
 from __future__ import annotations
@@ -25,7 +25,7 @@ T = TypeVar("T")
 VERSION = 1
 FILE = "memory.json"
 # Fields that the files of older releases do not have.
-_OPTIONAL = (
+_OPTIONAL_FIELDS = (
     "cname",
     "futile",
     "bookings",
@@ -36,11 +36,11 @@ _OPTIONAL = (
     "held_since",
     "misdated_holds",
 )
-_BOOT = Path("/proc/sys/kernel/random/boot_id")
+_BOOT_ID_FILE = Path("/proc/sys/kernel/random/boot_id")
 
 
 class StateFile:
-    """The state file.
+    """Loads and saves the checker's state in memory.json.
 
     Args:
         directory: the checker's state directory.
@@ -55,7 +55,7 @@ class StateFile:
         """An error message if the file could not be read."""
 
     def load(self) -> tuple[Memory, dict[str, tuple[DnsAnswer, ...]]]:
-        """Return the memory, and the last answers of the DNS servers for each name; both empty without a readable file."""
+        """Return the saved state, and the last DNS answers for each name. Both are empty if the file cannot be read."""
         try:
             content = json.loads(self.file.read_text(encoding="utf-8"))
             if content["version"] != VERSION:
@@ -83,37 +83,37 @@ class StateFile:
 
 
 def without_removed(memory: Memory, settings: Settings) -> Memory:
-    """Return the memory without the sites and names that were removed from the settings, so that they get no vote."""
+    """Return the state without sites and names that are no longer configured, so that a removed site cannot vote."""
     sites, names = settings.sites, {name.name for name in settings.names}
     probed = {name.name for name in settings.probed}
     return replace(
         memory,
-        scores={name: _only(scores, sites) for name, scores in _only(memory.scores, probed).items()},
-        outcomes={name: _only(outcomes, sites) for name, outcomes in _only(memory.outcomes, probed).items()},
-        checked=_only(memory.checked, sites),
-        views=_only(memory.views, settings.others),
-        holds=_only(memory.holds, sites),
-        leases=_only(memory.leases, names),
-        names={name: state for name, state in _only(memory.names, names).items() if state.target in ("", *sites)},
-        places=_only(memory.places, names),
-        last=_only(memory.last, names),
-        trials_wanted=_only(memory.trials_wanted, names),
+        scores={name: _filter_keys(scores, sites) for name, scores in _filter_keys(memory.scores, probed).items()},
+        outcomes={name: _filter_keys(outcomes, sites) for name, outcomes in _filter_keys(memory.outcomes, probed).items()},
+        checked=_filter_keys(memory.checked, sites),
+        views=_filter_keys(memory.views, settings.others),
+        holds=_filter_keys(memory.holds, sites),
+        leases=_filter_keys(memory.leases, names),
+        names={name: state for name, state in _filter_keys(memory.names, names).items() if state.target in ("", *sites)},
+        places=_filter_keys(memory.places, names),
+        last=_filter_keys(memory.last, names),
+        trials_wanted=_filter_keys(memory.trials_wanted, names),
     )
 
 
-def _only(values: Mapping[str, T], keys: Container[str]) -> dict[str, T]:
+def _filter_keys(values: Mapping[str, T], keys: Container[str]) -> dict[str, T]:
     return {key: value for key, value in values.items() if key in keys}
 
 
 def boot_id() -> str:
     """Return the id that the kernel gave this boot."""
     try:
-        return _BOOT.read_text(encoding="ascii").strip()
+        return _BOOT_ID_FILE.read_text(encoding="ascii").strip()
     except OSError:
         return ""
 
 
-def encode(value: Any) -> Any:  # noqa: ANN401  # any type in the memory
+def encode(value: Any) -> Any:  # noqa: ANN401  # any type that `Memory` contains
     """Return a value as JSON types."""
     if is_dataclass(value) and not isinstance(value, type):
         return {field.name: encode(getattr(value, field.name)) for field in fields(value)}
@@ -124,7 +124,7 @@ def encode(value: Any) -> Any:  # noqa: ANN401  # any type in the memory
     return value.value if isinstance(value, Enum) else value
 
 
-def decode(kind: Any, value: Any) -> Any:  # noqa: ANN401, PLR0911  # one for each type
+def decode(kind: Any, value: Any) -> Any:  # noqa: ANN401, PLR0911  # one return per type
     """Convert the output of `encode` back to the given type.
 
     Raises:
@@ -154,7 +154,7 @@ def _decode_dataclass(kind: Any, arguments: tuple[Any, ...], value: Any) -> Any:
     """Return a dataclass, possibly a generic one, from its fields."""
     variables = dict(zip(getattr(kind, "__parameters__", ()), arguments, strict=False))
     hints = typing.get_type_hints(kind)
-    names = [field.name for field in fields(kind) if field.name in value or field.name not in _OPTIONAL]
+    names = [field.name for field in fields(kind) if field.name in value or field.name not in _OPTIONAL_FIELDS]
     return kind(**{name: decode(_resolve_type(hints[name], variables), value[name]) for name in names})
 
 

@@ -36,7 +36,7 @@ def report(settings: Settings) -> dict[str, Any]:
     age = None if memory.checked_at is None else round(now - memory.checked_at, 3)
     alarms = [_alarm(key, raised, now) for key, raised in memory.alarms.items()]
     if is_inactive({"age": age}):
-        alarms = [_inactive_alarm(settings.observer, age)]  # the others are out of date
+        alarms = [_inactive_alarm(settings.observer, age)]  # the stored alarms are stale, so report only this one
     return {
         "observer": settings.observer,
         "age": age,
@@ -47,7 +47,7 @@ def report(settings: Settings) -> dict[str, Any]:
         "names": {name.name: _name(settings, memory, answers, name) for name in settings.names},
         "handshakes": {server: asdict(item) for server, item in handshakes.read(settings.state_dir).items()},
         "aliases": {alias.name: {"port": alias.port, "alias_of": alias.alias_of} for alias in settings.aliases},
-        "observers": {observer: _observer(settings, memory, observer, now) for observer in settings.others},
+        "observers": {observer: _checker_status(settings, memory, observer, now) for observer in settings.others},
         "bookings": [asdict(item) for item in memory.bookings if item.end > cluster_now],
         "alarms": alarms,
         "memory": state.read_error,
@@ -55,7 +55,7 @@ def report(settings: Settings) -> dict[str, Any]:
 
 
 def is_inactive(status: Mapping[str, Any]) -> bool:
-    """Whether the checker of this report makes no checks."""
+    """Whether a status report shows that the checker has not run recently, or has never run."""
     return status["age"] is None or status["age"] > MAX_AGE
 
 
@@ -69,7 +69,7 @@ def _inactive_alarm(observer: str, age: float | None) -> dict[str, Any]:
 
 
 def _alarm(key: str, raised: AlarmState, now: float) -> dict[str, Any]:
-    """Return an alarm as JSON. `told` is true once it has lasted: a single failure may be a lost packet."""
+    """Return an alarm as JSON. `told` is true once it has persisted long enough to be reported, unlike a lost packet."""
     return {"key": key, "text": raised.text, "for": round(now - raised.since), "told": raised.told_at is not None}
 
 
@@ -111,7 +111,7 @@ def _name(settings: Settings, memory: Memory, answers: Mapping[str, tuple[DnsAns
     }
 
 
-def _observer(settings: Settings, memory: Memory, observer: str, now: float) -> dict[str, Any]:
+def _checker_status(settings: Settings, memory: Memory, observer: str, now: float) -> dict[str, Any]:
     watched = memory.views.get(observer)
     fresh = None
     if watched is not None:
@@ -125,9 +125,9 @@ def _observer(settings: Settings, memory: Memory, observer: str, now: float) -> 
 def table(status: Mapping[str, Any]) -> str:
     """Return a report as text."""
     lines = [
-        *_header(status),
+        *_format_header(status),
         "",
-        *_sites(status),
+        *_format_sites(status),
         "",
         *_names(status),
         *(f"{Booking(**booking)}." for booking in status["bookings"]),
@@ -140,7 +140,7 @@ def table(status: Mapping[str, Any]) -> str:
     return "\n".join(lines) + "\n"
 
 
-def _header(status: Mapping[str, Any]) -> Iterator[str]:
+def _format_header(status: Mapping[str, Any]) -> Iterator[str]:
     age = "has made no check yet" if status["age"] is None else f"checked {status['age']:.0f} s ago"
     yield f"The checker at {status['observer']} {age}.{'' if status['running'] else ' It is not running.'}"
     if status["memory"]:
@@ -152,14 +152,14 @@ def _header(status: Mapping[str, Any]) -> Iterator[str]:
         yield f"Checkers that do not report: {', '.join(silent)}."
 
 
-def _sites(status: Mapping[str, Any]) -> list[str]:
+def _format_sites(status: Mapping[str, Any]) -> list[str]:
     rows = [["SITE", "NAME", "SERVES", "FOR", "HELD", "REASON"]]
     for site, details in status["sites"].items():
         for name, result in details["names"].items():
             word = {True: "yes", False: "NO", None: "unknown"}[result["serving"]]
             since = "-" if result["for"] is None else _duration(result["for"])
             rows.append([site, name, word, since, _format_hold(details["hold"]), result["why"] or "-"])
-    return _columns(rows)
+    return _align_columns(rows)
 
 
 def _names(status: Mapping[str, Any]) -> list[str]:
@@ -180,7 +180,7 @@ def _names(status: Mapping[str, Any]) -> list[str]:
         [f"{name}:{details['port']}", f"alias of {details['alias_of']}", "-", "-"]
         for name, details in status["aliases"].items()
     ]
-    lines = _columns(rows)
+    lines = _align_columns(rows)
     lines += [
         f"The DynDNS server last accepted an update of {name}: {_time(details['last_accepted'])}."
         for name, details in status["names"].items()
@@ -205,13 +205,13 @@ def _format_hold(hold: Mapping[str, Any] | None) -> str:
     )
 
 
-def _columns(rows: Sequence[Sequence[str]]) -> list[str]:
+def _align_columns(rows: Sequence[Sequence[str]]) -> list[str]:
     widths = [max(len(row[column]) for row in rows) for column in range(len(rows[0]))]
     return ["  ".join(cell.ljust(width) for cell, width in zip(row, widths, strict=True)).rstrip() for row in rows]
 
 
 def _time(epoch: float) -> str:
-    if not 0 <= epoch < MAX_TIME:  # written by hand, or by another release
+    if not 0 <= epoch < MAX_TIME:  # an invalid time may have been written by hand, or by another release
         return "at an unknown time"
     return datetime.fromtimestamp(epoch, UTC).strftime("%Y-%m-%d %H:%M:%S UTC")
 
@@ -236,10 +236,10 @@ def nagios(status: Mapping[str, Any]) -> tuple[int, str]:
     booked = {booking["site"] for booking in status["bookings"] if Booking(**booking).is_active(status["cluster_time"])}
     for name, details in status["names"].items():
         at = details["at"]
-        serving = [site for site in details["candidates"] if site in booked or _can_take(status, name, site)]
+        serving = [site for site in details["candidates"] if site in booked or _is_failover_target(status, name, site)]
         if at is None or at not in status["sites"] or status["sites"][at]["names"][name]["serving"] is False:
-            not_served.append(f"{name} is at {at or _differing(details)}")
-        elif len(serving) < 2:  # noqa: PLR2004  # its own site, and one to move to
+            not_served.append(f"{name} is at {at or _format_dns_targets(details)}")
+        elif len(serving) < 2:  # noqa: PLR2004  # the name's current site, and one failover target
             without_target.append(f"no other site can take {name}")
     for alias, details in status["aliases"].items():
         at = status["names"][details["alias_of"]]["at"]
@@ -247,7 +247,7 @@ def nagios(status: Mapping[str, Any]) -> tuple[int, str]:
             not_served.append(f"the alias {alias} is not served")
     names = len(status["names"]) + len(status["aliases"])
     figures = f"names_serving={names - len(not_served)};;;0;{names} alarms={len(status['alarms'])}"
-    # Nagios parses everything after a bar as performance data.
+    # Replace "|", because Nagios parses everything after it as performance data.
     texts = [printable(alarm["text"]).rstrip(".").replace("|", "/") for alarm in status["alarms"]]
     if is_inactive(status):
         return UNKNOWN, f"UNKNOWN: {status['memory']}{' ' if status['memory'] else ''}{texts[0]} | {figures}"
@@ -259,11 +259,11 @@ def nagios(status: Mapping[str, Any]) -> tuple[int, str]:
     return OK, f"OK: {where} | {figures}"
 
 
-def _can_take(status: Mapping[str, Any], name: str, site: str) -> bool:
+def _is_failover_target(status: Mapping[str, Any], name: str, site: str) -> bool:
     details = status["sites"].get(site)
     return bool(details) and details["names"][name]["serving"] is True and details["hold"] is None
 
 
-def _differing(details: Mapping[str, Any]) -> str:
+def _format_dns_targets(details: Mapping[str, Any]) -> str:
     places = {answer["at"] or "no record" for answer in details["servers"].values() if not answer["error"]}
     return " and ".join(sorted(places)) or "an unknown address"

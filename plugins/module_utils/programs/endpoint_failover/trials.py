@@ -1,7 +1,7 @@
-"""Decides when a name gets a test update: one to its current address, which shows that the DynDNS account works.
+"""Schedules test updates, which set a name's current address again to verify that its DynDNS account works.
 
-Pure functions. A DynDNS server counts such updates as faults of the client, so they are rare. nsupdate.info can also disable
-a host that gets none for a year. The result is stored in the name's lease, so all checkers together send one.
+Pure functions. Test updates are rare, because a DynDNS server counts redundant updates as client errors. But nsupdate.info
+can disable a host that gets no update for a year. The result is stored in the name's lease, so only one checker sends each.
 """
 
 from __future__ import annotations
@@ -14,33 +14,33 @@ from .settings import Rules
 
 # All times are in seconds.
 DAY = 86400.0
-PERIOD = 28 * DAY
-FIRST_WAIT = 300.0  # after the first failure. Each further failure quadruples the wait, up to a day
-SKEW = 3600.0  # a time that is further in the future was written with a wrong clock
+TEST_UPDATE_INTERVAL = 28 * DAY
+FIRST_WAIT = 300.0  # retry delay after the first failure. Each further failure quadruples it, up to a day
+MAX_CLOCK_SKEW = 3600.0  # a timestamp more than this far in the future is assumed to come from a wrong clock
 
-WHY = "trial update"  # `why` of a lease that records no move. Checkers of other releases compare this text
+WHY = "trial update"  # `Lease.why` for a test update. Do not change it: other releases compare this text
 ALARM = "dyndns"  # first word of the keys of alarms about the DynDNS service
 
 
 def of(lease: Lease | None) -> Trial:
-    """Return what a lease records about the last update. A completed move counts as an accepted one."""
+    """Return the result of the last DynDNS update recorded in a lease. A completed move counts as an accepted update."""
     if lease is None:
         return Trial()
     return lease.trial or (Trial(lease.at, lease.at) if lease.phase is Phase.DONE else Trial())
 
 
 def with_last_result(new: Lease, old: Lease | None) -> Lease:
-    """Return the new lease with the old lease's last update result, unless the move is completed."""
+    """Copy the last DynDNS update result from the old lease to the new one, unless a completed move supersedes it."""
     return new if new.phase is Phase.DONE or of(old) == Trial() else replace(new, trial=of(old))
 
 
 def is_due(last: Trial, cluster_now: float) -> bool:
     """Whether it is time for a test update."""
-    return not -SKEW < cluster_now - last.tried < (last.wait or PERIOD)
+    return not -MAX_CLOCK_SKEW < cluster_now - last.tried < (last.wait or TEST_UPDATE_INTERVAL)
 
 
 def is_free(lease: WatchedKey[Lease], rules: Rules, now: float) -> bool:
-    """Whether no checker moves the name, and no earlier update can still arrive."""
+    """Whether the lease is free: no checker is moving the name, and no earlier update can still be in flight."""
     unchanged, value = now - lease.seen_since, lease.value
     if value is None:
         return not lease.version or unchanged >= rules.lease_time
@@ -68,7 +68,7 @@ def lease_after_test(old: Lease | None, taken: Lease, reply: UpdateReply | None,
         return replace(restored, lock=0.0, trial=of(old))
     if reply.status in (UpdateStatus.SENT, UpdateStatus.UNCHANGED):
         return replace(restored, lock=0.0, trial=Trial(pending.tried, pending.tried))
-    # An update without a response may still arrive, and would undo a move.
+    # Block moves for a while if the test update got no response, because it may still arrive and undo a move.
     lock = {UpdateStatus.LOCKED: LOCK_WAIT, UpdateStatus.RETRY: rules.lease_time}.get(reply.status, 0.0)
     wait = DAY if reply.status is UpdateStatus.REFUSED else pending.wait
     return replace(restored, lock=lock, trial=replace(pending, wait=wait, error=reply.text))

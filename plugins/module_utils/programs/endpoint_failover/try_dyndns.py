@@ -12,12 +12,12 @@ from .model import Phase, Trial
 from .settings import Settings
 from .state import StateFile
 
-REQUEST = "try-update"  # the running checker removes this file, and sends the updates: only it can take a lease
+REQUEST = "try-update"  # a marker file that asks the running checker to send test updates, because only it can take a lease
 TIMEOUT = 30.0  # seconds to wait for the test updates
 
 
 def run(settings: Settings, *, update: bool) -> None:
-    """Make the handshakes, and let the checker repeat refused moves and send test updates.
+    """Test TLS to the DynDNS servers. Then ask the running checker to retry rejected moves and send test updates.
 
     Args:
         settings: the checker's settings.
@@ -47,7 +47,7 @@ def run(settings: Settings, *, update: bool) -> None:
 
 
 def _retry_moves(settings: Settings) -> list[str]:
-    """End the wait after updates that were refused or had no effect. Return which names still cannot be moved."""
+    """Ask the checker to retry rejected or ineffective updates now. Return a message for each name that is still stuck."""
     state, declared = StateFile(settings.state_dir), {generic.name for generic in settings.names}
     before = {name: move for name, move in state.load()[0].names.items() if move.blocked and name in declared}
     move_requests.ask_retry(settings.state_dir, before)
@@ -63,14 +63,14 @@ def _retry_moves(settings: Settings) -> list[str]:
 
 
 def _last_updates(settings: Settings) -> dict[str, Trial]:
-    """Return name → its last update, without the names that a checker is updating now."""
+    """Return the result of each name's last DynDNS update, omitting names that a checker is updating now."""
     memory, _ = StateFile(settings.state_dir).load()
     leases = {generic.name: memory.lease(generic.name) for generic in settings.names}
     return {name: trials.of(lease) for name, lease in leases.items() if not lease or lease.phase is not Phase.MOVING}
 
 
 def _update(settings: Settings, before: Mapping[str, Trial]) -> list[str]:
-    """Wait until each name has had an update. Return the problems."""
+    """Ask the running checker for a test update of each name, and wait for the results. Return the error messages."""
     (settings.state_dir / REQUEST).touch(mode=0o600)
     if not move_requests.trigger_check(settings.state_dir):
         return [f"The checker at {settings.observer} is not running, so no update was sent. Check that cron runs."]

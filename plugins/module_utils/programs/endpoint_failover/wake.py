@@ -10,18 +10,21 @@ from pathlib import Path
 from .lock import Lock
 
 _CHECKER_STATE = Path("/var/lib/endpoint-failover")
-_CHECK_WAIT = 0.7  # seconds; enough for a check if all sites respond
+_CHECK_TIMEOUT = 0.7  # seconds; enough for a check if all sites respond
 
 
 def trigger_check() -> None:
-    """Trigger a check, and wait briefly. `status --now` would wait for a site that is down, which is tested anyway."""
+    """Trigger a check, and wait briefly for its result.
+
+    Unlike `status --now`, this does not wait for a site that is down. Such a site is probed in every check anyway.
+    """
     asked, woken = time.time(), False
     for run in Lock(_CHECKER_STATE).runs():
         with suppress(OSError):
-            # Check the owner, because the checker's user could replace its lock file with a link to another program's.
+            # Signal only processes of the checker's user, who could otherwise link the lock file to another program's lock.
             if Path(f"/proc/{run.pid}").stat().st_uid == _CHECKER_STATE.stat().st_uid:
                 run.signal(signal.SIGUSR1)
                 woken = True
     with suppress(OSError):
-        while woken and time.time() < asked + _CHECK_WAIT and (_CHECKER_STATE / "memory.json").stat().st_mtime < asked:
+        while woken and time.time() < asked + _CHECK_TIMEOUT and (_CHECKER_STATE / "memory.json").stat().st_mtime < asked:
             time.sleep(0.02)

@@ -19,7 +19,7 @@ from ..settings import Rules
 from .faults import SITES, Fault, apply, default_settings, random_history
 from .service import SimulatedService
 
-# Subject (a site, a name or "active node") → the time in seconds and the new state of each change.
+# Maps a site, a generic name or "active node" to its state changes, as (time in seconds, new state).
 States = dict[str, list[tuple[float, str]]]
 
 # The summary assumes that resolvers cache an address for TTL seconds. It averages over PHASES different cache start times.
@@ -100,14 +100,14 @@ def _state_at(changes: Sequence[tuple[float, str]], time: float) -> str:
 
 
 def _downtime(states: States, places: Sequence[tuple[float, str]], duration: float) -> float:
-    """Return for how many seconds users were sent to a site that did not serve. `places` has (time, site)."""
+    """Return for how many seconds users were sent to a site that did not serve. `places` lists (start time, site)."""
     times = sorted({0.0, duration, *(at for at, _ in places), *(at for site in SITES for at, _ in states[site])})
     periods = itertools.pairwise(time for time in times if 0 <= time <= duration)
     return sum(end - start for start, end in periods if _state_at(states[_state_at(places, start)], start) != "serves")
 
 
 def summary(states: States, name: str, duration: float) -> str:
-    """Return for how long a name was at a site that did not serve: in DNS, and for users behind a resolver."""
+    """Return a summary of a name's downtime, both in authoritative DNS and for users behind a caching resolver."""
     lost = []
     for phase in range(PHASES):
         queries = [TTL * (number + phase / PHASES) for number in range(-1, math.ceil(duration / TTL))]
@@ -120,10 +120,10 @@ def summary(states: States, name: str, duration: float) -> str:
 
 
 def changed_rules(rules: Rules, changes: Sequence[str]) -> Rules:
-    """Return the rules with changes of the form RULE=VALUE.
+    """Return a copy of the rules with the RULE=VALUE overrides applied.
 
     Raises:
-        SettingsError: a change has another form, or the rules do not fit together.
+        SettingsError: an override is malformed, or the resulting rules are inconsistent.
     """
     values = asdict(rules)
     for change in changes:

@@ -1,4 +1,4 @@
-"""Faults for simulations: single ones and random histories. Also the settings of the simulated checkers."""
+"""Defines the faults that a simulation can inject, generates random sequences of them, and provides default settings."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ SITES = ("iisas", "infn", "ifca")
 
 @dataclass(frozen=True, slots=True)
 class Fault:
-    """A fault, or its end.
+    """A simulated event: a component fails or recovers.
 
     Args:
         at: time from the start, in seconds.
@@ -101,7 +101,7 @@ def default_settings(names: int = 1, rules: Rules | None = None) -> dict[str, Se
     }
 
 
-def apply(service: SimulatedService, fault: Fault) -> None:  # noqa: PLR0912  # one for each kind
+def apply(service: SimulatedService, fault: Fault) -> None:  # noqa: PLR0912  # one branch per kind of fault
     """Apply a fault now."""
     to = fault.to
     match fault.what:
@@ -110,7 +110,7 @@ def apply(service: SimulatedService, fault: Fault) -> None:  # noqa: PLR0912  # 
         case "power":
             service.sites[fault.who].power = to == "on"
         case "site":
-            _switch_site(service, fault.who, to == "dark")
+            _set_site_outage(service, fault.who, to == "dark")
         case "certificate":
             service.sites[fault.who].certificate = to == "valid"
         case "link":
@@ -138,7 +138,7 @@ def apply(service: SimulatedService, fault: Fault) -> None:  # noqa: PLR0912  # 
     service.update_leader()
 
 
-def _switch_site(service: SimulatedService, site: str, dark: bool) -> None:
+def _set_site_outage(service: SimulatedService, site: str, dark: bool) -> None:
     """Switch everything at a site off or on."""
     service.sites[site].power = not dark
     service.restart_checker(site, "killed" if dark else "started without memory")
@@ -149,7 +149,7 @@ def _switch_site(service: SimulatedService, site: str, dark: bool) -> None:
 
 
 def random_history(rng: random.Random, duration: float, most: int = 6) -> list[Fault]:
-    """Return random faults. Some of them end.
+    """Return a random sequence of faults, most of which are followed by a recovery.
 
     Args:
         rng: source of all random numbers.
@@ -163,7 +163,7 @@ def random_history(rng: random.Random, duration: float, most: int = 6) -> list[F
         lasting = rng.random() < 0.25  # noqa: PLR2004 - a quarter of the faults does not end
         what, who, bad, good = _random_fault(rng)
         if what == "flicker":
-            faults.extend(_flicker(rng, who, start, end))
+            faults.extend(_flapping_server_faults(rng, who, start, end))
             continue
         faults.append(Fault(start, what, who, bad))
         if not lasting:
@@ -172,9 +172,9 @@ def random_history(rng: random.Random, duration: float, most: int = 6) -> list[F
 
 
 def _random_fault(rng: random.Random) -> tuple[str, str, str, str]:
-    """Return what, who, the state of the fault, and the state at its end."""
+    """Choose a random fault. Return its kind, its target, the faulty state and the recovered state."""
     site = rng.choice(SITES)
-    # Often cut the link between the two candidates only. Without voting, checkers would move the name back and forth.
+    # Favour the link between the two candidate sites: without voting, cutting it would make the name flap between them.
     pair = "infn-ifca" if rng.random() < 0.5 else "-".join(rng.sample(SITES, 2))  # noqa: PLR2004
     bad_server = rng.choice(SERVERS[1:])
     restart = rng.choice(("started", "started without memory"))
@@ -198,7 +198,7 @@ def _random_fault(rng: random.Random) -> tuple[str, str, str, str]:
     return rng.choices([choice for _, choice in choices], [weight for weight, _ in choices])[0]
 
 
-def _flicker(rng: random.Random, site: str, start: float, end: float) -> list[Fault]:
+def _flapping_server_faults(rng: random.Random, site: str, start: float, end: float) -> list[Fault]:
     """Return the faults of a server that stops and starts repeatedly."""
     faults, at, up = [], start, True
     while at < end:

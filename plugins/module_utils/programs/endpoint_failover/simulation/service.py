@@ -42,23 +42,24 @@ WRITE = (0.005, 0.15)
 DNS = (0.001, 0.04)
 UPDATE = (0.008, 0.05)
 # Seconds: how long the DynDNS server locks the domain after a failed update, and its delay while the secondary is down.
-DOMAIN_LOCK = 120.0
-SLOW_UPDATE = 2.0
+DOMAIN_LOCK_SECONDS = 120.0
+SLOW_UPDATE_SECONDS = 2.0
 # Duration of a write on a laggy server (a fraction of the timeout), and of a query to a slow DNS server (seconds).
-LAGGY = (0.3, 0.95)
-SLOW_DNS = (0.3, 1.2)
+LAGGY_TIMEOUT_FRACTION = (0.3, 0.95)
+SLOW_DNS_SECONDS = (0.3, 1.2)
 # Seconds: how long before a booked downtime the drain begins, and how long the downtime lasts.
 DRAIN_AHEAD, DOWNTIME = 60, 600
 
-# stalled: its audit devices are full, so it commits nothing while active. slow: responds too late. laggy: just in time.
+# Server states. A stalled server has full audit devices, so it commits nothing while active. A slow one responds after the
+# timeout, and a laggy one just before it.
 SERVERS = ("ok", "dead", "hung", "sealed", "stalled", "slow", "laggy")
 NAMESERVERS = ("up", "down", "slow", "refuses updates")
-# refuses: rejects the account. forgets: answers "good" and changes nothing.
+# DynDNS server states. "refuses" rejects the credentials; "forgets" responds with "good" but changes nothing.
 DYNDNS = ("up", "down", "hung", "refuses", "forgets")
 
 
 class Monitor(Protocol):
-    """Is called for each event of the simulation."""
+    """The callbacks that the simulation invokes for its events."""
 
     def changed(self, service: SimulatedService) -> None:
         """Something has changed that may affect which sites serve."""
@@ -70,7 +71,7 @@ class Monitor(Protocol):
         """The DynDNS server has answered an update."""
 
     def moved(self, service: SimulatedService, name: str, source: str, target: str) -> None:
-        """The primary has a new record."""
+        """The primary DNS server now points a name to another site."""
 
     def notified(self, service: SimulatedService, observer: str, event: Notify) -> None:
         """A checker has reported an event."""
@@ -87,7 +88,7 @@ class SiteState:
 
 @dataclass(slots=True)
 class Process:
-    """A checker's process. Its clock is `now` * `rate` + `offset`. After a freeze, it resumes by calling `waiting`."""
+    """A simulated checker process. Its clock is `now` * `rate` + `offset`. `waiting` resumes it after a suspension."""
 
     checker: Checker
     offset: float
@@ -102,7 +103,7 @@ class Process:
 
     @property
     def is_running(self) -> bool:
-        """Whether it runs and is not frozen."""
+        """Whether the process is alive and not suspended."""
         return self.alive and not self.frozen
 
 
@@ -115,7 +116,7 @@ class Nameserver:
 
     @property
     def up(self) -> bool:
-        """Whether it answers."""
+        """Whether this DNS server answers queries."""
         return self.state != "down"
 
     @property
@@ -125,7 +126,7 @@ class Nameserver:
 
 
 def _copy(memory: Memory) -> Memory:
-    """Return a copy that later checks do not change. The values in the dictionaries are immutable."""
+    """Copy a checker's state, so that later checks cannot change it. Everything but its dictionaries is immutable."""
     copied = replace(memory)
     for attribute in fields(memory):
         value = getattr(memory, attribute.name)
@@ -230,7 +231,7 @@ class SimulatedService:
         return self.is_voter(site) and 2 * peers > len(self.sites)
 
     def commits(self, site: str, *, or_stalls: bool = False) -> bool:
-        """Whether a write through a site would be committed in time. With `or_stalls`, reaching the leader is enough."""
+        """Whether a write through a site would commit in time. With `or_stalls`, a stalled leader also counts as success."""
         leader = self.leader
         return (
             bool(leader)
@@ -245,7 +246,7 @@ class SimulatedService:
         return self.sites[site].certificate and self.commits(site)
 
     def sees(self, observer: str, site: str) -> bool:
-        """Whether a site serves this checker now."""
+        """Whether `site` serves, and the checker at `observer` can reach it."""
         return self.linked(observer, site) and self.serves(site)
 
     def cluster_now(self) -> float:
@@ -260,7 +261,7 @@ class SimulatedService:
     # --- faults
 
     def update_leader(self) -> None:
-        """Start an election if it is needed. Call this after each change from outside."""
+        """Start an election if there is no working leader. Call this after injecting or repairing a fault."""
         if self.leader and not self._can_be_active(self.leader):
             self.leader = ""
         if not self.leader:
@@ -278,7 +279,7 @@ class SimulatedService:
             self.monitor.changed(self)
 
     def cut(self, links: Iterable[tuple[str, str]], ways: tuple[bool, ...]) -> None:
-        """Cut links. `ways`: whether to cut this direction, and the opposite one; empty: restore both."""
+        """Cut network links. `ways` has two flags: cut the forward and the reverse direction. If empty, restore both."""
         for one, other in links:
             self.cuts -= {(one, other), (other, one)}
             self.cuts |= {way for way, is_cut in zip(((one, other), (other, one)), ways, strict=False) if is_cut}
@@ -310,7 +311,7 @@ class SimulatedService:
             self._start(process)
 
     def hold(self, site: str, seconds: float | None) -> None:
-        """Hold a site for some seconds; 0: until it is released; None: release it."""
+        """Put a hold on a site for `seconds`. 0 holds it until it is released, and None releases it."""
         if seconds is None:
             self.holds.pop(site, None)
             return
@@ -318,7 +319,7 @@ class SimulatedService:
         self.holds[site] = (Hold(until, "operator", "drained"), self.now)
 
     def book(self, site: str, ahead: float | None) -> None:
-        """Book a downtime that starts in some seconds, in place of any other; None: cancel it."""
+        """Replace any booking with a downtime that starts in `ahead` seconds. None cancels the booking."""
         self.bookings = ()
         if ahead is not None:
             start = round(self.cluster_now() + ahead)
@@ -336,7 +337,7 @@ class SimulatedService:
         process.running = cycle.check(process.checker)
         self._resume(process, process.life, None)
 
-    def _resume(self, process: Process, life: int, result: Any) -> None:  # depends on the effect  # noqa: ANN401
+    def _resume(self, process: Process, life: int, result: Any) -> None:  # noqa: ANN401  # the type varies by effect
         if life != process.life or process.running is None:
             return
         if process.frozen:
@@ -365,7 +366,7 @@ class SimulatedService:
                 done = any(self._write(observer, site, f"views/{observer}", effect.view) for site in effect.via)
                 respond(self._request_time(observer, effect.via, done), self.cluster_now() if done else None)
             case ReadSharedState():
-                # Holds are read before the rest, so the result can be inconsistent.
+                # Like the real client, read the holds first, so they may be older than the rest of the result.
                 held = dict(self.holds)
                 self.schedule(self._latency(WRITE), lambda: respond(*self._read(observer, effect, held)))
             case WriteLease():
@@ -404,7 +405,7 @@ class SimulatedService:
     def _response_time(self, site: str, timeout: float) -> float:
         """Return the duration of a write through a site, in seconds."""
         laggy = "laggy" in (self.sites[site].server, self.sites[self.leader].server if self.leader else "")
-        return timeout * self._latency(LAGGY) if laggy else self._latency(WRITE)
+        return timeout * self._latency(LAGGY_TIMEOUT_FRACTION) if laggy else self._latency(WRITE)
 
     def _observe(self, observer: str, effect: Observe) -> tuple[float, Observation]:
         settings = self.settings[observer]
@@ -423,7 +424,7 @@ class SimulatedService:
                 ("primary", self.primary_at, self.primary),
                 ("secondary", self.secondary_at, self.secondary),
             ):
-                duration = self._latency(SLOW_DNS if state.state == "slow" else DNS)
+                duration = self._latency(SLOW_DNS_SECONDS if state.state == "slow" else DNS)
                 reached = state.up and self.linked(observer, at) and self.rng.random() >= self.loss
                 if reached and duration <= settings.rules.dns_timeout:
                     longest = max(longest, duration)
@@ -473,7 +474,7 @@ class SimulatedService:
         )
 
     def _write(self, observer: str, site: str, key: str, value: Any) -> bool:  # noqa: ANN401
-        """Write a key through a site, if that works now. Return whether there was a response."""
+        """Simulate a KV write through a site. Return whether it was committed and its response arrived."""
         if observer in self.revoked or not self.sees(observer, site):
             return False
         self.store[key] = (value, self.store.get(key, (None, 0))[1] + 1)
@@ -482,7 +483,7 @@ class SimulatedService:
     def _read(
         self, observer: str, effect: ReadSharedState, held: dict[str, tuple[Hold, float]]
     ) -> tuple[float, SharedState | None]:
-        """Return duration and result of reading the store. `held`: the holds, which were read before."""
+        """Simulate a read of the shared state, and return its duration and result. `held` has the holds read earlier."""
         settings = self.settings[observer]
         for number, site in enumerate(effect.via):
             if observer in self.revoked or not self.sees(observer, site) or self._lost(observer, site, self.loss):
@@ -513,7 +514,7 @@ class SimulatedService:
             return duration, 0
         self.store[key] = (effect.lease, version + 1)
         if self.rng.random() < self.answer_loss:
-            return timeout, 0  # the next attempt finds another version
+            return timeout, 0  # the write succeeded but its response is lost, so the checker's lease version is now stale
         return duration, version + 1
 
     # --- DNS and DynDNS
@@ -532,7 +533,7 @@ class SimulatedService:
         return duration, reply
 
     def _handle(self, effect: SendUpdate) -> tuple[float, UpdateReply]:
-        """Process an update like nsupdate.info: it compares with the *secondary*, and updates the primary."""
+        """Process an update like nsupdate.info: read the current address from the *secondary*, then update the primary."""
         if self.dyndns == "refuses":
             return 0.01, UpdateReply(UpdateStatus.REFUSED, "badauth")
         if self.dyndns == "forgets":
@@ -540,10 +541,10 @@ class SimulatedService:
         if self.now < self.locked_until:
             return 0.01, UpdateReply(UpdateStatus.LOCKED, "dnserr")
         reachable = self.secondary.up and self.linked(self.primary_at, self.secondary_at)
-        duration = 0.01 if reachable else SLOW_UPDATE
+        duration = 0.01 if reachable else SLOW_UPDATE_SECONDS
         if not self.primary.takes_updates:
-            self.locked_until = self.now + DOMAIN_LOCK
-            return duration + SLOW_UPDATE, UpdateReply(UpdateStatus.LOCKED, "dnserr")
+            self.locked_until = self.now + DOMAIN_LOCK_SECONDS
+            return duration + SLOW_UPDATE_SECONDS, UpdateReply(UpdateStatus.LOCKED, "dnserr")
         compared = self.secondary if reachable else self.primary
         if compared.records.get(effect.name) == effect.site:
             return duration, UpdateReply(UpdateStatus.UNCHANGED, "nochg")
@@ -551,12 +552,12 @@ class SimulatedService:
         self.primary.records[effect.name] = effect.site
         if source != effect.site:
             self.monitor.moved(self, effect.name, source, effect.site)
-            self.schedule(self.rng.uniform(0.003, self.lag), self._transfer)
+            self.schedule(self.rng.uniform(0.003, self.lag), self._transfer_zone)
         return duration, UpdateReply(UpdateStatus.SENT, "good")
 
-    def _transfer(self) -> None:
+    def _transfer_zone(self) -> None:
         """Transfer the zone to the secondary, and repeat that until it works."""
         if self.primary.up and self.secondary.takes_updates and self.linked(self.primary_at, self.secondary_at):
             self.secondary.records = dict(self.primary.records)
         else:
-            self.schedule(1.0, self._transfer)
+            self.schedule(1.0, self._transfer_zone)

@@ -42,14 +42,15 @@ def find_alarms(checker: Checker) -> list[Alarm]:
     alarms.extend(
         Alarm(f"observer {observer}", f"The checker at {observer} does not report.")
         for observer, watched in memory.views.items()
-        # Judge by the time of the last read, so that the alarm lasts until the next read, up to half a minute later.
+        # Test staleness as of the last read, not now. Otherwise the alarm would clear between reads, which can be 30 s
+        # apart.
         if decide.is_stale(watched, settings.rules, watched.read_at)
     )
     return alarms
 
 
 def report_alarms(checker: Checker, alarms: Iterable[Alarm]) -> Generator[Effect, Any, None]:
-    """Report alarms that have lasted, repeat them after `alarm_repeat`, and report their end."""
+    """Report alarms that persist for several checks, repeat them every `alarm_repeat`, and report when they clear."""
     memory, now = checker.memory, checker.clock()
     current = {alarm.key: alarm.text for alarm in alarms}
     for key, text in current.items():

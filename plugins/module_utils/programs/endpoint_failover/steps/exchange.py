@@ -11,23 +11,23 @@ from ..model import SiteStatus
 
 
 def exchange_views(checker: Checker) -> Generator[Effect, Any, None]:
-    """Publish this checker's report and read the others', if something is unclear, and otherwise once in a while."""
+    """Exchange reports with the other checkers while a fault or move is unresolved. Otherwise, read theirs periodically."""
     now = checker.clock()
     if not checker.usable_sites() or checker.is_outdated():
         return
     if checker.is_unclear():
         # Publish again, because the stored report is from before this check.
         checker.record_write((yield PublishView(checker.view(), checker.usable_sites())))
-    elif now - checker.memory.shared_at < _shared_interval(checker):
+    elif now - checker.memory.shared_at < _report_read_interval(checker):
         return
     yield from checker.read_cluster()
 
 
-def _shared_interval(checker: Checker) -> float:
-    """Return how often reports are read while nothing is unclear, in seconds.
+def _report_read_interval(checker: Checker) -> float:
+    """Return the seconds between reads of the other checkers' reports, while checks run at their normal rate.
 
-    While a name may have to move, the reports must stay fresh. After a refusal of the DynDNS server this takes longer
-    than the frequent checks (ALERT_DURATION).
+    The interval is shorter while a name may have to move, because only fresh reports count as votes. If the DynDNS server
+    rejects an update, a move can stay pending after the period of frequent checks (ALERT_DURATION) has ended.
     """
     memory, rules = checker.memory, checker.settings.rules
     views = [checker.view(), *(watched.value for watched in memory.views.values() if watched.value is not None)]

@@ -10,12 +10,12 @@ from ..checker import Checker
 from ..effects import Effect, Fence, Notify
 from ..model import Alarm, ProbeStatus
 
-# Seconds before the request is repeated. A stopped node stays down until an operator repairs it.
+# Minimum seconds between two requests to stop the server. A stopped node stays down until an operator repairs it.
 FENCE_REPEAT = 600.0
 
 
 def fence(checker: Checker) -> Generator[Effect, Any, list[Alarm]]:
-    """Request the stop of this site's server if it is active, no site accepts a write, and the others are a quorum."""
+    """Fence this site's server if it is active, no site accepts writes, and the other nodes can form a quorum."""
     memory, settings = checker.memory, checker.settings
     reasons = [
         result.why

@@ -19,7 +19,7 @@ MAX_STEPS = 8
 
 
 def process_name(checker: Checker, name: Name) -> Generator[Effect, Any, Decision]:
-    """Take the steps that a name needs now. Return the last decision."""
+    """Decide whether a generic name must move, and perform the steps that are possible now. Return the last decision."""
     decision = _decide(checker, name)
     for _ in range(MAX_STEPS):
         if decision.completed is not None:
@@ -69,7 +69,7 @@ def _decide(checker: Checker, name: Name) -> Decision:
 
 
 def _step(checker: Checker, name: Name, decision: Decision) -> Generator[Effect, Any, bool]:
-    """Take one step. Return whether another one may follow in this check."""
+    """Perform the action of a decision. Return whether another action may follow in this check."""
     match decision.action:
         case Action.READ_CLUSTER if checker.usable_sites():
             yield from checker.read_cluster()
@@ -86,13 +86,13 @@ def _step(checker: Checker, name: Name, decision: Decision) -> Generator[Effect,
 
 def _take_lease(checker: Checker, name: Name, decision: Decision, lease: Lease) -> Generator[Effect, Any, bool]:
     memory, last = checker.memory, checker.memory.lease(name.name)
-    # Another checker may have made this move since DNS was read. A new lease would replace its record of the move.
+    # Query DNS again: another checker may have just made this move, and a new lease would overwrite its record of that.
     if last is not None and (last.phase, last.target) == (Phase.DONE, decision.target):
         yield from checker.observe((), (name.name,))
         if memory.places[name.name].agreed == decision.target:
             return True
     lease, asked_at = trials.with_last_result(lease, last), checker.clock()
-    # Written through the new site, the lease proves that this site accepts writes now.
+    # Write the lease through the target site, to verify that this site accepts writes now.
     version: int = yield WriteLease(name.name, lease, decision.cas, decision.target)
     memory.names[name.name] = decide.after_lease(memory.names[name.name], lease, version, asked_at)
     if not version:

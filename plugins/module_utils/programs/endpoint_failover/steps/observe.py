@@ -12,7 +12,7 @@ from ..model import ProbeStatus, SiteStatus
 
 
 def begin(checker: Checker, now: float) -> None:
-    """Record the start of a check. After a long pause, the counts of the probes start again."""
+    """Record the start of a check. If the previous check was long ago, reset the counts of passed and failed probes."""
     memory, rules = checker.memory, checker.settings.rules
     pause = now - memory.checked_at if memory.checked_at is not None else 0.0
     if not 0 <= pause <= rules.view_ttl:
@@ -56,7 +56,7 @@ def observe(checker: Checker, now: float) -> Generator[Effect, Any, None]:
 
 
 def _may_ping(checker: Checker, now: float) -> bool:
-    """Whether pings are enough: all is well, and each site has committed a write within `idle_interval`."""
+    """Whether pings can replace test writes: all sites are healthy, and each committed a write within `idle_interval`."""
     memory = checker.memory
     return not (memory.alert or memory.identity) and all(
         checker.status(name.name, site) is SiteStatus.UP and not _is_write_due(checker, site, now)
@@ -66,7 +66,7 @@ def _may_ping(checker: Checker, now: float) -> bool:
 
 
 def _next_site(checker: Checker) -> tuple[str, ...]:
-    """Return the site for the next report, or none. The pinged sites take turns, so that each is tested with writes."""
+    """Return the site through which to write the next report, if any. Rotate, so that each pinged site gets test writes."""
     sites = checker.usable_sites()
     checker.turn += 1
     return (sites[checker.turn % len(sites)],) if sites else ()
@@ -77,7 +77,10 @@ def _is_write_due(checker: Checker, site: str, now: float) -> bool:
 
 
 def _is_report_due(checker: Checker, now: float, *, standby: bool) -> bool:
-    """Whether a check with pings must write the report. The active node's checker always does, for fence.py."""
+    """Whether this checker must write its report in a check that otherwise only pings.
+
+    On the active node it always must, so that fence.py can detect failing writes.
+    """
     rules = checker.settings.rules
     age_at_next_check = now + rules.interval - checker.reported_at
     return not standby or checker.view() != checker.reported or age_at_next_check > rules.view_ttl / 2

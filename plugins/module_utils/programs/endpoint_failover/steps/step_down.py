@@ -9,16 +9,16 @@ from ..checker import Checker
 from ..effects import Effect, Notify, StepDown
 
 # Seconds between two attempts to step down before a downtime. OpenBao keeps the node from becoming active again for 10 s.
-STEP_DOWN_REPEAT = 10.0
+STEP_DOWN_RETRY_INTERVAL = 10.0
 
 
 def step_down(checker: Checker) -> Generator[Effect, Any, None]:
-    """Keep the leadership away from this site during its booking, but only while the other sites are a quorum."""
+    """Make this node step down during its booked downtime, but only if the other sites can form a quorum."""
     settings = checker.settings
     if (
         settings.observer not in checker.booked()
         or checker.dry_run
-        or checker.clock() - checker.step_down_at < STEP_DOWN_REPEAT
+        or checker.clock() - checker.step_down_at < STEP_DOWN_RETRY_INTERVAL
     ):
         return
     checker.step_down_at = checker.clock()

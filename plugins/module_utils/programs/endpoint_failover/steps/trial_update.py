@@ -34,7 +34,8 @@ def _is_test_due(checker: Checker, name: Name) -> bool:
     if name.name not in checker.may_try or name.name not in memory.leases or memory.cluster_offset is None:
         return False
     last, wanted = trials.of(memory.lease(name.name)), memory.trials_wanted.get(name.name)
-    if wanted is not None and wanted <= last.tried - memory.cluster_offset <= now:  # another checker has sent one since
+    # Drop the request for a test update if another checker has sent one since.
+    if wanted is not None and wanted <= last.tried - memory.cluster_offset <= now:
         del memory.trials_wanted[name.name]
     return (
         (name.name in memory.trials_wanted or trials.is_due(last, now + memory.cluster_offset))
@@ -44,7 +45,7 @@ def _is_test_due(checker: Checker, name: Name) -> bool:
 
 
 def _is_stable(checker: Checker, name: Name) -> bool:
-    """Whether all DNS servers have the name at a site that serves, and nothing suggests a move of any name."""
+    """Whether a test update is safe: all DNS servers point the name to a working site, and no move is pending."""
     place, state = checker.memory.places.get(name.name), checker.memory.names.get(name.name, NameMemory())
     return (
         place is not None
@@ -56,7 +57,7 @@ def _is_stable(checker: Checker, name: Name) -> bool:
 
 
 def _try_update(checker: Checker, name: Name) -> Generator[Effect, Any, None]:
-    """Send an update to the name's current address. Hold the lease meanwhile, so that the update cannot undo a move."""
+    """Send a test update that sets the name's current address again. Hold the lease, so that it cannot undo a move."""
     memory, rules, asked_at = checker.memory, checker.settings.rules, checker.clock()
     old, place = memory.leases[name.name], memory.places[name.name]
     site, checker.trial_at[name.name] = place.places[0], asked_at
