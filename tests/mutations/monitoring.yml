@@ -71,8 +71,8 @@
 - fault: The death of a node that also repairs the logins raises no alarm.
   promise: docs/monitoring.md, which URL stops
   file: plugins/module_utils/programs/heartbeat/routing.py
-  old: 'HANDOVER_SECONDS = 1500'
-  new: 'HANDOVER_SECONDS = 0'
+  old: 'ALARM_HANDOVER_SECONDS = 1500'
+  new: 'ALARM_HANDOVER_SECONDS = 0'
   test:
     tests/unit/module_utils/health/test_heartbeat.py::test_node_failure_raises_a_new_alarm_even_if_another_problem_clears_at_the_same_time
 

@@ -1,1 +1,1 @@
-"""Calls a URL while this node sees no problem. The role `monitoring` installs it."""
+"""Sends heartbeats to an external monitoring service while this node is healthy. The role `monitoring` installs it."""

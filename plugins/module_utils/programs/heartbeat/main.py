@@ -20,7 +20,7 @@ from .report import HeartbeatReport
 
 SETTINGS = Path("/etc/secrets-heartbeat/settings.json")
 REPORT = Path("/var/lib/secrets-heartbeat/report.json")
-_OWN_JOB = ("unit", "secrets-heartbeat.service")
+_OWN_UNIT_LABEL = ("unit", "secrets-heartbeat.service")
 
 
 def beat(facts: Facts, settings: Mapping[str, Any], report_file: Path) -> int:
@@ -38,15 +38,16 @@ def beat(facts: Facts, settings: Mapping[str, Any], report_file: Path) -> int:
     names = {url: name for name, url in (*node_urls.items(), ("the service", urls.service), ("the warnings", urls.warning))}
     state = report.read(report_file)
     state.update({"time": now, "refused": [], "mutes": settings.get("mutes", [])})
-    findings = [finding for finding in local.findings(facts) if _OWN_JOB not in finding.labels]
+    findings = [finding for finding in local.findings(facts) if _OWN_UNIT_LABEL not in finding.labels]
     record = state["record"] = routing.record_of(node, findings, state["record"], now)
-    due = _due(facts, settings, urls, record, state)
+    due = _exchange_and_route(facts, settings, urls, record, state)
     is_healthy = facts.has_leader and not any(finding.check.channel == NODE for finding in findings)
     silent_before, state["silent_since"] = state["silent_since"], {}
     reported_before, state["reported_down"] = state["reported_down"], []
     for url, reasons in due.items():
         key = hashlib.sha256(url.encode()).hexdigest()[:16]
-        # A receiver raises no alarm before the first call.
+        # Call a new URL once even if it has alarms, because the monitoring service only watches it after the first
+        # heartbeat.
         is_new = key not in state["known_urls"] and is_healthy and (url == node_urls[node] or url not in node_urls.values())
         if reasons and not is_new:
             print(f"The heartbeat of {names[url]} is silent: {'; '.join(reasons)}.")
@@ -73,10 +74,13 @@ def beat(facts: Facts, settings: Mapping[str, Any], report_file: Path) -> int:
     return int(bool(state["refused"]) or not state["called"])
 
 
-def _due(
+def _exchange_and_route(
     facts: Facts, settings: Mapping[str, Any], urls: routing.Urls, record: routing.Record, state: HeartbeatReport
 ) -> dict[str, list[str]]:
-    """Share this node's record, and return URL → reasons not to call it. The others' records are updated in `state`."""
+    """Exchange health records with the other nodes, and return heartbeat URL → reasons to withhold that heartbeat.
+
+    The other nodes' records are stored in `state`.
+    """
     node, held, interval = settings["node"], facts.maintenance, settings["interval"]
     if not facts.has_leader:  # during maintenance, the other nodes send this node's heartbeat
         own = [reason for reason, alarm in record["alarms"].items() if alarm["channel"] == NODE]
@@ -85,7 +89,8 @@ def _due(
         others = sharing.exchange(node, record, [name for name in urls.nodes if name != node])
         state.update({"others": others, "shared": record["time"], "not_shared": ""})
     except OSError as error:
-        if not routing.is_fresh(state["shared"], record["time"], interval):  # tolerate an election
+        # Tolerate brief failures, such as during a leader election.
+        if not routing.is_fresh(state["shared"], record["time"], interval):
             state["not_shared"] = str(error).rstrip(".")
             return routing.due_without_sharing(
                 node, record, urls, held=held, away=facts.away, active=facts.members[node].active
@@ -97,7 +102,7 @@ def _due(
 
 
 def _messages(reasons: list[str], checks: Mapping[str, str], findings: list[Finding]) -> list[str]:
-    """Return this node's full messages for these reasons. Of another node's problem, only the reason is known."""
+    """Expand short alarm reasons into this node's full messages. Keep the reason if only another node saw the problem."""
     messages = []
     for reason in reasons:
         messages += [finding.what for finding in findings if finding.check.name == checks.get(reason)] or [f"{reason}."]

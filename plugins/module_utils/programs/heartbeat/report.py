@@ -10,24 +10,24 @@ from .routing import Record
 
 
 class HeartbeatReport(TypedDict):
-    """The last run. Times are in seconds since the epoch. A URL is stored as a hash, because it is secret."""
+    """The result of the last heartbeat run. Times are epoch seconds. URLs are stored as hashes, because they are secret."""
 
     time: float
-    called: float | None  # the last successful call of this node's URL
+    called: float | None  # when this node's own heartbeat was last accepted
     problems: list[str]  # why this node withholds its heartbeat
     refused: list[str]
     known_urls: list[str]  # URLs that were called at least once
     silent_since: dict[str, float]
-    reported_down: list[str]  # silent URLs for which Uptime Kuma needs no further `down`
+    reported_down: list[str]  # URLs whose outage needs no further `down` message to Uptime Kuma
     record: Record | None
     others: dict[str, Record]
-    shared: float  # the last successful exchange of records
-    not_shared: str  # why the exchange fails
+    shared: float  # when health records were last exchanged with the other nodes
+    not_shared: str  # why health records cannot be exchanged; empty if they can
     mutes: object  # the entries of monitoring_muted_warnings that this node has
 
 
 def read(file: Path) -> HeartbeatReport:
-    """Return the report, with defaults for what an earlier release did not write. A damaged one counts as missing."""
+    """Read the report. Use defaults for fields that an earlier release did not write, or for all if it is damaged."""
     defaults = HeartbeatReport(
         time=0,
         called=None,

@@ -1,7 +1,8 @@
 """Decides which heartbeat URLs a node calls. Pure functions.
 
-A receiver notifies only when a URL goes silent, so a problem that stops all URLs would hide the next one. The nodes share
-their alarms, and each applies these rules to the same records. So one kind of problem stops one URL.
+A monitoring service notifies only when the heartbeats to a URL stop. If one problem stopped them for all URLs, a second
+problem would go unnoticed. So the nodes share their alarms and all apply the same rules, under which each kind of problem
+stops the heartbeats to only one URL.
 """
 
 from __future__ import annotations
@@ -14,18 +15,18 @@ from ...health.checks import backups_stopped, users_path
 from ...health.model import HOST, NODE, ROUTINE, SERVICE, WARNING, Finding
 from ...health.mutes import Mute
 
-# How long the alarms of a dead node stay active. Its heartbeat may already have stopped for a problem that only this node
-# saw. That problem must then stop another URL, because otherwise the node's failure would cause no new notification.
+# How long a dead node's alarms stay active. Its heartbeat may already have been withheld for a problem that only it saw, so
+# its death would cause no new notification. Keeping the alarm stops the heartbeat to another URL, which does notify.
 DEAD_NODE_ALARM_SECONDS = 3600
-# Such an alarm ends earlier if a newer result replaces it. But if the dead node's own URL was silent for it, the next URL
-# stays silent for this many seconds after the death: longer than the receiver's recommended delay.
-HANDOVER_SECONDS = 1500
-_NOT_SHARED = "{} does not share its results"
+# A newer check result can clear a dead node's alarm early. But if that alarm had stopped the node's own heartbeat, keep it
+# for at least this long, so that the URL that inherits it is silent for longer than the recommended grace time.
+ALARM_HANDOVER_SECONDS = 1500
+_NOT_SHARED_REASON = "{} does not share its results"
 _UNITS = {"m": 60, "h": 3600, "d": 86400}
 
 
 class Alarm(TypedDict):
-    """A failed check: which heartbeat it stops (`Check.channel`), and from when, in seconds since the epoch."""
+    """A failed health check. `channel` selects the heartbeat to withhold, starting at `since` (epoch seconds)."""
 
     channel: str
     since: float
@@ -33,7 +34,7 @@ class Alarm(TypedDict):
 
 
 class Record(TypedDict):
-    """The result that a node shares with the others: the time of its last check, and its alarms by reason."""
+    """The health record that a node shares with the others: the time of its last check, and its alarms keyed by reason."""
 
     time: float
     alarms: dict[str, Alarm]
@@ -55,10 +56,10 @@ class Urls:
 
 
 def record_of(node: str, findings: Iterable[Finding], before: Record | None, now: float) -> Record:
-    """Return the record of a node. A reason has only the check and the node, because a message can name a user."""
+    """Build a node's health record. Alarms give only the check and node names, because full messages can identify users."""
     alarms, previous = {}, before["alarms"] if before else {}
     for check in (finding.check for finding in findings):
-        # Nodes of 1.3.0 read the check from the first word.
+        # Keep the check name first, because nodes of release 1.3.0 parse it from the first word.
         reason = f"{check.name} {'on' if check.scope == HOST else 'seen by'} {node}"
         since = now + (int(check.delay[:-1]) * _UNITS[check.delay[-1]] if check.routine else 0)
         if reason in previous:
@@ -68,7 +69,7 @@ def record_of(node: str, findings: Iterable[Finding], before: Record | None, now
 
 
 def checks_by_reason(*records: Record) -> dict[str, str]:
-    """Return the name of the health check for each reason in these records."""
+    """Map each alarm reason in these health records to the name of the health check that raised it."""
     return {
         reason: alarm.get("check") or reason.partition(" ")[0]  # nodes before 1.4.0 write no `check`
         for record in records
@@ -77,7 +78,7 @@ def checks_by_reason(*records: Record) -> dict[str, str]:
 
 
 def without_muted(records: Mapping[str, Record], mutes: Sequence[Mute]) -> dict[str, Record]:
-    """Return the records without the muted warnings. Nodes still share them, so that they count as soon as a mute ends."""
+    """Remove muted warnings from health records. Nodes still share these warnings, so they apply as soon as a mute ends."""
     return {
         node: _without(record, {mute.check for mute in mutes if mute.covers(mute.check, node)})
         for node, record in records.items()
@@ -90,7 +91,7 @@ def _without(record: Record, checks: Collection[str]) -> Record:
 
 
 def is_fresh(written: float, now: float, interval: float) -> bool:
-    """Return whether a record is recent enough to show that its node works. All values are in seconds."""
+    """Return whether a health record is recent enough to show that its node is running. All values are in seconds."""
     return abs(now - written) < 3 * interval + 60
 
 
@@ -104,13 +105,13 @@ def due(
     interval: float,
     path_checked: float,
 ) -> dict[str, list[str]]:
-    """Return each URL that a serving node is responsible for, with the reasons not to call it.
+    """Map each heartbeat URL that this serving node handles to the reasons for withholding it. No reasons means: send it.
 
     Args:
         node: this node.
         records: its new record, and the last one of each other node.
         urls: all URLs.
-        held: the nodes under maintenance. They count as healthy, so that a rolling restart moves no alarm.
+        held: the nodes under maintenance. They count as healthy, so that a rolling restart shifts no alarm to another URL.
         away: the other nodes that are down or under maintenance.
         interval: seconds between two runs.
         path_checked: time of the newest result of secrets-users-path; 0 without one.
@@ -121,9 +122,9 @@ def due(
     healthy = [name for name in urls.nodes if name in (*held, *working)] or [node]
     alarms = {}
     for name, record in records.items():
-        resolved = _not_unanimous(records[other] for other in fresh)
+        resolved = _checks_without_consensus(records[other] for other in fresh)
         if name not in fresh and record["time"] < path_checked:
-            previous_urls = _shared_urls(urls, [*healthy, name]) if now - record["time"] < HANDOVER_SECONDS else {}
+            previous_urls = _shared_urls(urls, [*healthy, name]) if now - record["time"] < ALARM_HANDOVER_SECONDS else {}
             resolved += [
                 check.name for check in users_path.SHARED_CHECKS if previous_urls.get(check.channel) != urls.nodes[name]
             ]
@@ -132,7 +133,7 @@ def due(
     def reasons(channel: str, nodes: Iterable[str] = alarms) -> list[str]:
         return sorted(reason for name in nodes for reason, alarm in alarms[name].items() if alarm["channel"] == channel)
 
-    not_sharing = [_NOT_SHARED.format(name) for name in urls.nodes if name not in (*fresh, *away)]
+    not_sharing = [_NOT_SHARED_REASON.format(name) for name in urls.nodes if name not in (*fresh, *away)]
     shared = {SERVICE: reasons(SERVICE, fresh if urls.service else alarms), WARNING: reasons(WARNING) + not_sharing}
 
     by_url: dict[str, list[str]] = {urls.nodes[node]: reasons(NODE, [node])}
@@ -146,13 +147,13 @@ def due(
 
 
 def _shared_urls(urls: Urls, healthy: Collection[str]) -> dict[str, str]:
-    """Return the URL that stops for problems of the service, and the one for warnings."""
+    """Return the heartbeat URLs that signal service-wide problems and warnings. Each defaults to a healthy node's URL."""
     of_nodes = [url for name, url in urls.nodes.items() if name in healthy]
     return {SERVICE: urls.service or of_nodes[0], WARNING: urls.warning or of_nodes[-1]}
 
 
-def _not_unanimous(records: Iterable[Record]) -> list[str]:
-    """Return the checks to ignore, because they need the agreement of all nodes and one node does not report them."""
+def _checks_without_consensus(records: Iterable[Record]) -> list[str]:
+    """Return the health checks to ignore: those that count only if all nodes report them, and that some node does not."""
     check = backups_stopped.STOPPED.name
     return [] if all(check in checks_by_reason(record).values() for record in records) else [check]
 
@@ -160,16 +161,16 @@ def _not_unanimous(records: Iterable[Record]) -> list[str]:
 def due_without_sharing(
     node: str, record: Record, urls: Urls, *, held: Collection[str], away: Collection[str], active: bool
 ) -> dict[str, list[str]]:
-    """Return the URLs and reasons, as `due` does, for a node that cannot share its record.
+    """Like `due`, but for a node that cannot exchange health records with the other nodes.
 
-    That failure is a warning, and replaces the node's other warnings. Its critical problems stop its own URL.
-    It must not call the shared URLs, because that would hide the others' problems. They go silent if no node can share, so
-    the `active` node sends the reason.
+    The failed exchange counts as a warning, and replaces the node's other warnings. Critical problems stop the node's own
+    heartbeat. It sends none to the service and warning URLs, because that would hide other nodes' problems. If no node can
+    exchange records, those two heartbeats stop, so the `active` node sends them the reason.
     """
     own = sorted(reason for reason, alarm in record["alarms"].items() if alarm["channel"] in (NODE, SERVICE))
     if not urls.warning and node == [name for name in urls.nodes if name not in away][-1]:
-        own.append(_NOT_SHARED.format(node))
-    shared = {url: [_NOT_SHARED.format(node)] for url in (urls.service, urls.warning) if url and active}
+        own.append(_NOT_SHARED_REASON.format(node))
+    shared = {url: [_NOT_SHARED_REASON.format(node)] for url in (urls.service, urls.warning) if url and active}
     return {urls.nodes[node]: own} | shared | {url: [] for name, url in urls.nodes.items() if name in held}
 
 

@@ -1,4 +1,4 @@
-"""Exchanges the records of the heartbeats through the cluster."""
+"""Shares each node's health record (its current alarms) with the other nodes, through the cluster's KV store."""
 
 from __future__ import annotations
 
@@ -12,11 +12,11 @@ from ...common import background, shapes
 from .routing import Record
 
 _RECORDS = "operations/data/health/nodes"
-_TIMEOUT = 20.0  # s
+_TIMEOUT = 20.0  # seconds
 
 
 def exchange(node: str, record: Record, others: Iterable[str], directory: Path = settings.DIRECTORY) -> dict[str, Record]:
-    """Store the record of this node, and return those of the others. `directory` has the backup credentials.
+    """Store this node's health record, and return the other nodes'. Log in with the backup credentials in `directory`.
 
     Raises:
         OSError: the cluster does not respond, or refuses this node.
@@ -26,7 +26,8 @@ def exchange(node: str, record: Record, others: Iterable[str], directory: Path =
         api = Api(settings.load(directory))
         api.store(f"{_RECORDS}/{node}", record)
         records = {name: shapes.parse_or_none(Record, api.record(f"{_RECORDS}/{name}")) for name in others}
-        return {name: found for name, found in records.items() if found}  # the rest are reported as not sharing
+        # Nodes without a valid record are later reported as not sharing their results.
+        return {name: found for name, found in records.items() if found}
 
     try:
         return background.start(run).result(_TIMEOUT)
