@@ -20,14 +20,16 @@ from ...backup_base.local import LocalServer
 from . import opening
 from .facts import is_locker
 
-_TOKENS = "sys/token/id/"
-_NANOSECONDS = 1e9
+_TOKENS_STORAGE_PREFIX = "sys/token/id/"
+_NANOSECONDS_PER_SECOND = 1e9
 
 
 def stored_tokens(binary: Path, snapshot: Path, keys: Sequence[str]) -> list[dict[str, Any]]:
     """Return the tokens in a snapshot, as the server stores them."""
     with opening.temporary_copy(binary, snapshot, keys, ("core/", "sys/token/", "sys/policy/")) as copy:
-        records = (copy.read(f"sys/raw/{path}") for path in snapshots.paths(snapshot) if path.startswith(_TOKENS))
+        records = (
+            copy.read(f"sys/raw/{path}") for path in snapshots.paths(snapshot) if path.startswith(_TOKENS_STORAGE_PREFIX)
+        )
         return [json.loads(record["value"]) for record in records if record]
 
 
@@ -43,8 +45,8 @@ def convert(
         new: `share_keys` and `root_key` (PGP public keys in base64), `threshold`, and `api`, the product's paths.
 
     Returns:
-        `shares` and `root_token` as PGP messages; `revoked`, the number of root tokens; and of all other tokens `accessor`,
-        `policies` and, for a locker, when it `ends` in seconds since the epoch.
+        `shares` and `root_token` as PGP messages; `revoked`, the number of revoked root tokens; and `tokens`, with the
+        `accessor` and `policies` of each remaining token, and the expiry of a locker in `ends` (epoch seconds).
 
     Raises:
         ServerError: the server refused a step.
@@ -52,7 +54,7 @@ def convert(
     session = opening.unseal(server, keys)
     roots = [token for token in tokens if "root" in token["policies"]]
     for token in roots:
-        # The token may have expired already.
+        # Ignore errors here, because the token may have expired already. The result is verified below.
         server.exchange("POST", "auth/token/revoke-orphan", {"token": token["id"]}, token=session.token)
     valid = set(session.names("auth/token/accessors"))
     if not_revoked := [token["accessor"] for token in roots if token["accessor"] in valid]:
@@ -73,7 +75,7 @@ def convert(
 
 
 def _summary(token: Mapping[str, Any]) -> dict[str, Any]:
-    ends = int(token["creation_time"] + token["ttl"] / _NANOSECONDS) if is_locker(token) else 0
+    ends = int(token["creation_time"] + token["ttl"] / _NANOSECONDS_PER_SECOND) if is_locker(token) else 0
     return {"accessor": token["accessor"], "policies": token["policies"], "ends": ends}
 
 

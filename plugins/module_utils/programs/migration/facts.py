@@ -1,6 +1,7 @@
-"""Reads a server's configuration and lists its contents, for the survey. Changes nothing, and reads no secret.
+"""Reads the old service's configuration and lists its contents before a migration. Changes nothing, and reads no secret.
 
-It runs on the controller with a token of the old service, or on a new node with a copy. The result is JSON-serialisable.
+It runs on the controller against the old service, or on a new node against a restored snapshot. The result is
+JSON-serialisable.
 """
 
 from __future__ import annotations
@@ -22,17 +23,17 @@ _ROLE_FIELDS = (
 )
 _AUTH_TYPES_WITH_ROLES = ("jwt", "oidc", "approle")
 _MAX_TTL = 32 * 24 * 3600  # seconds; the default of max_lease_ttl, which the new servers use
-_LEASE_DELAY = 60  # seconds; a token's lease begins a moment after its creation
+_LEASE_DELAY = 60  # seconds of tolerance, because a token's lease begins slightly after the token is created
 
 Item = TypeVar("Item")
 Result = TypeVar("Result")
 
 
 class Reader(Protocol):
-    """A server's API, with a token."""
+    """The interface of an authenticated API client."""
 
     def read(self, path: str) -> dict[str, Any] | None:
-        """Return the `data` of an object, or None."""
+        """Read an API path, and return the response's `data`; None if the path does not exist."""
 
     def names(self, path: str) -> list[str]:
         """Return the names below a path."""
@@ -103,7 +104,7 @@ def configuration(server: Reader, policy_text: Callable[[Reader, str], str] = _p
 
 
 def content(server: Reader, config: Mapping[str, Any], tokens: Sequence[Mapping[str, Any]]) -> dict[str, Any]:
-    """Return the numbers of `secrets` and `tokens`, and the `paths`, `subjects`, `vo_folders`, and mounts with `leases`.
+    """Summarise a server's contents: counts of secrets and tokens, secret paths, users, VO folders, and mounts with leases.
 
     Args:
         server: the API.
@@ -149,7 +150,7 @@ def lease_mounts(server: Reader) -> list[str]:
 
 
 def _lifetime(token: Mapping[str, Any]) -> float:
-    """Return the seconds that a renewal must allow: a token's period, or the time from its creation to its expiry."""
+    """Return the lifetime that a token needs, in seconds: its period, or else the time from its creation to its expiry."""
     if token.get("period") or not token.get("expire_time"):
         return float(token.get("period") or 0)
     seconds = dt.datetime.fromisoformat(token["expire_time"]).timestamp() - int(token["creation_time"])
@@ -157,7 +158,7 @@ def _lifetime(token: Mapping[str, Any]) -> float:
 
 
 def _max_ttl(token: Mapping[str, Any], methods: Mapping[str, Any]) -> int:
-    """Return a token's limit on the new servers. The tuning of its auth method is migrated, but the old server's is not."""
+    """Return a token's maximum TTL on the new servers. Its auth method's limit is migrated, but a server-wide one is not."""
     tuned = (
         method["config"]["max_lease_ttl"] for path, method in methods.items() if token["path"].startswith(f"auth/{path}")
     )
@@ -165,7 +166,7 @@ def _max_ttl(token: Mapping[str, Any], methods: Mapping[str, Any]) -> int:
 
 
 def secret_paths(server: Reader, mount: str, version: str) -> list[str]:
-    """Return the paths at which the secrets of a KV mount are read."""
+    """Return the API path for reading each secret in a KV mount."""
     root, data = (f"{mount}/", f"{mount}/") if version == "1" else (f"{mount}/metadata/", f"{mount}/data/")
     secrets, folders = [], [root]
     while folders:

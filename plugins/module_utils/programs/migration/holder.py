@@ -1,4 +1,4 @@
-"""Keeps the old service's unseal keys in memory, and uses them for the playbooks. No response contains a key.
+"""Keeps the old service's unseal keys in memory, and runs the migration steps that need them. It never returns a key.
 
 The share-holders enter their keys once, before the downtime begins. The migration then needs the keys four times.
 """
@@ -104,7 +104,8 @@ class Holder:
             tokens = [token for token in copy.each(copy.names("auth/token/accessors"), look_up) if token]
             survey |= facts.content(copy, survey, tokens)
             survey["settings"] = {name: read(copy) for name, read in settings.READERS.items()}
-        survey["settings"]["plugins"] = _plugins(self.snapshot) or None  # prepare leaves them out of its own snapshots
+        # An empty list means unknown, because the playbook `prepare` omits plugins from its snapshots.
+        survey["settings"]["plugins"] = _plugins(self.snapshot) or None
         seal = {"type": "shamir", "t": self.threshold, "n": self.shares, "storage_type": "raft"}
         return {"facts": survey | {"seal": seal, "version": snapshots.version(self.snapshot), "audit": None, "quotas": None}}
 
@@ -115,7 +116,7 @@ class Holder:
 
 
 def _stored_policy(copy: facts.Reader, name: str) -> str:
-    """Return the text of a policy from the storage, because the API refuses a policy that this server cannot parse."""
+    """Read a policy's text from raw storage, because the policy API fails for a policy that this server cannot parse."""
     record = copy.read(f"sys/raw/sys/policy/{name}")
     return str(json.loads(record["value"])["Raw"]) if record else ""
 

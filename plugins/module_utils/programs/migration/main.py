@@ -13,7 +13,7 @@ from . import holder, uses
 
 
 def give_key(socket: Path) -> None:
-    """Ask for an old unseal key, and give it to the program that keeps them."""
+    """Prompt for one of the old service's unseal keys, and send it to the process that keeps them in memory."""
     if ask(socket, {"do": "status"}) is None:
         raise BackupError("This host is not waiting for keys. Run egi.secrets.migrate.prepare, which names the host")
     key = getpass.getpass("Old unseal key (hidden): ") if sys.stdin.isatty() else sys.stdin.readline()
@@ -41,7 +41,7 @@ def main() -> None:
     watch.add_argument("file", type=Path)
     watch.add_argument("moved", type=float)
     options, rest = parser.parse_known_args()
-    if rest:  # argparse would print them, and one may be a key
+    if rest:  # do not let argparse print unknown arguments, because one may be an unseal key
         parser.error("Do not write a key on the command line. This command asks for it")
     try:
         if options.command == "key":

@@ -1,4 +1,4 @@
-"""Unseals a copy of the old service with its plain unseal keys."""
+"""Restores a snapshot of the old service, and unseals it with the old, unencrypted unseal keys."""
 
 from __future__ import annotations
 
@@ -15,9 +15,9 @@ from ...backup_base.local import LocalServer
 from ...backup_base.trial import temporary_server
 from ...common import http_client
 
-# Records that a copy must not have: audit devices that cannot be opened here or have the name of ours, and quotas, which
-# refuse requests through a Unix socket. Also the plugin catalog: the new servers have no plugin directory, and OpenBao 2.7.2
-# never becomes active with an entry that Vault 1.19 has written.
+# Storage entries to omit from a restore. Audit devices may fail to open here, or have the same name as ours. Quotas reject
+# requests through a Unix socket. The plugin catalog is omitted because the new servers have no plugin directory, and OpenBao
+# 2.7.2 never becomes active with an entry that Vault 1.19 has written.
 PLUGINS = "core/plugin-catalog/"
 LEFT_OUT = (*snapshots.AUDIT, "sys/quotas", PLUGINS)
 _ATTEMPT, _UPDATE = "sys/generate-root/attempt", "sys/generate-root/update"
@@ -31,7 +31,7 @@ class WrongKeysError(ServerError):
 
 
 class Session:
-    """A server on this host, with a root token. Its methods are those of the controller's client."""
+    """An API client for a server on this host, with a root token. It implements `facts.Reader`."""
 
     def __init__(self, server: LocalServer, token: str) -> None:
         self.server = server
@@ -42,7 +42,7 @@ class Session:
         return self.server.ask(method, path, body, token=self.token)
 
     def read(self, path: str) -> dict[str, Any] | None:
-        """Return the `data` of an object, or None if there is none."""
+        """Read an API path, and return the response's `data`; None if the path does not exist."""
         status, response = self.server.exchange("GET", path, token=self.token)
         if status == http.client.NOT_FOUND:
             return None
@@ -61,7 +61,7 @@ class Session:
 
 
 def unseal(server: LocalServer, keys: Sequence[str]) -> Session:
-    """Unseal a server, and return it with a new root token.
+    """Unseal a server, and return a session with a new root token.
 
     Raises:
         WrongKeysError: the keys are wrong.
@@ -83,7 +83,7 @@ def unseal(server: LocalServer, keys: Sequence[str]) -> Session:
 
 
 def encrypted_root_token(server: LocalServer, keys: Sequence[str], pgp_key: str) -> str:
-    """Return a new root token as a PGP message. The public key and the message are binary, in base64."""
+    """Generate a root token encrypted to `pgp_key`. Both the key and the result are base64-encoded, not ASCII-armoured."""
     return _encoded_root_token(server, server.ask("PUT", _ATTEMPT, {"pgp_key": pgp_key}), keys)
 
 
@@ -103,7 +103,8 @@ def temporary_copy(binary: Path, snapshot: Path, keys: Sequence[str], wanted: tu
         wanted: only records with these path prefixes are restored.
     """
     with temporary_server(binary, snapshot.stat().st_size) as server:
-        with (server.directory / "server.hcl").open("a") as configuration:  # the restore restarts the server
+        # Enable sys/raw. The setting takes effect when the restore restarts the server.
+        with (server.directory / "server.hcl").open("a") as configuration:
             configuration.write("raw_storage_endpoint = true\n")
         server.restore(snapshot, lambda path: path.startswith(wanted) and not path.startswith(LEFT_OUT))
         yield unseal(server, keys)

@@ -1,6 +1,7 @@
-"""Reads the settings of a server that the inventory does not manage, for the survey. Changes nothing.
+"""Reads those settings of the old service that the inventory does not manage, for review before a migration.
 
-Each reader returns the entries that differ from a new server. The cutover does not call them, because users are waiting.
+Each reader changes nothing, and returns the entries that differ from the defaults. The cutover skips the readers, to keep
+the downtime short.
 """
 
 from __future__ import annotations
@@ -9,8 +10,8 @@ from collections.abc import Callable
 
 from .facts import Reader
 
-_DEFAULT_HEADERS = {"correlation-id", "x-correlation-id", "user-agent"}
-_DEFAULT_OPERATIONS = 3_865_470_566  # encryptions after which every server rotates its key
+_DEFAULT_AUDITED_HEADERS = {"correlation-id", "x-correlation-id", "user-agent"}
+_DEFAULT_MAX_ENCRYPTIONS = 3_865_470_566  # default number of encryptions after which a server rotates its encryption key
 
 
 def _plugins(server: Reader) -> list[str]:
@@ -30,7 +31,9 @@ def _entity_policies(server: Reader) -> list[str]:
 
 def _audited_headers(server: Reader) -> list[str]:
     headers = (server.read("sys/config/auditing/request-headers") or {}).get("headers") or {}
-    return sorted(name if headers[name]["hmac"] else f"{name} (in clear text)" for name in headers.keys() - _DEFAULT_HEADERS)
+    return sorted(
+        name if headers[name]["hmac"] else f"{name} (in clear text)" for name in headers.keys() - _DEFAULT_AUDITED_HEADERS
+    )
 
 
 def _cors_origins(server: Reader) -> list[str]:
@@ -43,7 +46,7 @@ def _key_rotation(server: Reader) -> list[str]:
     if not rotation.get("enabled"):
         return []
     triggers = [f"every {rotation['interval']}"] if rotation["interval"] else []
-    if 0 < rotation["max_operations"] < _DEFAULT_OPERATIONS:
+    if 0 < rotation["max_operations"] < _DEFAULT_MAX_ENCRYPTIONS:
         triggers.append(f"after {rotation['max_operations']} encryptions")
     return triggers
 

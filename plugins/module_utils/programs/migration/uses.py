@@ -14,12 +14,13 @@ from ...common import files
 
 LOCKERS, LOGINS = "lockers", "logins"
 SUBJECT = "old_subject"
-# Claims that old roles copy into a token's metadata. As JSON pointers, they do not replace the role's own mappings.
+# JWT claims that legacy roles copy into token metadata. They are written as JSON pointers, so that they do not overwrite a
+# role's existing mappings for the same claims.
 CLAIMS = {"/sub": SUBJECT, "/azp": "old_azp", "/client_id": "old_client_id"}
-_MAX_SUBJECTS_PER_DOMAIN, _MAX_SUBJECTS = 2, 20  # recorded for each client
+_MAX_SUBJECTS_PER_DOMAIN, _MAX_SUBJECTS = 2, 20  # limits on the example subjects recorded for each OIDC client
 _LOGIN = re.compile(r"auth/(.+?)/(login(/.*)?|oidc/(callback|poll))")
-_TOKEN_ROLE = "auth/token/create/"  # noqa: S105 - a path
-_WRITE_INTERVAL = 60  # seconds; a later use within this time does not write the file again
+_TOKEN_ROLE_PREFIX = "auth/token/create/"  # noqa: S105 - a path
+_WRITE_INTERVAL = 60  # seconds; a last-use time is updated at most this often, to limit writes
 
 
 def role_of(path: str, metadata: Mapping[str, str]) -> str:
@@ -29,7 +30,7 @@ def role_of(path: str, metadata: Mapping[str, str]) -> str:
 
 
 def client_of(metadata: Mapping[str, str]) -> str:
-    """Return the client in the metadata of a token of an old role."""
+    """Return the OIDC client ID from the metadata of a token that a legacy role issued; empty if there is none."""
     return metadata.get("old_azp") or metadata.get("old_client_id") or ""
 
 
@@ -50,18 +51,18 @@ def used(entry: Mapping[str, Any], moved: float) -> Iterator[str]:
         yield LOCKERS
     if new_token and (role := role_of(path, new_token.get("metadata") or {})):
         yield from (f"auth:{role.rpartition('/')[0]}", f"role:{role}")
-    if new_token and path.startswith(_TOKEN_ROLE):
-        yield f"token-role:{path.removeprefix(_TOKEN_ROLE)}"
+    if new_token and path.startswith(_TOKEN_ROLE_PREFIX):
+        yield f"token-role:{path.removeprefix(_TOKEN_ROLE_PREFIX)}"
 
 
 def follow(lines: Iterable[str], file: Path, moved: float) -> None:
-    """Read audit lines, and update a JSON file with each name's last use and, under `logins`, the login counts."""
+    """Read audit log lines, and record in a JSON file when each role or policy was last used, and the login counts."""
     last_uses = files.read_or_empty(file)
     _write(file, last_uses)
-    # After a restart, the log is read from its beginning.
+    # Skip logins that were already counted, because the log is read from its beginning after a restart.
     counted_until = max([moved, *(login["last"] for login in last_uses.get(LOGINS, {}).values())])
     for line in lines:
-        with suppress(ValueError, KeyError, AttributeError):  # a line that was cut when the disk was full
+        with suppress(ValueError, KeyError, AttributeError):  # skip a line that a full disk has truncated
             entry = json.loads(line)
             time = _timestamp(entry["time"])
             new = {name: time for name in used(entry, moved) if time >= max(moved, last_uses.get(name, 0) + _WRITE_INTERVAL)}
@@ -85,7 +86,8 @@ def _count_login(entry: Mapping[str, Any], time: float, logins: dict[str, Any]) 
     record["count"] += 1
     record["last"] = max(record["last"], time)
     subject, subjects = metadata[SUBJECT], record["subjects"]
-    # Keycloak gives only service accounts both claims. RFC 9068 proposes the client as their subject.
+    # Detect service accounts. Keycloak gives only them both `azp` and `client_id`; under RFC 9068, their subject is the
+    # client ID.
     record["for_itself"] &= metadata.keys() >= set(CLAIMS.values()) or subject == client_of(metadata)
     same_domain = [other for other in subjects if other.partition("@")[2] == subject.partition("@")[2]]
     if subject not in same_domain and len(same_domain) < _MAX_SUBJECTS_PER_DOMAIN and len(subjects) < _MAX_SUBJECTS:
