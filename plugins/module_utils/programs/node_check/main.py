@@ -1,4 +1,4 @@
-"""Checks a node as the status does, on the node, and prints the result as metrics. The role `monitoring` installs it.
+"""Runs the health checks locally on a node, and prints the results as metrics. The role `monitoring` installs it.
 
 Usage: python3 -m secrets_node.programs.node_check SETTINGS
 """
@@ -26,7 +26,7 @@ _APT_CACHE = Path("/var/lib/secrets-metrics/node/updates")
 def metrics(facts: Facts) -> Iterator[str]:
     """Yield the lines of the metrics of a node: 0 for each check that passes, and 1 for each finding.
 
-    While CheckFailed is reported, there is no 0, because a check without a finding may not have run.
+    If the checks themselves failed (CheckFailed), the zeros are omitted, because a check without a finding may not have run.
     """
     findings = local.findings(facts)
     all_have_run = all(finding.check != monitoring.FAILED for finding in findings)
@@ -47,7 +47,7 @@ def metrics(facts: Facts) -> Iterator[str]:
 
 
 def _additional_metrics(findings: list[Finding], state: NodeState, bundle: str) -> Iterator[str]:
-    """Yield the metrics that Prometheus compares between nodes, and those that the rules of release 1.2.0 read."""
+    """Yield the metrics that Prometheus compares between nodes, and those that the alert rules of release 1.2.0 need."""
     failing = {finding.check for finding in findings}
     for finding in findings:
         if finding.alert == "SecretsNodeProblem":
