@@ -12,7 +12,7 @@ from ...node.tls_rollback import Pair
 _HANDSHAKE_ROUNDS = 4  # each side sends at most twice
 _REASONS = {
     "KEY_VALUES_MISMATCH": "the key does not match the certificate",
-    "NO_CERTIFICATE_ASSIGNED": "the key does not match the certificate",  # it has another algorithm
+    "NO_CERTIFICATE_ASSIGNED": "the key does not match the certificate",  # different key algorithms
     "EE_KEY_TOO_SMALL": "the key is too short",
 }
 
@@ -33,7 +33,7 @@ def problem(pair: Pair, names: Sequence[str], ca_files: Sequence[Path]) -> str:
     for ca_file in ca_files:
         client = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
         client.verify_flags |= ssl.VERIFY_X509_STRICT  # the default of Python 3.13
-        client.hostname_checks_common_name = False  # as in Go
+        client.hostname_checks_common_name = False  # ignore the Common Name, as Go clients do
         try:
             client.load_verify_locations(ca_file)
             for name in names:

@@ -25,22 +25,22 @@ PATIENCE = 10.0  # seconds within which the listeners must serve a reloaded cert
 
 
 def install_if_new(settings: Settings, source: Pair, work_dir: Path, outcome: Outcome) -> None:
-    """Make the server use a certificate and its key. This also completes a run that was killed.
+    """Install a certificate and its key, and reload the server if needed. This also completes an interrupted installation.
 
     Args:
         settings: the settings of the node.
-        source: the pair that was ordered, or that of the site's own client.
+        source: the certificate and key, ordered by this program or by the site's own ACME client.
         work_dir: a working directory that only root can read.
         outcome: collects the changes.
 
     Raises:
         RenewalError: the pair was refused, or the server did not load it.
     """
-    new = _checked_copy(settings, source, work_dir)
+    new = _copy_and_validate(settings, source, work_dir)
     text = new.certificate.read_text()
-    wanted, (owner, group) = tuple(certificates.fingerprints(text)), _this_user()
+    wanted, (owner, group) = tuple(certificates.fingerprints(text)), _current_user_and_group()
     installed = settings.installed
-    files = [  # the certificate first: see tls_rollback.py
+    files = [  # write the certificate before the key, so that an interruption is recoverable: see tls_rollback.py
         Entry(str(installed.certificate), FILE, text.encode(), owner=owner, group=group, mode=0o644),
         Entry(
             str(installed.key), FILE, new.key.read_bytes(), secret=True, owner=owner, group=settings.key_group, mode=0o640
@@ -53,7 +53,7 @@ def install_if_new(settings: Settings, source: Pair, work_dir: Path, outcome: Ou
     written = _write(files)
     if must_reload and (problem := _reload(settings, wanted)):
         raise RenewalError(f"The server did not load {source.certificate}: {problem}. {_roll_back(settings)}")
-    shutil.rmtree(settings.backup.directory, ignore_errors=True)  # the backup exists only after a reload
+    shutil.rmtree(settings.backup.directory, ignore_errors=True)  # there is no backup unless a reload was needed
     if written or must_reload:
         leaf = certificates.first(text)
         outcome.report(
@@ -62,8 +62,8 @@ def install_if_new(settings: Settings, source: Pair, work_dir: Path, outcome: Ou
         )
 
 
-def _checked_copy(settings: Settings, source: Pair, work_dir: Path) -> Pair:
-    """Copy the pair first, so that the installed files are the checked ones even if their owner changes them now."""
+def _copy_and_validate(settings: Settings, source: Pair, work_dir: Path) -> Pair:
+    """Copy a certificate and key, and validate the copy, so that they cannot change between validation and installation."""
     copy = tls_rollback.pair(settings.installed.certificate, work_dir)
     for original, target, read in (
         (source.certificate, copy.certificate, pem.certificates),
@@ -85,7 +85,7 @@ def _checked_copy(settings: Settings, source: Pair, work_dir: Path) -> Pair:
 
 
 def _served_chains(settings: Settings) -> set[tuple[str, ...]]:
-    """Return the chains of the listeners that respond. A port can be closed until a pending restart."""
+    """Return the certificate chains that the listeners serve. Skip closed ports, which may open only after a restart."""
     address, name = local_address(settings.listen_address), settings.names[0]
     return {listeners.served_chain(listeners.Listener(name, address, port, (name,))) for port in settings.ports} - {()}
 
@@ -98,7 +98,7 @@ def _reload(settings: Settings, wanted: tuple[str, ...]) -> str:
         return str(error)
     if result.returncode:
         return f"`{' '.join(settings.reload)}` failed ({' '.join(result.stderr.split())})"
-    # A server that cannot read the new files only logs an error, and keeps its old certificate.
+    # Verify what is served: a server that cannot read the new files only logs an error, and keeps its old certificate.
     deadline = time.monotonic() + PATIENCE
     while _served_chains(settings) != {wanted}:
         if time.monotonic() > deadline:
@@ -108,8 +108,8 @@ def _reload(settings: Settings, wanted: tuple[str, ...]) -> str:
 
 
 def _roll_back(settings: Settings) -> str:
-    """Restore the old pair, and return a message about the result."""
-    installed, (owner, group) = settings.installed, _this_user()
+    """Restore the previous certificate and key, and return a message about the result."""
+    installed, (owner, group) = settings.installed, _current_user_and_group()
     try:
         _write(tls_rollback.restore(installed, settings.backup, owner=owner, group=group, key_group=settings.key_group))
     except tls_rollback.NoBackupError:
@@ -126,5 +126,5 @@ def _write(entries: Sequence[Entry]) -> bool:
     return bool(changes)
 
 
-def _this_user() -> tuple[str, str]:
+def _current_user_and_group() -> tuple[str, str]:
     return pwd.getpwuid(os.geteuid()).pw_name, grp.getgrgid(os.getegid()).gr_name

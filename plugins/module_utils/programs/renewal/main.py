@@ -17,7 +17,7 @@ from ...node.host_files import HostFileError
 from . import check, install, order, revoke
 from .settings import RenewalError, Settings, read
 
-FAILED = 1  # exit status if the node still has a certificate and key that its peers accept
+FAILED = 1  # exit status for a failure after which the node still has a certificate and key that its peers accept
 NO_PAIR = 3
 
 
@@ -57,7 +57,10 @@ def work_directory(settings: Settings) -> Iterator[Path]:
 
 
 def renew(settings: Settings, work_dir: Path, outcome: Outcome, *, now: bool) -> list[str]:
-    """Order and install, and return the errors. After a failed order, the last ordered pair is still installed."""
+    """Order a certificate if one is due, install it, and return any errors.
+
+    If the order fails, install the certificate from the last successful order instead.
+    """
     errors, source = [], settings.own
     if settings.source == "acme":
         source = order.ordered(settings)

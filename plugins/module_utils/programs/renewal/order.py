@@ -1,6 +1,7 @@
-"""Orders a certificate by ACME with certbot, which gets only the request and not the key.
+"""Orders a certificate by ACME with certbot, which sees only the signing request (CSR) and not the private key.
 
-The ordered pair is kept. Otherwise each run would order a refused pair again, and reach the limits of the CA.
+The certificate and key (the pair) are kept even if they cannot be installed. Otherwise each run would order new ones, and
+exceed the CA's rate limits.
 """
 
 from __future__ import annotations
@@ -25,20 +26,22 @@ from ...node.tls_rollback import Pair
 from .settings import RenewalError, Settings
 
 # Renew when this fraction of the lifetime is left. Warnings begin later: see certificates.WARNING_SHARE.
-SHARE_LEFT = 1 / 3
-UNUSED_SECONDS = 2 * 86_400  # until a refused pair is ordered again. Let's Encrypt issues five a week for the same names
+RENEW_AT_LIFETIME_FRACTION = 1 / 3
+# Wait this long before replacing a certificate that could not be installed. Let's Encrypt issues only five a week for the
+# same names.
+REORDER_DELAY_SECONDS = 2 * 86_400
 _TIMEOUT = 300.0  # seconds for a command
-_DEBIAN_SETTINGS = {"max-log-backups", "preconfigured-renewal"}  # set by the cli.ini of Debian's certbot package
+_DEBIAN_DEFAULT_OPTIONS = {"max-log-backups", "preconfigured-renewal"}  # set by the cli.ini of Debian's certbot package
 
 
 def ordered(settings: Settings) -> Pair:
-    """Return the paths of the last ordered pair. They change with the CA and with the names."""
+    """Return the paths of the last ordered certificate and key. The paths depend on the CA and the DNS names."""
     digest = hashlib.sha256(json.dumps([settings.acme.directory, sorted(settings.names)]).encode()).hexdigest()[:16]
     return tls_rollback.pair(settings.installed.certificate, settings.state / "ordered" / digest)
 
 
 def is_due(pair: Pair, installed: Pair, now: float) -> bool:
-    """Return whether a new pair must be ordered.
+    """Return whether a new certificate must be ordered.
 
     Args:
         pair: the last ordered pair, which may be missing.
@@ -47,11 +50,11 @@ def is_due(pair: Pair, installed: Pair, now: float) -> bool:
     """
     if pair.sha256 is None:
         return True
-    if pair.sha256 != installed.sha256 and now - pair.certificate.stat().st_mtime > UNUSED_SECONDS:
+    if pair.sha256 != installed.sha256 and now - pair.certificate.stat().st_mtime > REORDER_DELAY_SECONDS:
         return True
     leaf = certificates.first(pair.certificate.read_text())
     begin, end = leaf.not_before.timestamp(), leaf.not_after.timestamp()
-    return end - now < (end - begin) * SHARE_LEFT
+    return end - now < (end - begin) * RENEW_AT_LIFETIME_FRACTION
 
 
 def forget(settings: Settings) -> None:
@@ -102,7 +105,7 @@ def account(settings: Settings) -> str:
 
 def reason(output: str, log: str) -> str:
     """Return why certbot failed, in one line."""
-    # certbot 2.1 with Python 3.11 prints an AttributeError in place of the CA's response.
+    # Fall back to the log, because certbot 2.1 with Python 3.11 prints an AttributeError instead of the CA's response.
     details = re.findall(r"^ *Detail: (.+)", output, re.MULTILINE) or re.findall(r"messages\.Error: (.+)", log)[-1:]
     boilerplate = re.compile(
         r"Saving debug log|Ask for help|Requesting a certificate|Account registered|An unexpected error"
@@ -112,9 +115,9 @@ def reason(output: str, log: str) -> str:
 
 
 def certbot(settings: Settings, work_dir: Path, *arguments: str) -> str:
-    """Run certbot, and return why it failed, or an empty text.
+    """Run certbot. Return an error message; empty on success.
 
-    Its directories are our own, so a certbot of the site and its timer are not affected.
+    It uses separate directories, so that it does not affect a certbot that the site already runs on this host.
     """
     log = work_dir / "letsencrypt.log"
     log.unlink(missing_ok=True)
@@ -138,7 +141,7 @@ def _describe_global_config() -> str:
     message = ""
     for directory in ("/etc", os.environ.get("XDG_CONFIG_HOME", "~/.config")):
         file = Path(directory, "letsencrypt/cli.ini").expanduser()
-        if names := set(re.findall(r"^[ \t-]*(\w[\w-]*)", text_of(file), re.MULTILINE)) - _DEBIAN_SETTINGS:
+        if names := set(re.findall(r"^[ \t-]*(\w[\w-]*)", text_of(file), re.MULTILINE)) - _DEBIAN_DEFAULT_OPTIONS:
             message += f" certbot also reads {file}, which sets {', '.join(sorted(names))}."
     return message
 
@@ -148,8 +151,9 @@ def _order_options(settings: Settings, request: Path, chain: Path, work_dir: Pat
     return [
         *("--agree-tos", "--no-eff-email"),
         *(("--email", acme.email) if acme.email else ("--register-unsafely-without-email",)),
-        *(("--config", acme.binding_file) if acme.binding_file else ()),  # the process list shows arguments
-        # These replace the settings in a site's cli.ini. `--webroot` would conflict with them.
+        # Pass the account binding secret in a file, because arguments are visible in the process list.
+        *(("--config", acme.binding_file) if acme.binding_file else ()),
+        # These options override a site's cli.ini. The shorthand `--webroot` would conflict with that file instead.
         *("--authenticator", "webroot", "--preferred-challenges", "http"),
         *("--webroot-path", acme.webroot, "--csr", str(request), "--fullchain-path", str(chain)),
         *("--cert-path", str(work_dir / "leaf.pem"), "--chain-path", str(work_dir / "issuers.pem")),

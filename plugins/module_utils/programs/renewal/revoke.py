@@ -1,4 +1,4 @@
-"""Revokes certificates (RFC 8555, section 7.6), and deactivates the account, after a theft."""
+"""Revokes certificates (RFC 8555, section 7.6) and deactivates the ACME account, after a node's keys were stolen."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from .settings import RenewalError, Settings
 
 
 def own(settings: Settings, work_dir: Path) -> None:
-    """Revoke the node's certificates with their keys, and deactivate its account. The next run orders with a new one.
+    """Revoke the node's current certificates, and deactivate its ACME account. The next order creates a new account.
 
     Raises:
         RenewalError: a step has failed. The files that it needs are kept.
@@ -31,7 +31,7 @@ def own(settings: Settings, work_dir: Path) -> None:
 
 
 def other(settings: Settings, work_dir: Path, file: Path) -> None:
-    """Revoke a certificate whose key is gone. The node's account must have ordered it, or have proven all its names.
+    """Revoke a certificate without its key. The node's ACME account must have ordered it, or validated all its names.
 
     Raises:
         RenewalError: it is not revoked.
@@ -50,7 +50,7 @@ def other(settings: Settings, work_dir: Path, file: Path) -> None:
 
 def _revoke(settings: Settings, work_dir: Path, file: Path, *options: str) -> None:
     leaf = certificates.first(file.read_text())
-    if leaf.not_after.timestamp() < time.time():  # CAs refuse to revoke it
+    if leaf.not_after.timestamp() < time.time():  # CAs refuse to revoke an expired certificate
         print(f"The certificate {leaf.serial} has expired.")
         return
     problem = order.certbot(settings, work_dir, "revoke", "--cert-path", str(file), "--no-delete-after-revoke", *options)

@@ -1,4 +1,4 @@
-"""The settings that the role `node_certificate` writes, and the error of this program."""
+"""Reads the settings that the role `node_certificate` writes, and defines `RenewalError`."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from ...node.tls_rollback import Pair
 
 
 class RenewalError(SecretsError):
-    """No new certificate is in use. The message says why."""
+    """A certificate could not be ordered, installed or revoked. The message says why."""
 
 
 @dataclass(frozen=True)
@@ -44,7 +44,7 @@ class Settings:
         installed: the pair that the server reads.
         key_group: group that may read the installed key.
         backup: a copy of the served certificate and key, kept while new ones are tested.
-        own: the pair of the site's own client, for the source `node`.
+        own: the certificate and key that the site's own ACME client maintains; used if `source` is `node`.
         ca_files: CAs of peers, then those of other clients on this node, whose files may be missing.
         listen_address: address that the listeners bind to.
         ports: ports of the listeners.
