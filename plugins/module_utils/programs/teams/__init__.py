@@ -1,1 +1,1 @@
-"""Runs on the hosts of teams (root password, TLS keys), and on the nodes (watch). Standard library only."""
+"""Manages root passwords and TLS keys on teams' hosts, and monitors team secrets on the nodes. Standard library only."""

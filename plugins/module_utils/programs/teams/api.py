@@ -23,7 +23,7 @@ class TeamError(Exception):
 
 
 class Api:
-    """Logs in at the first server that accepts it. Repeats no request: the timer starts the program again.
+    """An API client for the first server that accepts its login. It never retries, because a timer reruns the program.
 
     Args:
         directory: has `role-id` and `secret-id`, and `ca.crt` unless the system's CAs are used.

@@ -16,11 +16,11 @@ from . import pairs
 from .api import Api, TeamError
 
 _RELOAD_TIMEOUT = 600.0  # seconds; the same as the unit's timeout
-_LOADED = "loaded"  # a marker file: the service has loaded the certificate in this folder
+_LOADED_MARKER_FILE = "loaded"  # a marker file: the service has loaded the certificate in this folder
 
 
 def remove_exposed_keys(directory: Path, outcome: Outcome) -> None:
-    """Remove private keys from the installed certificate files, also from those that are not declared any more."""
+    """Strip private keys from the world-readable certificate files, including certificates no longer in the inventory."""
     for file in directory.glob(".*@*/certificate.pem"):
         if "PRIVATE KEY" in (text := file.read_text(errors="replace")):
             files.write(file, "".join(pairs.certificates(text)), 0o644)
@@ -58,11 +58,12 @@ def install_if_new(api: Api, folder: str, directory: Path, wanted: Mapping[str, 
     old = directory / link.readlink() if link.is_symlink() else None
     try:
         chain, key = pairs.read(data)
-        certificate = "".join(chain)  # all users can read this file, and a PEM often has the key too
+        # Write only the certificates, because this file is world-readable and PEM input often includes the key.
+        certificate = "".join(chain)
         new = directory / f".{name}@{hashlib.sha256(f'{certificate} {key} {group}'.encode()).hexdigest()[:16]}"
         if new != old:
             start = pairs.valid_from(chain, api.now)
-            _prepare(new, certificate, key, group)  # validate now, so that errors show before the start date
+            _prepare(new, certificate, key, group)  # validate now, even if the certificate only becomes valid later
             if start > api.now:
                 kept = " The installed files stay until then." if old else ""
                 outcome.report(f"Not valid yet: {secret} begins at {start:%Y-%m-%d %H:%M:%S} UTC.{kept}", warning=True)
@@ -74,21 +75,21 @@ def install_if_new(api: Api, folder: str, directory: Path, wanted: Mapping[str, 
         raise TeamError(f"The files of {secret} were not installed: {error}. Store them again: {store_command}") from None
     except (OSError, LookupError) as error:  # a local problem, such as a missing group
         raise TeamError(f"The files of {secret} were not installed: {error}.") from None
-    if not (new / _LOADED).exists():
+    if not (new / _LOADED_MARKER_FILE).exists():
         if service and (problem := _systemctl("try-reload-or-restart", service)):
             if old and old != new:
                 _switch_link(link, old)
                 shutil.rmtree(new)
                 problem += f" The previous files are in place again. {_systemctl('reload-or-restart', service)}"
             raise TeamError(f"{service} did not load {secret}: {problem}".strip())
-        (new / _LOADED).touch()
+        (new / _LOADED_MARKER_FILE).touch()
         outcome.report(f"Installed {secret} in {link}{f', and reloaded {service}' if service else ''}.", change=True)
     for unused in set(directory.glob(f".{name}@*")) - {new}:
         shutil.rmtree(unused)
 
 
 def _prepare(new: Path, certificate: str, key: str, group: str) -> None:
-    """Write and validate the files. Nothing is left if they are not valid."""
+    """Write the certificate and key to a new directory, and validate them. Remove the directory if they are invalid."""
     shutil.rmtree(new, ignore_errors=True)  # left over from a killed run
     new.mkdir(0o700)  # private until OpenSSL has confirmed that each PEM block is a certificate
     try:

@@ -1,4 +1,4 @@
-"""The commands `team-host` and `team-watch`. Their roles write the settings."""
+"""The commands `team-host` and `team-watch`. The Ansible roles that install them also write their settings."""
 
 from __future__ import annotations
 
@@ -36,7 +36,7 @@ def arguments() -> argparse.Namespace:
 
 
 def jobs(options: argparse.Namespace, settings: Mapping[str, Any], outcome: Outcome) -> Iterator[Callable[[], None]]:
-    """Yield the jobs of a command. One that fails does not stop the others."""
+    """Yield a command's jobs as separate callables, so that one failure does not stop the other jobs."""
     connect, state = cache(partial(Api, options.settings, settings["servers"])), Path(settings["state"])
     if options.command == "watch":
         yield partial(watch.run, connect, settings, state, now=options.now)
@@ -45,7 +45,8 @@ def jobs(options: argparse.Namespace, settings: Mapping[str, Any], outcome: Outc
     if options.command == "root-password" and not rotation:
         raise TeamError("team_host_root_password is false for this host, so the password was not changed.")
     if options.command != "root-password":
-        yield partial(certificates.remove_exposed_keys, Path(settings["tls"]), outcome)  # before the login, which can fail
+        # Do this first, so that it happens even if the login fails.
+        yield partial(certificates.remove_exposed_keys, Path(settings["tls"]), outcome)
     if options.command != "certificates" and rotation:
         schedule = root_password.Schedule(timedelta(days=rotation["days"]), timedelta(minutes=rotation["read_minutes"]))
         record = state / "root-password.json"

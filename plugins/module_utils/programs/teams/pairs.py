@@ -1,4 +1,4 @@
-"""Validates a certificate and its key. Each fault is a ValueError, whose message contains no secret."""
+"""Validates a certificate and its key. Invalid input raises a ValueError, whose message contains no secret."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from ...common import commands
 
 _OPENSSL_TIMEOUT = 300.0  # seconds
 _CERTIFICATE = re.compile(r"-----BEGIN ((?:X509 |TRUSTED )?CERTIFICATE)-----[A-Za-z0-9+/=\s]+-----END \1-----", re.ASCII)
-_BEGIN = re.compile(r"BEGIN (?:X509 |TRUSTED )?CERTIFICATE-")
+_PEM_HEADER_RE = re.compile(r"BEGIN (?:X509 |TRUSTED )?CERTIFICATE-")
 _WEAKNESS_MESSAGES = {  # keyed by OpenSSL's reason code
     "EE_KEY_TOO_SMALL": "the key is too short. Make a new one, for RSA with 2048 bits or more",
     "CA_KEY_TOO_SMALL": "the key of a CA in the chain is too short. Ask the CA for its current chain",
@@ -36,7 +36,7 @@ def read(fields: Mapping[str, object]) -> tuple[list[str], str]:
             raise ValueError(f"the field `{name}` is not PEM. Give a file in PEM, with @ before its name")
     text, key = str(fields["certificate"]), str(fields["key"])
     chain = certificates(text)
-    if len(chain) != len(_BEGIN.findall(text)):
+    if len(chain) != len(_PEM_HEADER_RE.findall(text)):
         raise ValueError("a certificate is truncated, or has characters that are not base64")
     if not chain and "PRIVATE KEY" in text and certificates(key):
         raise ValueError("the fields `certificate` and `key` are swapped")
@@ -48,7 +48,7 @@ def read(fields: Mapping[str, object]) -> tuple[list[str], str]:
 
 
 def valid_from(chain: Sequence[str], now: datetime) -> datetime:
-    """Return when the last of the certificates becomes valid.
+    """Return the time from which all certificates in the chain are valid.
 
     Only the first certificate is checked for expiry, because clients ignore an expired cross-signature.
     """
@@ -65,7 +65,7 @@ def valid_from(chain: Sequence[str], now: datetime) -> datetime:
 
 
 def load(certificate_file: Path, key_file: Path) -> None:
-    """Load the files as a server does."""
+    """Validate a certificate and key by loading them as a TLS server would. Raise ValueError if that fails."""
     try:
         ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER).load_cert_chain(certificate_file, key_file, password="")
     except ssl.SSLError as error:
@@ -89,5 +89,5 @@ def _key_problem(chain: Sequence[str], key: str) -> str:
 
 
 def _openssl(stdin: str, *arguments: str) -> str:
-    """Return the output, which is empty if openssl cannot read its input."""
+    """Run openssl and return its output, which is empty if it cannot parse the input."""
     return commands.run(["openssl", *arguments], _OPENSSL_TIMEOUT, stdin=stdin).stdout

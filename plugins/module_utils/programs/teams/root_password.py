@@ -1,9 +1,10 @@
 """Rotates the root password of this host. It stores the new password in the service before it sets it.
 
-After a kill at any step, the password in use is the newest version in the service or an earlier one, back to `in_use` in
-the secret's metadata. The local record is written last, so the next run rotates again.
+If a rotation is interrupted, the working password is still in the service: it is one of the versions from `in_use` (in the
+secret's metadata) to the newest. The local state file is written last, so the next run rotates again.
 
-A new password would unlock a locked root. So a lock stops the rotation, and `locked_at` in the metadata tells the nodes.
+A locked root account is skipped, because setting a password would unlock it. `locked_at` in the metadata lets the nodes
+report the lock.
 """
 
 from __future__ import annotations
@@ -21,10 +22,10 @@ from ...common import commands, files
 from ...common.outcome import Outcome
 from .api import Api, TeamError
 
-KEPT_VERSIONS = 10  # as the server keeps by default
+KEPT_VERSIONS = 10  # the server's default number of versions per secret
 _COMMAND_TIMEOUT = 300.0  # seconds
-_QUICK_ATTEMPTS = 5  # after this many unfinished rotations, try only once a day
-# For a console with any keyboard layout: no y and z, and nothing that looks like something else.
+_ATTEMPTS_BEFORE_BACKOFF = 5  # after this many unfinished rotations, try only once a day
+# Easy to type on a console: no y or z, which some keyboard layouts swap, and no look-alike characters.
 _LETTERS, _DIGITS = "abcdefghjkmnpqrstuvwx", "23456789"
 _LOCKED_MESSAGE = (
     "Root is locked, so its password is not rotated. To remove the lock, run `passwd -u root`, then `team-host run`. To "
@@ -34,14 +35,14 @@ _LOCKED_MESSAGE = (
 
 @dataclass(frozen=True)
 class Schedule:
-    """A password is rotated at the age `every`, or `after_read` after a user first read it."""
+    """When to rotate: `every` is the password's maximum age, and `after_read` the delay after a user first reads it."""
 
     every: timedelta
     after_read: timedelta
 
 
 def new_password() -> str:
-    """Return six groups like `Ak3mp`, joined by dashes: 35 characters with 120 bits.
+    """Generate a password of six groups like `Ak3mp`, joined by dashes: 35 characters with 120 bits of entropy.
 
     The form is fixed, so that pam_pwquality never refuses one by chance. It has at least five characters of each of the
     four classes, at most two of one class in a row, and no character twice in a row.
@@ -98,7 +99,7 @@ def reason(metadata: Mapping[str, Any], record: Mapping[str, str], shadow: str, 
     if not is_stored(metadata):
         return "the service has none"
     age = now - datetime.fromisoformat(version["created_time"])
-    if _count_unfinished(metadata) >= _QUICK_ATTEMPTS and age < timedelta(days=1):
+    if _count_unfinished(metadata) >= _ATTEMPTS_BEFORE_BACKOFF and age < timedelta(days=1):
         raise TeamError(
             f"The last {_count_unfinished(metadata)} rotations did not finish: see `journalctl -u team-host`. The next "
             "one is in a day. After a repair, run `team-host root-password --now`."
@@ -113,12 +114,12 @@ def reason(metadata: Mapping[str, Any], record: Mapping[str, str], shadow: str, 
 
 
 def rotate_if_due(api: Api, secret: str, record_file: Path, schedule: Schedule, outcome: Outcome, *, now: bool) -> None:
-    """Rotate the password if there is a reason, or `now`. A locked root is only reported.
+    """Rotate the root password if it is due, or if `now` is true. If root is locked, report that instead.
 
     Args:
         api: the API client.
         secret: path below the mount, `<team>/root/<host>`.
-        record_file: the local record.
+        record_file: the local state file that describes the last completed rotation.
         schedule: when to rotate.
         outcome: collects the changes and warnings.
         now: whether to rotate in any case.

@@ -1,6 +1,6 @@
 """Runs on each node. Records reads of root passwords, so that hosts rotate them, and reports problems. Reads no secret.
 
-The status and the alerts show the same messages: those of the report.
+Problems are written to one report, so the status command and the alerts show the same messages.
 """
 
 from __future__ import annotations
@@ -20,14 +20,14 @@ from .api import Api, TeamError
 
 DUE, ROOT, PERMISSIONS_CHANGED = "SecretsTeamSecretDue", "SecretsTeamRootPasswordOld", "SecretsTeamRightsChanged"  # alerts
 REPORT = "report.json"
-_SURVEY_INTERVAL = 600  # seconds; each secret takes a request
+_DATE_SCAN_INTERVAL = 600  # seconds between scans of the rotation dates, which cost one request per secret
 _FINDING_LIFETIME = 3600  # seconds
 _MTIME_TOLERANCE = 120  # seconds by which a file's modification time may lag
 _ROTATION_GRACE = timedelta(days=1)  # how long a host may be late with a rotation
 
 
 def run(connect: Callable[[], Api], settings: Mapping[str, Any], state: Path, *, now: bool) -> None:
-    """Read new audit entries and, if that is due, the secrets' rotation dates. Write the report and the metrics.
+    """Process new audit entries, and periodically check the secrets' rotation dates. Write the report and the metrics.
 
     Args:
         connect: a function that logs in, and returns the API client.
@@ -42,7 +42,7 @@ def run(connect: Callable[[], Api], settings: Mapping[str, Any], state: Path, *,
     report: dict[str, Any] = defaults | {"damaged": {}} | files.read_or_empty(state / REPORT)
     _follow_audit_log(report, settings)
     try:
-        is_due = now or not 0 <= time.time() - report["surveyed"] < _SURVEY_INTERVAL
+        is_due = now or not 0 <= time.time() - report["surveyed"] < _DATE_SCAN_INTERVAL
         if is_due or report["reads"] or report["missing"]:
             api = connect()
             for secret in list(report["reads"]):
@@ -55,8 +55,8 @@ def run(connect: Callable[[], Api], settings: Mapping[str, Any], state: Path, *,
             if is_due:
                 report["dates"], report["surveyed"] = list(_survey(api, settings)), int(time.time())
     except TeamError:
-        report["dates"], report["missing"] = [], []  # they may be outdated, and the other nodes report current ones
-        report["surveyed"] = min(report["surveyed"], int(time.time()) - _SURVEY_INTERVAL)
+        report["dates"], report["missing"] = [], []  # drop findings that may be stale; the other nodes report current ones
+        report["surveyed"] = min(report["surveyed"], int(time.time()) - _DATE_SCAN_INTERVAL)
         raise
     finally:
         dangers = [
@@ -87,7 +87,7 @@ def _follow_audit_log(report: dict[str, Any], settings: Mapping[str, Any]) -> No
     for entry in audit.new_entries(Path(settings["audit_file"]), report["offsets"], since, damaged):
         if secret := audit.root_password_read(entry):
             report["reads"][secret] = entry["time"]
-        # Before the first run, the log has the changes that set the teams up.
+        # Skip this on the first run, when the log still contains the changes from the teams' initial setup.
         if report["followed"] and (message := audit.danger(entry, settings["open_folders"], settings["rights"])):
             dangers.setdefault(message, {"time": entry["time"], "path": entry["request"]["path"]})["seen"] = started
     report["dangers"], report["followed"] = dangers, started
@@ -106,7 +106,7 @@ def _damage_message(file: str) -> str:
 
 
 def _record_read(api: Api, secret: str, when: str) -> None:
-    """Record the first read of the newest version. Later reads must not postpone the rotation."""
+    """Record when a password's newest version was first read. Later reads must not postpone its rotation."""
     metadata = api.request("GET", f"teams/metadata/{secret}")
     if metadata and not root_password.first_read(metadata):
         api.request("PATCH", f"teams/metadata/{secret}", {"custom_metadata": {"read_at": when}})
@@ -119,7 +119,7 @@ def _survey(api: Api, settings: Mapping[str, Any]) -> Iterator[tuple[str, str]]:
         if path.endswith("/"):
             pending += [path + name for name in api.request("LIST", f"teams/metadata/{path}").get("keys", [])]
         elif path.split("/")[1:2] == ["root"] and path not in settings["root_passwords"]:
-            continue  # its host is retired, or does not rotate
+            continue  # the host is retired, or does not rotate its root password
         elif finding := problem(path, api.request("GET", f"teams/metadata/{path}"), api.now, settings["remind_days"]):
             yield finding
 
@@ -162,7 +162,7 @@ def _date(text: str) -> date | None:
 
 
 def _printable(text: str) -> str:
-    """Return a message without control characters, because members choose the names and owners in it."""
+    """Replace control characters in a message, because it contains secret names and owners that team members chose."""
     return "".join(character if character.isprintable() else "?" for character in text)
 
 
