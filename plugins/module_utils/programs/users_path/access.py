@@ -10,9 +10,9 @@ from typing import Any, TypedDict
 from ...health.reports.users_path import Change
 
 RATE_LIMITS = "sys/quotas/rate-limit"
-_USERS_PATHS = ("secrets/", "cubbyhole/", "auth/token/", "auth/jwt/", "auth/oidc/", "auth/vo/")
-_COMMENT = re.compile(r"#[^\n]*|//[^\n]*|/\*.*?\*/", re.DOTALL)
-_DURING_MIGRATION = ".new"  # see reconcile/postponed.py
+_USER_PATH_PREFIXES = ("secrets/", "cubbyhole/", "auth/token/", "auth/jwt/", "auth/oidc/", "auth/vo/")
+_HCL_COMMENT_RE = re.compile(r"#[^\n]*|//[^\n]*|/\*.*?\*/", re.DOTALL)
+_MIGRATION_SUFFIX = ".new"  # added to a policy name while a migrated policy still has that name: see reconcile/postponed.py
 
 
 class RateLimit(TypedDict):
@@ -28,15 +28,15 @@ class RateLimit(TypedDict):
 class Applied(TypedDict):
     """The policies and rate limits that the server had after the configuration was last applied."""
 
-    policies: dict[str, str]  # see `digests`
-    rate_limits: dict[str, RateLimit]  # those of the inventory
+    policies: dict[str, str]  # policy name → SHA-256 of its text
+    rate_limits: dict[str, RateLimit]  # the rate limits that the inventory declares
     other_rate_limits: dict[str, RateLimit]  # not in the inventory, such as after a migration; may be deleted at any time
 
 
 def digests(policies: Mapping[str, str]) -> dict[str, str]:
-    """Return the SHA-256 of each policy's text, by the name that the policy has after a migration."""
+    """Return policy name → SHA-256 of its text. The temporary `.new` suffix of a migration is removed from the names."""
     return {
-        name.removesuffix(_DURING_MIGRATION): hashlib.sha256(text.strip().encode()).hexdigest()
+        name.removesuffix(_MIGRATION_SUFFIX): hashlib.sha256(text.strip().encode()).hexdigest()
         for name, text in policies.items()
     }
 
@@ -52,7 +52,7 @@ def rate_limits(names: Iterable[str], read: Callable[[str], Mapping[str, Any] | 
             block_interval=quota["block_interval"],
         )
         for name in names
-        if (quota := read(f"{RATE_LIMITS}/{name}")) and (not quota["path"] or quota["path"].startswith(_USERS_PATHS))
+        if (quota := read(f"{RATE_LIMITS}/{name}")) and (not quota["path"] or quota["path"].startswith(_USER_PATH_PREFIXES))
     }
 
 
@@ -64,7 +64,7 @@ def is_blocking(limit: RateLimit) -> bool:
 def changes(
     applied: Applied, policies: Mapping[str, str], limits: Mapping[str, RateLimit], before: Mapping[str, Change], now: float
 ) -> dict[str, Change]:
-    """Return the differences by the id of their object, such as `policy:personal`.
+    """Return the policies and rate limits that changed since they were applied, keyed by IDs like `policy:personal`.
 
     Args:
         applied: what to compare with.
@@ -84,7 +84,7 @@ def _differences(
 ) -> Iterator[tuple[str, bool]]:
     for name, text in policies.items():
         if digests({name: text}).items() - applied["policies"].items():
-            yield f"policy:{name}", not _COMMENT.sub("", text).strip()
+            yield f"policy:{name}", not _HCL_COMMENT_RE.sub("", text).strip()
     accepted = applied["rate_limits"] | applied["other_rate_limits"]
     yield from ((f"quota:{name}", is_blocking(limit)) for name, limit in limits.items() if limit != accepted.get(name))
     yield from ((f"quota:{name}", False) for name in applied["rate_limits"] if name not in limits)

@@ -29,15 +29,16 @@ from . import provider, registration
 from .provider import NotCheckedError, ProbeError
 from .records import Login
 
-HANG_SECONDS = 40.0  # one login can need two requests to a slow provider
-_START_SECONDS = 120.0  # start no request after this time, so that the job does not end while one hangs
+HANG_SECONDS = 40.0  # a login counts as hung after this time, which allows for two requests to a slow provider
+# Start no request later than this into a probe, so that the job cannot time out and leave one hanging.
+_START_SECONDS = 120.0
 _POLL_SECONDS = 1.0
-_LEADER_SECONDS = 4.0  # a busy server must not look like one whose step-down is blocked
+_LEADER_QUERY_TIMEOUT = 4.0  # generous, so that a busy server is not mistaken for one whose step-down is blocked
 _NAMES = {"token": "logins with an access token", "browser": "web logins", "device": "device logins"}
 
 
 def probe(api: Api, logins: Sequence[Login], last: Logins | None, *, every_uri: bool) -> Logins:
-    """Probe the auth methods. In the result, `failed` counts only this probe.
+    """Probe the auth methods. `failed` in the result is 0 or 1; the caller adds earlier consecutive failures.
 
     Args:
         api: the API client of this node.
@@ -75,7 +76,7 @@ def probe(api: Api, logins: Sequence[Login], last: Logins | None, *, every_uri: 
 
 
 class _Probe:
-    """The requests of one probe, and what they have shown. `Logins` describes the attributes."""
+    """Sends the requests of one login probe, and collects the results. See `Logins` for the attributes."""
 
     def __init__(self, api: Api, accepted_uris: list[str], device_worked: bool) -> None:
         self.accepted_uris, self.device_worked, self.secret_accepted = accepted_uris, device_worked, False
@@ -89,7 +90,7 @@ class _Probe:
         {"token": self._token, "browser": self._browser, "device": self._device}[login["kind"]](login)
 
     def _token(self, login: Login) -> None:
-        """Log in with a token of an unknown key. The server must fetch the provider's keys before it can refuse that."""
+        """Try to log in with a JWT that has an unknown key ID. To reject it, the server must fetch the provider's keys."""
         parts: tuple[object, ...] = ({"alg": "RS256", "kid": "egi-secrets-probe"}, {}, "no signature")
         token = ".".join(base64.urlsafe_b64encode(json.dumps(part).encode()).decode().rstrip("=") for part in parts)
         reasons = http_client.reasons(self._post(login, "login", {"jwt": token}))
@@ -105,16 +106,17 @@ class _Probe:
         accepted = [uri for uri in self.accepted_uris if uri in uris]
         for uri in uris:
             if uri not in accepted:
-                self._test_uri(login, url, uri)
-        if accepted and not self._test_uri(login, url, accepted[0]):  # the registration has changed
+                self._test_redirect_uri(login, url, uri)
+        # Retest one previously accepted URI. If it is now rejected, the registration has changed, so retest the others.
+        if accepted and not self._test_redirect_uri(login, url, accepted[0]):
             for uri in accepted[1:]:
-                self._test_uri(login, url, uri)
+                self._test_redirect_uri(login, url, uri)
         if uris and set(uris) <= set(self.unregistered_uris):
             raise ProbeError("redirect", f"{login['issuer']} refuses every redirect URI, such as {uris[0]}")
 
-    def _test_uri(self, login: Login, url: str, uri: str) -> bool:
+    def _test_redirect_uri(self, login: Login, url: str, uri: str) -> bool:
         """Return whether the provider accepts a redirect URI. With `prompt=none`, it does not begin a sign-in."""
-        self._require_time()
+        self._check_deadline()
         endpoint, _, query = url.partition("?")
         fields = dict(parse_qsl(query)) | {"redirect_uri": uri, "prompt": "none"}
         response = provider.authorize(f"{endpoint}?{urlencode(fields)}", login["ca"])
@@ -124,7 +126,7 @@ class _Probe:
         return accepted
 
     def _device(self, login: Login) -> None:
-        """Probe the device login. It is optional, so a missing grant is a failure only if it has worked before."""
+        """Probe the device login. It is optional, so a disabled device grant is a failure only if it has worked before."""
         try:
             self._begin_device(login)
         except ProbeError as error:
@@ -155,7 +157,7 @@ class _Probe:
         raise NotCheckedError(f"the server cannot parse the response of {login['issuer']}")
 
     def _begin(self, login: Login) -> tuple[str, str]:
-        """Begin an OIDC login. Return the URL for the user, or else the server's reasons."""
+        """Begin an OIDC login. Return (sign-in URL, error message), one of which is empty."""
         body = {"redirect_uri": login["redirect_uri"], "client_nonce": secrets.token_hex()}
         response = self._post(login, "oidc/auth_url", body)
         if url := (response.get("data") or {}).get("auth_url"):
@@ -163,10 +165,11 @@ class _Probe:
         return "", http_client.reasons(response) if response.get("errors") else "no sign-in URL. Its journal has the reason"
 
     def _post(self, login: Login, action: str, body: Mapping[str, str]) -> dict[str, Any]:
-        """Send a request that makes the server call the provider, and do not leave that call hanging."""
+        """Send a login request that makes the server call the provider. If that call hangs, close its connections."""
         api, document = self._api, self._discovery(login)
-        self._require_time()
-        if api.active_since() is None:  # a standby would forward it to a host whose connections this one cannot close
+        self._check_deadline()
+        # Probe only while active: a standby would forward the request, and cannot close a hung connection on another node.
+        if api.active_since() is None:
             raise BackupError(f"{api.node} is no longer active")
         path, deadline = f"auth/{login['path']}/{action}", time.monotonic() + HANG_SECONDS
         request = start(partial(api.anonymous, "POST", path, {"role": login["role"], **body}, timeout=2 * HANG_SECONDS))
@@ -183,7 +186,7 @@ class _Probe:
     def _discovery(self, login: Login) -> dict[str, Any]:
         return self._discoveries(login["issuer"], login["ca"]).result()
 
-    def _require_time(self) -> None:
+    def _check_deadline(self) -> None:
         if time.monotonic() > self._last_start:
             raise NotCheckedError("the earlier requests of the probe took too long")
 
@@ -195,7 +198,7 @@ def _server_error(reasons: str) -> ProbeError:
 def _is_stepping_down(api: Api) -> bool:
     """Return whether this node is stepping down. If a request blocks the step-down, the query for the leader hangs."""
     try:
-        return start(api.active_since).result(_LEADER_SECONDS) is None
+        return start(api.active_since).result(_LEADER_QUERY_TIMEOUT) is None
     except TimeoutError:
         return True
     except BackupError:  # such as a connection reset, which says nothing about the login

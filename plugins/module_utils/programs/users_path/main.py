@@ -24,11 +24,13 @@ from .records import EXPECTED, RESULT, Expected
 
 REPORT = Path("/var/lib/secrets-users-path/report.json")
 _RUN_TIMEOUT = 180.0  # seconds; less than the time limit of the systemd unit
-_MAX_PROBE_DELAY = 600.0  # s by which a probe may be late and still count as consecutive. A restored result is usually older
+# Seconds by which a probe may be late for its failure to count as consecutive. The limit usually excludes a previous result
+# that was restored from a backup.
+_MAX_PROBE_DELAY = 600.0
 
 
 def check(api: Api, interval: float) -> dict[str, Any]:
-    """Return the newest result, with the fields of `PathResult`; empty if there is none yet.
+    """Run the check if this node is active; otherwise read the stored result. Return a `PathResult`, or {} if none exists.
 
     Args:
         api: the API client of this node.
@@ -75,7 +77,8 @@ def _access(api: Api, expected: Expected, policies: Mapping[str, str], last: Com
 
 def _logins(api: Api, expected: Expected, last: Logins | None, interval: float) -> Logins:
     now = time.time()
-    if last and 0 <= now - last["time"] < interval and last["failed"] != 1:  # the next run confirms a first failure
+    # Reuse a recent result, except after a first failure, which is rechecked at once.
+    if last and 0 <= now - last["time"] < interval and last["failed"] != 1:
         return last
     probe = logins.probe(api, expected["logins"], last, every_uri=not interval)
     if probe["failed"] and last and now - last["time"] < interval + _MAX_PROBE_DELAY:
@@ -84,11 +87,12 @@ def _logins(api: Api, expected: Expected, last: Logins | None, interval: float) 
 
 
 def report(run_check: Callable[[], dict[str, Any]], file: Path) -> dict[str, Any]:
-    """Write and return the report: the last `result`, and the `error` of this run with the number of `errors` in a row."""
+    """Run the check. Write and return the report: the latest `result`, any `error`, and the number of `errors` in a row."""
     last = files.read_or_empty(file)
     try:
         content = {"result": start(run_check).result(_RUN_TIMEOUT), "error": "", "errors": 0}
-    except Exception as error:  # such as a damaged record. A failed unit would fail site.yml
+    # Catch everything, such as damaged stored data, because a failed systemd unit would make site.yml fail.
+    except Exception as error:
         content = {"result": last.get("result", {}), "error": str(error) or "timed out", "errors": last.get("errors", 0) + 1}
     files.write(file, json.dumps(content), durable=False)
     return content
@@ -100,7 +104,7 @@ def _check_and_share(interval: float) -> dict[str, Any]:
     result = check(api, interval)
     try:
         revisions.share(api)
-    except (BackupError, OSError) as error:  # it must not hide the result. The next run tries again
+    except (BackupError, OSError) as error:  # still return the check's result; the next run retries
         print(f"The revisions of this node were not shared: {error}", file=sys.stderr)
     return result
 

@@ -18,8 +18,8 @@ from ...common import commands, http_client
 from ...common.background import start
 
 DEVICE_ENDPOINT = "device_authorization_endpoint"
-_STEP_SECONDS, _REQUEST_SECONDS = 20.0, 40.0  # timeouts for one connect or read, and for a whole request
-_MAX_RESPONSE = 1 << 20  # bytes
+_SOCKET_TIMEOUT, _REQUEST_TIMEOUT = 20.0, 40.0  # timeouts for one connect or read, and for a whole request
+_MAX_RESPONSE_BYTES = 1 << 20  # bytes
 
 
 class ProbeError(Exception):
@@ -31,7 +31,7 @@ class ProbeError(Exception):
 
 
 class NotCheckedError(Exception):
-    """A probe shows neither that a login works nor that it fails."""
+    """A probe was inconclusive: the login may or may not work."""
 
     def __init__(self, detail: str) -> None:
         super().__init__(_one_line(detail))
@@ -47,7 +47,7 @@ class Response:
 
 
 def discover(issuer: str, ca: str) -> dict[str, Any]:
-    """Return the discovery document, if the provider also serves its keys.
+    """Fetch the provider's OIDC discovery document, and verify that its signing keys can be fetched too.
 
     Args:
         issuer: its URL.
@@ -76,27 +76,29 @@ def authorize(url: str, ca: str) -> Response:
         opener = OpenerDirector()
         for handler in (ProxyHandler(), HTTPHandler(), HTTPSHandler(context=_tls_context(ca))):
             opener.add_handler(handler)
-        with opener.open(_request(url), timeout=_STEP_SECONDS) as response:
-            text = response.read(_MAX_RESPONSE).decode(errors="replace")
+        with opener.open(_request(url), timeout=_SOCKET_TIMEOUT) as response:
+            text = response.read(_MAX_RESPONSE_BYTES).decode(errors="replace")
             return Response(response.status, response.headers.get("Location", ""), text)
 
     try:
-        return start(read).result(_REQUEST_SECONDS)
+        return start(read).result(_REQUEST_TIMEOUT)
     except http_client.FAILURES as error:
         raise NotCheckedError(f"{url.partition('?')[0]} cannot be read: {str(error) or 'timed out'}") from None
 
 
 def disconnect(document: Mapping[str, Any]) -> None:
-    """Close this host's TCP connections to the provider of a discovery document. It needs CAP_NET_ADMIN.
+    """Close this host's TCP connections to the endpoints in an OIDC discovery document. Requires CAP_NET_ADMIN.
 
     This is the only way to end a hanging request from the server to the provider. If this fails, the next probe hangs too.
     """
-    for endpoint in _endpoints(str(document[key]) for key in ("issuer", "jwks_uri", DEVICE_ENDPOINT) if key in document):
+    for endpoint in _resolve_endpoints(
+        str(document[key]) for key in ("issuer", "jwks_uri", DEVICE_ENDPOINT) if key in document
+    ):
         with suppress(OSError):
-            commands.run(["ss", "--kill", "--tcp", "--numeric", "dst", endpoint], _STEP_SECONDS)
+            commands.run(["ss", "--kill", "--tcp", "--numeric", "dst", endpoint], _SOCKET_TIMEOUT)
 
 
-def _endpoints(urls: Iterable[str]) -> set[str]:
+def _resolve_endpoints(urls: Iterable[str]) -> set[str]:
     endpoints = set()
     for url in urls:
         with suppress(OSError, ValueError):
@@ -124,11 +126,11 @@ def _request(url: str) -> Request:
 
 def _get(url: str, trusted: ssl.SSLContext) -> dict[str, Any]:
     def read() -> dict[str, Any]:  # with urllib, which follows redirects and uses a proxy as the server does
-        with urlopen(_request(url), timeout=_STEP_SECONDS, context=trusted) as response:  # noqa: S310 - HTTP only
-            return http_client.json_object(response.read(_MAX_RESPONSE))
+        with urlopen(_request(url), timeout=_SOCKET_TIMEOUT, context=trusted) as response:  # noqa: S310 - HTTP only
+            return http_client.json_object(response.read(_MAX_RESPONSE_BYTES))
 
     try:
-        return start(read).result(_REQUEST_SECONDS)
+        return start(read).result(_REQUEST_TIMEOUT)
     except HTTPError as error:
         error.close()
         raise ProbeError("unreachable", f"{url} responds with HTTP {error.code}") from None

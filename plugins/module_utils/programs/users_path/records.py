@@ -1,4 +1,4 @@
-"""The two records that this check keeps in the cluster. health/reports/users_path.py has the type of the result."""
+"""Defines the login check's two KV entries: what to check, and the result (typed in health/reports/users_path.py)."""
 
 from __future__ import annotations
 
@@ -28,4 +28,4 @@ class Expected(TypedDict):
     mounts: dict[str, str]  # path → accessor
     policies: list[str]
     logins: list[Login]
-    applied: NotRequired[Applied]  # a controller of release 1.3.0 removes it
+    applied: NotRequired[Applied]  # missing if release 1.3.0 was the last to apply the configuration

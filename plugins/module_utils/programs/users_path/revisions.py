@@ -1,4 +1,4 @@
-"""Shares what is deployed on this node, so that a node can find out that it has missed a change."""
+"""Publishes the revisions deployed on this node, so that each node can detect that it has missed a deployment."""
 
 from __future__ import annotations
 

@@ -1,7 +1,10 @@
-"""Updates this node's entries in the takeover record, and copies the record into a report for the health checks.
+"""Updates this node's entries in the takeover record, which lists the standbys that cannot become active.
 
-A missed rotation is repaired when the server starts with data that includes it. The server does not say with which data it
-has started. So each run records the node's Raft position, and after a restart the last one is a lower bound.
+The record is also copied into a local report for the health checks.
+
+A standby that missed an encryption key rotation recovers when it restarts with data that includes the new key. The server
+does not report its Raft position at startup. So each run saves the current position, and the last one saved before a restart
+serves as a lower bound.
 """
 
 from __future__ import annotations
@@ -21,19 +24,19 @@ from ...node import missing_key, settings
 from ...node.takeover_record import PATH, ChangedAudit, Position, Record
 
 REPORT = Path("/var/lib/secrets-users-path/takeover.json")
-# The server's unit copies its configuration at each start: see node/state.py.
-_STARTED = (Path("/run/openbao-started/openbao.hcl"), Path("/run/vault-started/vault.hcl"))
+# The systemd unit copies the server's configuration here at each start, so the mtime identifies the start (node/state.py).
+_STARTUP_CONFIG_COPIES = (Path("/run/openbao-started/openbao.hcl"), Path("/run/vault-started/vault.hcl"))
 
 
 @dataclass(frozen=True)
 class _Report:
-    """What a run leaves for the next run, and for the health checks.
+    """The local state that is saved for the next run, and for the health checks.
 
     Attributes:
         start: identifies the last start of the server.
         applied: the last Raft position that the server reported.
         started_with: a lower bound for the Raft position at that start.
-        record: the text of the record.
+        record: the serialised takeover record.
         time: when the record was read, in seconds since the epoch.
     """
 
@@ -45,45 +48,46 @@ class _Report:
 
 
 def update(api: Api, file: Path = REPORT, started: Path | None = None) -> None:
-    """Update the record and the report. If the cluster is unavailable or another node writes first, the next run retries.
+    """Update the takeover record and the local report. After an outage or a write conflict, the next run retries.
 
     Args:
         api: the API client of this node.
         file: the report.
         started: the copy of the configuration from the server's last start.
     """
-    started = started or next(filter(Path.exists, _STARTED), _STARTED[0])
+    started = started or next(filter(Path.exists, _STARTUP_CONFIG_COPIES), _STARTUP_CONFIG_COPIES[0])
     report = _read(file)
     with suppress(BackupError, OSError):
         _, leader = api.anonymous("GET", "sys/leader")
-        # Detect a restart after the request, so that the position of a new process is never recorded for the previous one.
+        # Check for a restart only after the request, so that a new process's Raft position is never attributed to the old
+        # one.
         if (start := started.stat().st_mtime_ns) != report.start:
             report = replace(report, start=start, started_with=report.applied)
         applied = Position(int(leader.get("raft_applied_index") or 0), missing_key.term_in(leader.get("errors")))
-        if 0 < applied.index < report.started_with.index:  # its data was replaced
+        if 0 < applied.index < report.started_with.index:  # the index went backwards, so the node's data was replaced
             report = replace(report, started_with=Position())
         if applied != Position():
             report = replace(report, applied=applied)
         record, audit = Record.from_response(api.read(PATH)), _audit_digests(started.read_text(errors="replace"))
         if leader.get("is_self"):
-            wanted = _as_active(api, record, audit)
+            wanted = _update_record_as_active(api, record, audit)
         else:
-            wanted = _as_standby(api.node, record, audit, report.started_with)
+            wanted = _update_record_as_standby(api.node, record, audit, report.started_with)
         report = replace(report, record=wanted.text(), time=time.time())
         if wanted != record:
             api.write(PATH, wanted.request_body())
-    with suppress(OSError):  # a full disk has its own check
+    with suppress(OSError):  # a separate health check reports a full disk
         files.write(file, json.dumps(asdict(report)))
 
 
-def _as_active(api: Api, record: Record, audit: Mapping[str, str]) -> Record:
-    """Remove the entries of this node, which has taken over, and of nodes that are no longer members."""
+def _update_record_as_active(api: Api, record: Record, audit: Mapping[str, str]) -> Record:
+    """Return the takeover record without this node, which is now active, and without nodes that are no longer members."""
     members = api.read("sys/storage/raft/autopilot/state").get("servers") if record.nodes else None
     removed = [node for node in record.nodes if members and node not in members]
     return replace(record.without(api.node, *removed), audit=audit)
 
 
-def _as_standby(node: str, record: Record, audit: Mapping[str, str], started_with: Position) -> Record:
+def _update_record_as_standby(node: str, record: Record, audit: Mapping[str, str], started_with: Position) -> Record:
     wanted = record.without(node)
     if node in record.missed and not started_with.includes(record.missed[node]):
         wanted = replace(wanted, missed=record.missed)
