@@ -1,6 +1,6 @@
-"""The commands for users: docs/client.md. The modules are internal, and a release may change them.
+"""The command-line tools for users (see docs/client.md). All modules are internal, and may change in any release.
 
-Each row imports only from the rows below it:
+The package has four layers, and each imports only from the layers below it:
 
     fedcloud.py, secrets_for_vm.py    the two commands
     commands/                         the subcommands of `fedcloud`

@@ -1,4 +1,4 @@
-"""Runs `fedcloud` on a VM of the role fedcloud_client."""
+"""Entry point of the `fedcloud` command on VMs that the role fedcloud_client has set up."""
 
 from .fedcloud import cli
 

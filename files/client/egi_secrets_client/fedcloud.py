@@ -1,4 +1,4 @@
-"""The command `fedcloud`: `secret` is ours, and the other subcommands are EGI's."""
+"""Entry point of `fedcloud`. It handles `fedcloud secret`, and delegates all other subcommands to EGI's client."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ from .base.settings import setting
 
 
 def cli() -> None:
-    """Run the command. Exit code 2 is a mistake on the command line, and 1 any other error."""
+    """Run the command. Exit with 2 for a usage error, and with 1 for any other error."""
     arguments = sys.argv[2:] if sys.argv[1:2] == ["--"] else sys.argv[1:]
     if arguments[:1] != ["secret"]:
         from .commands import egi
@@ -33,7 +33,7 @@ def cli() -> None:
         with (
             suppress(click.exceptions.Exit),
             secret.make_context("fedcloud secret", arguments[1:]) as context,
-        ):  # Exit: --help
+        ):  # click raises Exit after printing --help
             secret.invoke(context)
         if sys.stdout:
             sys.stdout.flush()
@@ -45,8 +45,8 @@ def cli() -> None:
     except RecursionError:
         _fail("A value is nested too deeply, or contains itself. Store it as text")
     except OSError as error:
-        os.dup2(os.open(os.devnull, os.O_WRONLY), 1)  # otherwise Python writes the output again when it ends
-        if isinstance(error, BrokenPipeError):  # the reader, such as `head`, has all that it wants
+        os.dup2(os.open(os.devnull, os.O_WRONLY), 1)  # otherwise Python retries the failed write at exit
+        if isinstance(error, BrokenPipeError):  # the reader (such as `head`) closed the pipe, so exit silently
             sys.exit(1)
         _fail(f"{error.filename or 'Standard output'}: {error.strerror}")
     except KeyboardInterrupt:

@@ -31,8 +31,9 @@ from .vm.wrapping import Secret, Wrapper, wait_until_opened
 TOKEN = re.compile(r'"([^"]+)": \{\s*"token": "([^"]+)",\s*"until": "([^"]+)"')
 NAME = re.compile(r"[A-Za-z0-9_-][A-Za-z0-9_.-]{0,254}")
 CERTIFICATE = re.compile(r"-----BEGIN CERTIFICATE-----[\sA-Za-z0-9+/=]+-----END CERTIFICATE-----")
-FIRST_LINES = ("#cloud-config", "#!", "#include", "#cloud-boothook", "#part-handler", "## template: jinja")  # of cloud-init
-MAX_USER_DATA = 49149  # bytes: OpenStack takes 65535 in base64
+# The first lines by which cloud-init recognises the type of user data.
+CLOUD_INIT_HEADERS = ("#cloud-config", "#!", "#include", "#cloud-boothook", "#part-handler", "## template: jinja")
+MAX_USER_DATA_BYTES = 49149  # OpenStack's limit is 65535 bytes after base64 encoding
 
 
 def user_data(service: Service, secrets: list[Secret], options: argparse.Namespace) -> str:
@@ -47,8 +48,11 @@ def user_data(service: Service, secrets: list[Secret], options: argparse.Namespa
 
 
 def check_size(service: Service, options: argparse.Namespace) -> None:
-    """Refuse user data that the cloud would refuse, before any token is created. The placeholders are a little longer."""
-    folder = f"secrets/users/{hashlib.sha512().hexdigest()[:86]}/"  # compresses as badly as a subject
+    """Check the size limit of the user data before any token is created.
+
+    The estimate uses placeholders that are slightly longer than the real paths and tokens.
+    """
+    folder = f"secrets/users/{hashlib.sha512().hexdigest()[:86]}/"  # a hash, so that it compresses like a real subject
     placeholders = [Secret(name, folder + path, "x" * 120, datetime.now(timezone.utc)) for name, path in options.secrets]
     size = len(user_data(service, placeholders, options)) + len("\n")
     if size > options.max_size:
@@ -59,7 +63,7 @@ def check_size(service: Service, options: argparse.Namespace) -> None:
 
 
 def named(text: str) -> tuple[str, str]:
-    """Return name and path of a secret from the command line."""
+    """Parse a [NAME=]PATH argument, and return the name and the path."""
     name, path = text.split("=", 1) if re.match("[^/=]*=", text) else ("", text)
     path = path.strip("\r\n/")
     name = name or path.rpartition("/")[2]
@@ -76,7 +80,7 @@ def unit(text: str) -> str:
 
 
 def duration(text: str) -> str:
-    """Return a duration such as 90s, 2h30m or 1d as the server reads it. A number alone counts seconds."""
+    """Convert a duration such as 2h30m to the server's format, such as 9000s. The default unit is seconds."""
     if (seconds := seconds_in(text)) is None:
         raise argparse.ArgumentTypeError(f"the value {DURATION_HELP}")
     return f"{seconds}s"
@@ -91,7 +95,7 @@ def read(path: str) -> bytes:
 
 
 def decoded(data: bytes, errors: str = "strict") -> str:
-    """Return the text of a file as editors save it: UTF-8 or UTF-16, with or without a byte order mark, any line ends."""
+    """Decode UTF-8 or UTF-16 text, remove any byte order mark, and normalise the line endings."""
     utf_16 = data.startswith((codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE))
     return re.sub("\r\n?", "\n", data.decode("utf-16" if utf_16 else "utf-8-sig", errors))
 
@@ -105,7 +109,7 @@ def content(path: str) -> str:
 
 
 def certificates(path: str) -> str:
-    """Return the certificates in a file of PEM or DER as PEM, without the text around them."""
+    """Read the certificates from a PEM or DER file, and return them as PEM without any surrounding text."""
     data = read(path)
     blocks = CERTIFICATE.findall(decoded(data, "replace")) or [ssl.DER_cert_to_PEM_cert(data)]
     pem = "".join(re.sub(r"\s*\n\s*", "\n", block.strip()) + "\n" for block in blocks)
@@ -120,7 +124,7 @@ class Parser(argparse.ArgumentParser):
     """An argument parser whose errors do not repeat the arguments, which can be secrets."""
 
     def error(self, message: str) -> NoReturn:
-        """Cut those messages of argparse that end with the user's input."""
+        """Report a usage error, after removing any user input from argparse's message."""
         quoting = "unrecognized arguments|ambiguous option|ignored explicit argument|invalid int value"
         super().error(re.sub(f"(?s)({quoting}).*", r"\1. Run: secrets-for-vm --help", message))
 
@@ -142,7 +146,7 @@ def arguments() -> argparse.Namespace:
     add("--service", action="append", default=[], type=unit, help="a systemd service on the VM that gets the secrets")
     add("--cloud-config", type=content, metavar="FILE", help="include your own user data from this file")
     add("--ca-file", type=certificates, metavar="FILE", help="CA certificate of the service. Default: system trust store")
-    add("--max-size", type=int, default=MAX_USER_DATA, metavar="BYTES", help="size limit. Default: OpenStack's limit")
+    add("--max-size", type=int, default=MAX_USER_DATA_BYTES, metavar="BYTES", help="size limit. Default: OpenStack's limit")
     add("--tokens", action="store_true", help="only create new tokens, for `open-secrets -` on a VM with this user data")
     add("--wait", type=content, metavar="FILE", help="wait until the tokens in this user data are used or expire")
     add("--login", metavar="VO", help="only log in to this VO with a device code, and print the VAULT_TOKEN")
@@ -155,20 +159,20 @@ def arguments() -> argparse.Namespace:
     names = [name for name, _ in options.secrets]
     if len(set(names)) < len(names):
         parser.error("two secrets have the same name. Write NAME=PATH")
-    if options.cloud_config and not options.cloud_config.lstrip().lower().startswith(FIRST_LINES):
+    if options.cloud_config and not options.cloud_config.lstrip().lower().startswith(CLOUD_INIT_HEADERS):
         parser.error("the first line of the file for --cloud-config must be #cloud-config or begin with #!")
     return options
 
 
 def run(service: Service, options: argparse.Namespace) -> None:
-    """Wrap the secrets and print the user data, wait until they were opened, or log in."""
+    """Run the selected mode: log in (--login), wait for the VM (--wait), or wrap the secrets and print the user data."""
     if options.login:
         print(log_in_with_code(service, options.login))
         return
     if options.wait:
         opened = [wait_until_opened(service, *match) for match in TOKEN.findall(options.wait)]
         sys.exit(not all(opened))
-    # All checks come before the first token, because the operators get an alert for one that nobody opens.
+    # Validate everything before creating the first token, because an unused token triggers an alert for the operators.
     check_size(service, options)
     wrapper = Wrapper(service)
     sizes = {name: wrapper.sizes(name, path) for name, path in options.secrets}
@@ -182,7 +186,7 @@ def run(service: Service, options: argparse.Namespace) -> None:
 
 
 def main() -> None:
-    """Run the command. An error is one line."""
+    """Run the command, and report errors without a traceback."""
     options = arguments()
     try:
         url = service_url(prefer_vault_addr=True)

@@ -1,7 +1,7 @@
-"""Corrects errors of EGI's fedcloudclient for the programs that import it. `fedcloud secret` does not use it.
+"""Patches bugs in EGI's fedcloudclient for programs that import it. `fedcloud secret` does not use this package.
 
-Python imports this file at every start (fedcloudclient_mend.pth). It only installs a hook, which loads the corrections when
-a program imports fedcloudclient. `python -I -m fedcloudclient_mend` lists the errors that remain.
+fedcloudclient_mend.pth imports this file at every Python startup. It only installs an import hook, which applies the patches
+when fedcloudclient is imported. `python -I -m fedcloudclient_mend` lists the remaining bugs.
 """
 
 from __future__ import annotations
@@ -16,7 +16,7 @@ if TYPE_CHECKING:
 
 
 class FixingFinder:
-    """Finds the modules that need a correction."""
+    """Import hook that intercepts the fedcloudclient modules that need patching."""
 
     @staticmethod
     def find_spec(name: str, path: Sequence[str] | None = None, target: ModuleType | None = None) -> ModuleSpec | None:

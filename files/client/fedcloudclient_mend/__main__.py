@@ -1,7 +1,7 @@
-"""Lists the known errors that the installed fedcloudclient has. Needs no service.
+"""Tests the installed fedcloudclient for known bugs, without contacting a server.
 
-Prints a JSON object with the version of the client and the errors (`faults`). Exit code: 0 without errors, otherwise 1. With
---without-mends, it tests the release without the corrections.
+Prints a JSON object with the client's version and its bugs (`faults`), and exits with 1 if there are any. --without-mends
+tests the unpatched client.
 """
 
 from __future__ import annotations
@@ -11,7 +11,7 @@ import json
 import os
 import sys
 import tempfile
-from importlib import import_module  # the client reads its settings at import, and `main` changes them before
+from importlib import import_module  # import fedcloudclient lazily, so that `main` can change its settings first
 from importlib.metadata import version
 from pathlib import Path
 from typing import Any
@@ -20,7 +20,7 @@ SUBJECT = "subject@egi.eu"
 
 
 def segment(part: dict[str, str]) -> str:
-    """Return a part of a JSON Web Token, encoded (RFC 7515, section 2)."""
+    """Encode the header or payload of a JSON Web Token (RFC 7515, section 2)."""
     return base64.urlsafe_b64encode(json.dumps(part).encode()).decode().rstrip("=")
 
 
@@ -32,7 +32,7 @@ def has_no_user_id() -> bool:
 
 
 def cannot_send_encrypted_secrets() -> bool:
-    """Return whether an encrypted secret is not valid in JSON."""
+    """Return whether the client's encrypted secrets cannot be serialised as JSON."""
     secrets: dict[str, Any] = {"name": "value"}
     import_module("fedcloudclient.secret").encrypt_data("passphrase", secrets)
     return not all(isinstance(value, str) for value in secrets.values())
@@ -69,7 +69,7 @@ FAULTS = {
 
 
 def main() -> int:
-    """Print the errors, and return the exit code."""
+    """Print the bugs that were found, and return the exit code."""
     if "--without-mends" in sys.argv[1:]:
         sys.meta_path[:] = [finder for finder in sys.meta_path if type(finder).__name__ != "FixingFinder"]
     for name in [name for name in os.environ if name.startswith("FEDCLOUD_")]:

@@ -1,8 +1,7 @@
-"""Corrects errors of fedcloudclient when its modules are imported. The files of the release are not changed.
+"""Monkey-patches fedcloudclient when its modules are imported. The installed files are not modified.
 
-The releases 1.4.6 and 1.4.7 cannot use the secret management service with an access token, and have other errors. Each
-correction below wraps one function, and only changes wrong calls or results. So it does nothing with a release that no
-longer has the error.
+Releases 1.4.6 and 1.4.7 cannot use the service with an access token, and have other bugs. Each patch wraps one function and
+changes only incorrect calls or results, so it has no effect once the bug is fixed upstream.
 """
 
 from __future__ import annotations
@@ -25,7 +24,7 @@ SECRET_SETTINGS = frozenset({"oidc_access_token", "vault_token", "locker_token",
 def fix_user_id(auth: ModuleType) -> None:
     """Make `OIDCToken.get_user_id` return the subject of the access token.
 
-    The release returns None at the first call: it decodes the token, but drops the result. So every `fedcloud secret`
+    EGI's client returns None at the first call: it decodes the token, but drops the result. So every `fedcloud secret`
     command with an access token ends in a TypeError.
 
     Args:
@@ -42,11 +41,11 @@ def fix_user_id(auth: ModuleType) -> None:
 
 
 def fix_saved_settings(auth: ModuleType) -> None:
-    """Save only the user's own settings after the use of oidc-agent or mytoken.
+    """Save only the user's own settings after oidc-agent or mytoken was used.
 
-    The release saves all current settings to ~/.config/fedcloud/config.yaml, also tokens from the environment in clear text,
-    and default values. Saved settings override the environment. So the client uses the old token from then on, and ignores
-    all variables.
+    The unpatched client saves all settings to ~/.config/fedcloud/config.yaml, including defaults and plaintext tokens from
+    the environment. That file takes precedence over the environment, so the client then keeps using the old token and
+    ignores all variables.
 
     Args:
         auth: the module fedcloudclient.auth.
@@ -58,13 +57,13 @@ def fix_saved_settings(auth: ModuleType) -> None:
 
     @wraps(original)
     def save_config(filename: str, config_data: Mapping[str, Any]) -> None:
-        original(filename, own_settings(config_data, conf.load_config(filename) or {}, conf.DEFAULT_SETTINGS))
+        original(filename, settings_to_save(config_data, conf.load_config(filename) or {}, conf.DEFAULT_SETTINGS))
 
     vars(auth)["save_config"] = save_config
 
 
-def own_settings(settings: Mapping[str, Any], saved: Mapping[str, Any], defaults: Mapping[str, Any]) -> dict[str, Any]:
-    """Return the settings that belong into the user's configuration file.
+def settings_to_save(settings: Mapping[str, Any], saved: Mapping[str, Any], defaults: Mapping[str, Any]) -> dict[str, Any]:
+    """Return the settings that should be saved in the user's configuration file.
 
     Args:
         settings: all current settings.
@@ -82,7 +81,7 @@ def own_settings(settings: Mapping[str, Any], saved: Mapping[str, Any], defaults
 def fix_encryption(helper: ModuleType) -> None:
     """Make `encrypt_data` return text instead of bytes, which are not valid in JSON.
 
-    The release stores the salt as base64 in bytes. This works for lockers, because the client sends them a form. Elsewhere,
+    EGI's client stores the salt as base64 in bytes. This works for lockers, because the client sends them a form. Elsewhere,
     `put --encrypt-key` ends in a TypeError. The stored text is the same in both cases.
 
     Args:
@@ -103,7 +102,7 @@ def fix_encryption(helper: ModuleType) -> None:
 def fix_binary_files(helper: ModuleType) -> None:
     """Make `get --binary-file --output-file` write its file.
 
-    The release opens the file in binary mode with an encoding, which Python refuses. So the module gets its own `open`,
+    EGI's client opens the file in binary mode with an encoding, which Python refuses. So the module gets its own `open`,
     which ignores the encoding in binary mode.
 
     Args:
@@ -119,9 +118,9 @@ def fix_binary_files(helper: ModuleType) -> None:
 
 
 def fix_tracebacks(exception: ModuleType) -> None:
-    """Show only the message of the client's own errors, as for a wrong option.
+    """Print fedcloudclient's own exceptions as a short error message, without a traceback.
 
-    The release does not catch them, so a secret that does not exist gives a long traceback.
+    EGI's client does not catch them, so a secret that does not exist gives a long traceback.
 
     Args:
         exception: the module fedcloudclient.exception.
@@ -140,7 +139,7 @@ def fix_tracebacks(exception: ModuleType) -> None:
 def add_vo_option(secret: ModuleType) -> None:
     """Give `get`, `list`, `put` and `delete` the option --vo.
 
-    The release can address the folder of a VO, but no command has an option for it.
+    EGI's client can address the folder of a VO, but no command has an option for it.
 
     Args:
         secret: the module fedcloudclient.secret.
@@ -161,7 +160,7 @@ def add_vo_option(secret: ModuleType) -> None:
                         f"--vo needs a login for the VO. Run: export VAULT_TOKEN=$(secrets-for-vm --login {vo})"
                     )
                 token.vault_command = partialmethod(token.vault_command, vo=vo)
-                # The release allows only tokens from the web UI. The server decides who has access.
+                # Skip the client's check that the token comes from the web UI. The server enforces access anyway.
                 token.get_vault_auth_method = lambda _: "oidc"
             return original(**options)
 
@@ -177,7 +176,7 @@ def add_vo_option(secret: ModuleType) -> None:
 def add_nodes(vault_auth: ModuleType) -> None:
     """Try the nodes of the service when its generic name is unavailable.
 
-    The release has one address, so after a failover it fails until the old DNS record has expired.
+    EGI's client has one address, so after a failover it fails until the old DNS record has expired.
 
     Args:
         vault_auth: the module fedcloudclient.vault_auth.
@@ -187,7 +186,7 @@ def add_nodes(vault_auth: ModuleType) -> None:
     nodes.use(str(vault_auth.CONF["vault_endpoint"]), sys.modules["fedcloudclient.exception"].ServiceError)
 
 
-FIXES: Mapping[str, Sequence[Callable[[ModuleType], None]]] = {
+FIXES_BY_MODULE: Mapping[str, Sequence[Callable[[ModuleType], None]]] = {
     "fedcloudclient.exception": (fix_tracebacks,),
     "fedcloudclient.auth": (fix_user_id, fix_saved_settings),
     "fedcloudclient.secret": (add_vo_option,),
@@ -200,12 +199,12 @@ FIXES: Mapping[str, Sequence[Callable[[ModuleType], None]]] = {
 
 
 class FixingLoader(SourceFileLoader):
-    """Corrects a module after it was loaded, and before other modules import its functions."""
+    """Patches a module right after loading it, before other modules can import its functions."""
 
     def exec_module(self, module: ModuleType) -> None:
-        """Load the module and correct it. A correction whose function is missing in this release is skipped."""
+        """Load the module and apply its patches. Skip a patch if its target function does not exist in this release."""
         super().exec_module(module)
-        for fix in FIXES[module.__name__]:
+        for fix in FIXES_BY_MODULE[module.__name__]:
             try:
                 fix(module)
             except (AttributeError, KeyError) as error:
@@ -213,8 +212,8 @@ class FixingLoader(SourceFileLoader):
 
 
 def corrected_spec(name: str, path: Sequence[str] | None, target: ModuleType | None) -> ModuleSpec | None:
-    """Return the spec of a module in `FIXES`, with a `FixingLoader`."""
-    spec = PathFinder.find_spec(name, path, target) if name in FIXES else None
+    """Return the spec of a module in `FIXES_BY_MODULE`, with a `FixingLoader`."""
+    spec = PathFinder.find_spec(name, path, target) if name in FIXES_BY_MODULE else None
     if spec is None or not isinstance(spec.loader, SourceFileLoader):
         return None
     spec.loader = FixingLoader(spec.loader.name, spec.loader.path)

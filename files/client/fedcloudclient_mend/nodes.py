@@ -1,6 +1,7 @@
-"""Sends each request for the secret management service once, to a working address: its name, or one of its nodes.
+"""Adds client-side failover to fedcloudclient, as a transport adapter for the requests library.
 
-docs/failover.md has the rules. This is for fedcloudclient, which uses requests. Our commands have their own transport.
+Each request is sent at most once, to the generic name or to a working node. See docs/failover.md. The commands in
+egi_secrets_client have their own implementation.
 """
 
 from __future__ import annotations
@@ -19,18 +20,18 @@ import requests
 from requests.adapters import BaseAdapter, HTTPAdapter
 from urllib3.exceptions import MaxRetryError
 
-HEAD_START = 0.5  # seconds in which only the last working address is tried
-PATIENCE = 15  # seconds to find a working address; longer than an election
+HEAD_START = 0.5  # seconds to wait for the last working address before also trying the others
+PATIENCE = 15  # timeout in seconds for finding a working address; long enough for a leader election
 TIMEOUT = 30  # seconds, for requests without a timeout of their own, such as those for lockers
 
 
 class Nodes(HTTPAdapter):
-    """The transport for the address of the service.
+    """A transport adapter that routes requests for the service to a working address.
 
     Args:
-        url: that address, without a path, in lower case.
+        url: the service's URL, without a path, in lower case.
         nodes: addresses of its nodes. They must have a certificate for the name in `url`.
-        error: class of the client's errors.
+        error: the exception class to raise.
     """
 
     def __init__(self, url: str, nodes: list[str], error: type[Exception]) -> None:
@@ -39,22 +40,22 @@ class Nodes(HTTPAdapter):
         self.addresses = [url, *nodes]  # the last working address is first
 
     def build_connection_pool_key_attributes(self, *arguments: Any, **options: Any) -> Any:  # noqa: ANN401
-        """Verify each certificate for the name of the service, also through a proxy."""
+        """Verify each node's certificate against the service's host name, even when a proxy is used."""
         host, pool = super().build_connection_pool_key_attributes(*arguments, **options)
         return host, {**pool, "server_hostname": urlsplit(self.url).hostname}
 
     def close(self) -> None:
-        """Keep the connections, because all sessions share them."""
+        """Do nothing: the connections must stay open, because all sessions share them."""
 
     def send(self, request: requests.PreparedRequest, **options: Any) -> requests.Response:  # type: ignore[override]  # noqa: ANN401
-        """Send a request once, and return the response. `options`: time limit, CAs and proxies of the session."""
+        """Send a request without retries, and return the response. `options` has the session's timeout, CAs and proxies."""
         if len(self.addresses) > 1:
             self.choose_address(options)
         moved = request.copy()
         moved.url = self.addresses[0] + request.path_url
         try:
             response = super().send(moved, **{**options, "timeout": options.get("timeout") or TIMEOUT})
-            # A standby also redirects a request that it has forwarded, if it got no response.
+            # A standby redirects if it forwarded the request but got no response, so the request may have taken effect.
             if not response.is_redirect:
                 _ = response.content
                 return response
@@ -66,21 +67,27 @@ class Nodes(HTTPAdapter):
         raise self.error(f"{self.addresses[0]}: {problem}. The request may have been carried out, and was not sent again")
 
     def ping(self, address: str, options: dict[str, Any], responses: queue.Queue[tuple[str, int | Exception]]) -> None:
-        """Send a request without a token, which only the active node can refuse. Nothing steps down: that needs PUT."""
+        """Test whether an address can reach the active node, and put the result into `responses`.
+
+        Only the active node can reject this request. It is harmless: it has no token, and a real step-down requires PUT.
+        """
         try:
             request = requests.Request("GET", f"{address}/v1/sys/step-down").prepare()
             response = super().send(request, **{**options, "timeout": PATIENCE})
-            _ = response.content  # then the next request can use the connection
+            _ = response.content  # consume the body, so that the connection can be reused
             responses.put((address, response.status_code))
         except (OSError, ValueError) as error:
             responses.put((address, error))
 
     def choose_address(self, options: dict[str, Any]) -> None:
-        """Move a working address to the front. Ping the last working one first, then all each second."""
+        """Move a working address to the front of the list.
+
+        Ping the last working address first, then all addresses once per second.
+        """
         responses: queue.Queue[tuple[str, int | Exception]] = queue.Queue()
         results: dict[str, int | Exception] = {}
         for targets, seconds in [(self.addresses[:1], HEAD_START), *[(self.addresses, 1.0)] * PATIENCE]:
-            for address in targets:  # no ping waits for another: a resolver, a host or a forwarded request can hang
+            for address in targets:  # in parallel, because a resolver, a host or a forwarded request can hang
                 threading.Thread(target=self.ping, args=(address, options, responses), daemon=True).start()
             deadline = time.monotonic() + seconds
             with suppress(queue.Empty):
@@ -97,11 +104,11 @@ class Nodes(HTTPAdapter):
 
 
 def use(endpoint: str, error: type[Exception]) -> None:
-    """Make all sessions of requests send once, and try the nodes if EGI_SECRETS_NODES names them for this endpoint.
+    """Install the `Nodes` adapter for `endpoint` in every requests session, with the nodes from EGI_SECRETS_NODES.
 
     Args:
         endpoint: address of the service in the client's settings.
-        error: class of the client's errors.
+        error: the exception class to raise.
     """
     value, url = os.environ.get("EGI_SECRETS_NODES", "").strip().lower(), endpoint.rstrip("/").lower()
     url_pattern = "https://[a-z0-9.-]+(:[0-9]{1,5})?"
@@ -115,7 +122,7 @@ def use(endpoint: str, error: type[Exception]) -> None:
     def get_adapter(self: requests.Session, url: str) -> BaseAdapter:
         if not url.lower().startswith(prefix):
             return original(self, url)
-        if not valid:  # only here, so that the client's commands for other services work
+        if not valid:  # raise only now, so that an invalid value does not break requests to other services
             raise error("EGI_SECRETS_NODES is not valid. Use the form https://NAME:8200=https://NODE:8200,https://…")
         return adapter
 

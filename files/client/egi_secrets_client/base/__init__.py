@@ -1,1 +1,1 @@
-"""Settings, transport and logins of both commands. This folder works with the standard library alone."""
+"""Settings, transport and logins, shared by `fedcloud` and `secrets-for-vm`. Requires only the standard library."""

@@ -1,4 +1,4 @@
-"""The address of the service, and those of its nodes."""
+"""Reads the URLs of the service and its nodes from the user's settings."""
 
 from __future__ import annotations
 
@@ -37,7 +37,10 @@ def is_service_of_fedcloud(url: str) -> bool:
 
 
 def _as_url(address: str, source: str) -> str:
-    """Return the URL of the service. The setting `source` may lack https://, or be the URL of the web UI."""
+    """Normalise an address to the base URL of the service.
+
+    The address may lack https://, or point to the web UI. `source` names its setting in the error message.
+    """
     address = address or DEFAULT_SERVICE
     with suppress(ValueError):
         parts = urlsplit(address if "://" in address else f"https://{address}")
@@ -48,7 +51,7 @@ def _as_url(address: str, source: str) -> str:
 
 
 def nodes_of(url: str) -> list[str]:
-    """Return the addresses of the nodes of a service. Nodes that are listed for another URL are ignored."""
+    """Return the node URLs that EGI_SECRETS_NODES (or its default) lists for the service at `url`, if any."""
     value = os.environ.get("EGI_SECRETS_NODES", DEFAULT_NODES).strip().lower()
     url_pattern = "https://[a-z0-9.-]+(:[0-9]{1,5})?"
     if value and not re.fullmatch(f"{url_pattern}={url_pattern}(,{url_pattern})*", value):

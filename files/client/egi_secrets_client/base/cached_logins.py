@@ -14,7 +14,7 @@ from .messages import ProblemError, format_time
 from .private_files import is_private
 from .settings import CONFIG
 
-LOGINS = CONFIG / "logins"  # a file for each login of `fedcloud secret login`
+LOGINS = CONFIG / "logins"  # contains one file per cached login
 
 
 class CachedLogin(NamedTuple):
@@ -25,7 +25,7 @@ class CachedLogin(NamedTuple):
 
     file: Path
     service: str
-    vo: str  # empty: only the user's own folder
+    vo: str  # empty if the login gives access only to the user's own folder
     subject: str
     token: str
     until: float
@@ -48,7 +48,7 @@ def cached_logins() -> list[CachedLogin]:
 
 
 def cached_login(url: str, vo: str) -> CachedLogin | None:
-    """Return the newest login that the service at `url` has issued for a VO. Without a VO, any of its logins matches."""
+    """Return the newest cached login for the service at `url` and this VO. If `vo` is empty, any VO matches."""
     matching = [
         login for login in cached_logins() if login.service == url.lower() and vo in ("", login.vo.removesuffix(".writers"))
     ]

@@ -1,4 +1,4 @@
-"""The tokens that the user gives: in options and settings, or through mytoken and oidc-agent."""
+"""Gets the user's tokens from command-line options, settings, a mytoken server or oidc-agent."""
 
 from __future__ import annotations
 
@@ -15,31 +15,31 @@ from .proxies import ProxyError, proxy_for
 from .service import CA_VARIABLES, tls_context
 from .settings import DEFAULT_SETTINGS, remember_account, setting
 
-Options = Mapping[str, Optional[str]]  # command-line options, by the name of their setting. None: not given
+Options = Mapping[str, Optional[str]]  # setting name → value of its command-line option, or None if not given
 
-# The beginnings of liboidcagent's errors if there is no agent, or it does not know the account.
-NO_ACCOUNT = ("No account configured", "Could not connect to oidc-agent", "OIDC_SOCK env var not set")
-ROTATED = (
+# Prefixes of the errors that liboidcagent raises if no agent is running or the account is unknown.
+NO_ACCOUNT_ERROR_PREFIXES = ("No account configured", "Could not connect to oidc-agent", "OIDC_SOCK env var not set")
+MYTOKEN_ROTATED_WARNING = (
     "The mytoken server has rotated your mytoken, so it will not work again. This command does not store the new one. "
     "Create a mytoken without rotation, or let the mytoken client get the access token for OIDC_ACCESS_TOKEN"
 )
 
 
 def clean(token: str) -> str:
-    """Return a token without the line end or the byte order mark of its file."""
+    """Strip whitespace and non-ASCII characters from a token, such as a newline or byte order mark copied from a file."""
     return re.sub("[^!-~]", "", token)
 
 
 def credential(variable: str) -> str:
-    """Return a token or an id from the environment, without the line end or the byte order mark of its file."""
+    """Return the credential in an environment variable, stripped of whitespace and any byte order mark."""
     value = os.environ.get(variable, "").lstrip("\ufeff").strip()
-    if not re.fullmatch("[!-~]*", value):  # Python's own error would print it
+    if not re.fullmatch("[!-~]*", value):  # reject it here, because Python's own error message would leak the value
         raise ProblemError(f"{variable} has a space, a line break or another invalid character. Set it again")
     return value
 
 
 def _option_or_setting(options: Options, name: str) -> str:
-    """Return the value of an option, or else of the setting with its name. An empty option turns the setting off."""
+    """Return a command-line option, falling back to the setting of the same name. Even an empty option takes precedence."""
     value = options.get(name)
     return setting(name) if value is None else value
 
@@ -55,7 +55,11 @@ def given_token(options: Options, name: str) -> str:
 def find_access_token(options: Options) -> str:
     """Return an access token from mytoken, else from oidc-agent, else from the settings. Empty if none of them is set."""
     failures = []
-    for source in (_from_mytoken, _from_agent, lambda options: given_token(options, "oidc_access_token")):
+    for source in (
+        _access_token_from_mytoken,
+        _access_token_from_agent,
+        lambda options: given_token(options, "oidc_access_token"),
+    ):
         try:
             access_token = source(options)
         except ProblemError as error:
@@ -70,7 +74,7 @@ def find_access_token(options: Options) -> str:
     return ""
 
 
-def _from_mytoken(options: Options) -> str:
+def _access_token_from_mytoken(options: Options) -> str:
     """Exchange a mytoken for an access token. See https://mytoken-docs.data.kit.edu, "Access Token Endpoint"."""
     if not (mytoken := given_token(options, "mytoken")):
         return ""
@@ -91,7 +95,7 @@ def _from_mytoken(options: Options) -> str:
         with urllib.request.urlopen(request, timeout=30, context=tls_context(CA_VARIABLES[2:])) as response:  # noqa: S310
             content = dict(json.load(response))
         if content.get("token_update"):
-            warn(ROTATED)
+            warn(MYTOKEN_ROTATED_WARNING)
         if access_token := clean(content["access_token"]):
             return access_token
     except OSError as error:
@@ -101,7 +105,7 @@ def _from_mytoken(options: Options) -> str:
     raise ProblemError(f"{server} did not return a valid mytoken response. Check FEDCLOUD_MYTOKEN_SERVER")
 
 
-def _from_agent(options: Options) -> str:
+def _access_token_from_agent(options: Options) -> str:
     """Get an access token from oidc-agent. A missing agent or account is an error only with --oidc-agent-account."""
     account, named = _option_or_setting(options, "oidc_agent_account"), bool(options.get("oidc_agent_account"))
     if not account or not (named or os.environ.keys() & {"OIDC_SOCK", "OIDC_REMOTE_SOCK"}):
@@ -114,7 +118,7 @@ def _from_agent(options: Options) -> str:
     try:
         access_token = liboidcagent.get_access_token(account, min_valid_period=seconds, application_hint="fedcloudclient")
     except (liboidcagent.OidcAgentError, OSError, ValueError, KeyError) as error:
-        if not named and str(error).startswith(NO_ACCOUNT):
+        if not named and str(error).startswith(NO_ACCOUNT_ERROR_PREFIXES):
             return ""
         raise ProblemError(f"oidc-agent returned no access token for {account}: {' '.join(str(error).split())}") from None
     remember_account(account)

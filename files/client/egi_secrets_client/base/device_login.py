@@ -1,4 +1,4 @@
-"""The login with a device code."""
+"""Logs a user in with the OAuth device authorization flow."""
 
 from __future__ import annotations
 
@@ -28,7 +28,7 @@ def log_in_with_code(service: Service, role: str, more_causes: dict[str, str] | 
     code = f", enter the code {authorization['user_code']}," if authorization.get("user_code") else ""
     inform(f"Open this page on any device{code} and sign in: {authorization['auth_url']}")
     pause = int(authorization["poll_interval"])
-    while True:  # the server returns an error when the code expires
+    while True:  # no timeout is needed: the server returns an error when the code expires
         time.sleep(pause)
         try:
             response = service.request(

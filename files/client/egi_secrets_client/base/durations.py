@@ -5,15 +5,15 @@ from __future__ import annotations
 import math
 import re
 
-UNITS = {"ms": 0.001, "s": 1, "min": 60, "m": 60, "h": 3600, "d": 86400, "w": 604800, "y": 31536000}
-DURATION = re.compile(rf"([0-9]{{1,12}}(?:\.[0-9]+)?) ?({'|'.join(UNITS)}) ?")
+SECONDS_PER_UNIT = {"ms": 0.001, "s": 1, "min": 60, "m": 60, "h": 3600, "d": 86400, "w": 604800, "y": 31536000}
+DURATION = re.compile(rf"([0-9]{{1,12}}(?:\.[0-9]+)?) ?({'|'.join(SECONDS_PER_UNIT)}) ?")
 DURATION_HELP = "is not a duration between 1s and 1y. Examples: 90s, 2h30m, 1d"
 
 
 def seconds_in(text: str) -> int | None:
-    """Return the seconds of a duration such as 90s, 2h30m or 1d, or None. A number alone counts seconds."""
+    """Convert a duration such as 90s, 2h30m or 1d to seconds; None if it is invalid. The default unit is seconds."""
     with_unit = text.strip() + "s" * text.strip().isdecimal()
-    seconds = sum(float(amount) * UNITS[name] for amount, name in DURATION.findall(with_unit))
-    if DURATION.sub("", with_unit) or not 1 <= seconds <= UNITS["y"]:
+    seconds = sum(float(amount) * SECONDS_PER_UNIT[name] for amount, name in DURATION.findall(with_unit))
+    if DURATION.sub("", with_unit) or not 1 <= seconds <= SECONDS_PER_UNIT["y"]:
         return None
     return math.ceil(round(seconds, 3))

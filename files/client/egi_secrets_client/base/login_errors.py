@@ -10,7 +10,7 @@ from .messages import ProblemError
 from .service import RefusedError
 
 NO_DEVICE_GRANT = "Check-in does not allow device codes for this service. Ask its operators to allow that grant"
-WRONG_CLIENT = (
+WRONG_OIDC_CLIENT_HINT = (
     "Check-in does not accept the credentials of this service. Ask its operators to check its client secret and id: "
     "vault_config_web_client_secret, vault_config_web_client_id. The client must also allow client_secret_post"
 )
@@ -32,20 +32,21 @@ CAUSES = {
     "access_denied": "The code was rejected at Check-in",
     "expired_token": "The code was not confirmed in time. Run this again",
     "missing OAuth state": "The code was not confirmed in time, or another server became active. Run this again",
-    # Keycloak has `unauthorized_client` both for a wrong secret and for a missing grant, so its description comes first.
+    # Keycloak returns `unauthorized_client` for both a wrong client secret and a missing grant. To tell them apart, match
+    # the error description before the error code.
     "Device Authorization Grant": NO_DEVICE_GRANT,
     "device_code is not allowed": NO_DEVICE_GRANT,
     "code_challenge": "Check-in requires PKCE, which device logins cannot use. Ask the operators of the service to make "
     "PKCE optional for its web client",
-    "unauthorized_client": WRONG_CLIENT,
-    "invalid_client": WRONG_CLIENT,
+    "unauthorized_client": WRONG_OIDC_CLIENT_HINT,
+    "invalid_client": WRONG_OIDC_CLIENT_HINT,
     "invalid_scope": "Check-in does not allow a scope that this service asks for. Ask its operators",
 }
 
 
 def login_error(error: RefusedError, role: str, causes: dict[str, str]) -> ProblemError:
     """Return the error for a refused login: the server's message, and the first matching explanation in `causes`."""
-    if error.status == HTTPStatus.TOO_MANY_REQUESTS:  # the credentials were not examined
+    if error.status == HTTPStatus.TOO_MANY_REQUESTS:  # rate limited, so the credentials are not the cause
         return error
     description = error.description
     with suppress(ValueError, KeyError):  # the server includes Check-in's error response (RFC 6749, section 5.2)

@@ -1,4 +1,7 @@
-"""Chooses the login of a command: a locker, a token of the service, an access token, and last a cached login."""
+"""Chooses the credentials for a command.
+
+The order of precedence is: locker token, OpenBao/Vault token, Check-in access token, cached login.
+"""
 
 from __future__ import annotations
 
@@ -16,24 +19,24 @@ from .messages import ProblemError, UsageError, warn
 from .service import SUSPENDED, RefusedError, Service
 from .settings import TOKEN_SETTINGS, from_environment, setting
 
-NO_LOGIN = (
+NO_LOGIN_MESSAGE = (
     "No login found. Run `fedcloud secret login`, or set OIDC_ACCESS_TOKEN, FEDCLOUD_VAULT_TOKEN or FEDCLOUD_LOCKER_TOKEN"
 )
-LOG_IN = "export VAULT_TOKEN=$(secrets-for-vm --login {role})"
-VM_VARIABLES = ("VAULT_TOKEN", "VAULT_ROLE_ID", "OIDC_ACCESS_TOKEN")  # secrets-for-vm prefers these, in this order
+VO_LOGIN_COMMAND = "export VAULT_TOKEN=$(secrets-for-vm --login {role})"
+VM_LOGIN_VARIABLES = ("VAULT_TOKEN", "VAULT_ROLE_ID", "OIDC_ACCESS_TOKEN")  # for secrets-for-vm, by precedence
 
 
 class Login(NamedTuple):
-    """A token of the service.
+    """An OpenBao/Vault token, and how it was obtained.
 
     Attributes:
         service: the service at which the token is valid.
         token: the token.
         subject: the name of its user's folder, if it is known without a request.
-        is_locker: it is a locker. Each request is one of its uses.
+        is_locker: whether it is a locker token, for which each request consumes one use.
         is_new: this command has logged in to get it, so no other command uses it.
         is_orchestrator: it is from an AppRole, which may only wrap secrets.
-        cached: it is from `fedcloud secret login`.
+        cached: the cache entry, if the token is from `fedcloud secret login`.
     """
 
     service: Service
@@ -49,14 +52,14 @@ class Login(NamedTuple):
 
 
 def login_for_folder(service: Service, options: Options) -> Login:
-    """Return the login of `fedcloud secret` for a locker, the user's own folder, or the folder of the VO in --vo."""
+    """Return the login that `fedcloud secret` uses to access a locker, the user's own folder, or the folder in --vo."""
     vo = options.get("vo")
     if vo and given_token(options, "locker_token"):
         raise UsageError("A locker token cannot access the folder of a VO. Unset FEDCLOUD_LOCKER_TOKEN")
-    if login := _from_settings(service, options, vo or "") or _from_cache(service, options, vo or ""):
+    if login := _login_from_settings(service, options, vo or "") or _login_from_cache(service, options, vo or ""):
         return login
     if not vo:
-        raise ProblemError(NO_LOGIN)
+        raise ProblemError(NO_LOGIN_MESSAGE)
     raise UsageError(writers_advice(vo) or f"--vo needs a login for the VO. Run: fedcloud secret login --vo {vo}")
 
 
@@ -67,33 +70,37 @@ def writers_advice(vo: str) -> str:
 
 
 def login_for_new_locker(service: Service, options: Options) -> Login:
-    """Return the login that creates a locker. An access token comes first, because its login can last longest."""
-    if options.get("oidc_access_token") is None:  # as in EGI's client, the variable overrides the file here
+    """Return the login to use as a new locker's parent. An access token is preferred, as it gives the longest lifetime."""
+    # As in EGI's client, the environment takes precedence over config.yaml for this command.
+    if options.get("oidc_access_token") is None:
         options = {**options, "oidc_access_token": from_environment().get("oidc_access_token") or None}
-    if login := _from_access_token(service, options):
+    if login := _login_from_access_token(service, options):
         return login
     if token := given_token(options, "vault_token"):
         return Login(service, token)
-    if login := _from_cache(service, options, ""):
+    if login := _login_from_cache(service, options, ""):
         return login
     raise ProblemError("No login found. Run `fedcloud secret login`, or set OIDC_ACCESS_TOKEN")
 
 
 def login_for_vm(service: Service, vo: str) -> Login:
-    """Return the login of `secrets-for-vm`: from its own variables, or else the one of `fedcloud secret`."""
+    """Return the login for `secrets-for-vm`.
+
+    Its environment variables take precedence over the credentials of `fedcloud secret`.
+    """
     if locker := credential("FEDCLOUD_LOCKER_TOKEN"):
         return Login(service, locker, is_locker=True)
-    if variable := next(filter(credential, VM_VARIABLES), None):
-        return _from_vm_variable(service, variable, vo)
-    options = {"oidc_agent_account": ""}  # oidc-agent needs a library, which a copy of secrets-for-vm does not have
-    login = _from_settings(service, options, vo) if is_service_of_fedcloud(service.url) else None
-    if login := login or _from_cache(service, options, vo, ("FEDCLOUD_LOCKER_TOKEN", "VAULT_TOKEN", "VAULT_ROLE_ID")):
+    if variable := next(filter(credential, VM_LOGIN_VARIABLES), None):
+        return _login_from_vm_variable(service, variable, vo)
+    options = {"oidc_agent_account": ""}  # disable oidc-agent: the standalone secrets-for-vm lacks its library
+    login = _login_from_settings(service, options, vo) if is_service_of_fedcloud(service.url) else None
+    if login := login or _login_from_cache(service, options, vo, ("FEDCLOUD_LOCKER_TOKEN", "VAULT_TOKEN", "VAULT_ROLE_ID")):
         return login
-    advice = f". For the VO, run: {LOG_IN.format(role=vo)}" if vo else ", or run: fedcloud secret login"
+    advice = f". For the VO, run: {VO_LOGIN_COMMAND.format(role=vo)}" if vo else ", or run: fedcloud secret login"
     raise ProblemError(f"No login found. Set OIDC_ACCESS_TOKEN, VAULT_TOKEN or FEDCLOUD_LOCKER_TOKEN{advice}")
 
 
-def _from_vm_variable(service: Service, variable: str, vo: str) -> Login:
+def _login_from_vm_variable(service: Service, variable: str, vo: str) -> Login:
     value = credential(variable)
     for name in TOKEN_SETTINGS:
         if clean(setting(name)) not in ("", value, clean(os.environ.get("OIDC_ACCESS_TOKEN", ""))):
@@ -104,24 +111,25 @@ def _from_vm_variable(service: Service, variable: str, vo: str) -> Login:
         body = {"role_id": value, "secret_id": credential("VAULT_SECRET_ID")}
         login = _log_in(service, "approle", body, {"": "Ask the operators of the service for a new secret ID"})
         return login._replace(is_orchestrator=True)
-    missing = f"Access tokens of EGI Check-in do not list your VOs. Run: {LOG_IN}"
+    missing = f"Access tokens of EGI Check-in do not list your VOs. Run: {VO_LOGIN_COMMAND}"
     return _log_in(service, "jwt", {"jwt": value, "role": vo}, {**CAUSES, "is missing": missing})
 
 
-def _from_settings(service: Service, options: Options, vo: str) -> Login | None:
+def _login_from_settings(service: Service, options: Options, vo: str) -> Login | None:
     locker, token = given_token(options, "locker_token"), given_token(options, "vault_token")
-    if vo:  # access tokens of Check-in do not say in which VOs their user is
+    if vo:  # an access token would not work, because Check-in does not list the user's VOs in it
         token = token or clean(os.environ.get("VAULT_TOKEN", ""))
         return Login(service, token) if token else None
     if locker or token:
         return Login(service, locker or token, is_locker=bool(locker))
-    return _from_access_token(service, options)
+    return _login_from_access_token(service, options)
 
 
-def _from_cache(service: Service, options: Options, vo: str, own_variables: tuple[str, ...] = ()) -> Login | None:
-    """Return the cached login. Warn if it replaces an empty variable, which was probably meant to hold another login.
+def _login_from_cache(service: Service, options: Options, vo: str, own_variables: tuple[str, ...] = ()) -> Login | None:
+    """Return the cached login, if there is one.
 
-    An empty option or an empty OIDC_ACCESS_TOKEN is a way to turn that login off, and causes no warning.
+    Warn if a token variable is set but empty, because the user probably intended to use other credentials. An empty option
+    or an empty OIDC_ACCESS_TOKEN deliberately disables those credentials, so it causes no warning.
     """
     if not (cached := cached_login(service.url, vo)):
         return None
@@ -132,7 +140,7 @@ def _from_cache(service: Service, options: Options, vo: str, own_variables: tupl
     return Login(service, cached.token, cached.subject, cached=cached)
 
 
-def _from_access_token(service: Service, options: Options) -> Login | None:
+def _login_from_access_token(service: Service, options: Options) -> Login | None:
     if not (access_token := find_access_token(options)):
         return None
     try:

@@ -1,4 +1,4 @@
-"""Errors and warnings. A message never contains a value, a token, or an argument that could be one."""
+"""Errors and warnings for the user. They must never contain a secret value or token, or an argument that might be one."""
 
 from __future__ import annotations
 
@@ -6,7 +6,7 @@ import sys
 import time
 from typing import NoReturn
 
-MAX_SHOWN = 300  # characters of a path or key in a message
+MAX_SHOWN_LENGTH = 300  # longer paths and keys are truncated in messages
 
 
 class ProblemError(Exception):
@@ -29,17 +29,20 @@ def warn(text: str) -> None:
 
 
 def format_time(seconds: float) -> str:
-    """Return seconds since 1970 as a time for a message."""
+    """Format a Unix timestamp for display, in UTC."""
     return time.strftime("%Y-%m-%d %H:%M UTC", time.gmtime(seconds))
 
 
 def redacted(argument: str) -> str:
-    """Return a path or key for a message, without the text after `=`: the user may have typed KEY=VALUE in its place."""
+    """Make a path or key safe to print. Text after `=` is hidden, in case the user passed KEY=VALUE by mistake."""
     name, equals, _ = argument.partition("=")
-    return f"{name[:MAX_SHOWN]}…" if len(name) > MAX_SHOWN else name + "=…" * bool(equals)
+    return f"{name[:MAX_SHOWN_LENGTH]}…" if len(name) > MAX_SHOWN_LENGTH else name + "=…" * bool(equals)
 
 
 def exit_interrupted() -> NoReturn:
-    """Let Python exit by SIGINT, without a traceback. After an ordinary exit, even with 130, a shell continues its loop."""
+    """Terminate by SIGINT, without a traceback.
+
+    This also stops a calling shell loop, which would continue after a normal exit, even with exit code 130.
+    """
     sys.excepthook = lambda *_: None
     raise KeyboardInterrupt

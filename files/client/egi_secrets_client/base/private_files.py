@@ -1,4 +1,4 @@
-"""Files that only their user can read."""
+"""Writes and checks files that only their owner may read."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The user's proxy. Python speaks plain HTTP to a proxy, whatever scheme its URL has."""
+"""Reads the user's HTTP proxy settings. Python always connects to a proxy over plain HTTP, even for an https:// URL."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ class Proxy:
 
     def __init__(self, variable: str, url: str) -> None:
         scheme, rest = url.split("://", 1) if re.match(r"[\w+.-]+://", url) else ("http", url)
-        credentials, _, location = rest.rpartition("@")  # urlsplit would take a password with / or # for the host
+        credentials, _, location = rest.rpartition("@")  # not urlsplit, which misparses passwords that contain / or #
         self.address, self.problem = location.partition("/")[0], ""
         self.headers: dict[str, str] = {}
         if re.match("[^:]+:.", credentials):
@@ -35,7 +35,7 @@ class Proxy:
         unsupported = f"{variable} has the scheme {scheme}://, but only http:// proxies are supported"
         if not re.fullmatch(r"([\w.-]+|\[[\w:.%]+\])(:[0-9]{0,5})?", self.address):
             self.address, self.problem = "", f"{variable} is not a valid URL. Use the form http://HOST:PORT"
-        elif scheme.lower() == "https" and not self.headers:  # a common misspelling for a plain proxy, which works
+        elif scheme.lower() == "https" and not self.headers:  # users often write https:// for a plain HTTP proxy
             warn(f"{unsupported}. Trying http://{self.address}")
         elif scheme.lower() != "http":
             self.problem = f"{unsupported}. Nothing was sent to {self.address}. Change {variable}, or set no_proxy"
@@ -47,7 +47,7 @@ _parsed_proxy = cache(Proxy)  # so that a command warns only once
 def proxy_for(url: str) -> Proxy | None:
     """Return the proxy that the user's settings select for a URL."""
     if sys.platform == "linux" and not any(name.lower().endswith("_proxy") for name in os.environ):
-        return None  # saves a slow import
+        return None  # return early to avoid the slow import below
     import urllib.request
 
     target = urlsplit(url)

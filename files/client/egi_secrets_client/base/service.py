@@ -1,4 +1,4 @@
-"""The API of the service. Its errors become messages for the user."""
+"""Client for the service's HTTP API. It converts errors to messages for the user."""
 
 from __future__ import annotations
 
@@ -18,12 +18,13 @@ from .messages import ProblemError, redacted, warn
 from .transport import LostResponseError, Request, Response, Route, has_unknown_ca
 from .values import as_json, from_json
 
-CA_VARIABLES = ("VAULT_CACERT", "VAULT_CAPATH", "REQUESTS_CA_BUNDLE", "CURL_CA_BUNDLE")  # the first that is set counts
+CA_VARIABLES = ("VAULT_CACERT", "VAULT_CAPATH", "REQUESTS_CA_BUNDLE", "CURL_CA_BUNDLE")  # in order of precedence
 MAX_REQUEST = 1 << 20  # bytes
-TOO_LARGE = "The secret is too large. The limit is 1 MiB, or 750 kB for a binary file"
-REVOKE_WAIT = 5  # seconds that a finished command waits for the revocation of its tokens
-RATE_LIMITED = "Too many requests come from your IP address. Start fewer commands at once, or try again later"
-LOCKER_QUOTA = "Its owner may also have exceeded their quota for lockers"  # checking would spend a use
+TOO_LARGE_MESSAGE = "The secret is too large. The limit is 1 MiB, or 750 kB for a binary file"
+REVOCATION_TIMEOUT = 5  # seconds that a finished command waits for the revocation of its tokens
+RATE_LIMIT_HINT = "Too many requests come from your IP address. Start fewer commands at once, or try again later"
+# Only a guess, because checking the quota would consume one of the locker's uses.
+LOCKER_QUOTA = "Its owner may also have exceeded their quota for lockers"
 SUSPENDED = (
     "You have exceeded your quota for wrapped responses, so your reads and writes are refused. Stop the program that "
     "wraps secrets, and wait a day. If that does not help, ask the operators of the service"
@@ -42,7 +43,7 @@ class RefusedError(ProblemError):
         if redacted(path) != path:  # some errors of the server quote the path
             description = redacted(description)
         self.status, self.date, self.description = response.status, response.date, description or "no description"
-        advice = f". {RATE_LIMITED}" if self.status == HTTPStatus.TOO_MANY_REQUESTS else ""
+        advice = f". {RATE_LIMIT_HINT}" if self.status == HTTPStatus.TOO_MANY_REQUESTS else ""
         super().__init__(f"The service returned an error: {self.description} (HTTP {self.status}){advice}")
 
 
@@ -54,7 +55,7 @@ class UnreachableError(ProblemError):
     """A request was not sent, because no node could be reached."""
 
 
-def _ca_variable(variables: Sequence[str]) -> str:
+def _first_set_variable(variables: Sequence[str]) -> str:
     return next((name for name in variables if os.environ.get(name)), "")
 
 
@@ -62,19 +63,19 @@ def _ca_location(variable: str) -> dict[str, Any]:
     return {"capath" if Path(os.environ[variable]).is_dir() else "cafile": os.environ[variable]}
 
 
-def _unreadable_ca(variable: str) -> str:
+def _unreadable_ca_message(variable: str) -> str:
     return f"{variable} is {os.environ[variable]}, which is not a readable file with PEM certificates. Correct it"
 
 
 def tls_context(variables: Sequence[str] = CA_VARIABLES) -> ssl.SSLContext:
-    """Return a context that trusts the CAs in the first of these variables, or those of the system."""
-    if name := _ca_variable(variables):
+    """Return a TLS context that trusts the CAs from the first of these variables that is set, or else the system's CAs."""
+    if name := _first_set_variable(variables):
         try:
             return ssl.create_default_context(**_ca_location(name))
         except OSError:
-            raise ProblemError(_unreadable_ca(name)) from None
+            raise ProblemError(_unreadable_ca_message(name)) from None
     context = ssl.create_default_context()
-    if not ssl.get_default_verify_paths().cafile:  # as on macOS
+    if not ssl.get_default_verify_paths().cafile:  # no system CA file (as on macOS): fall back to certifi
         with suppress(ImportError):
             import certifi
 
@@ -83,18 +84,21 @@ def tls_context(variables: Sequence[str] = CA_VARIABLES) -> ssl.SSLContext:
 
 
 def combined_tls_context() -> ssl.SSLContext:
-    """Return a context that trusts the system's CAs and also those in the variables, which may be for another service."""
+    """Return a TLS context that trusts both the system's CAs and those from CA_VARIABLES.
+
+    The system's CAs are kept because the user may have set the variables for a different service.
+    """
     context = tls_context(())
-    if name := _ca_variable(CA_VARIABLES):
+    if name := _first_set_variable(CA_VARIABLES):
         try:
             context.load_verify_locations(**_ca_location(name))
         except OSError:
-            warn(_unreadable_ca(name))
+            warn(_unreadable_ca_message(name))
     return context
 
 
 class Service:
-    """The service, for the duration of one command. Call `close` at the end.
+    """An API client that lasts for one command. Call `close` when the command ends.
 
     Args:
         url: its address.
@@ -112,12 +116,14 @@ class Service:
         self.temporary: set[str] = set()
         self._retry = True
         self._route = Route(url, self.nodes, context or tls_context())
-        self._ca_advice = ca_advice or f"Set {_ca_variable(CA_VARIABLES) or 'SSL_CERT_FILE'} to the file of that CA"
+        self._ca_advice = ca_advice or f"Set {_first_set_variable(CA_VARIABLES) or 'SSL_CERT_FILE'} to the file of that CA"
 
     def request(
         self, method: str, path: str, token: str = "", body: object = None, part: str = "", *, wrap_ttl: str = ""
     ) -> dict[str, Any]:
-        """Send a request for a path below /v1/. Return one field of the response, such as "data". Numbers are `Number`.
+        """Send a request to a path below /v1/, and return the field `part` of the response, such as "data".
+
+        JSON numbers are returned as `Number` objects.
 
         Raises:
             RefusedError: the server has returned an error.
@@ -135,14 +141,14 @@ class Service:
                     raise RefusedError(response, path)
                 return dict(from_json(response.body)[part]) if part else {}
         except ProblemError as error:
-            # The server can close the connection before it has read the whole request.
+            # An oversized request can fail with a network error, because the server may close the connection early.
             if len(data or "") > MAX_REQUEST and getattr(error, "status", 0) != HTTPStatus.FORBIDDEN:
-                raise ProblemError(f"{TOO_LARGE}. {error}") from None
+                raise ProblemError(f"{TOO_LARGE_MESSAGE}. {error}") from None
             raise
 
     @contextmanager
     def without_retries(self) -> Iterator[None]:
-        """Do not wait for the rate limit, because the caller retries with its own time limit."""
+        """Temporarily disable retries of rate-limited requests, for callers that have their own retry loop and timeout."""
         self._retry = False
         try:
             yield
@@ -179,7 +185,10 @@ class Service:
         return info
 
     def is_suspended(self, token: str) -> bool:
-        """Return whether a quota blocks the reads of a token. Only such a token gets 404 instead of 403 for this path."""
+        """Return whether a token is suspended for exceeding a quota.
+
+        This requests a marker path, which returns 404 for suspended tokens and 403 for all others.
+        """
         try:
             self.request("GET", "egi-secrets-suspended", token)
         except ProblemError as error:
@@ -197,4 +206,4 @@ class Service:
 
         thread = threading.Thread(target=revoke, daemon=True)
         thread.start()
-        thread.join(REVOKE_WAIT)
+        thread.join(REVOCATION_TIMEOUT)

@@ -11,7 +11,8 @@ from pathlib import Path
 from .messages import warn
 from .private_files import private_file
 
-# For a user without a home, Path.home fails, and a relative path would be in the working directory.
+# Support users without a home directory: Path.home() would raise, and without the leading "/" an unexpanded "~" would be
+# relative to the working directory.
 CONFIG = Path("/", os.path.expanduser("~/.config/fedcloud"))  # noqa: PTH111
 TOKEN_SETTINGS = ("oidc_access_token", "vault_token", "locker_token", "mytoken")
 DEFAULT_SETTINGS = {
@@ -39,22 +40,25 @@ def _config_file() -> Path:
 
 
 @cache
-def _saved() -> dict[str, object] | None:
-    """Return the settings in the file. None: it cannot be used."""
+def _load_config_file() -> dict[str, object] | None:
+    """Return the settings in the configuration file, or None if it cannot be read or parsed."""
     if not os.path.isfile(_config_file()):  # noqa: PTH113 - also in a home that cannot be entered
         return {}
     try:
         import yaml
     except ImportError:
-        return _saved_lines()
+        return _load_config_without_yaml()
     with suppress(OSError, ValueError, TypeError, yaml.YAMLError):
         return dict(yaml.safe_load(_config_file().read_bytes()) or {})
     warn(f"{_config_file()} is ignored, because it cannot be read as YAML. Correct or delete it")
     return None
 
 
-def _saved_lines() -> dict[str, object] | None:
-    """Read the lines `name: word` that EGI's client writes. A copy of secrets-for-vm may have no library for YAML."""
+def _load_config_without_yaml() -> dict[str, object] | None:
+    """Parse only the simple `name: value` lines that EGI's client writes.
+
+    This is the fallback for a standalone secrets-for-vm on a machine without PyYAML.
+    """
     with suppress(OSError, ValueError):
         text = _config_file().read_text(encoding="utf-8-sig")
         lines = re.findall(r"""(?m)^(\w+): +(['"]?)([^\s'"]*)\2(?: +#.*| *)$""", text)
@@ -64,20 +68,20 @@ def _saved_lines() -> dict[str, object] | None:
 
 def setting(name: str) -> str:
     """Return a setting. Empty if it is not set."""
-    value = {**DEFAULT_SETTINGS, **from_environment(), **(_saved() or {})}.get(name)
+    value = {**DEFAULT_SETTINGS, **from_environment(), **(_load_config_file() or {})}.get(name)
     return "" if value is None else str(value)
 
 
 def remember_account(account: str) -> None:
     """Make an account of oidc-agent the default for later commands, as EGI's client does."""
-    name, saved = "oidc_agent_account", _saved()
+    name, saved = "oidc_agent_account", _load_config_file()
     if saved is None or account == setting(name) or (name in from_environment() and name not in saved):
         return
-    if _config_file() != CONFIG / "config.yaml":  # a file that the user has named is never written
+    if _config_file() != CONFIG / "config.yaml":  # never modify a custom configuration file
         return
     import yaml
 
-    with suppress(OSError):  # the command works without it
+    with suppress(OSError):  # saving the account is optional
         CONFIG.mkdir(0o700, parents=True, exist_ok=True)
         with private_file(str(_config_file())) as file:
             file.write(yaml.safe_dump({**saved, name: account}).encode())

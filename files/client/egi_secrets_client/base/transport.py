@@ -1,4 +1,4 @@
-"""Sends requests to an available node, over one connection. docs/failover.md has the rules."""
+"""Sends requests to an available node over a persistent connection. See docs/failover.md for how the node is chosen."""
 
 from __future__ import annotations
 
@@ -17,11 +17,11 @@ from urllib.parse import quote, urlsplit
 from .proxies import Proxy, ProxyError, proxy_for
 from .version import VERSION
 
-HEAD_START = 0.5  # seconds in which only the last working address is tried
-PATIENCE = 15  # seconds to find a working address; longer than an election
+HEAD_START = 0.5  # seconds to wait for the last working address before also trying the others
+PATIENCE = 15  # timeout in seconds for finding a working address; long enough for a leader election
 TIMEOUT = 30  # seconds without data after which a request fails
 RATE_LIMIT_PAUSES = (0.5, 1, 1, 2, 2, 4, 4, 4)  # seconds; each is multiplied by a random factor of 0.5 to 1.5
-UNKNOWN_CA = (2, 18, 19, 20, 21)  # OpenSSL's codes for a certificate without a trusted issuer
+UNKNOWN_CA_CODES = (2, 18, 19, 20, 21)  # OpenSSL's codes for a certificate without a trusted issuer
 
 
 class Request(NamedTuple):
@@ -45,13 +45,14 @@ class LostResponseError(OSError):
     """A request was sent, and its result is unknown."""
 
 
-# Only the active node can refuse this request. It has no token, and nothing steps down: that needs PUT.
+# Tests whether a node can reach the active node, which is the only one that can reject this request. It is harmless: it has
+# no token, and a real step-down requires PUT.
 PING = Request("GET", "sys/step-down", {})
 
 
 def has_unknown_ca(error: object) -> bool:
     """Return whether a connection has failed because no trusted CA has signed the certificate."""
-    return getattr(error, "verify_code", None) in UNKNOWN_CA
+    return getattr(error, "verify_code", None) in UNKNOWN_CA_CODES
 
 
 class Connection:
@@ -72,8 +73,11 @@ class Connection:
                 self._prefix, self._headers = url, self._headers | proxy.headers
 
     def start(self, request: Request) -> http.client.HTTPResponse:
-        """Send a request, and wait for the headers of its response. Raises OSError, or LostResponseError once it is sent."""
-        if self._http.sock and select.select([self._http.sock], [], [], 0)[0]:  # the server has closed it meanwhile
+        """Send a request, and wait for the response headers.
+
+        Raises OSError if sending fails, and LostResponseError if the connection fails afterwards.
+        """
+        if self._http.sock and select.select([self._http.sock], [], [], 0)[0]:  # the server closed the idle socket
             self.close()
         if self.proxy and not self._http.sock:
             self._connect_through(self.proxy)
@@ -89,7 +93,7 @@ class Connection:
             raise ProxyError(proxy.problem)
         try:
             self._http.connect()
-        except ssl.SSLCertVerificationError:  # the tunnel works
+        except ssl.SSLCertVerificationError:  # not a proxy error: the tunnel was established
             raise
         except (OSError, http.client.HTTPException) as error:
             reason = error if isinstance(error, OSError) else "no valid HTTP response"
@@ -129,7 +133,7 @@ class Route:
         Args:
             request: what to send.
             repeatable: it changes nothing and spends no use of a token. It then needs no ping, and may be sent twice.
-            retry: False returns a refusal by the rate limit at once.
+            retry: if False, return an HTTP 429 response instead of retrying.
 
         Raises:
             LostResponseError: the request may have been carried out.
@@ -161,15 +165,20 @@ class Route:
             body = response.read()
         except (OSError, http.client.IncompleteRead):
             raise LostResponseError("the response is incomplete") from None
-        if response.status == HTTPStatus.TEMPORARY_REDIRECT:  # a standby also redirects a request that it has forwarded
+        # A standby may redirect a request that it has already forwarded, so the request may have taken effect.
+        if response.status == HTTPStatus.TEMPORARY_REDIRECT:
             raise LostResponseError("the active node did not respond")
         self._idle = connection
         return Response(response.status, body, response.headers.get("Date", ""))
 
     def _find_node(self, current: Connection, first: Request) -> Attempt:
-        """Send `first` over the current connection. Without a quick response, also ping all addresses each second."""
+        """Find a working node, and return its response.
+
+        Send `first` over the current connection. If that has not succeeded after HEAD_START, ping all addresses once per
+        second.
+        """
         served: queue.Queue[Attempt] = queue.Queue()
-        problems: dict[str, Exception | str] = {}  # a string is the HTTP status from a server
+        problems: dict[str, Exception | str] = {}  # URL → network error, or HTTP status as a string
 
         def attempt(connection: Connection, request: Request) -> None:
             try:
@@ -179,7 +188,8 @@ class Route:
                     served.put(Attempt(connection, request, response))
                     return
                 problems[connection.url] = f"HTTP {response.status} {response.reason}"
-            except (OSError, ValueError, http.client.HTTPException) as error:  # only an OSError never quotes a token
+            except (OSError, ValueError, http.client.HTTPException) as error:
+                # Keep only the message of an OSError, because the other exceptions may contain a token.
                 problems[connection.url] = error if isinstance(error, OSError) else OSError("no valid HTTP response")
             connection.close()
 
@@ -197,7 +207,7 @@ class Route:
             attempts, seconds = [(Connection(url, self._context), PING) for url in self._addresses], 1.0
         untrusted = next(filter(has_unknown_ca, failures), None)
         if isinstance(untrusted, Exception) and not any(isinstance(failure, str) for failure in failures):
-            raise untrusted  # one cause for all nodes
+            raise untrusted  # an untrusted CA affects all nodes, so report only that
         if all(isinstance(failure, ProxyError) for failure in failures):
             raise ProxyError(str(failures[0]))
         through = f" through the proxy {current.proxy.address}" if current.proxy else ""

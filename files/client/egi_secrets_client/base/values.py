@@ -1,4 +1,4 @@
-"""Values as the service stores them: JSON, whose numbers keep their digits."""
+"""Converts secret values to and from JSON, preserving numbers exactly as they were written."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ Values = Mapping[str, Any]  # the keys and values of a secret
 
 
 class Number(bytes):
-    """A number as it was written. A float would turn 1.10 into 1.1. `as_json` treats bytes as numbers."""
+    """The original text of a JSON number, since a float would turn 1.10 into 1.1. `as_json` writes it without quotes."""
 
     def __repr__(self) -> str:
         return self.decode()
@@ -25,7 +25,7 @@ def number(digits: str) -> Number | str:
 
 
 def from_json(text: str | bytes, mapping: Callable[[list[tuple[str, Any]]], dict[str, Any]] = dict) -> Any:  # noqa: ANN401
-    """Return the content of a JSON text. `mapping` builds each object from its pairs. Raises ValueError."""
+    """Parse JSON, with numbers as `Number`. `mapping` is the object_pairs_hook. Raises ValueError."""
     return json.loads(text, parse_int=number, parse_float=number, parse_constant=str, object_pairs_hook=mapping)
 
 
@@ -44,7 +44,7 @@ def as_text(value: object) -> str:
 
 
 def indented(value: object, margin: str = "\n") -> str:
-    """Return a value as `json.dumps` does with an indent of four."""
+    """Format a value like `json.dumps(value, indent=4)`, with support for `Number`."""
     inner = margin + "    "
     if isinstance(value, dict) and value:
         return (

@@ -1,4 +1,4 @@
-"""The subcommands of EGI's fedcloudclient, with the same service, login and CAs as `secret`."""
+"""Runs the subcommands of EGI's fedcloudclient, with the same service URL, credentials and CAs as `fedcloud secret`."""
 
 from __future__ import annotations
 
@@ -20,15 +20,19 @@ from ..base.settings import DEFAULT_SETTINGS, TOKEN_SETTINGS, setting
 from ..base.version import VERSION
 from .group import secret
 
-SUBCOMMANDS = ("config", "endpoint", "openstack", "openstack-int", "select", "site", "token")
-EGI_PYTHON = (3, 11)
+EGI_SUBCOMMANDS = ("config", "endpoint", "openstack", "openstack-int", "select", "site", "token")
+EGI_CLIENT_MIN_PYTHON = (3, 11)
 
 
 def main(arguments: list[str]) -> None:
-    """Run a subcommand of EGI's client, or say why there is none. Also print the help, the version and completions."""
-    sys.modules.pop("fedcloudclient.cli", None)  # see egi_secrets_client.pth
+    """Run a subcommand of EGI's client, or explain why it is unavailable.
+
+    Also handles --help, --version and shell completion.
+    """
+    sys.modules.pop("fedcloudclient.cli", None)  # remove the alias to our module that egi_secrets_client.pth installs
     is_installed, completion = bool(find_spec("fedcloudclient")), os.environ.get("_FEDCLOUD_COMPLETE", "")
-    # EGI's client takes a second to import, which is too slow for each new shell and each Tab.
+    # Handle shell completion without EGI's client where possible. Importing it takes a second, which would delay every shell
+    # startup and Tab press.
     completes_ours = completion.endswith("_source") or (
         completion and os.environ.get("COMP_WORDS", "").split()[1:2] == ["secret"]
     )
@@ -37,23 +41,23 @@ def main(arguments: list[str]) -> None:
             print(f"fedcloud, version {import_module('importlib.metadata').version('fedcloudclient')}")
         print(f"egi-secrets-client, version {VERSION}")
     elif is_installed and not completes_ours:
-        _prepare()  # the client reads its settings when it is imported
+        _prepare()  # must come first, because EGI's client reads its settings at import
         fedcloudclient_mend.install()
         group = import_module("fedcloudclient.cli").cli
         group.add_command(secret)
         group.help = "The command-line client of the EGI Cloud."
         group(prog_name="fedcloud")
     elif completion or arguments == ["--help"]:
-        click.Group(commands=[secret], epilog=_why_missing())(prog_name="fedcloud")
-    elif arguments and arguments[0] in SUBCOMMANDS:
-        sys.exit(f"Error: {_why_missing()}")
+        click.Group(commands=[secret], epilog=_missing_client_message())(prog_name="fedcloud")
+    elif arguments and arguments[0] in EGI_SUBCOMMANDS:
+        sys.exit(f"Error: {_missing_client_message()}")
     else:
         inform("Error: Unknown or missing subcommand. Run: fedcloud secret --help")
         sys.exit(2)
 
 
-def _why_missing() -> str:
-    if sys.version_info >= EGI_PYTHON:
+def _missing_client_message() -> str:
+    if sys.version_info >= EGI_CLIENT_MIN_PYTHON:
         return "EGI's other subcommands are missing, because the package fedcloudclient is not installed here."
     return (
         f"EGI's other subcommands need Python 3.11 or later, and this is {sys.version_info[0]}.{sys.version_info[1]}. "
@@ -62,6 +66,7 @@ def _why_missing() -> str:
 
 
 def _prepare() -> None:
+    """Set up the environment variables, umask and log file for EGI's client."""
     environment = os.environ
     address = environment.get("VAULT_ADDR", "").strip() or DEFAULT_SERVICE
     defaults = {
@@ -71,17 +76,17 @@ def _prepare() -> None:
         "REQUESTS_CA_BUNDLE": environment.get("CURL_CA_BUNDLE") or ssl.get_default_verify_paths().cafile,
     }
     environment.update({name: value for name, value in defaults.items() if value and name not in environment})
-    # With a line end from its file, the client would print the token in an error message.
+    # Strip newlines from tokens. Otherwise EGI's client would fail with an error message that contains the token.
     tokens = [f"FEDCLOUD_{name.upper()}" for name in TOKEN_SETTINGS]
     environment.update({name: re.sub("[^!-~]", "", environment[name]) for name in tokens if name in environment})
     # `openstack` is installed beside this package, which is not on the PATH. A copy on the user's PATH takes precedence.
     environment["PATH"] = os.pathsep.join([environment.get("PATH") or os.defpath, sysconfig.get_path("scripts")])
     if sys.flags.isolated:  # Python ignores PYTHONPATH here, so `openstack` must ignore it too
         environment.pop("PYTHONPATH", None)
-    os.umask(0o077)  # for the client's log and settings
+    os.umask(0o077)  # keep the log and configuration files of EGI's client private
     try:
         log = Path(setting("log_file"))
         log.parent.mkdir(parents=True, exist_ok=True)
         log.open("a").close()
-    except OSError:  # the client would end with a traceback, for example in a read-only home
+    except OSError:  # disable an unwritable log (as in a read-only home), which would crash EGI's client
         import_module("fedcloudclient.conf").CONF["log_file"] = environment["FEDCLOUD_LOG_FILE"] = os.devnull

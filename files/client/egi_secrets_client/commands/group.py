@@ -1,4 +1,4 @@
-"""The group `fedcloud secret`, and its messages for a wrong command line. To add a subcommand, add it to `secret`."""
+"""Defines the `fedcloud secret` command group and its usage errors. Register new subcommands in `secret`."""
 
 from __future__ import annotations
 
@@ -20,8 +20,8 @@ secret = click.Group(
 
 
 def explain(error: click.UsageError) -> str:
-    """Describe a wrong command line. Most messages of click repeat an argument, which can be a secret."""
-    if isinstance(error, (click.MissingParameter, click.BadOptionUsage)):  # these name only our own parameters
+    """Return a safe message for a usage error. Most of click's own messages echo an argument, which may be a secret."""
+    if isinstance(error, (click.MissingParameter, click.BadOptionUsage)):  # safe: these contain no user input
         problem = error.format_message().rstrip(".")
     elif isinstance(error, click.NoSuchOption):
         similar = f" Did you mean {' or '.join(error.possibilities)}?" if error.possibilities else ""

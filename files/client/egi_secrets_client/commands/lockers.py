@@ -1,4 +1,4 @@
-"""`locker create`, `check` and `revoke`."""
+"""The subcommands `locker create`, `locker check` and `locker revoke`."""
 
 from __future__ import annotations
 
@@ -41,13 +41,13 @@ def create(*, ttl: str | None, num_uses: int, verbose: bool, output_format: str,
     """Create a locker, and print its token."""
     with destination() as file:
         login = login_for_new_locker(connect(), options)
-        with _refusal_explained(login):
+        with _explain_permission_errors(login):
             if login.is_new:
                 ttl = "24h" if ttl is None else ttl
                 login.service.request("POST", "auth/token/renew-self", login.token, {"increment": ttl})
             else:
                 ttl = _ttl_within_login(login, ttl)
-        with _refusal_explained(login, creating=True):
+        with _explain_permission_errors(login, creating=True):
             created = new_locker(login, ttl, num_uses)
         seconds = int(created["lease_duration"])
         if login.cached:
@@ -58,7 +58,10 @@ def create(*, ttl: str | None, num_uses: int, verbose: bool, output_format: str,
 
 
 def _ttl_within_login(login: Login, ttl: str | None) -> str:
-    """Return a TTL with which a locker expires before its login. Other commands share the login, so it is not renewed."""
+    """Return a locker TTL that fits within the remaining lifetime of the parent token.
+
+    The parent token is not renewed, because other commands share it.
+    """
     wanted = DAY if ttl is None else seconds_in(ttl)
     if wanted is None:
         raise ProblemError(f"--ttl {DURATION_HELP}")
@@ -87,8 +90,8 @@ def _format_duration(seconds: int) -> str:
 @format_option()
 def check(token: str | None, output_format: str) -> None:
     """Show a locker's remaining time and uses (costs one use)."""
-    login = _login_of(token)
-    with destination() as file, _refusal_explained(login):
+    login = _locker_login(token)
+    with destination() as file, _explain_permission_errors(login):
         file.write(output.formatter(output_format)(login.service.look_up(login.token)).encode())
 
 
@@ -96,12 +99,12 @@ def check(token: str | None, output_format: str) -> None:
 @click.argument("token", required=False)
 def revoke(token: str | None) -> None:
     """Revoke a locker, and delete its content."""
-    login = _login_of(token)
-    with _refusal_explained(login):
+    login = _locker_login(token)
+    with _explain_permission_errors(login):
         login.service.request("POST", "auth/token/revoke-self", login.token, {})
 
 
-def _login_of(argument: str | None) -> Login:
+def _locker_login(argument: str | None) -> Login:
     if argument is None and not os.environ.get("FEDCLOUD_LOCKER_TOKEN"):
         raise UsageError("The token of the locker is missing. Set FEDCLOUD_LOCKER_TOKEN")
     if token := clean(os.environ["FEDCLOUD_LOCKER_TOKEN"] if argument is None else argument):
@@ -110,7 +113,7 @@ def _login_of(argument: str | None) -> Login:
 
 
 @contextmanager
-def _refusal_explained(login: Login, *, creating: bool = False) -> Iterator[None]:
+def _explain_permission_errors(login: Login, *, creating: bool = False) -> Iterator[None]:
     try:
         yield
     except RefusedError as error:

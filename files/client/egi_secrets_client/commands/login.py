@@ -1,4 +1,4 @@
-"""`login` and `logout`.
+"""The subcommands `login` and `logout`.
 
 A new login does not revoke an earlier one, because that would delete its lockers. `logout` revokes them all.
 """
@@ -23,10 +23,10 @@ from ..store.folder import check_vo
 from ..store.undo_journal import remove_unused_journals
 from .options import connect
 
-OWN_ROLE = "personal"  # the role of the auth method `vo` that any user can use, with or without a VO
+PERSONAL_ROLE = "personal"  # the role of the auth method `vo` that any user can use, with or without a VO
 LIFETIME = "24h"
-NO_OWN_LOGIN = "This service does not support `fedcloud secret login`. Set OIDC_ACCESS_TOKEN, or ask its operators"
-BLOCKED_OR_NO_LOGIN = "Your account is blocked, or this service needs OIDC_ACCESS_TOKEN instead. Ask its operators"
+LOGIN_UNSUPPORTED_HINT = "This service does not support `fedcloud secret login`. Set OIDC_ACCESS_TOKEN, or ask its operators"
+LOGIN_DENIED_HINT = "Your account is blocked, or this service needs OIDC_ACCESS_TOKEN instead. Ask its operators"
 
 
 @click.command()
@@ -35,16 +35,16 @@ def login(vo: str | None) -> None:
     """Log in with a browser; the token is cached for up to 24 hours."""
     check_vo(vo)
     vo, service = vo or "", connect()
-    causes = {} if vo else {"could not be found": NO_OWN_LOGIN, "permission denied": BLOCKED_OR_NO_LOGIN}
+    causes = {} if vo else {"could not be found": LOGIN_UNSUPPORTED_HINT, "permission denied": LOGIN_DENIED_HINT}
     folder = LOGINS
     try:
         folder.parent.mkdir(0o700, parents=True, exist_ok=True)
         folder.mkdir(0o700, exist_ok=True)
         folder.chmod(0o700)
-        # The file comes first: nobody should confirm a code for a login that cannot be cached.
+        # Create the cache file first, so that a write error occurs before the user is asked to confirm a device code.
         with private_file(str(folder / f"{time.time_ns()}.jsonl")) as file:
             with service.errors_explained():
-                token = log_in_with_code(service, vo or OWN_ROLE, causes)
+                token = log_in_with_code(service, vo or PERSONAL_ROLE, causes)
                 now, subject = time.time(), subject_of(Login(service, token))
                 renewed = service.request("POST", "auth/token/renew-self", token, {"increment": LIFETIME}, "auth")
                 until = now + int(renewed["lease_duration"])
@@ -56,8 +56,8 @@ def login(vo: str | None) -> None:
         if older.until < now:
             older.file.unlink(missing_ok=True)
     remove_unused_journals()
-    inform(f"Logged in to {service.url} as {_who(subject, vo)}, until {format_time(until)}")
-    for name in _other_logins() + ["VAULT_TOKEN"] * bool(vo and os.environ.get("VAULT_TOKEN")):
+    inform(f"Logged in to {service.url} as {_describe_user(subject, vo)}, until {format_time(until)}")
+    for name in _overriding_credentials() + ["VAULT_TOKEN"] * bool(vo and os.environ.get("VAULT_TOKEN")):
         has_undo = "ACCESS_TOKEN" in name.upper() or "MYTOKEN" in name.upper()
         advice = "Undo works if it belongs to the same user" if has_undo else "Unset it"
         warn(f"{name} is set, and takes precedence over the cached token. {advice}")
@@ -79,13 +79,13 @@ def logout() -> None:
         inform(
             f"You are still logged in to {other}. To log out, run: FEDCLOUD_VAULT_ENDPOINT={other} fedcloud secret logout"
         )
-    for name in _other_logins():
+    for name in _overriding_credentials():
         inform(f"{name} is still set, and its token was not revoked")
 
 
 def _revoke(service: Service, cached: CachedLogin) -> str:
     """Revoke a cached token, even if it has expired by this machine's clock. Return a message for the user."""
-    who = _who(cached.subject, cached.vo)
+    who = _describe_user(cached.subject, cached.vo)
     try:
         service.request("POST", "auth/token/revoke-self", cached.token, {})
     except ProblemError as error:
@@ -99,11 +99,11 @@ def _revoke(service: Service, cached: CachedLogin) -> str:
     return f"Revoked the token of {who}, and deleted {lockers} that it created"
 
 
-def _who(subject: str, vo: str) -> str:
+def _describe_user(subject: str, vo: str) -> str:
     return f"{subject} for {vo}" if vo else subject
 
 
-def _other_logins() -> list[str]:
+def _overriding_credentials() -> list[str]:
     """Return the variables and settings whose credentials take precedence over the cached token."""
     variables = ["OIDC_ACCESS_TOKEN", *(f"FEDCLOUD_{name.upper()}" for name in TOKEN_SETTINGS)]
     saved = [name for name in TOKEN_SETTINGS if setting(name) and name not in from_environment()]

@@ -1,4 +1,4 @@
-"""The options that several subcommands share, and the objects that they select."""
+"""Command-line options and helpers that several subcommands share."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ Function = TypeVar("Function", bound=Callable[..., Any])
 
 
 def together(*decorators: Callable[[Any], Any]) -> Callable[[Function], Function]:
-    """Return one decorator for several options."""
+    """Combine several click decorators into one."""
 
     def decorate(function: Function) -> Function:
         for decorator in reversed(decorators):
@@ -28,7 +28,7 @@ def together(*decorators: Callable[[Any], Any]) -> Callable[[Function], Function
 
 
 def format_option(*more: str) -> Callable[[Function], Function]:
-    """Return the option --output-format, with further formats."""
+    """Return the --output-format option. It accepts text, yaml, json, and the formats in `more`."""
     formats = click.Choice(["text", "yaml", "json", *more], case_sensitive=False)
     return click.option("--output-format", "-f", type=formats, default="text", help="Output format. Default: text (a table)")
 
@@ -51,12 +51,12 @@ decrypt_options = together(
 
 
 def passphrase_of(given: str | None, *, ask: bool, is_new: bool = False) -> str | None:
-    """Return the passphrase of the command line or of the prompt. A new one must be typed twice."""
+    """Return the passphrase from the command line, or prompt for it if `ask` is set. A new passphrase is typed twice."""
     if ask and given is not None:
         raise UsageError("Give either a passphrase or --ask-passphrase")
     return ask_hidden("Passphrase", twice=is_new) if ask else given
 
 
 def connect() -> Service:
-    """Return the service. When the subcommand ends, the logins that it has made are revoked."""
+    """Return an API client that is closed when the subcommand ends, which revokes its temporary tokens."""
     return click.get_current_context().with_resource(closing(Service(service_url())))

@@ -1,4 +1,7 @@
-"""`get` and `list`. Each checks its input before the first request, which can be a locker's last use."""
+"""The subcommands `get` and `list`.
+
+Both validate their input before sending a request, so that a mistake does not waste a locker's last use.
+"""
 
 from __future__ import annotations
 
@@ -89,7 +92,7 @@ def list_(*, path: str, recursive: bool, **options: str | None) -> None:
         if not recursive:
             lines, older = folder.names(path), []
         else:
-            lines, older = list(folder.walk(path)), _older(folder, path)
+            lines, older = list(folder.walk(path)), _list_legacy_folder(folder, path)
         if not lines + older:
             raise ProblemError(f"No secrets found in {redacted(path)}" if path else "No secrets found")
         file.write("".join(f"{line}\n" for line in lines + older).encode())
@@ -97,8 +100,8 @@ def list_(*, path: str, recursive: bool, **options: str | None) -> None:
         inform("Paths that begin with ../../ are in the folder of older clients. You can pass them to `get` and `delete`")
 
 
-def _older(folder: Folder, path: str) -> list[str]:
+def _list_legacy_folder(folder: Folder, path: str) -> list[str]:
     if folder.older and ".." not in path.split("/"):
-        with suppress(DeniedError):  # the service has no older folders
+        with suppress(DeniedError):  # the service does not allow the legacy layout, secrets/<subject>/
             return list(folder.walk(f"{folder.older}/{path.strip('/')}"))
     return []

@@ -22,11 +22,11 @@ TOKENS = {
     *("OIDC_ACCESS_TOKEN", "VAULT_TOKEN", "BAO_TOKEN", "VAULT_ROLE_ID", "VAULT_SECRET_ID"),
     *(f"FEDCLOUD_{name.upper()}" for name in TOKEN_SETTINGS),
 }
-NOT_FOUND, NOT_STARTED = 127, 126  # exit codes, as those of a shell
+NOT_FOUND, NOT_STARTED = 127, 126  # the exit codes that a shell uses for these errors
 
 
 class RunCommand(click.Command):
-    """Passes the arguments after `--` as the parameter `command`. click alone does not say where the `--` was."""
+    """A click command that collects the arguments after `--` in `command`. By default, click discards the separator."""
 
     def parse_args(self, ctx: click.Context, args: list[str]) -> list[str]:
         """Parse the arguments before the first `--` that is not the value of an option."""
@@ -59,22 +59,24 @@ def run(
     wanted = [_parse_argument(argument) for argument in arguments]
     if not wanted or not command:
         raise UsageError("The path or the command is missing. Usage: fedcloud secret run [OPTIONS] PATH... -- COMMAND...")
-    program = shutil.which(command[0])  # with the caller's PATH, and before a locker loses a use
+    program = shutil.which(command[0])  # resolve it now, before a secret can override PATH or a locker use is consumed
     if not program:
         exists = "/" in command[0] and Path(command[0]).exists()
-        _cannot_start(command[0], "it is not executable" if exists else "not found", NOT_STARTED if exists else NOT_FOUND)
+        _exit_cannot_start(
+            command[0], "it is not executable" if exists else "not found", NOT_STARTED if exists else NOT_FOUND
+        )
     passphrase = passphrase_of(decrypt_key, ask=ask_passphrase)
     folder, secrets = Folder(connect(), options), {}
     for path in dict.fromkeys(request.path for request in wanted):
         folder.warn_of_full_path(path)
         secrets[path] = encryption.in_clear(folder.read(path), passphrase, path)
-    folder.login.service.close()  # this process becomes the command, so nothing runs afterwards
+    folder.login.service.close()  # close it explicitly, because no cleanup runs after exec
     inherited = {name: value for name, value in os.environ.items() if name.upper() not in TOKENS}
     try:
         _execute(program, command, inherited, variables(wanted, secrets))
     except OSError as error:
         too_large = ". A variable is limited to 128 KiB. Write a larger value to a file with `get -o`"
-        _cannot_start(command[0], f"{error.strerror}{too_large * (error.errno == errno.E2BIG)}", NOT_STARTED)
+        _exit_cannot_start(command[0], f"{error.strerror}{too_large * (error.errno == errno.E2BIG)}", NOT_STARTED)
 
 
 def _execute(program: str, command: list[str], inherited: dict[str, str], secrets: dict[str, str]) -> NoReturn:
@@ -93,7 +95,7 @@ def _execute(program: str, command: list[str], inherited: dict[str, str], secret
     os.execve(program, command, environment)  # noqa: S606
 
 
-def _cannot_start(program: str, reason: str, code: int) -> NoReturn:
+def _exit_cannot_start(program: str, reason: str, code: int) -> NoReturn:
     inform(f"Error: The command {program.partition('=')[0]!r} cannot be started: {reason}")
     sys.exit(code)
 

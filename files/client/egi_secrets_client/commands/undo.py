@@ -1,4 +1,4 @@
-"""`undo`: lists and restores the copies that the other commands have stored."""
+"""The subcommand `undo`, which lists and restores the copies that are saved before a secret is changed."""
 
 from __future__ import annotations
 
@@ -18,8 +18,8 @@ from ..store.undo_copies import Copy, fingerprint
 from .options import connect, folder_options
 from .write import check_for_failed_script
 
-ID_LENGTH = 8  # characters of a copy's name. Unlike a position in the list, they stay the same after further changes
-ASK_OPERATORS = "The operators of the service can restore a secret from a backup"
+ID_LENGTH = 8  # a copy's ID is a prefix of its name, because a list position would shift with each change
+ASK_OPERATORS_HINT = "The operators of the service can restore a secret from a backup"
 
 
 @click.command()
@@ -43,10 +43,10 @@ def undo(*, path: str, only_list: bool, copy_id: str | None, force: bool, **opti
     writer, full_path, name = Writer(folder, path), folder.full_path(path), redacted(path)
     copies = writer.copies
     if copies.why_off:
-        raise ProblemError(f"Undo is off: {copies.why_off}. {ASK_OPERATORS}")
+        raise ProblemError(f"Undo is off: {copies.why_off}. {ASK_OPERATORS_HINT}")
     if not force and not only_list:
         check_for_failed_script(folder, path, options)
-    current = folder.find(path)  # first, so that a revoked login sends nothing to its locker
+    current = folder.find(path)  # do this first: if the login was revoked, it fails before any request to the undo locker
     if only_list:
         _print_list(name, list(copies.existing(full_path)))
         return
@@ -54,7 +54,7 @@ def undo(*, path: str, only_list: bool, copy_id: str | None, force: bool, **opti
     if not saved:
         which = f"of {name} with this ID" if copy_id else f"of the last change of {name}"
         has_others = any(change.copy and not journal.has_expired for journal, change in copies.history(full_path))
-        advice = "To see the other copies, run `undo --list`" if has_others else ASK_OPERATORS
+        advice = "To see the other copies, run `undo --list`" if has_others else ASK_OPERATORS_HINT
         raise ProblemError(f"This machine has no undo copy {which}. {advice}")
     when = f"your change of {format_time(saved.change.time)}"
     if current == saved.before:
@@ -75,7 +75,7 @@ def undo(*, path: str, only_list: bool, copy_id: str | None, force: bool, **opti
 
 def _print_list(name: str, copies: list[Copy]) -> None:
     if not copies:
-        raise ProblemError(f"This machine has no undo copy of {name}. {ASK_OPERATORS}")
+        raise ProblemError(f"This machine has no undo copy of {name}. {ASK_OPERATORS_HINT}")
     rows = [("ID", "Copied", "Expires", "Keys")]
     for copy in copies:
         copied = time.strftime("%Y-%m-%d %H:%M:%S UTC", time.gmtime(copy.change.time))

@@ -1,4 +1,7 @@
-"""`usage`: what a folder stores. It reads each secret, so it shows nothing that the user cannot read anyway."""
+"""The subcommand `usage`, which shows how much storage a folder uses.
+
+It measures secrets by reading them, so it reveals nothing that the user cannot already read.
+"""
 
 from __future__ import annotations
 
@@ -17,9 +20,9 @@ from ..formats.destination import destination
 from ..store.folder import DeniedError, Folder
 from .options import connect, folder_options
 
-SHOWN = 10  # the number of largest secrets to list
+LARGEST_SECRETS_SHOWN = 10
 _RECORD_OVERHEAD = 170  # bytes that the server adds to each secret: the path of its folder, and the encryption
-_ESCAPED = re.compile("[<>&\u2028\u2029]")  # the server stores each in six bytes
+_ESCAPED_CHARS_RE = re.compile("[<>&\u2028\u2029]")  # the server stores these as six-byte JSON escapes
 
 
 @click.command()
@@ -32,17 +35,18 @@ def usage(**options: str | None) -> None:
             raise UsageError("`usage` does not work in a locker: each read spends a use. Unset FEDCLOUD_LOCKER_TOKEN")
         if folder.vo and not folder.login.cached:
             with suppress(RefusedError):
-                folder.login.service.look_up(folder.login.token)  # reads need no ping if the token has no limit of uses
+                # Find out whether the token has unlimited uses. If so, the reads below skip the ping before each request.
+                folder.login.service.look_up(folder.login.token)
         paths, older = list(folder.walk("")), []
         if folder.older:
-            with suppress(DeniedError):  # the service has no older folders
+            with suppress(DeniedError):  # the service does not allow the legacy layout, secrets/<subject>/
                 older = list(folder.walk(folder.older))
         sizes = {path: _size(path, secret) for path in paths + older if (secret := folder.find(path)) is not None}
         name = f"The folder of {folder.vo}" if folder.vo else "Your folder"
         text = f"{name} stores about {_format_size(sum(sizes.values()))} in {len(sizes)} secret{'s' * (len(sizes) != 1)}.\n"
         if older:
             text += f"Of that, {_format_size(sum(sizes.get(path, 0) for path in older))} are in your older folder.\n"
-        largest = sorted(sizes, key=lambda path: -sizes[path])[:SHOWN]
+        largest = sorted(sizes, key=lambda path: -sizes[path])[:LARGEST_SECRETS_SHOWN]
         text += "The largest:\n" * bool(largest) + "".join(f"{_format_size(sizes[path]):>10}  {path}\n" for path in largest)
         file.write(text.encode())
     if older:
@@ -52,7 +56,7 @@ def usage(**options: str | None) -> None:
 def _size(path: str, content: Mapping[str, Any]) -> int:
     """Return the bytes that a secret counts towards the storage quota."""
     stored = json.dumps(json.loads(values.as_json(content)), ensure_ascii=False, separators=(",", ":"))
-    return _RECORD_OVERHEAD + len((path + _ESCAPED.sub("x" * 6, stored)).encode(errors="replace"))
+    return _RECORD_OVERHEAD + len((path + _ESCAPED_CHARS_RE.sub("x" * 6, stored)).encode(errors="replace"))
 
 
 def _format_size(size: int) -> str:

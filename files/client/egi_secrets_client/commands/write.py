@@ -1,4 +1,4 @@
-"""`put`, `patch`, `delete` and `copy`. Each checks its input before the first request."""
+"""The subcommands `put`, `patch`, `delete` and `copy`. They validate their input before sending any request."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ from ..store.changes import Writer
 from ..store.folder import DeniedError, Folder, check_path, looks_like_value
 from .options import connect, folder_options, passphrase_of, together
 
-EMPTY_PASSPHRASE = "The passphrase is empty, so the values are not encrypted"  # noqa: S105 - a message
+EMPTY_PASSPHRASE_WARNING = "The passphrase is empty, so the values are not encrypted"  # noqa: S105 - a message
 
 value_options = together(
     click.argument("path"),
@@ -30,7 +30,10 @@ value_options = together(
 
 
 def check_for_failed_script(folder: Folder, path: str, options: Options, *, empty_input: bool = False) -> None:
-    """Protect an existing secret if it looks as if an earlier command of a script has failed."""
+    """Refuse to change an existing secret if standard input or FEDCLOUD_LOCKER_TOKEN is empty.
+
+    Either suggests that an earlier command in the user's script has failed. For a new secret or a locker, only warn.
+    """
     is_own_folder = not folder.login.is_locker and not folder.vo
     if is_own_folder and os.environ.get("FEDCLOUD_LOCKER_TOKEN") == "" and options.get("locker_token") is None:
         symptom = "FEDCLOUD_LOCKER_TOKEN is empty, so this command uses your personal folder instead of a locker"
@@ -92,7 +95,7 @@ def put(
     if passphrase := passphrase_of(encrypt_key, ask=ask_passphrase, is_new=True):
         new = encryption.encrypted(new, passphrase)
     elif passphrase is not None:
-        warn(EMPTY_PASSPHRASE)
+        warn(EMPTY_PASSPHRASE_WARNING)
     if not force:
         encryption.check_not_mixed(new)
     folder = Folder(connect(), options)
@@ -153,7 +156,7 @@ def patch(
         )
     current = folder.read(path, ". Create it with `put`")
     if passphrase == "" and not encryption.is_encrypted(current):
-        warn(EMPTY_PASSPHRASE)
+        warn(EMPTY_PASSPHRASE_WARNING)
     for key in sorted(set(remove) - current.keys()):
         warn(f"{redacted(path)} has no key {redacted(key)}")
 
@@ -186,7 +189,9 @@ def delete(*, path: str, force: bool, **options: str | None) -> None:
     folder.warn_of_full_path(path)
     if not force:
         check_for_failed_script(folder, path, options)
-    if not folder.login.is_locker:  # the response to DELETE is the same in each case, and a check would spend a use
+    # Check what exists at the path, because the response to DELETE does not say. Skip this in a locker, where it would
+    # consume a use.
+    if not folder.login.is_locker:
         with suppress(DeniedError):
             kind = folder.kind_of(path)
     Writer(folder, path).overwrite(None)

@@ -15,13 +15,16 @@ from typing import IO
 
 from ..base.messages import ProblemError, warn
 
-OWNER_AND_GROUP = stat.S_IRWXU | stat.S_IRWXG
-SHARED_DIRECTORY = stat.S_ISVTX | stat.S_IWOTH  # the mode of /tmp
+OWNER_AND_GROUP_BITS = stat.S_IRWXU | stat.S_IRWXG
+SHARED_DIR_BITS = stat.S_ISVTX | stat.S_IWOTH  # the mode of /tmp
 
 
 @contextmanager
 def destination(name: str | None = None) -> Iterator[IO[bytes]]:
-    """Open a file, or standard output if there is no name. Open it before a request, which can be a locker's last use."""
+    """Open the output file, or standard output if `name` is empty.
+
+    Call this before sending a request, so that an unwritable file does not waste a locker's last use.
+    """
     if not name:
         if not sys.stdout:
             raise ProblemError("Standard output is closed")
@@ -40,28 +43,29 @@ def _open(name: str) -> AbstractContextManager[IO[bytes]]:
     if name.endswith("/"):
         raise IsADirectoryError(errno.EISDIR, os.strerror(errno.EISDIR))
     old = None
-    with suppress(FileNotFoundError):  # the kernel refuses here to follow a link that another user has put into /tmp
+    # Stat() also applies the kernel's protection against symlinks that another user has planted in /tmp.
+    with suppress(FileNotFoundError):
         old = Path(name).stat()
     if re.match("/dev/(stdout|stderr|fd/)|/proc/[^/]+/fd/", name) or (old and not stat.S_ISREG(old.st_mode)):
         return Path(name).open("ab")
     target = Path(name).resolve()
     directory = target.parent.stat()
-    # Anybody can create a file in /tmp and wait for a secret. Linux has the same rule: fs.protected_regular.
-    if (
-        old
-        and directory.st_mode & SHARED_DIRECTORY == SHARED_DIRECTORY
-        and old.st_uid not in (os.geteuid(), directory.st_uid)
-    ):
+    # Do not write to another user's file in a directory like /tmp: it may have been planted to capture the secret. Linux
+    # applies the same rule with fs.protected_regular.
+    if old and directory.st_mode & SHARED_DIR_BITS == SHARED_DIR_BITS and old.st_uid not in (os.geteuid(), directory.st_uid):
         if os.geteuid() not in (0, directory.st_uid):
             raise PermissionError(errno.EPERM, "It belongs to another user, in a directory where everybody can write")
         warn(f"{name} belongs to another user, in a directory where everybody can write. Only you can read the new file")
         old = None
-    return _regular_file(target, old)
+    return _write_regular_file(target, old)
 
 
 @contextmanager
-def _regular_file(target: Path, old: os.stat_result | None) -> Iterator[IO[bytes]]:
-    """Collect the content, then replace the file in one step. Write in place if a new file cannot stand in for `old`."""
+def _write_regular_file(target: Path, old: os.stat_result | None) -> Iterator[IO[bytes]]:
+    """Yield a buffer, then atomically replace `target` with its content.
+
+    Fall back to writing in place if replacing the file fails, or would lose its owner, attributes or hard links.
+    """
     import tempfile
 
     content, is_writable = io.BytesIO(), old is not None and os.access(target, os.W_OK)
@@ -82,32 +86,36 @@ def _regular_file(target: Path, old: os.stat_result | None) -> Iterator[IO[bytes
                     warn(f"You cannot write to {target}, so it is replaced. Check its owner, permissions and hard links")
         yield content
         if new:
-            _fill(new, content.getvalue())
+            _write_and_sync(new, content.getvalue())
             try:
                 Path(name).replace(target)
                 return
-            except OSError:  # such as a single file that is mounted into a container
+            except OSError:  # the rename fails, for example, if the file is bind-mounted into a container
                 if not is_writable:
                     raise
         _write_in_place(target, content.getvalue())
 
 
 def _copy_permissions(new: int, target: Path, old: os.stat_result) -> bool:
-    """Give a new file the owner, the group and their permissions. Return whether it can replace the old one unnoticed."""
+    """Copy the ownership and the owner and group permissions of the old file to the new one.
+
+    Return whether the new file can replace it without losing ownership, extended attributes or hard links.
+    """
     if os.name != "posix":
         return False
     try:
         os.fchown(new, old.st_uid, old.st_gid)
-        os.fchmod(new, old.st_mode & OWNER_AND_GROUP)
+        os.fchmod(new, old.st_mode & OWNER_AND_GROUP_BITS)
     except OSError:
         return False
-    if _attributes(new) != _attributes(target):  # with an ACL, the group's bits are not the group's permissions
+    if _extended_attributes(new) != _extended_attributes(target):
+        # With an ACL, the group bits are the ACL mask rather than the group's permissions, so clear them.
         os.fchmod(new, old.st_mode & stat.S_IRWXU)
         return False
     return old.st_nlink == 1
 
 
-def _attributes(file: int | Path) -> dict[str, bytes]:
+def _extended_attributes(file: int | Path) -> dict[str, bytes]:
     """Return the extended attributes, which hold the ACL and the SELinux label."""
     with suppress(OSError, AttributeError):  # not every system has them
         return {name: os.getxattr(file, name) for name in os.listxattr(file)}
@@ -119,13 +127,13 @@ def _write_in_place(target: Path, content: bytes) -> None:
         mode = os.fstat(file.fileno()).st_mode
         if mode & stat.S_IRWXO:
             try:
-                target.chmod(mode & OWNER_AND_GROUP)
+                target.chmod(mode & OWNER_AND_GROUP_BITS)
             except OSError:
                 warn(f"Other users have access to {target}. Ask its owner to run: chmod o= {target}")
-        _fill(file, content)
+        _write_and_sync(file, content)
 
 
-def _fill(file: IO[bytes], content: bytes) -> None:
+def _write_and_sync(file: IO[bytes], content: bytes) -> None:
     with file:
         file.write(content)
         file.truncate()

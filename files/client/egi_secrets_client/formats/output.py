@@ -1,4 +1,4 @@
-"""The output formats."""
+"""Formats a secret as a table, JSON or YAML."""
 
 from __future__ import annotations
 
@@ -20,14 +20,14 @@ def formatter(name: str) -> Callable[[Values], str]:
 
 
 def table(rows: Values, headers: tuple[str, str] = ("key", "value")) -> str:
-    """Return a table in the layout of EGI's client. Its library, tabulate, rewrites text that looks like a number."""
+    """Format a table like EGI's client does, but without the tabulate library, which alters number-like strings."""
     cells = [[_lines(key), _lines("" if value is None else str(value))] for key, value in rows.items()]
     columns = [[line for row in cells for line in row[side]] for side in (0, 1)]
-    widths = [max([len(header) + 2, *map(_width, column)]) for header, column in zip(headers, columns)]
+    widths = [max([len(header) + 2, *map(_display_width, column)]) for header, column in zip(headers, columns)]
     numbers = [any(column) and all(re.fullmatch(r"(-?[0-9]+(\.[0-9]+)?)?", line) for line in column) for column in columns]
 
     def line(left: str, right: str) -> str:
-        spaces = [" " * (width - _width(text)) for width, text in zip(widths, (left, right))]
+        spaces = [" " * (width - _display_width(text)) for width, text in zip(widths, (left, right))]
         left = spaces[0] + left if numbers[0] else left + spaces[0]
         return f"{left}  {spaces[1] * numbers[1]}{right}\n" if right else f"{left.rstrip(' ')}\n"
 
@@ -42,8 +42,8 @@ def _lines(text: str) -> list[str]:
     return re.split("\r\n|\r|\n", text.rstrip("\r\n"))
 
 
-def _width(text: str) -> int:
-    """Return the number of columns that a terminal needs."""
+def _display_width(text: str) -> int:
+    """Return the width of a string in terminal columns."""
     if text.isascii():
         return len(text)
     return sum(0 if unicodedata.combining(char) else 1 + (unicodedata.east_asian_width(char) in "WF") for char in text)

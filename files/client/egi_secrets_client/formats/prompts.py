@@ -11,15 +11,16 @@ from contextlib import ExitStack
 from ..base.messages import ProblemError
 
 MAX_LINE = 4095  # bytes; a Linux terminal drops the rest of a line
-PASTE_GAP = 0.25  # seconds after a line in which further input counts as part of the same paste
-PASTE_END = 1.0  # seconds without input after which a multi-line paste is complete, even over a slow connection
+PASTE_GAP_SECONDS = 0.25  # seconds after a line in which further input counts as part of the same paste
+PASTE_END_TIMEOUT = 1.0  # seconds without input after which a multi-line paste is complete, even over a slow connection
 PEM_HEADER = "-----BEGIN "
 
 
 def ask_hidden(what: str, *, twice: bool, advice: str = "Enter one line") -> str:
-    """Prompt for one line, and with `twice` for its confirmation. Standard input stays free for other values.
+    """Prompt for one line of hidden input, and for a confirmation if `twice` is set.
 
-    `advice` says what to do with input that does not fit into one line.
+    This reads from the terminal, so standard input remains available for other values. `advice` is appended to the error
+    message if the input is too long or has several lines.
     """
     typed = _one_line(f"{what}: ", advice)
     if twice and _one_line("Repeat it: ", advice) != typed:
@@ -49,11 +50,11 @@ def _read_hidden(prompt: str) -> str:
         import msvcrt
 
         text = getpass.getpass(prompt) + "\n"
-        time.sleep(PASTE_GAP)
+        time.sleep(PASTE_GAP_SECONDS)
         while msvcrt.kbhit():
             text += msvcrt.getwch()
             if not msvcrt.kbhit():
-                time.sleep(PASTE_END)
+                time.sleep(PASTE_END_TIMEOUT)
         return text
     import locale
 
@@ -82,12 +83,12 @@ def _read_terminal(keyboard: int, screen: int, prompt: bytes) -> bytes:
             data += chunk
         if not data:
             raise EOFError
-        mode[LFLAG] &= ~termios.ICANON  # the last line of a paste may have no line break
+        mode[LFLAG] &= ~termios.ICANON  # disable line buffering, because a paste may not end with a line break
         mode[CC][termios.VMIN], mode[CC][termios.VTIME] = 1, 0
         termios.tcsetattr(keyboard, termios.TCSANOW, mode)
-        wait = PASTE_END if data.startswith(PEM_HEADER.encode()) else PASTE_GAP
+        wait = PASTE_END_TIMEOUT if data.startswith(PEM_HEADER.encode()) else PASTE_GAP_SECONDS
         while select.select([keyboard], [], [], wait)[0] and (chunk := os.read(keyboard, MAX_LINE)):
-            data, wait = data + chunk, PASTE_END
+            data, wait = data + chunk, PASTE_END_TIMEOUT
     finally:
         termios.tcsetattr(keyboard, termios.TCSAFLUSH, original)
     os.write(screen, b"\n")

@@ -1,4 +1,4 @@
-"""Values as environment variables, for `run` and `get -f env`."""
+"""Converts secrets to environment variables, for `run` and `get -f env`."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ PREFIX = "SECRET_"  # so that whoever can write a secret cannot set PATH or BASH
 
 
 class Wanted(NamedTuple):
-    """All values of a secret, or the one of `key` as the variable `name`."""
+    """Selects what to export from the secret at `path`: all keys, or only `key` as the variable `name`."""
 
     path: str
     name: str = ""
@@ -21,7 +21,7 @@ class Wanted(NamedTuple):
 
 
 def variables(wanted: list[Wanted], secrets: Mapping[str, Mapping[str, object]]) -> dict[str, str]:
-    """Return the variables for the wanted values. `secrets` has the values of each path."""
+    """Return the environment variables that `wanted` selects. `secrets` maps each path to the secret's values."""
     environment: dict[str, str] = {}
     sources: dict[str, str] = {}
     for path, own_name, only in wanted:

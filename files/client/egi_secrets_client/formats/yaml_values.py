@@ -11,13 +11,13 @@ import yaml
 from ..base.messages import warn
 from ..base.values import Number, number
 
-TAG = "tag:yaml.org,2002:"
+TAG_PREFIX = "tag:yaml.org,2002:"
 INTEGER = re.compile("0|-?[1-9][0-9]*")
-NUMBER = re.compile(r"-?(0|[1-9][0-9]*)(\.[0-9]+)?([eE][-+]?[0-9]+)?")  # of JSON
-WORDS = {("bool", "true"): True, ("bool", "false"): False, ("null", "null"): None}
+NUMBER = re.compile(r"-?(0|[1-9][0-9]*)(\.[0-9]+)?([eE][-+]?[0-9]+)?")  # JSON's number syntax
+KEYWORD_VALUES = {("bool", "true"): True, ("bool", "false"): False, ("null", "null"): None}
 TEXTS = ("str", "int", "float", "bool", "null", "timestamp", "value", "merge", "yaml")  # the types that PyYAML guesses
-QUOTE = "Put the value in single quotes"
-LOST_QUOTES = (
+QUOTING_HINT = "Put the value in single quotes"
+LOST_QUOTES_MESSAGE = (
     "has the form {key:value}, so the value would become a key. The shell may have removed the double quotes of JSON. "
     "Put the whole JSON text in single quotes"
 )
@@ -32,42 +32,42 @@ class YamlError(Exception):
 
 class _Loader(yaml.SafeLoader):
     def construct_mapping(self, node: yaml.MappingNode, deep: bool = False) -> dict[Any, Any]:
-        """Return a mapping whose keys are text as it was written."""
+        """Construct a mapping, keeping each key as the string that was written."""
         seen = set()
         for key, value in node.value:
             if not isinstance(key, yaml.ScalarNode):
-                raise YamlError(key.start_mark.line, f"has a key that is not a string. {QUOTE}")
+                raise YamlError(key.start_mark.line, f"has a key that is not a string. {QUOTING_HINT}")
             if node.flow_style and not key.style and re.search("[:=]", key.value) and value.value == "" and not value.style:
-                raise YamlError(key.start_mark.line, LOST_QUOTES)
-            if key.value in seen and key.tag != f"{TAG}merge":
+                raise YamlError(key.start_mark.line, LOST_QUOTES_MESSAGE)
+            if key.value in seen and key.tag != f"{TAG_PREFIX}merge":
                 warn(f"The key in line {key.start_mark.line + 1} appears twice. Its last value is stored")
             seen.add(key.value)
-        self.flatten_mapping(node)  # takes the keys of `<<: *other`
+        self.flatten_mapping(node)  # resolves merge keys (`<<: *other`)
         return {key.value: self.construct_object(value, deep) for key, value in node.value}
 
 
-def _scalar(_: yaml.SafeLoader, node: Any) -> object:  # noqa: ANN401 - any node can have any tag
-    """Return the text as it was written. It is a number, a boolean or null only if that prints in the same way."""
-    kind, text = node.tag.removeprefix(TAG), node.value
+def _construct_scalar(_: yaml.SafeLoader, node: Any) -> object:  # noqa: ANN401 - any node can have any tag
+    """Construct a scalar. It becomes a number, boolean or null only if that round-trips exactly, and a string otherwise."""
+    kind, text = node.tag.removeprefix(TAG_PREFIX), node.value
     if not isinstance(text, str):
         raise YamlError(node.start_mark.line, "has a tag that does not fit its value")
-    if kind == "binary":  # as `put -b` stores it
+    if kind == "binary":  # keep it as base64, which is how `put -b` stores binary data
         return "".join(text.split())
     if kind in ("int", "float") and NUMBER.fullmatch(text):
-        has_tag = bool(node.style)  # as `dump` writes 1e5
+        has_tag = bool(node.style)  # a quoted number has an explicit tag: `dump` writes 1e5 as !!float '1e5'
         if has_tag or INTEGER.fullmatch(text) or repr(float(text)) == text:
             return number(text)
-    if kind in ("bool", "null") and (kind, text) not in WORDS:
+    if kind in ("bool", "null") and (kind, text) not in KEYWORD_VALUES:
         warn(
             f"Line {node.start_mark.line + 1} has a value that is stored as text, although YAML can read it as a boolean or "
             "null. For these types, write exactly true, false or null. For text, use quotes"
         )
-    return WORDS.get((kind, text), text)
+    return KEYWORD_VALUES.get((kind, text), text)
 
 
 _Loader.yaml_constructors = {
-    **{tag: yaml.SafeLoader.yaml_constructors[tag] for tag in (f"{TAG}map", f"{TAG}seq", None)},
-    **{TAG + kind: _scalar for kind in (*TEXTS, "binary")},
+    **{tag: yaml.SafeLoader.yaml_constructors[tag] for tag in (f"{TAG_PREFIX}map", f"{TAG_PREFIX}seq", None)},
+    **{TAG_PREFIX + kind: _construct_scalar for kind in (*TEXTS, "binary")},
 }
 
 
@@ -79,7 +79,7 @@ def _check(text: str) -> None:
         if isinstance(event, yaml.ScalarEvent) and event.start_mark and event.end_mark:
             is_comment = not event.value and not event.style and re.match(r"[ \t]+#[^\s#]", text[event.end_mark.index :])
             if is_comment or event.tag == "!" or (event.anchor and event.anchor not in used):
-                raise YamlError(event.start_mark.line, f"has a value that begins with #, & or !. {QUOTE}")
+                raise YamlError(event.start_mark.line, f"has a value that begins with #, & or !. {QUOTING_HINT}")
 
 
 def load(text: str) -> object:
@@ -87,23 +87,23 @@ def load(text: str) -> object:
     try:
         _check(text)
         return yaml.load(text, _Loader)  # noqa: S506 - a SafeLoader
-    except yaml.MarkedYAMLError as error:  # its text quotes the file
+    except yaml.MarkedYAMLError as error:  # use our own message, because PyYAML's would quote secret values
         mark = error.problem_mark or error.context_mark
         problem = "is not valid YAML. Put a value in single quotes if it has `: `, or begins with a sign such as * ! @ or %"
         raise YamlError(mark.line if mark else 0, problem) from None
     except yaml.reader.ReaderError as error:
         raise YamlError(text.count("\n", 0, error.position), "has a control character") from None
     except (ValueError, OverflowError):
-        raise YamlError(0, f"or a later one has an invalid escape sequence. {QUOTE}") from None
+        raise YamlError(0, f"or a later one has an invalid escape sequence. {QUOTING_HINT}") from None
 
 
 class _Dumper(yaml.SafeDumper):
     def represent_number(self, value: Number) -> yaml.ScalarNode:
-        """Write a number with its digits. If `load` would read these as text, they get a tag and quotes."""
+        """Write a number exactly as it is stored. Add a tag and quotes if `load` would otherwise read it as a string."""
         text = value.decode()
         if INTEGER.fullmatch(text):
-            return self.represent_scalar(f"{TAG}int", text)
-        return self.represent_scalar(f"{TAG}float", text, None if repr(float(text)) == text else "'")
+            return self.represent_scalar(f"{TAG_PREFIX}int", text)
+        return self.represent_scalar(f"{TAG_PREFIX}float", text, None if repr(float(text)) == text else "'")
 
     def ignore_aliases(self, data: object) -> bool:
         """Repeat equal values instead of writing YAML aliases."""
@@ -114,5 +114,5 @@ _Dumper.add_representer(Number, _Dumper.represent_number)
 
 
 def dump(values: Mapping[str, object]) -> str:
-    """Return values as YAML, in their order."""
+    """Return values as YAML, preserving the order of the keys."""
     return yaml.dump(values, Dumper=_Dumper, sort_keys=False)

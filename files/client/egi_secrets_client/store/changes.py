@@ -1,4 +1,7 @@
-"""Every change of a secret goes through this module, which keeps the copy for undo. None stands for no secret."""
+"""Writes and deletes secrets, saving an undo copy first.
+
+All changes must go through this module. A value of None means that the secret does not exist.
+"""
 
 from __future__ import annotations
 
@@ -14,8 +17,8 @@ from .folder import DeniedError, Folder, looks_like_value
 from .undo_copies import LOG_IN_AGAIN, UndoCopies, may_have_succeeded
 from .undo_journal import JOURNALS, Journal, record
 
-ATTEMPTS = 8  # how often `patch` tries while others change the same secret
-SHORT_LIFE = 600  # seconds; a copy that expires sooner causes a warning
+ATTEMPTS = 8  # maximum number of attempts for `patch` if there are concurrent writers
+EXPIRY_WARNING_SECONDS = 600  # warn if an undo copy expires sooner than this
 
 
 class ChangedError(ProblemError):
@@ -36,18 +39,18 @@ class Writer:
         self.copies, self.has_copy = UndoCopies(folder.login), False
 
     def overwrite(self, after: Values | None) -> Values | None:
-        """Store or delete the secret, whatever is there. If undo is on, read it first, and return its old values."""
+        """Write the secret unconditionally, or delete it if `after` is None. If undo is enabled, return the old values."""
         before, problem, cached = None, "", self._folder.login.cached
         if not self.copies.why_off:
             try:
                 before = self.copies.retried(lambda: self._folder.find(self._path))
-            except UnreachableError:  # the write would wait as long again
+            except UnreachableError:  # fail now, instead of waiting for the write to time out as well
                 raise
             except (ProblemError, RecursionError) as error:  # a secret that cannot be read can still be replaced
                 if isinstance(error, DeniedError) and cached and not self.copies.is_accepted(cached):
                     raise
                 problem = f"the old secret could not be read: {_reason(error)}"
-        with self._undoable(before, after, problem=problem):
+        with self._undoable_change(before, after, problem=problem):
             self._folder.store(self._path, after)
         return before
 
@@ -58,7 +61,7 @@ class Writer:
             The seconds from the comparison to the end of the write. KV version 1 has no check-and-set, so another write in
             that time is lost.
         """
-        with self._undoable(before, after, is_undo=is_undo):
+        with self._undoable_change(before, after, is_undo=is_undo):
             began = time.monotonic()
             if self._folder.find(self._path) != before:
                 raise ChangedError(
@@ -68,7 +71,7 @@ class Writer:
             return time.monotonic() - began
 
     def update(self, current: Values, patched: Callable[[Values], Values]) -> None:
-        """Apply a function to the secret, until a read-back shows that it has nothing more to change."""
+        """Apply the idempotent function `patched` to the secret, retrying until a read-back confirms the change."""
         for attempt in range(ATTEMPTS + 1):
             if (wanted := patched(current)) == current:
                 return
@@ -82,18 +85,19 @@ class Writer:
         raise ProblemError(f"Other writers keep overwriting your change to {redacted(self._path)}. Try again")
 
     @contextmanager
-    def _undoable(
+    def _undoable_change(
         self, before: Values | None, after: Values | None, *, problem: str = "", is_undo: bool = False
     ) -> Iterator[None]:
         """Record a change as pending before it is written, so that it can be undone even if the command is killed."""
         problem = self.copies.why_off or problem
-        if not problem and before == after:  # a repeated command keeps the first copy
+        if not problem and before == after:  # nothing changes, so keep the previous undo copy as the latest
             yield
             return
-        if not problem and looks_like_value(self._path):  # the journal would contain the value
+        if not problem and looks_like_value(self._path):  # the path may contain a secret, so do not journal it
             problem = "the path looks like KEY=VALUE. If it is a path, write ./ in front of it"
         history = self.copies.history(self._full_path)
-        now = max(time.time(), history[0][1].time + 0.001 if history else 0)  # also if the clock was set back
+        # Keep the timestamps increasing, even if the clock was set back.
+        now = max(time.time(), history[0][1].time + 0.001 if history else 0)
         entry = {"time": now, "path": self._full_path, "pending": True, "undo": is_undo}
         journal = None
         if not problem:
@@ -103,7 +107,7 @@ class Writer:
             except (ProblemError, OSError, RecursionError) as error:
                 problem = _reason(error)
         self.has_copy = not problem
-        self._announce(problem, journal)
+        self._report_undo_problems(problem, journal)
         if problem:  # record that this change has no copy, so that plain `undo` does not restore an older one
             journal = next((older for older, change in history if change.copy and not older.has_expired), None)
             record(journal, **entry, copy="")
@@ -115,20 +119,20 @@ class Writer:
             raise
         record(journal, confirm=now)
 
-    def _announce(self, problem: str, journal: Journal | None) -> None:
-        """Warn that a copy is missing or expires soon. Raise ProblemError if a missing copy is required."""
+    def _report_undo_problems(self, problem: str, journal: Journal | None) -> None:
+        """Warn if the undo copy is missing or expires soon. With FEDCLOUD_UNDO=required, a missing copy is an error."""
         if problem and self.copies.is_required:
             raise ProblemError(f"Nothing was changed, because FEDCLOUD_UNDO=required and there is no undo copy: {problem}")
         if problem and not self.copies.why_off:
             warning = f"This change cannot be undone: {problem}"
-        elif journal and journal.usable_until < time.time() + SHORT_LIFE:
+        elif journal and journal.usable_until < time.time() + EXPIRY_WARNING_SECONDS:
             warning = (
                 f"This change can be undone only until {format_time(journal.usable_until)}, because your cached token "
                 f"expires soon. {LOG_IN_AGAIN}"
             )
         else:
             return
-        if warning not in self._warnings:  # `patch` can write several times
+        if warning not in self._warnings:  # warn only once, even if `patch` retries
             self._warnings.add(warning)
             warn(warning)
 

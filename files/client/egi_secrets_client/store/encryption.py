@@ -1,6 +1,7 @@
-"""Values that are encrypted with a passphrase, in the format of EGI's client.
+"""Encrypts and decrypts secret values with a passphrase, in the same format as EGI's client.
 
-Each value is a Fernet token. Its key is PBKDF2-HMAC-SHA256 of the passphrase. The salt is one more value, in base64.
+Each value becomes a Fernet token. The encryption key is derived from the passphrase with PBKDF2-HMAC-SHA256. The salt is
+stored in base64 as an extra value of the secret.
 """
 
 from __future__ import annotations
@@ -38,9 +39,9 @@ def is_encrypted(stored: Mapping[str, object]) -> bool:
 
 
 def encrypted(clear: Mapping[str, object], passphrase: str) -> dict[str, str]:
-    """Return the values to store. The format has only text, so another value becomes its JSON."""
+    """Encrypt each value, and add the salt. The format supports only strings, so other values are serialised as JSON."""
     name, salt = setting("vault_salt"), os.urandom(16)
-    if name in clear:  # the new salt would replace it, and the values would be lost
+    if name in clear:  # already encrypted: overwriting the salt would make the values undecryptable
         raise ProblemError(f"The values have the key {name}, so they are encrypted already. Omit -e, or get them with -d")
     fernet = _fernet(passphrase, salt)
     tokens = {key: fernet.encrypt(values.as_text(value).encode()).decode() for key, value in clear.items()}
@@ -48,7 +49,7 @@ def encrypted(clear: Mapping[str, object], passphrase: str) -> dict[str, str]:
 
 
 def decrypted(stored: Mapping[str, object], passphrase: str, path: str) -> dict[str, str]:
-    """Return the values of the secret at `path` in clear."""
+    """Decrypt the values of a secret. `path` is used only in error messages."""
     from cryptography.fernet import InvalidToken
 
     name = setting("vault_salt")
@@ -64,7 +65,7 @@ def decrypted(stored: Mapping[str, object], passphrase: str, path: str) -> dict[
 
 
 def in_clear(stored: Mapping[str, object], passphrase: str | None, path: str) -> Mapping[str, object]:
-    """Return the values of a secret that may be encrypted."""
+    """Return the plaintext values of a secret, decrypting them if necessary."""
     if not is_encrypted(stored):
         return stored
     if not passphrase:
@@ -90,7 +91,7 @@ def encrypted_like(
 
 
 def check_not_mixed(new: Mapping[str, object]) -> None:
-    """Refuse clear values beside the salt of an encrypted secret. No client can decrypt such a secret."""
+    """Refuse a secret that has both an encryption salt and plaintext values, because no client could decrypt it."""
     name = setting("vault_salt")
     if not re.fullmatch("[A-Za-z0-9+/]{22}==", str(new.get(name))):
         return

@@ -1,4 +1,4 @@
-"""The place of a command's secrets: the user's folder, that of a VO, or a locker."""
+"""Reads and writes secrets in the user's folder, a VO's folder, or a locker."""
 
 from __future__ import annotations
 
@@ -17,8 +17,8 @@ from ..base.settings import setting
 from ..base.values import Values
 from . import refusals
 
-MAX_PATH = 32768 - 45  # bytes below a mount: the longest key of Raft's storage, without its prefix logical/<UUID>/
-LONG_PATH = 1024  # characters
+MAX_PATH_BYTES = 32768 - 45  # bytes: the maximum key size in Raft storage, minus the mount's prefix logical/<UUID>/
+LONG_PATH = 1024  # characters; a longer path causes a warning
 
 
 class DeniedError(ProblemError):
@@ -26,13 +26,13 @@ class DeniedError(ProblemError):
 
 
 def check_vo(vo: str | None) -> None:
-    """Refuse a value of --vo that would name another folder."""
+    """Validate --vo. It becomes part of the path, so a value such as `..` would select a different folder."""
     if vo is not None and not re.fullmatch(r"\w[\w.-]*", vo, re.ASCII):
         raise UsageError(f"--vo is {redacted(vo)!r}. Give the name of a VO")
 
 
 def check_path(path: str) -> None:
-    """Refuse a path that cannot be that of a secret."""
+    """Refuse a secret path that is empty or contains unprintable characters."""
     if not path.isprintable():
         raise ProblemError("The path has a line break, another control character, or invalid UTF-8. Remove them")
     if set(path.split("/")) <= {"", ".", ".."}:
@@ -40,12 +40,12 @@ def check_path(path: str) -> None:
 
 
 def looks_like_value(path: str) -> bool:
-    """Return whether the user may have forgotten the path, so that KEY=VALUE stands in its place."""
+    """Return whether a path looks like KEY=VALUE, which suggests that the user forgot the path argument."""
     return "=" in path.partition("/")[0]
 
 
 class Folder:
-    """The folder that the options and the login select. Paths begin there, and may have `..`.
+    """The folder that a command works in, selected by its options and login. Paths are relative to it, and may contain `..`.
 
     Args:
         service: the service that stores the folder.
@@ -66,16 +66,19 @@ class Folder:
             self.older = f"../../{subject}"
 
     def full_path(self, path: str) -> str:
-        """Return a path of the API, without empty parts and dots."""
+        """Convert a path relative to this folder to a normalised API path."""
         normalised = posixpath.normpath(f"./{self._home}/{path}")
         if normalised.split("/")[0] == "..":
             raise ProblemError(f"{redacted(path)} leads outside the secrets engine. Remove `..` from it")
-        if (excess := len(normalised.encode()) - MAX_PATH) > 0:
+        if (excess := len(normalised.encode()) - MAX_PATH_BYTES) > 0:
             raise ProblemError(f"The path is too long for the service. Shorten it by at least {excess} bytes")
         return f"{self._mount}/{'' if normalised == '.' else normalised}"
 
     def warn_of_full_path(self, path: str) -> None:
-        """Warn of a path in the form that `secrets-for-vm` and `bao` take. Here it means a place inside this folder."""
+        """Warn if the user gave a full path such as secrets/vos/NAME/db.
+
+        `secrets-for-vm` and `bao` accept such paths, but `fedcloud` treats them as relative to this folder.
+        """
         if not self.login.is_locker and (match := re.match("/*secrets/(vos|users)/([^/]+)/?(.*)", path)):
             inside = f"the folder of {self.vo}" if self.vo else "your own folder"
             meant = f"For the VO's folder, write: --vo {match[2]}" if match[1] == "vos" else "You may have meant:"
@@ -115,10 +118,9 @@ class Folder:
         return self._request("GET", path)
 
     def read(self, path: str, advice: str = "", *, may_list: bool = False) -> dict[str, Any]:
-        """Return the values of a secret.
+        """Return the values of a secret. If it does not exist, raise an error that ends with `advice`.
 
-        If there is none, `advice` ends the error message. With `may_list`, a use of the token may be spent to find out
-        whether the path is a folder.
+        `may_list` allows an extra request to check whether the path is a folder, even if the token has limited uses.
         """
         secret = self.find(path)
         if secret is not None:
@@ -128,17 +130,20 @@ class Folder:
         raise ProblemError(f"{redacted(path)}: there is no such secret{advice}")
 
     def store(self, path: str, values: Values | None) -> None:
-        """Replace a secret, or with None delete it. Commands use changes.py, which keeps the copy for undo."""
+        """Write a secret, or delete it if `values` is None.
+
+        Commands must use changes.py instead, which saves an undo copy.
+        """
         self._request("DELETE" if values is None else "POST", path, values)
 
     def kind_of(self, path: str) -> Literal["secret", "folder", "nothing"]:
-        """Return what is at a path. This lists its folder, and reads no secret."""
+        """Return whether a path is a secret, a folder or nothing. This only lists the parent folder."""
         parent, name = posixpath.split(posixpath.normpath(f"./{path}"))
         names = self.names(parent)
         return "secret" if name in names else "folder" if f"{name}/" in names else "nothing"
 
     def names(self, path: str) -> list[str]:
-        """Return the names in a folder. Those of folders end with a slash."""
+        """List the entries of a folder. Subfolders end with a slash."""
         return [str(name) for name in (self._request("LIST", path) or {}).get("keys") or ()]
 
     def walk(self, path: str) -> Iterator[str]:
@@ -147,7 +152,8 @@ class Folder:
         while stack:
             entry = stack.pop()
             if entry.endswith("/"):
-                names = [name for name in self.names(entry[:-1]) if name not in ("/", "./", "../")]  # these would loop
+                # Skip names that would cause an infinite loop.
+                names = [name for name in self.names(entry[:-1]) if name not in ("/", "./", "../")]
                 stack += [entry.lstrip("/") + name for name in reversed(names) if name]
             else:
                 yield entry

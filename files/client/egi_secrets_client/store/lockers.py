@@ -10,8 +10,8 @@ DAY = 86400  # seconds
 
 
 def new_locker(login: Login, ttl: str, uses: int) -> dict[str, Any]:
-    """Create a locker, and return the server's description of its token. 0 `uses` set no limit. Raises RefusedError."""
+    """Create a locker, and return the `auth` field of the response. `uses=0` means unlimited. Raises RefusedError."""
     body = {"policies": ["default"], "ttl": ttl, "num_uses": uses, "renewable": False, "display_name": "token"}
     created = login.service.request("POST", "auth/token/create", login.token, body, "auth")
-    login.service.temporary.discard(login.token)  # its revocation would delete the locker
+    login.service.temporary.discard(login.token)  # keep the parent token: revoking it would delete the locker
     return created

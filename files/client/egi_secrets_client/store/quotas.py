@@ -1,4 +1,4 @@
-"""Explains refusals that a quota has caused. The user's own token shows it: docs/budgets.md."""
+"""Explains permission errors that are caused by a quota. This needs only the user's own token. See docs/budgets.md."""
 
 from __future__ import annotations
 
@@ -8,35 +8,40 @@ from ..base.logins import Login
 from ..base.messages import ProblemError
 from ..base.service import SUSPENDED, RefusedError
 
-_WRITE_AGAIN = "You can write again about a minute later"
-_STOP_WRITING = "Stop the program that writes. Writes are usually allowed again after an hour, and at the latest after a day"
+_WRITE_AGAIN_HINT = "You can write again about a minute later"
+_STOP_WRITING_HINT = (
+    "Stop the program that writes. Writes are usually allowed again after an hour, and at the latest after a day"
+)
+# The policy that the service adds when a user exceeds the quota for lockers.
 _NO_LOCKERS = "egi-secrets-paused-lockers"
 # The messages, keyed by the policy that the service adds to a blocked user's tokens.
-_OWN_FOLDER = {
+_OWN_FOLDER_MESSAGES = {
     "egi-secrets-stopped": "Your folder exceeds its storage quota. Run `fedcloud secret usage`, and delete secrets. "
-    f"{_WRITE_AGAIN}",
-    "egi-secrets-paused": f"You have exceeded your quota for writes to your folder. {_STOP_WRITING}",
+    f"{_WRITE_AGAIN_HINT}",
+    "egi-secrets-paused": f"You have exceeded your quota for writes to your folder. {_STOP_WRITING_HINT}",
 }
-_VO_FOLDER = {
+_VO_FOLDER_MESSAGES = {
     "egi-secrets-stopped-vos": "The folder of {vo} exceeds its storage quota. Run `fedcloud secret usage --vo {vo}`, "
-    f"and delete secrets. {_WRITE_AGAIN}",
-    "egi-secrets-paused-vos": f"You have exceeded your quota for writes to VOs. {_STOP_WRITING}",
+    f"and delete secrets. {_WRITE_AGAIN_HINT}",
+    "egi-secrets-paused-vos": f"You have exceeded your quota for writes to VOs. {_STOP_WRITING_HINT}",
 }
-_LOCKERS = {
+_LOCKER_MESSAGES = {
     _NO_LOCKERS: "You have exceeded your quota for lockers. Stop the program that fills them, and wait a day. If that does "
     "not help, your long-lived lockers exceed the quota, so ask the operators of the service"
 }
-_DISKS_FULL = "The disks of the service are nearly full, so nobody can write. Your quota is not the cause. Try again later"
+_DISKS_FULL_MESSAGE = (
+    "The disks of the service are nearly full, so nobody can write. Your quota is not the cause. Try again later"
+)
 
 
 def explain_read(login: Login) -> str:
-    """Explain any refused request. Return an empty string if no quota is the cause."""
+    """Return an explanation if the token is suspended for exceeding a quota, and an empty string otherwise."""
     return SUSPENDED if not login.is_locker and login.service.is_suspended(login.token) else ""
 
 
 def explain_write(login: Login, vo: str, *, new_locker: bool = False) -> str:
-    """Explain a refused write to the user's folder or that of a VO, or a refused new locker. See `explain_read`."""
-    if login.is_locker:  # each request is one of its uses
+    """Return an explanation if a quota or full disks blocked a write or a new locker, and an empty string otherwise."""
+    if login.is_locker:  # finding the cause would consume the locker's uses
         return ""
     try:
         info = login.service.look_up(login.token)
@@ -46,13 +51,16 @@ def explain_write(login: Login, vo: str, *, new_locker: bool = False) -> str:
     if vo and f"vo-{vo}-write" not in policies:
         return ""
     if _NO_LOCKERS not in policies and _all_writes_are_refused(login):
-        return _DISKS_FULL
-    causes = _LOCKERS if new_locker else _VO_FOLDER if vo else _OWN_FOLDER
+        return _DISKS_FULL_MESSAGE
+    causes = _LOCKER_MESSAGES if new_locker else _VO_FOLDER_MESSAGES if vo else _OWN_FOLDER_MESSAGES
     return ". ".join(text.format(vo=vo) for policy, text in causes.items() if policy in policies)
 
 
 def _all_writes_are_refused(login: Login) -> bool:
-    """Test a write to the token's own cubbyhole, which no folder's quota blocks."""
+    """Return whether writes are blocked service-wide.
+
+    This writes to the token's cubbyhole, which folder quotas do not affect.
+    """
     try:
         for method, body in (("POST", {"probe": "1"}), ("DELETE", None)):
             login.service.request(method, "cubbyhole/egi-secrets-probe", login.token, body)

@@ -1,4 +1,8 @@
-"""Copies of replaced secrets. They are in a locker of the cached login, so the server deletes them when that login ends."""
+"""Saves and loads undo copies, which hold the previous values of changed secrets.
+
+They are stored in a locker whose parent is the cached token, so the server deletes them when that token expires or is
+revoked.
+"""
 
 from __future__ import annotations
 
@@ -20,16 +24,19 @@ from .lockers import DAY, new_locker
 from .undo_journal import Change, Journal, record
 
 LIMIT = 10_000_000  # bytes of copies for each login: a tenth of the default daily quota for lockers
-SMALL, RESERVE = 20_000, 1_000_000  # bytes; copies up to SMALL may exceed LIMIT by RESERVE
-OVERHEAD = 1000  # bytes that the quota counts for each request
-RETRY_TIME, RETRY_PAUSE = 5.0, 0.7  # seconds: how long to retry after the first failure, and the pause between attempts
+SMALL, RESERVE = 20_000, 1_000_000  # bytes; once LIMIT is reached, RESERVE remains for copies no larger than SMALL
+REQUEST_OVERHEAD = 1000  # bytes that the quota counts for each request
+RETRY_TIMEOUT, RETRY_PAUSE = 5.0, 0.7  # seconds
 LOG_IN_AGAIN = "Run: fedcloud secret login"
 
 Result = TypeVar("Result")
 
 
 class Copy(NamedTuple):
-    """What a change replaced (None: there was no secret), the fingerprint of what it wrote, and its journal entry."""
+    """An undo copy and its journal entry.
+
+    `before` has the previous values, or None if the secret did not exist. `after` is the fingerprint of the new values.
+    """
 
     before: Values | None
     after: str
@@ -38,7 +45,7 @@ class Copy(NamedTuple):
 
 
 def undo_mode() -> Literal["on", "off", "required"]:
-    """Return the mode in FEDCLOUD_UNDO, or else in the setting `undo`. The variable "1" does not override the setting."""
+    """Return the undo mode. FEDCLOUD_UNDO takes precedence over `undo` in config.yaml, unless it merely says "on" or "1"."""
     for value in dict.fromkeys(text.strip().lower() for text in (from_environment().get("undo", ""), setting("undo"))):
         if value == "required":
             return "required"
@@ -50,7 +57,7 @@ def undo_mode() -> Literal["on", "off", "required"]:
 
 
 def fingerprint(values: Values | None) -> str:
-    """Return a hash of a secret. It is stored only in the locker."""
+    """Return a hash of a secret's values. The hash is stored only in the undo locker, never on the local disk."""
     import hashlib
 
     text = json.dumps(values, sort_keys=True, default=lambda number: {"\0number": str(number)})
@@ -63,7 +70,7 @@ def may_have_succeeded(error: ProblemError) -> bool:
 
 
 class UndoCopies:
-    """The copies of the user of `login` at its service, in the lockers of all their cached logins.
+    """A user's undo copies at one service, across the lockers of all their cached logins.
 
     Attributes:
         is_required: nothing may change without a copy.
@@ -72,7 +79,8 @@ class UndoCopies:
 
     def __init__(self, login: Login) -> None:
         self._login, self._service, mode = login, login.service, undo_mode()
-        # A locker or a token from the settings has no subject here. It may have few uses, which undo must not spend.
+        # Locker tokens and tokens from the settings have an empty subject, so they match no journal. This is intended: they
+        # may have limited uses, which undo must not consume.
         owner = (login.service.url.lower(), login.subject)
         self._journals = [Journal(cached) for cached in cached_logins() if (cached.service, cached.subject) == owner]
         # The command's own token needs no check, because it has already been used to read the secret.
@@ -83,11 +91,11 @@ class UndoCopies:
             self.why_off = "FEDCLOUD_UNDO (or undo in config.yaml) turns it off"
         elif not login.subject:
             self.why_off = "undo does not work in a locker, or with FEDCLOUD_VAULT_TOKEN or VAULT_TOKEN"
-        elif not self._journals:  # so that scripts leave no token on a machine
+        elif not self._journals:  # undo requires a cached login, so that scripts never leave a token on disk
             self.why_off = f"{login.subject} has no cached token on this machine. {LOG_IN_AGAIN}"
 
     def retried(self, request: Callable[[], Result]) -> Result:
-        """Call a function that is safe to repeat, and retry its temporary failures for up to RETRY_TIME."""
+        """Call an idempotent function, retrying transient failures for up to RETRY_TIMEOUT."""
         began = time.monotonic()
         while True:
             try:
@@ -96,7 +104,7 @@ class UndoCopies:
                 is_limited = getattr(error, "status", 0) == HTTPStatus.TOO_MANY_REQUESTS
                 if not (is_limited or isinstance(error, UnreachableError) or may_have_succeeded(error)):
                     raise
-                self._retry_until = self._retry_until or began + RETRY_TIME
+                self._retry_until = self._retry_until or began + RETRY_TIMEOUT
                 if time.monotonic() + RETRY_PAUSE > self._retry_until:
                     raise
             time.sleep(RETRY_PAUSE)
@@ -104,14 +112,14 @@ class UndoCopies:
     def save(self, before: Values | None, after: Values | None) -> tuple[Journal, str]:
         """Store a copy, and return its journal and its name. Raises ProblemError with the reason, or OSError."""
         name, body = os.urandom(16).hex(), {"before": before, "after": fingerprint(after)}
-        size = len(as_json(body)) + OVERHEAD
+        size = len(as_json(body)) + REQUEST_OVERHEAD
         if size > MAX_REQUEST:
             raise ProblemError("the secret is too large for a copy")
         with self._service.without_retries():
             journal = self._journal_for_new_copy()
             if journal.size + size > LIMIT + RESERVE * (size <= SMALL):
                 raise ProblemError(f"the copy does not fit into the 10 MB of copies that each login has. {LOG_IN_AGAIN}")
-            journal.append(size=size)  # first, so that no locker is created whose token cannot be saved
+            journal.append(size=size)  # this fails early if the journal is unwritable and could not store a locker token
             try:
                 self.retried(lambda: self._upload(journal, name, body))
             except ProblemError as error:
@@ -131,7 +139,10 @@ class UndoCopies:
         raise ProblemError(problems[0])
 
     def _why_unusable(self, journal: Journal) -> str:
-        """Return why a locker must get no request. A request to an expired or revoked locker raises a theft alert."""
+        """Return why a journal's undo locker must not be used, or an empty string if it is usable.
+
+        This is checked in advance, because a request with an expired or revoked token triggers a token theft alert.
+        """
         if journal.has_expired:
             state = "has expired" if journal.login.until < time.time() else "is about to expire"
             return f"your cached token {state}. {LOG_IN_AGAIN}"
@@ -164,7 +175,8 @@ class UndoCopies:
     def _create_locker(self, journal: Journal) -> str:
         now, service = time.time(), self._service
         created = new_locker(Login(service, journal.login.token), f"{int(min(DAY, journal.login.until - now))}s", 0)
-        service.temporary.add(created["client_token"])  # it is revoked if another command has recorded its locker first
+        # If a concurrent command records its locker first, ours stays in `temporary` and is revoked on exit.
+        service.temporary.add(created["client_token"])
         journal.append(locker=created["client_token"], until=now + int(created["lease_duration"]))
         service.temporary.discard(journal.locker)
         return journal.locker
@@ -175,24 +187,27 @@ class UndoCopies:
         return sorted(changes, key=lambda entry: -entry[1].time)
 
     def existing(self, path: str, prefix: str = "") -> Iterator[Copy]:
-        """Yield the copies of a full path that still exist and whose name has a prefix, the newest first."""
+        """Yield the available undo copies for a full path, newest first.
+
+        Only names that start with `prefix` are included.
+        """
         for journal, change in self.history(path):
             if change.copy.startswith(prefix) and (copy := self._load(journal, change)):
                 yield copy
 
     def of_last_change(self, path: str, current: Values | None) -> Copy | None:
-        """Return the copy of the last change that took effect, or else that of a write that did not.
+        """Return the undo copy for the most recent successful change, falling back to the copy for a failed write.
 
-        For a write that the service has not confirmed, the `current` values show whether it took effect.
+        If the service never confirmed a write, compare with the `current` values to decide whether it succeeded.
         """
         failed, must_match = None, False
         for journal, change in self.history(path):
-            if change.pending and change.is_undo:  # if the user repeats that undo, it must find the same copy
+            if change.pending and change.is_undo:  # skip an unconfirmed undo, so that a retry restores the same copy
                 continue
             copy = self._load(journal, change)
             if not copy and not change.pending:
                 break
-            if not copy:  # this write did not happen if the secret is still as the previous change left it
+            if not copy:  # unconfirmed write without a copy: use an older copy only if it matches the current values
                 must_match = True
             elif change.pending and copy.before == current:
                 failed = failed or copy
@@ -201,7 +216,10 @@ class UndoCopies:
         return failed
 
     def settle(self, last: Copy) -> None:
-        """Record what `of_last_change` found out. After the undo, the secret no longer shows which writes took effect."""
+        """Resolve pending journal entries: confirm the change in `last`, and cancel the pending writes after it.
+
+        Call this before the undo, which overwrites the values from which `of_last_change` infers these outcomes.
+        """
         for journal, change in self.history(last.change.path):
             if change.pending and change.time == last.change.time:
                 record(journal, confirm=change.time)

@@ -1,7 +1,7 @@
-"""The local record of undo: for each cached login, its undo locker and the paths that have a copy there.
+"""The local undo journal. For each cached login, it records the undo locker and the paths that have a copy in it.
 
-A journal is a file with a JSON object on each line. Lines are only appended, so commands that run at once need no lock.
-It contains no value, and no hash of a value.
+A journal is an append-only JSON Lines file, so concurrent commands need no lock. It contains neither secret values nor their
+hashes.
 """
 
 from __future__ import annotations
@@ -18,11 +18,11 @@ from ..base.private_files import is_private
 from ..base.settings import CONFIG
 
 JOURNALS = CONFIG / "undo"
-MARGIN = 60  # stop using a locker this many seconds before it expires, because a later request raises a theft alert
+MARGIN = 60  # stop using a locker this many seconds early, because using an expired token triggers a theft alert
 
 
 class Change(NamedTuple):
-    """A change of the secret at a full path.
+    """A journal entry for one change to a secret.
 
     Attributes:
         copy: the name of its copy in the locker. Empty if it has none.
@@ -43,8 +43,8 @@ class Journal:
     Attributes:
         locker: the token of its undo locker. Empty if it has none yet.
         size: the bytes that were sent to the locker.
-        stopped: why no more copies are made. Empty while they are.
-        changes: the oldest is first.
+        stopped: why the locker accepts no more copies, or an empty string.
+        changes: the recorded changes, oldest first.
     """
 
     def __init__(self, login: CachedLogin) -> None:
@@ -64,7 +64,7 @@ class Journal:
         self._is_cut = content[-1:] not in (b"", b"\n")
         changes, cancelled, confirmed = [], set(), set()
         for line in content.splitlines():
-            with suppress(ValueError, KeyError, TypeError):  # a full disk can cut a line
+            with suppress(ValueError, KeyError, TypeError):  # skip a line that was truncated, for example by a full disk
                 event = dict(json.loads(line))
                 self.locker = self.locker or clean(event.get("locker", ""))
                 self.stopped = self.stopped or str(event.get("stopped", ""))
@@ -88,7 +88,7 @@ class Journal:
 
     @property
     def has_expired(self) -> bool:
-        """Whether the locker must get no more requests."""
+        """Whether the undo locker has expired, or is too close to its expiry to be used."""
         return time.time() > self.usable_until
 
     def append(self, **event: object) -> None:
@@ -100,7 +100,10 @@ class Journal:
 
 
 def record(journal: Journal | None, **event: object) -> None:
-    """Add an event to a journal if possible. Without the event, `undo` still compares the secret with the copy."""
+    """Append an event to a journal, ignoring write errors.
+
+    This is safe, because `undo` also compares the secret with the copy.
+    """
     if journal:
         with suppress(OSError):
             journal.append(**event)

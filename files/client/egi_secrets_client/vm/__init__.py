@@ -1,1 +1,1 @@
-"""User data that delivers secrets to a VM. This folder works with the standard library alone."""
+"""Builds the cloud-init user data that delivers secrets to a VM. Requires only the standard library."""

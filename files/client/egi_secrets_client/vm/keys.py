@@ -8,11 +8,11 @@ import sys
 from ..base.messages import ProblemError
 
 MAX_FILE_NAME = 255  # bytes
-MAX_CREDENTIALS = 1 << 20  # bytes that systemd passes to a service, with the names
+MAX_CREDENTIALS_BYTES = 1 << 20  # systemd's limit for all credentials of a service, including their names
 
 
 def check_keys(sizes: dict[str, dict[str, int]], *, for_systemd: bool, only_tokens: bool) -> None:
-    """Refuse keys whose values would not arrive. Warn of those that only systemd or run-with-secrets cannot pass on.
+    """Refuse keys that cannot become files on the VM. Warn about keys that only systemd or run-with-secrets would reject.
 
     Args:
         sizes: for the name of each secret, the size of each value in bytes.
@@ -38,7 +38,7 @@ def check_keys(sizes: dict[str, dict[str, int]], *, for_systemd: bool, only_toke
             if file in ("", ".", "..") and only_tokens:
                 print(f"Warning: open-secrets cannot write {label}. Only run-with-secrets can", file=sys.stderr)
             files[file], credentials[joined] = key, label
-    if total > MAX_CREDENTIALS:
+    if total > MAX_CREDENTIALS_BYTES:
         size, name, key = max((size, name, key) for name, keys in sizes.items() for key, size in keys.items())
         unsupported.append(f"systemd allows 1 MiB, but the secrets have {total} bytes. The key {key!r} of {name} has {size}")
     if lost or (unsupported and for_systemd):

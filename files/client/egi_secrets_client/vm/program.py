@@ -1,4 +1,4 @@
-"""The program for the VM as text. In the single file secrets-for-vm, that text replaces this module."""
+"""Provides the source code of open_secrets.py as a string. The standalone secrets-for-vm embeds that string instead."""
 
 from __future__ import annotations
 
@@ -8,11 +8,15 @@ from pathlib import Path
 
 
 def _program() -> str:
-    """Return the program without what only ruff and mypy need: user data has a size limit, and a VM may have Python 3.6."""
+    """Return the source of open_secrets.py without type annotations and linter comments.
+
+    They are removed because user data has a size limit, and a VM may have only Python 3.6.
+    """
     source = Path(__file__).with_name("open_secrets.py").read_text(encoding="ascii")
     lines = source.splitlines(keepends=True)
     hints = (getattr(node, field, None) for node in ast.walk(ast.parse(source)) for field in ("annotation", "returns"))
-    # From right to left, so that the other columns stay valid. Each annotation must be on one line.
+    # Remove annotations from right to left, so that the remaining column offsets stay valid. Multi-line annotations are not
+    # supported.
     for annotation in sorted(filter(None, hints), key=lambda annotation: -annotation.col_offset):
         line = lines[annotation.lineno - 1]
         lines[annotation.lineno - 1] = (

@@ -1,4 +1,4 @@
-"""The user data for cloud-init: the tokens, the program that opens them, and its systemd unit."""
+"""Builds the cloud-init user data, which contains the single-use tokens, the open-secrets program and its systemd unit."""
 
 from __future__ import annotations
 
@@ -28,7 +28,7 @@ StandardOutput=journal+console
 WantedBy=multi-user.target
 """
 
-# Runs before the commands of the user's own user data. It ends when the secrets are there.
+# This script runs before the user's own cloud-init commands, and blocks until the secrets have arrived.
 WAIT = """\
 #!/bin/sh
 systemctl enable -q egi-secrets.service
@@ -39,13 +39,13 @@ exit 1
 
 
 def tokens(secrets: list[Secret]) -> str:
-    """Return the tokens as open-secrets reads them."""
+    """Return the single-use tokens in the JSON format that open-secrets expects."""
     created = {secret.name: {"token": secret.token, "until": f"{secret.until:%Y-%m-%dT%H:%M:%SZ}"} for secret in secrets}
     return json.dumps(created, indent=2)
 
 
 def vm_files(service: Service, ca: str | None, secrets: list[Secret], units: list[str]) -> list[tuple[str, str, str]]:
-    """Return path, mode and content of the files that bring the secrets to a VM, and to the systemd units there."""
+    """Return (path, mode, content) for each file that the VM needs to fetch the secrets and pass them to `units`."""
     paths = {secret.name: secret.path for secret in secrets}
     settings = {"service": service.url, "nodes": service.nodes, "ca": ca, "secrets": paths, "services": units}
     credentials = "\n".join(f"LoadCredential={secret.name}:/etc/egi-secrets/{secret.name}" for secret in secrets)
@@ -60,7 +60,7 @@ def vm_files(service: Service, ca: str | None, secrets: list[Secret], units: lis
 
 
 def cloud_config(files: list[tuple[str, str, str]], units: list[str]) -> str:
-    """Return the cloud-config that writes the files, and starts the delivery and the units."""
+    """Return a cloud-config that writes the files, starts egi-secrets.service, and restarts `units`."""
     written = "".join(
         f'  - path: {path}\n    permissions: "{mode}"\n    content: |\n{indent(content.rstrip(), " " * 6)}\n'
         for path, mode, content in files
@@ -68,7 +68,8 @@ def cloud_config(files: list[tuple[str, str, str]], units: list[str]) -> str:
     restarts = "".join(f"  - systemctl restart --no-block {unit}\n" for unit in units)
     return (
         "#cloud-config\n"
-        "merge_how: list(append)+dict(no_replace,recurse_list)+str()\n"  # keep the files and commands of other parts
+        # Append to the files and commands of other cloud-configs, instead of replacing them.
+        "merge_how: list(append)+dict(no_replace,recurse_list)+str()\n"
         f"write_files:\n{written}"
         "runcmd:\n"
         "  - systemctl daemon-reload\n"
@@ -77,7 +78,7 @@ def cloud_config(files: list[tuple[str, str, str]], units: list[str]) -> str:
     )
 
 
-def write_command(path: str, mode: str, content: str) -> str:
+def write_file_command(path: str, mode: str, content: str) -> str:
     """Return the shell command that writes a file."""
     return f"install -D -m {mode} /dev/stdin {path} << 'EOF'\n{content.rstrip()}\nEOF\n"
 
@@ -85,14 +86,15 @@ def write_command(path: str, mode: str, content: str) -> str:
 def minified(program: str) -> str:
     """Return the VM's program without comments, blank lines and optional spaces. Its strings must be in double quotes."""
     bare = re.sub(r'(?s:\n *""".*?""")|\s+# .*', "", program).replace("    ", "\t")
-    bare = re.sub(r"(?m)^(\t*)(\S.*:)\n\1\t(.*[^:\n])\n(?!\1\t)", r"\1\2\3\n", bare)  # a block of one line joins its header
+    # Move each single-line block onto the line of its `if`, `for` or other header.
+    bare = re.sub(r"(?m)^(\t*)(\S.*:)\n\1\t(.*[^:\n])\n(?!\1\t)", r"\1\2\3\n", bare)
     return re.sub(r'("(?:\\.|[^"\\])*")| ?([-+*/|<>=!,:]+) |(\n)\n+', r"\1\2\3", bare)
 
 
 def packed(commands: str) -> str:
-    """Return short shell commands that do the same. The program in them is minified."""
+    """Return a compressed, self-extracting version of a shell script, with the embedded open-secrets program minified."""
     bare = minified(PROGRAM)
-    if ".d/egi-secrets.conf <<" not in commands:  # no service gets credentials
+    if ".d/egi-secrets.conf <<" not in commands:  # no systemd service uses the secrets, so drop the exit handler
         bare = re.sub(r"@atexit.*\n.*\n(\t.*\n)+", "", bare)
     data = base64.b85encode(zlib.compress(commands.replace(PROGRAM, bare).encode(), 9)).decode()
     unpack = "import base64,zlib;print(zlib.decompress(base64.b85decode(input())).decode())"
@@ -100,12 +102,13 @@ def packed(commands: str) -> str:
 
 
 def combine(own: str, files: list[tuple[str, str, str]], units: list[str], *, compress: bool) -> str:
-    """Return the user's own user data, combined with a boothook and scripts that deliver the secrets.
+    """Combine the user's own user data with a boothook and scripts that deliver the secrets, as a MIME archive.
 
-    cloud-init would merge two cloud-configs, and then each changes the other. It runs a boothook before all of its
-    modules, and scripts in the order of their names, each also after another one has failed.
+    A second cloud-config is avoided, because cloud-init would merge the two and they could interfere. cloud-init runs
+    boothooks before all modules. It runs scripts in name order, and continues if one fails.
 
-    With `compress`, only the tokens stay readable, for --wait. Each byte here is one less for `own`.
+    With `compress`, the tokens stay uncompressed, because --wait reads them. Keep the added parts small: they share the size
+    limit with `own`.
     """
     import gzip  # these are slow to import
     from email.mime.application import MIMEApplication
@@ -113,8 +116,9 @@ def combine(own: str, files: list[tuple[str, str, str]], units: list[str], *, co
     from email.mime.text import MIMEText
     from email.policy import HTTP
 
-    commands = {path: write_command(path, mode, text) for path, mode, text in files}
-    boothook = '#cloud-boothook\n#!/bin/sh\nset -e\ntest -e "$0.done" && exit\n'  # it runs at each boot
+    commands = {path: write_file_command(path, mode, text) for path, mode, text in files}
+    # Boothooks run at every boot, so a marker file limits this one to the first.
+    boothook = '#cloud-boothook\n#!/bin/sh\nset -e\ntest -e "$0.done" && exit\n'
     boothook += commands.pop("/etc/egi-secrets.tokens")
     rest = "".join(commands.values())
     rest += 'touch "$0.done"\nsystemctl daemon-reload\nsystemctl start --no-block egi-secrets.service\n'
@@ -123,7 +127,7 @@ def combine(own: str, files: list[tuple[str, str, str]], units: list[str], *, co
     parts = {"egi-secrets": boothook, "00-egi-secrets": WAIT} | ({"zz-egi-secrets": start} if units else {})
     archive = MIMEMultipart(boundary=os.urandom(6).hex(), policy=HTTP.clone(linesep="\n"))
     forms: list[Message] = [MIMEText(own, policy=archive.policy)]
-    if compress and own.isascii():  # cloud-init changes other characters in a compressed part
+    if compress and own.isascii():  # cloud-init corrupts non-ASCII characters in a compressed part
         forms.append(MIMEApplication(gzip.compress(own.encode()), "x-gzip", policy=archive.policy))
     archive.attach(min(forms, key=lambda form: len(form.as_string())))
     for name, text in parts.items():  # cloud-init finds out the type of each from its first line

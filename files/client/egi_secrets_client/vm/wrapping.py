@@ -33,7 +33,7 @@ class Wrapper:
         self._service = service
         self._logins: dict[str, Login] = {}
 
-    def _locate(self, path: str) -> tuple[str, Login]:
+    def _resolve_path_and_login(self, path: str) -> tuple[str, Login]:
         """Return the full path of a secret, and the login that can read it."""
         vo = match[1] if (match := re.match("secrets/vos/([^/]+)/", path)) else ""
         if vo not in self._logins:
@@ -50,8 +50,8 @@ class Wrapper:
         return f"secrets/users/{login.subject}/{shortened[2] if shortened else path}", login
 
     def sizes(self, name: str, path: str) -> dict[str, int]:
-        """Return the size in bytes of each value of a secret. Empty if the login may only pass the secret on."""
-        full_path, login = self._locate(path)
+        """Return the size in bytes of each value of a secret. Empty if the login may wrap the secret but not read it."""
+        full_path, login = self._resolve_path_and_login(path)
         label = _label(name, path)
         if login.is_locker or login.is_orchestrator:
             return {}  # a read would spend one of the locker's uses, and an orchestrator may not read
@@ -61,13 +61,13 @@ class Wrapper:
         except RefusedError as error:
             if error.status == HTTPStatus.FORBIDDEN:  # `wrap` reports the error if wrapping is refused too
                 return {}
-            raise _unreadable(label, error) from None
+            raise _read_error(label, error) from None
         except RecursionError:
             raise ProblemError(f"{label}: a value is nested too deeply. Store it as text") from None
 
     def wrap(self, name: str, path: str, within: str) -> Secret:
         """Create a single-use token for a copy of a secret."""
-        full_path, login = self._locate(path)
+        full_path, login = self._resolve_path_and_login(path)
         label = _label(name, path)
         try:
             created = self._service.request("GET", full_path, login.token, part="wrap_info", wrap_ttl=within)
@@ -76,30 +76,31 @@ class Wrapper:
                 raise ProblemError(f"{label}: the locker's token cannot read it, or has expired. {LOCKER_QUOTA}") from None
             if error.status == HTTPStatus.FORBIDDEN and self._service.is_suspended(login.token):
                 raise ProblemError(f"{label}: {SUSPENDED}") from None
-            raise _unreadable(label, error) from None
-        # The server gives its local time with the offset, and nanoseconds, which Python cannot read.
+            raise _read_error(label, error) from None
+        # The timestamp is in the server's time zone. Strip its nanoseconds, which strptime cannot parse.
         local = datetime.strptime(re.sub(r"\.\d+", "", created["creation_time"]), "%Y-%m-%dT%H:%M:%S%z")
         start = local.astimezone(timezone.utc)
         return Secret(name, created["creation_path"], created["token"], start + timedelta(seconds=int(created["ttl"])))
 
 
 def _label(name: str, path: str) -> str:
-    """Return how a message names a secret. NAME=PATH is not shown, because the user may have meant it as KEY=VALUE."""
+    """Return a secret's label for messages. The PATH in NAME=PATH is hidden, in case the user meant KEY=VALUE."""
     return redacted(path if name == path.rpartition("/")[2] else f"{name}={path}")
 
 
-def _unreadable(label: str, error: RefusedError) -> ProblemError:
+def _read_error(label: str, error: RefusedError) -> ProblemError:
     """Return the error for a secret that could not be read."""
     problems = {403: "your token cannot read it, or has expired", 404: "there is no such secret"}
     return ProblemError(f"{label}: {problems.get(error.status) or error}")
 
 
 def wait_until_opened(service: Service, name: str, token: str, until: str) -> bool:
-    """Wait until a secret was opened or its token has expired, and print which. Return whether it was opened."""
+    """Wait until a single-use token is used or expires, and print the outcome. Return whether it was used."""
     seen = False
     while True:
         try:
-            # The last request is refused. With `waiting` in the audit log, that raises no alarm.
+            # Polling always ends with a rejected lookup. `waiting` marks it as expected in the audit log, so that it raises
+            # no alarm.
             service.request("POST", "sys/wrapping/lookup", body={"token": token, "waiting": True})
         except RefusedError as error:
             if error.status == USED:
