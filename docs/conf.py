@@ -1,4 +1,4 @@
-"""Sphinx builds the documentation as a site (make docs). The navigation is in docs/index.rst."""
+"""Sphinx configuration for the documentation site (`make docs`). The navigation is in docs/index.rst."""
 
 project = "EGI Cloud secret management"
 extensions = ["myst_parser"]
@@ -21,4 +21,4 @@ exclude_patterns = [
 
 myst_heading_anchors = 6  # headings have the same anchors as on GitHub
 highlight_language = "none"
-smartquotes = False  # would change the dashes of options
+smartquotes = False  # smart quotes would turn the -- of command-line options into a dash

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Write docs/access.md from files/access-matrix.yml, or check that it is fresh. Usage: make_access_matrix.py [--check]."""
+"""Generate docs/access.md from files/access-matrix.yml. With --check, only verify that it is up to date."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from shared.matrix import read_matrix
 
 ROOT = Path(__file__).resolve().parent.parent
 PAGE = ROOT / "docs/access.md"
-INTRODUCTION = ROOT / "docs/access.intro.md"  # by hand
+INTRODUCTION = ROOT / "docs/access.intro.md"  # hand-written
 TABLE = ROOT / "files/access-matrix.yml"
 TEAMS = ROOT / "files/teams/access-matrix.yml"
 TEAMS_INTRODUCTION = """
@@ -30,7 +30,7 @@ def page() -> str:
 
 
 def main() -> int:
-    """Write the page, or with --check return 1 where it is not fresh."""
+    """Write the page. With --check, write nothing, and return 1 if the page is out of date."""
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--check", action="store_true", help="write nothing, and fail where the page is not fresh")
     if not parser.parse_args().check:

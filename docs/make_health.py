@@ -1,4 +1,4 @@
-"""Writes the alert rules and the page of health checks from the catalogue. With --check, fails if one is not fresh."""
+"""Generate the alert rules and docs/health-checks.md from the health checks. With --check, fail if either is outdated."""
 
 from __future__ import annotations
 
@@ -48,14 +48,14 @@ status to find a failed systemd unit or an unsynchronised clock.
 
 
 def heartbeat(check: model.Check) -> str:
-    """Return the value of the property Heartbeat."""
+    """Return the text for the "Heartbeat" field in a check's documentation."""
     if check.why_not_local:
         return "node" if check.why_not_local == model.SILENCE else f"none ({check.why_not_local})"
     return check.channel
 
 
 def alert(check: model.Check) -> str:
-    """Return the value of the property Alert."""
+    """Return the text for the "Alert" field in a check's documentation."""
     if not check.alert:
         return "none"
     delay, label = "" if check.delay == "0m" else f" after {check.delay}", alerts.severity_label(check)
@@ -70,7 +70,7 @@ def title(page: str) -> str:
 
 
 def sections() -> Iterator[str]:
-    """Yield the lines of a section for each subject."""
+    """Yield the Markdown for all health checks, with one section per module in health/checks/."""
     for subject in catalogue.subjects().values():
         yield f"\n## {(subject.__doc__ or '').splitlines()[0].partition('. ')[0].rstrip('.')}"
         for check in catalogue.checks_of(subject):

@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
-"""Write docs/variables.md from the roles' argument specs and defaults, or check that it is fresh.
+"""Generate docs/variables.md from the roles' argument specs and defaults, or check that it is up to date.
 
-Both say what a variable is: the argument spec its type and meaning, the defaults file its value. Where the two disagree
-the page would lie, so that is an error here. Usage: make_variables.py [--check]
+A variable's type and description come from the argument spec, and its value from defaults/main.yml. It is an error if the
+two files disagree, because the page would be wrong. Usage: make_variables.py [--check]
 """
 
 from __future__ import annotations
@@ -20,10 +20,10 @@ import yaml
 
 ROOT = Path(__file__).resolve().parent.parent
 PAGE = ROOT / "docs" / "variables.md"
-INTRODUCTION = ROOT / "docs" / "variables.intro.md"  # by hand: what belongs to no role
+INTRODUCTION = ROOT / "docs" / "variables.intro.md"  # hand-written; describes the variables that belong to no role
 PLUGIN_DEFAULTS = ROOT / "files" / "inventory-defaults.yml"
 MUST_BE_SET = "must be set"
-EMPTY: tuple[object, ...] = ("", [], {}, None)  # what a variable that must be set holds in defaults/
+EMPTY: tuple[object, ...] = ("", [], {}, None)  # the placeholders that a required variable may have in defaults/main.yml
 
 
 class SpecError(Exception):
@@ -32,7 +32,7 @@ class SpecError(Exception):
 
 @dataclass(frozen=True)
 class Row:
-    """One line of a table: `name` as it is written in YAML, with [] for each list on the way."""
+    """A table row for one variable. For a nested option, `name` is a path such as `users[].name`."""
 
     name: str
     kind: str
@@ -45,7 +45,7 @@ class Row:
 
 @dataclass(frozen=True)
 class Role:
-    """A role's entry points and defaults as they are in its YAML files. Only other roles call an `internal` one."""
+    """A role's entry points and defaults, as read from its YAML files. An `internal` role is called only by other roles."""
 
     name: str
     entry_points: Mapping[str, Mapping[str, Any]]
@@ -54,13 +54,13 @@ class Role:
 
     @property
     def options(self) -> dict[str, Mapping[str, Any]]:
-        """The options of all entry points by name; those of `main` count where two have one."""
+        """The options of all entry points, by name. If several define the same option, `main` takes precedence."""
         points = sorted(self.entry_points.items(), key=lambda item: item[0] == "main")
         return {name: option for _, point in points for name, option in point.get("options", {}).items()}
 
 
 def roles(root: Path) -> list[Role]:
-    """Return every role below `root`, by name.
+    """Return the roles in the collection at `root`, sorted by name.
 
     Raises SpecError for a role that has no argument specs.
     """
@@ -76,7 +76,7 @@ def roles(root: Path) -> list[Role]:
 
 
 def disagreements(role: Role) -> Iterator[str]:
-    """Yield a sentence for each variable that the role's two files tell apart."""
+    """Yield a message for each variable whose argument spec is inconsistent with defaults/main.yml."""
     for name in sorted(role.defaults.keys() - role.options.keys()):
         yield f"{role.name}: {name} is in defaults/main.yml and in no argument spec"
     for name in sorted(role.options.keys() - role.defaults.keys()):
@@ -93,9 +93,9 @@ def disagreements(role: Role) -> Iterator[str]:
 
 
 def page(all_roles: list[Role]) -> str:
-    """Return docs/variables.md.
+    """Return the content of docs/variables.md.
 
-    Raises SpecError with every disagreement of every role.
+    Raises SpecError, listing all inconsistencies, if any role's argument specs and defaults disagree.
     """
     wrong = [sentence for role in all_roles for sentence in disagreements(role)]
     if wrong:
@@ -106,7 +106,7 @@ def page(all_roles: list[Role]) -> str:
 
 
 def section(role: Role, told: set[str]) -> str:
-    """Return the part of the page that describes `role`, without the variables that the page has told of before."""
+    """Return the Markdown section for a role. Its table omits the variables in `told`, which the introduction documents."""
     main = role.entry_points.get("main") or next(iter(role.entry_points.values()))
     lines = [f"## {role.name}", "", f"{_text(main['short_description'])}.", ""]
     if description := main.get("description"):
@@ -117,7 +117,7 @@ def section(role: Role, told: set[str]) -> str:
     from_plugin = _read(PLUGIN_DEFAULTS)
     for name in sorted(role.options.keys() - told):
         option, default = role.options[name], role.defaults.get(name)
-        if _is_template(default):  # such as one that reads the variable's old name
+        if _is_template(default):  # show the spec's default instead of a template, such as a fallback to an old name
             default = option.get("default", default)
         if name in from_plugin:
             required = "set by the inventory plugin"
@@ -135,7 +135,10 @@ def section(role: Role, told: set[str]) -> str:
 
 
 def rows(name: str, option: Mapping[str, Any], default: object, required: str = MUST_BE_SET) -> Iterator[Row]:
-    """Yield the option's own row and one for each option nested in it. A required one shows `required` as its default."""
+    """Yield table rows for an option and its nested options.
+
+    `required` is the Default column's text for a required option.
+    """
     shown = required if option.get("required") else _code(default)
     kind = option.get("type", "str")
     if kind == "list":
@@ -184,7 +187,7 @@ def _read(path: Path) -> dict[str, Any]:
 
 
 def main() -> int:
-    """Write the page, or compare it; return the exit status."""
+    """Write the page, or with --check verify that it is up to date. Return the exit status."""
     parser = argparse.ArgumentParser(description=__doc__.split("\n", maxsplit=1)[0] if __doc__ else None)
     parser.add_argument("--check", action="store_true", help="write nothing; exit with 1 when the page is stale")
     check: bool = parser.parse_args().check
