@@ -1,7 +1,7 @@
-"""Makes Ansible's modules start in half the time on a host of the lab. Python imports this at its start: see start-host.
+"""Caches the bytecode of Ansible modules on lab hosts, which halves their startup time.
 
-Each module arrives as a zip file, and Python compiles its source again for each task. This keeps the bytecode. The arguments
-of a module are not in the zip file, so no secret is kept.
+Ansible sends each module as a zip file, which Python would otherwise recompile for every task. Module arguments are not in
+the zip file, so no secrets are cached. Python imports this file at startup: see start-host.
 """
 
 import marshal
@@ -14,8 +14,8 @@ compile_source = zipimport._compile_source  # type: ignore[attr-defined]
 
 
 def compile_once(name: str, source: bytes) -> CodeType:
-    """Return the bytecode of a file in a zip file."""
-    import contextlib  # noqa: PLC0415  # most programs never get here
+    """Compile a source file from a zip archive, using the cached bytecode if there is any."""
+    import contextlib  # noqa: PLC0415  # imported lazily, as most programs never call this
     import importlib.util  # noqa: PLC0415
     from pathlib import Path  # noqa: PLC0415
 
