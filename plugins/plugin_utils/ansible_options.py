@@ -18,9 +18,9 @@ def findings() -> Iterator[Finding]:
 
     Our tasks have no tags. If another playbook imports ours, its tags select all our tasks or none, which is safe.
     """
-    options, named = context.CLIARGS, bool(_named_playbooks())
+    options, named = context.CLIARGS, bool(_command_line_playbooks())
     only, skipped = set(options.get("tags") or ("all",)), set(options.get("skip_tags") or ())
-    # Ansible gives the tag `always` to its check of a role's arguments.
+    # Skipping `always` or `tagged` is also unsafe, because Ansible tags its role argument validation with `always`.
     if named and (not only & {"all", "untagged"} or skipped & {"all", "untagged", "always", "tagged"}):
         yield Finding(
             "This playbook has no tags, so its tasks would be skipped. Run it without --tags and --skip-tags (tags in "
@@ -36,14 +36,14 @@ def findings() -> Iterator[Finding]:
 
 
 def left_out_nodes(nodes: Collection[str], in_run: Collection[str]) -> Iterator[Finding]:
-    """Find a --limit with which an operation on the nodes would do nothing, and end with success."""
-    named = _named_playbooks()
+    """Report a --limit that excludes all nodes, because the playbook would then succeed without doing anything."""
+    named = _command_line_playbooks()
     if named and all(name.startswith(("operate.", "migrate.")) for name in named) and set(nodes).isdisjoint(in_run):
         yield Finding("--limit leaves out all hosts of the group vault. Run this playbook without --limit.", fatal=True)
 
 
-def _named_playbooks() -> list[str]:
-    """Return the playbooks on the command line, such as operate.unseal; none if one of them is not ours."""
+def _command_line_playbooks() -> list[str]:
+    """Return the names of the playbooks being run, such as operate.unseal; empty if any is from outside this collection."""
     names = []
     for argument in context.CLIARGS.get("args") or ():
         path = Path(argument).resolve()

@@ -24,7 +24,7 @@ def connection(params: Mapping[str, Any]) -> list[Api]:
 
 
 def operators(params: Mapping[str, Any]) -> list[Operator]:
-    """Return the operation's `operators`."""
+    """Convert the `operators` option to `Operator` objects."""
     return [Operator(operator["name"], operator["pgp_key_file"], operator["shares"]) for operator in params["operators"]]
 
 
@@ -39,7 +39,7 @@ def bundle(params: Mapping[str, Any], *, check_mode: bool) -> Bundle:
 
 
 def diff(before: object, after: object, header: str) -> dict[str, str]:
-    """Return a diff for Ansible. The values must be valid in JSON; None means that there is no value."""
+    """Return a diff in Ansible's format. Both values must be JSON-serialisable; None is shown as empty."""
 
     def text(value: object) -> str:
         return "" if value is None else json.dumps(value, indent=2, sort_keys=True) + "\n"

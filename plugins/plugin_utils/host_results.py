@@ -1,4 +1,4 @@
-"""Determines from task results why the status could not read a host."""
+"""Determines from task results why a host's status could not be collected."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ def is_left_out(host: HostVars) -> bool:
 
 
 def read_error(host: HostVars) -> dict[str, str]:
-    """Return `missing` and `why` of a host, as `status_of` expects them; empty if the host was read."""
+    """Return why a host's status is unavailable, as the fields `missing` and `why` for `status_of`; empty on success."""
     results = [host[variable] for variable in ("vault_server_state_result", "vault_cluster_member") if host.get(variable)]
     for result in results:
         if result.get("unreachable"):

@@ -25,7 +25,7 @@ READERS: dict[str, Callable[[Any], object]] = {
 }
 # Argument specs have no type for durations, so they are recognised by the suffix of the name.
 _DURATION_SUFFIXES = ("_ttl", "_retention", "_hold", "_duration")
-# Templates loop over these lists. Given a string, they would loop over its characters.
+# Variables with these suffixes must be lists. Templates loop over them, and would split a string into characters.
 _LIST_SUFFIXES = ("_addresses", "_ports", "_exempt", "_clients", "_ipv4", "_ipv6", "_names")
 # The variables of docs/variables.intro.md that have neither an argument spec nor a default.
 _SHARED: dict[str, dict[str, Any]] = {
@@ -72,7 +72,7 @@ def load() -> KnownVariables:
 
 
 def kind(name: str, spec: Mapping[str, Any]) -> str:
-    """Return the type of a variable, or `duration`."""
+    """Return a variable's declared type, or `duration` for a string whose name has a duration suffix."""
     declared = str(spec.get("type", "str"))
     return "duration" if declared == "str" and name.endswith(_DURATION_SUFFIXES) else declared
 
@@ -86,7 +86,8 @@ def is_validated(name: str, spec: Mapping[str, Any]) -> bool:
 def problems(name: str, value: object, spec: Mapping[str, Any]) -> Iterator[str]:
     """Yield a message for each part of a value that cannot be parsed. The roles' argument specs check the rest."""
     type_name = kind(name, spec)
-    if type_name in READERS and not (value == "" and type_name in ("duration", "time", "secret")):  # empty: not given
+    # For these three types, an empty string means that the variable is not set.
+    if type_name in READERS and not (value == "" and type_name in ("duration", "time", "secret")):
         try:
             READERS[type_name](value)
         except ValueError as error:

@@ -1,4 +1,4 @@
-"""The base class of the operations in playbooks/migrate, and their logins."""
+"""The base class for migration actions, with helpers for logging in to the old and the new service."""
 
 from __future__ import annotations
 
@@ -33,7 +33,7 @@ class MigrationStep(Operation):
         """Run the step. Its arguments and result are those of `Operation.operate`."""
 
     def operate(self, options: dict[str, Any]) -> dict[str, Any]:
-        """Run the step. A snapshot that cannot be read or written gives a message, not a traceback."""
+        """Run the step, and convert snapshot and I/O errors to MigrationError, so that no traceback is shown."""
         try:
             return self.step(options)
         except (BackupError, OSError) as error:
@@ -45,7 +45,10 @@ class MigrationStep(Operation):
         return [_old_token()]
 
     def call_key_holder(self, request: dict[str, Any]) -> dict[str, Any]:
-        """Return the response of the program that keeps the old keys on the task's host. Needs `_requires_connection`."""
+        """Send a request to the process that holds the old unseal keys on the task's host, and return its response.
+
+        The subclass must set `_requires_connection`.
+        """
         result = self.run_on_host("egi.secrets.old_keys", {"request": request})
         if result.get("failed") or result.get("unreachable"):
             raise MigrationError(result["msg"])
@@ -85,7 +88,7 @@ def new_bundle(text: str) -> bundles.Bundle:
 
 
 def target(options: Mapping[str, Any]) -> Target:
-    """Return the option `target`."""
+    """Convert the `target` option to a `Target` object."""
     return Target(product_named(options["product"]), **options["target"])
 
 

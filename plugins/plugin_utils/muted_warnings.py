@@ -1,4 +1,4 @@
-"""Reads the muted warnings of an inventory."""
+"""Parses monitoring_muted_warnings, the inventory's list of health warnings to suppress."""
 
 from __future__ import annotations
 

@@ -9,7 +9,7 @@ from ansible.errors import AnsibleError
 
 HostVars = Mapping[str, Any]
 
-_PAGE = "See docs/monitoring.md."
+_DOCS_HINT = "See docs/monitoring.md."
 
 
 def warnings(groups: Mapping[str, Sequence[str]], hostvars: Mapping[str, HostVars]) -> list[str]:
@@ -20,13 +20,15 @@ def warnings(groups: Mapping[str, Sequence[str]], hostvars: Mapping[str, HostVar
         return [
             warning
             for name in monitors
-            if (warning := _monitor_warning(name, hostvars[name], all_nodes_call=not no_heartbeat))
+            if (warning := _monitoring_host_warning(name, hostvars[name], all_nodes_call=not no_heartbeat))
         ]
     if not no_heartbeat or any(_is_set(hostvars[node], "monitoring_clients") for node in nodes):
         return []
     if len(no_heartbeat) < len(nodes):
-        return [f"Nobody is notified if {' or '.join(no_heartbeat)} fails. Add it to monitoring_heartbeat_urls. {_PAGE}"]
-    return [f"No notifications are configured. Set monitoring_heartbeat_urls, or add a monitoring host. {_PAGE}"]
+        return [
+            f"Nobody is notified if {' or '.join(no_heartbeat)} fails. Add it to monitoring_heartbeat_urls. {_DOCS_HINT}"
+        ]
+    return [f"No notifications are configured. Set monitoring_heartbeat_urls, or add a monitoring host. {_DOCS_HINT}"]
 
 
 def has_heartbeat(name: str, host: HostVars) -> bool:
@@ -37,7 +39,7 @@ def has_heartbeat(name: str, host: HostVars) -> bool:
         return True
 
 
-def _monitor_warning(name: str, host: HostVars, *, all_nodes_call: bool) -> str:
+def _monitoring_host_warning(name: str, host: HostVars, *, all_nodes_call: bool) -> str:
     mail, webhook = (_is_set(host, f"monitoring_server_{setting}") for setting in ("mail_to", "webhook"))
     if not mail and not webhook:
         what = f"Nobody gets the alerts of {name}. Set monitoring_server_mail_to or monitoring_server_webhook."
@@ -50,7 +52,7 @@ def _monitor_warning(name: str, host: HostVars, *, all_nodes_call: bool) -> str:
         what = f"Nobody is notified if {name} fails. Set monitoring_server_heartbeat_url."
     else:
         return ""
-    return f"{what} {_PAGE}"
+    return f"{what} {_DOCS_HINT}"
 
 
 def _is_set(host: HostVars, name: str) -> bool:

@@ -1,6 +1,7 @@
-"""Supports the old variables, module options and status key of release 3a9f7d2. docs/upgrading.md lists them.
+"""Backward compatibility with the variables, module options and status key of release 3a9f7d2 (see docs/upgrading.md).
 
-The warnings are not deprecations: these names stay, and our ansible.cfg hides deprecation warnings.
+Old names cause ordinary warnings instead of deprecation warnings, because they will not be removed, and because our
+ansible.cfg hides deprecation warnings.
 """
 
 from __future__ import annotations
@@ -56,10 +57,10 @@ def variable_warnings(variables: Container[str]) -> list[str]:
 
 
 def login(variables: Mapping[str, Any], render: Callable[[Any], Any]) -> dict[str, str]:
-    """Return `token` and `jwt` for a task; empty if there is none.
+    """Return the credentials for a task as `token` and `jwt`. Each is an empty string if it is not set.
 
-    They come from the environment, unless the task's role has its old variable set. If that gives no login, the old
-    variables of the other roles count too, because newer roles such as backup have none of their own.
+    An old variable of the task's role, such as vault_config_token, takes precedence over the environment. If neither is set,
+    fall back to the old variables of other roles, because newer roles such as backup have none of their own.
 
     Args:
         variables: variables of the task.
@@ -111,8 +112,8 @@ def translated(module: str, arguments: Mapping[str, Any]) -> tuple[dict[str, Any
 
 
 def newest_snapshot(directory: Path) -> tuple[str, float] | None:
-    """Return the key `snapshot` of the status: name and age in s of the newest snapshot in a directory; None without one."""
-    try:  # a hidden file was not tested yet
+    """Return the name and age in seconds of a directory's newest snapshot, or None. Used for the status key `snapshot`."""
+    try:  # skip hidden files: these snapshots have not been verified yet
         ages = {file.name: time.time() - file.stat().st_mtime for file in directory.glob("[!.]*.snap")}
     except OSError:
         return None

@@ -1,7 +1,7 @@
-"""The base class of the operations on the cluster in plugins/action.
+"""The base class for operations: the action plugins that work on the cluster.
 
-An operation runs once, on the controller, and talks to the cluster's API. A task passes only what varies. The members and
-the keys come from the inventory's variables, the login from the environment.
+An operation runs once, on the controller, and calls the cluster's API. Common options, such as the members and key files,
+default to inventory variables. Credentials come from the environment.
 """
 
 from __future__ import annotations
@@ -26,7 +26,7 @@ from ansible.utils.display import Display
 from ansible_collections.egi.secrets.plugins.module_utils.errors import CeremonyError, SecretsError
 from ansible_collections.egi.secrets.plugins.plugin_utils import old_names, pipelining, terminal
 
-# The inventory variable that an option takes its value from, where the task does not set it.
+# Option → the inventory variable that provides its default.
 VARIABLES = {
     "members": "vault_cluster_hosts",
     "ca_file": "vault_cluster_ca_file",
@@ -50,7 +50,8 @@ VARIABLES = {
     "dns_servers": "endpoint_failover_dns_servers",
     "checker_settings": "endpoint_failover_check",
 }
-_SSH_RESULTS = ("__reachability_contact", "vault_server_state_result", "vault_server_report")  # registered by tasks
+# Registered task results that show whether a host was reachable over SSH.
+_SSH_RESULT_VARIABLES = ("__reachability_contact", "vault_server_state_result", "vault_server_report")
 
 
 class Operation(ActionBase):
@@ -74,7 +75,7 @@ class Operation(ActionBase):
         """
 
     def secrets(self, options: dict[str, Any]) -> Iterable[str]:
-        """Return secret values among the options, which are removed from the result."""
+        """Return the secret option values that must be masked in the result."""
         del options
         return []
 
@@ -94,9 +95,9 @@ class Operation(ActionBase):
                 result |= self.operate(options)
             except SecretsError as error:
                 result |= {"failed": True, "msg": str(error)}
-            except Exception as error:  # Ansible would show it with the secrets that it may quote
+            except Exception as error:  # catch everything, so that secrets in the message and traceback are masked below
                 result |= {"failed": True, "msg": f"{type(error).__name__}: {error}", "exception": traceback.format_exc()}
-        masked: dict[str, Any] = _masked(_plain(result), sorted(secrets, key=len, reverse=True))
+        masked: dict[str, Any] = _mask_secrets(_to_builtin_types(result), sorted(secrets, key=len, reverse=True))
         return masked
 
     def hosts(self, names: Iterable[str] | None = None) -> list[Mapping[str, Any]]:
@@ -132,13 +133,13 @@ class Operation(ActionBase):
         name = type(self).__module__.rpartition(".")[2]
         arguments, direct = self._arguments(name)
         documentation = importlib.import_module(type(self).__module__.replace(".action.", ".modules.")).DOCUMENTATION
-        specification = _specification(_documented_options(documentation))
+        specification = _to_argument_spec(_documented_options(documentation))
         from_inventory = {
             option: self.variable(variable)
             for option, variable in [*VARIABLES.items(), *old_names.option_variables(name).items()]
             if option in specification and variable in self.variables
         }
-        validated = ArgumentSpecValidator(specification).validate(_plain(from_inventory | arguments))
+        validated = ArgumentSpecValidator(specification).validate(_to_builtin_types(from_inventory | arguments))
         if validated.error_messages:
             raise AnsibleActionFail(f"{self._task.action}: {' '.join(validated.error_messages)}")
         options: dict[str, Any] = validated.validated_parameters
@@ -147,14 +148,17 @@ class Operation(ActionBase):
         return options | old_names.login(self.variables, self._templar.template) | direct
 
     def _arguments(self, name: str) -> tuple[dict[str, Any], dict[str, Any]]:
-        """Warn of old names. Return the task's arguments, and the options that only a module of an old name takes."""
+        """Warn about old variable and module names, and return the task's arguments translated to the current names.
+
+        The second return value has `nodes`, `token` and `jwt`, which a task can pass only under an old module name.
+        """
         for message in old_names.variable_warnings(self.variables):
             self.warn(message)
         called = self._task.action.rpartition(".")[2]
         if called == name:
             return self._task.args, {}
         self.warn(old_names.warning(f"the module {called}", f"egi.secrets.{name}"))
-        return old_names.translated(called, _plain(self._task.args))
+        return old_names.translated(called, _to_builtin_types(self._task.args))
 
     def _nodes(self, members: list[str] | None) -> list[dict[str, Any]]:
         variables = {"name": "vault_node_id", "url": "vault_api_address", "connect_address": "vault_connect_address"}
@@ -167,11 +171,11 @@ class Operation(ActionBase):
     def is_lost(self, name: str, host: Mapping[str, Any]) -> bool:
         """Return whether a host has dropped out of the play, or was unreachable for a task with `ignore_unreachable`."""
         left = name in self.variables.get("ansible_play_hosts_all", ()) and name not in self.variables["ansible_play_hosts"]
-        return left or any(host.get(result, {}).get("unreachable") for result in _SSH_RESULTS)
+        return left or any(host.get(result, {}).get("unreachable") for result in _SSH_RESULT_VARIABLES)
 
 
 def _documented_options(documentation: str) -> dict[str, Any]:
-    """Return the options that a plugin documents, with those of the fragments that it names."""
+    """Return the options in a plugin's DOCUMENTATION, including those from its documentation fragments."""
     documented = yaml_load(documentation)
     options: dict[str, Any] = {}
     for fragment in documented.get("extends_documentation_fragment", []):
@@ -182,26 +186,26 @@ def _documented_options(documentation: str) -> dict[str, Any]:
     return options
 
 
-def _specification(options: Mapping[str, Any]) -> dict[str, Any]:
+def _to_argument_spec(options: Mapping[str, Any]) -> dict[str, Any]:
     """Convert documented options to an Ansible argument spec."""
     return {
         name: {key: value for key, value in option.items() if key not in ("description", "suboptions")}
-        | ({"options": _specification(option["suboptions"])} if "suboptions" in option else {})
+        | ({"options": _to_argument_spec(option["suboptions"])} if "suboptions" in option else {})
         for name, option in options.items()
     }
 
 
-def _plain(value: Any) -> Any:  # noqa: ANN401
-    """Return a value without Ansible's own types of strings, which YAML and other libraries do not know."""
+def _to_builtin_types(value: Any) -> Any:  # noqa: ANN401
+    """Convert a value to built-in types, because PyYAML and other libraries cannot handle Ansible's string subclasses."""
     return json.loads(json.dumps(value, default=lambda date: date.isoformat()))  # YAML reads 2026-12-01 as a date
 
 
-def _masked(value: Any, secrets: list[str]) -> Any:  # noqa: ANN401
-    """Return a plain value without the secrets in its texts. A secret that contains another one must come first."""
+def _mask_secrets(value: Any, secrets: list[str]) -> Any:  # noqa: ANN401
+    """Recursively replace secrets with asterisks. Sort `secrets` longest first, because one may contain another."""
     if isinstance(value, dict):
-        return {key: _masked(item, secrets) for key, item in value.items()}
+        return {key: _mask_secrets(item, secrets) for key, item in value.items()}
     if isinstance(value, list):
-        return [_masked(item, secrets) for item in value]
+        return [_mask_secrets(item, secrets) for item in value]
     if isinstance(value, str):
         for secret in secrets:
             value = value.replace(secret, "********")
@@ -209,7 +213,7 @@ def _masked(value: Any, secrets: list[str]) -> Any:  # noqa: ANN401
 
 
 class _Progress(io.StringIO):
-    """Shows at once what an operation writes to standard error while it waits."""
+    """A replacement for standard error that displays an operation's progress messages immediately."""
 
     def write(self, text: str) -> int:
         if text.strip():
@@ -219,10 +223,13 @@ class _Progress(io.StringIO):
 
 @contextlib.contextmanager
 def _raising_on_interrupt() -> Iterator[None]:
-    """Make Ctrl-C raise KeyboardInterrupt, so that an operation revokes its token. An Ansible worker would end at once."""
+    """Make Ctrl-C raise KeyboardInterrupt, so that an operation can revoke its token.
+
+    By default, an Ansible worker exits without cleanup.
+    """
 
     def interrupt(_number: int, _frame: FrameType | None) -> None:
-        signal.signal(signal.SIGTERM, signal.SIG_IGN)  # ansible-playbook sends SIGTERM next
+        signal.signal(signal.SIGTERM, signal.SIG_IGN)  # ansible-playbook sends SIGTERM next, which would abort the cleanup
         raise KeyboardInterrupt
 
     before = signal.signal(signal.SIGINT, interrupt)

@@ -28,10 +28,10 @@ Variable = Callable[[str], Any]  # returns the value of a variable of one host; 
 
 @dataclass(frozen=True)
 class PartInput:
-    """The task results from which one optional part builds its report.
+    """The task results from which an optional component builds its status report.
 
     Attributes:
-        part: name of its file.
+        part: the name of the component's module in status_parts/.
         variables: the variables of the task, with the registered results.
         blocked: `subject` and `why` of each blocked user; None if that could not be read.
     """
@@ -45,7 +45,7 @@ class PartInput:
         return [with_report(self.variables["hostvars"][host]) for host in self.variables["groups"].get(group, [])]
 
     def printed(self, host: HostVars) -> dict[str, Any] | None:
-        """Return the object that the part's command printed: empty if it printed none, None if it was not run."""
+        """Return the JSON output of the component's status command on a host: empty if invalid, None if it did not run."""
         result = host.get("vault_server_report", {}).get("parts", {}).get(self.part)
         if result is None:
             return None
@@ -57,7 +57,7 @@ class PartInput:
 
 
 def commands(variable: Variable) -> dict[str, str]:
-    """Return the command of each part that is declared for a host."""
+    """Return the status command for each component that is enabled on a host."""
     by_part = {name: part.command(variable) for name, part in _parts().items() if hasattr(part, "command")}
     if "vault" in variable("group_names"):
         sources = catalogue.sources().items()
@@ -68,7 +68,7 @@ def commands(variable: Variable) -> dict[str, str]:
 
 
 def reports(variables: Mapping[str, Any], blocked: Sequence[Mapping[str, str]] | None) -> list[Report]:
-    """Return the report of each part. The arguments are those of `PartInput`."""
+    """Return the status report of each optional component. See `PartInput` for the arguments."""
     results = []
     for name, part in _parts().items():
         try:

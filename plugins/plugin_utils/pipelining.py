@@ -1,4 +1,4 @@
-"""Sends a module that has a secret in its arguments through a pipe.
+"""Enables Ansible's pipelining for modules whose arguments contain a secret.
 
 Without pipelining, Ansible writes a module with its arguments to a file on the controller and on the host. It is off by
 default, so an action that sends a secret turns it on for its own task.
@@ -15,10 +15,10 @@ from ansible.utils.display import Display
 
 
 def turn_on(connection: ConnectionBase) -> str:
-    """Turn pipelining on. Return why a secret still must not be sent, or an empty string."""
+    """Enable pipelining. Return an empty string if secrets can now be sent safely, or else the reason why not."""
     if C.config.get_config_value("DEFAULT_DEBUG"):
         return "with ANSIBLE_DEBUG Ansible would print it. Unset it, and run this again."
-    with contextlib.suppress(AnsibleError, KeyError):  # a type of connection without this option
+    with contextlib.suppress(AnsibleError, KeyError):  # some connection plugins do not have this option
         connection.set_option("pipelining", True)
     if connection.is_pipelining_enabled():
         return ""
@@ -33,10 +33,10 @@ def require(connection: ConnectionBase) -> None:
     """Turn pipelining on.
 
     Raises:
-        AnsibleActionFail: a secret must not be sent.
+        AnsibleActionFail: secrets cannot be sent safely over this connection.
     """
     problem = turn_on(connection)
     if problem:
         message = f"No secret was sent: {problem}"
-        Display().warning(message)  # no_log hides the message of a failed task
+        Display().warning(message)  # also warn, because no_log would hide the failure message
         raise AnsibleActionFail(message)

@@ -8,11 +8,11 @@ from pathlib import Path
 
 MODULE_UTILS = Path(__file__).resolve().parents[1] / "module_utils"
 # A regex is ten times faster than the module `ast`, and this runs in each task for each host.
-_RELATIVE_IMPORT = re.compile(r"^ *from (\.+)([\w.]*) import (\([^)]*\)|.*)", re.MULTILINE)
+_RELATIVE_IMPORT_RE = re.compile(r"^ *from (\.+)([\w.]*) import (\([^)]*\)|.*)", re.MULTILINE)
 
 
 def files_of(program: str) -> list[Path]:
-    """Return the files that the `main.py` of a program reaches by relative imports, relative to module_utils."""
+    """Return a program's `main.py` and all files that it imports transitively. Paths are relative to module_utils."""
     found: set[Path] = set()
     pending = [MODULE_UTILS / "programs" / program / "main.py"]
     while pending:
@@ -25,10 +25,10 @@ def files_of(program: str) -> list[Path]:
 def _imported_by(file: Path) -> Iterator[Path]:
     """Yield the files that a file may import. An imported name can be a module, or something in a module."""
     yield from (MODULE_UTILS / folder / "__init__.py" for folder in file.relative_to(MODULE_UTILS).parents)
-    if file == MODULE_UTILS / "health/catalogue.py":  # it imports whatever that folder contains
+    if file == MODULE_UTILS / "health/catalogue.py":  # it imports all modules in health/checks/ dynamically
         yield from file.with_name("checks").glob("*.py")
     code = re.sub(r"#.*", "", file.read_text(encoding="utf-8"))
-    for dots, module, names in _RELATIVE_IMPORT.findall(code):
+    for dots, module, names in _RELATIVE_IMPORT_RE.findall(code):
         source = file.parents[len(dots) - 1].joinpath(*module.split("."))
         if source.is_dir():
             yield from (source / f"{name}.py" for name in re.findall(r"\w+", names))

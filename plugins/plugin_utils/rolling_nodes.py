@@ -1,4 +1,4 @@
-"""Reads the nodes from the variables of hosts, for the decisions in module_utils/cluster/rolling.py."""
+"""Converts host variables to the input for planning a rolling restart (module_utils/cluster/rolling.py)."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ HostVars = Mapping[str, Any]
 
 
 def rolling_nodes(hosts: Iterable[HostVars], report: Mapping[str, Any] | None = None) -> list[rolling.Node]:
-    """Return the members, with what they run and what they should run.
+    """Return a `rolling.Node` for each host, with its running version, desired version and pending restart reasons.
 
     Args:
         hosts: variables of the hosts, with vault_server_state and, once it is known, rolling_restart_takeover.
@@ -33,7 +33,7 @@ def rolling_nodes(hosts: Iterable[HostVars], report: Mapping[str, Any] | None = 
                 name=host["inventory_hostname"],
                 running=state["versions"]["running"],
                 wanted=str(host["vault_version"]),
-                pending=(*missed, *state["restart_pending"], *_host_updates(host)),
+                pending=(*missed, *state["restart_pending"], *_host_update_reasons(host)),
                 active=bool((server.get("leader") or {}).get("is_self")),
                 names=tuple(moves.at_site(report, host["site_name"])) if report else (),
                 free_space={
@@ -57,7 +57,7 @@ def host_facts(hosts: Iterable[HostVars]) -> list[HostFacts]:
     ]
 
 
-def _host_updates(host: HostVars) -> tuple[str, ...]:
+def _host_update_reasons(host: HostVars) -> tuple[str, ...]:
     """Return why update_hosts.yml must update and reboot a host. Other playbooks do not look for updates."""
     updates = HostUpdates.from_simulation(host.get("rolling_restart_updates", {}).get("stdout_lines", []))
     packages = f"updates of Debian packages: {updates.packages}"

@@ -1,4 +1,4 @@
-"""Combines the results of the tasks of show_status.yml."""
+"""Builds the service status from the task results that show_status.yml has collected."""
 
 from __future__ import annotations
 
@@ -42,7 +42,7 @@ def _movable_names(host: HostVars) -> list[generic_names.Entry]:
 
 
 def _recipients(hosts: list[HostVars]) -> Recipients | None:
-    """Return the backup recipients in the inventory; None if the keys cannot be read. The first host is a node."""
+    """Return the backup recipients in the inventory; None if their PGP keys cannot be read. `hosts[0]` must be a node."""
     try:
         operators = {
             key_digest(Path(operator["pgp_key_file"]).expanduser().read_text(encoding="utf-8")): str(operator["name"])
@@ -54,7 +54,7 @@ def _recipients(hosts: list[HostVars]) -> Recipients | None:
 
 
 def _parts(host: HostVars) -> dict[str, Any]:
-    """Return the parts of a host's report. A playbook that uses read-state.yml has only `member`."""
+    """Return the sections of a host's status report. If the playbook used read-state.yml, only `member` is available."""
     member = host.get("vault_cluster_member") or {}
     return ({"member": member} if "bundle" in member else {}) | dict(host.get("vault_server_report", {}).get("parts", {}))
 
@@ -78,7 +78,7 @@ def _backup_host_findings(backups: Iterable[HostVars]) -> list[Finding]:
     ]
 
 
-def _clocks(hosts: Iterable[HostVars], result: Mapping[str, Any]) -> dict[str, Any]:
+def _clock_facts(hosts: Iterable[HostVars], result: Mapping[str, Any]) -> dict[str, Any]:
     """Return the fields of `ServiceFacts` about clocks, from the hosts' reports or the result of the module clocks."""
     responses = {host["vault_node_id"]: host.get("vault_server_report", {}).get("api", {}) for host in hosts}
     offsets = {name: response["clock"] for name, response in responses.items() if "clock" in response} | dict(
@@ -92,14 +92,17 @@ def _clocks(hosts: Iterable[HostVars], result: Mapping[str, Any]) -> dict[str, A
 
 
 def _lock_error(result: Mapping[str, Any]) -> str:
-    """Return why the lock could not be read although there is a login; empty if it was read."""
+    """Return the error from reading the lock; empty if the read succeeded, or was skipped for lack of credentials."""
     if not result or result.get("skipped") or result.get("messages"):
         return ""
     return " ".join(str(result.get("msg") or "no reason given").split())
 
 
-def _comparison(hosts: list[HostVars]) -> Mapping[str, Any]:
-    """Return the result of comparing the configuration. A task that fails early, such as on a variable, registers none."""
+def _drift_check_result(hosts: list[HostVars]) -> Mapping[str, Any]:
+    """Return the result of the drift check.
+
+    A task that fails early, for example on an invalid variable, registers no result, so its error is in a separate variable.
+    """
     failures = [host["vault_cluster_compare_error"] for host in hosts if host.get("vault_cluster_compare_error")]
     if failures:
         return {"failed": True, "msg": failures[0]}
@@ -107,7 +110,7 @@ def _comparison(hosts: list[HostVars]) -> Mapping[str, Any]:
 
 
 def _configuration(result: Mapping[str, Any]) -> dict[str, Any]:
-    """Return the result of comparing the configuration, as fields of `ServiceFacts`; empty if it was not compared."""
+    """Convert the result of the drift check to `ServiceFacts` fields; empty if the check did not run."""
     if not result or result.get("skipped"):
         return {}
     if result.get("failed"):
@@ -124,7 +127,7 @@ def service_status(
     backups: Iterable[HostVars] = (),
     others: Iterable[HostVars] = (),
 ) -> Status:
-    """Return the status of the service, without the reports of part_reports.py.
+    """Return the status of the core service. part_reports.py covers the optional components.
 
     Args:
         hosts: variables of the hosts, with the parts of read-report.yml. Reports of checkers are expected
@@ -138,7 +141,7 @@ def service_status(
     for host in nodes:
         node, content = host["vault_node_id"], host.get("vault_cluster_member", {}).get("bundle", "")
         try:
-            if keys.bundle_in(content):  # the catalogue reports a file that is not even JSON
+            if keys.bundle_in(content):  # skip invalid JSON, which a health check already reports
                 copies[node] = bundles.parse(content, f"on {node}")
         except BundleError as error:
             problems.append(str(error))
@@ -181,8 +184,8 @@ def service_status(
             for name, result in simulations.items()
             if "rc" in result
         },
-        **_configuration(_comparison(nodes)),
-        **_clocks(nodes, clocks or {}),
+        **_configuration(_drift_check_result(nodes)),
+        **_clock_facts(nodes, clocks or {}),
     )
     status = status_of(states, bundle.root_token if bundle else None, findings, facts)
     left_out = [host["inventory_hostname"] for host in backups if is_left_out(host)]

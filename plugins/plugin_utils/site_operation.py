@@ -1,4 +1,4 @@
-"""The base class of check_drain and wait_for_site: reads the service until failover/drain.py finds no problem for a site."""
+"""The base class for actions that poll the service until a site passes the checks in failover/drain.py."""
 
 from __future__ import annotations
 
@@ -19,8 +19,8 @@ from ansible_collections.egi.secrets.plugins.plugin_utils.rolling_nodes import h
 
 Check = Callable[[drain.Service, str], list[str]]
 
-NO_ACTIVE_NODE = "No active node responds. See egi.secrets.operate.show_status."
-PAUSE = 0.5  # s
+NO_ACTIVE_NODE_MESSAGE = "No active node responds. See egi.secrets.operate.show_status."
+POLL_INTERVAL = 0.5  # seconds
 _URL = "endpoint_failover_dyndns_url"
 
 
@@ -28,7 +28,9 @@ class SiteOperation(Operation):
     """An operation with the options `site`, `patience`, `generic_names`, `dns_servers` and `checker_settings`."""
 
     def wait_for(self, options: dict[str, Any], errors_of: Check, warnings_of: Check, consequence: str) -> drain.Service:
-        """Wait until there are no errors. Warnings are waited for too, but only for a third of the time.
+        """Poll the service until neither check reports a problem, and return its state.
+
+        The timeout is `patience` seconds for errors, and a third of that for warnings. Remaining warnings are printed.
 
         Raises:
             HoldError: errors remain after `patience` seconds. Its message ends with `consequence`.
@@ -41,13 +43,15 @@ class SiteOperation(Operation):
                 states = observe_nodes(apis)
                 service = active.read(apis, states, partial(read_service, options, apis, states, hosts=hosts))
                 errors = (
-                    errors_of(service, site) if service else [str(active.refusal or active.read_error or NO_ACTIVE_NODE)]
+                    errors_of(service, site)
+                    if service
+                    else [str(active.refusal or active.read_error or NO_ACTIVE_NODE_MESSAGE)]
                 )
                 warnings = warnings_of(service, site) if service else []
                 problems = " ".join(errors or warnings)
                 if not problems or active.login_expired or wait.is_over(problems, possible=bool(errors)):
                     break
-                time.sleep(PAUSE)
+                time.sleep(POLL_INTERVAL)
         if errors or not service:
             raise HoldError(" ".join([*errors, consequence]))
         for warning in warnings:
@@ -61,7 +65,10 @@ class SiteOperation(Operation):
             self.warn(f"While {options['site']} is stopped, the service is at risk. {message}")
 
     def with_sites(self, given: dict[str, Any]) -> dict[str, Any]:
-        """Return the options with `sites`, `aliases` and the movable names. Raise HoldError if the site is unknown."""
+        """Add `sites` and `aliases` to the options, and keep only the generic names that failover can move.
+
+        Raises HoldError if the requested site is unknown.
+        """
         options, site = dict(given), given["site"]
         options["sites"] = {
             str(host["site_name"]): {"node": str(host["vault_node_id"]), "address": host.get("endpoint_address")}
@@ -76,7 +83,10 @@ class SiteOperation(Operation):
         return options
 
     def _dyndns_url(self) -> str:
-        """Return the URL of the DynDNS service. If the task passes its own names, assume that a service exists."""
+        """Return the URL of the DynDNS service.
+
+        If the task sets `generic_names`, assume that the service exists and return a placeholder.
+        """
         if "generic_names" in self._task.args:
             return "any"
         return str(self.variable(_URL) or "") if _URL in self.variables else ""

@@ -1,4 +1,4 @@
-"""Prints text beside the line of progress that the callback `brief` keeps at the bottom of a terminal."""
+"""Prints text without garbling the progress line that the `brief` callback shows at the bottom of the terminal."""
 
 from __future__ import annotations
 
@@ -7,7 +7,8 @@ import os
 from ansible.utils.display import Display
 
 ERASE_LINE = "\r\033[K"
-# The callback sets this variable. Tasks run in processes without a terminal, which inherit it.
+# The callback sets this environment variable while it shows a progress line. Worker processes need it because they have no
+# terminal that they could detect.
 HAS_PROGRESS = "EGI_SECRETS_PROGRESS_LINE"
 
 

@@ -1,4 +1,4 @@
-"""Reads certificates and CAs from the variables of hosts, for the decisions in module_utils/tls/rotation.py."""
+"""Collects certificates and CAs from host variables, as input for planning a rotation (module_utils/tls/rotation.py)."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ HostVars = Mapping[str, Any]
 
 
 def external_services(services: Iterable[Mapping[str, str]]) -> list[dict[str, Any]]:
-    """Return the listeners of other services whose CA is in a file of the inventory.
+    """Return the TLS endpoints of the external services, such as Check-in, for which the inventory has a CA file.
 
     Args:
         services: for each `name`, `url`, `address` to connect to (empty: from DNS), `ca_file` (empty: a public CA), and
@@ -91,7 +91,7 @@ def next_step(
     """
     nodes, cas = list(hosts), _Authorities()
     clients = [client for host in nodes for client in _node_clients(host, cas)]
-    own = cas.in_file("vault_cluster_ca_file", nodes[0]["vault_cluster_ca_file"])
+    own = cas.hashes_in_file("vault_cluster_ca_file", nodes[0]["vault_cluster_ca_file"])
     clients.append(rotation.Client("this controller", "vault_cluster_ca_file", own, own))
     clients += [client for host in vms for client in _vm_clients(host, cas)]
     pending = [host["inventory_hostname"] for host in sorted(nodes, key=_is_active) if host["tls_rotation_pending"]]
@@ -112,7 +112,7 @@ def next_step(
 
 
 def skips_steps(host: HostVars, new: Mapping[str, Any]) -> bool:
-    """Return whether a node would change to another CA in one step; see `rotation.skips_steps`.
+    """Return whether a node would switch CAs without a staged rotation; see `rotation.skips_steps`.
 
     This is allowed if its current certificate or CA has expired, because no client accepts it any more.
 
@@ -121,7 +121,7 @@ def skips_steps(host: HostVars, new: Mapping[str, Any]) -> bool:
         new: the inventory's certificate, from the operation tls_files.
     """
     tls = host["vault_server_state"]["tls"]
-    if not _is_in_use(tls):
+    if not _serves_unexpired_cert(tls):
         return False
     trusts, declared = (frozenset(ca["sha256"] for ca in source["trust"]) for source in (tls, new))
     node = rotation.Client(host["inventory_hostname"], "vault_server_tls_ca_file", trusts, declared)
@@ -135,8 +135,8 @@ def removes_valid_ca(host: HostVars) -> bool:
         host: variables of the node, with vault_server_state.
     """
     tls = host["vault_server_state"]["tls"]
-    declared = _Authorities().in_file("vault_server_tls_ca_file", host["vault_server_tls_ca_file"])
-    return _is_in_use(tls) and any(ca["sha256"] not in declared and ca["days_left"] >= 0 for ca in tls["trust"])
+    declared = _Authorities().hashes_in_file("vault_server_tls_ca_file", host["vault_server_tls_ca_file"])
+    return _serves_unexpired_cert(tls) and any(ca["sha256"] not in declared and ca["days_left"] >= 0 for ca in tls["trust"])
 
 
 def self_renewal_ca_problems(host: HostVars) -> list[str]:
@@ -148,8 +148,15 @@ def self_renewal_ca_problems(host: HostVars) -> list[str]:
         host: variables of the node, with vault_server_state.
     """
     tls, cas = host["vault_server_state"]["tls"], _Authorities()
-    declared, trusts = cas.in_file("vault_server_tls_ca_file", host["vault_server_tls_ca_file"]), cas.in_result(tls["trust"])
-    if not _is_in_use(tls) or not tls["authorities"] or (declared <= trusts and declared.intersection(tls["authorities"])):
+    declared, trusts = (
+        cas.hashes_in_file("vault_server_tls_ca_file", host["vault_server_tls_ca_file"]),
+        cas.hashes_in_result(tls["trust"]),
+    )
+    if (
+        not _serves_unexpired_cert(tls)
+        or not tls["authorities"]
+        or (declared <= trusts and declared.intersection(tls["authorities"]))
+    ):
         return []
     return [
         f"vault_server_tls_ca_file has other CAs than {host['inventory_hostname']}, which renews its own certificate. Put "
@@ -157,7 +164,7 @@ def self_renewal_ca_problems(host: HostVars) -> list[str]:
     ]
 
 
-def _is_in_use(tls: Mapping[str, Any]) -> bool:
+def _serves_unexpired_cert(tls: Mapping[str, Any]) -> bool:
     """Return whether a node serves a certificate, and neither that nor its CA has expired."""
     if not tls["served"] or tls["served"]["days_left"] < 0:
         return False
@@ -166,7 +173,7 @@ def _is_in_use(tls: Mapping[str, Any]) -> bool:
 
 
 def unresponsive_listener_problems(listeners: Iterable[Mapping[str, Any]]) -> list[str]:
-    """Return a message for each listener that does not respond. Otherwise the new certificate would be blamed for it.
+    """Return a message for each listener that is already unresponsive, so that this is not blamed on the new certificate.
 
     Args:
         listeners: state of all listeners, from the module tls_listeners.
@@ -204,57 +211,57 @@ def older_certificate_problems(hosts: Iterable[HostVars], new: Mapping[str, Any]
 
 
 class _Authorities:
-    """Collects the names of CAs while their hashes are read from different sources."""
+    """Computes sets of CA fingerprints, and remembers the subject name for each fingerprint in `names`."""
 
     def __init__(self) -> None:
         self.names: dict[str, str] = {}
 
-    def in_text(self, pem: str) -> frozenset[str]:
+    def hashes_in_text(self, pem: str) -> frozenset[str]:
         """Return the SHA-256 of the certificates in a PEM text; none if the text is damaged."""
         try:
             found = [certificates.read(der) for der in certificates.from_pem(pem)]
         except (ValueError, IndexError):
             return frozenset()
-        return self._add({ca.sha256: ca.subject for ca in found})
+        return self._remember_names({ca.sha256: ca.subject for ca in found})
 
-    def in_result(self, found: Iterable[Mapping[str, str]]) -> frozenset[str]:
+    def hashes_in_result(self, found: Iterable[Mapping[str, str]]) -> frozenset[str]:
         """Return the SHA-256 of certificates in the result of a module."""
-        return self._add({ca["sha256"]: ca["subject"] for ca in found})
+        return self._remember_names({ca["sha256"]: ca["subject"] for ca in found})
 
-    def in_file(self, variable: str, path: str) -> frozenset[str]:
+    def hashes_in_file(self, variable: str, path: str) -> frozenset[str]:
         """Return the SHA-256 of the certificates in a file of the inventory."""
-        return self.in_text(pem.certificates_in(path, variable))
+        return self.hashes_in_text(pem.certificates_in(path, variable))
 
-    def _add(self, found: Mapping[str, str]) -> frozenset[str]:
+    def _remember_names(self, found: Mapping[str, str]) -> frozenset[str]:
         self.names |= found
         return frozenset(found)
 
 
 def _node_clients(host: HostVars, cas: _Authorities) -> Iterable[rotation.Client]:
-    """Return the node, and its checker if it has one."""
+    """Yield the TLS clients on a node with their trusted CAs: the server, and the failover checker if there is one."""
     name = host["inventory_hostname"]
-    trusts = cas.in_result(host["vault_server_state"]["tls"]["trust"])
-    declared = cas.in_file("vault_server_tls_ca_file", host["vault_server_tls_ca_file"])
+    trusts = cas.hashes_in_result(host["vault_server_state"]["tls"]["trust"])
+    declared = cas.hashes_in_file("vault_server_tls_ca_file", host["vault_server_tls_ca_file"])
     yield rotation.Client(name, "vault_server_tls_ca_file", trusts, declared)
     checker = host.get("tls_rotation_checker_ca") or {}
     if checker.get("content"):
-        trusts = cas.in_text(base64.b64decode(checker["content"]).decode(errors="replace"))
-        declared = cas.in_file("vault_cluster_ca_file", host["vault_cluster_ca_file"])
+        trusts = cas.hashes_in_text(base64.b64decode(checker["content"]).decode(errors="replace"))
+        declared = cas.hashes_in_file("vault_cluster_ca_file", host["vault_cluster_ca_file"])
         yield rotation.Client(f"the checker on {name}", "vault_cluster_ca_file", trusts, declared)
 
 
 def _vm_clients(host: HostVars, cas: _Authorities) -> Iterable[rotation.Client]:
-    """Return the VM, unless it uses only the CAs of its operating system."""
+    """Yield a VM as a TLS client with its trusted CAs, unless it uses only the system trust store."""
     file = host.get("fedcloud_client_ca_file", "")
     if file:
         trusted = host.get("fedcloud_client_trusted")
-        trusts = None if trusted is None else cas.in_text("\n".join(trusted))
-        declared = cas.in_file("fedcloud_client_ca_file", file)
+        trusts = None if trusted is None else cas.hashes_in_text("\n".join(trusted))
+        declared = cas.hashes_in_file("fedcloud_client_ca_file", file)
         yield rotation.Client(host["inventory_hostname"], "fedcloud_client_ca_file", trusts, declared)
 
 
 def _served(nodes: Iterable[HostVars], listeners: Iterable[Mapping[str, Any]]) -> list[rotation.Served]:
-    """Return the served certificates, with the CAs that the controller knows and those that the node itself knows."""
+    """Return each listener that serves a certificate, with the issuing CAs that the controller or the node identified."""
     own = {
         (host["inventory_hostname"], listener["port"]): listener["authorities"]
         for host in nodes

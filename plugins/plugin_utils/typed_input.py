@@ -14,11 +14,11 @@ from ansible.parsing.splitter import parse_kv
 from ansible_collections.egi.secrets.plugins.module_utils import spelling, values
 from ansible_collections.egi.secrets.plugins.plugin_utils.known_variables import OWN, KnownVariables
 
-_LOADER = getattr(yaml, "CSafeLoader", yaml.SafeLoader)
+_YAML_LOADER = getattr(yaml, "CSafeLoader", yaml.SafeLoader)
 # Only a typo with one of these prefixes stops a run, because third-party roles also use names such as backup_hour.
 _OUR_PREFIXES = ("vault_", "endpoint_", "egi_secrets_", "auto_unseal_", "fedcloud_client_", "team_secrets_", "user_dns_")
-# Other words for the options of the playbooks.
-_SYNONYMS = {
+# Playbook option → the words that an operator might type instead. Used for "Did you mean" suggestions.
+_OPTION_SYNONYMS = {
     "before": ("until", "time", "at"),
     "by": ("operator", "who"),
     "folder": ("path", "secret"),
@@ -44,7 +44,7 @@ class Finding:
 
 
 def leftover_words(arguments: Iterable[str], options: Collection[str]) -> Iterator[Finding]:
-    """Find `-e name=two words`, of which Ansible keeps the first word, and names that are given twice.
+    """Find unquoted values such as `-e name=two words`, which Ansible cuts at the space, and variables that are set twice.
 
     Args:
         arguments: each -e of the command line.
@@ -68,7 +68,7 @@ def leftover_words(arguments: Iterable[str], options: Collection[str]) -> Iterat
 def unknown_options(
     given: Collection[str], options: Collection[str], known: KnownVariables, own: Iterable[str], arguments: Iterable[str]
 ) -> Iterator[Finding]:
-    """Find names in -e that nothing reads.
+    """Find -e variables that are neither options of the playbook nor known variables.
 
     Args:
         given: all names in -e.
@@ -80,7 +80,7 @@ def unknown_options(
     typed = {word for text in arguments if not text.startswith("@") for word in re.findall(r"\w+", text)}
     for name in _unknown_names(given, {*options, *known.words, "_raw_params"}, own):
         similar = [*spelling.meant(name, [*options, *known.specs])]
-        similar += [option for option in options if name in _SYNONYMS.get(option, ())]
+        similar += [option for option in options if name in _OPTION_SYNONYMS.get(option, ())]
         unknown = f"-e {name}= is not an option of this playbook or a variable of its roles."
         if meant := next((candidate for candidate in similar if candidate not in given), ""):
             fatal = meant in options or meant.startswith(_OUR_PREFIXES) or name in typed
@@ -94,7 +94,7 @@ def unknown_options(
 def unknown_variables(
     variables: Mapping[str, Any], known: KnownVariables, own: Iterable[str], seen: dict[str, list[str]]
 ) -> Iterator[Finding]:
-    """Find variables of a host that look like ours, but that no role knows.
+    """Find host variables that resemble this collection's variables but are not used by any role.
 
     Args:
         variables: the variables of the host, not rendered.
@@ -120,7 +120,7 @@ def unknown_variables(
 
 
 def used_in_templates(value: object) -> set[str]:
-    """Return the words in the templates of a value that is not rendered. A variable that another one uses is not a typo."""
+    """Return all words in the Jinja templates within a raw value. Variables that are referenced there are not typos."""
     if isinstance(value, str):
         return set(re.findall(r"\w+", value)) if "{{" in value or "{%" in value else set()
     inner = value.values() if isinstance(value, Mapping) else value if isinstance(value, list) else ()
@@ -133,10 +133,10 @@ def repeated_keys(place: str, text: str, ours: Collection[str]) -> Iterator[Find
     Args:
         place: name of the file.
         text: its content. If it is not YAML, nothing is found.
-        ours: our variables. A key of other variables only gives a warning.
+        ours: this collection's variables. Duplicates in these are fatal, and other duplicates are only warnings.
     """
     try:
-        queue = [(node, False) for node in yaml.compose_all(text.encode(errors="replace"), _LOADER)]
+        queue = [(node, False) for node in yaml.compose_all(text.encode(errors="replace"), _YAML_LOADER)]
     except yaml.YAMLError:
         return
     visited = set()  # YAML aliases can form a cycle

@@ -1,4 +1,4 @@
-"""The hosts whose units could not be read, and programs of other releases, in the status."""
+"""Reports hosts whose systemd units could not be read, or whose programs are from a different release of this collection."""
 
 from __future__ import annotations
 
@@ -17,14 +17,14 @@ from ansible_collections.egi.secrets.plugins.plugin_utils import program_imports
 from ansible_collections.egi.secrets.plugins.plugin_utils.host_results import HostVars, is_left_out, read_error
 
 GROUPS = ("vault", "backup", "dns", "dyndns", "user_dns", "monitoring", "team_hosts")
-_REPORTED_ELSEWHERE = {
+_GROUPS_REPORTED_ELSEWHERE = {
     "vault",
     "backup",
     "user_dns",
     "monitoring",
-}  # other parts of the status name these hosts if they are down
-_LAUNCHER = Path(__file__).parents[2] / "roles/host_program/files/launcher"
-_NOT_UPDATED = ("migration",)  # site.yml leaves this program as it is until the old logins are closed
+}  # other status checks already report unreachable hosts in these groups
+_LAUNCHER_FILE = Path(__file__).parents[2] / "roles/host_program/files/launcher"
+_PROGRAMS_NOT_UPDATED = ("migration",)  # site.yml does not update this program while a migration's legacy access remains
 
 
 def reports(hosts: Sequence[HostVars]) -> Iterator[Report]:
@@ -33,32 +33,32 @@ def reports(hosts: Sequence[HostVars]) -> Iterator[Report]:
     for host in hosts:
         name, parts = host["inventory_hostname"], host.get("vault_server_report", {}).get("parts", {})
         if "units" not in parts:
-            yield _not_read(host)
+            yield _unreadable_host_report(host)
             continue
         if others := [command for command, program in parts["programs"].items() if _is_from_other_release(**program)]:
             hosts_by_programs.setdefault(", ".join(others), []).append(name)
     yield Report([_other_release_finding(commands, names) for commands, names in hosts_by_programs.items()])
 
 
-def _not_read(host: HostVars) -> Report:
+def _unreadable_host_report(host: HostVars) -> Report:
     name, groups = host["inventory_hostname"], set(host["group_names"])
-    if groups & _REPORTED_ELSEWHERE:
+    if groups & _GROUPS_REPORTED_ELSEWHERE:
         return Report()
-    if is_left_out(host) or not groups & {"dns", "dyndns"}:  # operators need no access to the hosts of teams
+    if is_left_out(host) or not groups & {"dns", "dyndns"}:  # not a problem: operators need no SSH access to team hosts
         return Report(not_checked=[name])
     text = f"{name} could not be read: {read_error(host).get('why')}. Check that it runs: failover may not work without it."
     return Report([DNS_HOST.found(text, name)])
 
 
 def _is_from_other_release(package: str, digest: str) -> bool:
-    return package not in _NOT_UPDATED and digest != _own_digest(package)
+    return package not in _PROGRAMS_NOT_UPDATED and digest != _expected_digest(package)
 
 
 @cache
-def _own_digest(package: str) -> str:
+def _expected_digest(package: str) -> str:
     if not (program_imports.MODULE_UTILS / "programs" / package).is_dir():
         return ""
-    files = [_LAUNCHER, *(program_imports.MODULE_UTILS / path for path in program_imports.files_of(package))]
+    files = [_LAUNCHER_FILE, *(program_imports.MODULE_UTILS / path for path in program_imports.files_of(package))]
     return digest(file.read_bytes() for file in files)
 
 

@@ -11,16 +11,16 @@ from ansible import constants
 
 from ansible_collections.egi.secrets.plugins.module_utils import spelling
 
-_PLUGIN = re.compile(rb"""(?m)^plugin: *["']?egi\.secrets\.defaults\b""")
+_DEFAULTS_PLUGIN_RE = re.compile(rb"""(?m)^plugin: *["']?egi\.secrets\.defaults\b""")
 
 
 def defaults(sources: Iterable[str]) -> Iterator[str]:
-    """Yield a message if -i names one file of a folder, and leaves out the file with the plugin egi.secrets.defaults."""
+    """Yield a warning if -i points to a single file, so that Ansible misses the egi.secrets.defaults file next to it."""
     paths = [Path(source) for source in sources]
-    if any(_is_plugin(file) for path in paths for file in (path, *path.glob("*.y*ml"))):
+    if any(_enables_defaults_plugin(file) for path in paths for file in (path, *path.glob("*.y*ml"))):
         return
     for folder in dict.fromkeys(path.parent for path in paths if path.is_file()):
-        for file in filter(_is_plugin, sorted(folder.glob("*.y*ml"))):
+        for file in filter(_enables_defaults_plugin, sorted(folder.glob("*.y*ml"))):
             yield (
                 f"Ansible has not read {file}, because -i names another file in that folder. Variables such as "
                 f"vault_node_fqdn have no default without it. Name the folder: -i {folder}"
@@ -28,7 +28,7 @@ def defaults(sources: Iterable[str]) -> Iterator[str]:
 
 
 def variables(sources: Iterable[str], groups: Mapping[str, Collection[str]]) -> Iterator[str]:
-    """Yield a message for each file in group_vars and host_vars that another one hides, or whose group is misspelt.
+    """Yield a warning for each group_vars or host_vars file that is shadowed by another, or has a misspelt group name.
 
     Of `name`, `name.yml`, `name.yaml` and `name.json`, Ansible reads only the first that exists, even an empty folder.
     """
@@ -46,7 +46,7 @@ def variables(sources: Iterable[str], groups: Mapping[str, Collection[str]]) -> 
                 yield f"Ansible ignores {path}, because there is no group {path.stem}. Did you mean {meant[0]}?"
 
 
-def _is_plugin(file: Path) -> bool:
+def _enables_defaults_plugin(file: Path) -> bool:
     with suppress(OSError):
-        return file.is_file() and bool(_PLUGIN.search(file.read_bytes()))
+        return file.is_file() and bool(_DEFAULTS_PLUGIN_RE.search(file.read_bytes()))
     return False

@@ -1,1 +1,1 @@
-"""What each optional part adds to the status. ../part_reports.py describes these files."""
+"""Status reports for the optional components, one module each. ../part_reports.py describes their interface."""

@@ -1,4 +1,4 @@
-"""The heartbeats of the nodes in the status."""
+"""Adds the state of the nodes' heartbeats to the status report."""
 
 from __future__ import annotations
 
@@ -23,7 +23,10 @@ def command(variable: Variable) -> str:
 
 
 def report(part_input: PartInput) -> Report:
-    """Report nodes without a heartbeat. A withheld heartbeat is only a note, because its report can be a minute old."""
+    """Report nodes whose heartbeat is configured but not running.
+
+    A heartbeat that is withheld because of a health problem is only a note, since that information can be a minute old.
+    """
     findings, notes, outdated = [], [], []
     for node in part_input.hosts("vault"):
         name, last_run = node["inventory_hostname"], part_input.printed(node)
@@ -38,7 +41,9 @@ def report(part_input: PartInput) -> Report:
             notes.append(f"The heartbeat of {name} is silent: {last_run['problems'][0]}")
         if last_run.get("not_shared"):
             notes.append(f"The heartbeat of {name} cannot share its results with the other nodes: {last_run['not_shared']}.")
-        if last_run and _in_effect(last_run.get("mutes"), part_input) != _in_effect(node.get(mutes.VARIABLE), part_input):
+        if last_run and _active_mutes(last_run.get("mutes"), part_input) != _active_mutes(
+            node.get(mutes.VARIABLE), part_input
+        ):
             outdated.append(name)
     if outdated:
         message = f"The last heartbeat of {', '.join(outdated)} did not use the muted warnings of this inventory."
@@ -46,5 +51,5 @@ def report(part_input: PartInput) -> Report:
     return Report(findings, notes)
 
 
-def _in_effect(entries: object, part_input: PartInput) -> set[mutes.Mute]:
+def _active_mutes(entries: object, part_input: PartInput) -> set[mutes.Mute]:
     return set(muted_warnings.read(entries, part_input.variables["groups"], part_input.variables["hostvars"])[0])

@@ -10,6 +10,9 @@ from ansible_collections.egi.secrets.plugins.plugin_utils.part_reports import Pa
 
 
 def report(part_input: PartInput) -> Report:
-    """Return what read-old-access.yml of the role migration has found. That needs a token, so there is no `command`."""
+    """Report the legacy access that the migration role found in read-old-access.yml.
+
+    This module has no `command` function, because finding that access requires a token.
+    """
     old_access = part_input.variables.get("migration_old_access") or {}
     return Report([OLD_LOGINS.found(message) for message in old_access.get("todo", [])], list(old_access.get("notes", [])))

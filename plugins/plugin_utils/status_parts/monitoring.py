@@ -1,4 +1,4 @@
-"""The alerts of the monitoring host in the status. Each is a problem, unless the status has found its cause itself."""
+"""Adds firing Prometheus alerts to the status report. An alert counts as a problem unless its cause is already reported."""
 
 from __future__ import annotations
 
@@ -20,9 +20,9 @@ from ansible_collections.egi.secrets.plugins.module_utils.health.model import (
 from ansible_collections.egi.secrets.plugins.plugin_utils.host_results import is_left_out, one_line, read_error
 from ansible_collections.egi.secrets.plugins.plugin_utils.part_reports import PartInput, Variable
 
-_READER = Path(__file__).parents[3] / "roles/monitoring_server/files/read_alerts.py"
+_ALERTS_SCRIPT = Path(__file__).parents[3] / "roles/monitoring_server/files/read_alerts.py"
 # After a repair, these alerts keep firing for a short time, although the status already finds no problem.
-_SLOW_TO_RESOLVE = (
+_SLOW_TO_RESOLVE_ALERTS = (
     "SecretsNoActiveNode",
     "SecretsHostUnreachable",
     "SecretsServerStopped",
@@ -32,19 +32,21 @@ _SLOW_TO_RESOLVE = (
 
 
 def command(variable: Variable) -> str:
-    """Return the command that asks Alertmanager."""
+    """Return the shell command that fetches the firing alerts from Alertmanager."""
     if "monitoring" not in variable("group_names"):
         return ""
-    return f'"$PYTHON" -I -c {shlex.quote(_READER.read_text(encoding="utf-8"))} /etc/default/prometheus-alertmanager'
+    return f'"$PYTHON" -I -c {shlex.quote(_ALERTS_SCRIPT.read_text(encoding="utf-8"))} /etc/default/prometheus-alertmanager'
 
 
 def report(part_input: PartInput) -> Report:
-    """Return the alerts that are firing, and the hosts whose alerts are not known."""
+    """Report the firing alerts, and any monitoring host whose alerts could not be fetched."""
     hosts, findings, alerts = part_input.hosts("monitoring"), [], set[Finding]()
     for host in hosts:
         output, why = part_input.printed(host), read_error(host).get("why")
         if output and "alerts" in output:
-            alerts.update(_finding(alert) for alert in output["alerts"] if alert["labels"].get("severity") != "none")
+            alerts.update(
+                _alert_to_finding(alert) for alert in output["alerts"] if alert["labels"].get("severity") != "none"
+            )
         elif output is not None:
             why = one_line(output.get("error", "Alertmanager does not respond"))
         if why:
@@ -57,8 +59,11 @@ def report(part_input: PartInput) -> Report:
     )
 
 
-def _finding(alert: Mapping[str, Any]) -> Finding:
-    """Read an item of Alertmanager's /api/v2/alerts. An edited or older copy of the rules may not name a known check."""
+def _alert_to_finding(alert: Mapping[str, Any]) -> Finding:
+    """Convert an alert from Alertmanager's /api/v2/alerts to a finding.
+
+    Edited or outdated alert rules may not refer to a known health check. In that case, build one from the alert's labels.
+    """
     labels, annotations = alert["labels"], alert.get("annotations") or {}
     name, summary = labels["alertname"], annotations.get("summary", "")
     short, runbook = name.removeprefix("Secrets"), annotations.get("runbook", NOT_READ.runbook)
@@ -66,6 +71,6 @@ def _finding(alert: Mapping[str, Any]) -> Finding:
         name, CRITICAL if labels.get("severity") == CRITICAL else WARNING, SERVICE, runbook, summary, "", alert_name=name
     )
     message = f"Alert {name}: {summary}"
-    if name in _SLOW_TO_RESOLVE:
+    if name in _SLOW_TO_RESOLVE_ALERTS:
         message = f"The alert {name} still fires ({summary.rstrip('.')}). After a repair, it ends in two minutes."
     return catalogue.checks().get(labels.get("check", short), fallback).found(message, labels.get("instance", ""))

@@ -8,6 +8,6 @@ from ansible_collections.egi.secrets.plugins.plugin_utils.part_reports import Pa
 
 
 def report(part_input: PartInput) -> Report:
-    """Return what the comparison of the configuration has found."""
+    """Report the approval bypasses that the drift check found."""
     compared = part_input.variables.get("team_secrets_compared") or {}  # empty without a login
     return Report.of(map(BYPASS.found, compared.get("bypasses", ())))

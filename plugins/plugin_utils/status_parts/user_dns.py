@@ -1,4 +1,4 @@
-"""The Dynamic DNS for users in the status: its problems, its number of hosts, and users that it has not blocked."""
+"""Adds the Dynamic DNS for users to the status report: its problems, its host count, and any missing user blocks."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ def command(variable: Variable) -> str:
 
 
 def report(part_input: PartInput) -> Report:
-    """Return what its hosts report, and compare their blocked users with those of the cluster."""
+    """Report the status of each user_dns server, and check that it blocks every user whom the cluster blocks."""
     findings, notes, left_out = [], [], []
     subjects = [user["subject"] for user in part_input.blocked or () if user["why"] != REMOVAL]
     for host in part_input.hosts("user_dns"):
@@ -35,7 +35,7 @@ def report(part_input: PartInput) -> Report:
         findings += [
             PROBLEM.found(f"Dynamic DNS for users: {problem}", host["inventory_hostname"]) for problem in output["problems"]
         ]
-        if output["hosts"] is None:  # it does not respond, which is one of these problems
+        if output["hosts"] is None:  # the service is down, which was already reported above
             continue
         notes.append(f"Hosts in the Dynamic DNS for users: {output['hosts']}.")
         if missing := [subject for subject in subjects if subject.lower() not in output.get("blocked", ())]:
