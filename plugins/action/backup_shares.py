@@ -1,4 +1,4 @@
-"""Submit an operator's shares to a temporary server with a backup."""
+"""Submit an operator's key shares to unseal a backup on a temporary server."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ from ansible_collections.egi.secrets.plugins.module_utils.recovery import lost_s
 from ansible_collections.egi.secrets.plugins.plugin_utils import arguments
 from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Operation
 
-_MODULE = "egi.secrets.opened_backup"
+_BACKUP_MODULE = "egi.secrets.opened_backup"
 
 
 class ActionModule(Operation):
@@ -24,8 +24,8 @@ class ActionModule(Operation):
     _requires_connection = True
 
     def operate(self, options: dict[str, Any]) -> dict[str, Any]:
-        """Submit an operator's shares to a temporary server with a backup."""
-        state = self.run_on_host(_MODULE, {"beside": options["beside"]})
+        """Submit an operator's key shares to unseal a backup on a temporary server."""
+        state = self.run_on_host(_BACKUP_MODULE, {"beside": options["beside"]})
         if state.get("failed") or state.get("unreachable"):
             return state
         if options["beside"] and "suffix" not in state:
@@ -34,7 +34,8 @@ class ActionModule(Operation):
                 "egi.secrets.deploy.backup, and `systemctl stop secrets-backup-open` on the host. Then run this again."
             )
         in_backup = bundle.parse(state["bundle"], "in the backup", bundle.USE_ANOTHER_BACKUP)
-        # Otherwise, a compromised host could trick operators into decrypting other messages that are encrypted to them.
+        # Accept only known unseal bundles. Otherwise a compromised host could trick operators into decrypting any message
+        # that was encrypted to their PGP keys.
         if in_backup.bundle_id not in bundle.require(options["bundle_file"]).known_ids:
             raise CeremonyError(
                 f"The keys of the backup ({in_backup.bundle_id[:12]}) do not belong to this controller's unseal bundle. No "
@@ -45,14 +46,14 @@ class ActionModule(Operation):
         if self.check_mode:
             return {"changed": bool(shares), "done": False, "message": "No share was submitted.", "not_restored": []}
         if shares:
-            state = self.run_on_host(_MODULE, {"shares": shares}, secret=True)
+            state = self.run_on_host(_BACKUP_MODULE, {"shares": shares}, secret=True)
         if not state.get("failed") and state["folder"] and len(state["given"]) >= state["threshold"]:
             leader, _ = active_node(arguments.connection(options))
             with (
                 session.as_operator({**options, "login_role": "configurator"}, leader) as server,
                 lost_secrets.writer(server, state["folder"], state.get("suffix", "")) as login,
             ):
-                state = self.run_on_host(_MODULE, {"login": login}, secret=True)
+                state = self.run_on_host(_BACKUP_MODULE, {"login": login}, secret=True)
         if state.get("failed") or state.get("unreachable"):
             return state
         recorded = self._record(options["record"], state, in_backup.keys)
@@ -68,7 +69,7 @@ class ActionModule(Operation):
         return {"changed": bool(shares), "done": state["done"], "message": message + recorded, "not_restored": failed}
 
     def _record(self, file: str, state: dict[str, Any], keys: KeySet) -> str:
-        """Record the result of a rehearsal, and return a message for the operator."""
+        """Record the result of a restore rehearsal in `file`, and return a message for the operator."""
         if not file or state["folder"] or not (state["done"] or state["problem"]):
             return ""
         host = self._task.delegate_to or self.variables["inventory_hostname"]

@@ -1,4 +1,4 @@
-"""Check the settings of the key ceremony, before a node runs."""
+"""Validate the key ceremony settings. This works before any node is running."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ class ActionModule(Operation):
     """See plugins/modules/ceremony_settings.py."""
 
     def operate(self, options: dict[str, Any]) -> dict[str, Any]:
-        """Check the settings of the key ceremony, before a node runs."""
+        """Validate the key ceremony settings. This works before any node is running."""
         required = {"cluster_name": "vault_cluster_name", "ca_file": "vault_cluster_ca_file"}
         required |= {"bundle_file": "vault_cluster_bundle_file"}
         empty = [
@@ -42,7 +42,8 @@ class ActionModule(Operation):
                 f"vault_cluster_root_token_operator is {options['root_token_operator']!r}, who is not in "
                 "vault_cluster_operators. Set it to one of the share-holders."
             )
-        # An expired key must not stop the maintenance of a cluster. The operation preflight warns of it.
+        # These problems are fatal only for a new cluster. An expired PGP key must not block maintenance of an existing one,
+        # and the preflight action already warns about it.
         if only_if_new and not has_bundle and not any(n.initialized for n in observe_nodes(arguments.connection(options))):
             failures += only_if_new
         return {"failed": True, "msg": "\n".join(failures)} if failures else {"changed": False}

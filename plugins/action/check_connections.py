@@ -21,9 +21,9 @@ _OPTIONS = {
     "joining": {"type": "str", "default": ""},
     "warn_only": {"type": "bool", "default": False},
 }
-_JOIN_PORTS = {"vault_api_port": "vault_api_address", "vault_cluster_port": "vault_cluster_address"}
+_JOIN_PORT_VARIABLES = {"vault_api_port": "vault_api_address", "vault_cluster_port": "vault_cluster_address"}
 _SSH = "backup_ssh_port"
-# The defaults of the roles backup and auto_unseal, which hostvars lacks.
+# Copied from the defaults of the roles backup and auto_unseal, because hostvars does not include role defaults.
 _SSH_PORT, _TANG_PORT = 22, 8210
 _ADVICE = "Allow it in the firewalls of both hosts (such as ufw) and of their sites: docs/runbooks/stand-up.md#firewalls."
 
@@ -60,11 +60,13 @@ class ActionModule(ActionBase):
             found = self._execute_module(
                 "egi.secrets.connections", {"targets": sent, "config_file": options["config_file"]}, task_vars=variables
             )
-        except AnsibleConnectionFailure:  # with any_errors_fatal, it would end the play for all. A later task reports it
+        except AnsibleConnectionFailure:
+            # Leave it to a later task to report this host. With any_errors_fatal, failing here would abort the play for all
+            # hosts.
             return result
         if found.get("failed"):
             return result | dict(found)
-        api = _for_controller(node, hostvars[node])
+        api = _api_target_for_controller(node, hostvars[node])
         tried = [(node, target, state) for target, state in zip(targets, found["states"], strict=True)]
         tried.append(("The controller", api, connections.states([(api.addresses, api.port)])[0]))
 
@@ -75,7 +77,7 @@ class ActionModule(ActionBase):
                 new = found["new"] or options["joining"] in (
                     hostvars[name].get("vault_node_id") for name in (node, target.host)
                 )
-                if new and target.variable in _JOIN_PORTS and not options["warn_only"]:
+                if new and target.variable in _JOIN_PORT_VARIABLES and not options["warn_only"]:
                     problems.append(message)
                 else:
                     Display().warning(f"{message} {_ADVICE}")
@@ -85,7 +87,7 @@ class ActionModule(ActionBase):
 
 
 def _member_targets(name: str, host: Mapping[str, Any]) -> Iterator[Target]:
-    ports = [(urlsplit(host[address]).port or 443, variable) for variable, address in _JOIN_PORTS.items()]
+    ports = [(urlsplit(host[address]).port or 443, variable) for variable, address in _JOIN_PORT_VARIABLES.items()]
     ports += [(port, "vault_server_extra_ports") for port in host.get("vault_server_extra_ports", ())]
     if values.boolean(host.get("auto_unseal_enabled", False)):
         ports.append((host.get("auto_unseal_port", _TANG_PORT), "auto_unseal_port"))
@@ -94,11 +96,11 @@ def _member_targets(name: str, host: Mapping[str, Any]) -> Iterator[Target]:
 
 
 def _backup_targets(name: str, host: Mapping[str, Any]) -> Iterator[Target]:
-    with suppress(AnsibleError, LookupError, ValueError):  # the role backup says what is wrong with these variables
+    with suppress(AnsibleError, LookupError, ValueError):  # the backup role reports invalid values itself
         address = host.get("backup_address") or host["vault_peer_addresses"][0]
         yield Target(name, [str(address)], values.integer(host.get(_SSH, _SSH_PORT)), _SSH)
 
 
-def _for_controller(name: str, host: Mapping[str, Any]) -> Target:
+def _api_target_for_controller(name: str, host: Mapping[str, Any]) -> Target:
     url = urlsplit(host["vault_api_address"])
     return Target(name, [str(host.get("vault_connect_address") or url.hostname)], url.port or 443, "vault_api_port")

@@ -18,12 +18,24 @@ from ansible_collections.egi.secrets.plugins.plugin_utils.known_variables import
 from ansible_collections.egi.secrets.plugins.plugin_utils.typed_input import Finding
 
 _COMMON_OPTIONS = {"take_over": "str"}  # every playbook accepts the option that takes over the lock
-# On other hosts of a shared inventory, a name such as backup_interval belongs to another role.
-_GROUPS = ("vault", "spare", "old_vault", "backup", "dns", "dyndns", "user_dns", "monitoring", "team_hosts", "clients")
-_YAML = ("", ".yml", ".yaml", ".json")
+# The groups whose variables are validated. In a shared inventory, other hosts may use names such as backup_interval for
+# unrelated roles.
+_VALIDATED_GROUPS = (
+    "vault",
+    "spare",
+    "old_vault",
+    "backup",
+    "dns",
+    "dyndns",
+    "user_dns",
+    "monitoring",
+    "team_hosts",
+    "clients",
+)
+_YAML_SUFFIXES = ("", ".yml", ".yaml", ".json")
 
-# Ansible imports an action before it forks its workers. A worker that uses one of our filters loads all of them, and would
-# compile them again in each task.
+# Preload the filter plugins. Ansible imports this action before it forks, so its workers inherit them. Otherwise each task
+# that uses one of our filters would compile all of them again.
 for _file in sorted(Path(__file__).parents[1].glob("filter/*.py")):
     importlib.import_module(f"ansible_collections.egi.secrets.plugins.filter.{_file.stem}")
 
@@ -49,17 +61,17 @@ class ActionModule(ActionBase):
         return result | {"changed": False, "warned": warned}
 
     def _unread_files(self) -> list[Finding]:
-        """Find files that Ansible does not read. They only give a warning: the inventory may be right without them."""
+        """Find inventory files that Ansible ignores. These are only warnings, because the files may not be needed."""
         sources = self.variables.get("ansible_inventory_sources") or ()
         messages = [*unread_files.defaults(sources), *unread_files.variables(sources, self.variables["groups"])]
         return [Finding(message, fatal=False) for message in messages]
 
     def _names(self, options: Mapping[str, Any], declared: KnownVariables) -> Iterator[Finding]:
-        """Find unknown names, and values that cannot be read."""
+        """Find unknown option and variable names, and values that cannot be parsed."""
         extra, hostvars = self._task.get_variable_manager().extra_vars, self.variables["hostvars"]
         raw = {}
         for host in self.variables["groups"]["all"]:
-            with suppress(AnsibleError):  # an encrypted file of a group that this run does not need
+            with suppress(AnsibleError):  # skip hosts whose variables cannot be decrypted; this run may not need them
                 raw[host] = {name: value for name, value in hostvars.raw_get(host).items() if name != "hostvars"}
         own = typed_input.used_in_templates(raw)
         for variables in (extra, *raw.values()):
@@ -76,13 +88,13 @@ class ActionModule(ActionBase):
                 listed = " or ".join(f"-e {name}={each}" for each in choices)
                 yield Finding(f"{name} is '{value}'. Set {listed}.", fatal=True)
         meanings: dict[str, list[str]] = {}
-        ours = {host for group in _GROUPS for host in self.variables["groups"].get(group, ())}
+        ours = {host for group in _VALIDATED_GROUPS for host in self.variables["groups"].get(group, ())}
         for host in sorted(raw.keys() & {*ours, *self.variables["ansible_play_hosts_all"]}):
             variables = raw[host]
             yield from typed_input.unknown_variables(variables, declared, [*own, *extra, *options], meanings)
             for name in sorted(specs.keys() & variables.keys()):
                 if variables[name] != declared.defaults.get(name, ...):
-                    with suppress(AnsibleError):  # the role that needs it says why it cannot be rendered
+                    with suppress(AnsibleError):  # template errors are reported later, by the role that uses the variable
                         wrong = known_variables.problems(name, hostvars[host][name], specs[name])
                         yield from [Finding(message, fatal=True) for message in wrong]
 
@@ -98,7 +110,7 @@ class ActionModule(ActionBase):
             folder = source if source.is_dir() else source.parent
             paths |= {*source.glob("*"), source, *folder.glob("group_vars/**/*"), *folder.glob("host_vars/**/*")}
         for path in sorted(paths):
-            if path.is_file() and path.suffix in _YAML and not path.name.startswith("."):
+            if path.is_file() and path.suffix in _YAML_SUFFIXES and not path.name.startswith("."):
                 with suppress(AnsibleError, OSError, UnicodeError):  # encrypted, or not an Ansible file
                     text = self._loader.get_text_file_contents(str(path.absolute()))
                     yield from typed_input.repeated_keys(str(path), text, declared.specs)

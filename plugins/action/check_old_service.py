@@ -21,14 +21,14 @@ class ActionModule(migration_step.MigrationStep):
     def step(self, options: dict[str, Any]) -> dict[str, Any]:
         """Check that an old Vault is available, can be migrated, and has not changed."""
         if options["target"] is not None:
-            self._require_movable(options)
+            self._require_migratable(options)
         if options["unchanged_since"] is not None:
             _require_unchanged(options)
-        elif options["target"] is None:  # otherwise a check above has already found the active node
+        elif options["target"] is None:  # both checks above already require an active node
             old_service.active(arguments.connection(options))
         return {"changed": False}
 
-    def _require_movable(self, options: dict[str, Any]) -> None:
+    def _require_migratable(self, options: dict[str, Any]) -> None:
         with migration_step.old_login(options) as server:
             facts = old_service.survey(server, content=False)
         facts["addresses"] = [node["url"] for node in options["nodes"]]
@@ -38,7 +38,7 @@ class ActionModule(migration_step.MigrationStep):
             problems.append("migration_until has passed. Set it to the day on which legacy access will be closed.")
         if problems:
             raise MigrationError("\n".join([*problems, "Nothing was changed."]))
-        # The cutover itself tests whether it can close a host.
+        # These are only warnings. The cutover itself checks whether it can block access to each old host.
         for problem in (*migration_step.host_problems(options), *obstacles.dead_mounts(facts, target)):
             self.warn(problem)
 

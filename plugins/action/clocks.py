@@ -15,7 +15,7 @@ class ActionModule(Operation):
 
     def operate(self, options: dict[str, Any]) -> dict[str, Any]:
         """Compare the clocks of the nodes with the controller's."""
-        # With a tolerance of 0 s the measurement does not stop at the first rough estimate.
+        # A tolerance of 0 s forces a precise measurement, instead of stopping at the first rough estimate.
         _, offsets = measure_clocks(arguments.connection(options), 0.0, now=time.time)
         clocks = {name: [round(offset.middle, 3), round(offset.uncertainty, 3)] for name, offset in offsets.items()}
         return {"changed": False, "clocks": clocks}

@@ -21,7 +21,7 @@ class ActionModule(migration_step.MigrationStep):
     def step(self, options: dict[str, Any]) -> dict[str, Any]:
         """Revoke the old Vault's tokens, and delete its auth methods, roles, policies and groups."""
         if options.get("copy_bundle"):
-            return {"changed": True, "message": "" if self.check_mode else _rehearse(options)}
+            return {"changed": True, "message": "" if self.check_mode else _rehearse_removal(options)}
         leader, _ = active_node(arguments.connection(options))
         with session.as_operator(options | {"login_role": "configurator"}, leader) as server:
             record = old_access.read(server)
@@ -49,8 +49,8 @@ class ActionModule(migration_step.MigrationStep):
         return {"changed": True, "failed": True, "msg": "\n".join(lines)}
 
 
-def _rehearse(options: dict[str, Any]) -> str:
-    """Close the old access on the copy, and return the report.
+def _rehearse_removal(options: dict[str, Any]) -> str:
+    """Remove the legacy access from the rehearsal copy of the old Vault, and return a report.
 
     Raises:
         MigrationError: something could not be removed.

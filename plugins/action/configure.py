@@ -42,7 +42,7 @@ class ActionModule(Operation):
     """See plugins/modules/configure.py."""
 
     def secrets(self, options: dict[str, Any]) -> list[str]:
-        """Return the secrets among the settings of auth methods."""
+        """Return the secret settings of the auth methods, so that they are masked in the result."""
         values = [value for method in options["declared"]["auth"] for value in method["secret_settings"].values()]
         return [str(value) for value in values if value is not None]
 
@@ -83,7 +83,7 @@ class ActionModule(Operation):
         server = Server(leader.node, options["ca_file"], options["timeout"], options["concurrency"])
         try:
             with server, _login(server, options) as name:
-                if options["access_only"]:  # the first root token: what it does must be in the audit log
+                if options["access_only"]:  # this run uses the initial root token, so enable auditing before any change
                     audited = audit.enable(server, devices, check_mode=self.check_mode)
                 old = postponed.read(server)
                 declaration = old.applied_to(declaration)
@@ -91,14 +91,15 @@ class ActionModule(Operation):
                 run = Run(server, declaration, Secret(options["jwt"]), **limits)
                 recorded_mounts = {} if options["access_only"] else users_path.known_mounts(server)
                 result = run.run(check_mode=self.check_mode)
-                if not options["access_only"]:  # after the policy is written that allows it
+                if not options["access_only"]:  # enable auditing only now, because the run above writes the required policy
                     audited = audit.enable(server, devices, check_mode=self.check_mode)
-                    result = self._guard_mounts(
+                    result = self._record_and_check_mounts(
                         server, declaration, recorded_mounts, options["accept_mount"].strip(), result
                     )
                 if options["find_grants"]:
                     outside = _unmanaged_access(server, declaration, result.plan, options, not_compared)
-        except root_token.RootTokenRevokedError as error:  # the operators' login exists, and the next step uses it
+        except root_token.RootTokenRevokedError as error:
+            # Not a failure: operators can already log in, and the next step uses their login.
             result, name = Result(NO_CHANGES, changed=False, notes=[str(error)]), "nobody"
         outcome = {
             "changed": result.changed or bool(audited.enabled),
@@ -124,7 +125,7 @@ class ActionModule(Operation):
             outcome["markdown"] = review.markdown(declaration, result.plan, outside["grants"], notes)
         return outcome
 
-    def _guard_mounts(
+    def _record_and_check_mounts(
         self,
         server: Server,
         declaration: declare.Declaration,
@@ -132,7 +133,10 @@ class ActionModule(Operation):
         accessor: str,
         result: Result,
     ) -> Result:
-        """Record the expected configuration for health checks, and add a note for each lost or accepted mount."""
+        """Store the expected configuration for the health checks.
+
+        Add a note for each mount that was lost, and for each replacement mount that the operator has accepted.
+        """
         lost, accepted = users_path.record(server, declaration, recorded_mounts, accessor, check_mode=self.check_mode)
         notes = [f"CRITICAL: {MOUNT.found(lost_mount(*each))}" for each in lost.items()]
         notes += [f"The new mount {path}/ is accepted in place of the deleted one." for path in accepted]
@@ -143,7 +147,7 @@ def _unmanaged_access(
     server: Server, declaration: declare.Declaration, plan: Plan, options: dict[str, Any], left_out: list[str]
 ) -> dict[str, Any]:
     """Return the undeclared permissions and the blocked users. Add to `left_out` what could not be read."""
-    if options["review"]:  # entities are personal data, which does not belong into a pull request
+    if options["review"]:  # leave out entities: they are personal data, and the review is posted in a pull request
         found = grants.find(server, declaration.all_objects({}), {}, plan.removed)
         reported = [str(each) for each in found if each.ident not in options["accepted_grants"]]
         return {"grants": reported, "blocked": [], "open_blocks": []}
@@ -151,7 +155,8 @@ def _unmanaged_access(
         listed = blocks.all_entities(server)
         ids, limit = list(listed), options["most_entities"]
         if limit and len(ids) > limit:
-            # The list has names and aliases, but no policies.
+            # Policies require one request per entity. Above the limit, read only the entities that block a user or have
+            # several aliases, which the listing already shows.
             ids = [
                 key
                 for key, each in listed.items()
@@ -174,7 +179,10 @@ def _unmanaged_access(
 
 
 def _drop_unknown_secrets(methods: list[dict[str, Any]], *, every: bool) -> list[tuple[str, str]]:
-    """Remove the secret settings that are None from auth methods, or every one. Return path and key of each."""
+    """Remove unreadable (None) secret settings from the auth methods, or all secret settings if `every` is set.
+
+    Return the auth path and key of each removed setting.
+    """
     unknown = [(each, key) for each in methods for key, value in each["secret_settings"].items() if every or value is None]
     for method, key in unknown:
         del method["secret_settings"][key]

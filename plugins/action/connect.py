@@ -7,7 +7,7 @@ from typing import Any
 from ansible.errors import AnsibleConnectionFailure
 from ansible.plugins.action import ActionBase
 
-# If no other host is left in the run, this is its last message.
+# If no other host remains in the play, this is the last message that the operator sees.
 _ADVICE = "This run does nothing on this host. See docs/runbooks/site-down.md."
 
 

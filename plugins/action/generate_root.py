@@ -1,7 +1,7 @@
 """Generate a root token with key shares.
 
-The shares are never an Ansible variable, an argument in a playbook or part of a result. They exist only between the pipe of
-gpg and that of the SSH connection, in this process.
+The shares never appear in Ansible variables, task arguments or results. This process reads them from gpg through a pipe, and
+passes them directly to the SSH connection.
 """
 
 from __future__ import annotations
@@ -13,7 +13,7 @@ from ansible_collections.egi.secrets.plugins.module_utils.products import produc
 from ansible_collections.egi.secrets.plugins.plugin_utils import arguments
 from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Operation
 
-_RETURNED = ("failed", "msg", "unreachable", "changed", "nonce", "given", "message", "messages", "now", "warnings")
+_RESULT_KEYS = ("failed", "msg", "unreachable", "changed", "nonce", "given", "message", "messages", "now", "warnings")
 
 
 class ActionModule(Operation):
@@ -33,7 +33,7 @@ class ActionModule(Operation):
                 "operator": options["operator"],
             }
             response = self.run_on_host("egi.secrets.root_attempt", server | attempt, secret=bool(attempt["shares"]))
-            return {name: response[name] for name in _RETURNED if name in response}
+            return {name: response[name] for name in _RESULT_KEYS if name in response}
 
         bundle = arguments.bundle(options, check_mode=self.check_mode)
         return root_shares.continue_attempt(

@@ -1,4 +1,4 @@
-"""Run the module host_files so that no secret is written to Ansible's temporary files."""
+"""Run the host_files module, using pipelining so that no secret is written to Ansible's temporary files."""
 
 from __future__ import annotations
 
@@ -14,10 +14,10 @@ class ActionModule(ActionBase):
     """See plugins/modules/host_files.py."""
 
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
-        """Run the module host_files so that no secret is written to Ansible's temporary files."""
+        """Run the host_files module, using pipelining so that no secret is written to Ansible's temporary files."""
         result: dict[str, Any] = super().run(tmp, task_vars)
         files = self._task.args.get("files")
-        # The module also accepts JSON text in place of a list or an entry.
+        # The list or its entries may also be JSON strings. Assume that those contain secrets.
         if not isinstance(files, list) or any(not isinstance(file, Mapping) or "secret_content" in file for file in files):
             pipelining.require(self._connection)
         result |= self._execute_module(task_vars=task_vars)

@@ -19,10 +19,10 @@ from ansible_collections.egi.secrets.plugins.module_utils.keys.preflight import 
 from ansible_collections.egi.secrets.plugins.module_utils.status import ports
 from ansible_collections.egi.secrets.plugins.plugin_utils import old_names, part_reports
 
-_TIMEOUT = 2.0  # seconds for the API
-_SLOW_SSH = 15  # seconds for the second attempt
-_TIMED_OUT = re.compile("timeout|timed out", re.IGNORECASE)
-_API = ("vault_node_id", "vault_api_address", "vault_connect_address", "vault_cluster_ca_file")
+_TIMEOUT = 2.0  # seconds per API request
+_SLOW_SSH = 15  # SSH connection timeout in seconds when retrying a slow host
+_TIMED_OUT_RE = re.compile("timeout|timed out", re.IGNORECASE)
+_API_VARIABLES = ("vault_node_id", "vault_api_address", "vault_connect_address", "vault_cluster_ca_file")
 
 
 class ActionModule(ActionBase):
@@ -38,7 +38,7 @@ class ActionModule(ActionBase):
         with ThreadPoolExecutor() as pool:
             if "vault" in options["groups"]:
                 login = old_names.login(self.variables, self._templar.template) | {"login_role": "operator"}
-                node, url, address, ca_file = (str(self._variable(name)) for name in _API)
+                node, url, address, ca_file = (str(self._variable(name)) for name in _API_VARIABLES)
                 api_query = pool.submit(_query_api, login, node, url, address, ca_file)
                 options["node"] = dict(self._variable("__vault_server_state_options"))
                 reachable = {
@@ -53,8 +53,9 @@ class ActionModule(ActionBase):
             found = self._read(options)
         api = api_query.result() if api_query else {}
         api["unreachable_ports"] = [port for port, connected in reachable.items() if not connected.result()]
-        # The short limit is for hosts that are down. This one is up, and may be behind a jump host.
-        if "role" in api and found.get("unreachable") and _TIMED_OUT.search(found["msg"]):
+        # SSH timed out although the API responds, so the host is up, perhaps behind a slow jump host. Retry with a longer
+        # timeout.
+        if "role" in api and found.get("unreachable") and _TIMED_OUT_RE.search(found["msg"]):
             self._connection.set_option("timeout", max(_SLOW_SSH, self._connection.get_option("timeout")))
             found = self._read(options)
         return result | found | ({"api": api} if api_query else {})
@@ -70,7 +71,10 @@ class ActionModule(ActionBase):
 
 
 def _query_api(login: dict[str, str], name: str, url: str, address: str, ca_file: str) -> dict[str, Any]:
-    """Return the role and the clock of a node. With a login, also the lock, as the module run_lock returns it."""
+    """Return a node's role (such as active) and clock offset.
+
+    For the active node, if credentials are available, also return the lock status in the format of the run_lock module.
+    """
     try:
         api = Api(Node(name, url, address), ca_file, _TIMEOUT)
         health, offset = measure_clock(api)

@@ -1,4 +1,4 @@
-"""Old name: runs the operation that has replaced a `step`. docs/upgrading.md lists them."""
+"""Backward compatibility for the old `migration` module, whose steps are now separate actions. See docs/upgrading.md."""
 
 from __future__ import annotations
 
@@ -8,7 +8,7 @@ from typing import Any
 from ansible_collections.egi.secrets.plugins.plugin_utils import old_names
 from ansible_collections.egi.secrets.plugins.plugin_utils.migration_step import MigrationStep
 
-OPERATIONS = {
+ACTION_BY_STEP = {
     "survey": "survey_old_service",
     "check_old": "check_old_service",
     "check_old_active": "check_old_service",
@@ -32,9 +32,9 @@ class ActionModule(MigrationStep):
     _requires_connection = True
 
     def step(self, options: dict[str, Any]) -> dict[str, Any]:
-        """Run the operation that has replaced a `step`."""
+        """Run the action that replaces the requested `step`."""
         step, on_node = options["step"], options["on_node"] or {}
-        self.warn(old_names.warning(f"the module migration with the step {step}", f"egi.secrets.{OPERATIONS[step]}"))
+        self.warn(old_names.warning(f"the module migration with the step {step}", f"egi.secrets.{ACTION_BY_STEP[step]}"))
         translated = {
             "operators": [{"shares": 1} | each for each in options["operators"] or ()],
             "node_snapshot": on_node.get("snapshot"),
@@ -44,9 +44,9 @@ class ActionModule(MigrationStep):
             "unchanged_since": options["snapshot"] if step == "check_old_unchanged" else None,
         }
         for checking, option in (("check_old", "target"), ("check_old_unchanged", "snapshot")):
-            if step == checking and options[option] is None:  # check_old_service would leave that check out
+            if step == checking and options[option] is None:  # without it, check_old_service would silently skip the check
                 return {"failed": True, "msg": f"The step {step} needs the option {option}."}
-        plugin = importlib.import_module(f"ansible_collections.egi.secrets.plugins.action.{OPERATIONS[step]}")
+        plugin = importlib.import_module(f"ansible_collections.egi.secrets.plugins.action.{ACTION_BY_STEP[step]}")
         operation: MigrationStep = plugin.ActionModule(
             self._task, self._connection, self._play_context, self._loader, self._templar, self._shared_loader_obj
         )

@@ -14,9 +14,9 @@ _OPTIONS = {
     "names": {"type": "list", "elements": "str", "required": True},
     "start_services": {"type": "bool", "default": True},
 }
-_RECENT = 600  # seconds. Package lists of this age are used as they are, so the roles of one run share one update.
-_ABSENT = ("not-installed", "config-files")  # states of dpkg-query(1)
-_NO_SERVICES = 101  # exit code of policy-rc.d: see invoke-rc.d(8)
+_APT_CACHE_MAX_AGE = 600  # seconds; long enough for all roles in a run to share one `apt update`
+_ABSENT_STATES = ("not-installed", "config-files")  # package states in dpkg-query(1)
+_FORBID_SERVICE_START = 101  # the policy-rc.d exit code that prevents services from starting: see invoke-rc.d(8)
 _TIME_DAEMON, _TIMESYNCD = (
     "time-daemon",
     "systemd-timesyncd",
@@ -26,10 +26,10 @@ _TIME_DAEMON, _TIMESYNCD = (
 _TIME_SERVICES = rf"""
 systemctl is-enabled {_TIMESYNCD}
 dpkg-query --show --showformat='${{Package}} ${{db:Status-Status}} ${{Provides}}\n' | grep -v '^{_TIMESYNCD} ' |
-  grep -Ev '^[^ ]+ ({"|".join(_ABSENT)}) ' | grep -qw {_TIME_DAEMON} && echo other
+  grep -Ev '^[^ ]+ ({"|".join(_ABSENT_STATES)}) ' | grep -qw {_TIME_DAEMON} && echo other
 pgrep -x 'chronyd|ntpd|ntp-daemon|phc2sys' > /dev/null && echo other
 """
-_NEEDS_NOTHING = {"enabled", "masked", "other"}
+_SKIP_TIMESYNCD_STATES = {"enabled", "masked", "other"}
 
 
 class ActionModule(ActionBase):
@@ -42,7 +42,7 @@ class ActionModule(ActionBase):
         names = [name for name in options["names"] if name != _TIME_DAEMON]
         result |= self._install(names, task_vars, start_services=options["start_services"])
         if _TIME_DAEMON in options["names"] and not result.get("failed"):
-            outcome = self._keep_time(task_vars)
+            outcome = self._ensure_time_service(task_vars)
             if outcome.get("failed"):  # only warn, so that a mirror outage does not block repairs
                 Display().warning(
                     f"{(task_vars or {}).get('inventory_hostname')} has no time service. {_TIMESYNCD}: {outcome.get('msg')}"
@@ -51,13 +51,13 @@ class ActionModule(ActionBase):
                 result |= {"changed": True, "missing": [*result["missing"], *outcome.get("missing", [])]}
         return result
 
-    def _keep_time(self, task_vars: dict[str, Any] | None) -> dict[str, Any]:
-        """Install and start systemd-timesyncd, unless the site has another time service or has masked it.
+    def _ensure_time_service(self, task_vars: dict[str, Any] | None) -> dict[str, Any]:
+        """Install and start systemd-timesyncd, unless it is masked or the host has another time service.
 
-        Nothing waits for it: systemd-time-wait-sync stays off, so a server starts while no time server answers.
+        systemd-time-wait-sync stays disabled, so that OpenBao or Vault can start even if no time server is reachable.
         """
         found = self._low_level_execute_command(_TIME_SERVICES, sudoable=False)["stdout"].split()
-        if _NEEDS_NOTHING & set(found):
+        if _SKIP_TIMESYNCD_STATES & set(found):
             return {"changed": False}
         outcome = self._install([_TIMESYNCD], task_vars, start_services=True)
         if outcome.get("failed") or self._task.check_mode:
@@ -75,20 +75,22 @@ class ActionModule(ActionBase):
 
         options: dict[str, Any] = {"name": names, "install_recommends": False, "update_cache": True}
         if not start_services:
-            options["policy_rc_d"] = _NO_SERVICES
-        outcome = self._execute_module("ansible.builtin.apt", options | {"cache_valid_time": _RECENT}, task_vars=task_vars)
-        # A new host can have recent but empty lists. A package whose own script has failed is not missing, and apt would
-        # report success the second time.
+            options["policy_rc_d"] = _FORBID_SERVICE_START
+        outcome = self._execute_module(
+            "ansible.builtin.apt", options | {"cache_valid_time": _APT_CACHE_MAX_AGE}, task_vars=task_vars
+        )
+        # Retry with a forced cache update, because a new host can have recent but empty package lists. Retry only if
+        # packages are still missing: after a failed maintainer script, apt would wrongly report success.
         if outcome.get("failed") and self._missing(names):
             outcome = self._execute_module("ansible.builtin.apt", options, task_vars=task_vars)
         return {**outcome, "missing": missing}
 
     def _missing(self, names: Sequence[str]) -> list[str]:
-        """Return the packages that dpkg does not have. A module would take ten times as long, to start Python."""
+        """Return the packages that are not installed. Calling dpkg-query directly is ten times faster than a module."""
         command = ["dpkg-query", "--show", r"--showformat=${Package} ${db:Status-Status}\n", "--", *names]
         query = self._low_level_execute_command(shlex.join(command), sudoable=False)
-        if query["rc"] not in (0, 1):  # 1: it does not know one of the names
+        if query["rc"] not in (0, 1):  # exit code 1 only means that a package is unknown
             raise AnsibleActionFail(f"dpkg-query cannot list the installed packages: {query['stderr'].strip()}")
         states = (line.strip().partition(" ") for line in query["stdout"].splitlines())
-        installed = {name for name, _, state in states if state not in _ABSENT}
+        installed = {name for name, _, state in states if state not in _ABSENT_STATES}
         return [name for name in names if name not in installed]

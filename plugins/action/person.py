@@ -18,7 +18,7 @@ Result = dict[str, Any]
 
 _UNBLOCK = "egi.secrets.operate.unblock_user"
 _SHOWN = 10  # maximum number of wrapped responses that are listed
-_LONGEST_REASON = 200
+_MAX_REASON_BYTES = 200
 
 
 class ActionModule(Operation):
@@ -30,13 +30,15 @@ class ActionModule(Operation):
         user = subjects.get(options["person"].strip(), options["person"].strip())
         if not user:
             raise UserError("No user is given. Add -e person=<subject at Check-in>. Nothing was changed.")
-        if len(options["why"].encode()) > _LONGEST_REASON:
-            raise UserError(f"why has more than {_LONGEST_REASON} characters. Write a shorter reason. Nothing was changed.")
+        if len(options["why"].encode()) > _MAX_REASON_BYTES:
+            raise UserError(
+                f"why has more than {_MAX_REASON_BYTES} characters. Write a shorter reason. Nothing was changed."
+            )
         leader, health = active_node(arguments.connection(options))
         with session.as_operator(options, leader) as server:
             self.subject = blocks.subject_of(server, user, options["subjects"])
             operator = str((server.read("auth/token/lookup-self") or {}).get("display_name")).removeprefix("jwt-")
-            expected = self._expected(server, state, all_wrapped=options["all_wrapped"]) if self.check_mode else {}
+            expected = self._predict_result(server, state, all_wrapped=options["all_wrapped"]) if self.check_mode else {}
         if state == "removed" and self.subject != user:
             raise UserError(f"A removal needs the whole subject: -e person={self.subject}. Nothing was changed.")
         if state != "unblocked" and self.subject == operator:
@@ -56,8 +58,11 @@ class ActionModule(Operation):
             result: Result = getattr(self, state)(server)
         return {"subject": self.subject, "state": state} | result
 
-    def _expected(self, server: Server, state: str, *, all_wrapped: bool) -> Result:
-        """Return the result of check mode. Its token cannot list tokens or folders, so the real run may find more."""
+    def _predict_result(self, server: Server, state: str, *, all_wrapped: bool) -> Result:
+        """Predict the result in check mode.
+
+        The operator's token cannot list tokens or folders, so a real run may change more.
+        """
         subject, blocked = self.subject, blocks.is_blocked(server, self.subject)
         if state == "unblocked":
             outcome = "would be unblocked" if blocked else "is not blocked"
@@ -98,7 +103,7 @@ class ActionModule(Operation):
         return {"changed": changed, "messages": [f"{self.subject} {done}."]}
 
     def removed(self, server: Server) -> Result:
-        """Delete the user's folder and entities. A block prevents writes meanwhile."""
+        """Delete the user's folder and entities. The user is blocked during the removal, to prevent new writes."""
         subject, entities = self.subject, blocks.entities_of(server, self.subject)
         if folders.is_empty(server, subject) and not entities:
             return {"changed": False, "messages": [f"{subject} has no secret and no login. Nothing was removed."]}

@@ -18,9 +18,10 @@ class ActionModule(Operation):
         nodes = self.hosts([name for name in members if name not in absent])
         vms = [self.variables["hostvars"][name] for name in self.variables["groups"].get("clients", [])]
         new = {node["inventory_hostname"]: node["vault_server_tls_checked"]["certificate"] for node in nodes}
-        new = {name: certificate for name, certificate in new.items() if certificate}  # the others renew their own
+        # Skip the nodes that renew their own certificates.
+        new = {name: certificate for name, certificate in new.items() if certificate}
         external = []
-        for service in tls_rotation.external_services(self._services()):
+        for service in tls_rotation.external_services(self._external_services()):
             result = self.run_on_host("egi.secrets.tls_listeners", {"listeners": [service["listener"]], "ca": service["ca"]})
             if result.get("failed"):
                 return result
@@ -30,10 +31,10 @@ class ActionModule(Operation):
             return {"failed": True, "msg": f"{' '.join(plan['problems'])} Nothing was changed."}
         return {"changed": False, **plan}
 
-    def _services(self) -> list[dict[str, str]]:
+    def _external_services(self) -> list[dict[str, str]]:
         """Return the other services that a node connects to."""
 
-        def setting(name: str) -> str:  # not from `hosts`, which cannot read variables that refer to hostvars
+        def setting(name: str) -> str:  # self.hosts() cannot be used: it fails on variables that refer to hostvars
             return self.variable(name) if name in self.variables else ""
 
         return [

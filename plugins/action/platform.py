@@ -1,4 +1,4 @@
-"""Run the module platform, and name what is supported if it fails or cannot run."""
+"""Check the host's platform. If the check fails or cannot run, list the supported platforms in the error."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ from ansible.plugins.action import ActionBase
 
 from ansible_collections.egi.secrets.plugins.plugin_utils import older_controller
 
-SUPPORTED = (
+SUPPORTED_PLATFORMS_HINT = (
     "Supported: Debian 12 or later. Other distributions need apt, systemd and Python 3.11 or later; "
     "ansible_python_interpreter selects the Python."
 )
@@ -19,18 +19,18 @@ class ActionModule(ActionBase):
     """See plugins/modules/platform.py."""
 
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
-        """Run the module platform, and name what is supported if it fails or cannot run."""
+        """Check the host's platform. If the check fails or cannot run, list the supported platforms in the error."""
         result: dict[str, Any] = super().run(tmp, task_vars)
         try:
             result |= self._execute_module(task_vars=task_vars)
         except AnsibleConnectionFailure as error:
-            # With any_errors_fatal, a host that is down would end the play for all. The next task reports it.
+            # Let the next task report this host. With any_errors_fatal, failing here would abort the play for all hosts.
             return {"skipped": True, "msg": str(error)}
         if result.get("failed"):
             host = self._task.delegate_to or (task_vars or {})["inventory_hostname"]
             reason = f"{result.get('msg', '')} {result.get('module_stderr', '')}".strip()
             problem = f"has {' and '.join(result['problems'])}." if "problems" in result else f"cannot be checked: {reason}"
-            return {"failed": True, "msg": f"{host} {problem} {SUPPORTED}"}
+            return {"failed": True, "msg": f"{host} {problem} {SUPPORTED_PLATFORMS_HINT}"}
         if refusal := older_controller.refusal(result.pop("deployed", ""), task_vars or {}, self._templar.template):
             return {"failed": True, "msg": refusal}
         return result

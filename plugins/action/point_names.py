@@ -1,4 +1,4 @@
-"""Point the generic names at addresses, while there are no checkers."""
+"""Update the DNS records of the generic names directly, for use while no failover checkers are running."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ class ActionModule(Operation):
         return list(map(str, options["host_secrets"].values()))
 
     def operate(self, options: dict[str, Any]) -> dict[str, Any]:
-        """Point the generic names at addresses, while there are no checkers."""
+        """Update the DNS records of the generic names directly, for use while no failover checkers are running."""
         settings = options["names"]["settings"]
         if not settings:
             message = "There is no DynDNS service. Change the addresses of the generic names in DNS now."

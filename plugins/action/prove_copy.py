@@ -1,4 +1,4 @@
-"""Prove that the copy has every secret, and wait until all nodes vote."""
+"""Verify that the restored copy of the old Vault has every secret, and wait until all nodes are voters."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ class ActionModule(migration_step.MigrationStep):
     """See plugins/modules/prove_copy.py."""
 
     def step(self, options: dict[str, Any]) -> dict[str, Any]:
-        """Prove that the copy has every secret, and wait until all nodes vote."""
+        """Verify that the restored copy of the old Vault has every secret, and wait until all nodes are voters."""
         with migration_step.root_login(options, migration_step.new_bundle(options["bundle"])) as server:
             message = records.prove(server, Path(options["snapshot"]), read_all=options["read_all"])
             if options["read_all"] and product_named(options["product"]) == OPENBAO:

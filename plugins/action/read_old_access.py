@@ -1,4 +1,4 @@
-"""List the legacy access that is still enabled."""
+"""List the access from the old Vault that is still enabled after the migration."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ class ActionModule(migration_step.MigrationStep):
     """See plugins/modules/read_old_access.py."""
 
     def step(self, options: dict[str, Any]) -> dict[str, Any]:
-        """List the legacy access that is still enabled."""
+        """List the access from the old Vault that is still enabled after the migration."""
         with session.as_operator(options, active_node(arguments.connection(options), 0)[0]) as server:
             record = old_access.read(server)
             logins = old_access.logins(server, record, options["uses"])

@@ -24,11 +24,11 @@ class ActionModule(Operation):
         public = {str(host["vault_node_id"]): str(host.get("auto_unseal_public_key", "")) for host in hosts}
         public = {name: public[name] for name in node_holders.declared(public)}
         if options["step"] == "check":
-            if options["safe_nodes"] == [] and not self.check_mode and _must_begin(options, tuple(public)):
+            if options["safe_nodes"] == [] and not self.check_mode and _needs_new_rekey(options, tuple(public)):
                 apis = arguments.connection(options)
-                raise _restart_needed(product_named(options["product"]), _successor(options, active_node(apis)[0]))
+                raise _restart_needed_error(product_named(options["product"]), _next_leader(options, active_node(apis)[0]))
             return {"changed": False}
-        keys_missing = self.check_mode and not all(public.values())  # check mode creates no key
+        keys_missing = self.check_mode and not all(public.values())  # check mode does not create the auto-unseal keys
         request = rekey.Request(
             arguments.operators(options),
             options["threshold"],
@@ -64,29 +64,33 @@ class ActionModule(Operation):
         }
 
 
-def _must_begin(options: dict[str, Any], nodes: tuple[str, ...]) -> bool:
-    """Return whether a new rekey is certainly needed. This works before the nodes have their keys for auto-unseal."""
+def _needs_new_rekey(options: dict[str, Any], nodes: tuple[str, ...]) -> bool:
+    """Return True if a new rekey definitely has to be started. This check does not need the nodes' auto-unseal keys."""
     current = bundle.require(options["bundle_file"])
     plan = initialise.Plan(current.cluster_name, arguments.operators(options), options["threshold"], "", nodes)
     return current.pending is None and bool(options["anew"] or initialise.compare_with_inventory(current, plan))
 
 
 def _move_leadership(options: dict[str, Any], product: Product, apis: list[Api]) -> str:
-    """Make one of the safe nodes active, and return a message. If that fails, say which node to restart."""
+    """Move the leadership to one of `safe_nodes`, which are known to store a new threshold. Return a message.
+
+    If that fails, raise an error that tells the operator which node to restart.
+    """
     *earlier, leader = leadership.move_to(options, apis, options["safe_nodes"])
     if leader in options["safe_nodes"]:
         return f"{leader} was made active for the rekey, because it was started with the cluster's data."
     if earlier:
-        raise _restart_needed(product, earlier[-1])  # the leadership alternates between this node and the active one
-    raise _restart_needed(product, _successor(options, next(api for api in apis if api.node.name == leader)))
+        # The leadership only alternates between the last two leaders, so ask to restart the one that is now a standby.
+        raise _restart_needed_error(product, earlier[-1])
+    raise _restart_needed_error(product, _next_leader(options, next(api for api in apis if api.node.name == leader)))
 
 
-def _successor(options: dict[str, Any], leader: Api) -> str:
+def _next_leader(options: dict[str, Any], leader: Api) -> str:
     with session.as_operator(options, leader) as server:
         return leadership.successor(server)
 
 
-def _restart_needed(product: Product, node: str) -> CeremonyError:
+def _restart_needed_error(product: Product, node: str) -> CeremonyError:
     return CeremonyError(
         "A rekey needs an active node that has initialised the cluster or was started with its data. Another one may not "
         "store the new threshold. No such node could be made active, and no share was sent. Check the members with "

@@ -1,4 +1,4 @@
-"""Unseal a restored copy with the old keys, and replace them by PGP shares."""
+"""Unseal the restored copy of the old Vault with its old keys, and rekey it to PGP-encrypted shares."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ class ActionModule(migration_step.MigrationStep):
     _requires_connection = True
 
     def step(self, options: dict[str, Any]) -> dict[str, Any]:
-        """Unseal a restored copy with the old keys, and replace them by PGP shares."""
+        """Unseal the restored copy of the old Vault with its old keys, and rekey it to PGP-encrypted shares."""
         plan, target = migration_step.plan(options), migration_step.target(options)
         keys = new_keys.request(plan, target.product, options["gnupg_homes"])
         if self.check_mode:

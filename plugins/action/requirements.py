@@ -1,4 +1,4 @@
-"""Check that the controller has what the collection needs. This file must load without it."""
+"""Check that the collection's dependencies are installed on the controller. This file must not import any of them."""
 
 from __future__ import annotations
 
@@ -34,7 +34,7 @@ class ActionModule(ActionBase):
     _requires_connection = False
 
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
-        """Check that the controller has what the collection needs."""
+        """Check that the required Python packages and gpg are installed on the controller."""
         result: dict[str, Any] = super().run(tmp, task_vars)
         required = re.findall(r"^([\w-]+)>=([\d.]+)", REQUIREMENTS.read_text(), re.MULTILINE)
         packages = [problem for name, oldest in required if (problem := _problem(name, oldest))]

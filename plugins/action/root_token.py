@@ -1,4 +1,4 @@
-"""Replace a root token made of key shares by one that expires, or revoke it."""
+"""Exchange the root token from generate_root for one that expires, or revoke it."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ class ActionModule(Operation):
     """See plugins/modules/root_token.py."""
 
     def operate(self, options: dict[str, Any]) -> dict[str, Any]:
-        """Replace a root token made of key shares by one that expires, or revoke it."""
+        """Exchange the root token from generate_root for one that expires, or revoke it."""
         outcome = self._outcome(options)
         record = outcome.record.render() if outcome.record else ""
         return {"changed": outcome.changed, "record": record, "messages": outcome.messages}

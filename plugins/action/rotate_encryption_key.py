@@ -1,4 +1,4 @@
-"""Encrypt new data of the cluster with a new key."""
+"""Rotate the key with which the cluster encrypts new data."""
 
 from __future__ import annotations
 
@@ -11,8 +11,8 @@ from ansible_collections.egi.secrets.plugins.module_utils.products import produc
 from ansible_collections.egi.secrets.plugins.plugin_utils import arguments
 from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Operation
 
-_RECORDED = "run egi.secrets.operate.upgrade_cluster."
-_NOT_RECORDED = (
+_UPGRADE_HINT = "run egi.secrets.operate.upgrade_cluster."
+_RESTART_HINT = (
     "wait until it has caught up, restart its server (systemctl restart on that host), and unseal it again. The status will "
     "not remind you, because this login may not write the record. Run egi.secrets.site, which updates the policies."
 )
@@ -22,7 +22,7 @@ class ActionModule(Operation):
     """See plugins/modules/rotate_encryption_key.py."""
 
     def operate(self, options: dict[str, Any]) -> dict[str, Any]:
-        """Rotate the key, and warn of each member that misses the rotation."""
+        """Rotate the key, and warn about each member that missed the rotation and therefore needs a restart."""
         paths = product_named(options["product"]).api
         apis = arguments.connection(options)
         leader, _ = active_node(apis)
@@ -40,7 +40,7 @@ class ActionModule(Operation):
         for node in rotation.missed:
             self.warn(
                 f"{node} {'would miss' if self.check_mode else 'has missed'} the rotation, and cannot become active until "
-                f"it is restarted. When it is back and unsealed, {_RECORDED if rotation.recorded else _NOT_RECORDED}"
+                f"it is restarted. When it is back and unsealed, {_UPGRADE_HINT if rotation.recorded else _RESTART_HINT}"
             )
         return {
             "changed": True,

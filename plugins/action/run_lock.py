@@ -31,11 +31,12 @@ class ActionModule(Operation):
         try:
             outcome = {"held": self._take, "released": self._release, "read": self._read}[options["state"]](options)
         except SecretsError as error:
-            # A run that held the lock may hold it still, and must try to release it.
+            # If this run held the lock before the error, report it as still held, so that the run tries to release it.
             lock_state = {"held": kept > 0, "version": kept, "until": 0, "messages": []}
             return {"failed": True, "msg": str(error), **lock_state}
         if options["state"] == "held":
-            for message in outcome.messages:  # Ansible shows a warning once, and each play of site.yml takes the lock
+            # Print these as warnings, which Ansible deduplicates, because every play in site.yml takes the lock.
+            for message in outcome.messages:
                 self.warn(message)
         return {
             "changed": outcome.before != outcome.after,
@@ -48,7 +49,8 @@ class ActionModule(Operation):
 
     def _take(self, options: dict[str, Any]) -> lock.LockResult:
         try:
-            # Without an active node the first ceremony and unsealing go on at once, without the lock.
+            # Wait for an active node only when renewing. The first key ceremony and unsealing have no active node, and
+            # should continue immediately without the lock.
             leader, health = active_node(arguments.connection(options), ELECTION if options["kept"] else 0.0)
             with session.as_operator(options, leader) as server:
                 deployed = "" if options["kept"] else ledger.configured_by(server)
@@ -74,11 +76,11 @@ class ActionModule(Operation):
                 ) from None
             if isinstance(error, NoLoginYetError):
                 if not options["required"]:
-                    return lock.LockResult()  # the first configuration creates the login and the lock's mount
+                    return lock.LockResult()  # continue unlocked: a new cluster has no operator login or lock mount yet
                 raise
             if options["required"]:
                 raise LockedError(
-                    f"The lock cannot be taken, so nothing was changed: {error}{_advice(error, options)}"
+                    f"The lock cannot be taken, so nothing was changed: {error}{_error_hint(error, options)}"
                 ) from None
             why = "No node is active." if isinstance(error, NoLeaderError) else error
             return lock.LockResult(messages=(f"This run works without a lock, so do not start another one. {why}",))
@@ -100,7 +102,7 @@ class ActionModule(Operation):
             return lock.LockResult(messages=(message,))
 
 
-def _advice(error: SecretsError, options: dict[str, Any]) -> str:
+def _error_hint(error: SecretsError, options: dict[str, Any]) -> str:
     """Return the remedy for a denied request or a missing mount. Other errors get no additional advice."""
     if not isinstance(error, RefusedError) or error.status not in (FORBIDDEN, NOT_FOUND):
         return ""

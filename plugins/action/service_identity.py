@@ -1,4 +1,4 @@
-"""Give each host of a service its AppRole credentials."""
+"""Issue AppRole credentials to each host on which a program must log in to the cluster."""
 
 from __future__ import annotations
 
@@ -16,10 +16,10 @@ class ActionModule(Operation):
     """See plugins/modules/service_identity.py."""
 
     def operate(self, options: dict[str, Any]) -> dict[str, Any]:
-        """Give each host of a service its AppRole credentials."""
+        """Issue AppRole credentials to each host on which a program must log in to the cluster."""
         held = {host: str(accessor or "") for host, accessor in options["held"].items()}
         try:
-            # Waits for an election, but not for a sealed cluster: the next run creates the credentials.
+            # This waits if an election is in progress. If the cluster is sealed, leave the credentials to the next run.
             leader, _ = active_node(arguments.connection(options), patience=0.0)
         except NoLeaderError as error:
             return {"changed": False, "role_id": "", "issued": {}, "missing": [], "revoked": [], "not_yet": str(error)}

@@ -16,9 +16,9 @@ from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_fail
 from ansible_collections.egi.secrets.plugins.plugin_utils import arguments
 from ansible_collections.egi.secrets.plugins.plugin_utils.site_operation import SiteOperation
 
-_USUAL_TTL = 60  # seconds, as at EGI's Dynamic DNS. Used if no DNS server responds for a name
+_FALLBACK_DNS_TTL = 60  # seconds; assumed if a name's TTL cannot be looked up. EGI's Dynamic DNS uses this value
 
-Change = Callable[[Server, list[Booking], int], list[Booking]]  # gets the bookings and the cluster's time
+Change = Callable[[Server, list[Booking], int], list[Booking]]  # (server, bookings, cluster time) → new bookings
 
 
 class ActionModule(SiteOperation):
@@ -26,7 +26,7 @@ class ActionModule(SiteOperation):
 
     def operate(self, options: dict[str, Any]) -> dict[str, Any]:
         """Book a downtime of a site, or cancel it."""
-        change = self._booking(options) if options["state"] == "booked" else _removal(options)
+        change = self._booking(options) if options["state"] == "booked" else _booking_remover(options)
         leader, health = active_node(arguments.connection(options))
         with session.as_operator(options, leader) as server:
             found, version = bookings.read(server, health.second)
@@ -39,7 +39,7 @@ class ActionModule(SiteOperation):
         own = [each for each in after if each.site == options["site"]]
         messages = [f"{each}. The checkers drain it from {shown(each.drain)}." for each in own]
         if options["state"] == "booked":
-            messages.append(_unsealing(options))
+            messages.append(_unseal_hint(options))
         elif options["state"] == "pruned":
             messages = [f"Cancelled, because the site has left: {each}." for each in before if each not in after]
         elif options["state"] == "cancelled":
@@ -60,7 +60,7 @@ class ActionModule(SiteOperation):
         problems = [*drain.drain_problems(service, site), *drain.takeover_warnings(service, site)]
         for problem in dict.fromkeys(problems):  # only warn: the site will have its downtime anyway
             self.warn(f"If the downtime began now, it could be an outage. {problem}")
-        ttl = max((each.ttl or _USUAL_TTL for each in service.names.values()), default=0)
+        ttl = max((each.ttl or _FALLBACK_DNS_TTL for each in service.names.values()), default=0)
         notice = ttl + float(options["checker_settings"].get("shared_interval", Rules().shared_interval))
         new = Booking(site, start - ttl - bookings.DRAIN_AHEAD, start, end, why=options["why"])
 
@@ -78,7 +78,7 @@ class ActionModule(SiteOperation):
         return add
 
 
-def _removal(options: Mapping[str, Any]) -> Change:
+def _booking_remover(options: Mapping[str, Any]) -> Change:
     site = options["site"]
     if options["state"] == "ended":
         return lambda _, booked, now: [each for each in booked if each.site != site or each.start > now]
@@ -88,7 +88,7 @@ def _removal(options: Mapping[str, Any]) -> Change:
     return lambda _, booked, _now: bookings.cancelled(booked, site, start)
 
 
-def _unsealing(options: Mapping[str, Any]) -> str:
+def _unseal_hint(options: Mapping[str, Any]) -> str:
     if options["auto_unseal"]:
         return "Afterwards its node unseals itself."
     names = ", ".join(str(each["name"]) for each in options["operators"])

@@ -1,4 +1,4 @@
-"""Find the standbys that cannot take over."""
+"""Find the standbys that could not become active if the active node failed."""
 
 from __future__ import annotations
 
@@ -17,7 +17,10 @@ class ActionModule(Operation):
     """See plugins/modules/takeover.py."""
 
     def operate(self, options: dict[str, Any]) -> dict[str, Any]:
-        """Update the record for a restarted or a new node, and check whether each standby can become active."""
+        """Check whether each standby can become active.
+
+        If a node has just restarted or joined, first update the stored list of nodes that missed an encryption key rotation.
+        """
         apis, hosts, restarted = arguments.connection(options), self.hosts(options["members"]), options["restarted"]
         leader, _ = active_node(apis)
         with session.as_operator(options, leader) as server:

@@ -19,7 +19,7 @@ from ansible_collections.egi.secrets.plugins.module_utils.teams import bypass, d
 from ansible_collections.egi.secrets.plugins.plugin_utils import arguments
 from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Operation
 
-_KEY_CREATION_TIMEOUT = 90.0  # seconds: the search for the primes of an RSA key takes a random time, often more than five
+_KEY_CREATION_TIMEOUT = 90.0  # seconds; RSA key generation takes an unpredictable time, often more than 5 s
 
 
 class ActionModule(Operation):

@@ -10,7 +10,7 @@ from ansible_collections.egi.secrets.plugins.module_utils.node import pem
 from ansible_collections.egi.secrets.plugins.module_utils.tls import validate
 from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Operation
 
-SYSTEM = "/etc/ssl/certs/ca-certificates.crt"
+SYSTEM_CA_FILE = "/etc/ssl/certs/ca-certificates.crt"
 
 
 class ActionModule(Operation):
@@ -24,7 +24,11 @@ class ActionModule(Operation):
         """Check certificates, keys and CA files before they are installed."""
         now = dt.datetime.now(dt.UTC)
         cert_variable, key_variable, ca_variable = options["variables"]
-        name, file, ca_file = self.variable("inventory_hostname"), options["certificate_file"], options["ca_file"] or SYSTEM
+        name, file, ca_file = (
+            self.variable("inventory_hostname"),
+            options["certificate_file"],
+            options["ca_file"] or SYSTEM_CA_FILE,
+        )
         try:
             if not file:
                 problems = validate.ca_problems(

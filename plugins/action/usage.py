@@ -26,7 +26,7 @@ class ActionModule(Operation):
             raise UserError(f"The number of folders is {options['shown']}. Write 1 or more.")
         leader, _ = active_node(arguments.connection(options))
         try:
-            # The file has no name, so a run that is killed leaves nothing.
+            # Use an anonymous temporary file, so that nothing is left on disk if the run is killed.
             with tempfile.TemporaryFile() as file:
                 with session.as_operator(options, leader) as server:
                     server.download("sys/storage/raft/snapshot", file)

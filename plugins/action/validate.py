@@ -36,8 +36,8 @@ class ActionModule(Operation):
         self.warned: list[str] = []
         self.returned: dict[str, Any] = {}
         problems = {
-            "members": self._members,
-            "declared_members": self._declared_members,
+            "members": self._member_problems,
+            "declared_members": self._declared_member_problems,
             "logins": self._logins,
             "checker": lambda: _checker(options["settings"]),
             "records": lambda: _records(options["settings"]),
@@ -45,10 +45,10 @@ class ActionModule(Operation):
             "ports": self._ports,
             "settings": lambda: self._ports() or self._settings(),
             "ca": self._ca,
-            "versions": self._versions,
-            "restart": self._restart,
+            "versions": self._version_problems,
+            "restart": self._restart_problems,
             "cluster": self._cluster,
-            "recovery": self._recovery,
+            "recovery": self._recovery_problems,
         }[options["what"]]()
         for message in self.warned:
             self.warn(message)
@@ -56,13 +56,14 @@ class ActionModule(Operation):
             return {"failed": True, "msg": "\n".join([*problems, options["note"]]).strip()}
         return {"changed": False, "warned": self.warned, **self.returned}
 
-    def _members(self) -> list[str]:
+    def _member_problems(self) -> list[str]:
         hosts = {host["inventory_hostname"]: host for host in self.hosts()}
-        # Only warn: an error would block replace_site. With checkers, their own validation rejects wrong candidates.
+        # Invalid candidates are only a warning here, because an error would block replace_site. If failover checkers are
+        # configured, the validation of their settings rejects them.
         self.warned += [] if self._has_checkers() else self._candidates()
         return [*inventory.problems(hosts), *inventory.audit_problems(hosts, self.variable("vault_server_audit_devices"))]
 
-    def _declared_members(self) -> list[str]:
+    def _declared_member_problems(self) -> list[str]:
         hosts = {host["inventory_hostname"]: host for host in self.hosts()}
         problems = inventory.problems(hosts, with_addresses=False)
         if self._has_checkers():
@@ -72,14 +73,17 @@ class ActionModule(Operation):
 
     def _candidates(self) -> list[str]:
         sites = [str(host.get("site_name")) for host in self.hosts()]
-        return generic_names.candidate_problems(self._optional("endpoint_failover_names") or (), sites)
+        return generic_names.candidate_problems(self._optional_variable("endpoint_failover_names") or (), sites)
 
     def _has_checkers(self) -> bool:
-        names, url = self._optional("endpoint_failover_names"), self._optional("endpoint_failover_dyndns_url")
+        names, url = (
+            self._optional_variable("endpoint_failover_names"),
+            self._optional_variable("endpoint_failover_dyndns_url"),
+        )
         return bool(generic_names.movable(names, url))
 
-    def _optional(self, name: str) -> Any:  # noqa: ANN401
-        """Return a variable that an inventory for the role vault_server alone does not have, or None."""
+    def _optional_variable(self, name: str) -> Any:  # noqa: ANN401
+        """Return a variable, or None if it is undefined, as in an inventory that uses only the vault_server role."""
         with suppress(KeyError, AnsibleError):
             return self.variable(name)
         return None
@@ -131,7 +135,8 @@ class ActionModule(Operation):
         return list(budgets.problems({name: self.variable(budgets.PREFIX + name) for name in budgets.SETTINGS}))
 
     def _ports(self) -> list[str]:
-        # A server whose cluster port is in use can still become active, but then no other node can vote.
+        # Check for port conflicts: a server that cannot bind its cluster port can still become active, but no other node can
+        # then vote.
         state = self.variable("vault_server_state")
         taken = [f"{port} by {process}" for port, process in ports.taken(state["ports"], state["process"]).items()]
         if not taken:
@@ -182,15 +187,15 @@ class ActionModule(Operation):
             "egi.secrets.operate.rotate_tls (docs/runbooks/rotate-tls.md)."
         ]
 
-    def _versions(self) -> list[str]:
+    def _version_problems(self) -> list[str]:
         nodes = rolling_nodes(self.hosts(self.variable("ansible_play_hosts")))
         return rolling.version_problems(product_named(self.variable("vault_product")), nodes)
 
-    def _restart(self) -> list[str]:
+    def _restart_problems(self) -> list[str]:
         min_free = values.number(self.variable("rolling_restart_min_free"))
-        return self._versions() + rolling.disk_problems(rolling_nodes(self.hosts()), min_free)
+        return self._version_problems() + rolling.disk_problems(rolling_nodes(self.hosts()), min_free)
 
-    def _recovery(self) -> list[str]:
+    def _recovery_problems(self) -> list[str]:
         return recoveries.problems({host["vault_node_id"]: host.get("vault_server_state") for host in self.hosts()}, {})
 
     def _cluster(self) -> list[str]:
@@ -210,7 +215,7 @@ def _checker(content: dict[str, Any]) -> list[str]:
 
 
 def _records(content: dict[str, Any]) -> list[str]:
-    """Return the checker's invalid settings, or else the names that are CNAMEs. Ignore unreachable DNS servers."""
+    """Validate the checker's settings, then report generic names that are CNAMEs. Unreachable DNS servers are ignored."""
     if problems := _checker(content):
         return problems
     checker = parse(content)

@@ -1,4 +1,4 @@
-"""Short output: what a playbook is doing now, its messages, and its problems."""
+"""A stdout callback that shows only the current task, messages, changes and problems."""
 
 from __future__ import annotations
 
@@ -38,11 +38,12 @@ extends_documentation_fragment: [default_callback, result_format_callback]
 requirements: ["stdout_callback = egi.secrets.brief in ansible.cfg"]
 """
 
-_INTERVAL = 20.0  # seconds between two lines of progress without a terminal
-_OWN_RESULT = ("/playbooks/operate/", "/playbooks/migrate/")
-_DEBUG = ("debug", "ansible.builtin.debug", "ansible.legacy.debug")
+_PROGRESS_INTERVAL = 20.0  # minimum seconds between progress lines if the output is not a terminal
+# These playbooks print their own summary, so their changed tasks are not listed by default.
+_SELF_REPORTING_DIRS = ("/playbooks/operate/", "/playbooks/migrate/")
+_DEBUG_ACTIONS = ("debug", "ansible.builtin.debug", "ansible.legacy.debug")
 _SSH = "ssh: "  # in Ansible's error message, the reason follows this prefix
-_ERROR_LINES = 10  # number of output lines that are shown for a failed command
+_MAX_ERROR_LINES = 10  # number of output lines that are shown for a failed command
 
 
 def _unless_verbose(method: Callable[..., None]) -> Callable[..., None]:
@@ -77,7 +78,7 @@ class CallbackModule(Default):
         """Decide whether the changes of a play are listed."""
         self.end_task()
         asked = context.CLIARGS.get("check") or context.CLIARGS.get("diff")
-        self.lists_changes = bool(asked) or not any(folder in play.get_path() for folder in _OWN_RESULT)
+        self.lists_changes = bool(asked) or not any(folder in play.get_path() for folder in _SELF_REPORTING_DIRS)
 
     @_unless_verbose
     def v2_playbook_on_task_start(self, task: Task, is_conditional: bool) -> None:
@@ -91,9 +92,9 @@ class CallbackModule(Default):
 
     @_unless_verbose
     def v2_runner_on_ok(self, result: CallbackTaskResult) -> None:
-        """Print warnings and the message of `debug`, and remember a change."""
+        """Print warnings and `debug` messages, and record whether the host changed."""
         if result.task.when and "validate_argument_spec" not in result.task.action:
-            self.log_progress()  # only the result shows that a conditional task was not skipped
+            self.log_progress()  # a conditional task is logged only now, when it is known not to be skipped
         for part in _parts(result.result):
             self.warn(part)
         if not (result.task.loop or result.task.loop_with):
@@ -103,7 +104,7 @@ class CallbackModule(Default):
 
     @_unless_verbose
     def v2_runner_on_failed(self, result: CallbackTaskResult, ignore_errors: bool = False) -> None:
-        """Remember a failure that the playbook does not expect."""
+        """Record a failure for `end_task` to print, unless the task ignores errors."""
         reasons = self.reasons(result)
         for part in _parts(result.result):
             self.warn(part)
@@ -144,8 +145,8 @@ class CallbackModule(Default):
         self.progress(f"... {self.task_name}")
 
     def log_progress(self) -> None:
-        """Print the name of the current task to a file or a pipe, at most once in each interval."""
-        if not self.on_terminal and time.monotonic() - self.progress_at > _INTERVAL:
+        """If the output is not a terminal, print the current task's name, at most once per _PROGRESS_INTERVAL."""
+        if not self.on_terminal and time.monotonic() - self.progress_at > _PROGRESS_INTERVAL:
             self.progress_at = time.monotonic()
             terminal.say(f"... {self.task_name}")
 
@@ -155,12 +156,12 @@ class CallbackModule(Default):
         if self.changed:
             terminal.say(f"changed: {self.task_name} [{', '.join(sorted(self.changed))}]", "yellow")
         for message, hosts in self.failures.items():
-            where = f" [{', '.join(sorted(hosts))}]" if hosts else ""  # a task that runs once is about no single host
+            where = f" [{', '.join(sorted(hosts))}]" if hosts else ""  # no host is listed for a run_once task
             terminal.say(f"FAILED: {self.task_name}{where}\n{message}", "red")
         self.changed, self.failures, self.messages = [], {}, set()
 
     def progress(self, text: str) -> None:
-        """Replace the line of progress on a terminal. The cursor stays at its start, so that other text replaces it."""
+        """Redraw the progress line on a terminal. The cursor returns to column 0, so that later output overwrites it."""
         if self.on_terminal:
             line = text[: shutil.get_terminal_size().columns - 1]
             Display().display(f"{terminal.ERASE_LINE}{line}\r", newline=False, screen_only=True)
@@ -174,15 +175,15 @@ class CallbackModule(Default):
 
     def print_message(self, result: CallbackTaskResult) -> None:
         """Print the message of `debug`, once for all hosts."""
-        if result.task.action in _DEBUG and (text := _message(result.result)) not in self.messages:
+        if result.task.action in _DEBUG_ACTIONS and (text := _debug_message(result.result)) not in self.messages:
             self.messages.add(text)
             terminal.say(text)
 
     def reasons(self, result: CallbackTaskResult) -> str:
-        """Return why a task or the items of its loop have failed, and forget the items."""
+        """Return the error messages of a failed task or its loop items, and clear the stored item errors."""
         return "\n".join(dict.fromkeys(self.failed_items.pop(result.host.get_name(), ()))) or _reason(result.result)
 
-    # From ansible-core 2.21 on, the result of a loop does not say which of its items have failed or were skipped.
+    # Handle loop items one by one: since ansible-core 2.21, a loop's result does not say which failed or were skipped.
     @_unless_verbose
     def v2_runner_item_on_ok(self, result: CallbackTaskResult) -> None:
         """Print the message of `debug`."""
@@ -190,7 +191,7 @@ class CallbackModule(Default):
 
     @_unless_verbose
     def v2_runner_item_on_failed(self, result: CallbackTaskResult) -> None:
-        """Remember the reason until the loop ends."""
+        """Store a loop item's error message until the loop ends."""
         self.failed_items.setdefault(result.host.get_name(), []).append(_reason(result.result))
 
     # Events that only -v shows.
@@ -221,7 +222,7 @@ def _parts(result: Mapping[str, Any]) -> list[Mapping[str, Any]]:
     return items if isinstance(items, list) and items and all(isinstance(each, Mapping) for each in items) else [result]
 
 
-def _message(result: Mapping[str, Any]) -> str:
+def _debug_message(result: Mapping[str, Any]) -> str:
     """Return what `debug` prints: its `msg`, or its variable."""
     hidden = ("changed", "failed", "item", "ansible_loop_var")
     shown = [f"{name}: {value}" for name, value in result.items() if name not in hidden and not name.startswith("_")]
@@ -234,6 +235,6 @@ def _reason(result: Mapping[str, Any]) -> str:
     if "censored" in result:
         return "The reason is hidden, because the task has secrets. To see both, add -e hide_secrets=false."
     output = result.get("stderr") or result.get("module_stderr") or (result.get("stdout") if result.get("rc") else "")
-    message = _message(result) if result.get("msg") else ""
-    lines = [message, *str(output or "").splitlines()[-_ERROR_LINES:]]
+    message = _debug_message(result) if result.get("msg") else ""
+    lines = [message, *str(output or "").splitlines()[-_MAX_ERROR_LINES:]]
     return "\n".join(filter(None, lines)) or "No reason was given. Add -v to see the whole result."

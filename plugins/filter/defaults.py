@@ -10,10 +10,10 @@ from ansible.errors import AnsibleFilterError
 
 
 def ipv4_addresses(name: str, variable: str = "vault_node_ipv4") -> list[str]:
-    """Return the IPv4 addresses of a node's name, sorted. An error tells the operator to set `variable` instead.
+    """Resolve a node's name to a sorted list of IPv4 addresses. On failure, the error suggests setting `variable`.
 
     Raises:
-        AnsibleFilterError: there is none that other hosts could use. A firewall must not be written without it.
+        AnsibleFilterError: the name has no address that other hosts could use, so firewall rules would be incomplete.
     """
     advice = f"Correct its DNS record, or set the list {variable} in the inventory."
     try:
@@ -21,13 +21,13 @@ def ipv4_addresses(name: str, variable: str = "vault_node_ipv4") -> list[str]:
     except (OSError, UnicodeError) as error:
         raise AnsibleFilterError(f"The controller finds no IPv4 address of {name} ({error}). {advice}") from None
     addresses = sorted({ipaddress.IPv4Address(each[4][0]) for each in found})
-    if any(address.is_loopback for address in addresses):  # the controller is this node
+    if any(address.is_loopback for address in addresses):  # happens if the controller is the node itself
         raise AnsibleFilterError(f"On the controller, {name} is a loopback address (see /etc/hosts). {advice}")
     return [str(address) for address in addresses]
 
 
 def addresses_of(host: str) -> list[str]:
-    """Return an `ansible_host` itself if it is an address, or the IPv4 addresses of the name."""
+    """Resolve an `ansible_host` value to a list of addresses. An IP address is returned as the only element."""
     try:
         return [str(ipaddress.ip_address(host))]
     except ValueError:

@@ -9,7 +9,7 @@ from ansible.parsing.vault import EncryptedString, is_encrypted
 
 from ansible_collections.egi.secrets.plugins.plugin_utils import program_imports
 
-_COLLECTION = Path(__file__).resolve().parents[2]
+_COLLECTION_ROOT = Path(__file__).resolve().parents[2]
 
 
 def package_files(package: str, directory: str, names: Iterable[str] = ()) -> list[dict[str, str]]:
@@ -20,7 +20,7 @@ def package_files(package: str, directory: str, names: Iterable[str] = ()) -> li
         directory: its directory on the host.
         names: only these files, which may be in subdirectories. Default: all files, without subdirectories.
     """
-    source = _COLLECTION / package
+    source = _COLLECTION_ROOT / package
     chosen = list(names) or sorted(file.name for file in source.glob("*.py"))
     return [{"path": f"{directory}/{name}", "content": (source / name).read_text(encoding="utf-8")} for name in chosen]
 
@@ -35,13 +35,13 @@ def program_files(program: str, directory: str) -> list[dict[str, str]]:
     files = program_imports.files_of(program)
     folders = sorted({Path(directory, folder) for file in files for folder in ("secrets_node" / file).parents})
     code = package_files("plugins/module_utils", f"{directory}/secrets_node", map(str, files))
-    for entry in code:  # `python -m` needs the name __main__.py, which Galaxy refuses in a collection
+    for entry in code:  # install main.py as __main__.py for `python -m`; Galaxy forbids that name in a collection
         entry["path"] = entry["path"].replace(f"/programs/{program}/main.py", f"/programs/{program}/__main__.py")
     return [*({"path": str(folder), "state": "directory"} for folder in folders), *code]
 
 
 def failover_secret_files(secrets: Mapping[str, str], directory: str) -> list[dict[str, str]]:
-    """Return files with one secret each, which only the checker can read, for the module host_files.
+    """Return host_files entries that store each secret in its own file, readable only by the failover checker.
 
     Args:
         secrets: file name → secret.
@@ -60,7 +60,7 @@ def failover_secret_files(secrets: Mapping[str, str], directory: str) -> list[di
 
 
 def secrets_of(names: Iterable[str], pattern: str) -> dict[str, str]:
-    """Return the content of a file for each name. Empty if the file is missing. It may be encrypted with ansible-vault.
+    """Read each named secret from its file, which may be encrypted with ansible-vault. A missing file gives an empty value.
 
     Args:
         names: names of the secrets.

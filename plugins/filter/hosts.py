@@ -1,4 +1,4 @@
-"""Filters for the variables and reports of hosts. Each task that uses a filter loads this file: import little."""
+"""Filters for host variables and host reports. Keep imports light: every task that uses a filter loads this file."""
 
 from __future__ import annotations
 
@@ -13,9 +13,9 @@ from ansible_collections.egi.secrets.plugins.module_utils.node.members import Me
 
 HostVars = Mapping[str, Any]
 
-_WEB_CALLBACK = "/ui/vault/auth/oidc/oidc/callback"
-_CLI_CALLBACK = "http://localhost:8250/oidc/callback"  # of `bao login -method=oidc`
-_HTTPS = 443
+_WEB_CALLBACK_PATH = "/ui/vault/auth/oidc/oidc/callback"
+_CLI_CALLBACK_URL = "http://localhost:8250/oidc/callback"  # used by `bao login -method=oidc`
+_HTTPS_PORT = 443
 _PARTS = {
     "state": "vault_server_state",
     "checker": "endpoint_failover_status",
@@ -25,7 +25,7 @@ _PARTS = {
 
 
 def raft_members(hosts: Iterable[HostVars]) -> dict[str, list[str]]:
-    """Return the members of Raft that are `unlisted` in the inventory, and those `without_data` on their disk.
+    """Return the Raft members that are missing from the inventory (`unlisted`) or have no data on disk (`without_data`).
 
     Args:
         hosts: variables of all hosts in the group vault. Those that were reached have vault_server_state.
@@ -44,7 +44,7 @@ def raft_members(hosts: Iterable[HostVars]) -> dict[str, list[str]]:
 
 
 def disks_of_members(hosts: Iterable[HostVars]) -> list[dict[str, Any]]:
-    """Return for each host whether its disk holds Raft data (null if the host was not reached), and its damage.
+    """Return for each host whether its disk has Raft data (None if unreachable), and any damage that was detected.
 
     Args:
         hosts: variables of the hosts, with vault_server_state.
@@ -57,18 +57,18 @@ def disks_of_members(hosts: Iterable[HostVars]) -> list[dict[str, Any]]:
 
 
 def newest_recovery(hosts: Iterable[HostVars]) -> str:
-    """Return the newest record of recover_quorum that a host has in vault_server_state; empty if there is none."""
+    """Return the record of the most recent recover_quorum run on any of the hosts; empty if there is none."""
     return recoveries.newest((host.get("vault_server_state") or {}).get("recovery", "") for host in hosts)
 
 
 def root_records(hosts: Iterable[HostVars]) -> list[str]:
-    """Return the hosts' records of generate_root, as read by read-member-state.yml."""
+    """Return the records that generate_root has stored on the hosts, as read by read-member-state.yml."""
     texts = [str((host.get("vault_cluster_member", {}).get("root") or {}).get("record") or "") for host in hosts]
     return [text for text in texts if text]
 
 
 def first_candidate(hosts: Iterable[HostVars]) -> str:
-    """Return the inventory name of the first node among those that are candidates of the most generic names."""
+    """Return the inventory name of the node that is a candidate for the most generic names. The first node wins a tie."""
 
     def excluded_count(host: HostVars) -> int:
         names = host.get("endpoint_failover_names") or ()
@@ -84,7 +84,10 @@ def has_active_node(hosts: Iterable[HostVars]) -> bool:
 
 
 def with_report(host: HostVars) -> HostVars:
-    """Return the variables of a host, with each part of its report also under that part's own variable name."""
+    """Return a host's variables, with the sections of vault_server_report added as separate variables.
+
+    For example, the section `state` becomes vault_server_state.
+    """
     report = host.get("vault_server_report")
     if not report:
         return host
@@ -125,12 +128,12 @@ def web_redirect_uris(hosts: Iterable[Mapping[str, Any]]) -> list[str]:
     Args:
         hosts: variables of the nodes.
     """
-    found = [_CLI_CALLBACK]
+    found = [_CLI_CALLBACK_URL]
     for host in hosts:
         for port in (host["vault_api_port"], *host.get("vault_server_extra_ports", [])):
-            suffix = "" if int(port) == _HTTPS else f":{port}"
+            suffix = "" if int(port) == _HTTPS_PORT else f":{port}"
             names = (host["vault_node_fqdn"], *host["vault_generic_names"])
-            found += [f"https://{name.lower()}{suffix}{_WEB_CALLBACK}" for name in names]
+            found += [f"https://{name.lower()}{suffix}{_WEB_CALLBACK_PATH}" for name in names]
     return list(dict.fromkeys(found))
 
 

@@ -1,4 +1,4 @@
-"""Allows comparing the configuration without the ansible-vault password."""
+"""A filter that skips undecryptable secrets, so that drift can be checked without the ansible-vault password."""
 
 from __future__ import annotations
 
@@ -26,12 +26,15 @@ _value: {description: The auth methods., type: list, elements: dict}
 def readable_secrets(methods: Iterable[Mapping[str, Any]]) -> list[dict[str, Any]]:
     """Return auth methods, with None for each value in `secret_settings` that cannot be read."""
     return [
-        {**method, "secret_settings": {key: _or_none(value) for key, value in method.get("secret_settings", {}).items()}}
+        {
+            **method,
+            "secret_settings": {key: _none_if_unreadable(value) for key, value in method.get("secret_settings", {}).items()},
+        }
         for method in methods
     ]
 
 
-def _or_none(value: object) -> object:
+def _none_if_unreadable(value: object) -> object:
     return value if get_first_marker_arg([value], {}) is None else None
 
 

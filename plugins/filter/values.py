@@ -1,4 +1,4 @@
-"""Filters that read a variable, which is text if it comes from `-e name=value`."""
+"""Filters that parse booleans, numbers and durations. Variables that are set with `-e name=value` are always strings."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ from ansible.errors import AnsibleFilterError
 from ansible_collections.egi.secrets.plugins.module_utils import values
 
 
-def _filter(read: Callable[[object], object]) -> Callable[[object], object]:
+def _parser_as_filter(read: Callable[[object], object]) -> Callable[[object], object]:
     def checked(value: object) -> object:
         try:
             return read(value)
@@ -20,13 +20,13 @@ def _filter(read: Callable[[object], object]) -> Callable[[object], object]:
 
 
 class FilterModule:
-    """Filters for values that people type."""
+    """Filters that parse user input."""
 
     def filters(self) -> dict[str, Callable[..., object]]:
         """Return the filters by name."""
         return {
-            "boolean": _filter(values.boolean),
-            "integer": _filter(values.integer),
-            "number": _filter(values.number),
-            "duration": _filter(values.duration_text),
+            "boolean": _parser_as_filter(values.boolean),
+            "integer": _parser_as_filter(values.integer),
+            "number": _parser_as_filter(values.number),
+            "duration": _parser_as_filter(values.duration_text),
         }

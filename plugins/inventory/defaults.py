@@ -37,22 +37,22 @@ class InventoryModule(BaseInventoryPlugin):
     NAME = "egi.secrets.defaults"
 
     def parse(self, inventory: Any, loader: Any, path: str, cache: bool = True) -> None:  # noqa: ANN401
-        """Add the defaults. They stay templates, so a name is resolved only when a task needs its address."""
+        """Add the defaults as unrendered templates, so that DNS lookups happen only when a task needs an address."""
         super().parse(inventory, loader, path, cache)
         defaults = {"vault_files_dir": str(Path(path).absolute().parents[1])}
         defaults |= loader.load_from_file(str(_DEFAULTS), trusted_as_template=True)
         for name in defaults.keys() - inventory.groups["all"].get_vars().keys():
             inventory.set_variable("all", name, defaults[name])
-        for optional in ("user_dns", "team_hosts"):  # Ansible warns of a play whose group does not exist
+        for optional in ("user_dns", "team_hosts"):  # always define these groups, or Ansible warns about their plays
             inventory.add_group(optional)
-        _name_each_host(inventory)
+        _set_inventory_name_variable(inventory)
 
 
-def _name_each_host(inventory: Any) -> None:  # noqa: ANN401
-    """Give each host its own name as a literal variable, which stays the same in a delegated task.
+def _set_inventory_name_variable(inventory: Any) -> None:  # noqa: ANN401
+    """Store each host's inventory name in a plain variable, whose value does not change in a delegated task.
 
-    Ansible reads defaults.yml before hosts.yml, and calls no plugin after the last source. So later hosts get it
-    when they are added.
+    Ansible reads defaults.yml before hosts.yml, and has no hook after the last inventory source. So this wraps `add_host`,
+    to set the variable on hosts that are added later.
     """
     add_host = inventory.add_host
 

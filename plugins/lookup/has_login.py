@@ -34,6 +34,6 @@ class LookupModule(LookupBase):
     """The lookup `egi.secrets.has_login`."""
 
     def run(self, terms: Sequence[str], variables: Mapping[str, object] | None = None, **kwargs: object) -> list[bool]:
-        """Return whether there is a login, as the only element."""
+        """Return a one-element list that says whether credentials are available."""
         del terms, kwargs
         return [any(old_names.login(variables or {}, self._templar.template).values())]  # type: ignore[union-attr]

@@ -1,6 +1,9 @@
 # Copyright: EGI Foundation and contributors
 # SPDX-License-Identifier: Apache-2.0
-"""Returns the hosts of a play. It also validates the run, because a task would be skipped without hosts or with --tags."""
+"""Returns the host pattern for a play, and validates the inventory and the command line.
+
+A task could not do this validation, because Ansible would skip it if no hosts match or --tags is given.
+"""
 
 from __future__ import annotations
 
@@ -42,7 +45,7 @@ class LookupModule(LookupBase):
     """See DOCUMENTATION."""
 
     def run(self, terms: list[str], variables: dict[str, Any] | None = None, **options: object) -> list[str]:
-        """Return the pattern."""
+        """Return a one-element list with the host pattern for the given groups."""
         variables = variables or {}
         groups = variables["groups"]
         found = [name for name in terms if groups.get(name) or name in groups["all"]]
@@ -61,14 +64,15 @@ class LookupModule(LookupBase):
 
 
 def _check_command_line(terms: list[str], variables: dict[str, Any]) -> None:
-    # Only a warning: an inventory may set all variables itself. If it does not, already the first task fails.
+    # Unloaded defaults are only a warning, because an inventory may set all variables itself. Warn this early, because
+    # otherwise the very first task fails.
     for message in unread_files.defaults(variables.get("ansible_inventory_sources") or ()):
         Display().warning(message)
     if context.CLIARGS.get("listhosts"):
         return
     findings = list(ansible_options.findings())
     if "vault" in terms and variables.get("ansible_limit"):
-        # While `hosts` is a template, this variable has all hosts that --limit leaves.
+        # While the play's `hosts` is being rendered, ansible_play_hosts_all lists all hosts that match --limit.
         nodes = variables["groups"]["vault"]
         findings += ansible_options.left_out_nodes(nodes, variables.get("ansible_play_hosts_all", nodes))
     for finding in findings:

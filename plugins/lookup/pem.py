@@ -58,7 +58,7 @@ class LookupModule(LookupBase):
             named = f"{self.get_option('variable')} ({path})"
             file = self.find_file_in_search_path(variables, "files", path, ignore_missing=True)
             if not file:
-                raise AnsibleError(f"{named} {self._not_found(Path(path), variables or {})}")
+                raise AnsibleError(f"{named} {self._not_found_message(Path(path), variables or {})}")
             try:
                 # latin-1 keeps all bytes, because the file can have any encoding. The loader decrypts ansible-vault.
                 text = self._loader.get_text_file_contents(file, encoding="latin-1")  # type: ignore[union-attr]
@@ -71,8 +71,11 @@ class LookupModule(LookupBase):
                 raise AnsibleError(f"{named} cannot be read: {error}. {advice}") from None
         return found
 
-    def _not_found(self, path: Path, variables: Mapping[str, Any]) -> str:
-        """Return the rest of the message. Ansible looks for a relative path in the role and beside the playbook."""
+    def _not_found_message(self, path: Path, variables: Mapping[str, Any]) -> str:
+        """Explain why a file was not found, and suggest a path.
+
+        Ansible resolves relative paths against the role and the playbook.
+        """
         if path.expanduser().is_absolute():
             return "does not exist. Copy the file there, or correct the variable."
         problem = (

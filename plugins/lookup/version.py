@@ -31,6 +31,6 @@ class LookupModule(LookupBase):
     """The lookup `egi.secrets.version`."""
 
     def run(self, terms: Sequence[str], variables: Mapping[str, object] | None = None, **kwargs: object) -> list[str]:
-        """Return the version, as the only element."""
+        """Return a one-element list with the version."""
         del terms, variables, kwargs
         return [VERSION]

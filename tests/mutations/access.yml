@@ -244,7 +244,7 @@
 - fault: Nobody signs in to the web UI on port 443
   promise: docs/runbooks/stand-up.md
   file: plugins/filter/hosts.py
-  old: '"" if int(port) == _HTTPS else '
+  old: '"" if int(port) == _HTTPS_PORT else '
   new: ""
   test: tests/unit/module_utils/reconcile/test_config.py::test_redirect_uris_cover_every_name_and_port
 - fault: Nobody signs in at a generic name that the inventory has in capitals
@@ -516,8 +516,8 @@
 - fault: What the first root token does is in no audit log of HashiCorp Vault
   promise: docs/security.md, Audit
   file: plugins/action/configure.py
-  old: 'if options["access_only"]:  # the first'
-  new: 'if not options["access_only"]:  # the first'
+  old: 'if options["access_only"]:  # this run'
+  new: 'if not options["access_only"]:  # this run'
   test: tests/integration/reconcile/test_vault_config.py::test_audit_devices_are_enabled_by_the_root_token_and_later_by_operators
 - fault: An audit device that the inventory declares later is never enabled
   promise: docs/security.md, Audit
