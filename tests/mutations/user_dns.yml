@@ -16,7 +16,7 @@
 - fault: A token with a false signature is accepted.
   promise: docs/user-dns.md
   file: roles/user_dns/files/user_dns/logins.py
-  old: "info = _userinfo(token.strip())"
+  old: "info = _fetch_userinfo(token.strip())"
   new: "info = claims"
   test: molecule/user-dns/tests/test_2_doors.py::test_invalid_access_tokens_are_refused
   playbook: egi.secrets.deploy.user_dns

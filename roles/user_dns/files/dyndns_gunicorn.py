@@ -1,4 +1,4 @@
-"""Configuration of gunicorn. Its threads mostly wait: for the secondaries, for Check-in, or for the CA."""
+"""Configuration of gunicorn. It has many threads, because they mostly wait for secondary DNS servers, Check-in or the CA."""
 
 bind = "unix:/run/dyndns/gunicorn.sock"
 workers = 2

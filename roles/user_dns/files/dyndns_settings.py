@@ -1,4 +1,4 @@
-"""Settings of Django. What comes from the inventory is in user_dns/config.py."""
+"""Django settings. Values from the inventory are loaded by user_dns/config.py."""
 
 import os
 from pathlib import Path
@@ -13,11 +13,11 @@ DEBUG = False
 SECRET_KEY = Path("/etc/dyndns/secret-key").read_text(encoding="ascii").strip()
 ALLOWED_HOSTS = [config().name]
 CSRF_TRUSTED_ORIGINS = [config().url]
-USE_X_FORWARDED_HOST = True  # with the port; nginx sets it
+USE_X_FORWARDED_HOST = True  # nginx sets this header, including the port
 TIME_ZONE = "UTC"
 USE_I18N = False
 APPEND_SLASH = False
-# Through the Unix socket, where PostgreSQL identifies the user.
+# Connect through the Unix socket, where PostgreSQL uses peer authentication.
 DATABASES = {
     "default": {"ENGINE": "django.db.backends.postgresql", "NAME": "dyndns", "CONN_MAX_AGE": 60, "CONN_HEALTH_CHECKS": True}
 }
@@ -73,7 +73,7 @@ SOCIAL_AUTH_EGI_CHECKIN_USE_PKCE = True
 SOCIAL_AUTH_EGI_CHECKIN_IGNORE_DEFAULT_SCOPE = True
 SOCIAL_AUTH_EGI_CHECKIN_SCOPE = ["openid", config().claim]
 SOCIAL_AUTH_REQUESTS_TIMEOUT = 5
-# Without the steps that store tokens, names and mail addresses.
+# This pipeline omits the default steps that store tokens, names and email addresses.
 SOCIAL_AUTH_PIPELINE = (
     "social_core.pipeline.social_auth.social_uid",
     "social_core.pipeline.social_auth.social_user",

@@ -20,7 +20,7 @@ EXPIRY_WARNING_DAYS = 14
 
 
 def read() -> dict[str, Any]:
-    """Request the status through nginx, which users' requests also pass, and check the certificate's expiry."""
+    """Fetch the status through nginx, so that the proxy is tested too, and check when the certificate expires."""
     url = urlsplit(json.loads(SETTINGS.read_text(encoding="utf-8"))["url"])
     # Skip verification: the request stays on this host, which may not have the CA of its own certificate.
     context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)

@@ -1,1 +1,1 @@
-"""Dynamic DNS for users: a Django app beside nsupdate.info. docs/runbooks/user-dns.md has the map of its files."""
+"""Dynamic DNS for users: a Django app that extends nsupdate.info. docs/runbooks/user-dns.md describes its modules."""

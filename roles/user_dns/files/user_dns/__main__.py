@@ -18,7 +18,7 @@ _MAX_CHANGES_SHOWN = 10
 _PLAYBOOKS = "egi.secrets.operate"
 
 
-def _repair(options: argparse.Namespace) -> int:
+def _run_repair(options: argparse.Namespace) -> int:
     report = repair.repair(remove_unknown=options.remove_unknown)
     if len(report.changed) > _MAX_CHANGES_SHOWN:
         print("\n".join(report.changed), file=sys.stderr)
@@ -32,7 +32,7 @@ def _print(report: repair.Report, options: argparse.Namespace, default: str = "N
     return 1 if report.errors else 0
 
 
-def _block(options: argparse.Namespace) -> int:
+def _block_users(options: argparse.Namespace) -> int:
     """Block users. This needs neither the database nor DNS, so it also works while they are down."""
     already_blocked, subjects = blocks.listed(), {key.lower(): key for key in options.subjects}
     if not options.check:
@@ -55,13 +55,13 @@ def _block(options: argparse.Namespace) -> int:
     return _print(report, options)
 
 
-def _unblock(options: argparse.Namespace) -> int:
+def _unblock_user(options: argparse.Namespace) -> int:
     report, subject = repair.Report(), options.subject
     is_listed = subject.lower() in blocks.listed()
     if is_listed and options.check:
         report.changed.append(f"{subject} would be unblocked in the Dynamic DNS.")
     elif is_listed:
-        report.changed += repair.end_access()  # the run that blocked them may have been interrupted before this
+        report.changed += repair.end_access()  # revoke old credentials first, in case block_user was interrupted
         blocks.remove(subject)
         report.changed.append(f"The block of {subject} in the Dynamic DNS has ended. Their hosts need new secrets.")
     if subject.lower() in map(str.lower, config().blocked_users):
@@ -74,7 +74,7 @@ def _unblock(options: argparse.Namespace) -> int:
     return _print(report, options)
 
 
-def _show_kept(options: argparse.Namespace) -> int:
+def _show_remaining_hosts(options: argparse.Namespace) -> int:
     subject = options.subject
     names = ", ".join(entry.fqdn for entry in hosts.entries().filter(host__created_by__username__iexact=subject))
     if blocks.is_blocked(subject):
@@ -92,7 +92,7 @@ def _subject(text: str) -> str:
     return text.strip()
 
 
-def _show(options: argparse.Namespace) -> int:
+def _show_hosts(options: argparse.Namespace) -> int:
     entry = hosts.find(options.name)
     subject = entry.host.created_by.username if entry else options.name
     entries = hosts.entries().filter(host__created_by__username=subject)
@@ -114,7 +114,7 @@ def main() -> int:
     text = "apply blocks and expiry, and correct missing or wrong DNS records"
     command = commands.add_parser("repair", parents=[reporting], help=text)
     command.add_argument("--remove-unknown", action="store_true", help="also remove records of names without an owner")
-    command.set_defaults(run=_repair)
+    command.set_defaults(run=_run_repair)
     text = "block users and their hosts immediately; `repair` then removes their DNS records"
     command = commands.add_parser("block", parents=[checking], help=text)
     command.add_argument("subjects", nargs="*", type=_subject, help="the users' subjects at Check-in")
@@ -123,16 +123,16 @@ def main() -> int:
         action="store_true",
         help="the subjects are all users that the cluster blocks; report any other user who is blocked here",
     )
-    command.set_defaults(run=_block)
+    command.set_defaults(run=_block_users)
     command = commands.add_parser("unblock", parents=[checking], help="unblock a user")
     command.add_argument("subject", type=_subject, help="the user's subject at Check-in")
-    command.set_defaults(run=_unblock)
+    command.set_defaults(run=_unblock_user)
     command = commands.add_parser("kept", parents=[reporting], help="show what a user keeps here after remove_user")
     command.add_argument("subject", type=_subject, help="the user's subject at Check-in")
-    command.set_defaults(run=_show_kept)
+    command.set_defaults(run=_show_remaining_hosts)
     command = commands.add_parser("show", help="show the owner of a host, and all hosts of that owner")
     command.add_argument("name", help="a host's full name, or a subject at Check-in")
-    command.set_defaults(run=_show)
+    command.set_defaults(run=_show_hosts)
     options = parser.parse_args()
     return int(options.run(options))
 

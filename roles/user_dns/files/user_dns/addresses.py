@@ -1,4 +1,4 @@
-"""Parses the addresses in a /nic/ request. An invalid address is refused, never replaced by the caller's."""
+"""Parses the IP addresses in a /nic/ request. An invalid address is an error, with no fallback to the client's own IP."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ _ADDRESS_PARAMETERS = {"myip": ("ipv4", "ipv6"), "ip": ("ipv4", "ipv6"), "myipv6
 
 
 def read(parameters: Parameters, action: str, caller: str, agent: str = "") -> list[str]:
-    """Return one address, or one of each family.
+    """Return the requested IP addresses: at most one IPv4 and one IPv6. The default is the client's own address.
 
     Args:
         parameters: all values of each parameter.
@@ -41,7 +41,7 @@ def read(parameters: Parameters, action: str, caller: str, agent: str = "") -> l
         return [_address("myipv6", f"{caller}/128", action)]
     if {parameter for parameter, _ in sent} == {"myipv6"}:
         raise RefusedError("myipv6 is empty, and the request does not come from an IPv6 address.")
-    if sent and agent.startswith("ddclient/3.10."):  # with `usev6` alone, it sends an empty myip
+    if sent and agent.startswith("ddclient/3.10."):  # this version sends an empty myip if only `usev6` is configured
         raise RefusedError("ddclient has sent no address. Check its setting use=, which version 3.10 needs for IPv6 too.")
     return [caller]
 
@@ -58,7 +58,8 @@ def _address(parameter: str, text: str, action: str) -> str:
     if action == "delete":  # only the address family matters
         return address
     parsed = ipaddress.ip_address(address)
-    if parsed.packed[8:] == bytes(8) and not parsed.is_multicast:  # nsupdate.info deletes the record for such an update
+    # A bare IPv6 prefix. nsupdate.info treats an update to such an address as a request to delete the record.
+    if parsed.packed[8:] == bytes(8) and not parsed.is_multicast:
         if action == "update" and "/" in text and network.num_addresses == 1 and not parsed.is_unspecified:
             raise RefusedError(f"{address} looks like a router's prefix. Set this address in the web UI.")
         if action == "update":
@@ -69,7 +70,7 @@ def _address(parameter: str, text: str, action: str) -> str:
 
 
 def _refuse_unknown_parameters(parameters: Parameters) -> None:
-    """Refuse an address in a parameter of another service, such as `ipv6`."""
+    """Refuse an IP address in an unsupported parameter, such as `ipv6`, which other DynDNS providers use."""
     for parameter in sorted(parameters.keys() - {"comment", "hostname"}):
         for text in re.findall(r"[\w.:/-]+", " ".join([parameter, *parameters[parameter]])):
             with suppress(ValueError):

@@ -1,4 +1,4 @@
-"""Error responses in the format of their route: a DynDNS2 return code, JSON, or HTML."""
+"""Builds error responses in the format that the endpoint uses: a DynDNS2 return code, JSON, or HTML."""
 
 from __future__ import annotations
 
@@ -26,12 +26,12 @@ def refusal(request: HttpRequest, error: RefusedError) -> HttpResponse:
         return JsonResponse(body, status=error.status)
     if path.startswith("/api/") or path in ("/present", "/cleanup", "/status"):
         return JsonResponse({"detail": str(error)}, status=error.status)
-    # No request, so that rendering does not need the database.
+    # Render without the request context, so that this works while the database is down.
     return render(None, "user_dns/error.html", {"error": error}, status=error.status)
 
 
 def one_line(error: RefusedError) -> str:
-    """Return a message, which can quote the request, as short ASCII text."""
+    """Escape and truncate an error message to one ASCII line, because it may contain input from the request."""
     return str(error).encode("unicode_escape").decode()[:200]
 
 

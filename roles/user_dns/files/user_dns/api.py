@@ -1,4 +1,7 @@
-"""The JSON routes of EGI's Dynamic DNS below /nic/. They accept only access tokens, because cookies would allow CSRF."""
+"""The JSON endpoints below /nic/, compatible with EGI's Dynamic DNS.
+
+They accept only access tokens, because cookies would allow CSRF.
+"""
 
 from __future__ import annotations
 
@@ -80,7 +83,7 @@ def unregister(request: HttpRequest, account: Account) -> Json:
     not_owner = RefusedError("This host belongs to another user.", 401, "badauth")
     with hosts.owned(fqdn, account, not_owner if hosts.find(fqdn) else None) as entry:
         hosts.delete(entry)
-    return {"message": "Host unregistered.", "host": _short_host(entry)}
+    return {"message": "Host unregistered.", "host": _basic_host_fields(entry)}
 
 
 @_route
@@ -110,7 +113,7 @@ def domain_fields(zone: Zone) -> Json:
     }
 
 
-def _short_host(entry: Entry) -> Json:
+def _basic_host_fields(entry: Entry) -> Json:
     host = entry.host
     return {
         "fqdn": entry.fqdn,
@@ -125,7 +128,7 @@ def host_fields(entry: Entry) -> Json:
     """Return a host as the API shows it."""
     times = {name: getattr(entry.host, name) for name in ("last_update_ipv4", "last_update_ipv6")}
     return {
-        **_short_host(entry),
+        **_basic_host_fields(entry),
         **{name: getattr(entry.host, name) for name in _HOST_FIELDS},
         **{name: time and time.isoformat() for name, time in times.items()},
         "abuse_blocked": entry.blocked,

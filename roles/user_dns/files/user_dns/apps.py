@@ -12,7 +12,7 @@ class UserDns(AppConfig):
     name = "user_dns"
 
     def ready(self) -> None:
-        """Let all changes of DNS go through zone.py.
+        """Patch nsupdate.info so that all DNS changes go through zone.py.
 
         nsupdate.info's own code has no wildcards, reads addresses from a secondary that can be behind, and locks a whole
         domain for two minutes after one failed update.

@@ -15,17 +15,17 @@ from .config import config
 from .errors import RefusedError
 
 _KEY = Path("/etc/dyndns/acme-account.key")
-_ORDER_TIMEOUT = datetime.timedelta(seconds=50)  # the Infrastructure Manager waits for 60 s
+_ORDER_TIMEOUT = datetime.timedelta(seconds=50)  # EGI's Infrastructure Manager, a client, times out after 60 s
 
 
 def issue(request: bytes, present: Callable[[str], None]) -> str:
-    """Return the chain of a new certificate.
+    """Order a certificate, and return its full chain as PEM.
 
     Args:
         request: the CSR as PEM.
         present: publishes a TXT value.
     """
-    deadline = datetime.datetime.now() + _ORDER_TIMEOUT  # the library compares it with the local time
+    deadline = datetime.datetime.now() + _ORDER_TIMEOUT  # the acme library expects a naive local time
     try:
         authority = _log_in()
         order = authority.new_order(request)
@@ -39,7 +39,7 @@ def issue(request: bytes, present: Callable[[str], None]) -> str:
             present(challenge.validation(authority.net.key))
         for challenge in pending:
             authority.answer_challenge(challenge, challenge.response(authority.net.key))
-        return _finalize(authority, authority.poll_authorizations(order, deadline), deadline)
+        return _finalize_order(authority, authority.poll_authorizations(order, deadline), deadline)
     except messages.Error as error:
         status = {"badCSR": 400, "rateLimited": 429}.get(error.code or "", 502)
         raise RefusedError(f"The CA refuses: {error.detail or error}", status) from None
@@ -47,8 +47,12 @@ def issue(request: bytes, present: Callable[[str], None]) -> str:
         raise RefusedError(f"The CA has not issued the certificate: {str(error) or type(error).__name__}", 502) from None
 
 
-def _finalize(authority: client.ClientV2, order: messages.OrderResource, deadline: datetime.datetime) -> str:
-    """Submit the CSR, and return the chain. A name that is only in the CN is not refused earlier: some CAs accept it."""
+def _finalize_order(authority: client.ClientV2, order: messages.OrderResource, deadline: datetime.datetime) -> str:
+    """Submit the CSR, and return the certificate chain.
+
+    If the CA rejects a CSR whose common name is missing from its alternative names, explain how to fix it. This is not
+    validated in advance, because some CAs accept such a CSR.
+    """
     try:
         return str(authority.finalize_order(order, deadline).fullchain_pem)
     except messages.Error as error:

@@ -1,7 +1,7 @@
-"""The blocked users: those in `user_dns_blocked_users`, and those blocked by egi.secrets.operate.block_user.
+"""Tracks the users who are blocked by `user_dns_blocked_users` or by egi.secrets.operate.block_user.
 
-Each of the latter is an empty file. It is not in the database, so the restore of a dump unblocks nobody. Each request reads
-the folder, so a block needs no restart. As in the cluster, their subjects are case-insensitive.
+block_user creates an empty file per user. Using files means that restoring a database dump cannot unblock anyone. They are
+read on every request, so blocking needs no restart. As in the cluster, these subjects are case-insensitive.
 """
 
 from __future__ import annotations
@@ -20,7 +20,7 @@ def listed() -> set[str]:
     """Return the subjects that block_user has blocked, in lower case."""
     try:
         return {unquote(file.name) for file in FOLDER.iterdir()}
-    except FileNotFoundError:  # any other error must refuse the request
+    except FileNotFoundError:  # nobody was blocked yet. Other errors propagate, to fail closed
         return set()
 
 
@@ -34,7 +34,7 @@ def add(subjects: Iterable[str]) -> None:
     FOLDER.mkdir(exist_ok=True)
     for subject in subjects:
         (FOLDER / _name(subject)).touch()
-    for folder in (FOLDER, STATE):  # a power cut must not unblock them
+    for folder in (FOLDER, STATE):  # sync the directories, so that the blocks survive a power failure
         descriptor = os.open(folder, os.O_RDONLY)
         try:
             os.fsync(descriptor)

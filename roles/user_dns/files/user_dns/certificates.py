@@ -1,4 +1,7 @@
-"""/api/hosts/<name>/certificate, as EGI's Dynamic DNS has it: a user sends a request, and this service asks the CA."""
+"""The endpoint /api/hosts/<name>/certificate, compatible with EGI's Dynamic DNS.
+
+It orders a certificate for a user's CSR.
+"""
 
 from __future__ import annotations
 
@@ -25,7 +28,7 @@ def certificate(request: HttpRequest, fqdn: str) -> HttpResponse:
         fqdn, chain = entry.fqdn, entry.certificate
     if request.method == "POST":
         csr_pem = csr.checked(_read_csr(request), fqdn)
-        chain = _order(account, fqdn, csr_pem, "" if csr.renews(csr_pem, chain) else entry.zone.counted_domain)
+        chain = _order_certificate(account, fqdn, csr_pem, "" if csr.renews(csr_pem, chain) else entry.zone.counted_domain)
     if not chain:
         raise RefusedError("Certificate not available", 404)
     headers = {"Content-Disposition": f'attachment; filename="{fqdn}.pem"'}
@@ -41,7 +44,7 @@ def _read_csr(request: HttpRequest) -> bytes:
         raise RefusedError('Send the certificate request as JSON {"csr": "…"}, or as the upload `file`.') from None
 
 
-def _order(account: Account, fqdn: str, request: bytes, domain: str) -> str:
+def _order_certificate(account: Account, fqdn: str, request: bytes, domain: str) -> str:
     """Order and store a certificate. The host is not locked meanwhile, so its owner is checked at each step."""
     if not config().acme_directory:
         raise RefusedError("This service orders no certificates. Use an ACME client with the host's secret.", 501)
@@ -50,8 +53,8 @@ def _order(account: Account, fqdn: str, request: bytes, domain: str) -> str:
         with hosts.owned(fqdn, account) as entry:
             hosts.set_challenge(entry, value, present=present)
 
-    def clean_up(value: str) -> None:
-        with suppress(RefusedError):  # repair.py removes it later
+    def remove_challenge(value: str) -> None:
+        with suppress(RefusedError):  # if this fails, repair.py removes the TXT record later
             change(value, present=False)
 
     # Limit concurrent orders, so that the other threads of the process stay free for DNS updates.
@@ -59,7 +62,7 @@ def _order(account: Account, fqdn: str, request: bytes, domain: str) -> str:
 
         def present(value: str) -> None:
             change(value, present=True)
-            cleanups.callback(clean_up, value)
+            cleanups.callback(remove_challenge, value)
 
         order = orders.count(account.user, domain)
         try:

@@ -8,15 +8,16 @@ from contextlib import suppress
 from .config import STATE
 
 JUMP = 6 * 3600  # seconds; a longer gap between two repair runs counts as a jump. They run every ten minutes
-_LAST_RUN, _JUMPED = STATE / "clock-read", STATE / "clock-jumped"  # empty files; only their modification time is used
+# Empty marker files. Only their modification time is used.
+_LAST_RUN_FILE, _LAST_JUMP_FILE = STATE / "clock-read", STATE / "clock-jumped"
 
 
 def steady_for() -> float:
-    """Return for how many seconds the clock has not jumped. Each repair calls this."""
-    for last in (_LAST_RUN, STATE / "repaired"):  # releases up to 1.1.0 have only the second
+    """Record this repair run, and return the seconds since the last clock jump (infinity if there was none)."""
+    for last in (_LAST_RUN_FILE, STATE / "repaired"):  # fall back to `repaired`, the only marker file up to release 1.1.0
         with suppress(FileNotFoundError):
             if abs(time.time() - last.stat().st_mtime) > JUMP:
-                _JUMPED.touch()
+                _LAST_JUMP_FILE.touch()
             break
-    _LAST_RUN.touch()
-    return max(0, time.time() - _JUMPED.stat().st_mtime) if _JUMPED.exists() else float("inf")
+    _LAST_RUN_FILE.touch()
+    return max(0, time.time() - _LAST_JUMP_FILE.stat().st_mtime) if _LAST_JUMP_FILE.exists() else float("inf")

@@ -14,7 +14,7 @@ STATE = Path("/var/lib/dyndns")  # has empty marker files, whose modification ti
 
 @dataclass(frozen=True)
 class Zone:
-    """A domain in which users register names. `key` is the secret of the TSIG key with its name."""
+    """A domain in which users register names. `key` is the secret of its TSIG key, which is named after the domain."""
 
     name: str
     primary: str
@@ -35,9 +35,9 @@ class Zone:
         return not self.entitlements or any(entitlement in entitlements for entitlement in self.entitlements)
 
 
-@dataclass(frozen=True, repr=False)  # it has secrets
+@dataclass(frozen=True, repr=False)  # no repr, because some fields are secret
 class Config:
-    """The variables `user_dns_*`."""
+    """The values of the `user_dns_*` inventory variables."""
 
     name: str
     url: str

@@ -10,7 +10,7 @@ from cryptography.hazmat.primitives.serialization import Encoding
 
 from .errors import RefusedError
 
-_UNREADABLE = (
+_CSR_PARSE_ERRORS = (
     ValueError,
     UnsupportedAlgorithm,
     x509.InvalidVersion,
@@ -20,9 +20,10 @@ _UNREADABLE = (
 
 
 def checked(pem: bytes, fqdn: str) -> bytes:
-    """Return the request as PEM, if it names only the host and its wildcard.
+    """Validate that a CSR names only the host or its wildcard, and return it as PEM.
 
-    The CA caches the names that this service has validated. So only this check protects the names of other users.
+    All users share one ACME account, whose authorizations the CA caches. So this check is all that stops a user from getting
+    a certificate for another user's name.
     """
     try:
         request = x509.load_pem_x509_csr(pem)
@@ -31,7 +32,7 @@ def checked(pem: bytes, fqdn: str) -> bytes:
         for extension in request.extensions:
             if isinstance(extension.value, x509.SubjectAlternativeName):
                 names += [name.value if isinstance(name, x509.DNSName) else name for name in extension.value]
-    except _UNREADABLE:
+    except _CSR_PARSE_ERRORS:
         raise RefusedError("This is not a certificate request in PEM format.") from None
     if not signed:
         raise RefusedError("The signature of the certificate request is not valid.")
@@ -51,7 +52,7 @@ def missing_option(pem: bytes) -> str:
 
 
 def renews(pem: bytes, chain: str) -> bool:
-    """Return whether a checked request has exactly the names of a certificate that is still valid. `chain` may be empty."""
+    """Return whether a CSR is a renewal: it has the same names as the unexpired certificate in `chain`, if there is one."""
     if not chain:
         return False
     last = x509.load_pem_x509_certificate(chain.encode())

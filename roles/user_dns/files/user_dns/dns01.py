@@ -1,4 +1,7 @@
-"""/present and /cleanup: ACME clients set the TXT record of DNS-01 with a host's secret, as lego's `httpreq` does."""
+"""The endpoints /present and /cleanup, with which ACME clients manage DNS-01 challenge records.
+
+They follow the protocol of the lego client's `httpreq` provider. Clients authenticate with the host secret.
+"""
 
 from __future__ import annotations
 

@@ -15,9 +15,9 @@ from .models import REFUSED, Entry
 
 # DynDNS2 returns errors with HTTP 200, which the Infrastructure Manager treats as success. So requests with an access token
 # get these status codes instead.
-_STATUS = {b"nohost": 404, b"notfqdn": 400, b"abuse": 403, b"dnserr": 502}
-_WITH_SECRET = {"update": views.NicUpdateView.as_view(), "delete": views.NicDeleteView.as_view()}
-_WITH_TOKEN = {"update": views.AuthorizedNicUpdateView.as_view(), "delete": views.AuthorizedNicDeleteView.as_view()}
+_HTTP_STATUS_BY_ERROR = {b"nohost": 404, b"notfqdn": 400, b"abuse": 403, b"dnserr": 502}
+_SECRET_AUTH_VIEWS = {"update": views.NicUpdateView.as_view(), "delete": views.NicDeleteView.as_view()}
+_TOKEN_AUTH_VIEWS = {"update": views.AuthorizedNicUpdateView.as_view(), "delete": views.AuthorizedNicDeleteView.as_view()}
 
 
 @answers.api_view("GET", "POST")
@@ -25,19 +25,19 @@ def change(request: HttpRequest, action: str) -> HttpResponse:
     """Update or delete the address of a host."""
     has_token = request.headers.get("Authorization", "").lower().startswith("bearer ")
     try:
-        request.GET = _parameters(request)
+        request.GET = _merged_parameters(request)
         request.method = "GET"  # nsupdate.info's views accept only GET
-        response = _with_token(request, action) if has_token else _with_secret(request, action)
+        response = _with_token(request, action) if has_token else _handle_with_secret(request, action)
     except RefusedError as error:
         if error.code == "badauth":
             return views.basic_challenge("authenticate to update DNS", "badauth")
         response = answers.refusal(request, error)
-    if not has_token and response.content in _STATUS:
+    if not has_token and response.content in _HTTP_STATUS_BY_ERROR:
         response.status_code = 200
     return response
 
 
-def _parameters(request: HttpRequest) -> QueryDict:
+def _merged_parameters(request: HttpRequest) -> QueryDict:
     """Return the parameters of the query and of the form."""
     if request.body and not request.POST:
         raise RefusedError("Send the parameters in the URL, or as a form with POST.")
@@ -52,7 +52,10 @@ def _parameters(request: HttpRequest) -> QueryDict:
 
 
 def _call(view: answers.View, request: HttpRequest, action: str, entry: Entry) -> HttpResponse:
-    """Call a view with validated addresses. nsupdate.info would replace an invalid address with the caller's."""
+    """Validate the IP addresses, then call an nsupdate.info view.
+
+    On its own, the view would replace an invalid address with the client's IP.
+    """
     caller, agent = request.META["REMOTE_ADDR"], request.headers.get("User-Agent", "")
     try:
         request.GET["myip"] = ",".join(addresses.read(dict(request.GET.lists()), action, caller, agent))
@@ -61,18 +64,18 @@ def _call(view: answers.View, request: HttpRequest, action: str, entry: Entry) -
         entry.host.register_client_result(REFUSED + answers.one_line(error), fault=True)
         return answers.refusal(request, error)
     response = view(request)
-    response.status_code = _STATUS.get(response.content, response.status_code)
+    response.status_code = _HTTP_STATUS_BY_ERROR.get(response.content, response.status_code)
     return response
 
 
-def _with_secret(request: HttpRequest, action: str) -> HttpResponse:
+def _handle_with_secret(request: HttpRequest, action: str) -> HttpResponse:
     name, secret = views.basic_authenticate(request.headers.get("Authorization", "")) or ("", "")
     if name and "." not in name:
         raise RefusedError("The user name is the host's full name.", code="notfqdn")
     with hosts.with_secret(name, secret) as entry:
         request.META["HTTP_AUTHORIZATION"] = "Basic " + base64.b64encode(f"{entry.fqdn}:{secret}".encode()).decode()
-        del request.headers  # a cached property
-        return _call(_WITH_SECRET[action], request, action, entry)
+        del request.headers  # clear the cached property, so that the view sees the new header
+        return _call(_SECRET_AUTH_VIEWS[action], request, action, entry)
 
 
 def _with_token(request: HttpRequest, action: str) -> HttpResponse:
@@ -81,29 +84,29 @@ def _with_token(request: HttpRequest, action: str) -> HttpResponse:
         raise RefusedError("hostname is the host's full name.", code="notfqdn")
     request.user = account.user
     with hosts.owned(name, account) as entry:
-        return _call(_WITH_TOKEN[action], request, action, entry)
+        return _call(_TOKEN_AUTH_VIEWS[action], request, action, entry)
 
 
 def set_record(fqdn: dnstools.FQDN, address: str) -> None:
     """Set a host's address. This replaces nsupdate.main.dnstools.update."""
-    entry = _entry(fqdn)
+    entry = _get_entry(fqdn)
     if getattr(entry, rules.family(address)) == address:
         Entry.objects.filter(pk=entry.pk).update(used=timezone.now())
         raise dnstools.SameIpError
-    _set(entry, rules.family(address), address)
+    _set_address(entry, rules.family(address), address)
 
 
 def delete_record(fqdn: dnstools.FQDN, kind: str) -> None:
     """Delete a host's address. This replaces nsupdate.main.dnstools.delete."""
-    _set(_entry(fqdn), "ipv4" if kind == "A" else "ipv6", "")
+    _set_address(_get_entry(fqdn), "ipv4" if kind == "A" else "ipv6", "")
 
 
-def _entry(fqdn: dnstools.FQDN) -> Entry:
+def _get_entry(fqdn: dnstools.FQDN) -> Entry:
     entry: Entry = hosts.entries().get(host__name=fqdn.host, host__domain__name=fqdn.domain)
     return entry
 
 
-def _set(entry: Entry, family: str, address: str) -> None:
+def _set_address(entry: Entry, family: str, address: str) -> None:
     try:
         hosts.set_addresses(entry, **{family: address})
     except DnsError as error:

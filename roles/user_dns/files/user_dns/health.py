@@ -15,7 +15,7 @@ from .config import STATE, Zone, config
 from .errors import DnsError
 
 # Marker file in STATE → its maximum age in seconds, and the message if it is older.
-_JOBS = {
+_JOB_AGE_LIMITS = {
     "copied": (3 * 3600, "No dump was copied off the host for 3 hours. Read `journalctl -u dyndns-dump`."),
     "repaired": (3600, "The zones were not compared with the database for an hour. Run `user-dns repair`."),
 }
@@ -30,7 +30,7 @@ def status(_: HttpRequest) -> HttpResponse:
             *(pool.submit(_dns_problem, dns_zone) for dns_zone in config().zones.values()),
         ]
     problems = [problem for check in checks if (problem := check.result())]
-    for name, (max_age, problem) in _JOBS.items():
+    for name, (max_age, problem) in _JOB_AGE_LIMITS.items():
         if not (STATE / name).exists() or abs(time.time() - (STATE / name).stat().st_mtime) > max_age:
             problems.append(problem)
     blocked = {"blocked": sorted(blocks.listed()), "blocks_copied": blocks.COPIED.exists()}

@@ -25,7 +25,7 @@ log = logging.getLogger(__name__)
 
 _MAX_CONCURRENT_REQUESTS = 8  # per user and process. A process has 16 threads
 _MAX_CHALLENGES = 10
-_CHALLENGE_VALUE = re.compile(r"[A-Za-z0-9_-]{43}")  # RFC 8555, section 8.4
+_CHALLENGE_VALUE_RE = re.compile(r"[A-Za-z0-9_-]{43}")  # RFC 8555, section 8.4
 
 
 def entries() -> QuerySet[Entry]:
@@ -45,11 +45,14 @@ def find(fqdn: str) -> Entry | None:
 
 @contextmanager
 def locked(fqdn: str) -> Iterator[Entry | None]:
-    """Yield a host in a transaction. nsupdate.info saves whole rows, so without the lock it could undo a new secret."""
+    """Lock a host's row in a transaction, and yield the host, or None if it does not exist.
+
+    nsupdate.info saves whole rows, so without the lock it could overwrite a newly generated secret with the old one.
+    """
     name, _, domain = rules.canonical(fqdn).partition(".")
     with transaction.atomic():
         rows = Host.objects.select_for_update(of=["self"]).filter(name=name, domain__name=domain)
-        # A second query, which sees what the last holder of the lock has saved.
+        # rows.first() takes the lock. find() then queries again, to see changes by the previous lock holder.
         yield find(fqdn) if rules.LABEL.fullmatch(name) and domain in config().zones and rows.first() else None
 
 
@@ -62,16 +65,19 @@ def owned(fqdn: str, account: Account, missing: RefusedError | None = None) -> A
 def with_secret(fqdn: str, secret: str) -> AbstractContextManager[Entry]:
     """Lock a host for a change, if the secret is right."""
 
-    def is_right(entry: Entry) -> bool:
-        refuse_blocked(entry)  # a blocked host has no secret
+    def secret_matches(entry: Entry) -> bool:
+        refuse_blocked(entry)  # check this first: blocking erases the secret, so the error would be misleading
         return bool(check_password(secret, entry.host.update_secret))
 
-    return _authorise_and_lock(fqdn, is_right, RefusedError("The host's name or its secret is wrong.", 401, "badauth"))
+    return _authorise_and_lock(fqdn, secret_matches, RefusedError("The host's name or its secret is wrong.", 401, "badauth"))
 
 
 @contextmanager
 def _authorise_and_lock(fqdn: str, is_allowed: Callable[[Entry], bool], refusal: RefusedError) -> Iterator[Entry]:
-    """Authorise before locking, so that others can neither hold the lock nor use up the owner's request slots."""
+    """Authorise a request, then lock and yield the host.
+
+    In this order, unauthorised clients can neither hold the lock nor use up the owner's limit of concurrent requests.
+    """
     unlocked = find(fqdn)
     if unlocked is None or not is_allowed(unlocked):
         raise refusal
@@ -95,7 +101,7 @@ def refuse_blocked(entry: Entry) -> None:
 def register(
     account: Account, name: str, domain: str, *, addresses: Sequence[str], wildcard: bool, comment: str
 ) -> tuple[Entry, str]:
-    """Register a name, and return the host and its secret. It has at most one address of each family."""
+    """Register a name, and return the host and its secret. `addresses` may contain one IPv4 and one IPv6 address."""
     dns_zone = config().zones.get(rules.canonical(domain))
     if dns_zone is None or not dns_zone.is_open_to(account.entitlements):
         raise RefusedError(f"The domain {domain} does not exist, or is only for the members of a VO.", code="nxdomain")
@@ -104,12 +110,13 @@ def register(
     by_family = {rules.family(address): address for address in map(rules.host_address, addresses)}
     with turns.at_most(_MAX_CONCURRENT_REQUESTS, account.user.pk):
         in_dns = zone.is_in_use(dns_zone, name)
-    # The row is saved first. Otherwise a crash could leave a record without an owner, and nobody could register its name.
+    # Commit the database row before updating DNS. Otherwise a crash could leave a DNS record without an owner, whose name
+    # nobody could register.
     with transaction.atomic():
-        # So that concurrent requests cannot exceed the user's limit of hosts.
+        # Lock the user's row, so that concurrent requests cannot exceed their host limit.
         User.objects.select_for_update(no_key=True).get(pk=account.user.pk)
         row = locked_domain(dns_zone)
-        _check_free(account, name, dns_zone, in_dns=in_dns)
+        _check_can_register(account, name, dns_zone, in_dns=in_dns)
         host = Host.objects.create(name=name, domain=row, comment=comment, created_by=account.user)
         entry = Entry.objects.create(host=host, shape=rules.shape(name), wildcard=wildcard)
         secret = new_secret(entry)
@@ -133,7 +140,7 @@ def locked_domain(dns_zone: Zone) -> Domain:
     return Domain.objects.select_for_update(no_key=True).get(name=dns_zone.name)
 
 
-def _check_free(account: Account, name: str, dns_zone: Zone, *, in_dns: bool) -> None:
+def _check_can_register(account: Account, name: str, dns_zone: Zone, *, in_dns: bool) -> None:
     fqdn, limit = f"{name}.{dns_zone.name}", config().hosts_per_user
     existing = find(fqdn)
     if existing and existing.host.created_by_id == account.user.pk:
@@ -163,7 +170,7 @@ def set_addresses(entry: Entry, **addresses: str) -> None:
 
 def set_challenge(entry: Entry, value: str, *, present: bool) -> None:
     """Add or remove one TXT value of DNS-01. If there are too many, the oldest is removed."""
-    if not _CHALLENGE_VALUE.fullmatch(value):
+    if not _CHALLENGE_VALUE_RE.fullmatch(value):
         raise RefusedError("value must be that of a DNS-01 challenge: 43 characters of base64url.")
     others = sorted((added, challenge) for challenge, added in entry.challenges.items() if challenge != value)
     kept = [*others, (time.time(), value)] if present else others
@@ -199,7 +206,7 @@ def publish(entry: Entry) -> None:
 def _check_secondaries(entry: Entry) -> None:
     """Wait for the secondaries. A lagging one is only logged, because it gets the change when it recovers."""
     behind = entry.zone.secondaries
-    with suppress(DnsError):  # the primary has accepted the change
+    with suppress(DnsError):  # do not fail the request: the primary has already accepted the change
         behind = zone.behind(entry.zone)
     if behind:
         log.warning("The change of %s has not arrived at %s", entry.fqdn, ", ".join(behind))

@@ -1,4 +1,4 @@
-"""/api/hosts and /api/domains, with the fields, filters and pages of EGI's Dynamic DNS. They only read."""
+"""The read-only endpoints /api/hosts and /api/domains, with the same fields, filters and pagination as EGI's Dynamic DNS."""
 
 from __future__ import annotations
 
@@ -18,14 +18,18 @@ from .models import Entry
 
 _PAGE_SIZE = 10
 _ORDERINGS = {"name": "name", "created": "created", "last_update": "last_update"}  # value of `ordering` → field
-_VO = re.compile(r":group:([^:#]+)")
+_VO_NAME_RE = re.compile(r":group:([^:#]+)")
 
 
 @api_view("GET")
 def own_hosts(request: HttpRequest, fqdn: str = "") -> HttpResponse:
     """List the user's hosts, or show one."""
     by_name = {entry.fqdn: _host(entry) for entry in hosts.entries().filter(host__created_by=logins.by_token(request).user)}
-    return _detail(by_name, fqdn, "host") if fqdn else _page(request, by_name, _ORDERINGS | {"domain__name": "domain_name"})
+    return (
+        _detail_response(by_name, fqdn, "host")
+        if fqdn
+        else _page(request, by_name, _ORDERINGS | {"domain__name": "domain_name"})
+    )
 
 
 @api_view("GET")
@@ -37,10 +41,10 @@ def domains(request: HttpRequest, name: str = "") -> HttpResponse:
         if visibility not in ("public", "private"):
             raise RefusedError("visibility must be public or private.")
         by_name = {key: domain for key, domain in by_name.items() if domain["public"] == (visibility == "public")}
-    return _detail(by_name, name, "domain") if name else _page(request, by_name, _ORDERINGS | {"owner": "owner"})
+    return _detail_response(by_name, name, "domain") if name else _page(request, by_name, _ORDERINGS | {"owner": "owner"})
 
 
-def _detail(by_name: Mapping[str, Json], name: str, kind: str) -> HttpResponse:
+def _detail_response(by_name: Mapping[str, Json], name: str, kind: str) -> HttpResponse:
     if rules.canonical(name) not in by_name:
         raise RefusedError(f"You have no {kind} with this name.", 404)
     return JsonResponse(by_name[rules.canonical(name)])
@@ -51,7 +55,7 @@ def _page(request: HttpRequest, by_name: Mapping[str, Json], orderings: Mapping[
     for word in reversed(request.GET.get("ordering", "").replace(",", " ").split()):
         if (field := orderings.get(word.removeprefix("-"), "")) == "":
             raise RefusedError(f"ordering takes {', '.join(orderings)}. A - before the word reverses the order.")
-        rows = _sorted(rows, field, reverse=word.startswith("-"))
+        rows = _sort_rows(rows, field, reverse=word.startswith("-"))
     pages, number = Paginator(rows, _PAGE_SIZE), request.GET.get("page") or 1
     try:
         page = pages.page(pages.num_pages if number == "last" else number)
@@ -67,7 +71,7 @@ def _page(request: HttpRequest, by_name: Mapping[str, Json], orderings: Mapping[
     return JsonResponse({"count": len(rows), **links, "results": list(page)})
 
 
-def _sorted(rows: list[Json], field: str, *, reverse: bool) -> list[Json]:
+def _sort_rows(rows: list[Json], field: str, *, reverse: bool) -> list[Json]:
     return sorted(rows, key=lambda row: row[field] or "", reverse=reverse)
 
 
@@ -79,8 +83,8 @@ def _host(entry: Entry) -> Json:
 
 
 def _domain(zone: Zone) -> Json:
-    row = Domain.objects.filter(name=zone.name).first()  # the row is created with the domain's first host
-    vos = dict.fromkeys(name for entitlement in zone.entitlements for name in _VO.findall(entitlement))
+    row = Domain.objects.filter(name=zone.name).first()  # None until the domain's first host is registered
+    vos = dict.fromkeys(name for entitlement in zone.entitlements for name in _VO_NAME_RE.findall(entitlement))
     return {
         "url": f"{config().url}/api/domains/{zone.name}",
         **api.domain_fields(zone),

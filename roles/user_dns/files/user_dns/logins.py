@@ -27,7 +27,7 @@ _MAX_SUBJECT_LENGTH = 150  # Django's limit for a user name
 
 @dataclass(frozen=True)
 class Account:
-    """A user, whose name is their subject at Check-in, with their entitlements from its userinfo endpoint."""
+    """An authenticated user and their Check-in entitlements. The Django user name is the Check-in subject."""
 
     user: User
     entitlements: list[str]
@@ -37,28 +37,30 @@ def by_token(request: HttpRequest) -> Account:
     """Return the user of a request's access token."""
     scheme, _, token = request.headers.get("Authorization", "").partition(" ")
     if scheme.lower() != "bearer":
-        raise _bad_login("Send an access token of Check-in: Authorization: Bearer <token>.")
-    # Check-in verifies the signature below. These checks also keep tokens of other issuers from being sent there.
+        raise _authentication_error("Send an access token of Check-in: Authorization: Bearer <token>.")
+    # The signature is not verified here, because Check-in does that in the userinfo request below. Checking the claims first
+    # also avoids sending other issuers' tokens to Check-in.
     try:
         claims = jwt.decode(token.strip(), options={"verify_signature": False})
     except jwt.PyJWTError:
-        raise _bad_login("This is not an access token of Check-in.") from None
+        raise _authentication_error("This is not an access token of Check-in.") from None
     if claims.get("iss") != config().issuer or not isinstance(claims.get("exp"), int) or claims["exp"] < time.time():
-        raise _bad_login(f"The access token has expired, or is not from {config().issuer}.")
+        raise _authentication_error(f"The access token has expired, or is not from {config().issuer}.")
     audiences = _string_list(claims.get("aud"))
     if claims.get("azp") not in config().client_ids or (audiences and not set(audiences) & set(config().audiences)):
-        raise _bad_login("The access token was issued for another service.")
-    info = _userinfo(token.strip())
+        raise _authentication_error("The access token was issued for another service.")
+    info = _fetch_userinfo(token.strip())
     if info.get("sub") != claims.get("sub"):
-        raise _bad_login("Check-in does not accept the access token. It needs the scope openid.")
-    return _account(info)
+        raise _authentication_error("Check-in does not accept the access token. It needs the scope openid.")
+    return _account_from_userinfo(info)
 
 
 def by_session(request: HttpRequest) -> Account | None:
     """Return the user who is signed in to the web UI."""
     if not request.user.is_authenticated or blocks.is_blocked(request.user.username):
         return None
-    if request.session.get("signed_in", 0) < time.time() - settings.SESSION_COOKIE_AGE:  # each change renews the cookie
+    # Enforce an absolute session lifetime, because Django renews the cookie whenever the session changes.
+    if request.session.get("signed_in", 0) < time.time() - settings.SESSION_COOKIE_AGE:
         auth.logout(request)
         return None
     return Account(request.user, request.session.get("entitlements", []))
@@ -67,12 +69,13 @@ def by_session(request: HttpRequest) -> Account | None:
 def signed_in(strategy: BaseStrategy, response: Mapping[str, Any], **_: object) -> dict[str, User] | HttpResponse:
     """Find or create the user of a sign-in. This is a step of SOCIAL_AUTH_PIPELINE."""
     try:
-        account = _account(response)
+        account = _account_from_userinfo(response)
     except RefusedError as error:
         messages.error(strategy.request, str(error))
         return redirect("/")
     strategy.session_set("entitlements", account.entitlements)
-    strategy.session_set("name", response.get("name") or "")  # only if the client gets the scope `profile` by default
+    # Check-in sends the name only if `profile` is a default scope of the OIDC client.
+    strategy.session_set("name", response.get("name") or "")
     strategy.session_set("signed_in", time.time())
     return {"user": account.user}
 
@@ -91,7 +94,7 @@ def discover() -> str:
 _userinfo_url = cache(discover)
 
 
-def _userinfo(token: str) -> Mapping[str, Any]:
+def _fetch_userinfo(token: str) -> Mapping[str, Any]:
     try:
         response = requests.get(_userinfo_url(), headers={"Authorization": f"Bearer {token}"}, timeout=_TIMEOUT)
         if response.status_code in (requests.codes.bad_request, requests.codes.unauthorized, requests.codes.forbidden):
@@ -102,10 +105,10 @@ def _userinfo(token: str) -> Mapping[str, Any]:
         raise RefusedError("Check-in does not respond. Try again later.", 503, "911") from None
 
 
-def _account(info: Mapping[str, Any]) -> Account:
+def _account_from_userinfo(info: Mapping[str, Any]) -> Account:
     subject = info.get("sub")
     if not isinstance(subject, str) or not 0 < len(subject) <= _MAX_SUBJECT_LENGTH or subject == "inventory":
-        raise _bad_login("Check-in gives no usable subject for you.")
+        raise _authentication_error("Check-in gives no usable subject for you.")
     if blocks.is_blocked(subject):
         raise RefusedError("The operators have blocked your account.", 403, "abuse")
     return Account(User.objects.get_or_create(username=subject)[0], _string_list(info.get(config().claim)))
@@ -116,5 +119,5 @@ def _string_list(claim: object) -> list[str]:
     return [str(item) for item in claim] if isinstance(claim, list) else [str(claim)] if claim else []
 
 
-def _bad_login(text: str) -> RefusedError:
+def _authentication_error(text: str) -> RefusedError:
     return RefusedError(text, 401, "badauth")

@@ -15,20 +15,20 @@ REFUSED = "Refused: "  # marks our messages in the field client_result_msg of a 
 
 
 class Entry(models.Model):
-    """The records and the certificate of a host of nsupdate.info."""
+    """Extends nsupdate.info's Host model with the host's DNS records and certificate."""
 
     host = models.OneToOneField("main.Host", primary_key=True, on_delete=models.CASCADE)
-    shape = models.CharField(max_length=63, db_index=True)  # rules.shape of the name
+    shape = models.CharField(max_length=63, db_index=True)  # for detecting lookalike names: see rules.shape
     wildcard = models.BooleanField(default=False)
     ipv4 = models.CharField(max_length=15, default="")
     ipv6 = models.CharField(max_length=45, default="")
-    challenges = models.JSONField(default=dict)  # TXT value → seconds since the epoch
+    challenges = models.JSONField(default=dict)  # DNS-01 TXT value → Unix time when it was added
     certificate = models.TextField(default="")
     used = models.DateTimeField(default=timezone.now)  # time of the last update, even if it changed nothing
 
     @property
     def fqdn(self) -> str:
-        """The name with its domain."""
+        """The host's fully qualified domain name."""
         return str(self.host)
 
     @property
@@ -38,7 +38,11 @@ class Entry(models.Model):
 
     @property
     def updated(self) -> datetime.datetime | None:
-        """The time of the last successful update. nsupdate.info also records failed ones, and a restore resets `used`."""
+        """The time of the last successful update.
+
+        This is the earlier of two timestamps that can each be too recent: nsupdate.info's includes failed updates, and
+        `used` is reset by a database restore.
+        """
         attempts = [time for time in (self.host.last_update_ipv4, self.host.last_update_ipv6) if time]
         return min(self.used, max(attempts)) if attempts else None
 
@@ -54,8 +58,9 @@ class Entry(models.Model):
 
 
 class Order(models.Model):
-    """A certificate that a user has ordered. It counts for their limit, also after the host is deleted."""
+    """A certificate order. It counts towards the user's weekly limit, even after the host is deleted."""
 
     user = models.ForeignKey(settings.AUTH_USER_MODEL, on_delete=models.CASCADE)
     created = models.DateTimeField(default=timezone.now)
-    domain = models.CharField(max_length=253, db_default="")  # the registered domain for whose limit it counts, if any
+    # The registered domain whose rate limit applies; empty for renewals and failed orders.
+    domain = models.CharField(max_length=253, db_default="")

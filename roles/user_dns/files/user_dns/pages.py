@@ -22,8 +22,8 @@ from .models import Entry
 _get_or_post = require_http_methods(["GET", "POST"])
 
 
-def _for_owner(page: Callable[[HttpRequest, Entry], HttpResponse]) -> View:
-    """Call a view with the signed-in user's host, which is locked meanwhile."""
+def _require_host_owner(page: Callable[[HttpRequest, Entry], HttpResponse]) -> View:
+    """Decorate a view so that it gets the requested host, locked, and only if the signed-in user owns it."""
 
     @wraps(page)
     def view(request: HttpRequest, fqdn: str) -> HttpResponse:
@@ -62,13 +62,13 @@ def home(request: HttpRequest) -> HttpResponse:
 
 
 @_get_or_post
-@_for_owner
+@_require_host_owner
 def host(request: HttpRequest, entry: Entry) -> HttpResponse:
     """Show a host, and change its addresses, its wildcard and its comment."""
     if request.method == "GET":
         return _render_host(request, entry)
     try:
-        # Only what the user has edited: the VM may have set an address since the page was opened.
+        # Save only the addresses that the user edited, because the VM may have updated one since the page was loaded.
         typed = {family: request.POST.get(family, "").strip() for family in ("ipv4", "ipv6")}
         addresses = {key: _address(text, key) for key, text in typed.items() if text != request.POST.get(f"old_{key}", "")}
         rules.check_comment(request.POST.get("comment", ""))
@@ -86,10 +86,10 @@ def host(request: HttpRequest, entry: Entry) -> HttpResponse:
 
 
 @require_POST
-@_for_owner
+@_require_host_owner
 def secret(request: HttpRequest, entry: Entry) -> HttpResponse:
     """Replace the secret of a host, and show it once."""
-    if request.POST.get("old") != _fingerprint(entry):  # the browser has sent the form again
+    if request.POST.get("old") != _secret_fingerprint(entry):  # the browser has sent the form again
         messages.error(request, "The secret was already replaced, and stays valid. It cannot be shown again.")
         return redirect("host", entry.fqdn)
     messages.success(request, "The host has a new secret. The old one no longer works.")
@@ -97,7 +97,7 @@ def secret(request: HttpRequest, entry: Entry) -> HttpResponse:
 
 
 @_get_or_post
-@_for_owner
+@_require_host_owner
 def delete(request: HttpRequest, entry: Entry) -> HttpResponse:
     """Ask for confirmation, and delete a host."""
     if request.method == "GET":
@@ -119,7 +119,7 @@ def old_form(request: HttpRequest, reason: str = "") -> HttpResponse:
     return _render_error(request, "The form is too old, or comes from another site. Open the page again.", 403)
 
 
-def _fingerprint(entry: Entry) -> str:
+def _secret_fingerprint(entry: Entry) -> str:
     return hashlib.sha256(entry.host.update_secret.encode()).hexdigest()
 
 
@@ -146,7 +146,7 @@ def _render_host(request: HttpRequest, entry: Entry, *, secret: str = "", error:
     context = {
         "entry": entry,
         "secret": secret,
-        "fingerprint": _fingerprint(entry),
+        "fingerprint": _secret_fingerprint(entry),
         "url": config().url,
         "server": config().url.removeprefix("https://"),
         "orders": bool(config().acme_directory),

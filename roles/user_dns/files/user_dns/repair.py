@@ -1,4 +1,4 @@
-"""Applies blocks and expiry to the database, and makes the zones equal to it. This also rebuilds an empty zone."""
+"""Applies user blocks and host expiry to the database, then syncs the DNS zones with it. This can rebuild an empty zone."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ from .errors import DnsError
 from .models import Entry
 
 RESTORED = STATE / "restored"  # exists after a restore, while the database is older than the zones
-_CHALLENGE_SECONDS = 3600
+_CHALLENGE_MAX_AGE_SECONDS = 3600
 
 
 @dataclass
@@ -39,9 +39,9 @@ def repair(*, remove_unknown: bool = False) -> Report:
     if restored:
         Entry.objects.update(used=timezone.now())  # the dump lacks recent updates, so restart the expiry period
     steady = clock.steady_for()
-    report.notes += _correct_dates()
+    report.notes += _reset_future_dates()
     report.changed += end_access()
-    report.notes += _unused_settings()
+    report.notes += _settings_mismatch_notes()
     _expire_challenges()
     call_command("clearsessions")
     for dns_zone in config().zones.values():
@@ -64,11 +64,14 @@ def repair(*, remove_unknown: bool = False) -> Report:
 
 
 def end_access() -> Iterator[str]:
-    """Permanently remove secrets, addresses and sessions, so that unblocking does not restore a thief's access."""
+    """Revoke the secrets, addresses and sessions of blocked users and hosts, and yield a message for each host.
+
+    This is permanent, so that unblocking an account does not give an attacker their access back.
+    """
     is_blocked = Q(username__in=config().blocked_users) | Q(subject__in=blocks.listed())
     users = list(User.objects.annotate(subject=Lower("username")).filter(is_blocked))
     for user in users:
-        user.set_unusable_password()  # a new random one, which ends the sessions
+        user.set_unusable_password()  # this changes the password hash, which invalidates the user's sessions
         user.save()
     labels = [fqdn.partition(".")[0] for fqdn in config().blocked_hosts]
     named = Q(host__name__in=labels) | Q(host__created_by__in=users)
@@ -85,7 +88,7 @@ def end_access() -> Iterator[str]:
         yield f"{candidate.fqdn} is blocked. Its secret is revoked, and its addresses ({old_addresses}) are removed."
 
 
-def _unused_settings() -> Iterator[str]:
+def _settings_mismatch_notes() -> Iterator[str]:
     for name in config().blocked_hosts:
         if not hosts.find(name):
             yield f"The blocked host {name} is not registered. Nobody can register it."
@@ -98,7 +101,7 @@ def _unused_settings() -> Iterator[str]:
 
 
 def _expire_challenges() -> None:
-    cutoff = time.time() - _CHALLENGE_SECONDS
+    cutoff = time.time() - _CHALLENGE_MAX_AGE_SECONDS
     for candidate in hosts.entries().exclude(challenges={}):
         with hosts.locked(candidate.fqdn) as entry:
             if entry is not None:
@@ -106,8 +109,8 @@ def _expire_challenges() -> None:
                 entry.save()
 
 
-def _correct_dates() -> Iterator[str]:
-    """Reset update times in the future to now. Otherwise their hosts would not expire before that date."""
+def _reset_future_dates() -> Iterator[str]:
+    """Reset future update timestamps to the current time, because they would delay the expiry of their hosts."""
     now = timezone.now()
     if number := Entry.objects.filter(used__gt=now + datetime.timedelta(seconds=clock.JUMP)).update(used=now):
         yield f"The last update of {number} hosts had a date in the future. It is treated as today's."
@@ -135,7 +138,7 @@ def _repair_zone(dns_zone: Zone, report: Report, *, restored: bool, remove_unkno
             if entry is None or live_records == hosts.records(entry):
                 continue
             if restored and live_records and not entry.blocked:
-                _adopt_addresses(entry)
+                _copy_addresses_from_dns(entry)
                 message = f"{entry.fqdn} keeps its newer addresses from DNS. Its owner is restored from the dump."
             elif hosts.records(entry):
                 message = f"The records of {entry.fqdn} are written again."
@@ -159,8 +162,8 @@ def _repair_zone(dns_zone: Zone, report: Report, *, restored: bool, remove_unkno
         )
 
 
-def _adopt_addresses(entry: Entry) -> None:
-    """Adopt the addresses that the owner set in DNS after the dump. Their clients would not send them again."""
+def _copy_addresses_from_dns(entry: Entry) -> None:
+    """After a database restore, copy a host's newer addresses from DNS, because DynDNS clients would not resend them."""
     label = entry.host.name
     entry.ipv4, entry.ipv6 = (zone.lookup(entry.zone, label, kind) for kind in ("A", "AAAA"))
     if entry.ipv4 or entry.ipv6:

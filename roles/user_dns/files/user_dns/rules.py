@@ -22,7 +22,7 @@ _LOOKALIKES = (("-", ""), ("rn", "m"), ("vv", "w"), ("0", "o"), ("1", "l"), ("i"
 
 
 def canonical(fqdn: str) -> str:
-    """Return a name as it is stored. DNS ignores the case of ASCII letters, and a final dot."""
+    """Normalise a DNS name: convert ASCII letters to lower case, and remove the trailing dot."""
     return (fqdn.lower() if fqdn.isascii() else fqdn).removesuffix(".")
 
 
@@ -50,7 +50,7 @@ def check_name(name: str, domain: str, reserved: Iterable[str]) -> None:
 
 
 def address(text: str) -> str:
-    """Return an IP address as it is stored."""
+    """Validate an IP address, and return its canonical form."""
     try:
         parsed = ipaddress.ip_address(text.strip())
     except ValueError:
@@ -61,7 +61,7 @@ def address(text: str) -> str:
 
 
 def host_address(text: str) -> str:
-    """Return an IP address as it is stored, if a host can have it."""
+    """Return the canonical form of an IP address. Refuse addresses that no host can have, such as multicast addresses."""
     checked = address(text)
     if ipaddress.ip_address(checked).is_unspecified:
         raise RefusedError(f"{checked} is a placeholder address. Give the address of the host.")
@@ -71,7 +71,7 @@ def host_address(text: str) -> str:
 
 
 def family(checked: str) -> str:
-    """Return ipv4 or ipv6 for the result of `address`."""
+    """Return "ipv4" or "ipv6" for an address that `address` has validated."""
     return "ipv6" if ":" in checked else "ipv4"
 
 

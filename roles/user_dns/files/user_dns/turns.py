@@ -1,4 +1,4 @@
-"""Keeps one user from taking all threads of the server."""
+"""Limits concurrent requests, so that one user cannot occupy all of the server's threads."""
 
 from __future__ import annotations
 
@@ -15,7 +15,10 @@ _running: Counter[Hashable] = Counter()
 
 @contextmanager
 def at_most(count: int, key: Hashable) -> Iterator[None]:
-    """Refuse a request if `count` threads of this process already have the same key. Waiting would use a thread too."""
+    """Allow at most `count` concurrent requests per key in this process.
+
+    Further requests are refused instead of queued, because a waiting request would also occupy a thread.
+    """
     with _lock:
         if _running[key] >= count:
             raise RefusedError("Too many requests are under way. Try again in a moment.", 429, "911")

@@ -1,4 +1,4 @@
-"""All routes. None of nsupdate.info's own pages is among them. Each needs a row in molecule/user-dns/tests/routes.yml."""
+"""URL routes. nsupdate.info's own pages are not exposed. List each new route in molecule/user-dns/tests/routes.yml."""
 
 from __future__ import annotations
 

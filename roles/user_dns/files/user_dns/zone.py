@@ -1,4 +1,4 @@
-"""Talks to the DNS servers: updates (RFC 2136) and transfers with TSIG at the primary, and serials at the secondaries."""
+"""Sends TSIG-signed updates (RFC 2136) and zone transfer requests to the primary, and checks the secondaries' serials."""
 
 from __future__ import annotations
 
@@ -29,7 +29,7 @@ _FAILURES = (OSError, EOFError, dns.exception.DNSException)
 
 
 def _record_keys(label: str) -> list[tuple[str, str]]:
-    """Return the names and types that belong to a host."""
+    """Return the (name, type) pairs of all DNS records that a host can have."""
     return [(label, "A"), (label, "AAAA"), (f"*.{label}", "A"), (f"*.{label}", "AAAA"), (f"{CHALLENGE}.{label}", "TXT")]
 
 
