@@ -26,8 +26,8 @@ from django.db import transaction  # noqa: E402
 from nsupdate.main import dnstools  # noqa: E402
 from nsupdate.main.models import Domain, Host  # noqa: E402
 
-ALGORITHM = "HMAC_SHA512"
-FLAGS = {"available": True, "abuse": False, "abuse_blocked": False}
+TSIG_ALGORITHM = "HMAC_SHA512"
+UNBLOCKED_HOST_FLAGS = {"available": True, "abuse": False, "abuse_blocked": False}
 
 
 class RollbackError(Exception):
@@ -35,7 +35,7 @@ class RollbackError(Exception):
 
 
 def set_fields(record: Any, fields: dict[str, Any]) -> bool:  # noqa: ANN401
-    """Set the fields of a record, and return whether any of them differed."""
+    """Update and save a database row, and return whether any field changed."""
     differing = {name: value for name, value in fields.items() if getattr(record, name) != value}
     for name, value in differing.items():
         setattr(record, name, value)
@@ -45,9 +45,9 @@ def set_fields(record: Any, fields: dict[str, Any]) -> bool:  # noqa: ANN401
 
 
 def set_ttl(host: Any, *, check: bool) -> bool:  # noqa: ANN401
-    """Set the TTL of a name's current DNS record, and return whether it had another one.
+    """Apply the configured TTL to a host's existing DNS record, and return whether it differed.
 
-    Otherwise the new TTL would only apply after the next move of the name, and users would wait for the old one.
+    Otherwise the record would keep its old TTL until the next failover, and users would have to wait for it to expire.
     """
     name = host.get_fqdn()
     primary, _, zone, _, label, key_name, key, algorithm = dnstools.get_ns_info(name)
@@ -77,11 +77,11 @@ def declare(declaration: dict[str, Any], *, check: bool) -> tuple[list[str], lis
             "nameserver_ip": zone["primary"],
             "nameserver2_ip": zone.get("secondary") or None,
             "nameserver_update_secret": declaration["update_keys"][zone["name"]],
-            "nameserver_update_algorithm": ALGORITHM,
+            "nameserver_update_algorithm": TSIG_ALGORITHM,
             "public": False,
         }
         if domain is None:
-            # nsupdate.info sets this to False for two minutes after a failed update of the primary.
+            # Set `available` only on creation. nsupdate.info clears it for two minutes after a failed DNS update.
             domain = Domain(name=zone["name"], created_by=owner, available=True)
             changed.append(f"domain {zone['name']}")
             set_fields(domain, fields)
@@ -104,9 +104,9 @@ def declare(declaration: dict[str, Any], *, check: bool) -> tuple[list[str], lis
                 notes.append(
                     f"The TTL of {name} could not be read or changed at the primary DNS server ({error}). Run this again."
                 )
-            flagged = [flag for flag, value in FLAGS.items() if getattr(host, flag) != value]
+            flagged = [flag for flag, value in UNBLOCKED_HOST_FLAGS.items() if getattr(host, flag) != value]
             if flagged and declaration["clear_flags"]:
-                set_fields(host, FLAGS)
+                set_fields(host, UNBLOCKED_HOST_FLAGS)
                 changed.append(f"flags of {name}")
             elif flagged:
                 notes.append(

@@ -7,5 +7,5 @@ timeout = 30
 worker_tmp_dir = "/run/dyndns"
 control_socket_disable = True  # its default path is in the home directory, and this user has none
 accesslog = errorlog = "-"
-# URLs contain no secrets.
+# It is safe to log the full request line, because the URLs contain no secrets.
 access_log_format = '%({x-real-ip}i)s "%(r)s" %(s)s %(b)s %(M)sms "%(a)s"'

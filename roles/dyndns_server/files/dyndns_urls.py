@@ -1,4 +1,4 @@
-"""Publishes only the updates of nsupdate.info, not its web pages and its registration."""
+"""Exposes only nsupdate.info's /nic/update endpoint, without its web UI and user registration."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ from django.http import HttpRequest, HttpResponse, HttpResponseBadRequest
 from django.urls import re_path
 from nsupdate.api import views
 
-# nsupdate.info has no setting for the TTL, only a default argument of 60 s.
+# Override the default argument of 60 s, because nsupdate.info has no setting for the TTL.
 views.update = partial(views.update, ttl=settings.RECORD_TTL)
 
 

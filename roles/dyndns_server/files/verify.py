@@ -1,6 +1,6 @@
-"""Print the response to an anonymous request, and whether the server has loaded the certificate file. Changes nothing.
+"""Check that the DynDNS server rejects anonymous requests and serves the certificate in the given file.
 
-Arguments: name and port of the server; path of the certificate file. Exit code: 0 if both are as expected, otherwise 1.
+Arguments: server name, port, certificate file. Prints both results, and exits with 1 if either check fails. Changes nothing.
 """
 
 from __future__ import annotations
@@ -19,7 +19,7 @@ context.check_hostname, context.verify_mode = False, ssl.CERT_NONE
 try:
     with socket.create_connection(("127.0.0.1", port), timeout=3) as plain:
         secured = context.wrap_socket(plain, server_hostname=name)
-        # Python 3.13 has a public method for this, which does the same.
+        # Use the private API, because get_unverified_chain() is public only from Python 3.13.
         chain = secured._sslobj.get_unverified_chain()  # type: ignore[attr-defined]
         served = "".join(ssl.DER_cert_to_PEM_cert(certificate.public_bytes(DER)) for certificate in chain)
         connection = http.client.HTTPConnection(name, port)

@@ -1,4 +1,4 @@
-"""Prints the alerts that Alertmanager sends now, for the status. Argument: the file with its options."""
+"""Prints Alertmanager's active alerts as JSON, for the status report. Argument: the path of Alertmanager's options file."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from pathlib import Path
 
 
 def read(options: Path) -> dict[str, object]:
-    """Return `alerts`, or why they are not known as `error`."""
+    """Query Alertmanager. Return {"alerts": [...]}, or {"error": reason} on failure."""
     try:
         address = re.findall(r'--web\.listen-address=([^\s"]+)', options.read_text(errors="replace"))[0]
     except (OSError, IndexError):
