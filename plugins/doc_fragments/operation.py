@@ -27,7 +27,7 @@ notes:
   - Logs in with the environment variable C(VAULT_TOKEN), or with an access token of EGI Check-in in C(OIDC_ACCESS_TOKEN).
   - Fails if no member answers, no node is active where one is needed, or the login is refused. The message says what to do.
 attributes:
-  diff_mode: {support: full}
+  diff_mode: {description: Shows changes with C(--diff)., support: full}
 author: EGI Cloud secret management
 """
 

@@ -43,7 +43,7 @@ options:
   tokens: {description: Find uses of lockers and wrapping tokens instead of requests., type: bool, default: false}
   limit: {description: Maximum number of requests to return. The newest are returned., type: int, default: 200}
 attributes:
-  check_mode: {support: full}
+  check_mode: {description: Runs with C(--check)., support: full}
 author: EGI Cloud secret management
 """
 

@@ -27,7 +27,7 @@ options:
   lines: {description: Number of entries per page., type: int, default: 200}
   people: {description: C(name) and C(subject) of each operator., type: list, elements: dict, default: []}
 attributes:
-  check_mode: {support: full}
+  check_mode: {description: Runs with C(--check)., support: full}
 author: EGI Cloud secret management
 """
 

@@ -43,6 +43,7 @@ extends_documentation_fragment: [egi.secrets.operation]
 notes: [Delegate it to the host where the backup is open.]
 attributes:
   check_mode:
+    description: Runs with C(--check).
     support: partial
     details: Decrypts the shares, but submits none, and restores nothing.
 """

@@ -14,7 +14,7 @@ description:
   - A user who is blocked only for as long as their folder is being removed is omitted.
 extends_documentation_fragment: [egi.secrets.operation, egi.secrets.operation.login]
 attributes:
-  check_mode: {support: full}
+  check_mode: {description: Runs with C(--check)., support: full}
 """
 
 EXAMPLES = r"""

@@ -26,7 +26,7 @@ options:
     default: 90.0
 extends_documentation_fragment: [egi.secrets.operation, egi.secrets.operation.operators, egi.secrets.operation.nodes]
 attributes:
-  check_mode: {support: full}
+  check_mode: {description: Runs with C(--check)., support: full}
 """
 
 EXAMPLES = r"""

@@ -17,7 +17,7 @@ options:
   joining: {description: Raft node id of a node that counts as new although it is installed., type: str, default: ""}
   warn_only: {description: Do not fail for a new or joining node either., type: bool, default: false}
 attributes:
-  check_mode: {support: full}
+  check_mode: {description: Runs with C(--check)., support: full}
 author: EGI Cloud secret management
 """
 

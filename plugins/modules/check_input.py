@@ -20,7 +20,7 @@ options:
     default: {}
 notes: [Runs on the controller and needs no cluster. It checks the variables of all our hosts, so run it once.]
 attributes:
-  check_mode: {support: full}
+  check_mode: {description: Runs with C(--check)., support: full}
 author: EGI Cloud secret management
 """
 

@@ -15,8 +15,8 @@ options:
   bundle: {description: Content of the new unseal bundle., type: str, required: true}
   snapshot: {description: The old service's snapshot on the controller., type: path, required: true}
 attributes:
-  check_mode: {support: full}
-  diff_mode: {support: none}
+  check_mode: {description: Runs with C(--check)., support: full}
+  diff_mode: {description: Shows changes with C(--diff)., support: none}
 extends_documentation_fragment:
   - egi.secrets.operation
   - egi.secrets.operation.login

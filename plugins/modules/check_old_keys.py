@@ -16,8 +16,8 @@ options:
   cluster_name: {description: Name of the cluster in the unseal bundle., type: str, required: true}
   root_token_operator: {description: The operator who gets the first root token., type: str, required: true}
 attributes:
-  check_mode: {support: full}
-  diff_mode: {support: none}
+  check_mode: {description: Runs with C(--check)., support: full}
+  diff_mode: {description: Shows changes with C(--diff)., support: none}
 extends_documentation_fragment:
   - egi.secrets.operation.operators
   - egi.secrets.operation.product

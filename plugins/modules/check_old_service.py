@@ -17,8 +17,8 @@ options:
   until: {description: "With O(target), fail if this deadline for closing the old access is past.", type: str}
   unchanged_since: {description: Require the same secrets and lockers as in this snapshot on the controller., type: path}
 attributes:
-  check_mode: {support: full}
-  diff_mode: {support: none}
+  check_mode: {description: Runs with C(--check)., support: full}
+  diff_mode: {description: Shows changes with C(--diff)., support: none}
 extends_documentation_fragment:
   - egi.secrets.migration.old
   - egi.secrets.operation.product

@@ -24,7 +24,7 @@ options:
     default: ""
     version_added: 1.2.0
 attributes:
-  check_mode: {support: full}
+  check_mode: {description: Runs with C(--check)., support: full}
 author: EGI Cloud secret management
 """
 

@@ -13,7 +13,7 @@ description:
   - Nodes that do not respond are omitted. The task needs no token and changes nothing.
 extends_documentation_fragment: [egi.secrets.operation]
 attributes:
-  check_mode: {support: full}
+  check_mode: {description: Runs with C(--check)., support: full}
 """
 
 EXAMPLES = r"""

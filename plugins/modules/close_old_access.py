@@ -17,8 +17,8 @@ options:
   shut_out: {description: Close the old access even if users still need it., type: bool, default: false}
   copy_bundle: {description: "For the rehearsal: the copy's unseal bundle, whose root token is used.", type: str}
 attributes:
-  check_mode: {support: full}
-  diff_mode: {support: none}
+  check_mode: {description: Runs with C(--check)., support: full}
+  diff_mode: {description: Shows changes with C(--diff)., support: none}
 extends_documentation_fragment:
   - egi.secrets.operation
   - egi.secrets.migration.gnupg

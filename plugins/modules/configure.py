@@ -253,7 +253,7 @@ options:
     default: []
 extends_documentation_fragment: [egi.secrets.operation, egi.secrets.operation.login]
 attributes:
-  check_mode: {support: full}
+  check_mode: {description: Runs with C(--check)., support: full}
 """
 
 EXAMPLES = r"""

@@ -12,7 +12,7 @@ description:
   - Internal to the role reachability. A release may change it.
   - It needs no Python on the host. If the host is unreachable, the message names the runbook.
 attributes:
-  check_mode: {support: full}
+  check_mode: {description: Runs with C(--check)., support: full}
 author: EGI Cloud secret management
 """
 

@@ -27,8 +27,8 @@ options:
     required: true
   config_file: {description: A host without this file is new., type: path, required: true}
 attributes:
-  check_mode: {support: full}
-  diff_mode: {support: none}
+  check_mode: {description: Runs with C(--check)., support: full}
+  diff_mode: {description: Shows changes with C(--diff)., support: none}
 author: EGI Cloud secret management
 """
 

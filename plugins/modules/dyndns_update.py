@@ -27,8 +27,8 @@ options:
   secret: {description: Its host secret., type: str, required: true}
   address: {description: Its new IPv4 address., type: str, required: true}
 attributes:
-  check_mode: {support: full}
-  diff_mode: {support: none}
+  check_mode: {description: Runs with C(--check)., support: full}
+  diff_mode: {description: Shows changes with C(--diff)., support: none}
 author: EGI Cloud secret management
 """
 

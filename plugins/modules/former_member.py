@@ -25,8 +25,8 @@ options:
   wiped: {description: The operator has asked to wipe the host., type: bool, default: false}
   delete_backups: {description: Delete the backups and the key that decrypts them., type: bool, default: false}
 attributes:
-  check_mode: {support: full}
-  diff_mode: {support: none}
+  check_mode: {description: Runs with C(--check)., support: full}
+  diff_mode: {description: Shows changes with C(--diff)., support: none}
 author: EGI Cloud secret management
 """
 

@@ -23,8 +23,8 @@ extends_documentation_fragment:
   - egi.secrets.operation.product
 notes: [Delegate it to the active node.]
 attributes:
-  check_mode: {support: full}
-  diff_mode: {support: none}
+  check_mode: {description: Runs with C(--check)., support: full}
+  diff_mode: {description: Shows changes with C(--diff)., support: none}
 author: EGI Cloud secret management
 """
 

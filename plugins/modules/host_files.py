@@ -47,8 +47,8 @@ options:
         type: list
         elements: list
 attributes:
-  check_mode: {support: full}
-  diff_mode: {support: full}
+  check_mode: {description: Runs with C(--check)., support: full}
+  diff_mode: {description: Shows changes with C(--diff)., support: full}
 author: EGI Cloud secret management
 """
 

@@ -24,7 +24,7 @@ options:
   member: {description: Paths for M(egi.secrets.member_state)., type: dict, default: {}}
   commands: {description: The shell command of each optional part., type: dict, default: {}}
 attributes:
-  check_mode: {support: full}
+  check_mode: {description: Runs with C(--check)., support: full}
 author: EGI Cloud secret management
 """
 

@@ -33,7 +33,7 @@ extends_documentation_fragment:
   - egi.secrets.operation.operators
   - egi.secrets.operation.nodes
 attributes:
-  check_mode: {support: full}
+  check_mode: {description: Runs with C(--check)., support: full}
 """
 
 EXAMPLES = r"""

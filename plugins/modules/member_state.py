@@ -33,7 +33,7 @@ options:
     type: str
     default: ""
 attributes:
-  check_mode: {support: full}
+  check_mode: {description: Runs with C(--check)., support: full}
 author: EGI Cloud secret management
 """
 

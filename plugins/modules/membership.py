@@ -31,7 +31,7 @@ options:
   patience: {description: Seconds to wait for a temporary condition to end., type: float, default: 60.0}
 extends_documentation_fragment: [egi.secrets.operation, egi.secrets.operation.login]
 attributes:
-  check_mode: {support: full}
+  check_mode: {description: Runs with C(--check)., support: full}
 """
 
 EXAMPLES = r"""

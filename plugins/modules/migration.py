@@ -48,6 +48,7 @@ options:
 extends_documentation_fragment: [egi.secrets.operation, egi.secrets.operation.login, egi.secrets.operation.product]
 attributes:
   check_mode:
+    description: Runs with C(--check).
     support: partial
     details: As the operation that the step runs.
 """

@@ -15,7 +15,7 @@ options:
   root_token: {description: From the result of M(egi.secrets.initialise)., type: dict, required: true}
 notes: [Runs on the controller and needs no cluster.]
 attributes:
-  check_mode: {support: full}
+  check_mode: {description: Runs with C(--check)., support: full}
 author: EGI Cloud secret management
 """
 

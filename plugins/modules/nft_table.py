@@ -25,9 +25,10 @@ options:
   definition: {description: "Definition for nft, from C(table) to the closing brace.", type: str, required: true}
 attributes:
   check_mode:
+    description: Runs with C(--check).
     support: partial
     details: Without nft on the host, the definition cannot be checked, and the module reports a change.
-  diff_mode: {support: full}
+  diff_mode: {description: Shows changes with C(--diff)., support: full}
 author: EGI Cloud secret management
 """
 

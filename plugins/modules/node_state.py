@@ -41,7 +41,7 @@ options:
   recovery_record: {description: Path of the record that recover_quorum writes., type: path}
   checksum: {description: "Whether to return C(binary), which takes most of the time.", type: bool, default: true}
 attributes:
-  check_mode: {support: full}
+  check_mode: {description: Runs with C(--check)., support: full}
 author: EGI Cloud secret management
 """
 

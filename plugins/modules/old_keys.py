@@ -20,8 +20,8 @@ description:
 options:
   request: {description: What C(secrets-migration hold) should do., type: dict, required: true}
 attributes:
-  check_mode: {support: full}
-  diff_mode: {support: none}
+  check_mode: {description: Runs with C(--check)., support: full}
+  diff_mode: {description: Shows changes with C(--diff)., support: none}
 author: EGI Cloud secret management
 """
 

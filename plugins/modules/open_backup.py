@@ -33,6 +33,7 @@ options:
 notes: [Runs on the controller and needs no cluster.]
 attributes:
   check_mode:
+    description: Runs with C(--check).
     support: partial
     details: Writes the decrypted backup to O(directory) in check mode too.
 author: EGI Cloud secret management
@@ -49,7 +50,7 @@ EXAMPLES = r"""
 RETURN = r"""
 snapshot: {description: File with the snapshot., returned: success, type: str}
 bundles: {description: Files with the unseal bundles by name., returned: success, type: dict}
-taken: {description: "When it was taken, in UTC.", returned: success, type: str, sample: 2026-12-18 12:00:07}
+taken: {description: "When it was taken, in UTC.", returned: success, type: str, sample: "2026-12-18 12:00:07"}
 index: {description: Last entry of the Raft log in it., returned: success, type: int}
 approles:
   description: >-

@@ -26,8 +26,8 @@ options:
     default: false
     version_added: 1.3.0
 attributes:
-  check_mode: {support: full}
-  diff_mode: {support: none}
+  check_mode: {description: Runs with C(--check)., support: full}
+  diff_mode: {description: Shows changes with C(--diff)., support: none}
 author: EGI Cloud secret management
 """
 

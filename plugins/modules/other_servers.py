@@ -25,8 +25,8 @@ options:
   node_id: {description: Raft node id that this host must have., type: str}
   members: {description: Raft node ids of all members., type: list, elements: str, default: []}
 attributes:
-  check_mode: {support: full}
-  diff_mode: {support: none}
+  check_mode: {description: Runs with C(--check)., support: full}
+  diff_mode: {description: Shows changes with C(--diff)., support: none}
 author: EGI Cloud secret management
 """
 

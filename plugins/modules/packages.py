@@ -19,8 +19,8 @@ options:
   names: {description: "Names of the packages, without versions or patterns.", type: list, elements: str, required: true}
   start_services: {description: Whether the packages may start their services., type: bool, default: true}
 attributes:
-  check_mode: {support: full}
-  diff_mode: {support: full}
+  check_mode: {description: Runs with C(--check)., support: full}
+  diff_mode: {description: Shows changes with C(--diff)., support: full}
 author: EGI Cloud secret management
 """
 

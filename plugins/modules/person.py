@@ -36,6 +36,7 @@ options:
 extends_documentation_fragment: [egi.secrets.operation]
 attributes:
   check_mode:
+    description: Runs with C(--check).
     support: partial
     details: Cannot see the user's tokens and folders, so it may not predict a change of these.
 """

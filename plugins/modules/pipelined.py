@@ -22,6 +22,7 @@ options:
 notes: [To write a secret to a file use M(egi.secrets.host_files).]
 attributes:
   check_mode:
+    description: Runs with C(--check).
     support: partial
     details: Passes check mode to O(module), which may not support it.
 author: EGI Cloud secret management

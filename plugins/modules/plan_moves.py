@@ -25,7 +25,7 @@ options:
     elements: str
     default: []
 attributes:
-  check_mode: {support: full}
+  check_mode: {description: Runs with C(--check)., support: full}
 author: EGI Cloud secret management
 """
 

@@ -12,7 +12,7 @@ description:
   - Reads the state of the nodes and the checkers' reports, which earlier tasks have registered. Changes nothing.
 options: {}
 attributes:
-  check_mode: {support: full}
+  check_mode: {description: Runs with C(--check)., support: full}
 author: EGI Cloud secret management
 """
 

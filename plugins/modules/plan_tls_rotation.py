@@ -15,7 +15,7 @@ options:
   listeners: {description: From M(egi.secrets.tls_listeners)., type: list, elements: dict, required: true}
   older: {description: Whether certificates may be older than the served ones., type: bool, default: false}
 attributes:
-  check_mode: {support: full}
+  check_mode: {description: Runs with C(--check)., support: full}
 author: EGI Cloud secret management
 """
 

@@ -16,7 +16,7 @@ options:
   host_secrets: {description: The host secret of each generic name., type: dict, default: {}}
   addresses: {description: The address for each generic name. Default is that of its first candidate., type: dict}
 attributes:
-  check_mode: {support: full}
+  check_mode: {description: Runs with C(--check)., support: full}
 author: EGI Cloud secret management
 """
 

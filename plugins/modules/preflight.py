@@ -23,7 +23,7 @@ options:
     default: 1.0
 extends_documentation_fragment: [egi.secrets.operation, egi.secrets.operation.operators]
 attributes:
-  check_mode: {support: full}
+  check_mode: {description: Runs with C(--check)., support: full}
 """
 
 EXAMPLES = r"""

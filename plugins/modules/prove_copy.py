@@ -16,8 +16,8 @@ options:
   snapshot: {description: The old service's snapshot on the controller., type: path, required: true}
   read_all: {description: "Read each secret, and report those that cannot be written again.", type: bool, default: false}
 attributes:
-  check_mode: {support: full}
-  diff_mode: {support: none}
+  check_mode: {description: Runs with C(--check)., support: full}
+  diff_mode: {description: Shows changes with C(--diff)., support: none}
 extends_documentation_fragment:
   - egi.secrets.operation
   - egi.secrets.operation.product

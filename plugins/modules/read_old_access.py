@@ -14,8 +14,8 @@ options:
   uses: {description: Each node's record of when old logins were last used., type: list, elements: dict, default: []}
   until: {description: The deadline for closing the old access., type: str, required: true}
 attributes:
-  check_mode: {support: full}
-  diff_mode: {support: none}
+  check_mode: {description: Runs with C(--check)., support: full}
+  diff_mode: {description: Shows changes with C(--diff)., support: none}
 extends_documentation_fragment:
   - egi.secrets.operation
   - egi.secrets.operation.login

@@ -48,7 +48,7 @@ extends_documentation_fragment:
   - egi.secrets.operation.login
   - egi.secrets.operation.product
 attributes:
-  check_mode: {support: full}
+  check_mode: {description: Runs with C(--check)., support: full}
 """
 
 EXAMPLES = r"""

@@ -38,6 +38,7 @@ options:
 notes: [Runs on the controller and needs no cluster.]
 attributes:
   check_mode:
+    description: Runs with C(--check).
     support: partial
     details: Downloads to O(cache_dir) in check mode too, because the check of the hosts needs the binary.
 author: EGI Cloud secret management

@@ -15,7 +15,7 @@ options:
   new: {description: What it should use., type: str, required: true}
 notes: [Runs on the controller and needs no cluster.]
 attributes:
-  check_mode: {support: full}
+  check_mode: {description: Runs with C(--check)., support: full}
 author: EGI Cloud secret management
 """
 

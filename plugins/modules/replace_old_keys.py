@@ -21,9 +21,10 @@ options:
   audit: {description: Audit devices to enable through the API., type: list, elements: dict, default: []}
 attributes:
   check_mode:
+    description: Runs with C(--check).
     support: partial
     details: Only checks the operators' PGP keys, and returns no results.
-  diff_mode: {support: none}
+  diff_mode: {description: Shows changes with C(--diff)., support: none}
 extends_documentation_fragment:
   - egi.secrets.operation
   - egi.secrets.operation.operators

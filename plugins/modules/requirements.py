@@ -12,7 +12,7 @@ description:
   - Fails if gpg or a Python package of C(meta/requirements.txt) is missing or too old, and says how to install it.
 notes: [Runs on the controller and needs no cluster.]
 attributes:
-  check_mode: {support: full}
+  check_mode: {description: Runs with C(--check)., support: full}
 author: EGI Cloud secret management
 """
 

@@ -26,7 +26,7 @@ options:
   snapshot: {description: The snapshot on this host., type: path, required: true}
   timeout: {description: Seconds to wait for the server at each step., type: float, default: 300}
 attributes:
-  check_mode: {support: full}
+  check_mode: {description: Runs with C(--check)., support: full}
 author: EGI Cloud secret management
 """
 

@@ -42,8 +42,8 @@ options:
       own: {description: Whether it is the recipient's., type: bool, required: true}
       key: {description: The share in clear., type: str, required: true}
 attributes:
-  check_mode: {support: full}
-  diff_mode: {support: none}
+  check_mode: {description: Runs with C(--check)., support: full}
+  diff_mode: {description: Shows changes with C(--diff)., support: none}
 author: EGI Cloud secret management
 """
 

@@ -21,7 +21,7 @@ options:
   ttl: {description: Seconds for which the token is valid., type: int, default: 1800}
 extends_documentation_fragment: [egi.secrets.operation, egi.secrets.operation.keys, egi.secrets.operation.operators]
 attributes:
-  check_mode: {support: full}
+  check_mode: {description: Runs with C(--check)., support: full}
 """
 
 EXAMPLES = r"""

@@ -15,7 +15,7 @@ description:
   - Records the members that miss the rotation, and warns of them. They cannot become active until they are restarted.
 extends_documentation_fragment: [egi.secrets.operation, egi.secrets.operation.login, egi.secrets.operation.product]
 attributes:
-  check_mode: {support: full}
+  check_mode: {description: Runs with C(--check)., support: full}
 """
 
 EXAMPLES = r"""

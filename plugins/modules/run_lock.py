@@ -40,7 +40,7 @@ options:
   people: {description: Maps the subject of each operator to their name., type: dict, default: {}}
 extends_documentation_fragment: [egi.secrets.operation, egi.secrets.operation.login]
 attributes:
-  check_mode: {support: full}
+  check_mode: {description: Runs with C(--check)., support: full}
 """
 
 EXAMPLES = r"""

@@ -15,7 +15,7 @@ options:
   module: {description: Its full name. It must not have an action plugin., type: str, required: true}
   options: {description: Its options. They must not contain secrets., type: dict, required: true}
 attributes:
-  check_mode: {support: full}
+  check_mode: {description: Runs with C(--check)., support: full}
 author: EGI Cloud secret management
 """
 

@@ -21,7 +21,7 @@ options:
   complete: {description: Whether O(held) has all hosts. Otherwise nothing is revoked., type: bool, default: false}
 extends_documentation_fragment: [egi.secrets.operation, egi.secrets.operation.login]
 attributes:
-  check_mode: {support: full}
+  check_mode: {description: Runs with C(--check)., support: full}
 """
 
 EXAMPLES = r"""

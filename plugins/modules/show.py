@@ -16,7 +16,7 @@ options:
   msg: {description: A text or a list of lines., type: raw, required: true}
 notes: [Runs on the controller and needs no cluster.]
 attributes:
-  check_mode: {support: full}
+  check_mode: {description: Runs with C(--check)., support: full}
 author: EGI Cloud secret management
 """
 

@@ -24,7 +24,7 @@ extends_documentation_fragment:
   - egi.secrets.operation.keys
   - egi.secrets.operation.login
 attributes:
-  check_mode: {support: full}
+  check_mode: {description: Runs with C(--check)., support: full}
 """
 
 EXAMPLES = r"""

@@ -14,8 +14,8 @@ description:
 options:
   snapshot: {description: The old service's snapshot on the controller., type: path, required: true}
 attributes:
-  check_mode: {support: full}
-  diff_mode: {support: none}
+  check_mode: {description: Runs with C(--check)., support: full}
+  diff_mode: {description: Shows changes with C(--diff)., support: none}
 extends_documentation_fragment:
   - egi.secrets.migration.old
 """

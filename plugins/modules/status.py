@@ -14,7 +14,7 @@ options:
   clocks: {description: Result of M(egi.secrets.clocks)., type: dict}
   lock: {description: Result of M(egi.secrets.run_lock)., type: dict}
 attributes:
-  check_mode: {support: full}
+  check_mode: {description: Runs with C(--check)., support: full}
 author: EGI Cloud secret management
 """
 

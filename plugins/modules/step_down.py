@@ -16,7 +16,7 @@ options:
   node: {description: Raft node id of the node that must not be active., type: str, required: true}
 extends_documentation_fragment: [egi.secrets.operation, egi.secrets.operation.login]
 attributes:
-  check_mode: {support: full}
+  check_mode: {description: Runs with C(--check)., support: full}
 """
 
 EXAMPLES = r"""

@@ -16,9 +16,10 @@ options:
   node_bundle: {description: Path at which the other run writes the unseal bundle on that node., type: str, required: true}
 attributes:
   check_mode:
+    description: Runs with C(--check).
     support: partial
     details: Checks the operator's PGP key and the first node, and always reports a change.
-  diff_mode: {support: none}
+  diff_mode: {description: Shows changes with C(--diff)., support: none}
 extends_documentation_fragment:
   - egi.secrets.operation
   - egi.secrets.operation.operators

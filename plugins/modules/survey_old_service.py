@@ -16,8 +16,8 @@ options:
   down: {description: Old hosts that are expected to be down., type: list, elements: str, default: []}
   from_snapshot: {description: Survey the snapshot that the key holders have opened., type: bool, default: false}
 attributes:
-  check_mode: {support: full}
-  diff_mode: {support: none}
+  check_mode: {description: Runs with C(--check)., support: full}
+  diff_mode: {description: Shows changes with C(--diff)., support: none}
 extends_documentation_fragment:
   - egi.secrets.migration.old
   - egi.secrets.operation.product

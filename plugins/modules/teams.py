@@ -30,7 +30,7 @@ options:
   roles: {description: "The other declared roles: auth, name, settings.", type: list, elements: dict, default: []}
 extends_documentation_fragment: [egi.secrets.operation, egi.secrets.operation.login, egi.secrets.operation.product]
 attributes:
-  check_mode: {support: full}
+  check_mode: {description: Runs with C(--check)., support: full}
 """
 
 EXAMPLES = r"""

@@ -28,7 +28,7 @@ options:
   warn_days: {description: Warn if a certificate expires within this number of days., type: int, default: 30}
 notes: [Runs on the controller and needs no cluster.]
 attributes:
-  check_mode: {support: full}
+  check_mode: {description: Runs with C(--check)., support: full}
 author: EGI Cloud secret management
 """
 

@@ -47,7 +47,7 @@ options:
     default: {}
   patience: {description: Seconds to wait for the problems to clear., type: float, default: 0}
 attributes:
-  check_mode: {support: full}
+  check_mode: {description: Runs with C(--check)., support: full}
 author: EGI Cloud secret management
 """
 

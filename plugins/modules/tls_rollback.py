@@ -37,8 +37,8 @@ options:
   group: {description: Group of all files except the server's key., type: str, default: root}
   key_group: {description: "Group of the server's key, for O(state=restored).", type: str, default: root}
 attributes:
-  check_mode: {support: full}
-  diff_mode: {support: full}
+  check_mode: {description: Runs with C(--check)., support: full}
+  diff_mode: {description: Shows changes with C(--diff)., support: full}
 author: EGI Cloud secret management
 """
 

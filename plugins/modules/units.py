@@ -46,7 +46,7 @@ options:
         default: never
         choices: [never, once, always]
 attributes:
-  check_mode: {support: full}
+  check_mode: {description: Runs with C(--check)., support: full}
 author: EGI Cloud secret management
 """
 

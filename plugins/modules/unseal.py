@@ -26,7 +26,7 @@ options:
   leader_timeout: {description: Seconds to wait for an active node once a majority is unsealed., type: float, default: 120.0}
 extends_documentation_fragment: [egi.secrets.operation, egi.secrets.operation.keys, egi.secrets.operation.bundle]
 attributes:
-  check_mode: {support: full}
+  check_mode: {description: Runs with C(--check)., support: full}
 """
 
 EXAMPLES = r"""

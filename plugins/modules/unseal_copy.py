@@ -16,9 +16,10 @@ options:
   wait: {description: Seconds to wait for the shares of other operators., type: float, default: 600}
 attributes:
   check_mode:
+    description: Runs with C(--check).
     support: partial
     details: Contacts no node, and always reports a change.
-  diff_mode: {support: none}
+  diff_mode: {description: Shows changes with C(--diff)., support: none}
 extends_documentation_fragment:
   - egi.secrets.operation
   - egi.secrets.migration.gnupg

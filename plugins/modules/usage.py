@@ -15,7 +15,7 @@ options:
   shown: {description: Number of folders in RV(screen)., type: int, default: 10}
 extends_documentation_fragment: [egi.secrets.operation, egi.secrets.operation.login]
 attributes:
-  check_mode: {support: full}
+  check_mode: {description: Runs with C(--check)., support: full}
 """
 
 EXAMPLES = r"""

@@ -35,7 +35,7 @@ options:
   settings: {description: Content of the checker's settings file., type: dict}
   note: {description: Last sentence of the error message., type: str, default: ""}
 attributes:
-  check_mode: {support: full}
+  check_mode: {description: Runs with C(--check)., support: full}
 author: EGI Cloud secret management
 """
 

@@ -27,7 +27,7 @@ options:
   unless_worked: {description: Jobs that are skipped if their last run succeeded., type: list, elements: str, default: []}
   last: {description: Jobs that are run after the others., type: list, elements: str, default: []}
 attributes:
-  check_mode: {support: none, details: The task is skipped.}
+  check_mode: {description: Runs with C(--check)., support: none, details: The task is skipped.}
 author: EGI Cloud secret management
 """
 

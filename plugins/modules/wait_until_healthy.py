@@ -34,7 +34,7 @@ options:
     version_added: 1.4.0
 extends_documentation_fragment: [egi.secrets.operation, egi.secrets.operation.login]
 attributes:
-  check_mode: {support: full}
+  check_mode: {description: Runs with C(--check)., support: full}
 """
 
 EXAMPLES = r"""

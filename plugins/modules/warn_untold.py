@@ -13,7 +13,7 @@ description:
   - It prints the same warnings as the status. It never fails.
 notes: [Runs on the controller and needs no cluster.]
 attributes:
-  check_mode: {support: full}
+  check_mode: {description: Runs with C(--check)., support: full}
 author: EGI Cloud secret management
 """
 

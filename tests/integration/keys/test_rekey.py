@@ -390,7 +390,6 @@ def test_unseal_works_if_it_is_unknown_whether_old_or_new_shares_are_valid(rekey
     rekey.step("close", "alice", "bob").succeeded()
     rekey.copies = before
     rekey.ceremony.bundle_file.write_text(text)
-    # As if one node had been down.
     content = json.loads(text)
     assert content["pending"]["closing"]
     follower = next(name for name in rekey.names if name != rekey.leader())

@@ -22,7 +22,7 @@ def test_a_partial_network_partition_blocks_only_the_given_hosts() -> None:
     rules = ruleset("fault_1", "both", PEERS, CONTROLLER)
     assert "ip saddr { 192.0.2.11, 192.0.2.12 } drop" in rules
     assert "ip daddr { 192.0.2.11, 192.0.2.12 } drop" in rules
-    assert CONTROLLER not in rules.replace(" ", "").split(";")
+    assert rules.count(" drop") == 2
 
 
 def test_a_one_way_partition_does_not_block_the_opposite_direction() -> None:
