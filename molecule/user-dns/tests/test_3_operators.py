@@ -136,7 +136,9 @@ def test_blocking_deletes_dns_records_and_permanently_revokes_secrets_and_sessio
     page = ben.signed_in()
     assert f"The hosts of {ben.subject}" in lab.ssh(HOST, f"user-dns show {bens.fqdn}")
     run = lab.play(
-        DEPLOY, "-e", json.dumps({"user_dns_blocked_hosts": [bad.fqdn.upper()], "user_dns_blocked_users": [ben.subject]})
+        DEPLOY,
+        "-e",
+        json.dumps({"user_dns_blocked_hosts": [bad.fqdn.upper()], "user_dns_blocked_users": [ben.subject.upper()]}),
     )
     assert f"{bad.fqdn} is blocked" in run.text
     assert values(lab, bad.fqdn) == values(lab, f"x.{bad.fqdn}") == values(lab, bens.fqdn) == set()

@@ -274,7 +274,7 @@ def test_a_dns_block_that_is_missing_in_the_cluster_is_kept_and_reported(dns, us
 
 
 def test_a_block_declared_in_the_inventory_cannot_be_lifted_by_command(dns, user):
-    dns.configure(blocked_users=[user.subject])
+    dns.configure(blocked_users=[user.subject.upper()])
     try:
         assert "stays blocked in the Dynamic DNS by user_dns_blocked_users" in dns.call("unblock", user.subject)
     finally:

@@ -64,7 +64,7 @@ def _unblock_user(options: argparse.Namespace) -> int:
         report.changed += repair.end_access()  # revoke old credentials first, in case block_user was interrupted
         blocks.remove(subject)
         report.changed.append(f"The block of {subject} in the Dynamic DNS has ended. Their hosts need new secrets.")
-    if subject.lower() in map(str.lower, config().blocked_users):
+    if subject.lower() in config().blocked_users:
         report.notes.append(
             f"WARNING: {subject} stays blocked in the Dynamic DNS by user_dns_blocked_users. To end that, remove the entry "
             "and run egi.secrets.deploy.user_dns."

@@ -1,7 +1,7 @@
 """Tracks the users who are blocked by `user_dns_blocked_users` or by egi.secrets.operate.block_user.
 
 block_user creates an empty file per user. Using files means that restoring a database dump cannot unblock anyone. They are
-read on every request, so blocking needs no restart. As in the cluster, these subjects are case-insensitive.
+read on every request, so blocking needs no restart. As in the cluster, subjects are case-insensitive.
 """
 
 from __future__ import annotations
@@ -26,7 +26,7 @@ def listed() -> set[str]:
 
 def is_blocked(subject: str) -> bool:
     """Return whether a user is blocked, by the inventory or by block_user."""
-    return subject in config().blocked_users or subject.lower() in listed()
+    return subject.lower() in config().blocked_users or subject.lower() in listed()
 
 
 def add(subjects: Iterable[str]) -> None:

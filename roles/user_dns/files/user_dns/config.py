@@ -52,7 +52,7 @@ class Config:
     hosts_per_user: int
     reserved_names: list[str]
     blocked_hosts: list[str]
-    blocked_users: list[str]
+    blocked_users: list[str]  # in lower case
     acme_directory: str
     acme_email: str
     acme_eab_kid: str
@@ -70,4 +70,5 @@ def config() -> Config:
         domain["name"]: Zone(**domain | {"expire_days": int(domain.get("expire_days", 0))}, key=keys[domain["name"]])
         for domain in domains
     }
+    values["blocked_users"] = [subject.lower() for subject in values["blocked_users"]]
     return Config(zones=zones, **values)
