@@ -65,7 +65,7 @@ class Programs:
         self._login(self.person, "demo").write_data(older, data=WORKING["older_client"][0])
 
     def results(self):
-        """Run each program. They leave the stored secrets as they were."""
+        """Run each example client, and return its result. The stored secrets are unchanged afterwards."""
         return {name: _outcome(getattr(self, name)) for name in WORKING}
 
     def pipeline(self):

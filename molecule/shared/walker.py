@@ -101,7 +101,7 @@ class Walker:
         self._searched = 0.0
 
     def chain(self) -> Verdict:
-        """Kill and rerun the playbooks until they finish. Each task causes a kill when it first reports a change."""
+        """Kill the playbook the first time that each task reports a change, and rerun it, until it completes."""
         verdict = self._walk("chain", lambda: NewTask(self.lab.active() if self.walk.again_on_active else ""), once=False)
         if not verdict.problems:
             verdict.problems += self._coverage_problems(verdict.kills)

@@ -171,7 +171,7 @@
         name: team_host
         tasks_from: preflight
 
-- name: End the checks
+- name: Report the hosts that were not checked
   hosts: "{{ lookup('egi.secrets.hosts', 'vault', 'backup', 'dns', 'dyndns', 'user_dns', 'monitoring', 'team_hosts') }}"
   strategy: linear
   gather_facts: false

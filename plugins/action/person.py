@@ -31,9 +31,7 @@ class ActionModule(Operation):
         if not user:
             raise UserError("No user is given. Add -e person=<subject at Check-in>. Nothing was changed.")
         if len(options["why"].encode()) > _MAX_REASON_BYTES:
-            raise UserError(
-                f"why has more than {_MAX_REASON_BYTES} characters. Write a shorter reason. Nothing was changed."
-            )
+            raise UserError(f"why has more than {_MAX_REASON_BYTES} bytes. Write a shorter reason. Nothing was changed.")
         leader, health = active_node(arguments.connection(options))
         with session.as_operator(options, leader) as server:
             self.subject = blocks.subject_of(server, user, options["subjects"])

@@ -23,7 +23,7 @@ def defaults(sources: Iterable[str]) -> Iterator[str]:
         for file in filter(_enables_defaults_plugin, sorted(folder.glob("*.y*ml"))):
             yield (
                 f"Ansible has not read {file}, because -i names another file in that folder. Variables such as "
-                f"vault_node_fqdn have no default without it. Name the folder: -i {folder}"
+                f"vault_node_fqdn have no default without it. Pass the folder instead: -i {folder}"
             )
 
 

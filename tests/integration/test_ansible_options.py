@@ -89,7 +89,7 @@ def test_tags_in_an_importing_playbook_select_all_of_our_tasks_or_none(tmp_path,
 def test_passing_only_the_hosts_file_suggests_a_working_inventory_directory(tmp_path):
     variables = 'ansible_ssh_host: "{{ vault_node_fqdn }}"\nservice_zone: invalid'
     _, output = play(tmp_path, variables, *FIRST_TASK, playbook=BLOCK, inventory="inventory/hosts.yml")
-    folder = re.findall(r"has not read \S+/defaults.yml, .*? Name the folder: -i (\S+)", output)[0]
+    folder = re.findall(r"has not read \S+/defaults.yml, .*? Pass the folder instead: -i (\S+)", output)[0]
 
     _, again = play(tmp_path, variables, *FIRST_TASK, playbook=BLOCK, inventory=folder)
 

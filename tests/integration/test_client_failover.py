@@ -255,7 +255,7 @@ def test_a_vm_does_not_send_a_token_again_that_it_has_used_up(user, relay, fault
     assert (code, "response was lost" in journal, sum("unwrap" in path for path in relay.seen)) == (1, True, 1), journal
 
 
-def test_run_with_secrets_reports_no_theft_after_a_lost_response(user, relay, tmp_path):
+def test_run_with_secrets_reports_no_stolen_token_after_a_lost_response(user, relay, tmp_path):
     (tmp_path / "tokens").write_text(user_data(user.service, "--tokens", "app/db"))
     relay.fault_on, relay.fault = "unwrap", "lost"
     program = f"{sys.executable} {REPOSITORY}/files/delivery/run-with-secrets {tmp_path}/run true < {tmp_path}/tokens"

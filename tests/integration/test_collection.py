@@ -86,7 +86,7 @@ def test_development_files_are_not_installed(installed: Path) -> None:
     assert not (collection / "requirements.txt").exists(), "ansible-builder would take the developers' packages"
 
 
-def test_the_requirements_and_the_pages_that_messages_name_are_installed(installed: Path) -> None:
+def test_requirements_and_docs_referenced_in_messages_are_installed(installed: Path) -> None:
     collection = installed / COLLECTION
     declared = yaml.safe_load((collection / "meta/execution-environment.yml").read_text())["dependencies"]
     sources = [file for kind in ("py", "yml") for file in collection.glob(f"[pr]*/**/*.{kind}")]

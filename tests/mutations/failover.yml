@@ -806,7 +806,7 @@
 - fault: Updates without effect never end.
   promise: docs/failover.md, Updates without effect
   file: plugins/module_utils/programs/endpoint_failover/decide.py
-  old: memory.futile >= MAX_FUTILE
+  old: memory.futile >= MAX_FUTILE_UPDATES
   new: "False"
   test: tests/unit/module_utils/programs/endpoint_failover/test_aliases.py::test_updates_without_effect_stop_until_an_operator_acts
 - fault: A test update is sent although the name has moved since the last lookup

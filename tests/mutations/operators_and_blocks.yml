@@ -52,7 +52,7 @@
   file: plugins/module_utils/reconcile/guards.py
   old: if before and after and not after & (before | tested)
   new: if False
-  test: tests/integration/reconcile/test_operator_clients.py::test_user_client_list_that_drops_all_current_clients_is_refused
+  test: tests/integration/reconcile/test_operator_clients.py::test_removing_all_current_oidc_clients_of_users_is_refused
 
 - fault: A broken token entry of one user stops the block of another.
   promise: docs/runbooks/block-user.md, all other tokens were checked

@@ -80,7 +80,7 @@
   file: plugins/module_utils/common/files.py
   old: "except FileNotFoundError:"
   new: "except (FileNotFoundError, ValueError):"
-  test: tests/integration/auto_unseal/test_damage.py::test_a_damaged_file_keeps_the_node_sealed_and_is_named
+  test: tests/integration/auto_unseal/test_damage.py::test_a_damaged_file_keeps_the_node_sealed_and_is_reported
 - fault: "`auto-unseal status` says that a sealed node unseals itself"
   promise: docs/auto-unseal.md, "Commands on a node"
   file: plugins/module_utils/programs/auto_unseal/main.py

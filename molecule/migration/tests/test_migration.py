@@ -50,7 +50,7 @@ def test_new_hosts_are_prepared_and_accept_the_old_unseal_keys(scenario):
 
     assert scenario.give_keys(4, 1) == [f"{count} of 3 keys. Next holder, please.\n" for count in (1, 2)]
     assert "2 of 3 old keys were given" in scenario.run("migrate/rehearse.yml", fails=True).text
-    assert scenario.give_keys(2) == ["3 of 3 keys. They open the snapshot.\n"]
+    assert scenario.give_keys(2) == ["3 of 3 keys. The snapshot can be decrypted.\n"]
     assert scenario.lab.ssh(
         "vault-iisas", "runuser -u debian -- secrets-migration key 2>&1 < /dev/null", check=False
     ).startswith("Error")
@@ -126,7 +126,7 @@ def test_an_old_script_with_a_valid_host_secret_stops_the_cutover(scenario):
 def test_the_hosts_are_prepared_again(scenario):
     scenario.run("migrate/prepare.yml")
 
-    assert scenario.give_keys(0, 1, 2)[-1] == "3 of 3 keys. They open the snapshot.\n"
+    assert scenario.give_keys(0, 1, 2)[-1] == "3 of 3 keys. The snapshot can be decrypted.\n"
 
 
 @pytest.mark.parametrize(("reached", "message"), [("vault-infn", "one of the new hosts"), ("old-infn", "has reached old-")])

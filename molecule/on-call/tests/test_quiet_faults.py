@@ -31,7 +31,7 @@ def test_the_login_probe_passes_all_checks_on_every_node(lab: Lab) -> None:
         assert (report["error"], logins["failures"], logins["not_checked"]) == ("", [], []), node
 
 
-def test_the_sandbox_of_the_probe_can_close_a_connection_to_check_in(lab: Lab) -> None:
+def test_the_sandboxed_probe_can_reset_the_servers_connection_to_the_provider(lab: Lab) -> None:
     node, address = lab.nodes[0], lab.addresses["checkin"]
     client = f"/bin/bash -c 'exec 3<>/dev/tcp/{address}/443; ss --kill --tcp dst {address}:443; cat <&3 2>&1 | grep abort'"
     with ExitStack() as undo:

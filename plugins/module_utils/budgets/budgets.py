@@ -158,7 +158,7 @@ class _ActiveNodeRun:
         return count
 
     def _enforce(self, count: Count) -> dict[str, Any]:
-        """Block and unblock requests, and return the report."""
+        """Block the writes that exceed a quota, unblock the others, and return the report."""
         report, sent = _update_global_block(self.api, self.limits, low=self.low), self.tally.sent()
         exceeded = rules.decide(self.limits, count, sent)
         records = [asdict(stop) for stop in exceeded]

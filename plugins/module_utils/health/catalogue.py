@@ -73,7 +73,7 @@ def _results(facts: Facts) -> Iterator[Result]:
             yield from failure(f"checks/{name}.py", subject)
             continue
         if hasattr(subject, "SOURCE") and subject.SOURCE.name not in sources():
-            yield FAILED.found(f"The source of checks/{name}.py is not read: its name {subject.SOURCE.name} is in use.")
+            yield FAILED.found(f"SOURCE in checks/{name}.py is ignored: its name {subject.SOURCE.name} is in use.")
             yield NotChecked(f"checks/{name}.py")
         for rule in rules_of(subject):
             try:

@@ -47,8 +47,8 @@ def in_roles(teams: Sequence[Team], roles: Iterable[Mapping[str, Any]]) -> Itera
             yield f"The role {name} would be a second login for members of teams. Use another auth method."
         elif given & guarded:
             yield (
-                f"The role {name} has the policy {min(given & guarded)}. A member could ask with this login, and approve "
-                "with their own. Remove the policy from the role."
+                f"The role {name} has the policy {min(given & guarded)}. A member could request a secret with this role, "
+                "and approve it with a personal login. Remove the policy from the role."
             )
 
 

@@ -15,7 +15,7 @@
       - {path: "{{ backup_directory }}", state: directory, owner: "{{ __backup_user }}", mode: "0700"}
       - {path: "{{ __backup_metrics_dir }}", state: directory, owner: "{{ __backup_user }}"}
 
-- name: Continue in check mode only if the backups are installed on all hosts
+- name: In check mode, skip the rest unless all hosts have the backup program
   ansible.builtin.meta: end_role
   when:
     - ansible_check_mode

@@ -1,5 +1,5 @@
 # nginx is reloaded in each run, because an interrupted one may have written its files only. That does not interrupt requests.
-- name: Start the services and the timer of the dump, and restart those with changed files
+- name: Start the services and the database dump timer, and restart changed units
   egi.secrets.units:
     units:
       - { name: dyndns.service, files: "{{ __dyndns_server_service_files }}" }

@@ -6,7 +6,7 @@
   run_once: true
   register: __endpoint_failover_plan
 
-- name: Resolve the address of the host whose checker moves the generic names
+- name: Resolve the address of the node that will send the DNS updates
   ansible.builtin.import_role:
     name: delegation
   vars:

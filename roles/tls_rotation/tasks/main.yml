@@ -2,7 +2,7 @@
 # Needs the decision of decide.yml. If no node needs a new certificate, this only checks the served ones.
 
 # Checkers read their CA file only when a run starts. Without this, they would refuse the new certificates for up to a minute.
-- name: Start a new run of the checkers
+- name: Start a new run of the failover checkers
   ansible.builtin.include_role:
     name: endpoint_failover
     tasks_from: start-run
@@ -40,7 +40,7 @@
   run_once: true
   when: not ansible_check_mode
 
-- name: Wait until the members of this run are healthy
+- name: Wait until the nodes in this play are healthy
   egi.secrets.wait_until_healthy:
     absent: "{{ __tls_rotation_absent }}"
     tolerance: 0

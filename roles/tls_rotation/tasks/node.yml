@@ -5,7 +5,7 @@
     tasks_from: lock
 
 # No spare node is needed, because a reload does not restart the server.
-- name: Wait until the members of this run are healthy
+- name: Wait until the nodes in this play are healthy
   egi.secrets.wait_until_healthy:
     absent: "{{ __tls_rotation_absent }}"
     tolerance: 0

@@ -47,7 +47,7 @@
     - __vault_server_some_own_pairs or vault_server_state.tls.renewal is not none
     - not (__vault_server_timer_installed and __vault_server_pair_deferred)
 
-- name: Give a new node the record of the last recovery
+- name: Copy the record of the last quorum recovery to a new node
   ansible.builtin.copy:
     content: "{{ __vault_server_last_recovery }}"
     dest: "{{ __vault_server_recovery_record }}"

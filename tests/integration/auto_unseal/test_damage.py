@@ -77,7 +77,7 @@ def sealed_reason(site: Site) -> str:
         ("bundle", '{"threshold": 2}'),
     ],
 )
-def test_a_damaged_file_keeps_the_node_sealed_and_is_named(sites, server, name, content):
+def test_a_damaged_file_keeps_the_node_sealed_and_is_reported(sites, server, name, content):
     file = sites["n1"].directory / name
     file.write_text(content)
     before = sites.releases("n1")

@@ -70,7 +70,7 @@ def test_a_root_token_can_replace_an_oidc_client_that_no_longer_exists(service):
     assert (roles_of(service, "new"), roles_of(service, CLIENT)) == (ROLES, ["personal"])
 
 
-def test_user_client_list_that_drops_all_current_clients_is_refused(service):
+def test_removing_all_current_oidc_clients_of_users_is_refused(service):
     assert "none of its present clients" in apply(service, [CLIENT], ["other-service"]).refused()
     assert "personal" in roles_of(service, PORTAL)
 

@@ -51,7 +51,7 @@ def test_a_snapshot_is_restored_with_the_controllers_keys(taken, tmp_path):
         assert server.wait_until_active()["cluster_id"] == status.cluster_id
 
 
-def test_after_a_rekey_the_operator_chooses_the_keys(taken, tmp_path):
+def test_restore_after_a_rekey_requires_choosing_the_unseal_bundle(taken, tmp_path):
     ceremony, snapshot, _ = taken
     first, file = bundles.require(str(ceremony.bundle_file)), tmp_path / "unseal-bundle.json"
     later = replace(first, threshold=3, replaces=(Retired(first.bundle_id, 2, 3),))

@@ -89,7 +89,7 @@ class Dns:
         return False
 
     def play(self, playbook, *options, code=0, host=None, login=True, group=True):
-        """Run a playbook of `operate`, or tasks of roles. Return the output with single spaces."""
+        """Run an `operate.*` playbook or role tasks. Return the output with whitespace collapsed."""
         cluster = self.service.server.cluster
         node = {"vault_node_id": "one", "vault_api_address": cluster.servers[0].url, "vault_connect_address": "127.0.0.1"}
         node |= {"vault_cluster_ca_file": str(cluster.ca_file), "vault_product": "openbao"}
@@ -277,6 +277,8 @@ def test_a_block_declared_in_the_inventory_cannot_be_lifted_by_command(dns, user
     dns.configure(blocked_users=[user.subject.upper()])
     try:
         assert "stays blocked in the Dynamic DNS by user_dns_blocked_users" in dns.call("unblock", user.subject)
+        assert "has never logged in" not in dns.call("repair")
+        assert user.working_access_methods() == []
     finally:
         dns.configure()
 

@@ -265,7 +265,7 @@ def test_all_operators_run_again_after_a_kill_in_the_middle_of_a_task(lab: Shell
     assert [operator for operator, _ in lab.runs] == ["alice", "bob", "bob", "alice", "bob"]
 
 
-# --- which kills ---------------------------------------------------------------------------------------------------------
+# --- kill points ---------------------------------------------------------------------------------------------------------
 
 
 def planned(lab: ShellLab, script: str, **environment: str) -> list[str]:

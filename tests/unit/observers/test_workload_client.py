@@ -231,7 +231,7 @@ def test_at_the_end_every_key_is_read_by_retrying_clients(
     assert len(history) == 2 * 2 * KEYS
 
 
-def test_final_reads_of_a_target_that_is_down_end_at_the_deadline(
+def test_final_verification_times_out_if_the_server_is_down(
     lane: Lane, recorded_results: Callable[[], list[Request]]
 ) -> None:
     lane._port = free_port()

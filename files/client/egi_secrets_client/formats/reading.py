@@ -45,7 +45,7 @@ class FormatError(Exception):
 def read(arguments: Sequence[str], asked: Sequence[str] = (), *, binary: bool) -> dict[str, Any]:
     """Return the values from the arguments, and prompt for the keys in `asked`. For a repeated key, the last value wins."""
     if any("=" in key for key in asked):
-        raise UsageError("--ask takes only a key. You type the value at the prompt")
+        raise UsageError("--ask takes only a key, without =VALUE. It then prompts for the value")
     if not arguments and not asked:
         raise ProblemError("No values were given. After the path, write KEY=VALUE, @FILE or --ask KEY")
     if (

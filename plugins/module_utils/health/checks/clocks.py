@@ -1,4 +1,4 @@
-"""Clock differences, and Raft keys that were created while a clock was wrong."""
+"""Clock differences, and Raft TLS keys that were created while a clock was wrong."""
 
 from __future__ import annotations
 

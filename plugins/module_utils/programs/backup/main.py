@@ -22,7 +22,7 @@ from ...budgets import settings as limits
 from . import audit, copies, history, host_keys, metrics, opened, package, receive, recipients, send, storage, verify
 
 STATE = Path("/var/lib/secrets-backup")
-REQUESTED = "requested"  # a playbook creates this file in STATE. Then each run takes a backup, until a host has received one
+REQUESTED = "requested"  # flag file in STATE, created by a playbook: the job retries until another host has a new backup
 
 
 def main() -> int:

@@ -49,7 +49,7 @@ RETRY_WAIT_MIN, RETRY_WAIT_MAX = 2.0, 60.0
 LOST_WAIT_MIN, LOST_WAIT_MAX = 5.0, 300.0
 RATE_WINDOW = 600.0
 # Stop after this many rejected or ineffective updates. nsupdate.info counts them, and can delete the record for abuse.
-MAX_FUTILE = 8
+MAX_FUTILE_UPDATES = 8
 # A checker sends no update in the last seconds of its lease, because the update could arrive after the lease has expired.
 LEASE_MARGIN = 2.0
 # The value of `NameMemory.trouble` when an operator has requested a move. Do not change it: it is stored in memory.json.
@@ -414,7 +414,7 @@ def _move(s: Situation, why: str, alarms: tuple[Alarm, ...]) -> Decision:
     """Return the next step of a move, or why it must wait."""
     name, target = s.name.name, _target(s)
     if s.now - s.memory.trouble_since < _delay_before_move(s):
-        return _postpone(s, f"{why}, but not for long enough yet", alarms)
+        return _postpone(s, f"{why}, but the waiting time before a move has not passed yet", alarms)
     if not target:
         obstacle = f"{why}, but all possible target sites are down or in maintenance"
         nowhere = Alarm(f"nowhere {name}", f"{name} cannot be moved: {obstacle}.")
@@ -472,7 +472,7 @@ def _wait_for_dns(s: Situation) -> Decision:
 def _obstacle(s: Situation) -> str:
     """Return why no update may be sent now; empty if it may."""
     memory = s.memory
-    if memory.futile >= MAX_FUTILE and memory.blocked == s.account and not s.requested_site:
+    if memory.futile >= MAX_FUTILE_UPDATES and memory.blocked == s.account and not s.requested_site:
         return (
             f"{memory.wait}. No more updates are sent after {memory.futile} without effect. Correct the cause, then run "
             "egi.secrets.operate.move_endpoint"
@@ -566,7 +566,7 @@ def after_send(memory: NameMemory, reply: UpdateReply, now: float, account: str)
 
 def after_retry_request(memory: NameMemory) -> NameMemory:
     """Return the name's state with one immediate retry allowed, as an operator requested. A domain lock still applies."""
-    return replace(memory, not_before=NEVER, futile=min(memory.futile, MAX_FUTILE - 1)) if memory.blocked else memory
+    return replace(memory, not_before=NEVER, futile=min(memory.futile, MAX_FUTILE_UPDATES - 1)) if memory.blocked else memory
 
 
 def after_lock(memory: NameMemory, reply: UpdateReply, now: float) -> NameMemory:

@@ -21,9 +21,8 @@ def give_key(socket: Path) -> None:
     if state["problem"]:
         raise BackupError(state["problem"])
     complete = state["given"] == state["threshold"]
-    print(
-        f"{state['given']} of {state['threshold']} keys. {'They open the snapshot.' if complete else 'Next holder, please.'}"
-    )
+    result = "The snapshot can be decrypted." if complete else "Next holder, please."
+    print(f"{state['given']} of {state['threshold']} keys. {result}")
 
 
 def main() -> None:

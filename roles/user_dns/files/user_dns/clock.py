@@ -13,7 +13,7 @@ _LAST_RUN_FILE, _LAST_JUMP_FILE = STATE / "clock-read", STATE / "clock-jumped"
 
 
 def steady_for() -> float:
-    """Record this repair run, and return the seconds since the last clock jump (infinity if there was none)."""
+    """Record that `user-dns repair` runs now. Return the seconds since the last clock jump, or infinity."""
     for last in (_LAST_RUN_FILE, STATE / "repaired"):  # fall back to `repaired`, the only marker file up to release 1.1.0
         with suppress(FileNotFoundError):
             if abs(time.time() - last.stat().st_mtime) > JUMP:

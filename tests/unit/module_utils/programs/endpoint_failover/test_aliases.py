@@ -13,7 +13,7 @@ from ansible_collections.egi.secrets.plugins.module_utils.health.checks import n
 from ansible_collections.egi.secrets.plugins.module_utils.node.checker_reports import Report
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover import metrics, status
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.checker import Checker
-from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.decide import MAX_FUTILE
+from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.decide import MAX_FUTILE_UPDATES
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.effects import (
     Observation,
     Observe,
@@ -133,11 +133,11 @@ def test_updates_without_effect_stop_until_an_operator_acts(reply: UpdateReply, 
     checker = env.checker()
     checker.accounts = {NAME: "first"}
     sent = []
-    for _ in range(2 * MAX_FUTILE):
+    for _ in range(2 * MAX_FUTILE_UPDATES):
         sent += env.updates(checker, 30)
         env.now += 1000
     sent += env.updates(checker, 10)
-    assert len(sent) == MAX_FUTILE
+    assert len(sent) == MAX_FUTILE_UPDATES
     assert "No more updates are sent" in checker.memory.alarms[f"stuck {NAME}"].text
 
     env.reply = GOOD

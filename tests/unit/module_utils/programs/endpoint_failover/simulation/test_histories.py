@@ -50,7 +50,7 @@ def play_directed(kind: Callable[[random.Random], directed.Directed], seed: int,
 
 
 @pytest.mark.parametrize("kind", directed.EVERY, ids=lambda kind: kind.__name__)
-def test_the_invariants_hold_in_directed_histories(kind: Callable[[random.Random], directed.Directed]) -> None:
+def test_the_invariants_hold_in_scripted_fault_scenarios(kind: Callable[[random.Random], directed.Directed]) -> None:
     for seed in range(max(2, HISTORIES // 50)):
         try:
             play_directed(kind, seed)
