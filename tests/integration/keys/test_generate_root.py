@@ -374,7 +374,7 @@ def test_a_re_elected_node_still_has_its_root_token_attempt(turns: Turns) -> Non
     while turns.active is not before:
         turns.step_down()
     findings = root_token_findings([turns.record], [{"started": True, "nonce": nonce}], time.time())
-    assert "unknown attempt" not in str(findings)
+    assert "unknown attempt" not in " ".join(finding.what for finding in findings)
     result = turns.turn("bob", "alice")
     assert [message for message in result["messages"] if "still had an earlier attempt" in message]
     assert not [message for message in result["messages"] if "UNKNOWN" in message]

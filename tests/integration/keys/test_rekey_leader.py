@@ -17,6 +17,23 @@ from tests.integration.keys.test_rekey import running  # noqa: F401 - a fixture
 pytestmark = pytest.mark.long
 
 
+def test_precheck_asks_for_a_restart_only_if_a_rekey_is_needed_and_no_node_is_safe(running):  # noqa: F811
+    leader = running.leader()
+
+    for reason in ({"threshold": 3}, {"anew": True}):
+        refused = running.step("check", safe_nodes=[], **reason).refused()
+        assert re.search(r"`systemctl restart openbao.service` on (\w+)", refused)[1] in set(running.names) - {leader}
+    for allowed in ({"safe_nodes": []}, {"safe_nodes": ["n3"], "anew": True}):
+        assert not running.step("check", **allowed).succeeded()["changed"]
+    assert running.leader() == leader
+
+
+def test_advice_to_rekey_is_suppressed_during_a_rekey(running):  # noqa: F811
+    assert "operate.rekey" in running.compare(threshold=3).warnings
+    assert "operate.rekey" not in running.compare(threshold=3, in_rekey=True).warnings
+
+
+# This test is last, because it leaves n1 stopped.
 def test_the_rekey_suggests_another_node_if_raft_never_elects_the_safe_one(running, monkeypatch):  # noqa: F811
     """n1 simulates a distant site: it is a standby and the first voter, but its log is behind at each step-down."""
     if running.leader() == "n1":
@@ -41,19 +58,3 @@ def test_the_rekey_suggests_another_node_if_raft_never_elects_the_safe_one(runni
     assert min(later - first for (one, first), (other, later) in pairwise(requested) if one != other) >= 10
     begun = running.step("begin", threshold=3, safe_nodes=["n1", named]).succeeded()
     assert f"{named} was made active" in begun["messages"][0]
-
-
-def test_precheck_asks_for_a_restart_only_if_a_rekey_is_needed_and_no_node_is_safe(running):  # noqa: F811
-    leader = running.leader()
-
-    for reason in ({"threshold": 3}, {"anew": True}):
-        refused = running.step("check", safe_nodes=[], **reason).refused()
-        assert re.search(r"`systemctl restart openbao.service` on (\w+)", refused)[1] in set(running.names) - {leader}
-    for allowed in ({"safe_nodes": []}, {"safe_nodes": ["n3"], "anew": True}):
-        assert not running.step("check", **allowed).succeeded()["changed"]
-    assert running.leader() == leader
-
-
-def test_advice_to_rekey_is_suppressed_during_a_rekey(running):  # noqa: F811
-    assert "operate.rekey" in running.compare(threshold=3).warnings
-    assert "operate.rekey" not in running.compare(threshold=3, in_rekey=True).warnings

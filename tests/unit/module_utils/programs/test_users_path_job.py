@@ -31,7 +31,7 @@ def test_the_login_probe_does_not_close_the_connections_of_a_slow_server(monkeyp
     monkeypatch.setattr(provider, "disconnect", disconnect := Mock())
     busy = Mock(
         active_since=lambda: time.sleep(1.2) or "yesterday",
-        anonymous=lambda *_: time.sleep(2.5) or (200, {"data": {"auth_url": "somewhere"}}),
+        anonymous=lambda *_, **__: time.sleep(2.5) or (200, {"data": {"auth_url": "somewhere"}}),
     )
     login = {"path": "oidc", "kind": "browser", "role": "personal", "redirect_uri": "", "issuer": "", "ca": ""}
-    assert (logins.probe(busy, [login])["failures"], disconnect.called) == ([], False)
+    assert (logins.probe(busy, [login], None, every_uri=True)["failures"], disconnect.called) == ([], False)
