@@ -1,4 +1,7 @@
-"""Defines the login check's two KV entries: what to check, and the result (typed in health/reports/users_path.py)."""
+"""Defines the login check's two KV entries: what to check, and the result (typed in health/reports/users_path.py).
+
+Each stores its content as JSON in the field `record`.
+"""
 
 from __future__ import annotations
 
