@@ -118,13 +118,13 @@ class Operation(ActionBase):
         Args:
             module: its full name.
             options: its options.
-            secret: whether the options contain key shares, which must never be written to a file on the host.
+            secret: whether the options contain secrets, such as key shares, which must never be written to the host's disk.
 
         Raises:
             CeremonyError: Ansible would write them to a file.
         """
         if secret and (problem := pipelining.turn_on(self._connection)):
-            raise CeremonyError(f"No share was sent: {problem}")
+            raise CeremonyError(f"No secret was sent: {problem}")
         result: dict[str, Any] = self._execute_module(module, dict(options), task_vars=self.variables)
         result.pop("exception", None)  # an internal Ansible object; `msg` has the reason
         return result

@@ -612,7 +612,7 @@ def test_playbook_submits_shares_without_printing_them(turns: Turns, tmp_path: P
         )
         return result.stdout + result.stderr
 
-    assert "No share was sent" in " ".join(play(ANSIBLE_KEEP_REMOTE_FILES="1").split())
+    assert "No secret was sent" in " ".join(play(ANSIBLE_KEEP_REMOTE_FILES="1").split())
     assert turns.network(turns.standby, "GET", ATTEMPT)[1]["progress"] == 0
     output = play()
     assert "complete: True" in output, output[-3000:]
