@@ -7,18 +7,23 @@ import subprocess
 import threading
 import time
 import uuid
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 from dataclasses import asdict
+from itertools import groupby
 
 from bench.workload.client import RETRY_AFTER, keys
 from bench.workload.completeness import silent, unread, unserved
 from bench.workload.history import Figures, Request, figures, parse, violations
 from shared.checkin import Checkin
 from shared.lab import PROJECT, Lab, wait_for
+from shared.watch import Operation
 
 PROGRAM = PROJECT / "bench/workload/client.py"
 PERSON = "ada"
 NAME = ("name", "vault.services.lab.test", 8200)
+# A step-down can outlast a retry after a second: a standby that connects before the new active node is ready waits for
+# gRPC's backoff of about a second. This can happen twice, because the node that stepped down can win the first election.
+STEP_DOWN_INTERRUPTIONS = 2
 
 
 class Load:
@@ -203,6 +208,15 @@ class Load:
 def timed_out(error: str) -> bool:
     """Return whether the error of a user's program is a timeout."""
     return error.startswith("TimeoutError")
+
+
+def count_interruptions(operations: Iterable[Operation]) -> int:
+    """Return how often a user was interrupted in spite of one retry after a second.
+
+    Consecutive failures count as one, and timeouts are ignored, because both depend on the speed of the machine.
+    """
+    answered = [each for each in operations if not timed_out(each.retry_error)]
+    return sum(not served for served, _ in groupby(each.ok_with_retry for each in answered))
 
 
 def assert_served(seen: Figures, together: float = 30, name: float = 30) -> None:

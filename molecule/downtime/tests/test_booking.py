@@ -8,7 +8,7 @@ import pytest
 
 from shared.checkin import Checkin
 from shared.lab import wait_for
-from shared.load import timed_out
+from shared.load import STEP_DOWN_INTERRUPTIONS, count_interruptions
 from shared.rounds import Stage
 
 
@@ -52,7 +52,7 @@ def test_a_booking_is_listed_blocks_overlapping_work_and_can_be_cancelled(lab, s
     assert checker(lab)["bookings"] == []
 
 
-def test_a_booked_downtime_does_not_interrupt_users_and_the_site_can_be_restored(lab, stage, jwt):
+def test_a_booked_site_can_be_switched_off_without_interrupting_users_and_then_restored(lab, stage, jwt):
     stage.make_site_of_the_name_active()
     site = stage.site_of(stage.names[0])
     stage.ready()
@@ -71,8 +71,8 @@ def test_a_booked_downtime_does_not_interrupt_users_and_the_site_can_be_restored
         stage.user.await_success(time.monotonic(), 60)
     operations = [each for each in stage.user.operations if each.at >= began]
     assert stage.address(site) not in {each.address for each in operations if each.at >= struck}
-    # Ignore timeouts, because at a running site they only mean that this machine is overloaded.
-    assert [each for each in operations if not each.ok_with_retry and not timed_out(each.retry_error)] == []
+    assert count_interruptions(each for each in operations if each.at < struck) <= STEP_DOWN_INTERRUPTIONS
+    assert count_interruptions(each for each in operations if each.at >= struck) == 0
 
     lab.play("operate/restore_site.yml", "-e", f"site={site}", jwt=jwt)
     assert f"is answered by {site}" in lab.play("operate/move_endpoint.yml", "-e", f"to={site}").text

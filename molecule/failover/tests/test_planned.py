@@ -5,12 +5,11 @@ from __future__ import annotations
 import time
 from collections.abc import Callable
 from functools import partial
-from itertools import groupby
 
 import pytest
 
 from shared.lab import Run
-from shared.load import timed_out
+from shared.load import STEP_DOWN_INTERRUPTIONS, count_interruptions
 from shared.rounds import Stage
 
 TTL = 10  # seconds, the default of dyndns_server_ttl
@@ -29,16 +28,12 @@ def refused(stage: Stage, playbook: str, *arguments: str, jwt: str = "") -> str:
 
 
 def interruptions(stage: Stage, work: Callable[[], None]) -> int:
-    """Return how often planned work interrupts a user who retries once after a second.
-
-    Consecutive failures count as one, and timeouts are ignored, because both depend on the speed of the machine.
-    """
+    """Return how often planned work interrupts a user who retries once after a second."""
     stage.ready()
     began = time.monotonic()
     work()
     stage.user.await_success(time.monotonic(), 60)
-    answered = [each for each in stage.user.operations if each.at >= began and not timed_out(each.retry_error)]
-    return sum(not served for served, _ in groupby(each.ok_with_retry for each in answered))
+    return count_interruptions(each for each in stage.user.operations if each.at >= began)
 
 
 def test_generic_names_can_be_moved_to_another_site_and_back(stage: Stage) -> None:
@@ -73,9 +68,7 @@ def test_impossible_requests_are_refused(stage: Stage, jwt: str) -> None:
 
 def test_sites_are_drained_stopped_started_and_released_in_turn(stage: Stage, jwt: str) -> None:
     for site in ("iisas", "infn", "ifca"):
-        # Allow two interruptions: an election can outlast the user's retry, and a second one is needed if the node that
-        # stepped down wins the first.
-        assert interruptions(stage, partial(drain_stop_start_and_release, stage, site, jwt)) <= 2
+        assert interruptions(stage, partial(drain_stop_start_and_release, stage, site, jwt)) <= STEP_DOWN_INTERRUPTIONS
 
 
 def drain_stop_start_and_release(stage: Stage, site: str, jwt: str) -> None:
