@@ -349,4 +349,4 @@ def test_a_cached_login_and_its_locker_work_with_the_old_client_and_with_todays(
         assert ben.run("fedcloud secret get replaced k", AT_A_NODE) == "first"
     ben.run("fedcloud secret delete app; fedcloud secret undo app", AT_A_NODE)
     assert values() == ["in-folder", "in-locker"]
-    assert "and the locker" in ben.run("fedcloud secret logout", AT_A_NODE)
+    assert "deleted the locker" in ben.run("fedcloud secret logout", AT_A_NODE)
