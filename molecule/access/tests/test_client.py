@@ -256,7 +256,7 @@ def test_commands_use_the_cached_token_from_login_until_logout(lab: Lab, ada: Ac
     locker = {"FEDCLOUD_LOCKER_TOKEN": dan.run("fedcloud secret locker create --ttl 2h").strip()}
     dan.run("fedcloud secret put job k=v", locker)
 
-    assert "and the locker" in dan.run("fedcloud secret logout")
+    assert "deleted the locker" in dan.run("fedcloud secret logout")
 
     assert "No login found" in dan.try_run("fedcloud secret list").output
     assert dan.try_run("fedcloud secret get job", locker).code == 1
