@@ -24,6 +24,7 @@ NAME = ("name", "vault.services.lab.test", 8200)
 # A step-down can outlast a retry after a second: a standby that connects before the new active node is ready waits for
 # gRPC's backoff of about a second. This can happen twice, because the node that stepped down can win the first election.
 STEP_DOWN_INTERRUPTIONS = 2
+HANG_SECONDS = 30  # a longer outage is not explained by a busy machine
 
 
 class Load:
@@ -219,7 +220,13 @@ def count_interruptions(operations: Iterable[Operation]) -> int:
     return sum(not served for served, _ in groupby(each.ok_with_retry for each in answered))
 
 
-def assert_served(seen: Figures, together: float = 30, name: float = 30) -> None:
+def longest_interruption(operations: Iterable[Operation]) -> float:
+    """Return the seconds from the first to the last of the longest series of failed operations, including timeouts."""
+    series = (list(group) for served, group in groupby(operations, lambda each: each.ok_with_retry) if not served)
+    return max((failed[-1].at - failed[0].at for failed in series), default=0)
+
+
+def assert_served(seen: Figures, together: float = HANG_SECONDS, name: float = HANG_SECONDS) -> None:
     """Assert that the service did not hang. `Load.turned_away` finds shorter outages, and bench/upgrade.py measures them.
 
     Args:

@@ -8,7 +8,7 @@ import pytest
 
 from shared.checkin import Checkin
 from shared.lab import wait_for
-from shared.load import STEP_DOWN_INTERRUPTIONS, count_interruptions
+from shared.load import HANG_SECONDS, STEP_DOWN_INTERRUPTIONS, count_interruptions, longest_interruption
 from shared.rounds import Stage
 
 
@@ -73,6 +73,7 @@ def test_a_booked_site_can_be_switched_off_without_interrupting_users_and_then_r
     assert stage.address(site) not in {each.address for each in operations if each.at >= struck}
     assert count_interruptions(each for each in operations if each.at < struck) <= STEP_DOWN_INTERRUPTIONS
     assert count_interruptions(each for each in operations if each.at >= struck) == 0
+    assert longest_interruption(operations) < HANG_SECONDS
 
     lab.play("operate/restore_site.yml", "-e", f"site={site}", jwt=jwt)
     assert f"is answered by {site}" in lab.play("operate/move_endpoint.yml", "-e", f"to={site}").text

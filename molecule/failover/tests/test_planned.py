@@ -9,7 +9,7 @@ from functools import partial
 import pytest
 
 from shared.lab import Run
-from shared.load import STEP_DOWN_INTERRUPTIONS, count_interruptions
+from shared.load import HANG_SECONDS, STEP_DOWN_INTERRUPTIONS, count_interruptions, longest_interruption
 from shared.rounds import Stage
 
 TTL = 10  # seconds, the default of dyndns_server_ttl
@@ -33,7 +33,9 @@ def interruptions(stage: Stage, work: Callable[[], None]) -> int:
     began = time.monotonic()
     work()
     stage.user.await_success(time.monotonic(), 60)
-    return count_interruptions(each for each in stage.user.operations if each.at >= began)
+    operations = [each for each in stage.user.operations if each.at >= began]
+    assert longest_interruption(operations) < HANG_SECONDS
+    return count_interruptions(operations)
 
 
 def test_generic_names_can_be_moved_to_another_site_and_back(stage: Stage) -> None:

@@ -11,7 +11,8 @@ import pytest
 
 from bench.workload.client import keys
 from bench.workload.history import Figures, Gap, Request
-from shared.load import Load, assert_served
+from shared.load import Load, assert_served, count_interruptions, longest_interruption
+from shared.watch import Operation
 
 BEGIN, END = 100.0, 130.0
 LANES = {"vault-a": True, "vault-b": True, "vault-a-at-once": False, "vault-b-at-once": False}
@@ -149,3 +150,12 @@ def test_a_request_counts_as_rejected_only_while_the_cluster_is_available(error:
     second = replace(write("vault-a", BEGIN + 2, "refused"), error=error, retry=True)
     others = [write("vault-b", BEGIN), write("vault-b", BEGIN + 1.5, other), write("vault-b", BEGIN + 3)]
     assert load([first, second, *others]).turned_away() == [second] * expected
+
+
+@pytest.mark.parametrize(("seconds", "count", "longest"), [("....", 0, 0), (".xx..xxxx.", 2, 3), (".ttttt", 0, 4)])
+def test_timeouts_lengthen_an_interruption_but_do_not_count_as_one(seconds, count, longest):
+    errors = {".": "", "x": "HTTP 500", "t": "TimeoutError"}
+    operations = [Operation(at, 0, "", errors[each], 0, "", errors[each]) for at, each in enumerate(seconds)]
+
+    assert count_interruptions(operations) == count
+    assert longest_interruption(operations) == longest
