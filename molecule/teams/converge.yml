@@ -15,10 +15,10 @@
         content: |
           [Service]
           User=www-data
-          RuntimeDirectory=story-web
+          RuntimeDirectory=scenario-web
           ExecStart=sleep infinity
-          ExecReload=install -m 600 /etc/team-host/tls/web/certificate.pem /etc/team-host/tls/web/key.pem /run/story-web/
-        dest: /etc/systemd/system/story-web.service
+          ExecReload=install -m 600 /etc/team-host/tls/web/certificate.pem /etc/team-host/tls/web/key.pem /run/scenario-web/
+        dest: /etc/systemd/system/scenario-web.service
         mode: "0644"
 
     - name: Start that service

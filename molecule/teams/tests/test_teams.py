@@ -142,7 +142,7 @@ def test_a_host_installs_a_tls_key_that_members_cannot_read(lab: Lab, host: str)
     for _ in range(2):
         shell(lab, "ada", f"{make}; bao kv put {path} certificate=@certificate.pem key=@key.pem", host)
         lab.ssh(host, "systemctl reset-failed team-host; systemctl start team-host")
-        assert lab.ssh(host, "cmp /srv/ada/key.pem /run/story-web/key.pem && echo same") == "same\n"
+        assert lab.ssh(host, "cmp /srv/ada/key.pem /run/scenario-web/key.pem && echo same") == "same\n"
     assert "permission denied" in shell(lab, "ada", f"bao kv get {path}", check=False)
     assert (
         lab.ssh(host, "runuser -u debian -- cat /etc/team-host/tls/web/key.pem /etc/team-host/secret-id", check=False) == ""
