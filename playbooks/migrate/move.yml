@@ -29,7 +29,7 @@
   become: true
   any_errors_fatal: true
   tasks:
-    - name: Require the operators' addresses
+    - name: Fail if the operators' IP addresses are not set
       ansible.builtin.import_role:
         name: migration
         tasks_from: require-addresses
@@ -53,7 +53,7 @@
         name: migration
         tasks_from: check-old-scripts
 
-    - name: Write the firewall, without loading it
+    - name: Write the firewall rules, without loading them
       ansible.builtin.import_role:
         name: migration
         tasks_from: install-fence
@@ -71,7 +71,7 @@
       egi.secrets.check_input:
       run_once: true
 
-    - name: Require the old hosts
+    - name: Check the groups of old and new hosts
       ansible.builtin.import_role:
         name: migration
         tasks_from: require-old-hosts
@@ -134,7 +134,7 @@
             name: migration
             tasks_from: replace-keys
 
-        - name: Compare every secret with the snapshot, and wait until all nodes vote
+        - name: Compare every secret with the snapshot, and wait until all nodes are voters
           egi.secrets.prove_copy:
             bundle: "{{ migration_converted.bundle }}"
             snapshot: "{{ migration_snapshot_file }}"

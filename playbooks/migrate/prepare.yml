@@ -39,7 +39,7 @@
           certificate files, and change to ACME afterwards (docs/acme.md). Nothing was changed.
         quiet: true
 
-    - name: Require the operators' addresses
+    - name: Fail if the operators' IP addresses are not set
       ansible.builtin.import_role:
         name: migration
         tasks_from: require-addresses
@@ -69,7 +69,7 @@
     - name: Check the old service, and take a snapshot to test the keys with
       when: not migration_given_snapshot
       block:
-        - name: Require the old hosts
+        - name: Check the groups of old and new hosts
           ansible.builtin.import_role:
             name: migration
             tasks_from: require-old-hosts
@@ -112,7 +112,7 @@
       vars:
         migration_next: {state: copy}
 
-    - name: Write the firewall
+    - name: Write the firewall rules
       ansible.builtin.import_role:
         name: migration
         tasks_from: install-fence

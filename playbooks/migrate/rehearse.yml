@@ -21,7 +21,7 @@
       egi.secrets.check_input:
       run_once: true
 
-    - name: Require the old hosts
+    - name: Check the groups of old and new hosts
       ansible.builtin.import_role:
         name: migration
         tasks_from: require-old-hosts

@@ -24,7 +24,7 @@
         options: { lose_writes: bool }
       run_once: true
 
-    - name: Require the old hosts
+    - name: Check the groups of old and new hosts
       ansible.builtin.import_role:
         name: migration
         tasks_from: require-old-hosts

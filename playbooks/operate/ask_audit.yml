@@ -51,7 +51,7 @@
         name: vault_server
         tasks_from: declare-audit
 
-    - name: Require an audit file
+    - name: Fail if no audit device writes to a file
       ansible.builtin.assert:
         that: vault_server_audit_files | length > 0
         fail_msg: vault_server_audit_devices has no device with a file_path. Search where its devices log to, such as syslog.

@@ -45,7 +45,7 @@
         options: { lost: str, fenced: str }
       run_once: true
 
-    - name: Check that the lost hosts are named
+    - name: Check that the operator has listed the lost hosts
       ansible.builtin.assert:
         that:
           - lost_hosts | length > 0
@@ -93,7 +93,7 @@
         src: "{{ profile.paths.config_dir }}/{{ profile.config_file }}"
       register: configuration
 
-    - name: Check that all other members are named
+    - name: Check that all other members are listed as lost
       ansible.builtin.assert:
         that: unnamed | length == 0
         fail_msg: >-
@@ -114,7 +114,7 @@
       vars:
         active: "{{ vault_server_state.server.leader.is_self | default(false) }}"
 
-    - name: Check that the lost hosts were examined
+    - name: Check that each reachable lost host was searched for data
       ansible.builtin.assert:
         that: unknown | length == 0
         fail_msg: >-

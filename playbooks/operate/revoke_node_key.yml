@@ -26,7 +26,7 @@
         options: { node: str }
       run_once: true
 
-    - name: Check that a node is named
+    - name: Check that a node is given
       ansible.builtin.assert:
         that: node | default('') in nodes
         fail_msg: "Name the host whose disk was stolen: -e node=<host>. Hosts: {{ nodes | join(', ') }}. Nothing was changed."

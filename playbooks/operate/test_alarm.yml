@@ -30,7 +30,7 @@
         tasks_from: find
       when: node is undefined
 
-    - name: Require a node
+    - name: Fail if the selected host is not a node
       ansible.builtin.assert:
         that: __test_alarm_node in ansible_play_hosts_all
         fail_msg: "node is '{{ __test_alarm_node }}'. Set it to one of {{ ansible_play_hosts_all | join(', ') }}. Nothing was changed."

@@ -23,7 +23,7 @@ class ActionModule(migration_step.MigrationStep):
         state = self.call_key_holder({"do": "status"})
         if state["given"] < state["threshold"]:
             raise MigrationError(
-                f"{state['given']} of {state['threshold']} old keys were given. Each holder runs `sudo secrets-migration "
-                f"key` on {self._task.delegate_to}. Nothing was changed."
+                f"{state['given']} of {state['threshold']} old unseal keys were submitted. Each holder must run "
+                f"`sudo secrets-migration key` on {self._task.delegate_to}. Nothing was changed."
             )
         return {"changed": False}

@@ -48,6 +48,6 @@ def _require_unchanged(options: dict[str, Any]) -> None:
         changes = records.compare(server, Path(options["unchanged_since"])).changes
     if changes:
         raise MigrationError(
-            f"The old service has changed after it was closed: {changes}. Somebody writes from "
+            f"The old service has changed after user access was blocked: {changes}. A client is writing from "
             "migration_operator_addresses, or through a port that is not in migration_old_ports."
         )

@@ -65,7 +65,9 @@ class ActionModule(Operation):
         if options["concurrency"] < 1:
             raise ReconcileError(f"concurrency is {options['concurrency']}: set it to 1 or more.")
         if options["isolated"] and not options["bundle"]:
-            raise ReconcileError("isolated skips the test of the operators' login, so it needs the root token in bundle.")
+            raise ReconcileError(
+                "The option `isolated` skips the test of the operators' login, so `bundle` must contain the root token."
+            )
         if options["validate_only"]:
             problems = [*declaration.policy_problems(), *operator_clients.problems(declared, options["operator_client_ids"])]
             if problems:

@@ -66,7 +66,7 @@ class ActionModule(Operation):
             outcome = "would be unblocked" if blocked else "is not blocked"
             return {"changed": blocked, "state": state, "messages": [f"{subject} {outcome}."]}
         if state == "blocked" and blocks.is_complete(server, subject) and not all_wrapped:
-            outcome = "is already blocked. Without --check, the run also looks for tokens that are left"
+            outcome = "is already blocked. Without --check, the run also looks for remaining tokens"
             return {"changed": False, "state": state, "messages": [f"{subject} {outcome}."]}
         after = "blocked" if blocks.stays_blocked(server, subject) else state
         return {"changed": True, "state": after, "messages": [f"{subject} would be {state}."]}

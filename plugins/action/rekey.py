@@ -51,7 +51,10 @@ class ActionModule(Operation):
             outcome = rekey.run(options, product, apis, request, "begin", check_mode=False)
             outcome.changed, outcome.messages = True, [moved, *outcome.messages]
         if keys_missing:
-            outcome.changed, outcome.messages = True, ["The nodes would get keys, and new shares would be made."]
+            outcome.changed, outcome.messages = (
+                True,
+                ["The nodes would get auto-unseal keys, and new shares would be generated."],
+            )
         return ({"failed": True, "msg": outcome.problem} if outcome.problem else {}) | {
             "changed": outcome.changed,
             "bundle": outcome.bundle.render(),

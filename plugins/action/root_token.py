@@ -30,7 +30,7 @@ class ActionModule(Operation):
         if options["state"] == "absent":
             return root_grant.discard(apis, record, options["gnupg_homes"], path)
         if record is None or not record.message:
-            raise CeremonyError("The server has made no root token yet: shares are missing.")
+            raise CeremonyError("The server has not generated the root token yet, because it needs more shares.")
         key = root_shares.recipient_key(
             record.operator, arguments.operators(options), bundle.require(options["bundle_file"])
         )

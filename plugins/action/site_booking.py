@@ -41,12 +41,16 @@ class ActionModule(SiteOperation):
         if options["state"] == "booked":
             messages.append(_unseal_hint(options))
         elif options["state"] == "pruned":
-            messages = [f"Cancelled, because the site has left: {each}." for each in before if each not in after]
+            messages = [
+                f"Cancelled, because the site is no longer in the inventory: {each}." for each in before if each not in after
+            ]
         elif options["state"] == "cancelled":
             messages = [f"Cancelled: {each}." for each in before if each not in after] + messages or ["Nothing is booked."]
         else:
             messages += [
-                f"It stays drained for that. {bookings.cancel_advice(each)}" for each in own if each.is_active(health.second)
+                f"The site stays drained for that downtime. {bookings.cancel_advice(each)}"
+                for each in own
+                if each.is_active(health.second)
             ]
         if self.check_mode and after != before:
             messages.append("This is what would happen. Nothing was changed.")

@@ -23,7 +23,7 @@ class ActionModule(Operation):
     def operate(self, options: dict[str, Any]) -> dict[str, Any]:
         """Find the largest folders of users and VOs."""
         if options["shown"] < 1:
-            raise UserError(f"The number of folders is {options['shown']}. Write 1 or more.")
+            raise UserError(f"The number of folders to show is {options['shown']}. Set it to 1 or more.")
         leader, _ = active_node(arguments.connection(options))
         try:
             # Use an anonymous temporary file, so that nothing is left on disk if the run is killed.

@@ -50,7 +50,8 @@ def main() -> None:
         module.fail_json(msg="The program with the old keys has ended. Read `journalctl -u secrets-migration-keys`.")
     if response is None:
         module.fail_json(
-            msg="The first new node has no old keys. Run egi.secrets.migrate.prepare, and ask the holders to enter them."
+            msg="The first new node has no old unseal keys. Run egi.secrets.migrate.prepare, and ask the holders to "
+            "submit them."
         )
     if response["problem"]:
         module.fail_json(msg=f"{response['problem']}.")

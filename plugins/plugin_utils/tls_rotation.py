@@ -53,8 +53,8 @@ def external_problems(results: Iterable[Mapping[str, Any]], phase: str) -> list[
         if state["certificate"] and state["errors"]:
             reasons = "; ".join(state["errors"].values())
             problems.append(
-                f"{state['node']} is not accepted with the CAs in {variable}: {reasons}. Keep its current CA in that file "
-                "until it has a certificate of another one."
+                f"The certificate of {state['node']} cannot be verified with the CAs in {variable}: {reasons}. "
+                "Keep its current CA in that file until it has a certificate of another one."
             )
         elif not state["certificate"] and phase == "drop":
             problems.append(

@@ -56,12 +56,12 @@ def leftover_words(arguments: Iterable[str], options: Collection[str]) -> Iterat
         if parsed.pop("_raw_params", None) is not None:
             name, equals, value = argument.partition("=")
             if not equals or not name.isidentifier():
-                yield Finding("An -e has words without a name. Write -e name=value.", fatal=True)
+                yield Finding("An argument of -e has no variable name. Write -e name=value.", fatal=True)
             else:
                 form = values.option(name, value if name in options and len(parsed) == 1 else "two words")
                 yield Finding(f"Ansible cuts a value at its first space: see -e {name}=. Write {form}.", fatal=True)
         for name in seen & parsed.keys():
-            yield Finding(f"-e {name}= is given twice. The last one counts.", fatal=False)
+            yield Finding(f"-e {name}= is given twice. Only the last value is used.", fatal=False)
         seen |= parsed.keys()
 
 
@@ -167,4 +167,4 @@ def _unknown_names(names: Iterable[str], known: Collection[str], own: Iterable[s
 
 
 def _own_variable_hint(name: str) -> str:
-    return f"If {name} is your own, add it to {OWN}."
+    return f"If {name} is your own variable, add it to {OWN}."

@@ -144,7 +144,7 @@ def test_a_vm_reports_an_expired_token(service: Configured, tmp_path: Path) -> N
 
     code, journal = vm.start()
 
-    assert (code, "too late" in journal) == (1, True), journal
+    assert (code, "not used in time" in journal) == (1, True), journal
 
 
 def test_the_user_learns_whether_the_secrets_were_opened(service: Configured, tmp_path: Path) -> None:

@@ -110,7 +110,7 @@ def test_certificates_of_external_services_are_checked(old: Authority) -> None:
     strange = {"node": "Check-in", "certificate": {}, "errors": {"checkin.test": "unable to get local issuer certificate"}}
     rejected = {"listeners": [strange | {"certificate": {"serial": "1"}}], "item": peer}
     assert (
-        "Check-in is not accepted with the CAs in vault_config_issuer_ca_file"
+        "Check-in cannot be verified with the CAs in vault_config_issuer_ca_file"
         in tls.external_problems([rejected], "trust")[0]
     )
     silent = {"listeners": [strange | {"certificate": None, "errors": {"": "timed out"}}], "item": peer}

@@ -118,7 +118,7 @@ def test_a_backup_is_taken_before_auto_unseal_is_enabled(scenario: Scenario) -> 
 
 def test_a_rekey_enables_auto_unseal_without_a_restart(scenario: Scenario, lab: Lab) -> None:
     servers = [scenario.faults.server_pid(node) for node in lab.nodes]
-    assert "The nodes would get keys" in scenario.play(REKEY, "--check").text
+    assert "would get auto-unseal keys" in scenario.play(REKEY, "--check").text
 
     assert "hold 2 shares each, and unseal themselves" in scenario.play(REKEY).text
 

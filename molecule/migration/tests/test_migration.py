@@ -49,7 +49,7 @@ def test_new_hosts_are_prepared_and_accept_the_old_unseal_keys(scenario):
     assert [scenario.reaches("vm-job", node) for node in scenario.lab.nodes] == [False] * 3
 
     assert scenario.give_keys(4, 1) == [f"{count} of 3 keys. Next holder, please.\n" for count in (1, 2)]
-    assert "2 of 3 old keys were given" in scenario.run("migrate/rehearse.yml", fails=True).text
+    assert "2 of 3 old unseal keys" in scenario.run("migrate/rehearse.yml", fails=True).text
     assert scenario.give_keys(2) == ["3 of 3 keys. The snapshot can be decrypted.\n"]
     assert scenario.lab.ssh(
         "vault-iisas", "runuser -u debian -- secrets-migration key 2>&1 < /dev/null", check=False
@@ -92,7 +92,7 @@ def test_the_rehearsal_fails_until_ldap_auth_is_removed_and_always_cleans_up(sce
             wait_for(lambda: len(written()) > before, 60, "a write after the rehearsal")
 
     print(run.output)
-    for expected in ("Every secret is there", MANY_KEYS, "Not tried", "Closed on the copy: auth:userpass"):
+    for expected in ("Every secret is there", MANY_KEYS, "Not tested", "Closed on the copy: auth:userpass"):
         assert expected in run.text
     assert all(f"{node} is closed to users" in run.text for node in scenario.lab.nodes)
     assert scenario.lab.ssh("old-infn", "nft list tables; ls /etc/secrets-migration*", check=False) == "", (

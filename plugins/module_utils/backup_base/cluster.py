@@ -130,7 +130,9 @@ def ask(settings: Settings, member: Member, method: str, path: str, body: Mappin
     try:
         return ask(settings, member, method, path, body)
     except BackupError as error:
-        raise BackupError(f"{refusal}. Run egi.secrets.deploy.config. At its public address: {error}") from None
+        raise BackupError(
+            f"{refusal}. Run egi.secrets.deploy.config. The request to its public address also failed: {error}"
+        ) from None
 
 
 def ssh_family(settings: Settings, name: str) -> str:

@@ -67,7 +67,7 @@ def added(booked: Sequence[Booking], new: Booking, now: float, notice: float) ->
     for other in others:
         if other.overlaps(new.start if other.site == new.site else new.drain, new.end):
             why = (
-                "Give the same start to change it."
+                "To change that booking, give its start time in -e start."
                 if other.site == new.site
                 else "Two sites must not be down at the same time."
             )

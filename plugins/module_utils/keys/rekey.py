@@ -357,7 +357,7 @@ class _Run:
         """
         other = "old" if refused == "new" else "new"
         if submitted.wrong:
-            message = f"The {refused} shares are not valid. The {other} ones are tried."
+            message = f"The {refused} shares are not valid. This run now tries the {other} ones."
         else:
             message = (
                 f"{self.leader.node.name} refused the {refused} shares that were submitted so far: they are not valid, or "

@@ -76,7 +76,9 @@ def unseal_all(apis: list[Api], bundle: Bundle, homes: list[str], seconds: float
             _check_numbers(states, bundle)
             return
         if len(sealed) == len(states):
-            raise MigrationError("No new node is unsealed any more.")
+            raise MigrationError(
+                "No new node is unsealed any more. The rehearsal or the cutover may have failed: check its output."
+            )
         if time.monotonic() > resubmit_at and (
             not resubmit_at or any(each.status and not each.status.progress for each in sealed)
         ):

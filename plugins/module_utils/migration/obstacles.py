@@ -102,14 +102,17 @@ def _policy_problems(facts: Facts, target: Target) -> Iterator[str]:
 def _mount_problems(facts: Facts, target: Target) -> Iterator[str]:
     secrets = facts["mounts"].get("secrets")
     if secrets and secrets["version"] != "1":
-        yield "secrets/ is KV version 2, and EGI's clients need version 1. Move it first: `secrets move`."
+        yield "secrets/ is KV version 2, but EGI's clients need version 1. Rename the mount first: `vault secrets move`."
     if MOUNT in facts["mounts"]:
-        yield f"{MOUNT}/ exists, and the new service keeps its own records there. Move it first: `secrets move`."
+        yield f"{MOUNT}/ exists, but the new service needs that path. Rename the mount first: `vault secrets move`."
     for kind, key, command in (("mount", "mounts", "secrets"), ("auth", "auth", "auth")):
         for path, found in facts[key].items():
             declared = target.objects.get(f"{kind}:{path}", found)["type"]
             if declared != found["type"]:
-                yield f"{kind}:{path} has the type {found['type']}, and {declared} is declared. Move it: `{command} move`."
+                yield (
+                    f"{kind}:{path} has the type {found['type']}, but the inventory declares {declared}. Rename it first: "
+                    f"`vault {command} move`."
+                )
 
 
 def _name_conflicts(facts: Facts, target: Target) -> Iterator[str]:

@@ -20,14 +20,17 @@ _TOPICS = {
     ),
     "login_mfa": (
         "Login MFA enforcements",
-        "They stay, but the playbooks, jobs and fedcloud cannot send a second factor. If one applies to their logins: "
-        "`vault delete identity/mfa/login-enforcement/<name>`.",
+        "They are migrated, but the playbooks, jobs and fedcloud cannot send a second factor. If one applies to their "
+        "logins: `vault delete identity/mfa/login-enforcement/<name>`.",
     ),
-    "password_policies": ("Password policies", "They stay. To remove one: `vault delete sys/policies/password/<name>`."),
+    "password_policies": (
+        "Password policies",
+        "They are migrated. To remove one: `vault delete sys/policies/password/<name>`.",
+    ),
     "oidc_keys": (
         "OIDC signing keys",
-        "They stay, but after close_old_access only a declared policy can allow users to get identity tokens. To remove "
-        "one: `vault delete identity/oidc/key/<name>`.",
+        "They are migrated, but after close_old_access only a declared policy can allow users to get identity tokens. "
+        "To remove one: `vault delete identity/oidc/key/<name>`.",
     ),
     "audited_headers": (
         "Audited request headers",
@@ -40,8 +43,9 @@ _TOPICS = {
     ),
     "key_rotation": (
         "Automatic rotation of the encryption key",
-        "It stays, and also happens while a node is down (see docs/runbooks/rotate-encryption-key.md). To restore the "
-        "default: `vault write sys/rotate/config interval=0 max_operations=3865470566`.",
+        "This setting is migrated, and also rotates the key while a node is down (see "
+        "docs/runbooks/rotate-encryption-key.md). To restore the default: "
+        "`vault write sys/rotate/config interval=0 max_operations=3865470566`.",
     ),
 }
 

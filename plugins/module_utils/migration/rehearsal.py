@@ -57,7 +57,7 @@ def _count_strings(content: object) -> int:
 def leases_not_tried(server: Server) -> list[str]:
     """Return a note that the rehearsal could not test revoking leases in external systems, if there are such leases."""
     mounts = ", ".join(facts.lease_mounts(server))
-    return [f"Not tried, because the copy cannot reach other systems: revoking the leases in {mounts}."] if mounts else []
+    return [f"Not tested, because the copy cannot reach other systems: revoking the leases in {mounts}."] if mounts else []
 
 
 def remaining_credentials(server: Server) -> list[str]:

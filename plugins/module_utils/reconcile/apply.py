@@ -110,7 +110,7 @@ class Run:
         if self.isolated:
             skipped = [f"the settings of auth/{each.ident.name}" for each in declared if self._skips(each)]
             untried = ", ".join([*skipped, "the test of the operators' login"])
-            notes.append(f"Not tried, because the server cannot reach the identity provider: {untried}.")
+            notes.append(f"Not tested, because the server cannot reach the identity provider: {untried}.")
         managed = plans.with_names(ledger.managed, [each.ident for each in declared], vos)
         changed = plan.changes or plans.without_removed(managed, plan) != stored.managed
         if changed and not check_mode:

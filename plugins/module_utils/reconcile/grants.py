@@ -84,7 +84,7 @@ def find(
         if policies := sorted(filter(gives_access, assigned)):
             grants.append(Grant(ident, f"gives the policy {', '.join(policies)}", path))
         elif content.get("allowed_policies_glob") or content.get("allowed_entity_aliases"):
-            grants.append(Grant(ident, "makes tokens with other policies or entities", path))
+            grants.append(Grant(ident, "can create tokens with other policies or entities", path))
         elif ident.startswith("role:") and ident[5:].rpartition("/")[0] in with_groups:
             grants.append(Grant(ident, "logs users in with the groups of their VOs", path))
     for entity_id, entity in entities.items():

@@ -21,7 +21,7 @@ from ..programs.backup import places
 NAME = "restore-secrets"  # name of the policy and the AppRole, which exist only during the restore
 _SAFE_SEGMENT_RE = re.compile(r"[\w .@:…-]+")  # a path segment that is safe to put into a policy
 _RESTORE_BESIDE_HINT = (
-    "If a kept secret was overwritten, run this again with -e beside=true, which restores it under another name."
+    "To get the old value of an existing secret, run this again with -e beside=true, which restores it under another name."
 )
 
 

@@ -148,7 +148,7 @@ def _cluster(facts: Facts) -> str:
     if active is None or active.autopilot is None:
         by_api = [node.node for node in facts.nodes if node.serves and "active" in (node.state, node.api_role)]
         return (
-            f"{by_api[0]} is the active node. Its members are not known."
+            f"{by_api[0]} is the active node. The list of members could not be read."
             if by_api
             else "No node that was reached is active."
         )

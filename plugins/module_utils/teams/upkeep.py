@@ -44,7 +44,9 @@ def create_keys(server: Server, teams: Sequence[Team]) -> list[str]:
         elif key["type"] != kind:
             raise ReconcileError(f"The key {name} exists with the type {key['type']}, not {kind}. Declare another name.")
         elif key["exportable"] or key["allow_plaintext_backup"] or key.get("imported_key"):
-            raise ReconcileError(f"Somebody may have a copy of the key {name}. Declare a new key in its place.")
+            raise ReconcileError(
+                f"The key {name} can be exported or was imported, so a copy may exist. Declare a new key in its place."
+            )
     return created
 
 

@@ -4,7 +4,7 @@
     name: vault_server
     tasks_from: download-release
 
-- name: Copy the binary to verify backups with
+- name: Copy the server's binary, which is needed to verify backups
   ansible.builtin.copy:
     src: "{{ vault_server_release.path }}"
     dest: "{{ __backup_binary }}"

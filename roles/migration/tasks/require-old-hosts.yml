@@ -1,4 +1,4 @@
-- name: Require the old hosts, and all new ones
+- name: Fail if the old hosts are not in their own group, or if --limit is used
   ansible.builtin.assert:
     that:
       - __migration_old | length > 0

@@ -40,7 +40,7 @@
   run_once: true
   when: vault_cluster_init.messages | length > 0
 
-- name: Fail if the cluster has not stored the numbers of the new shares
+- name: Fail if the cluster has not stored the new threshold and share count
   ansible.builtin.fail:
     msg: "{{ vault_cluster_init.msg }}"
   run_once: true

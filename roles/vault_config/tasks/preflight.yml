@@ -1,5 +1,5 @@
 ---
-- name: Validate the configuration, unless nothing is configured
+- name: Validate the configuration, if an identity provider is set
   when: vault_config_issuer | length > 0
   block:
     - name: Validate the settings of the auth methods

@@ -1,5 +1,5 @@
 # Updates only the firewall, on a member that has left the group vault and still votes. The caller delegates these tasks.
-- name: Write the firewall
+- name: Write the firewall rules
   egi.secrets.host_files:
     files:
       - path: "{{ __vault_server_firewall_file }}"

@@ -1,5 +1,5 @@
 # Clients must trust a new CA before a server uses it.
-- name: Check that the CA does not change in one step
+- name: Fail if the CA would be replaced without a rotation
   egi.secrets.validate:
     what: ca
   when: not __vault_server_tls_installed

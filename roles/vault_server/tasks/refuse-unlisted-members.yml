@@ -1,7 +1,7 @@
 - name: Wait until autopilot no longer lists removed members
   ansible.builtin.import_tasks: wait-for-members.yml
 
-- name: Refuse to block a live member that is not in the inventory
+- name: Fail if the firewall would block a running member that is not in the inventory
   ansible.builtin.assert:
     that: __vault_server_unlisted_members | length == 0
     fail_msg: >-

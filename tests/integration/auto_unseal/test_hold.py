@@ -23,7 +23,7 @@ def test_a_manual_seal_pauses_auto_unseal_until_operators_unseal_the_server(tmp_
 
         service.client().write("sys/seal", {})
 
-        wait_for(lambda: "It waits for the operators" in site.log("watch"), 60, lambda: site.log("watch"))
+        wait_for(lambda: "Operators must unseal it" in site.log("watch"), 60, lambda: site.log("watch"))
         assert not allowed.exists()
         assert "Auto-unseal resumes when operators unseal it" in site.run("release").stderr
         service.client().write("sys/unseal", {"key": service.share})

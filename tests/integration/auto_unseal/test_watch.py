@@ -158,7 +158,7 @@ def test_a_crash_a_normal_stop_and_a_wrong_share_do_not_keep_a_node_sealed(servi
     rollback = service.sites["n1"].directory / "rollback"
     rollback.mkdir()
     service.cluster["n1"].restart()
-    service.stays_sealed("n1", "An upgrade can still roll it back")
+    service.stays_sealed("n1", "An upgrade is not finished")
     service.ceremony.api(service.cluster["n1"]).submit_share(Secret("5a" * 33), 5)
     rollback.rmdir()
 

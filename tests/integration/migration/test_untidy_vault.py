@@ -177,7 +177,7 @@ def test_the_rehearsal_reports_problems_of_later_steps(untidy, new):
         new.root.write(old_vault.MANY_KEYS, new.root.read(old_vault.MANY_KEYS))
     assert renewed["auth"]["lease_duration"] <= 32 * 24 * 3600, "as the survey says"
     assert all(plugin["builtin"] for plugin in new.root.read("sys/plugins/catalog")["detailed"])
-    assert re.search("Not tried.*the settings of auth/jwt.*the test of the operators' login", "\n".join(notes))
+    assert re.search("Not tested.*the settings of auth/jwt.*the test of the operators' login", "\n".join(notes))
     assert re.findall(r"(?m)^  (\w+ \S+): ", report) == ["Delete auth:ldap"]
     assert "No old password, certificate or secret ID would still work" in report
     assert (
@@ -200,7 +200,7 @@ def test_rehearsal_passes_and_lists_the_accounts_of_a_declared_userpass_method(u
 def test_only_a_root_token_may_skip_the_login_test(untidy):
     options = {"declared": untidy.declared, "policy_dir": str(POLICIES), "ca_file": "none"}
 
-    assert "needs the root token" in run_plugin("configure", isolated=True, **options).refused()
+    assert "must contain the root token" in run_plugin("configure", isolated=True, **options).refused()
 
 
 def test_close_old_access_completes_everything_else_if_an_auth_method_cannot_be_deleted(untidy, new, authority):

@@ -731,7 +731,7 @@ def test_removing_a_site_removes_its_bookings(service):
     pruned = book(service, "", state="pruned", sites=["ifca"]).succeeded()
 
     assert [booking["site"] for booking in pruned["bookings"]] == ["ifca"]
-    assert [message.startswith("Cancelled, because the site has left: infn") for message in pruned["messages"]] == [True] * 2
+    assert ["no longer in the inventory: infn" in message for message in pruned["messages"]] == [True] * 2
     book(service, "ifca", ahead=3600).succeeded()
     book(service, "", state="pruned", sites=["infn"]).succeeded()
 

@@ -290,7 +290,7 @@ def test_removing_a_user_keeps_their_block_or_lists_their_active_hosts(dns, user
         tasks_of("user_dns", "user_dns", "follow-cluster"),
     ]
     dns.service.login_with(dns.service.checkin.token(user.subject))
-    assert f"their secrets work: {user.fqdn}" in dns.play(removal)
+    assert f"remain in the Dynamic DNS: {user.fqdn}" in dns.play(removal)
     assert user.working_access_methods() == ACCESS_METHODS
     user.change_in_cluster("blocked")
     dns.play(removal)

@@ -239,7 +239,7 @@ def test_a_few_users_cannot_use_up_the_certificates_of_a_domain(dns, user, neigh
     ordered(neighbours[0], 20)
     ordered(user, 4)
     assert new(user, "fifth.a.shared.test").ok
-    assert "You have 5, and the rest is kept for others" in new(user, "sixth.b.shared.test").text
+    assert "You have ordered 5" in new(user, "sixth.b.shared.test").text
     ordered(neighbours[1], 24)
     assert new(modest, "last.b.shared.test").ok
 

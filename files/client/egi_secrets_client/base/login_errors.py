@@ -22,7 +22,7 @@ CAUSES = {
     'claim "client_id"': "The access token is for a client that the service does not accept. Ask its operators",
     'claim "voperson_id"': "Your voperson_id is missing or not accepted. Request this scope, or ask the operators",
     'claim "eduperson_unique_id"': "Your unique id is missing or not accepted. Request its scope, or ask the operators",
-    "audience claim": "Use an access token, not an ID token. If it is one, ask the operators of the service to compare its "
+    "audience claim": "Use an access token, not an ID token. If you did, ask the operators of the service to compare its "
     "audience with vault_config_audiences",
     'signature algorithm "HS': "This is probably a refresh token. Use an access token",
     "does not match any associated bound claim": "You are not a member of {role}. Ask the manager of the VO",

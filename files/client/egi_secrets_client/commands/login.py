@@ -59,7 +59,7 @@ def login(vo: str | None) -> None:
     inform(f"Logged in to {service.url} as {_describe_user(subject, vo)}, until {format_time(until)}")
     for name in _overriding_credentials() + ["VAULT_TOKEN"] * bool(vo and os.environ.get("VAULT_TOKEN")):
         has_undo = "ACCESS_TOKEN" in name.upper() or "MYTOKEN" in name.upper()
-        advice = "Undo works if it belongs to the same user" if has_undo else "Unset it"
+        advice = "Undo still works if both belong to the same user" if has_undo else "Unset it"
         warn(f"{name} is set, and takes precedence over the cached token. {advice}")
 
 

@@ -102,7 +102,7 @@ def fetch(name: str, secret: dict[str, str], unwrap: bool) -> Any:  # noqa: ANN4
                                "operators confirm that this VM opened it")  # fmt: skip
                 now = time.strftime("%Y-%m-%dT%H:%M:%SZ", email.utils.parsedate(error.headers["Date"]))  # type: ignore[arg-type,union-attr]
                 if now > secret["until"]:
-                    fail(name, "this VM is too late: the token expired at " + secret["until"])
+                    fail(name, "the token was not used in time, and expired at " + secret["until"])
                 fail(name, "SOMEBODY ELSE HAS OPENED THIS SECRET. Change it at once")
             if sent:  # a URLError without a code comes before the request
                 lost |= code not in (429, 503) if code else not isinstance(error, urllib.error.URLError)

@@ -58,12 +58,12 @@ DATA_LARGE = Check("DataLarge", WARNING, SERVICE, pages.REMOVE_USER,
 
 _MAX_SHOWN = 5  # folders
 _STORAGE_QUOTA_MESSAGE = "Writes to {folder} are refused: it stores {used}, and its storage quota is {budget}."
-_WRITTEN = "Writes of {folder} to {place} are refused: they count {used} {period}, and the limit is {budget}."
+_WRITTEN = "Writes of {folder} to {place} are refused: they add up to {used} {period}, and the limit is {budget}."
 _WRAP_LIMIT_MESSAGE = (
-    "Reads and writes of {folder} are refused: wrapped responses count {used} {period}, and the limit is {budget}."
+    "Reads and writes of {folder} are refused: wrapped responses add up to {used} {period}, and the limit is {budget}."
 )
 _ESTIMATED_WRAP_LIMIT_MESSAGE = (
-    "The lockers of {folder} are suspended: wrapped responses of unknown size count {used} {period}, and the limit is "
+    "The lockers of {folder} are suspended: wrapped responses of unknown size count as {used} {period}, and the limit is "
     "{budget}."
 )
 _REASONS = {"stored": _STORAGE_QUOTA_MESSAGE, "written": _WRITTEN, "wrapped": _WRAP_LIMIT_MESSAGE}

@@ -23,7 +23,7 @@ _STARTUP_GRACE = 300.0  # seconds after a server start or an election during whi
 LOGIN = Check("LoginMethodFails", CRITICAL, SERVICE, pages.LOGINS,
     f"An auth method has failed {FAILED_PROBES} probes in a row: Check-in is unreachable or untrusted, it refuses the "
     "web client's secret or settings, or logins hang.",
-    "Run the status, which names the cause, and follow the runbook's steps for that cause.")
+    "Run `egi.secrets.operate.show_status`, which names the cause, and follow the runbook's steps for that cause.")
 REDIRECT = Check("RedirectUriNotRegistered", WARNING, SERVICE, pages.LOGINS,
     "Check-in refuses some redirect URIs, so users cannot sign in to the web UI under those names.",
     "Register the URIs that the status lists for the web client at Check-in.",
@@ -106,7 +106,7 @@ def access(facts: Facts) -> Iterator[Finding | Note | NotChecked]:
         kind, _, name = ident.partition(":")
         what = f"The {'policy' if kind == 'policy' else 'rate limit'} {name}"
         if not _is_reportable(change, newest):
-            yield Note(f"{what} has just changed. Unless a playbook did that, this becomes a warning.")
+            yield Note(f"{what} has just changed. If no playbook made this change, it becomes a warning.")
         elif not change["blocks"]:
             yield CHANGED.found(f"{what} differs from what was last applied. Review it, and run egi.secrets.deploy.config.")
         elif kind == "policy":

@@ -83,7 +83,7 @@ class Watch:
             remote_hold.place_anywhere(settings, "sealed")
         if reason := hold.reason(settings.state) or ("sealed" if was_unsealed else ""):
             self._held_and_sealed = True
-            self._set_obstacle(f"It waits for the operators, because {hold.REASONS[reason]}.")
+            self._set_obstacle(f"Operators must unseal it, because {hold.REASONS[reason]}.")
         elif self._decryptions[status.pid] < _MAX_DECRYPTIONS and time.monotonic() >= self._next_try:
             self._set_obstacle(self._try_unseal(settings, status))
 
@@ -92,7 +92,7 @@ class Watch:
         self._next_try = time.monotonic() + 1
         # Stay sealed while an upgrade can be rolled back: the older release must not open data that a newer one has opened.
         if settings.rollback.exists():
-            return "An upgrade can still roll it back. Run that playbook again."
+            return "An upgrade is not finished, and may still be rolled back. Run the interrupted playbook again."
         # Without Raft data, stay sealed. Otherwise the node would vote under its old Raft ID with an empty log.
         if not server.has_raft_data(settings.raft_log):
             return "It has no Raft data. Only operators unseal a node that joins."
@@ -117,7 +117,7 @@ class Watch:
             self._helper_since = None
             return "No other member can decrypt its key."
         if survey.silent and not self._has_waited_for_peers(status.pid, settings.patience):
-            return f"It waits for {', '.join(survey.silent)}, which may know of a recovery of the quorum."
+            return f"It waits for {', '.join(survey.silent)} to confirm that the quorum was not recovered without this node."
         if problem := damage.data_problem(settings.raft_log):  # checked last, because it may read the whole database
             self._next_try = time.monotonic() + _RETRY_DELAY
             return f"It cannot use its data: {problem}."

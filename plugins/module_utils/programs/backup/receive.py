@@ -102,8 +102,8 @@ def refusal(settings: Settings, backups: Sequence[Stored], sender: str, size: in
         return f"The filesystem of {settings.storage} is full"
     if used + size > (share := retention.share(settings, backups, sender, spare)):
         return (
-            f"The backups of {sender} use {used} of their share of {share:.0f} bytes, and the new one has {size}: make "
-            f"space on the filesystem of {settings.storage}"
+            f"The backups of {sender} use {used} of their share of {share:.0f} bytes, and the new one has {size}: free "
+            f"disk space on the filesystem of {settings.storage}"
         )
     return ""
 

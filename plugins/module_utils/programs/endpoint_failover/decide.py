@@ -326,7 +326,7 @@ def _finish_move(s: Situation) -> Decision:
     memory, version = s.memory, s.memory.lease
     if not memory.lease and memory.tries > 0:
         if s.lease is None:
-            return Decision(Action.READ_CLUSTER, f"DNS now has the late update to {memory.target}", memory)
+            return Decision(Action.READ_CLUSTER, f"the delayed update to {memory.target} has now reached DNS", memory)
         last = s.lease.value
         if last is not None and (last.holder, last.phase, last.target) == (s.observer, Phase.FAILED, memory.target):
             # No other checker has taken the lease since, so this checker's "failed" update has taken effect after all.
@@ -474,13 +474,13 @@ def _obstacle(s: Situation) -> str:
     memory = s.memory
     if memory.futile >= MAX_FUTILE_UPDATES and memory.blocked == s.account and not s.requested_site:
         return (
-            f"{memory.wait}. No more updates are sent after {memory.futile} without effect. Correct the cause, then run "
+            f"{memory.wait}. After {memory.futile} updates without effect, no more are sent. Correct the cause, then run "
             "egi.secrets.operate.move_endpoint"
         )
     if s.now < memory.not_before and not (memory.blocked and memory.blocked != s.account):
         return memory.wait
     if s.name.primary in s.place.silent and s.now - memory.trouble_since < PRIMARY_WAIT:
-        return "the primary DNS server does not answer, and an update now would lock the domain"
+        return "the primary DNS server does not answer, so an update would lock the domain at the DynDNS server"
     lease = s.lease
     if lease is not None and lease.value is not None and lease.value.lock > s.now - lease.seen_since:
         return (

@@ -86,5 +86,5 @@ def _outage(booking: Booking, settings: Settings, memory: Memory, now: float) ->
             return f"no other candidate can take {name.name}"
         move = memory.names.get(name.name, NameMemory())
         if booking.is_active(cluster_now) and move.trouble == BOOKED and now - move.trouble_since > MOVE_TIMEOUT:
-            return f"{name.name} has not left the site"
+            return f"{name.name} still points to the site"
     return ""

@@ -76,17 +76,18 @@ class Rules:
             if value < minimum:
                 messages.append(f"check.{name} is {value:g}, and must be at least {minimum:g}: {because}.")
 
-        at_least("interval", self.retry, "while something is unclear, checks must be more frequent (check.retry)")
+        at_least("interval", self.retry, "regular checks must not be more frequent than retries (check.retry)")
         at_least(
             "idle_interval",
             self.interval,
-            "sites without a name must not be checked more often than those with one (check.interval)",
+            "sites without a generic name must not be checked more often than those with one (check.interval)",
         )
-        at_least("fall", 2, "one failure may be a lost packet")
+        at_least("fall", 2, "a single failed probe may be only a lost packet")
         at_least(
             "view_ttl",
             self.interval + 3 * self.timeout,
-            "if all probes time out, a check takes check.interval + 3 times check.timeout, and its checker is still active",
+            "if all probes time out, a check takes check.interval + 3 times check.timeout, and the checker's "
+            "last report must stay valid that long",
         )
         at_least(
             "shared_interval", self.interval, "reports must not be read more often than they are written (check.interval)"

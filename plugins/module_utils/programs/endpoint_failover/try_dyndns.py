@@ -84,7 +84,7 @@ def _update(settings: Settings, before: Mapping[str, Trial]) -> list[str]:
         if not last.error:
             sys.stdout.write(f"The DynDNS server has accepted an update of {name}.\n")
     return [f"The test update of {name} failed: {last.error}." for name, last in ended.items() if last.error] + [
-        f"{generic.name} has had no update yet. It gets one when it points to a working site: "
+        f"{generic.name} has had no test update yet. One is sent when the name points to a working site: "
         "see `endpoint-failover status`."
         for generic in settings.names
         if generic.name not in ended

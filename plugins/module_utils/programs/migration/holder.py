@@ -75,7 +75,9 @@ class Holder:
                     pass
             except opening.WrongKeysError as error:
                 self.keys.clear()
-                raise BackupError(f"The keys do not open the snapshot. All holders give their keys again. {error}") from None
+                raise BackupError(
+                    f"The keys do not open the snapshot. All holders must submit their keys again. {error}"
+                ) from None
             except (BackupError, OSError) as error:
                 self.keys.pop()
                 raise BackupError(
@@ -87,7 +89,7 @@ class Holder:
 
     def _all_keys(self) -> list[str]:
         if len(self.keys) < self.threshold:
-            raise BackupError(f"Only {len(self.keys)} of {self.threshold} old keys were given")
+            raise BackupError(f"Only {len(self.keys)} of {self.threshold} old unseal keys were submitted")
         return self.keys
 
     def _survey(self) -> dict[str, Any]:

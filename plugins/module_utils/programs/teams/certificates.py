@@ -65,7 +65,7 @@ def install_if_new(api: Api, folder: str, directory: Path, wanted: Mapping[str, 
             start = pairs.valid_from(chain, api.now)
             _prepare(new, certificate, key, group)  # validate now, even if the certificate only becomes valid later
             if start > api.now:
-                kept = " The installed files stay until then." if old else ""
+                kept = " The current files remain installed until then." if old else ""
                 outcome.report(f"Not valid yet: {secret} begins at {start:%Y-%m-%d %H:%M:%S} UTC.{kept}", warning=True)
                 if old:
                     shutil.rmtree(new)

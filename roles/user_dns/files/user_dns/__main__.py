@@ -23,7 +23,7 @@ def _run_repair(options: argparse.Namespace) -> int:
     if len(report.changed) > _MAX_CHANGES_SHOWN:
         print("\n".join(report.changed), file=sys.stderr)
         report.changed[_MAX_CHANGES_SHOWN:] = [f"There are {len(report.changed) - _MAX_CHANGES_SHOWN} more changes."]
-    return _print(report, options, "The zones are equal to the database.")
+    return _print(report, options, "The zones match the database.")
 
 
 def _print(report: repair.Report, options: argparse.Namespace, default: str = "Nothing was changed.") -> int:
@@ -80,7 +80,9 @@ def _show_remaining_hosts(options: argparse.Namespace) -> int:
     if blocks.is_blocked(subject):
         note = f"{subject} is blocked in the Dynamic DNS. If that is not intended, run {_PLAYBOOKS}.unblock_user."
     elif names:
-        note = f"These hosts in the Dynamic DNS stay, and their secrets work: {names}. {_PLAYBOOKS}.block_user closes them."
+        note = (
+            f"These hosts and their secrets remain in the Dynamic DNS: {names}. To block them, run {_PLAYBOOKS}.block_user."
+        )
     else:
         note = f"{subject} has no host in the Dynamic DNS."
     return _print(repair.Report(notes=[note]), options)
@@ -127,7 +129,7 @@ def main() -> int:
     command = commands.add_parser("unblock", parents=[checking], help="unblock a user")
     command.add_argument("subject", type=_subject, help="the user's subject at Check-in")
     command.set_defaults(run=_unblock_user)
-    command = commands.add_parser("kept", parents=[reporting], help="show what a user keeps here after remove_user")
+    command = commands.add_parser("kept", parents=[reporting], help="show which hosts of a user remain after remove_user")
     command.add_argument("subject", type=_subject, help="the user's subject at Check-in")
     command.set_defaults(run=_show_remaining_hosts)
     command = commands.add_parser("show", help="show the owner of a host, and all hosts of that owner")

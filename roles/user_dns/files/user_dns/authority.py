@@ -42,7 +42,7 @@ def issue(request: bytes, present: Callable[[str], None]) -> str:
         return _finalize_order(authority, authority.poll_authorizations(order, deadline), deadline)
     except messages.Error as error:
         status = {"badCSR": 400, "rateLimited": 429}.get(error.code or "", 502)
-        raise RefusedError(f"The CA refuses: {error.detail or error}", status) from None
+        raise RefusedError(f"The CA has refused the request: {error.detail or error}", status) from None
     except (errors.Error, requests.RequestException, ValueError) as error:
         raise RefusedError(f"The CA has not issued the certificate: {str(error) or type(error).__name__}", 502) from None
 
@@ -58,7 +58,7 @@ def _finalize_order(authority: client.ClientV2, order: messages.OrderResource, d
     except messages.Error as error:
         if error.code in ("badCSR", "malformed", "unauthorized") and (option := csr.missing_option(order.csr_pem)):
             advice = f"Its common name is not among its alternative names. Add this to `openssl req`: {option}"
-            raise RefusedError(f"The CA refuses the request ({error.detail}). {advice}") from None
+            raise RefusedError(f"The CA has refused the request ({error.detail}). {advice}") from None
         raise
 
 

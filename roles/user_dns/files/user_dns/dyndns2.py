@@ -71,7 +71,7 @@ def _call(view: answers.View, request: HttpRequest, action: str, entry: Entry) -
 def _handle_with_secret(request: HttpRequest, action: str) -> HttpResponse:
     name, secret = views.basic_authenticate(request.headers.get("Authorization", "")) or ("", "")
     if name and "." not in name:
-        raise RefusedError("The user name is the host's full name.", code="notfqdn")
+        raise RefusedError("The user name must be the host's full name.", code="notfqdn")
     with hosts.with_secret(name, secret) as entry:
         request.META["HTTP_AUTHORIZATION"] = "Basic " + base64.b64encode(f"{entry.fqdn}:{secret}".encode()).decode()
         del request.headers  # clear the cached property, so that the view sees the new header
@@ -81,7 +81,7 @@ def _handle_with_secret(request: HttpRequest, action: str) -> HttpResponse:
 def _with_token(request: HttpRequest, action: str) -> HttpResponse:
     account, name = logins.by_token(request), request.GET.get("hostname", "")
     if name and "." not in name:
-        raise RefusedError("hostname is the host's full name.", code="notfqdn")
+        raise RefusedError("hostname must be the host's full name.", code="notfqdn")
     request.user = account.user
     with hosts.owned(name, account) as entry:
         return _call(_TOKEN_AUTH_VIEWS[action], request, action, entry)

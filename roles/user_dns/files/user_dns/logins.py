@@ -108,7 +108,7 @@ def _fetch_userinfo(token: str) -> Mapping[str, Any]:
 def _account_from_userinfo(info: Mapping[str, Any]) -> Account:
     subject = info.get("sub")
     if not isinstance(subject, str) or not 0 < len(subject) <= _MAX_SUBJECT_LENGTH or subject == "inventory":
-        raise _authentication_error("Check-in gives no usable subject for you.")
+        raise _authentication_error("Check-in has not sent a valid subject (user identifier) for your account.")
     if blocks.is_blocked(subject):
         raise RefusedError("The operators have blocked your account.", 403, "abuse")
     return Account(User.objects.get_or_create(username=subject)[0], _string_list(info.get(config().claim)))

@@ -54,7 +54,9 @@ def _check_domain_limit(user: User, domain: str) -> None:
     own = domain_orders.filter(user=user)
     half, tenth = _rate_limited_until(domain_orders, math.ceil(limit / 2)), _rate_limited_until(own, math.ceil(limit / 10))
     if half and tenth:
-        text = f"{explanation}. You have {own.count()}, and the rest is kept for others. Renewals still work."
+        text = (
+            f"{explanation}. You have ordered {own.count()}, and the rest is reserved for other users. Renewals still work."
+        )
         raise _refusal(text, min(half, tenth))
 
 

@@ -90,7 +90,7 @@ def host(request: HttpRequest, entry: Entry) -> HttpResponse:
 def secret(request: HttpRequest, entry: Entry) -> HttpResponse:
     """Replace the secret of a host, and show it once."""
     if request.POST.get("old") != _secret_fingerprint(entry):  # the browser has sent the form again
-        messages.error(request, "The secret was already replaced, and stays valid. It cannot be shown again.")
+        messages.error(request, "The secret was already replaced. The new secret stays valid, but cannot be shown again.")
         return redirect("host", entry.fqdn)
     messages.success(request, "The host has a new secret. The old one no longer works.")
     return _render_host(request, entry, secret=hosts.new_secret(entry))
@@ -116,7 +116,7 @@ def sign_out(request: HttpRequest) -> HttpResponse:
 
 def old_form(request: HttpRequest, reason: str = "") -> HttpResponse:
     """Respond to a form without a valid CSRF token."""
-    return _render_error(request, "The form is too old, or comes from another site. Open the page again.", 403)
+    return _render_error(request, "The form has expired, or comes from another website. Open the page again.", 403)
 
 
 def _secret_fingerprint(entry: Entry) -> str:

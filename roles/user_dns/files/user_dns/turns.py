@@ -21,7 +21,7 @@ def at_most(count: int, key: Hashable) -> Iterator[None]:
     """
     with _lock:
         if _running[key] >= count:
-            raise RefusedError("Too many requests are under way. Try again in a moment.", 429, "911")
+            raise RefusedError("Too many requests are in progress. Try again in a moment.", 429, "911")
         _running[key] += 1
     try:
         yield

@@ -91,7 +91,7 @@ def _send(zone: Zone, message: dns.message.Message) -> dns.message.Message:
     try:
         response = dns.query.tcp(message, zone.primary, timeout=_PRIMARY_TIMEOUT)
     except _FAILURES as error:
-        raise DnsError(f"The primary DNS server of {zone.name} fails: {str(error).rstrip('.')}.") from None
+        raise DnsError(f"A request to the primary DNS server of {zone.name} has failed: {str(error).rstrip('.')}.") from None
     if response.rcode() not in (dns.rcode.NOERROR, dns.rcode.NXDOMAIN):
         raise DnsError(f"The primary DNS server of {zone.name} answers {dns.rcode.to_text(response.rcode())}.")
     return response

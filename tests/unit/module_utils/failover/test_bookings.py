@@ -92,7 +92,7 @@ def test_each_example_in_the_advice_is_accepted(start, zone):
     [
         (Booking("infn", 1999, 2299, 3000), "Two sites"),
         (Booking("infn", 0, 300, 701), "Two sites"),
-        (Booking("ifca", 1200, 1500, 3000), "same start"),
+        (Booking("ifca", 1200, 1500, 3000), "its start time in -e start"),
         (Booking("infn", 0, 39, 100), "too late"),
         (replace(LATER, end=10**9), "more than a year"),
         (replace(LATER, why="a\nb"), "one line"),

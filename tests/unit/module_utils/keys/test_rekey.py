@@ -466,7 +466,7 @@ def test_enough_shares_on_one_controller_identify_the_valid_keys_despite_a_wrong
     assert pending.proof
     model.request("POST", "sys/rotate/root/update", {"key": "wrong:1", "nonce": pending.proof.nonce})
     messages = model.run("b", ("alice", "bob"), 2)
-    assert ("The new shares are not valid. The old ones are tried." in messages) != arrived
+    assert ("The new shares are not valid. This run now tries the old ones." in messages) != arrived
     assert any("contained a share that does not belong to this cluster" in message for message in messages) == arrived
     assert_converges(model, 2)
 

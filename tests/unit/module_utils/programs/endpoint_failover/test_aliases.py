@@ -138,7 +138,7 @@ def test_updates_without_effect_stop_until_an_operator_acts(reply: UpdateReply, 
         env.now += 1000
     sent += env.updates(checker, 10)
     assert len(sent) == MAX_FUTILE_UPDATES
-    assert "No more updates are sent" in checker.memory.alarms[f"stuck {NAME}"].text
+    assert "no more are sent" in checker.memory.alarms[f"stuck {NAME}"].text
 
     env.reply = GOOD
     if remedy == "account":

@@ -661,7 +661,10 @@ def test_the_lease_is_released_if_the_move_is_no_longer_needed() -> None:
     [
         ({"memory": moving(not_before=NOW + 1, wait="dnserr")}, "dnserr"),
         ({"memory": moving(sends=tuple(NOW - n for n in range(10)))}, "10 updates were sent within 10 minutes"),
-        ({"place": ONLY_SECONDARY}, "the primary DNS server does not answer, and an update now would lock the domain"),
+        (
+            {"place": ONLY_SECONDARY},
+            "the primary DNS server does not answer, so an update would lock the domain at the DynDNS server",
+        ),
         (
             {"lease": lease(Phase.FAILED, "ifca", age=100.0, lock=125.0)},
             "the DynDNS server told the checker at ifca that the domain is locked",

@@ -219,8 +219,8 @@ def test_a_rule_must_be_greater_than_zero(rule: str, value: float) -> None:
     [
         ("interval", 1.0, "check.retry"),
         ("idle_interval", 2.0, "check.interval"),
-        ("fall", 2, "one failure may be a lost packet"),
-        ("view_ttl", 6.5, "its checker is still active"),
+        ("fall", 2, "lost packet"),
+        ("view_ttl", 6.5, "check.interval + 3 times check.timeout"),
         ("shared_interval", 2.0, "reports must not be read more often than they are written"),
         ("lease_time", 14.0, "to move a name takes up to"),
         ("verify", 1.6, "the DNS servers must be asked at least twice"),
