@@ -367,7 +367,7 @@ def log_in_by_command(service: Service, role: str, entitlements: list[str] | Non
         return run.wait(), run.stdout.read(), stderr
 
 
-def test_a_member_logs_in_by_command(service: Service) -> None:
+def test_a_vo_member_can_log_in_from_the_command_line(service: Service) -> None:
     code, token, stderr = log_in_by_command(service, VO, [MEMBER])
     assert (code, token.strip() in stderr) == (0, False), stderr
     member = service.server.client(token.strip())
@@ -426,7 +426,7 @@ def test_login_tokens_have_the_expected_ttl_and_max_ttl(service: Service, person
     assert at_most * HOUR - 60 <= longest <= at_most * HOUR
 
 
-def test_lifetime_of_the_role_configurator(service: Service) -> None:
+def test_a_configurator_token_lasts_at_most_20_minutes(service: Service) -> None:
     token_info = service.server.client(service.login("alice", "configurator")).read("auth/token/lookup-self") or {}
     assert 0 < token_info["ttl"] <= 20 * 60
 
@@ -494,7 +494,9 @@ def test_undeclared_redirect_uri_is_refused(service: Service) -> None:
     ],
     ids=str,
 )
-def test_rate_limit_of_logins(service: Service, monkeypatch: pytest.MonkeyPatch, path: str, body: dict[str, str]) -> None:
+def test_logins_above_the_rate_limit_get_http_429(
+    service: Service, monkeypatch: pytest.MonkeyPatch, path: str, body: dict[str, str]
+) -> None:
     monkeypatch.setattr(requests, "RATE_LIMIT_PATIENCE", 0.0)
     client = service.server.client("none")
 

@@ -304,7 +304,7 @@ def test_an_orchestrator_gives_a_vm_its_secrets(service: Configured, orchestrato
         ("POST", "auth/approle/role/im/secret-id", "1h"),
     ],
 )
-def test_an_orchestrator_may_do_nothing_else(
+def test_an_orchestrator_is_denied_all_other_paths(
     service: Configured, orchestrator: dict[str, str], method: str, path: str, wrapped_for: str
 ) -> None:
     login = {name.removeprefix("VAULT_").lower(): value for name, value in orchestrator.items()}

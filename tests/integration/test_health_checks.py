@@ -70,7 +70,7 @@ def test_backups_stopped_fires_only_if_all_unsealed_nodes_report_it(tmp_path):
     expect(tmp_path, RULES, [(three, selector, []), (three | sealed, selector, ["SecretsBackupsStopped"])])
 
 
-def test_the_series_of_other_services_change_nothing(tmp_path):
+def test_metrics_of_other_services_do_not_affect_our_alerts(tmp_path):
     foreign = {
         re.sub(r'job="[\w-]+"', f'job="other-{name}"', key): values
         for name in CASES

@@ -82,7 +82,9 @@ def test_changes_by_a_playbook_do_not_count_as_manual_changes(log_dir: Path, tmp
         ("auth/approle/role/backup/secret-id", {}, 0),
     ],
 )
-def test_which_requests_count_as_manual_changes(tmp_path: Path, path: str, more: dict, expected: int) -> None:
+def test_only_configuration_changes_outside_playbooks_count_as_manual(
+    tmp_path: Path, path: str, more: dict, expected: int
+) -> None:
     entry = {"type": "response", "request": {"operation": "update", "path": path}, **more}
     (tmp_path / "audit.log").write_text(json.dumps(entry, separators=(",", ":")) + "\n")
     assert ("secrets_configuration_changes_by_hand_total", "", expected) in mtail_counters(tmp_path / "audit.log")

@@ -8,7 +8,7 @@ import sys
 from pathlib import Path
 
 
-def test_the_running_release_and_the_newest_one_before_it_stay(tmp_path):
+def test_cleanup_keeps_the_running_release_and_its_predecessor(tmp_path):
     installed = ["2.10.0", "2.11.0", "2.11.9", "2.7.2", "2.9.1"]  # 2.11.9 was rolled back
     hosts = {}
     for host, running in {"upgraded": "2.11.0", "behind": "2.7.2"}.items():

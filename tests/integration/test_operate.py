@@ -82,7 +82,7 @@ def test_issuing_secret_ids_to_hosts_is_idempotent(service: Configured) -> None:
     assert (again["changed"], again["issued"], again["role_id"]) == (False, {}, result["role_id"])
 
 
-def test_a_secret_id_that_no_host_has_is_revoked(service: Configured) -> None:
+def test_an_unused_secret_id_is_revoked(service: Configured) -> None:
     held = {"a": identities(service, {"a": ""}).succeeded()["issued"]["a"]["accessor"]}
     stray = service.client().write(f"{ROLE}/secret-id", {})["data"]
 

@@ -52,7 +52,7 @@ def test_only_changes_messages_and_problems_are_printed(tmp_path):
 
 
 @pytest.mark.long
-def test_with_v_it_prints_what_the_default_callback_does(tmp_path):
+def test_verbose_output_equals_that_of_the_default_callback(tmp_path):
     command = [*COMMAND, "--limit", "one", "-v", playbook(tmp_path, TASKS)]
     brief, default = (
         subprocess.run(command, env=ENVIRONMENT | more, capture_output=True, text=True, check=False).stdout

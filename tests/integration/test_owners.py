@@ -25,7 +25,7 @@ def repair(directory: Path, *, check: bool) -> str:
     return subprocess.run(words, env={"PATH": os.defpath}, capture_output=True, text=True, check=True).stdout
 
 
-def test_owners_are_repaired_once_and_links_are_not_followed(tmp_path: Path) -> None:
+def test_file_ownership_is_repaired_once_without_following_symlinks(tmp_path: Path) -> None:
     state, foreign = tmp_path / "state", tmp_path / "foreign"
     for directory in (state, foreign):
         directory.mkdir()

@@ -53,14 +53,14 @@ def test_service_account_has_a_folder_and_reads_its_vo(service, vo_secret):
         account.write(vo_secret, VALUE)
 
 
-def test_device_login_without_a_vo(service, tmp_path):
+def test_device_login_gives_access_to_the_personal_folder(service, tmp_path):
     code, output = service.fedcloud(tmp_path, "login", user=OUTSIDER)
     assert code == 0, output
     service.fedcloud(tmp_path, *PUT)
     assert service.server.client().read(f"secrets/users/{service.realm.subject(OUTSIDER)}/db") == VALUE
 
 
-def test_device_login_with_a_vo(service, tmp_path):
+def test_device_login_for_a_vo_gives_access_to_its_folder(service, tmp_path):
     code, output = service.fedcloud(tmp_path, "login", "--vo", service.vo, user=MEMBER)
     assert code == 0, output
     service.fedcloud(tmp_path, *PUT, "--vo", service.vo)

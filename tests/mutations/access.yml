@@ -148,7 +148,7 @@
   file: roles/vault_config/defaults/main.yml
   old: "vault_config_configurator_ttl: 20m"
   new: "vault_config_configurator_ttl: 1h"
-  test: tests/integration/test_access.py::test_lifetime_of_the_role_configurator
+  test: tests/integration/test_access.py::test_a_configurator_token_lasts_at_most_20_minutes
 - fault: A star among the operators or clients lets anybody in
   promise: docs/variables.md, vault_config_operators
   file: plugins/module_utils/reconcile/settings.py
@@ -208,7 +208,7 @@
   file: roles/vault_config/defaults/main.yml
   old: "vault_config_login_rate: 20\n"
   new: "vault_config_login_rate: 20000\n"
-  test: tests/integration/test_access.py::test_rate_limit_of_logins
+  test: tests/integration/test_access.py::test_logins_above_the_rate_limit_get_http_429
 
 # --- the web UI
 - fault: A user in the web UI reads everybody's secrets
@@ -636,7 +636,7 @@
   file: files/policies/orchestrator.hcl
   old: '  min_wrapping_ttl = "1s"'
   new: ""
-  test: tests/integration/test_delivery.py::test_an_orchestrator_may_do_nothing_else
+  test: tests/integration/test_delivery.py::test_an_orchestrator_is_denied_all_other_paths
 - fault: An orchestrator can be given the secrets of all VOs, or of users
   promise: docs/orchestrators.md, "The members of the VO decide"
   file: plugins/module_utils/reconcile/settings.py
@@ -662,4 +662,4 @@
   file: plugins/module_utils/node/audit_log.py
   old: '"refused" if request.outcome == "failed" else'
   new: '"" if request.outcome == "failed" else'
-  test: tests/integration/status/test_ask_audit.py::test_search_for_tokens_that_may_be_stolen
+  test: tests/integration/status/test_ask_audit.py::test_token_search_lists_tokens_that_may_be_stolen

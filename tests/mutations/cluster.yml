@@ -79,7 +79,7 @@
   file: plugins/module_utils/tls/validate.py
   old: if p521 or
   new: if p521 and
-  test: tests/unit/module_utils/tls/test_validate.py::test_warning_about_a_key_that_browsers_refuse
+  test: tests/unit/module_utils/tls/test_validate.py::test_a_key_that_browsers_refuse_causes_a_warning
 
 - fault: An intermediate certificate in the CA file is accepted.
   promise: docs/runbooks/rotate-tls.md, what it refuses
@@ -200,7 +200,7 @@
   file: plugins/plugin_utils/tls_rotation.py
   old: ", key=_is_active)"
   new: ", key=_is_active, reverse=True)"
-  test: tests/unit/test_tls_rotation.py::test_active_node_is_last
+  test: tests/unit/test_tls_rotation.py::test_the_active_node_gets_its_certificate_last
 
 - fault: A run that is killed while it puts an old certificate back loses the old key.
   promise: docs/runbooks/rotate-tls.md, when it stops halfway
@@ -1175,7 +1175,7 @@
   file: plugins/module_utils/cluster/membership.py
   old: and remaining < MIN_VOTERS
   new: and not remaining
-  test: tests/unit/module_utils/cluster/test_membership.py::test_problems_stop_the_plan
+  test: tests/unit/module_utils/cluster/test_membership.py::test_the_plan_refuses_or_waits_if_the_cluster_has_a_problem
 
 - fault: A member is removed as dead after a short network failure.
   promise: replace_site.yml removes a member as dead only when it does not answer either
@@ -1196,7 +1196,7 @@
   file: plugins/module_utils/cluster/membership.py
   old: if self.request.wipe and name in self.request.remove
   new: if name in self.hosts
-  test: tests/unit/module_utils/cluster/test_membership.py::test_problems_stop_the_plan
+  test: tests/unit/module_utils/cluster/test_membership.py::test_the_plan_refuses_or_waits_if_the_cluster_has_a_problem
 
 - fault: site.yml blocks a running member that is missing in the inventory.
   promise: docs/runbooks/stand-up.md, what it refuses

@@ -441,7 +441,7 @@
   file: plugins/module_utils/programs/endpoint_failover/settings.py
   old: if value < minimum
   new: if False
-  test: tests/unit/module_utils/programs/endpoint_failover/test_settings.py::test_each_rule_has_a_minimum
+  test: tests/unit/module_utils/programs/endpoint_failover/test_settings.py::test_a_check_setting_below_its_minimum_is_refused
 - fault: With default rules, a name leaves a failed site only after a quarter of a minute.
   promise: docs/failover.md, Settings
   file: plugins/module_utils/programs/endpoint_failover/settings.py
@@ -560,19 +560,19 @@
   file: plugins/module_utils/failover/drain.py
   old: 'if remaining < quorum'
   new: 'if False'
-  test: tests/unit/module_utils/failover/test_drain.py::test_a_site_that_is_needed_cannot_be_drained
+  test: tests/unit/module_utils/failover/test_drain.py::test_a_drain_is_refused_if_the_service_depends_on_the_site
 - fault: drain_site.yml counts a node that is cut off from the leader as ready to take over.
   promise: docs/runbooks/drain-site.md, What it refuses
   file: plugins/module_utils/failover/drain.py
   old: 'peer and peer.healthy'
   new: 'peer'
-  test: tests/unit/module_utils/failover/test_drain.py::test_a_site_that_is_needed_cannot_be_drained
+  test: tests/unit/module_utils/failover/test_drain.py::test_a_drain_is_refused_if_the_service_depends_on_the_site
 - fault: drain_site.yml drains the only site that can serve a name.
   promise: docs/runbooks/drain-site.md, What can go wrong
   file: plugins/module_utils/failover/drain.py
   old: 'all(obstacles.values())'
   new: 'False'
-  test: tests/unit/module_utils/failover/test_drain.py::test_a_site_that_is_needed_cannot_be_drained
+  test: tests/unit/module_utils/failover/test_drain.py::test_a_drain_is_refused_if_the_service_depends_on_the_site
 - fault: drain_site.yml takes a name of which no DNS server says anything for one that has left.
   promise: docs/runbooks/drain-site.md, What it does
   file: plugins/module_utils/failover/drain.py

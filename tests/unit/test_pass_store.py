@@ -31,7 +31,7 @@ program = SimpleNamespace(**runpy.run_path(str(FILE)))
         (b"#a:b{c d\n", "#a:b{c d", None),
     ],
 )
-def test_the_password_is_found(entry, password, notes):
+def test_a_pass_entry_is_split_into_password_and_notes(entry, password, notes):
     fields = program.fields_of(entry)
     assert (fields["password"], fields.get("notes"), program.doubt_about(fields)) == (password, notes, "")
 

@@ -87,7 +87,7 @@ def test_plan_includes_nodes_checkers_and_vms(old: Authority, new: Authority, tm
     assert " vm " not in elsewhere["description"]
 
 
-def test_active_node_is_last(old: Authority) -> None:
+def test_the_active_node_gets_its_certificate_last(old: Authority) -> None:
     nodes = [host("a", old.ca_file, old, leads=True, pending=True), host("b", old.ca_file, old, pending=True)]
     judged = {name: {"authorities": [sha(old)], "sha256": name} for name in "ab"}
     plan = tls.next_step(nodes, listener_reports("a", "b", by=old), judged, [], [], older=True)

@@ -157,7 +157,7 @@ def test_put_replaces_the_whole_secret(ada: Account, signed_in: dict[str, str]) 
     ],
 )
 @pytest.mark.long
-def test_secrets_from_files_and_standard_input(ada: Account, signed_in: dict[str, str], put: str) -> None:
+def test_values_can_be_read_from_files_and_standard_input(ada: Account, signed_in: dict[str, str], put: str) -> None:
     files = """
         printf '{"user": "ada", "password": "p\\\\u00e4ss"}' > both.json
         printf 'user: ada\\npassword: päss\\n' > both.yaml

@@ -132,7 +132,7 @@ def test_the_repaired_host_joins_first(lab, operators):
     operators.add([DOWN])
 
 
-def test_the_other_hosts_join(operators):
+def test_the_remaining_old_hosts_join_the_new_cluster(operators):
     operators.name_hosts(vault=[SPARE, *OLD])
 
     operators.add(OLD[:2])
@@ -146,7 +146,7 @@ def test_the_generic_names_move_back_to_the_old_hosts(old, operators):
     assert set(old.named_hosts()) <= set(OLD)
 
 
-def test_the_spare_host_leaves(old, operators):
+def test_the_temporary_host_is_removed_and_old_lockers_still_work(old, operators):
     operators.name_sites("infn", "ifca")
     operators.name_hosts(vault=OLD, spare=[SPARE])
 

@@ -123,7 +123,7 @@ def test_an_old_script_with_a_valid_host_secret_stops_the_cutover(scenario):
     scenario.lab.ssh("old-ifca", "cat > /etc/vault.d/check-vault", stdin=script.format("replaced"))
 
 
-def test_the_hosts_are_prepared_again(scenario):
+def test_prepare_can_be_repeated_and_accepts_the_old_keys_again(scenario):
     scenario.run("migrate/prepare.yml")
 
     assert scenario.give_keys(0, 1, 2)[-1] == "3 of 3 keys. The snapshot can be decrypted.\n"

@@ -216,7 +216,7 @@ def before(lab: Lab, release: Path, receiver: Receiver) -> Before:
     return found
 
 
-def test_the_hosts_have_todays_programs_and_no_server_was_restarted(lab: Lab, before: Before) -> None:
+def test_the_upgrade_installs_the_new_programs_and_restarts_no_server(lab: Lab, before: Before) -> None:
     assert all("operator_keys" in lab.ssh(node, "secrets-backup status") for node in lab.nodes)
     assert all("bookings" in report(lab, node) for node in lab.nodes)
     assert versions(lab) == {VERSION}
@@ -331,7 +331,7 @@ def test_a_playbook_with_the_roles_of_3a9f7d2_checks_the_members_and_restarts_th
 
 
 @since_1_2
-def test_a_cached_login_and_its_locker_work_with_the_old_client_and_with_todays(lab: Lab, before: Before) -> None:
+def test_a_cached_login_and_its_locker_work_with_the_old_and_the_new_client(lab: Lab, before: Before) -> None:
     """This test is last, because the tokens of the other tests expire after an hour."""
     ben, in_locker = Account(lab, "vm", "ben"), AT_A_NODE | {"FEDCLOUD_LOCKER_TOKEN": before.tokens["client's locker"]}
 

@@ -123,7 +123,7 @@ def test_a_site_that_loses_power_is_reported_drained_and_restored(
     operate("restore_site", "site=ifca")
 
 
-def test_a_rolling_restart_prints_little(lab: Lab, operate: Operate) -> None:
+def test_a_rolling_restart_has_short_output(lab: Lab, operate: Operate) -> None:
     for node in lab.nodes:
         lab.ssh(node, "echo '# changed' >> /run/openbao-started/openbao.hcl")  # as if it ran with another configuration
     homes = json.dumps({"vault_cluster_gnupg_homes": [str(lab.state / "gpg" / name) for name in ("alice", "bob")]})

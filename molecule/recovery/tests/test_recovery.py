@@ -160,7 +160,7 @@ def revoked(lab: Lab, inventory: Path, personas: Personas, tmp_path_factory: pyt
     return Revoked(backup, credentials, removal)
 
 
-def test_the_command_that_undoes_a_removal_chooses_the_backup_before_it(lab: Lab, revoked: Revoked) -> None:
+def test_the_suggested_restore_command_selects_the_backup_from_before_the_removal(lab: Lab, revoked: Revoked) -> None:
     found = re.search(r"\((\w+)-\S+\) has the secrets.* -e before=(\S+) .*The new backup (\w+)-", revoked.removal.text)
     assert found, revoked.removal.output[-3000:]
     earlier, before, later = (re.sub(r"\D", "", each) for each in found.groups())
@@ -247,7 +247,7 @@ def test_the_names_point_at_the_new_sites(lab: Lab, personas: Personas) -> None:
 
 
 @pytest.mark.usefixtures("restored")
-def test_the_first_backup_follows_at_once(lab: Lab, personas: Personas) -> None:
+def test_a_backup_is_taken_and_verified_right_after_the_restore(lab: Lab, personas: Personas) -> None:
     began = time.time()
     assert "The first backup is taken and verified." in lab.play(BACKUP, jwt=personas.checkin.token("alice")).text
     backups = json.loads(lab.ssh(STORAGE, "secrets-backup status"))["backups"]
@@ -367,7 +367,7 @@ def kill_recovery(lab: Lab, task: str, *options: str) -> None:
     assert killed.returncode < 0, killed.output[-3000:]
 
 
-def test_the_remaining_site_serves_alone(lab: Lab, recovered: Run, personas: Personas) -> None:
+def test_the_last_surviving_site_serves_users_after_a_quorum_recovery(lab: Lab, recovered: Run, personas: Personas) -> None:
     assert len(recovered.printed) <= 40, recovered.output
     path = f"{folder(personas)}/vm"
     wait_for(lambda: lab.api(SURVIVOR, "GET", "sys/health").status == 200, 20, "the active node")

@@ -113,7 +113,7 @@ def test_copy_overwrites_only_with_force(user):
     assert user.runs("get", "new/db", "k", "-d", "phrase") == "v"
 
 
-def test_copy_to_a_vo_and_back(user):
+def test_a_secret_can_be_copied_to_a_vo_and_back(user):
     user.caches_login(VO, [MEMBER])
     user.runs("copy", "db", user.subject, "--to-vo", VO)
     user.runs("copy", user.subject, "back", "--from-vo", VO)

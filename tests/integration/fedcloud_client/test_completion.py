@@ -31,17 +31,17 @@ def in_bash(line, variables):
 
 
 @pytest.mark.parametrize(("line", "words"), [("p", ["patch", "put"]), ("run --v", ["--vo", "--vault-token"])])
-def test_completion_in_bash(variables, line, words):
+def test_bash_completes_commands_and_options(variables, line, words):
     assert in_bash(f"fedcloud secret {line}", variables) == words
 
 
-def test_completion_in_zsh(variables):
+def test_zsh_completes_output_formats(variables):
     asked = {"_FEDCLOUD_COMPLETE": "zsh_complete", "COMP_WORDS": "fedcloud secret get x -f e", "COMP_CWORD": "5"}
     assert subprocess.check_output(COMMAND, env=variables | asked, text=True).split() == ["plain", "env", "_"]
 
 
 @pytest.mark.long
-def test_completion_with_egis_subcommands_installed(variables):
+def test_completion_includes_the_subcommands_of_fedcloudclient(variables):
     variables["PYTHONPATH"] += f":{published()}"
     assert in_bash("fedcloud s", variables) == ["secret", "select", "site"]
     assert in_bash("fedcloud secret get --vo", variables) == ["--vo"]

@@ -68,7 +68,7 @@ def test_installation_from_a_git_url_includes_egis_other_subcommands(user, run, 
 @pytest.mark.long
 @pytest.mark.skipif(not PYTHON_3_9.exists(), reason=f"needs micromamba, and then: make {PYTHON_3_9.parents[1]}")
 @pytest.mark.parametrize("source", ["built package", "clone"])
-def test_installation_with_python_3_9_and_the_pipx_of_debian_12(user, run, install, source, monkeypatch):
+def test_pipx_of_debian_12_installs_the_client_for_python_3_9(user, run, install, source, monkeypatch):
     monkeypatch.setenv("PIPX_DEFAULT_PYTHON", str(PYTHON_3_9))
     run("git", "clone", "--quiet", REPOSITORY, "clone")
     if source == "built package":

@@ -38,7 +38,7 @@ def token_without_policies(cluster, root, provider):
 
 
 @pytest.mark.parametrize("run", [by_its_name, as_in_b4b323e9])
-def test_migration_from_survey_to_close_old_access(run, people, authority, tmp_path, monkeypatch):
+def test_all_migration_modules_work_in_sequence(run, people, authority, tmp_path, monkeypatch):
     provider, snapshot = Provider(), tmp_path / "old.snap"
     listed = run_plugin(
         "configure", validate_only=True, declared=declared(provider), policy_dir=str(POLICIES), ca_file="none"

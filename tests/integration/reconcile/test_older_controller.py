@@ -40,7 +40,7 @@ def configure_with_the_old_release(service, folder):
     subprocess.run([*command, "-e", json.dumps(variables)], cwd=folder, env=environment, check=True)
 
 
-def test_a_run_of_this_release_repairs_what_the_old_one_has_removed(tmp_path):
+def test_this_release_recreates_objects_that_an_older_controller_has_removed(tmp_path):
     with running(tmp_path) as service:
         secret = f"secrets/vos/{VO}/kept"
         service.server.client(service.persona("ada-vo")).write(secret, {"a": "1"})

@@ -82,12 +82,12 @@ def other(request, tmp_path_factory):
             cluster.stop()
 
 
-def test_the_subjects_are_valid(other):
+def test_each_providers_subject_patterns_pass_validation(other):
     login = [other.variables[f"vault_config_{each}"] for each in ("operators", "issuer", "client_ids")]
     assert settings.login_problems(*login, other.variables.get("vault_config_subjects", "*@egi.eu")) == []
 
 
-def test_a_user_has_a_folder_and_their_vos(other):
+def test_a_user_can_write_to_their_own_folder_and_those_of_their_vos(other):
     ada, own = other.login(ADA), f"{other.subject(ADA)}/"
     ada.write(f"secrets/users/{own}one", {"a": "1"})
     assert ada.names("secrets/users/") == [own]

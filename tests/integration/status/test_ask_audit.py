@@ -125,7 +125,7 @@ def search_output(log_dir: Path, **question: Any) -> list[str]:
     return run_plugin("audit_answer", nodes=nodes, search=wanted, lines=lines)["screen"].splitlines()
 
 
-def test_search_by_path(log_dir: Path) -> None:
+def test_search_by_path_lists_allowed_and_refused_requests(log_dir: Path) -> None:
     rows = [line.split()[2:] for line in search(log_dir, path=FOLDER) if f" {FOLDER}/web" in line]
     assert rows[:3] == [
         [ADA, "create", "127.0.0.1", "ok", f"{FOLDER}/web"],
@@ -134,7 +134,7 @@ def test_search_by_path(log_dir: Path) -> None:
     ]
 
 
-def test_search_by_user(log_dir: Path) -> None:
+def test_search_by_user_lists_their_logins_and_requests(log_dir: Path) -> None:
     rows = [line.split()[2:] for line in search(log_dir, person=BEN) if BEN in line]
     assert rows == [
         [BEN, "login", "as", "personal", "127.0.0.1", "ok", "auth/jwt/login"],
@@ -147,7 +147,7 @@ def test_search_shows_who_changed_a_policy(log_dir: Path) -> None:
     assert rows == [["root", "update", "127.0.0.1", "ok", "sys/policies/acl/extra"]]
 
 
-def test_search_for_tokens_that_may_be_stolen(log_dir: Path) -> None:
+def test_token_search_lists_tokens_that_may_be_stolen(log_dir: Path) -> None:
     """Run the playbook, when one node can be searched and two cannot be reached."""
     nowhere = {"ansible_host": "127.0.0.1", "ansible_port": 1, "vault_server_log_dir": str(log_dir)}
     here = {"vault-infn": {"ansible_connection": "local", "ansible_become": False}}
@@ -173,7 +173,7 @@ def test_search_for_tokens_that_may_be_stolen(log_dir: Path) -> None:
     assert all("127.0.0.1" in row for row in rows if "never" not in row)
 
 
-def test_search_for_failed_logins(log_dir: Path) -> None:
+def test_search_finds_failed_logins_of_each_auth_method(log_dir: Path) -> None:
     rows = [line.split()[-2:] for line in search(log_dir, path="auth", refused=True) if " login " in line]
     assert rows == [["refused", "auth/jwt/login"], ["refused", "auth/approle/login"]]
 

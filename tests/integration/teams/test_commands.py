@@ -81,7 +81,7 @@ def test_the_terminal_shows_why_git_cannot_sign(teams, tmp_path, ended, expected
 
 
 @pytest.mark.usefixtures("certificate")
-def test_many_signatures_verify(teams, keyring, tmp_path):
+def test_signatures_verify_regardless_of_which_bytes_need_escaping(teams, keyring, tmp_path):
     """Each signature has different bytes that the gpg-agent protocol must escape."""
     teams.ok(teams.token("ada"), f"for n in $(seq 12); do echo $n | {SIGN} --clearsign > $n; done", tmp_path)
     assert [keyring.gpg("--decrypt", str(tmp_path / str(n))) for n in range(1, 13)] == [b"%d\n" % n for n in range(1, 13)]
@@ -310,7 +310,7 @@ def test_a_mistake_is_undone_with_bao(teams):
 
 
 @pytest.mark.parametrize("folder", ["portals", "master"])
-def test_a_rotation_by_hand_keeps_the_other_fields(teams, folder):
+def test_patching_the_password_with_bao_keeps_the_other_fields(teams, folder):
     path = f"teams/infra/{folder}/patched"
     teams.ok(teams.token("ada"), f"bao kv put {path} password=a notes=b; printf new | bao kv patch {path} password=-")
     assert teams.root.read(f"teams/data/infra/{folder}/patched")["data"] == {"password": "new", "notes": "b"}

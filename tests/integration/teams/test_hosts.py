@@ -161,7 +161,7 @@ def test_a_host_does_not_talk_to_a_server_that_it_cannot_verify(host):
 
 
 @pytest.mark.parametrize("event", ["passwd", "deleted", "restored"])
-def test_a_password_that_the_service_does_not_have_is_replaced(teams, host, event):
+def test_root_password_is_rotated_if_it_does_not_match_the_stored_one(teams, host, event):
     if event == "passwd":
         (host.directory / "shadow").write_text("by-hand -\n")
     else:
@@ -332,7 +332,7 @@ def test_status_and_metrics_report_rotation_dates_without_reading_secrets(teams,
     assert ("pars" in checked.stderr, metrics.count("/dates/")) == (False, 4), checked.stderr
 
 
-def test_a_host_that_does_not_rotate_is_reported(teams, host, tmp_path):
+def test_an_overdue_root_password_rotation_is_reported(teams, host, tmp_path):
     watch, alert = Watch(teams, tmp_path / "watch"), "SecretsTeamRootPasswordOld"
     assert watch.problems(alert) == []
     teams.root.write(METADATA, {"custom_metadata": {"in_use": "1", "rotate_by": "2020-01-01"}})

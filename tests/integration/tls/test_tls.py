@@ -218,7 +218,7 @@ def test_a_certificate_that_strict_clients_refuse_is_reported(node: Node, author
     assert all(listener["serves"] for listener in checked["listeners"]), "other clients still accept it"
 
 
-def test_tls_check_of_sealed_and_stopped_nodes(node: Node, authority: Authority) -> None:
+def test_tls_check_reports_sealed_and_stopped_nodes(node: Node, authority: Authority) -> None:
     node.server.restart()
     assert "does not serve: sys/health returns 503" in node.check(authority.ca_file)["problems"][0]
     node.server.kill()
@@ -235,7 +235,7 @@ def test_invalid_ca_file_is_refused(node: Node, tmp_path: Path) -> None:
     assert "contains no certificate" in refused.refused()
 
 
-def test_message_for_an_untrusted_certificate(node: Node, new: Authority) -> None:
+def test_the_error_for_an_untrusted_certificate_has_the_tls_reason(node: Node, new: Authority) -> None:
     client = Client(node.server.node, str(new.ca_file), 5.0, 1)
     with pytest.raises(UnreachableError, match="CERTIFICATE_VERIFY_FAILED"):
         client.request("GET", "sys/health")

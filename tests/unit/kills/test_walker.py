@@ -158,7 +158,7 @@ def test_a_kill_chain_interrupts_a_real_playbook_after_each_change(
     ]
 
 
-def test_a_chain_kills_each_task_once_with_one_reset(lab: ShellLab) -> None:
+def test_a_kill_chain_interrupts_each_task_once_and_resets_the_lab_once(lab: ShellLab) -> None:
     verdict = make_walker(lab, f"[ -e c ] || always snapshot; {ABC}").chain()
     assert (tasks(verdict), verdict.problems, lab.resets) == (["snapshot", "a", "b", "c"], [], 1)
     assert len(lab.runs) == 5  # the run after the last kill changes nothing, so no further one is needed
@@ -284,7 +284,7 @@ def test_the_printed_seed_gives_the_same_single_kills(lab: ShellLab, capsys: pyt
     assert planned(lab, script, KILLS_SEED=seed) == [chain, *single]
 
 
-def test_other_seeds_give_other_kills(lab: ShellLab) -> None:
+def test_different_seeds_select_different_kill_points(lab: ShellLab) -> None:
     assert {planned(lab, ABC, KILLS_SEED=str(seed), KILLS_SINGLE="1")[1] for seed in range(4)} == {"b", "c"}
 
 
@@ -304,7 +304,7 @@ def test_single_kills_skip_tasks_that_run_only_after_an_earlier_kill(lab: ShellL
         (f"{ABC}; exit 2", {}, ["abc!"]),
     ],
 )
-def test_the_environment_chooses_the_kills(
+def test_environment_variables_select_the_kill_points(
     lab: ShellLab, script: str, environment: dict[str, str], expected: list[str]
 ) -> None:
     assert planned(lab, script, **environment) == expected

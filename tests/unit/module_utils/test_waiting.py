@@ -25,7 +25,7 @@ def duration(now: list[float], wait: Wait, *, possible: bool) -> float:
     return now[0] - started
 
 
-def test_a_wait_is_shorter_when_waiting_cannot_help(now: list[float]) -> None:
+def test_the_timeout_is_shortened_if_the_condition_cannot_be_met(now: list[float]) -> None:
     assert duration(now, Wait(300.0), possible=True) == 300.0
     assert duration(now, Wait(300.0), possible=False) == 60.0
     assert duration(now, Wait(0.0), possible=True) == 0.0

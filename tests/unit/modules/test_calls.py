@@ -57,7 +57,7 @@ def test_each_call_has_the_options_of_its_module():
     ] == []
 
 
-def test_a_wrong_call_is_found():
+def test_invalid_module_options_in_a_task_are_detected():
     found = problems("check_old_service", {"snapshot": "file", "product": "other"})
 
     assert set(found) == {"snapshot is unknown", "members is missing", "product cannot be other"}

@@ -32,7 +32,7 @@ def test_a_ratio_compares_runs_of_the_same_round() -> None:
     }
 
 
-def test_a_machine_that_slows_down_favours_no_case(capsys: pytest.CaptureFixture[str]) -> None:
+def test_alternating_rounds_cancel_out_a_slowdown_of_the_machine(capsys: pytest.CaptureFixture[str]) -> None:
     speed = (1000 * 0.9**number for number in itertools.count())
     cases = {"bare": lambda: {"rate": next(speed)}, "service": lambda: {"rate": 0.5 * next(speed)}}
 

@@ -182,7 +182,9 @@ def test_a_cluster_grows_to_five_sites_and_shrinks_to_three() -> None:
         (hosts(*FIVE, lip=EMPTY), peers(*FIVE[:4], joining=("cesnet",)), request(), "cesnet is not a voter yet"),
     ],
 )
-def test_problems_stop_the_plan(found: list[Host], raft: list[Peer] | None, asked: Request, expected: str) -> None:
+def test_the_plan_refuses_or_waits_if_the_cluster_has_a_problem(
+    found: list[Host], raft: list[Peer] | None, asked: Request, expected: str
+) -> None:
     steps = plan(found, raft, asked)
     assert steps[-1].kind in (Kind.REFUSE, Kind.WAIT)
     assert len(steps) == 1
@@ -455,7 +457,7 @@ def test_no_step_loses_the_quorum_or_an_entry(scenario: Scenario) -> None:
     dead=st.sampled_from(FIVE),
     leader=st.sampled_from(FIVE),
 )
-def test_a_plan_reaches_the_members_of_the_inventory(start: set[str], named: set[str], dead: str, leader: str) -> None:
+def test_after_a_plan_the_raft_members_match_the_inventory(start: set[str], named: set[str], dead: str, leader: str) -> None:
     """With at most one dead member, if the operator names all members to remove."""
     raft = peers(*sorted(start), dead=(dead,) if dead in start else (), leader=min(start - {dead, leader} or start - {dead}))
     found = [Host(name) if name in start - {dead} else Host(name, "unreachable", False) for name in FIVE if name in named]

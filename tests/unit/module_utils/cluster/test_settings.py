@@ -92,7 +92,7 @@ def test_a_changed_audit_device_on_a_standby_is_detected_and_can_be_reverted(hos
     assert settings.problems(replace(host.wanted, log_dir="/srv", audit_devices=devices("/srv")), states)
 
 
-def test_the_unit_must_allow_an_audit_file(host):
+def test_an_audit_file_must_be_in_a_directory_that_the_unit_can_write(host):
     assert "is not in vault_server_log_dir" in host.problems(log_dir="/srv")
     assert "is not in vault_server_log_dir" in host.problems(audit_devices=devices("/srv", "file-2"))
     (host.etc / "server.service.d").mkdir()

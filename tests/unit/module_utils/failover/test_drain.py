@@ -72,7 +72,7 @@ def test_a_site_can_be_drained(service: drain.Service) -> None:
         (with_sites(*SITES, report=None), "No checker reports"),
     ],
 )
-def test_a_site_that_is_needed_cannot_be_drained(service: drain.Service, reason: str) -> None:
+def test_a_drain_is_refused_if_the_service_depends_on_the_site(service: drain.Service, reason: str) -> None:
     (problem,) = drain.drain_problems(service, "infn")
     assert reason in problem
 

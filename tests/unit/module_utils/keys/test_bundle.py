@@ -74,7 +74,7 @@ def test_a_damaged_bundle_is_refused_with_the_reason(change: dict[str, object], 
 
 
 @given(text=st.text() | st.recursive(st.none() | st.integers() | st.text(), st.lists).map(json.dumps))
-def test_any_other_text_is_refused(text: str) -> None:
+def test_arbitrary_text_is_not_parsed_as_a_bundle(text: str) -> None:
     with pytest.raises(BundleError):
         parse(text, "here")
 

@@ -19,14 +19,16 @@ def bounds_after_request(offset: float, sent: float, there: float, back: float) 
 
 
 @given(offset=offsets, sent=st.floats(min_value=1000, max_value=1001), there=network, back=network)
-def test_one_response_bounds_the_offset(offset: float, sent: float, there: float, back: float) -> None:
+def test_the_true_clock_offset_is_within_the_bounds_from_one_response(
+    offset: float, sent: float, there: float, back: float
+) -> None:
     seen = bounds_after_request(offset, sent, there, back)
     assert seen.low <= offset + 1e-6
     assert offset <= seen.high + 1e-6
 
 
 @given(offset=offsets, moments=st.lists(st.floats(min_value=1000, max_value=1010), min_size=1, max_size=20))
-def test_more_responses_never_widen_the_bounds(offset: float, moments: list[float]) -> None:
+def test_more_responses_never_widen_the_bounds_of_the_clock_offset(offset: float, moments: list[float]) -> None:
     known = None
     width = math.inf
     for sent in sorted(moments):
@@ -42,7 +44,7 @@ def test_newer_response_wins_after_a_clock_change() -> None:
 
 
 @given(true=st.lists(offsets, min_size=2, max_size=5), limit=st.floats(min_value=0.1, max_value=3), slack=network)
-def test_conclusive_verdict_is_correct(true: list[float], limit: float, slack: float) -> None:
+def test_a_conclusive_verdict_matches_the_true_clock_difference(true: list[float], limit: float, slack: float) -> None:
     known = {f"n{i}": Offset(offset - slack, offset + slack) for i, offset in enumerate(true)}
     judgement = judge(known, limit)
     apart = max(true) - min(true)
@@ -54,7 +56,7 @@ def test_conclusive_verdict_is_correct(true: list[float], limit: float, slack: f
         assert abs(apart - limit) <= 2 * slack + 1e-9
 
 
-def test_a_single_clock_is_within_the_limit() -> None:
+def test_the_clock_comparison_passes_with_only_one_node() -> None:
     assert judge({"n1": Offset(0, 100)}, 1.0).verdict == "within"
 
 

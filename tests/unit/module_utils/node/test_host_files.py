@@ -26,7 +26,7 @@ def converge(*entries: Entry) -> list[str]:
     return [change.entry.path for change in changes]
 
 
-def test_a_tree_is_written_only_once(tmp_path: Path) -> None:
+def test_writing_files_and_directories_is_idempotent(tmp_path: Path) -> None:
     tree = [
         entry(tmp_path / "etc", state="directory", mode="0750"),
         entry(tmp_path / "etc/a", content="one\n", mode="0640"),
@@ -73,7 +73,7 @@ def test_one_refused_file_leaves_all_others_unchanged(tmp_path: Path) -> None:
     assert sorted(path.name for path in tmp_path.iterdir()) == ["first"]
 
 
-def test_all_commands_must_accept_the_content(tmp_path: Path) -> None:
+def test_a_file_is_refused_if_any_validation_command_fails(tmp_path: Path) -> None:
     accepting, refusing = ["true"], ["grep", "y", "%s"]
 
     for commands in ([accepting, refusing], [refusing, accepting]):
@@ -114,7 +114,7 @@ def test_diffs_and_errors_do_not_show_secrets(tmp_path: Path) -> None:
     assert "NEW-SECRET" not in str(refusal.value)
 
 
-def test_a_copied_file_is_not_shown(tmp_path: Path) -> None:
+def test_the_diff_hides_the_content_of_a_copied_file(tmp_path: Path) -> None:
     (tmp_path / "from").write_text("old configuration")
     copy = entry(tmp_path / "to", source=str(tmp_path / "from"), mode="0600")
     (change,) = host_files.plan([copy])

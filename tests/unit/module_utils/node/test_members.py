@@ -67,7 +67,7 @@ def test_the_node_with_a_problem_is_named(member: Member, word: str) -> None:
     assert any(word in problem and member.name in problem for problem in problems)
 
 
-def test_a_minority_may_be_absent() -> None:
+def test_an_unreachable_minority_of_members_is_tolerated() -> None:
     active = replace(ACTIVE, autopilot=Autopilot(False, 0, {name: name != "vault-ifca" for name in EXPECTED}))
 
     assert member_problems([active, CLUSTER[1]], EXPECTED) == []
@@ -103,7 +103,7 @@ def test_no_leader_is_a_problem() -> None:
 
 
 @given(voters=st.sets(st.sampled_from(EXPECTED), min_size=1), healthy=st.sets(st.sampled_from(EXPECTED)))
-def test_the_failure_tolerance_shows_whether_all_three_vote(voters: set[str], healthy: set[str]) -> None:
+def test_voter_check_passes_only_if_all_three_members_are_healthy_voters(voters: set[str], healthy: set[str]) -> None:
     # As autopilot calculates it: healthy voters minus the quorum.
     tolerance = max(0, len(voters & healthy) - (len(voters) // 2 + 1))
     autopilot = Autopilot(
@@ -154,7 +154,7 @@ def test_waiting_ends_for_a_node_state_that_will_not_change_by_itself() -> None:
     assert not is_settled(replace(ACTIVE, autopilot=None), EXPECTED)
 
 
-def test_waiting_has_a_limit(tmp_path: Path) -> None:
+def test_waiting_for_a_settled_node_times_out(tmp_path: Path) -> None:
     seen = wait_until_settled(tmp_path / "no.sock", EXPECTED, timeout=0.3)
     assert not seen.settled
     assert seen.waited >= 0.3

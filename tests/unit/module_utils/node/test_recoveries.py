@@ -44,7 +44,7 @@ def test_states_from_earlier_steps_of_a_rolling_restart_do_not_count():
     assert left_behind(dict.fromkeys("abc", node()), {"a": "standby", "b": "active", "c": "sealed"}) == []
 
 
-def test_the_message_says_when_and_what_to_do():
+def test_the_message_has_the_recovery_time_and_the_lost_nodes():
     (message,) = problems({"a": node(FIRST), "b": node(), "c": node()}, {})
     assert message == Mentions("2026-12-26 14:00:00 UTC", "without b, c,", "according to a.")
     assert "again" not in message.partition("To use them again")[0]

@@ -14,7 +14,7 @@ from plugins.filter.hosts import web_redirect_uris
 SERVICES = [{"name": "backup", "addresses": ["192.0.2.1", "192.0.2.128/25", "2001:db8::1"]}]
 
 
-def test_service_has_one_policy() -> None:
+def test_each_service_account_gets_its_own_policy() -> None:
     assert [policy["file"] for policy in settings.service_policies(SERVICES)] == ["service-backup.hcl"]
 
 
@@ -47,7 +47,7 @@ def test_orchestrators_get_secrets_of_named_vos_only(path: str) -> None:
         settings.service_policies([{"name": "im", "secrets": [path]}])
 
 
-def test_lifetimes_have_bounds() -> None:
+def test_a_token_lifetime_outside_its_bounds_is_refused() -> None:
     sound = [["vault_config_configurator_ttl", "20m", "5m", "1h"]]
     assert settings.lifetime_problems(sound) == []
     for lifetime, fragment in (("0", "from 5m to 1h"), ("8760h", "from 5m to 1h"), ("soon", "Set it to a duration")):

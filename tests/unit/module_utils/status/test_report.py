@@ -397,7 +397,7 @@ def test_an_unreadable_bundle_is_reported() -> None:
     assert finding.what == Mentions("unseal bundle", "vault-infn", "unseal-bundle.json is a directory")
 
 
-def test_the_status_before_there_is_a_cluster() -> None:
+def test_status_works_before_the_cluster_is_initialised() -> None:
     bare = state() | {"running": False, "process": None, "server": None, "audit": {"/log": None}}
     host_reports = [{"node_id": name, "site": name[6:], "state": bare} for name in NODES]
     status = status_of(host_reports, None)

@@ -242,7 +242,7 @@ def test_unsupported_key_is_refused(key: Any, taken: bool) -> None:
 
 
 @pytest.mark.parametrize("key", [ec.generate_private_key(ec.SECP521R1()), ed25519.Ed25519PrivateKey.generate()])
-def test_warning_about_a_key_that_browsers_refuse(key: Any) -> None:
+def test_a_key_that_browsers_refuse_causes_a_warning(key: Any) -> None:
     (warning,) = check(*ROOT.issue(key=key)).warnings
     assert warning == Mentions("Chrome", "P-256, P-384 or RSA")
 
@@ -271,7 +271,7 @@ def test_ca_without_required_extensions_is_refused(without: str, named: str) -> 
     assert f"certificate_variable (/a.crt) has no {named} in 'CN=middle'" in problem
 
 
-def test_warning_about_an_intermediate_certificate_that_expires_first() -> None:
+def test_an_intermediate_certificate_that_expires_first_causes_a_warning() -> None:
     middle = Issuer("middle", ROOT, days=20)
     certificate, key = middle.issue()
     (warning,) = check(certificate + pem(middle.certificate), key).warnings

@@ -375,7 +375,7 @@ def test_the_lease_is_written_through_the_target(env: FakeEnvironment, checker: 
     assert [(lease.lease.phase, lease.site) for lease in leases] == [(Phase.MOVING, "ifca"), (Phase.DONE, "iisas")]
 
 
-def test_a_move_is_made_once(env: FakeEnvironment, checker: Checker) -> None:
+def test_a_failover_sends_exactly_one_dns_update(env: FakeEnvironment, checker: Checker) -> None:
     kill(env)
 
     assert len(only(SendUpdate, env.pass_checks(checker, 60))) == 1

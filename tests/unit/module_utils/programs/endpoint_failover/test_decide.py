@@ -490,18 +490,18 @@ def test_without_any_dns_answer_nothing_moves() -> None:
 # --- moving
 
 
-def test_the_first_step_is_to_read_the_cluster() -> None:
+def test_a_move_first_reads_the_shared_state() -> None:
     assert decided(situation(["infn"], lease=None))[0] is Action.READ_CLUSTER
 
 
-def test_the_second_step_is_to_take_the_lease() -> None:
+def test_a_move_takes_the_lease_after_reading_the_shared_state() -> None:
     decision = decide.decide(situation(["infn"], lease=lease(version=4)))
 
     assert (decision.action, decision.target, decision.cas) == (Action.TAKE_LEASE, "ifca", 4)
     assert decision.lease == Lease("iisas", Phase.MOVING, "infn", "ifca", "infn is down: refused", at=EPOCH)
 
 
-def test_the_third_step_is_to_send_the_update() -> None:
+def test_a_move_sends_the_update_once_it_has_the_lease() -> None:
     assert decided(situation(["infn"], memory=moving(), lease=OURS)) == (Action.SEND_UPDATE, "ifca")
 
 

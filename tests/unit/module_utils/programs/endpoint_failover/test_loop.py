@@ -108,7 +108,9 @@ def env(
         yield environment
 
 
-def test_a_check_observes_everything_and_stores_it(env: Environment, capsys: pytest.CaptureFixture[str]) -> None:
+def test_a_check_probes_all_sites_and_names_and_saves_the_results(
+    env: Environment, capsys: pytest.CaptureFixture[str]
+) -> None:
     run = Run(env.settings)
     for _ in range(3):
         wait = run.check()
@@ -259,7 +261,7 @@ def test_each_event_is_one_line_in_the_log(env: Environment, capsys: pytest.Capt
     assert capsys.readouterr().out == 'to "ifca"\nevent=alarm\n'
 
 
-def test_a_closed_standard_output_does_not_matter(env: Environment, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_events_are_logged_even_if_standard_output_is_closed(env: Environment, monkeypatch: pytest.MonkeyPatch) -> None:
     class Gone:
         def write(self, _: str) -> None:
             raise BrokenPipeError

@@ -92,7 +92,7 @@ with Lock(Path(sys.argv[1])) as lock:
     assert process.returncode == 0
 
 
-def test_between_two_runs_the_next_one_is_woken(tmp_path: Path) -> None:
+def test_a_check_requested_between_two_runs_wakes_the_next_run(tmp_path: Path) -> None:
     with between_runs(tmp_path) as asked:
         assert move_requests.trigger_check(tmp_path) is True
         assert asked.readline() == "True\n"

@@ -86,7 +86,7 @@ def test_missing_settings_have_defaults(settings: Settings) -> None:
     assert (settings.fence_file, settings.textfile) == ("", "")
 
 
-def test_rules_replace_the_defaults(settings: Settings) -> None:
+def test_check_settings_override_the_defaults(settings: Settings) -> None:
     assert settings.rules == Rules(interval=3.0, fall=4)
 
 
@@ -208,7 +208,7 @@ def test_the_default_rules_are_valid() -> None:
 
 @pytest.mark.parametrize("rule", [field.name for field in dataclasses.fields(Rules)])
 @pytest.mark.parametrize("value", [0, -1, float("nan"), float("inf")])
-def test_a_rule_must_be_greater_than_zero(rule: str, value: float) -> None:
+def test_each_check_setting_must_be_greater_than_zero(rule: str, value: float) -> None:
     found = with_rule(rule, value).problems()
 
     assert found == [Mentions(f"check.{rule} is {value},", "greater than 0")]
@@ -228,7 +228,7 @@ def test_a_rule_must_be_greater_than_zero(rule: str, value: float) -> None:
         ("run_for", 75.0, "cron starts the next run after a minute"),
     ],
 )
-def test_each_rule_has_a_minimum(rule: str, least: float, because: str) -> None:
+def test_a_check_setting_below_its_minimum_is_refused(rule: str, least: float, because: str) -> None:
     fits = with_rule(rule, least)
     less = with_rule(rule, least - 1 if rule == "fall" else least - 0.25)
 

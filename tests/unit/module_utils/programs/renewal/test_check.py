@@ -18,7 +18,7 @@ from tests.system_programs import need
         ("a.crt", "a.crt", "OpenSSL cannot load the certificate and key"),
     ],
 )
-def test_the_message_names_the_fault(tmp_path, certificate, key, message):
+def test_each_certificate_or_key_problem_has_its_own_message(tmp_path, certificate, key, message):
     for name, algorithm in {"a": "ed25519", "b": "ed25519", "short": "rsa:1024"}.items():
         command = f"{need('openssl')} req -x509 -newkey {algorithm} -nodes -subj /CN=node -keyout {name}.key -out {name}.crt"
         subprocess.run(command.split(), cwd=tmp_path, check=True, capture_output=True)

@@ -161,18 +161,18 @@ def test_a_partition_between_two_sites_moves_the_name_at_most_once(pair: str, ho
 
 
 @several
-def test_an_election_moves_nothing(seed: int) -> None:
+def test_a_leader_election_causes_no_dns_update(seed: int) -> None:
     assert updates(*(Fault(10, "server", site, "slow") for site in SITES), *ok(13), seed=seed) == 0
 
 
 @several
-def test_when_all_fail_nothing_moves(seed: int) -> None:
+def test_an_outage_of_all_sites_causes_no_dns_update(seed: int) -> None:
     assert updates(*(Fault(10, "server", site, "dead") for site in SITES), *ok(60), seed=seed) == 0
 
 
 @several
 @pytest.mark.parametrize("site", SITES)
-def test_a_dead_checker_at_a_site_that_serves_moves_nothing(site: str, seed: int) -> None:
+def test_a_dead_checker_at_a_working_site_causes_no_dns_update(site: str, seed: int) -> None:
     assert updates(Fault(10, "checker", site, "killed"), Fault(60, "checker", site, "started"), seed=seed) == 0
 
 

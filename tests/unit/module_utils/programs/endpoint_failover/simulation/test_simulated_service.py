@@ -44,14 +44,14 @@ def test_random_histories_have_all_kinds_of_faults() -> None:
 
 
 @pytest.mark.parametrize("state", ["dead", "hung", "sealed", "slow"])
-def test_a_faulty_server_does_not_serve(service: SimulatedService, state: str) -> None:
+def test_a_simulated_server_fault_makes_only_its_site_unavailable(service: SimulatedService, state: str) -> None:
     apply(service, Fault(0, "server", "infn", state))
 
     assert [service.serves(site) for site in SITES] == [True, False, True]
 
 
 @pytest.mark.parametrize("state", ["ok", "laggy"])
-def test_a_working_server_serves(service: SimulatedService, state: str) -> None:
+def test_a_simulated_site_is_available_while_its_server_works(service: SimulatedService, state: str) -> None:
     apply(service, Fault(0, "server", "infn", state))
 
     assert service.serves("infn")
@@ -130,7 +130,7 @@ def test_the_command_prints_what_happens_and_draws_it(tmp_path, capsys):
         ([], {"at": -1}, "must be 0 or more seconds"),
     ],
 )
-def test_the_command_names_wrong_input(options, fault, expected, tmp_path, capsys):
+def test_simulate_reports_invalid_input(options, fault, expected, tmp_path, capsys):
     (tmp_path / "faults.json").write_text(json.dumps([{"at": 1, "what": "server", "who": "infn", "to": "dead"} | fault]))
 
     assert main(["simulate", "--default-rules", "--history", str(tmp_path / "faults.json"), *options]) == 1
