@@ -56,7 +56,7 @@ class ActionModule(Operation):
                 state = self.run_on_host(_BACKUP_MODULE, {"login": login}, secret=True)
         if state.get("failed") or state.get("unreachable"):
             return state
-        recorded = self._record(options["record"], state, in_backup.keys)
+        recorded = self._record_rehearsal(options["record"], state, in_backup.keys)
         if state["problem"]:
             again = f"All operators run {options['playbook']} again."
             return {"failed": True, "msg": f"{state['problem']}. The shares were discarded. {again}{recorded}"}
@@ -68,7 +68,7 @@ class ActionModule(Operation):
         failed = sorted(state.get("not_restored", {}))
         return {"changed": bool(shares), "done": state["done"], "message": message + recorded, "not_restored": failed}
 
-    def _record(self, file: str, state: dict[str, Any], keys: KeySet) -> str:
+    def _record_rehearsal(self, file: str, state: dict[str, Any], keys: KeySet) -> str:
         """Record the result of a restore rehearsal in `file`, and return a message for the operator."""
         if not file or state["folder"] or not (state["done"] or state["problem"]):
             return ""

@@ -52,7 +52,9 @@ class ActionModule(ActionBase):
         self.variables = task_vars or {}
         declared = known_variables.load()
         options = args["options"] | _COMMON_OPTIONS
-        found = dict.fromkeys([*self._unread_files(), *self._names(options, declared), *self._repeated_keys(declared)])
+        found = dict.fromkeys(
+            [*self._unread_files(), *self._name_findings(options, declared), *self._repeated_keys(declared)]
+        )
         warned = [finding.message for finding in found if not finding.fatal]
         for message in warned:
             Display().warning(message)
@@ -66,7 +68,7 @@ class ActionModule(ActionBase):
         messages = [*unread_files.defaults(sources), *unread_files.variables(sources, self.variables["groups"])]
         return [Finding(message, fatal=False) for message in messages]
 
-    def _names(self, options: Mapping[str, Any], declared: KnownVariables) -> Iterator[Finding]:
+    def _name_findings(self, options: Mapping[str, Any], declared: KnownVariables) -> Iterator[Finding]:
         """Find unknown option and variable names, and values that cannot be parsed."""
         extra, hostvars = self._task.get_variable_manager().extra_vars, self.variables["hostvars"]
         raw = {}

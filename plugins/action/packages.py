@@ -67,7 +67,7 @@ class ActionModule(ActionBase):
         return {**outcome, **started, "changed": True}
 
     def _install(self, names: list[str], task_vars: dict[str, Any] | None, *, start_services: bool) -> dict[str, Any]:
-        missing = self._missing(names) if names else []
+        missing = self._missing_packages(names) if names else []
         if not missing:
             return {"changed": False, "missing": []}
         if self._task.check_mode:  # apt would not find the packages, because check mode does not update its lists
@@ -81,11 +81,11 @@ class ActionModule(ActionBase):
         )
         # Retry with a forced cache update, because a new host can have recent but empty package lists. Retry only if
         # packages are still missing: after a failed maintainer script, apt would wrongly report success.
-        if outcome.get("failed") and self._missing(names):
+        if outcome.get("failed") and self._missing_packages(names):
             outcome = self._execute_module("ansible.builtin.apt", options, task_vars=task_vars)
         return {**outcome, "missing": missing}
 
-    def _missing(self, names: Sequence[str]) -> list[str]:
+    def _missing_packages(self, names: Sequence[str]) -> list[str]:
         """Return the packages that are not installed. Calling dpkg-query directly is ten times faster than a module."""
         command = ["dpkg-query", "--show", r"--showformat=${Package} ${db:Status-Status}\n", "--", *names]
         query = self._low_level_execute_command(shlex.join(command), sudoable=False)

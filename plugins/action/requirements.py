@@ -16,16 +16,16 @@ from ansible_collections.egi.secrets.plugins.module_utils.errors import install_
 REQUIREMENTS = Path(__file__).resolve().parents[2] / "meta/requirements.txt"
 
 
-def _numbers(version: str) -> list[int]:
+def _parse_version(version: str) -> list[int]:
     return [int(number) for number in re.findall(r"\d+", version)]
 
 
-def _problem(name: str, oldest: str) -> str:
+def _package_problem(name: str, oldest: str) -> str:
     try:
         installed = importlib.metadata.version(name)
     except importlib.metadata.PackageNotFoundError:
         return f"{name} is missing"
-    return f"{name} is {installed}, older than {oldest}" if _numbers(installed) < _numbers(oldest) else ""
+    return f"{name} is {installed}, older than {oldest}" if _parse_version(installed) < _parse_version(oldest) else ""
 
 
 class ActionModule(ActionBase):
@@ -37,7 +37,7 @@ class ActionModule(ActionBase):
         """Check that the required Python packages and gpg are installed on the controller."""
         result: dict[str, Any] = super().run(tmp, task_vars)
         required = re.findall(r"^([\w-]+)>=([\d.]+)", REQUIREMENTS.read_text(), re.MULTILINE)
-        packages = [problem for name, oldest in required if (problem := _problem(name, oldest))]
+        packages = [problem for name, oldest in required if (problem := _package_problem(name, oldest))]
         problems = [f"In {sys.executable}, {'; '.join(packages)}. {install_advice()}"] if packages else []
         if not shutil.which("gpg"):
             problems.append("gpg is not installed on this controller. Install gnupg.")

@@ -44,7 +44,7 @@ class ActionModule(Operation):
             "version": outcome.version,
             "until": outcome.until,
             "messages": list(outcome.messages),
-            "diff": arguments.diff(_shown(outcome.before), _shown(outcome.after), "lock"),
+            "diff": arguments.diff(_lease_as_result(outcome.before), _lease_as_result(outcome.after), "lock"),
         }
 
     def _take(self, options: dict[str, Any]) -> lock.LockResult:
@@ -121,5 +121,5 @@ def _this_run(options: dict[str, Any], server: Server) -> lock.Run:
     return lock.Run(str(options["people"].get(login.removeprefix("jwt-")) or login), playbook, process)
 
 
-def _shown(lease: lock.Lease | None) -> dict[str, Any] | None:
+def _lease_as_result(lease: lock.Lease | None) -> dict[str, Any] | None:
     return asdict(lease) if lease else None

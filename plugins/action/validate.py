@@ -38,16 +38,16 @@ class ActionModule(Operation):
         problems = {
             "members": self._member_problems,
             "declared_members": self._declared_member_problems,
-            "logins": self._logins,
-            "checker": lambda: _checker(options["settings"]),
-            "records": lambda: _records(options["settings"]),
-            "limits": self._limits,
-            "ports": self._ports,
-            "settings": lambda: self._ports() or self._settings(),
-            "ca": self._ca,
+            "logins": self._login_problems,
+            "checker": lambda: _checker_problems(options["settings"]),
+            "records": lambda: _dns_record_problems(options["settings"]),
+            "limits": self._limit_problems,
+            "ports": self._port_problems,
+            "settings": lambda: self._port_problems() or self._setting_problems(),
+            "ca": self._ca_problems,
             "versions": self._version_problems,
             "restart": self._restart_problems,
-            "cluster": self._cluster,
+            "cluster": self._cluster_problems,
             "recovery": self._recovery_problems,
         }[options["what"]]()
         for message in self.warned:
@@ -60,18 +60,18 @@ class ActionModule(Operation):
         hosts = {host["inventory_hostname"]: host for host in self.hosts()}
         # Invalid candidates are only a warning here, because an error would block replace_site. If failover checkers are
         # configured, the validation of their settings rejects them.
-        self.warned += [] if self._has_checkers() else self._candidates()
+        self.warned += [] if self._has_checkers() else self._candidate_problems()
         return [*inventory.problems(hosts), *inventory.audit_problems(hosts, self.variable("vault_server_audit_devices"))]
 
     def _declared_member_problems(self) -> list[str]:
         hosts = {host["inventory_hostname"]: host for host in self.hosts()}
         problems = inventory.problems(hosts, with_addresses=False)
         if self._has_checkers():
-            return problems + self._candidates()
-        self.warned += self._candidates()
+            return problems + self._candidate_problems()
+        self.warned += self._candidate_problems()
         return problems
 
-    def _candidates(self) -> list[str]:
+    def _candidate_problems(self) -> list[str]:
         sites = [str(host.get("site_name")) for host in self.hosts()]
         return generic_names.candidate_problems(self._optional_variable("endpoint_failover_names") or (), sites)
 
@@ -88,7 +88,7 @@ class ActionModule(Operation):
             return self.variable(name)
         return None
 
-    def _logins(self) -> list[str]:
+    def _login_problems(self) -> list[str]:
         login = ("vault_config_operators", "vault_config_issuer", "vault_config_client_ids", "vault_config_subjects")
         bounds = {
             "vault_config_configurator_ttl": ("5m", "1h"),
@@ -131,10 +131,10 @@ class ActionModule(Operation):
             )
         return problems
 
-    def _limits(self) -> list[str]:
+    def _limit_problems(self) -> list[str]:
         return list(budgets.problems({name: self.variable(budgets.PREFIX + name) for name in budgets.SETTINGS}))
 
-    def _ports(self) -> list[str]:
+    def _port_problems(self) -> list[str]:
         # Check for port conflicts: a server that cannot bind its cluster port can still become active, but no other node can
         # then vote.
         state = self.variable("vault_server_state")
@@ -146,7 +146,7 @@ class ActionModule(Operation):
             "them, or change vault_api_port, vault_cluster_port or vault_server_extra_ports. No server was changed."
         ]
 
-    def _settings(self) -> list[str]:
+    def _setting_problems(self) -> list[str]:
         hosts = self.hosts()
         wanted = server_settings.Wanted(
             name=self.variable("vault_node_id"),
@@ -172,7 +172,7 @@ class ActionModule(Operation):
                 )
         return []
 
-    def _ca(self) -> list[str]:
+    def _ca_problems(self) -> list[str]:
         (host,) = self.hosts([self.variable("inventory_hostname")])
         down = [each["inventory_hostname"] for each in self.hosts() if self.is_lost(each["inventory_hostname"], each)]
         if down and tls_rotation.removes_valid_ca(host):
@@ -198,14 +198,14 @@ class ActionModule(Operation):
     def _recovery_problems(self) -> list[str]:
         return recoveries.problems({host["vault_node_id"]: host.get("vault_server_state") for host in self.hosts()}, {})
 
-    def _cluster(self) -> list[str]:
+    def _cluster_problems(self) -> list[str]:
         reached = self.hosts(self.variable("ansible_play_hosts"))
         found = [members.Member.from_node_state(host["vault_node_id"], host.get("vault_cluster_member")) for host in reached]
         expected = sorted(host["vault_node_id"] for host in self.hosts(self.variable("vault_cluster_hosts")))
         return members.member_problems(found, expected)
 
 
-def _checker(content: dict[str, Any]) -> list[str]:
+def _checker_problems(content: dict[str, Any]) -> list[str]:
     """Return a message for each invalid setting of a failover checker."""
     try:
         parse(content)
@@ -214,9 +214,9 @@ def _checker(content: dict[str, Any]) -> list[str]:
     return []
 
 
-def _records(content: dict[str, Any]) -> list[str]:
+def _dns_record_problems(content: dict[str, Any]) -> list[str]:
     """Validate the checker's settings, then report generic names that are CNAMEs. Unreachable DNS servers are ignored."""
-    if problems := _checker(content):
+    if problems := _checker_problems(content):
         return problems
     checker = parse(content)
     with ThreadPoolExecutor() as pool:

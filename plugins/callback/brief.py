@@ -95,7 +95,7 @@ class CallbackModule(Default):
         """Print warnings and `debug` messages, and record whether the host changed."""
         if result.task.when and "validate_argument_spec" not in result.task.action:
             self.log_progress()  # a conditional task is logged only now, when it is known not to be skipped
-        for part in _parts(result.result):
+        for part in _item_results(result.result):
             self.warn(part)
         if not (result.task.loop or result.task.loop_with):
             self.print_message(result)
@@ -106,7 +106,7 @@ class CallbackModule(Default):
     def v2_runner_on_failed(self, result: CallbackTaskResult, ignore_errors: bool = False) -> None:
         """Record a failure for `end_task` to print, unless the task ignores errors."""
         reasons = self.reasons(result)
-        for part in _parts(result.result):
+        for part in _item_results(result.result):
             self.warn(part)
         if not ignore_errors:
             hosts = self.failures.setdefault(reasons, [])
@@ -181,7 +181,7 @@ class CallbackModule(Default):
 
     def reasons(self, result: CallbackTaskResult) -> str:
         """Return the error messages of a failed task or its loop items, and clear the stored item errors."""
-        return "\n".join(dict.fromkeys(self.failed_items.pop(result.host.get_name(), ()))) or _reason(result.result)
+        return "\n".join(dict.fromkeys(self.failed_items.pop(result.host.get_name(), ()))) or _failure_reason(result.result)
 
     # Handle loop items one by one: since ansible-core 2.21, a loop's result does not say which failed or were skipped.
     @_unless_verbose
@@ -192,7 +192,7 @@ class CallbackModule(Default):
     @_unless_verbose
     def v2_runner_item_on_failed(self, result: CallbackTaskResult) -> None:
         """Store a loop item's error message until the loop ends."""
-        self.failed_items.setdefault(result.host.get_name(), []).append(_reason(result.result))
+        self.failed_items.setdefault(result.host.get_name(), []).append(_failure_reason(result.result))
 
     # Events that only -v shows.
     @_unless_verbose
@@ -216,7 +216,7 @@ class CallbackModule(Default):
         """Print nothing."""
 
 
-def _parts(result: Mapping[str, Any]) -> list[Mapping[str, Any]]:
+def _item_results(result: Mapping[str, Any]) -> list[Mapping[str, Any]]:
     """Return the results of the items of a loop, or the result itself."""
     items = result.get("results")
     return items if isinstance(items, list) and items and all(isinstance(each, Mapping) for each in items) else [result]
@@ -230,7 +230,7 @@ def _debug_message(result: Mapping[str, Any]) -> str:
     return "\n".join(map(str, message)) if isinstance(message, list) else str(message)
 
 
-def _reason(result: Mapping[str, Any]) -> str:
+def _failure_reason(result: Mapping[str, Any]) -> str:
     """Return why a task failed. For a command, that is the end of its output."""
     if "censored" in result:
         return "The reason is hidden, because the task has secrets. To see both, add -e hide_secrets=false."

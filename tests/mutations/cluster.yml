@@ -600,8 +600,8 @@
 - fault: Operators have to enter more PINs than necessary.
   promise: docs/runbooks/unseal.md, if a run is interrupted
   file: plugins/module_utils/keys/unseal.py
-  old: "return self._available()[: self._keys.threshold]"
-  new: return self._available()
+  old: "return self._available_shares()[: self._keys.threshold]"
+  new: return self._available_shares()
   test: tests/unit/module_utils/keys/test_unseal.py::test_only_needed_shares_are_decrypted_and_each_once
 
 - fault: After a rekey with a new smart card, no share is sent.

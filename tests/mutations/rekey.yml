@@ -5,7 +5,7 @@
   old: "        joining = node.joining = self._ask(api, api.is_joining)\n"
   new: |2
             joining = node.joining = self._ask(api, api.is_joining)
-            if joining and (to := self._active()):
+            if joining and (to := self._find_active_node()):
                 body = {"leader_api_addr": to.node.connect_url, "leader_tls_servername": to.node.host}
                 api._transport.send("POST", "sys/storage/raft/join", json=body | {"leader_ca_cert": api._transport.ca})
   test: tests/integration/keys/test_stored_numbers.py::test_node_that_joined_with_delayed_responses_persists_the_new_threshold

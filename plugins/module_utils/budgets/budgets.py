@@ -119,7 +119,7 @@ class _ActiveNodeRun:
             self.tally.keep("applied", {})
         count, stopping = Count(**self.tally.kept("count")), bool(before.get("stopped") or before.get("everybody"))
         if self._is_measurement_due(count, stopping=stopping):
-            count = self._count(count)
+            count = self._measure_folders(count)
         elif not (changed or stopping or "problem" in before or rules.decide(self.limits, count, [])):
             return dict(before)  # nothing to do, so avoid a login
         return self._enforce(count)
@@ -137,7 +137,7 @@ class _ActiveNodeRun:
         is_old = age > (_RECOUNT_INTERVAL_BLOCKED if stopping else _RECOUNT_INTERVAL)
         return not count.ended or (age >= _RECOUNT_PAUSE_FACTOR * count.took and (may_exceed or is_old))
 
-    def _count(self, last: Count) -> Count:
+    def _measure_folders(self, last: Count) -> Count:
         began = time.monotonic()
         self.tally.start_count()
         with ThreadPoolExecutor(1) as pool:

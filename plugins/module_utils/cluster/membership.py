@@ -234,7 +234,7 @@ def plan(hosts: Sequence[Host], peers: Sequence[Peer] | None, request: Request) 
         step = next_step(hosts, peers, request)
         steps.append(step)
         if peers is not None:
-            hosts, peers = _after(step, hosts, peers)
+            hosts, peers = _state_after(step, hosts, peers)
     return steps
 
 
@@ -254,7 +254,7 @@ def describe(steps: Sequence[Step]) -> list[str]:
     ]
 
 
-def _after(step: Step, hosts: Sequence[Host], peers: Sequence[Peer]) -> tuple[list[Host], list[Peer]]:
+def _state_after(step: Step, hosts: Sequence[Host], peers: Sequence[Peer]) -> tuple[list[Host], list[Peer]]:
     """Return the state after a step that succeeded."""
     if step.kind is Kind.REMOVE:
         return list(hosts), [peer for peer in peers if peer.name != step.name]

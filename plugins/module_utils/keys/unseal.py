@@ -160,7 +160,7 @@ class OperatorShares:
     @property
     def operators(self) -> list[str]:
         """The share-holders whose secret key is available."""
-        return list(dict.fromkeys(share.operator for share in self._available()))
+        return list(dict.fromkeys(share.operator for share in self._available_shares()))
 
     @property
     def count(self) -> int:
@@ -170,7 +170,7 @@ class OperatorShares:
     @property
     def selected(self) -> list[Share]:
         """The shares to submit. Not more than the threshold, because each one may ask for a PIN."""
-        return self._available()[: self._keys.threshold]
+        return self._available_shares()[: self._keys.threshold]
 
     def decrypt(self) -> list[Secret]:
         """Decrypt the selected shares, in order.
@@ -183,7 +183,7 @@ class OperatorShares:
     def decrypt_possible(self) -> list[Secret]:
         """Decrypt up to `threshold` shares. Skip those that gpg cannot decrypt, and collect the reasons in `errors`."""
         decrypted: list[Secret] = []
-        for share in self._available():
+        for share in self._available_shares():
             if len(decrypted) < self._keys.threshold and share.index not in self._errors:
                 try:
                     decrypted.append(self._decrypt(share))
@@ -206,7 +206,7 @@ class OperatorShares:
             self._decrypted[share.index] = self._open_keyrings().decrypt(share.ciphertext, share.fingerprint, what)
         return self._decrypted[share.index]
 
-    def _available(self) -> list[Share]:
+    def _available_shares(self) -> list[Share]:
         return shares_of(self._keys, self._open_keyrings().homes)
 
     def _open_keyrings(self) -> Keyrings:
@@ -425,7 +425,7 @@ class _Run:
         """Read the state of all nodes again. If a majority is unsealed, wait for an active node first."""
         unsealed = [api for api in self.apis if self._is_unsealed(api)]
         if 2 * len(unsealed) > len(self.apis):
-            leader = self._active() or self._wait_for_active()
+            leader = self._find_active_node() or self._wait_for_active()
             self.active = leader.node.name if leader else ""
             if leader is None:
                 names = ", ".join(api.node.name for api in unsealed)
@@ -672,13 +672,15 @@ class _Run:
         node.blocked = node.joining or not node.before.initialized
         return NodeError(api.node.name, hung_server_message(api.node.name))
 
-    def _active(self) -> Api | None:
+    def _find_active_node(self) -> Api | None:
         roles = in_parallel(self.apis, lambda api: api.health().role)
         return next((api for api, role in zip(self.apis, roles, strict=True) if role == "active"), None)
 
     def _wait_for_active(self) -> Api | None:
         wait = Wait(self.timeouts.leader)
-        while (leader := self._active()) is None and not wait.is_over("no node is active. An election is in progress."):
+        while (leader := self._find_active_node()) is None and not wait.is_over(
+            "no node is active. An election is in progress."
+        ):
             time.sleep(_POLL)
         return leader
 

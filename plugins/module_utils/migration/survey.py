@@ -28,7 +28,7 @@ def report(facts: Facts, target: Target) -> str:
         "The old service": [*_overview(facts), *_support_warning(facts, target)],
         "Adopted: their data and users stay, and the inventory manages them": _describe_adopted(facts, target),
         "Replaced": _describe_replaced(facts, target),
-        "Kept": _kept(facts, target),
+        "Kept": _describe_kept(facts, target),
         "Permissions today, and after close_old_access": permissions.comparison(facts, target),
         "Cannot work": [
             *(f"STOPS THE MOVE: {each}" for each in obstacles.blockers(facts, target)),
@@ -128,7 +128,7 @@ def _describe_replaced(facts: Facts, target: Target) -> Iterator[str]:
         yield f"By close_old_access: {_listed(later)}. Until then, the names of the declared ones end in .new."
 
 
-def _kept(facts: Facts, target: Target) -> Iterator[str]:
+def _describe_kept(facts: Facts, target: Target) -> Iterator[str]:
     if mounts := [f"{path}/" for path in _mounts(facts) if f"mount:{path}" not in target.objects]:
         yield f"Permanently: {_listed(mounts)}. After the old policies are gone, only a declared policy gives access."
     if old := target.old_objects(facts):

@@ -38,7 +38,7 @@ class FormerMember:
 
     @property
     def _config_dir(self) -> Path:
-        return self._at(self.product.paths["config_dir"])
+        return self._path_on_host(self.product.paths["config_dir"])
 
     def had_server(self) -> bool:
         """Return whether a server was ever installed here, judging by its configuration file, which is never removed."""
@@ -53,7 +53,7 @@ class FormerMember:
 
     def backup_files(self) -> list[Path]:
         """Return what `delete_backups` deletes, the key first."""
-        found = [file for folder in self.backup_directories() for file in self._at(folder).glob("*")]
+        found = [file for folder in self.backup_directories() for file in self._path_on_host(folder).glob("*")]
         received = [file for file in found if _RECEIVED_FILE_RE.fullmatch(file.name) and file.is_file()]
         return [*sorted((self.root / _BACKUP_STATE_DIR).glob("*")), *received]
 
@@ -67,12 +67,12 @@ class FormerMember:
 
     def left(self) -> dict[str, list[str]]:
         """Return the paths that are left, by kind: `server`, `copy`, `backups`, `backup_key` and `audit`."""
-        data = [self._at(path) for path in self._configured_paths("path")]
+        data = [self._path_on_host(path) for path in self._configured_paths("path")]
         copies = [path.with_name(f"{path.name}-before-recovery") for path in data]  # recover_quorum creates these
         data = [path for path in data if any(path.glob("**/*.db"))]
         keys = [*self._config_dir.glob("*/server.key"), *self._config_dir.glob("unseal-bundle*.json")]
-        logs = {self._at(path).parent for path in self._configured_paths("file_path")} | {
-            self._at(self.product.paths["log_dir"])
+        logs = {self._path_on_host(path).parent for path in self._configured_paths("file_path")} | {
+            self._path_on_host(self.product.paths["log_dir"])
         }
         found: dict[str, Iterable[Path]] = {
             "server": [*data, *keys, *self.root.glob(_ACME_ACCOUNT_DIR)],
@@ -87,7 +87,7 @@ class FormerMember:
         file = self._config_dir / self.product.config_file
         return re.findall(_PATH.format(setting), file.read_text(errors="replace"), re.MULTILINE) if file.is_file() else []
 
-    def _at(self, path: str) -> Path:
+    def _path_on_host(self, path: str) -> Path:
         return self.root / path.lstrip("/")
 
 

@@ -49,7 +49,7 @@ class Change:
 
 def changes(declared: Iterable[DeclaredObject], plan: Plan) -> list[Change]:
     """Return the changes of access, gains first."""
-    before, after = _states(declared, plan)
+    before, after = _objects_before_and_after(declared, plan)
     (old, old_baseline), (new, new_baseline) = _policies_by_holder(before), _policies_by_holder(after)
     found = []
     for who in sorted(who for who in {*old, *new} if old[who] != new[who]):
@@ -73,7 +73,7 @@ def lingering_permissions(declared: Iterable[DeclaredObject], plan: Plan) -> lis
 
     A token keeps the names of the policies that it got at the login. Only changes of a policy or a group apply at once.
     """
-    before, after = _states(declared, plan)
+    before, after = _objects_before_and_after(declared, plan)
     closed, removed = {step.ident for step in closed_logins(plan)}, plan.removed
     found: dict[float, dict[str, set[str]]] = defaultdict(dict)  # seconds → role → policies
     for role in (step.ident for step in plan.steps if step.ident.kind == "role"):
@@ -83,7 +83,7 @@ def lingering_permissions(declared: Iterable[DeclaredObject], plan: Plan) -> lis
         old, new = before[role], after.get(role, {})
         lost = _policies(old) - (set() if role in closed else _policies(new))
         # Ordinary users keep access to their personal folder in any case, so do not report those policies.
-        if any(is_user for _, is_user in _logins(role.name, old)):
+        if any(is_user for _, is_user in _describe_role_logins(role.name, old)):
             lost -= {*_policies(after.get(_USERS_ROLE, {})), "personal-vo"}
         if kept := {name for name in lost if Ident("policy", name) not in removed}:
             found[max(_lifetime(each, before) for each in (old, new) if each)][role.name] = kept
@@ -95,7 +95,7 @@ def lingering_permissions(declared: Iterable[DeclaredObject], plan: Plan) -> lis
     return [*notes, _REVOKE_ADVICE] if notes else []
 
 
-def _states(declared: Iterable[DeclaredObject], plan: Plan) -> tuple[Objects, Objects]:
+def _objects_before_and_after(declared: Iterable[DeclaredObject], plan: Plan) -> tuple[Objects, Objects]:
     """Return the objects before and after a plan."""
     after = {each.ident: each.content for each in declared}
     before = dict(after)
@@ -151,11 +151,11 @@ def _policies_by_holder(objects: Objects) -> tuple[dict[str, Texts], dict[str, T
     claims = {
         ident.name.partition("/")[0]: each["groups_claim"] for ident, each in objects.items() if each.get("groups_claim")
     }
-    members = {ident.name: _member(each, claims) for ident, each in objects.items() if each.get("alias")}
+    members = {ident.name: _describe_group_members(each, claims) for ident, each in objects.items() if each.get("alias")}
     for name, who in members.items():
         held[who] |= texts(objects[Ident("group", name)])
     for ident, content in objects.items():
-        for who, is_user in _logins(ident.name, content) if ident.kind == "role" else ():
+        for who, is_user in _describe_role_logins(ident.name, content) if ident.kind == "role" else ():
             if is_user:
                 baseline[who] = texts(objects.get(_USERS_ROLE, {}))
             for name, text in texts(content):
@@ -171,14 +171,14 @@ def _policies_by_holder(objects: Objects) -> tuple[dict[str, Texts], dict[str, T
     return held, baseline
 
 
-def _member(group: Mapping[str, Any], claims: Mapping[str, str]) -> str:
+def _describe_group_members(group: Mapping[str, Any], claims: Mapping[str, str]) -> str:
     auth, alias = group.get("auth", ""), group["alias"]
     if isinstance(alias, Mapping):  # a group that is being removed comes from the server, where `alias` is an object
         auth, alias = alias.get("mount_path", "").removeprefix("auth/").rstrip("/"), alias["name"]
-    return _at(auth, f"{claims.get(auth, 'group')} = {alias}")
+    return _with_auth_method(auth, f"{claims.get(auth, 'group')} = {alias}")
 
 
-def _logins(name: str, role: Mapping[str, Any]) -> Iterator[tuple[str, bool]]:
+def _describe_role_logins(name: str, role: Mapping[str, Any]) -> Iterator[tuple[str, bool]]:
     """Yield who can log in with a role, and whether they are a subset of the ordinary users, such as a VO."""
     auth = name.partition("/")[0]
     claims = {
@@ -191,10 +191,13 @@ def _logins(name: str, role: Mapping[str, Any]) -> Iterator[tuple[str, bool]]:
     if auth not in _CHECK_IN_AUTH_PATHS:
         claims = {claim: [" or ".join(sorted(values))] for claim, values in claims.items()}
     for conditions in product(*([f"{claim} = {value}" for value in values] for claim, values in sorted(claims.items()))):
-        yield _at(auth, " and ".join(conditions)) if conditions else f"whoever logs in with the role {name}", some_users
+        yield (
+            _with_auth_method(auth, " and ".join(conditions)) if conditions else f"whoever logs in with the role {name}",
+            some_users,
+        )
 
 
-def _at(auth: str, who: str) -> str:
+def _with_auth_method(auth: str, who: str) -> str:
     return who if auth in _CHECK_IN_AUTH_PATHS else f"{who} at auth/{auth}"
 
 

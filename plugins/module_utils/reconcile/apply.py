@@ -108,7 +108,7 @@ class Run:
         notes += access.lingering_permissions(declared, plan)
         notes += self._unknown_removals(live, stored)
         if self.isolated:
-            skipped = [f"the settings of auth/{each.ident.name}" for each in declared if self._skips(each)]
+            skipped = [f"the settings of auth/{each.ident.name}" for each in declared if self._is_skipped(each)]
             untried = ", ".join([*skipped, "the test of the operators' login"])
             notes.append(f"Not tested, because the server cannot reach the identity provider: {untried}.")
         managed = plans.with_names(ledger.managed, [each.ident for each in declared], vos)
@@ -119,7 +119,7 @@ class Run:
             ledgers.record_version(self.server)
         return Result(plan, changed, notes)
 
-    def _skips(self, declared: DeclaredObject) -> bool:
+    def _is_skipped(self, declared: DeclaredObject) -> bool:
         return self.isolated and any(declared.content.get(field) for field in _FETCHED_URL_FIELDS)
 
     def _unknown_removals(self, live: Live, ledger: Ledger) -> list[str]:
@@ -264,7 +264,7 @@ class Run:
         self.server.each(written, lambda step: self._write(step, live))
 
     def _write(self, step: Step, live: Live) -> None:
-        if step.declared is None or self._skips(step.declared):  # an undeclared object is removed later
+        if step.declared is None or self._is_skipped(step.declared):  # an undeclared object is removed later
             return
         path, content, secrets = api_path(step.ident), step.declared.content, step.declared.secrets
         if step.ident.kind in MOUNTED:

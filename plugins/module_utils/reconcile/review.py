@@ -34,11 +34,13 @@ def markdown(declaration: Declaration, plan: Plan, problems: Sequence[str], note
     """
     lost = sorted(str(ident) for ident in plan.removed if ident.kind in _KINDS_WITH_DATA)
     sections = {
-        "Deleted permanently, with all content": [_code(each) for each in [*lost, *(f"vo:{vo}" for vo in plan.removed_vos)]],
+        "Deleted permanently, with all content": [
+            _code_span(each) for each in [*lost, *(f"vo:{vo}" for vo in plan.removed_vos)]
+        ],
         "Access": [_describe_change(each) for each in access.changes(declaration.all_objects({}), plan)],
-        "Objects": _objects(plan, declaration.of_vos),
-        "Permissions outside the inventory": list(map(_code, problems)),
-        "Notes": list(map(_code, notes)),
+        "Objects": _describe_objects(plan, declaration.of_vos),
+        "Permissions outside the inventory": list(map(_code_span, problems)),
+        "Notes": list(map(_code_span, notes)),
     }
     count = len(plan.steps) + len(plan.removed_vos)
     text = f"## Logins, policies and VOs: {count or 'no'} change{'' if count == 1 else 's'}\n"
@@ -53,27 +55,27 @@ def markdown(declaration: Declaration, plan: Plan, problems: Sequence[str], note
 def _describe_change(change: access.Change) -> str:
     verb = "gains" if change.gains else "loses"
     return (
-        f"{_code(change.who)} **{verb}** {_code(', '.join(change.capabilities))} on {_code_spans(change.paths)} "
+        f"{_code_span(change.who)} **{verb}** {_code_span(', '.join(change.capabilities))} on {_code_spans(change.paths)} "
         f"(policy {_code_spans(change.policies)})"
     )
 
 
-def _objects(plan: Plan, generated: Collection[Ident]) -> list[str]:
+def _describe_objects(plan: Plan, generated: Collection[Ident]) -> list[str]:
     """Return one line per kind of change, listing the affected objects. Omit the settings of new objects in `generated`."""
     found: dict[str, list[str]] = defaultdict(list)
     for step in plan.steps:
         if step.action == "remove" and step.ident.kind in _KINDS_WITH_DATA:
             continue  # removed mounts and auth methods are listed in a separate section
         if step.action == "create" and step.ident.kind in ("role", "config") and step.ident not in generated:
-            found[f"New, with {_code({key: each for key, each in step.after.items() if not key.endswith('_pem')})}"].append(
-                str(step.ident)
-            )
+            found[
+                f"New, with {_code_span({key: each for key, each in step.after.items() if not key.endswith('_pem')})}"
+            ].append(str(step.ident))
         elif step.action != "update":
             found["New" if step.action == "create" else "Removed"].append(str(step.ident))
         elif step.ident.kind == "policy":
             found["The text changes"].append(str(step.ident))
         else:
-            for line in _fields("", step.before, step.after):
+            for line in _describe_fields("", step.before, step.after):
                 found[line].append(str(step.ident))
     return [
         f"{what}: {_code_spans(ids[:_MAX_LISTED])}" + (f" and {len(ids) - _MAX_LISTED} more" if ids[_MAX_LISTED:] else "")
@@ -81,26 +83,26 @@ def _objects(plan: Plan, generated: Collection[Ident]) -> list[str]:
     ]
 
 
-def _fields(name: str, before: object, after: object) -> Iterator[str]:
+def _describe_fields(name: str, before: object, after: object) -> Iterator[str]:
     if isinstance(before, Mapping) and isinstance(after, Mapping):
         for key in sorted({*before, *after}):
-            yield from _fields(f"{name}.{key}".lstrip("."), before.get(key), after.get(key))
+            yield from _describe_fields(f"{name}.{key}".lstrip("."), before.get(key), after.get(key))
     elif isinstance(before, list) and isinstance(after, list) and before and after:
         if added := [each for each in after if each not in before]:
-            yield f"{_code(name)} gets {_code_spans(added)}"
+            yield f"{_code_span(name)} gets {_code_spans(added)}"
         if removed := [each for each in before if each not in after]:
-            yield f"{_code(name)} no longer has {_code_spans(removed)}"
+            yield f"{_code_span(name)} no longer has {_code_spans(removed)}"
     elif after == HIDDEN or (name.endswith("_pem") and not same(after, before)):
-        yield f"{_code(name)} changes"
+        yield f"{_code_span(name)} changes"
     elif not same(after, before):
-        yield f"{_code(name)} changes from {_code(before)} to {_code(after)}"
+        yield f"{_code_span(name)} changes from {_code_span(before)} to {_code_span(after)}"
 
 
 def _code_spans(values: Iterable[object]) -> str:
-    return ", ".join(map(_code, values))
+    return ", ".join(map(_code_span, values))
 
 
-def _code(value: object) -> str:
+def _code_span(value: object) -> str:
     if is_empty(value) and not isinstance(value, int):
         return "nothing"
     text = value if isinstance(value, str) else json.dumps(value, ensure_ascii=False)

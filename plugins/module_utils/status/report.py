@@ -96,8 +96,8 @@ def status_of(
     unreachable = ports.report(facts)
     return Status(
         nodes=nodes,
-        cluster=_cluster(facts),
-        configuration=_configuration(facts, has_leader=any(member.active for member in facts.members.values())),
+        cluster=_cluster_summary(facts),
+        configuration=_configuration_summary(facts, has_leader=any(member.active for member in facts.members.values())),
         names=locations(report),
         dyndns_accepted=last_accepted(facts.checkers),
         served=served(report, [node.site for node in facts.down if not node.serves]),
@@ -142,7 +142,7 @@ def _not_checked(nodes: Sequence[NodeStatus], facts: ServiceFacts) -> list[str]:
     return [*skipped, "a part of the configuration"] if facts.not_compared else skipped
 
 
-def _cluster(facts: Facts) -> str:
+def _cluster_summary(facts: Facts) -> str:
     """Summarise the cluster's state. Also use the nodes' own states, because autopilot is slow to notice a lost member."""
     active = next((member for member in facts.members.values() if member.active and member.autopilot), None)
     if active is None or active.autopilot is None:
@@ -168,7 +168,7 @@ def _cluster(facts: Facts) -> str:
     return f"{active.name} is the active node. {health}. The cluster {survives}."
 
 
-def _configuration(facts: ServiceFacts, *, has_leader: bool) -> str:
+def _configuration_summary(facts: ServiceFacts, *, has_leader: bool) -> str:
     if facts.drift is not None:
         return f"Configuration: {'differs from' if facts.drift or facts.grants else 'as in'} the inventory."
     if facts.drift_error:

@@ -36,7 +36,7 @@ def screen(status: Status, operators: Mapping[str, str] | None = None) -> str:
     def lines(*messages: str) -> list[str]:
         return [line for message in messages for line in _wrap_text(_with_operator_names(message, operators or {})) or [""]]
 
-    table = [list(HEADINGS), *(_row(node) for node in status.nodes)]
+    table = [list(HEADINGS), *(_node_row(node) for node in status.nodes)]
     widths = [max(len(row[column]) for row in table) for column in range(len(HEADINGS))]
     rows = ["  ".join(cell.ljust(width) for cell, width in zip(row, widths, strict=True)).rstrip() for row in table]
     notes = [f"Note: {note}" for note in status.notes]
@@ -92,9 +92,9 @@ def _fact_lines(status: Status) -> Iterator[str]:
         yield "Users are served."
     yield from _names(status)
     for site, hold in status.holds.items():
-        yield f"{site} is held {_hold(hold)}."
+        yield f"{site} is held {_format_hold(hold)}."
     for booking in status.bookings:
-        yield _booking(booking)
+        yield _format_booking(booking)
     blocked = sorted(status.blocked or (), key=lambda user: user["since"], reverse=True)
     for user in blocked[:_MAX_BLOCKED_USERS_SHOWN]:
         reason = f" since {user['since']} by {user['by']} ({user['why']})" if user["since"] else ""
@@ -140,13 +140,13 @@ def _names(status: Status) -> Iterator[str]:
         yield f"{alias} is an alias of {name}."
 
 
-def _booking(booking: Mapping[str, Any]) -> str:
+def _format_booking(booking: Mapping[str, Any]) -> str:
     if not 0 <= booking["start"] <= booking["end"] < MAX_TIME:
         return f"{booking['site']} has a downtime at an unknown time."
     return f"{Booking(**{field.name: booking[field.name] for field in fields(Booking)})}."
 
 
-def _hold(hold: Mapping[str, Any]) -> str:
+def _format_hold(hold: Mapping[str, Any]) -> str:
     until = int(hold.get("until") or 0)
     limit = f"until {_time(until)}" if until else "until it is released"
     return f"{limit} by {hold.get('by') or 'somebody'} ({hold.get('why') or 'no reason given'})"
@@ -160,7 +160,7 @@ def _wrap_text(text: str) -> list[str]:
     return textwrap.wrap(text, WIDTH, subsequent_indent="  ", break_long_words=False, break_on_hyphens=False)
 
 
-def _row(node: NodeStatus) -> list[str]:
+def _node_row(node: NodeStatus) -> list[str]:
     return [
         node.node,
         node.site,

@@ -185,14 +185,14 @@ def _is_supported(private: PrivateKeyTypes) -> bool:
 
 def _chains_to_root(chain: Sequence[x509.Certificate], root: x509.Certificate, now: dt.datetime) -> bool:
     """Return whether the chain leads from the server's certificate to a certificate in the CA file."""
-    if not _valid(root, now):
+    if not _is_valid_at(root, now):
         return False
     current = chain[0]
     for _ in range(MAX_CHAIN):
         if _issued_by(current, root):
             return True
         issuer = next(
-            (cert for cert in chain[1:] if cert != current and _issued_by(current, cert) and _valid(cert, now)), None
+            (cert for cert in chain[1:] if cert != current and _issued_by(current, cert) and _is_valid_at(cert, now)), None
         )
         if issuer is None:
             break
@@ -311,7 +311,7 @@ def _issued_by(child: x509.Certificate, parent: x509.Certificate) -> bool:
     return True
 
 
-def _valid(cert: x509.Certificate, now: dt.datetime) -> bool:
+def _is_valid_at(cert: x509.Certificate, now: dt.datetime) -> bool:
     return cert.not_valid_before_utc <= now <= cert.not_valid_after_utc
 
 

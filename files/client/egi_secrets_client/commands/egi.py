@@ -41,7 +41,7 @@ def main(arguments: list[str]) -> None:
             print(f"fedcloud, version {import_module('importlib.metadata').version('fedcloudclient')}")
         print(f"egi-secrets-client, version {VERSION}")
     elif is_installed and not completes_ours:
-        _prepare()  # must come first, because EGI's client reads its settings at import
+        _prepare_environment()  # must come first, because EGI's client reads its settings at import
         fedcloudclient_mend.install()
         group = import_module("fedcloudclient.cli").cli
         group.add_command(secret)
@@ -65,7 +65,7 @@ def _missing_client_message() -> str:
     )
 
 
-def _prepare() -> None:
+def _prepare_environment() -> None:
     """Set up the environment variables, umask and log file for EGI's client."""
     environment = os.environ
     address = environment.get("VAULT_ADDR", "").strip() or DEFAULT_SERVICE

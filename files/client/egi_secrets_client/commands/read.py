@@ -67,12 +67,12 @@ def get(
         elif not key:
             file.write(output.formatter(output_format)(secret).encode())
         elif binary_file:
-            file.write(_binary(secret[key], f"{key} in {redacted(path)}"))
+            file.write(_decode_base64(secret[key], f"{key} in {redacted(path)}"))
         else:
             file.write(values.as_text(secret[key]).encode())
 
 
-def _binary(value: object, name: str) -> bytes:
+def _decode_base64(value: object, name: str) -> bytes:
     try:
         return base64.b64decode("".join(values.as_text(value).split()), validate=True)
     except ValueError:

@@ -99,7 +99,7 @@ def _is_unicode(value: object) -> bool:
     return not (isinstance(value, str) and re.search("[\ud800-\udfff]", value))
 
 
-def _content(name: str) -> bytes:
+def _read_file_or_stdin(name: str) -> bytes:
     """Return the content of a file, or of standard input if the name is empty. Raises OSError."""
     if name:
         with Path(name).open("rb") as file:
@@ -130,7 +130,7 @@ def _read_all(file: IO[bytes]) -> bytes:
 
 def _read_file_as_value(key: str, value: str, *, binary: bool) -> str:
     try:
-        data = _content(value[1:])
+        data = _read_file_or_stdin(value[1:])
     except OSError as error:  # do not print the file name: it may be a password that begins with @
         raise ProblemError(f"The file for the key {key!r} cannot be read: {error.strerror}. {LEADING_AT_HINT}") from None
     if value == "@" and not data:
@@ -144,7 +144,7 @@ def _read_file_as_value(key: str, value: str, *, binary: bool) -> str:
 def _parse_values_file(name: str, number: int) -> dict[str, Any]:
     is_env = bool(re.search(r"\.env(\.[^/]*)?$", name, re.IGNORECASE))
     try:
-        data = _content(name)
+        data = _read_file_or_stdin(name)
     except OSError as error:
         # Print the argument only if it looks like a file name, because it could be a password.
         is_name = is_env or name.endswith((".json", ".yaml", ".yml"))

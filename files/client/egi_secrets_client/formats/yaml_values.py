@@ -71,7 +71,7 @@ _Loader.yaml_constructors = {
 }
 
 
-def _check(text: str) -> None:
+def _refuse_dropped_prefixes(text: str) -> None:
     """Refuse values whose beginning YAML would drop silently: `&word`, `! word` and `#word`."""
     events = list(yaml.parse(text, yaml.SafeLoader))
     used = {event.anchor for event in events if isinstance(event, yaml.AliasEvent)}
@@ -85,7 +85,7 @@ def _check(text: str) -> None:
 def load(text: str) -> object:
     """Return the content of a YAML text, with the types of `values.from_json`. Raises YamlError."""
     try:
-        _check(text)
+        _refuse_dropped_prefixes(text)
         return yaml.load(text, _Loader)  # noqa: S506 - a SafeLoader
     except yaml.MarkedYAMLError as error:  # use our own message, because PyYAML's would quote secret values
         mark = error.problem_mark or error.context_mark

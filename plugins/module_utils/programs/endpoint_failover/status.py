@@ -43,8 +43,8 @@ def report(settings: Settings) -> dict[str, Any]:
         "running": bool(Lock(settings.state_dir).runs()),
         "identity": not memory.identity,
         "cluster_time": round(cluster_now, 1),
-        "sites": {site: _site(settings, memory, site, now, cluster_now) for site in settings.sites},
-        "names": {name.name: _name(settings, memory, answers, name) for name in settings.names},
+        "sites": {site: _site_report(settings, memory, site, now, cluster_now) for site in settings.sites},
+        "names": {name.name: _name_report(settings, memory, answers, name) for name in settings.names},
         "handshakes": {server: asdict(item) for server, item in handshakes.read(settings.state_dir).items()},
         "aliases": {alias.name: {"port": alias.port, "alias_of": alias.alias_of} for alias in settings.aliases},
         "observers": {observer: _checker_status(settings, memory, observer, now) for observer in settings.others},
@@ -60,7 +60,7 @@ def is_inactive(status: Mapping[str, Any]) -> bool:
 
 
 def _inactive_alarm(observer: str, age: float | None) -> dict[str, Any]:
-    since = "has made no check yet" if age is None else f"has made no check for {_duration(age)}"
+    since = "has made no check yet" if age is None else f"has made no check for {_format_duration(age)}"
     text = (
         f"The checker at {observer} {since}, so it moves no names. `journalctl -t endpoint-failover` shows the reason. "
         "Then run egi.secrets.deploy.failover."
@@ -73,7 +73,7 @@ def _alarm(key: str, raised: AlarmState, now: float) -> dict[str, Any]:
     return {"key": key, "text": raised.text, "for": round(now - raised.since), "told": raised.told_at is not None}
 
 
-def _site(settings: Settings, memory: Memory, site: str, now: float, cluster_now: float) -> dict[str, Any]:
+def _site_report(settings: Settings, memory: Memory, site: str, now: float, cluster_now: float) -> dict[str, Any]:
     hold = memory.maintenance(cluster_now).get(site)
     by_name = {}
     for name in settings.probed:
@@ -86,7 +86,9 @@ def _site(settings: Settings, memory: Memory, site: str, now: float, cluster_now
     return {"address": settings.sites[site].address, "names": by_name, "hold": asdict(hold) if hold else None}
 
 
-def _name(settings: Settings, memory: Memory, answers: Mapping[str, tuple[DnsAnswer, ...]], name: Name) -> dict[str, Any]:
+def _name_report(
+    settings: Settings, memory: Memory, answers: Mapping[str, tuple[DnsAnswer, ...]], name: Name
+) -> dict[str, Any]:
     place, lease = memory.places.get(name.name), memory.lease(name.name)
     move = asdict(lease) if lease and lease.why != trials.WHY else {}
     return {
@@ -129,11 +131,11 @@ def table(status: Mapping[str, Any]) -> str:
         "",
         *_format_sites(status),
         "",
-        *_names(status),
+        *_format_names(status),
         *(f"{Booking(**booking)}." for booking in status["bookings"]),
     ]
     alarms = [
-        f"  {alarm['text']}" + ("" if alarm["for"] is None else f" (for {_duration(alarm['for'])})")
+        f"  {alarm['text']}" + ("" if alarm["for"] is None else f" (for {_format_duration(alarm['for'])})")
         for alarm in status["alarms"]
     ]
     lines += ["", "To do:", *alarms] if alarms else ["", "Nothing needs doing."]
@@ -157,12 +159,12 @@ def _format_sites(status: Mapping[str, Any]) -> list[str]:
     for site, details in status["sites"].items():
         for name, result in details["names"].items():
             word = {True: "yes", False: "NO", None: "unknown"}[result["serving"]]
-            since = "-" if result["for"] is None else _duration(result["for"])
+            since = "-" if result["for"] is None else _format_duration(result["for"])
             rows.append([site, name, word, since, _format_hold(details["hold"]), result["why"] or "-"])
     return _align_columns(rows)
 
 
-def _names(status: Mapping[str, Any]) -> list[str]:
+def _format_names(status: Mapping[str, Any]) -> list[str]:
     rows = [["NAME", "SITE IN DNS", "CANDIDATES", "LAST MOVE"]]
     for name, details in status["names"].items():
         places = "; ".join(
@@ -182,7 +184,7 @@ def _names(status: Mapping[str, Any]) -> list[str]:
     ]
     lines = _align_columns(rows)
     lines += [
-        f"The DynDNS server last accepted an update of {name}: {_time(details['last_accepted'])}."
+        f"The DynDNS server last accepted an update of {name}: {_format_time(details['last_accepted'])}."
         for name, details in status["names"].items()
         if details.get("last_accepted")
     ]
@@ -193,13 +195,13 @@ def _format_move(lease: Mapping[str, Any] | None) -> str:
     if lease is None:
         return "-"
     word = {"done": "to", "moving": "in progress to", "failed": "failed to"}[lease["phase"]]
-    return f"{_time(lease['at'])} {word} {lease['target']} by {lease['holder']}: {lease['why']}"
+    return f"{_format_time(lease['at'])} {word} {lease['target']} by {lease['holder']}: {lease['why']}"
 
 
 def _format_hold(hold: Mapping[str, Any] | None) -> str:
     if hold is None:
         return "-"
-    until = f"until {_time(hold['until'])}" if hold["until"] else "until released"
+    until = f"until {_format_time(hold['until'])}" if hold["until"] else "until released"
     return " ".join(
         part for part in (until, f"by {hold['by']}" if hold["by"] else "", f"({hold['why']})" if hold["why"] else "") if part
     )
@@ -210,13 +212,13 @@ def _align_columns(rows: Sequence[Sequence[str]]) -> list[str]:
     return ["  ".join(cell.ljust(width) for cell, width in zip(row, widths, strict=True)).rstrip() for row in rows]
 
 
-def _time(epoch: float) -> str:
+def _format_time(epoch: float) -> str:
     if not 0 <= epoch < MAX_TIME:  # an invalid time may have been written by hand, or by another release
         return "at an unknown time"
     return datetime.fromtimestamp(epoch, UTC).strftime("%Y-%m-%d %H:%M:%S UTC")
 
 
-def _duration(seconds: float) -> str:
+def _format_duration(seconds: float) -> str:
     for size, unit in ((86400, "d"), (3600, "h"), (60, "min")):
         if seconds >= size:
             return f"{seconds / size:.0f} {unit}"

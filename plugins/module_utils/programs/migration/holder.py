@@ -52,7 +52,7 @@ class Holder:
             "status": dict,
             "key": lambda: self._add_key(str(request["key"])),
             "survey": self._survey,
-            "convert": lambda: self._convert(request),
+            "convert": lambda: self._convert_keys(request),
         }
         try:
             result = steps[request["do"]]()
@@ -111,7 +111,7 @@ class Holder:
         seal = {"type": "shamir", "t": self.threshold, "n": self.shares, "storage_type": "raft"}
         return {"facts": survey | {"seal": seal, "version": snapshots.version(self.snapshot), "audit": None, "quotas": None}}
 
-    def _convert(self, request: Mapping[str, Any]) -> dict[str, Any]:
+    def _convert_keys(self, request: Mapping[str, Any]) -> dict[str, Any]:
         tokens = convert.stored_tokens(self.binary, Path(request["snapshot"]), self._all_keys())
         node = LocalServer(Path(request["socket"]), Path(), _STEP_TIMEOUT)
         return convert.convert(node, self.keys, tokens, request) | {"old_shares": self.shares}

@@ -87,9 +87,11 @@ class _Probe:
 
     def check(self, login: Login) -> None:
         """Probe one auth method. Raise ProbeError or NotCheckedError unless it works."""
-        {"token": self._token, "browser": self._browser, "device": self._device}[login["kind"]](login)
+        {"token": self._check_token_login, "browser": self._check_browser_login, "device": self._check_device_login}[
+            login["kind"]
+        ](login)
 
-    def _token(self, login: Login) -> None:
+    def _check_token_login(self, login: Login) -> None:
         """Try to log in with a JWT that has an unknown key ID. To reject it, the server must fetch the provider's keys."""
         parts: tuple[object, ...] = ({"alg": "RS256", "kid": "egi-secrets-probe"}, {}, "no signature")
         token = ".".join(base64.urlsafe_b64encode(json.dumps(part).encode()).decode().rstrip("=") for part in parts)
@@ -97,7 +99,7 @@ class _Probe:
         if "failed to verify id token signature" not in reasons:
             raise _server_error(reasons)
 
-    def _browser(self, login: Login) -> None:
+    def _check_browser_login(self, login: Login) -> None:
         """Begin a login as the web UI does, and send its request to the provider. This does not use the client secret."""
         url, reasons = self._begin(login)
         if not url:
@@ -125,7 +127,7 @@ class _Probe:
         (self.accepted_uris if accepted else self.unregistered_uris).append(uri)
         return accepted
 
-    def _device(self, login: Login) -> None:
+    def _check_device_login(self, login: Login) -> None:
         """Probe the device login. It is optional, so a disabled device grant is a failure only if it has worked before."""
         try:
             self._begin_device(login)

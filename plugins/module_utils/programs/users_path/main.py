@@ -55,8 +55,8 @@ def check(api: Api, interval: float) -> dict[str, Any]:
         "lost_mounts": lost,
         "intact": (last["intact"] if last else None) if lost else now,
         "missing_policies": [name for name in expected["policies"] if name not in policies],
-        "access": _access(api, expected, policies, last.get("access") if last else None, now),
-        "logins": _logins(api, expected, last["logins"] if last else None, interval),
+        "access": _compare_access(api, expected, policies, last.get("access") if last else None, now),
+        "logins": _probe_logins(api, expected, last["logins"] if last else None, interval),
     }
     if api.active_since() != active_since:  # a probe that an election interrupts is not a failure
         raise BackupError(f"{api.node} is no longer active")
@@ -64,7 +64,9 @@ def check(api: Api, interval: float) -> dict[str, Any]:
     return result
 
 
-def _access(api: Api, expected: Expected, policies: Mapping[str, str], last: Comparison | None, now: float) -> Comparison:
+def _compare_access(
+    api: Api, expected: Expected, policies: Mapping[str, str], last: Comparison | None, now: float
+) -> Comparison:
     if "applied" not in expected:
         return Comparison(changes={}, error="an earlier release has applied them. Run egi.secrets.deploy.config")
     before = last["changes"] if last else {}
@@ -75,7 +77,7 @@ def _access(api: Api, expected: Expected, policies: Mapping[str, str], last: Com
     return Comparison(changes=access.changes(expected["applied"], policies, limits, before, now), error="")
 
 
-def _logins(api: Api, expected: Expected, last: Logins | None, interval: float) -> Logins:
+def _probe_logins(api: Api, expected: Expected, last: Logins | None, interval: float) -> Logins:
     now = time.time()
     # Reuse a recent result, except after a first failure, which is rechecked at once.
     if last and 0 <= now - last["time"] < interval and last["failed"] != 1:
