@@ -42,6 +42,8 @@ _PROGRESS_INTERVAL = 20.0  # minimum seconds between progress lines if the outpu
 # These playbooks print their own summary, so their changed tasks are not listed by default.
 _SELF_REPORTING_DIRS = ("/playbooks/operate/", "/playbooks/migrate/")
 _DEBUG_ACTIONS = ("debug", "ansible.builtin.debug", "ansible.legacy.debug")
+# These actions print their message while they run, so a progress line could follow the final message of a playbook.
+_PRINTING_ACTIONS = ("show", "next_step", "warn_untold")
 _SSH = "ssh: "  # in Ansible's error message, the reason follows this prefix
 _MAX_ERROR_LINES = 10  # number of output lines that are shown for a failed command
 
@@ -93,7 +95,7 @@ class CallbackModule(Default):
     @_unless_verbose
     def v2_runner_on_ok(self, result: CallbackTaskResult) -> None:
         """Print warnings and `debug` messages, and record whether the host changed."""
-        if result.task.when and "validate_argument_spec" not in result.task.action:
+        if result.task.when and _logs_progress(result.task):
             self.log_progress()  # a conditional task is logged only now, when it is known not to be skipped
         for part in _item_results(result.result):
             self.warn(part)
@@ -139,8 +141,7 @@ class CallbackModule(Default):
         """Report the previous task, and show this one."""
         self.end_task()
         self.task_name = str(task.name or task.action)
-        certain = not task.when and "validate_argument_spec" not in task.action  # do not log a task that may be skipped
-        if certain:
+        if not task.when and _logs_progress(task):  # do not log a task that may be skipped
             self.log_progress()
         self.progress(f"... {self.task_name}")
 
@@ -214,6 +215,11 @@ class CallbackModule(Default):
     @_unless_verbose
     def v2_playbook_on_no_hosts_remaining(self) -> None:
         """Print nothing."""
+
+
+def _logs_progress(task: Task) -> bool:
+    """Return whether a task can get a progress line in a log file. Tasks that only validate options or print get none."""
+    return task.action.rpartition(".")[2] not in ("validate_argument_spec", *_PRINTING_ACTIONS)
 
 
 def _item_results(result: Mapping[str, Any]) -> list[Mapping[str, Any]]:

@@ -12,15 +12,18 @@ from ansible_collections.egi.secrets.plugins.callback import brief
 from tests.inventories import ROOT
 
 
-@pytest.mark.parametrize(("event", "expected"), [("ok", ["... Remove the member"]), ("skipped", [])])
-def test_a_log_file_shows_a_conditional_task_only_if_it_ran(monkeypatch, event, expected):
+@pytest.mark.parametrize(
+    ("action", "event", "expected"),
+    [("command", "ok", ["... Remove the member"]), ("command", "skipped", []), ("egi.secrets.show", "ok", [])],
+)
+def test_a_log_file_shows_a_conditional_task_only_if_it_ran_and_is_not_a_report(monkeypatch, action, event, expected):
     printed = []
     monkeypatch.setenv("TERM", "dumb")
     monkeypatch.setenv(brief.terminal.HAS_PROGRESS, "")
     monkeypatch.setattr(brief.terminal, "say", printed.append)
     callback = brief.CallbackModule()
     callback.progress_at = float("-inf")
-    task = SimpleNamespace(name="Remove the member", action="command", when=["leaving"], loop=None, loop_with=None)
+    task = SimpleNamespace(name="Remove the member", action=action, when=["leaving"], loop=None, loop_with=None)
 
     callback.begin_task(task)
     getattr(callback, f"v2_runner_on_{event}")(SimpleNamespace(task=task, result={}))
