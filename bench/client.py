@@ -1,7 +1,7 @@
 """Measure the client commands: their CPU time, their number of connections, and their duration over a slow link.
 
-The baseline for CPU time is a Python process that only sets up TLS. The baseline for the other figures is an earlier
-release. Each client has its own virtual environment. As with EGI's service, it loads the system's CAs and has a fallback
+The baseline for CPU time is a Python process that only sets up TLS. The baseline for a duration is the same command without
+delay. Each client has its own virtual environment. As with EGI's service, it loads the system's CAs and has a fallback
 node. The slow link is a local proxy that delays TCP, so no lab is needed. Writes bench/results/client.json.
 """
 
@@ -18,6 +18,7 @@ import statistics
 import subprocess
 import time
 import venv
+from collections.abc import Callable, Mapping
 from functools import partial
 from pathlib import Path
 
@@ -29,6 +30,7 @@ from tests.integration.broken_network import link, silent
 
 SUBJECT = "bench@egi.eu"
 BASE = "a Python that sets up TLS"
+NO_DELAY = "without delay"
 SECRETS = 200
 Commands = dict[str, list[str]]
 
@@ -50,7 +52,7 @@ def install(source: Path, home: Path) -> Commands:
     }
 
 
-def run(server: Service, command: list[str], round_trip: float, failover: bool) -> Run:
+def run(server: Service, command: list[str], round_trip: float = 0, *, failover: bool = False) -> Run:
     """Run and measure a command over a link whose round-trip time is `round_trip` ms.
 
     With `failover`, the service's main address does not respond, so the client must fall back to a node.
@@ -72,15 +74,18 @@ def run(server: Service, command: list[str], round_trip: float, failover: bool) 
     return {"cpu_ms": 1000 * cpu, "seconds": took, "connections": slow.connections}
 
 
-def medians(
-    server: Service, commands: Commands, rounds: int, round_trip: float = 0, *, failover: bool = False
-) -> dict[str, Run]:
-    """Run the commands in turns, and return the median of each figure."""
-    runs = alternate(
-        {name: partial(run, server, command, round_trip, failover) for name, command in commands.items()}, rounds
-    )
+def install_release(commit: str, directory: Path) -> Commands:
+    """Install the client of an earlier commit, and return its commands."""
+    archive = subprocess.check_output(["git", "archive", commit, "files/client", "files/delivery"], cwd=PROJECT)
+    subprocess.run(["tar", "--extract"], input=archive, cwd=directory, check=True)
+    return install(directory, directory / "old")
+
+
+def medians(cases: Mapping[str, Callable[[], Run]], rounds: int) -> dict[str, Run]:
+    """Run the cases in turns, and return the median of each figure."""
     return {
-        name: {key: round(statistics.median(each[key] for each in own), 2) for key in own[0]} for name, own in runs.items()
+        name: {key: round(statistics.median(run[key] for run in runs), 2) for key in runs[0]}
+        for name, runs in alternate(cases, rounds).items()
     }
 
 
@@ -90,7 +95,7 @@ def main() -> None:
     parser.add_argument("--runs", type=int, default=21, help="for each CPU time (default: %(default)s)")
     parser.add_argument("--slow-runs", type=int, default=3, help="for each duration (default: %(default)s)")
     parser.add_argument("--round-trip", type=float, default=27, help="in ms (default: 27, between the lab's nearest sites)")
-    parser.add_argument("--release", default="cd0d1bbc", metavar="COMMIT", help="to compare with (default: 1.2.0)")
+    parser.add_argument("--release", metavar="COMMIT", help="also measure the client of this commit")
     parser.add_argument("--other", metavar="FEDCLOUD", help="also measure the CPU time of this command")
     options = parser.parse_args()
     with service() as server:
@@ -101,32 +106,32 @@ def main() -> None:
         (server.directory / "all.crt").write_text(
             Path(ssl.get_default_verify_paths().cafile).read_text() + server.ca_file.read_text()
         )
-        archive = subprocess.check_output(["git", "archive", options.release, "files/client", "files/delivery"], cwd=PROJECT)
-        subprocess.run(["tar", "--extract"], input=archive, cwd=server.directory, check=True)
-        new, old = install(PROJECT, server.directory / "new"), install(server.directory, server.directory / "old")
+        new = install(PROJECT, server.directory / "new")
+        old = install_release(options.release, server.directory) if options.release else None
 
-        commands = {
-            BASE: old[BASE],
-            "get": new["get"],
-            "get, as a table": new["get"][:-1],
-            f"get of {options.release}": old["get"],
-        }
+        commands = {BASE: new[BASE], "get": new["get"], "get, as a table": new["get"][:-1]}
+        if old:
+            commands[f"get of {options.release}"] = old["get"]
         if options.other:
             commands[f"get of {options.other}"] = [options.other, "secret", "get", "app0", "password"]
-        cpu = {name: round(each["cpu_ms"]) for name, each in medians(server, commands, options.runs).items()}
+        cases = {name: partial(run, server, command) for name, command in commands.items()}
+        cpu = {name: round(figures["cpu_ms"]) for name, figures in medians(cases, options.runs).items()}
         for name, took in cpu.items():
             print(f"{took:6} ms of CPU{took / cpu[BASE]:6.2f} x  {name}")
 
         slow = {}
         for command, failover in (("get", False), ("get", True), ("secrets-for-vm", False), ("usage", False)):
-            name, both = command + ", with failover" * failover, {"release": old[command], "checkout": new[command]}
-            slow[name] = medians(server, both, options.slow_runs, options.round_trip, failover=failover)
-            then, now = slow[name].values()
-            print(
-                f"{name}: {then['connections']} -> {now['connections']} connections, "
-                f"{then['seconds']} -> {now['seconds']} s, "
-                f"{then['seconds'] / now['seconds']:.1f} times as fast"
-            )
+            name, measure = command + ", with failover" * failover, partial(run, server, failover=failover)
+            cases = {
+                NO_DELAY: partial(measure, new[command]),
+                "checkout": partial(measure, new[command], options.round_trip),
+            }
+            if old:
+                cases["release"] = partial(measure, old[command], options.round_trip)
+            slow[name] = medians(cases, options.slow_runs)
+            for case, figures in slow[name].items():
+                took, ratio = figures["seconds"], figures["seconds"] / slow[name][NO_DELAY]["seconds"]
+                print(f"{took:6.2f} s{ratio:6.1f} x{figures['connections']:5} connections  {name}: {case}")
     (PROJECT / "bench/results").mkdir(exist_ok=True)
     (PROJECT / "bench/results/client.json").write_text(json.dumps({**cpu, "slow link": slow}, indent=1) + "\n")
 
