@@ -57,7 +57,7 @@
         __reachability_then: Its failover checker reads the change when the node is back.
       when: __endpoint_failover_books
 
-    - name: End the run after a booking
+    - name: End here if this run only books a downtime
       ansible.builtin.meta: end_play
       when: __endpoint_failover_books
 

@@ -34,7 +34,7 @@ class ActionModule(Operation):
         operators = arguments.operators(options)
         failures = preflight.check_shares(operators, options["threshold"])
         if options["auto_unseal"]:
-            failures += node_holders.check(options["threshold"], risk_accepted=options["risk_accepted"])
+            failures += node_holders.check_settings(options["threshold"], risk_accepted=options["risk_accepted"])
         _, only_if_new, wrong = preflight.check_keys(operators, options["key_min_days"], datetime.datetime.now(datetime.UTC))
         failures += wrong
         if options["root_token_operator"] not in [operator.name for operator in operators]:

@@ -135,8 +135,8 @@
 - fault: Certificates of a new CA are served before everybody trusts it.
   promise: docs/runbooks/rotate-tls.md, another CA
   file: plugins/module_utils/tls/rotation.py
-  old: if any(client.new
-  new: if not renewals and any(client.new
+  old: if any(client.cas_to_add
+  new: if not renewals and any(client.cas_to_add
   test: tests/unit/module_utils/tls/test_rotation.py::test_new_certificates_wait_until_their_ca_is_trusted
 
 - fault: A user's VM that is down is locked out by certificates of another CA.

@@ -73,7 +73,7 @@ def _step_down_obstacle(api: Api) -> str:  # noqa: PLR0911 - one for each reason
             return f"{name} is not a healthy voter"
         if not _is_unexpired(api.record(f"disks/{name}").get("room_until", 0)):
             return f"{name} has not reported enough free space"
-    if unable := takeover.against_step_down(
+    if unable := takeover.step_down_obstacles(
         _standbys(api, {name: peer.get("last_index", 0) for name, peer in peers.items()})
     ):
         return f"{unable[0].node} cannot become active, because {unable[0].reason}"

@@ -18,7 +18,7 @@ PAUSED_VOS = "egi-secrets-paused-vos"  # blocks writes to VO folders to which th
 PAUSED_LOCKERS = "egi-secrets-paused-lockers"  # blocks new lockers, and writes to lockers
 SUSPENDED = "egi-secrets-suspended"  # blocks reads and writes, after too many wrapped responses
 SUSPENDED_LOCKERS = "egi-secrets-suspended-lockers"  # blocks locker reads, after too many wrapped ones of unknown size
-BRAKE = (PAUSED_LOCKERS, STOPPED)  # appended to the policy `default` while all users are blocked
+DENY_POLICIES = (PAUSED_LOCKERS, STOPPED)  # appended to the policy `default` while all users are blocked
 
 VO_SLOTS = 32  # the maximum number of VOs that one group can block
 LOGINS = ("jwt", "oidc", "vo")  # auth mounts; a user has an entity for each
@@ -30,9 +30,9 @@ def joined(*policies: str) -> str:
     return "\n\n".join(policy.strip() for policy in policies)
 
 
-def without(policy: str, brake: Sequence[str]) -> str:
-    """Return a policy without the deny rules (`brake`) that were appended to it to block all users."""
-    for rules in reversed(brake):
+def strip_deny_rules(policy: str, deny_rules: Sequence[str]) -> str:
+    """Return a policy without the deny rules that were appended to it to block all users."""
+    for rules in reversed(deny_rules):
         policy = policy.strip().removesuffix(rules.strip())
     return policy.strip()
 
@@ -83,9 +83,11 @@ class Stops:
 
     def block_all_users(self, *, stop: bool) -> None:
         """Block or allow the writes of all users and lockers."""
-        default, *brake = (self._ask("GET", f"sys/policies/acl/{name}").get("policy", "") for name in ("default", *BRAKE))
-        base_policy = without(default, brake)
-        if (wanted := joined(base_policy, *brake) if stop else base_policy) != default.strip():
+        default, *deny_rules = (
+            self._ask("GET", f"sys/policies/acl/{name}").get("policy", "") for name in ("default", *DENY_POLICIES)
+        )
+        base_policy = strip_deny_rules(default, deny_rules)
+        if (wanted := joined(base_policy, *deny_rules) if stop else base_policy) != default.strip():
             self._ask("POST", "sys/policies/acl/default", {"policy": wanted})
 
     @cached_property

@@ -212,7 +212,7 @@ class Api:
         response = self._call(lambda: self._transport.send("GET", "auth/token/lookup-self", token))
         if response.status_code == 403:  # noqa: PLR2004
             return None
-        data: Mapping[str, Any] = self._accepted(response, "look up the token").get("data", {})
+        data: Mapping[str, Any] = self._json_or_raise(response, "look up the token").get("data", {})
         return data
 
     def revoke_token(self, token: Secret) -> None:
@@ -223,9 +223,9 @@ class Api:
         )
 
     def _request_json(self, call: Callable[[], Response], action: str) -> Mapping[str, Any]:
-        return self._accepted(self._call(call), action)
+        return self._json_or_raise(self._call(call), action)
 
-    def _accepted(self, response: Response, action: str) -> Mapping[str, Any]:
+    def _json_or_raise(self, response: Response, action: str) -> Mapping[str, Any]:
         if not _HTTP_OK <= response.status_code < _HTTP_REDIRECT:
             raise self._refused(response, action)
         return self._object(response)

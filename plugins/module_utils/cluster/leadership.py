@@ -69,7 +69,7 @@ def step_down(server: Server, apis: list[Api], name: str, hosts: Sequence[standb
 
 def _require_successors(server: Server, apis: list[Api], hosts: Sequence[standbys.HostFacts]) -> None:
     """Raise LeadershipError if a step-down could elect a node that cannot take over."""
-    if found := takeover.against_step_down(standbys.read(server, apis, observe_nodes(apis), hosts).unsealed):
+    if found := takeover.step_down_obstacles(standbys.read(server, apis, observe_nodes(apis), hosts).unsealed):
         raise LeadershipError(f"{server.node.name} was not asked to step down. {' '.join(map(str, found))}")
 
 

@@ -93,7 +93,7 @@ def drain_problems(service: Service, site: str) -> list[str]:
     voters = replace(service, raft=service.raft.for_repair(service.standbys, own.node))
     problems = _quorum_problems(voters, site) + _dns_problems(service, site)
     if own.role == "active":
-        problems += map(str, takeover.against_step_down(service.standbys))
+        problems += map(str, takeover.step_down_obstacles(service.standbys))
     if service.names and not any(each.report for each in service.sites.values()):
         return [*problems, NO_REPORT]
     for name, generic_name in service.names.items():

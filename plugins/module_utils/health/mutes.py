@@ -73,11 +73,11 @@ def _parse(entry: object, hosts: Mapping[str, str], now: float) -> Mute | None:
         return None
     if until > (latest := now + MAX_DAYS * _DAY):
         raise ValueError(f"a mute can last at most {MAX_DAYS} days. Set until to {_date(latest)} or earlier.")
-    check = _warning_check(str(entry["check"]))
+    check = _find_non_critical_check(str(entry["check"]))
     return Mute(check.name, _host_names(str(entry.get("host") or ""), check, hosts), until, str(entry["reason"]).strip())
 
 
-def _warning_check(name: str) -> Check:
+def _find_non_critical_check(name: str) -> Check:
     checks = catalogue.checks()
     if name not in checks:
         raise ValueError(f"there is no health check {name}.{_spelling_hint(name, checks)}")

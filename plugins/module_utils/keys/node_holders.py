@@ -23,7 +23,7 @@ def declared(members: Collection[str]) -> tuple[str, ...]:
     return tuple(sorted(members)) if len(members) > 1 else ()
 
 
-def check(threshold: int, *, risk_accepted: bool) -> list[str]:
+def check_settings(threshold: int, *, risk_accepted: bool) -> list[str]:
     """Validate the settings that auto-unseal requires, and return a message for each problem."""
     failures = []
     if not risk_accepted:
@@ -48,7 +48,7 @@ def load(public_keys: Mapping[str, str], threshold: int, *, risk_accepted: bool)
     Raises:
         CeremonyError: the risk is not accepted, or a key is missing or cannot be used.
     """
-    if public_keys and (failures := check(threshold, risk_accepted=risk_accepted)):
+    if public_keys and (failures := check_settings(threshold, risk_accepted=risk_accepted)):
         raise CeremonyError(" ".join(failures))
     keys = {}
     for node, text in public_keys.items():

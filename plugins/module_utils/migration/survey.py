@@ -108,7 +108,7 @@ def _overview(facts: Facts) -> Iterator[str]:
     yield f"Audit devices: {devices}"
     yield f"Live tokens: {tokens['all']}, of which {tokens['lockers']} lockers and {tokens['root']} root tokens"
     if tokens.get("long_lived"):
-        yield f"Tokens that last longer than 32 days, without root tokens: {tokens['long_lived']}"
+        yield f"Non-root tokens that last longer than 32 days: {tokens['long_lived']}"
 
 
 def _describe_adopted(facts: Facts, target: Target) -> Iterator[str]:

@@ -271,7 +271,8 @@ def _open_component(directory: int, component: str, path: str) -> int:
     if stat.S_ISLNK(status.st_mode):
         if status.st_uid != 0:
             raise HostFileError(
-                f"{path}: its parent {component} is a link of uid {status.st_uid}. Only links of root are followed."
+                f"{path}: its parent {component} is a symbolic link owned by uid {status.st_uid}. "
+                "Only links owned by root are followed."
             )
         return os.open(component, flags, dir_fd=directory)
     if not stat.S_ISDIR(status.st_mode):

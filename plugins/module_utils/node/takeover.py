@@ -76,7 +76,7 @@ def obstacles(standbys: Sequence[Standby]) -> list[Obstacle]:
     return [obstacle for standby in standbys if (obstacle := standby.obstacle)]
 
 
-def against_step_down(standbys: Sequence[Standby]) -> list[Obstacle]:
+def step_down_obstacles(standbys: Sequence[Standby]) -> list[Obstacle]:
     """Return why the active node must not step down.
 
     The active node cannot choose its successor. So there must be an electable standby, and every electable standby must be

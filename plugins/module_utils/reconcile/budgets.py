@@ -8,7 +8,7 @@ from collections.abc import Iterable
 from dataclasses import replace
 
 from ..budgets.stops import (
-    BRAKE,
+    DENY_POLICIES,
     LOGINS,
     PAUSED,
     PAUSED_LOCKERS,
@@ -19,7 +19,7 @@ from ..budgets.stops import (
     SUSPENDED_LOCKERS,
     VO_SLOTS,
     joined,
-    without,
+    strip_deny_rules,
 )
 from . import policies
 from .candidate import DEFAULT
@@ -52,7 +52,7 @@ def added_to(declaration: Declaration) -> Declaration:
     groups = [DeclaredObject(Ident("group", name), {"type": "internal", "policies": [name]}) for name in texts]
     default = next(declaration.templates[each.file] for each in declaration.policies if each.name == "default").strip()
     # The quota job may set the policy `default` only to one of these texts. The second is for the job of release 1.1.0.
-    allowed = [default, joined(default, texts[STOPPED]), joined(default, *(texts[name] for name in BRAKE))]
+    allowed = [default, joined(default, texts[STOPPED]), joined(default, *(texts[name] for name in DENY_POLICIES))]
     texts[JOB] = _template(JOB).replace("${default_texts}", json.dumps(allowed, ensure_ascii=False))
     objects = [
         replace(each, content={**each.content, "token_policies": [*each.content["token_policies"], JOB]})
@@ -72,7 +72,7 @@ def ignore_write_block(live: Live, declared: Iterable[DeclaredObject]) -> None:
     """Remove the rules that block all users' writes from the live policy `default`, so they do not count as drift."""
     texts = {each.ident: each.content.get("policy", "") for each in declared}
     default = live.content.get(DEFAULT, {}).get("policy", "")
-    plain = without(default, [texts.get(Ident("policy", name), "") for name in BRAKE])
+    plain = strip_deny_rules(default, [texts.get(Ident("policy", name), "") for name in DENY_POLICIES])
     if plain != default.strip():
         live.content[DEFAULT] = {"policy": plain}
 

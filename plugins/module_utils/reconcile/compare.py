@@ -69,13 +69,13 @@ def differences(declared: Mapping[str, Any], live: Mapping[str, Any], *, exact: 
     return found
 
 
-def as_declared(declared: object, live: object) -> object:
+def normalise_live_value(declared: object, live: object) -> object:
     """Normalise the live value to the declared format, so that the diff shows only real changes."""
     if same(declared, live):
         return declared
     if isinstance(declared, Mapping) and isinstance(live, Mapping):
         keys = [key for key in {**declared, **live} if key in live or is_empty(declared[key])]
-        return {key: as_declared(declared[key], live.get(key)) if key in declared else live[key] for key in keys}
+        return {key: normalise_live_value(declared[key], live.get(key)) if key in declared else live[key] for key in keys}
     if isinstance(declared, list) and isinstance(live, list):
         old, new = _as_set(live), _as_set(declared)
         return [each for each in declared if _as_set([each]) <= old] + [each for each in live if not _as_set([each]) <= new]

@@ -27,7 +27,7 @@ def added_to(declared: Json) -> dict[str, Any]:
         return dict(declared)
     declared = deepcopy(declared)
 
-    def extended(names: list[str]) -> list[str]:
+    def with_older_policies(names: list[str]) -> list[str]:
         return [*names, *sorted({_EXTRA_POLICIES[name] for name in names if name in _EXTRA_POLICIES})]
 
     roles = {(each["auth"], each["name"]): each for each in declared["roles"]}
@@ -38,9 +38,9 @@ def added_to(declared: Json) -> dict[str, Any]:
                 raise DeclarationError(
                     f"With {VARIABLE}, the subject {pattern!r} would give access to other users' folders. Remove it."
                 )
-        settings["token_policies"] = extended(settings["token_policies"])
+        settings["token_policies"] = with_older_policies(settings["token_policies"])
     for login in (declared["vo_template"], *declared["vo_template"]["more_logins"]):
-        login["role_policies"] = extended(login["role_policies"])
+        login["role_policies"] = with_older_policies(login["role_policies"])
     names = sorted({_EXTRA_POLICIES[each["name"]] for each in declared["policies"] if each["name"] in _EXTRA_POLICIES})
     policies = [{"name": name, "file": f"{name}.hcl", "variables": {}, "access": False} for name in names]
     demo = [] if ("jwt", "demo") in roles else [{**roles["jwt", "personal"], "name": "demo"}]

@@ -7,7 +7,7 @@ from dataclasses import dataclass, field
 from typing import Any
 
 from .candidate import CANDIDATE_AUTH, DEFAULT
-from .compare import as_declared, declared_or_set, differences, reset_value
+from .compare import declared_or_set, differences, normalise_live_value, reset_value
 from .ledger import VOS, Ledger, matches
 from .live import Live
 from .objects import KEPT_KINDS, KINDS, DeclaredObject, Ident
@@ -167,7 +167,7 @@ def _step(desired: DeclaredObject, live: Live, ledger: Ledger) -> Step | None:
         declared = desired.content.get("tune") or {}
         tuned = declared_or_set(current.get("tune") or {}, declared)
         after["tune"] = {**{key: reset_value(value) for key, value in tuned.items() if key not in declared}, **declared}
-    before = {key: HIDDEN if key in secret else as_declared(after[key], comparable.get(key)) for key in after}
+    before = {key: HIDDEN if key in secret else normalise_live_value(after[key], comparable.get(key)) for key in after}
     return Step("update", desired.ident, desired, before, after)
 
 

@@ -62,7 +62,9 @@ def read_template(directory: Path, name: str, file: str) -> str:
     """
     path = directory / file
     if path.resolve().parent != directory.resolve():
-        raise DeclarationError(f"Policy {name} has the file {file!r}. Write the name of a file in {directory}.")
+        raise DeclarationError(
+            f"The file {file!r} of policy {name} is not in {directory}. Set `file` to the name of a file in that directory."
+        )
     if not directory.is_dir():  # otherwise a mistyped path would silently select the built-in policies
         raise DeclarationError(f"vault_config_policy_dir is {directory.absolute()}, which is not a directory. Correct it.")
     try:

@@ -41,7 +41,7 @@ def with_vo_folders(declared: Json) -> dict[str, Any]:
             for vo in account["vos"]
         ]
 
-    def extended(role: Json) -> Json:
+    def with_program_policies(role: Json) -> Json:
         if not groups or (role["auth"], role["name"]) != (OPERATORS_AUTH, "personal"):
             return role
         settings = role["settings"]
@@ -52,7 +52,7 @@ def with_vo_folders(declared: Json) -> dict[str, Any]:
         **declared,
         "groups": [*declared["groups"], *groups],
         "policies": [*declared["policies"], *policies],
-        "roles": [extended(role) for role in declared["roles"]],
+        "roles": [with_program_policies(role) for role in declared["roles"]],
     }
 
 

@@ -31,7 +31,10 @@ _DAY, _HOUR, _MINUTE = 86_400.0, 3_600.0, 60.0
 
 
 def screen(status: Status, operators: Mapping[str, str] | None = None) -> str:
-    """Return the status as text. `operators` maps subjects to names, because a hold stores only its author's subject."""
+    """Return the status as text.
+
+    `operators` maps user IDs (OIDC subjects) to names, because a maintenance hold records only the ID of who set it.
+    """
 
     def lines(*messages: str) -> list[str]:
         return [line for message in messages for line in _wrap_text(_with_operator_names(message, operators or {})) or [""]]

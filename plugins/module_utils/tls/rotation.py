@@ -32,12 +32,12 @@ class Client:
     declared: frozenset[str]
 
     @property
-    def new(self) -> frozenset[str]:
+    def cas_to_add(self) -> frozenset[str]:
         """The CAs in the inventory that this client does not trust yet. Empty if the client did not respond."""
         return frozenset() if self.trusts is None else self.declared - self.trusts
 
     @property
-    def removed(self) -> frozenset[str]:
+    def cas_to_remove(self) -> frozenset[str]:
         """The CAs that this client still trusts, although they were removed from the inventory."""
         return (self.trusts or frozenset()) - self.declared
 
@@ -135,16 +135,16 @@ def skips_steps(node: Client, served: frozenset[str], new: frozenset[str]) -> bo
     if not node.trusts:
         return False
     if not served:
-        return bool(node.removed)  # the current certificate's CA is unknown, so removing any CA is unsafe
+        return bool(node.cas_to_remove)  # the current certificate's CA is unknown, so removing any CA is unsafe
     return not (served & node.declared and new & node.trusts)
 
 
 def _phase(clients: Sequence[Client], renewals: Sequence[Renewal]) -> Phase:
-    if any(client.new for client in clients):
+    if any(client.cas_to_add for client in clients):
         return "trust"
     if renewals:
         return "certificates"
-    if any(client.removed for client in clients):
+    if any(client.cas_to_remove for client in clients):
         return "drop"
     return "nothing"
 
@@ -153,7 +153,7 @@ def _changes_ca(phase: Phase, clients: Sequence[Client], served: Sequence[Served
     """Return whether this phase is part of a switch to another CA. Giving the current CA to a new client does not count."""
     if phase == "certificates":
         return bool(_renewals_from_another_ca(served, renewals))
-    return bool(_new_cas(clients) - _cas_of(served)) or any(client.removed for client in clients)
+    return bool(_new_cas(clients) - _cas_of(served)) or any(client.cas_to_remove for client in clients)
 
 
 def _renewals_from_another_ca(served: Sequence[Served], renewals: Sequence[Renewal]) -> list[Renewal]:
@@ -172,7 +172,7 @@ def _removed_ca_problems(clients: Sequence[Client], served: Sequence[Served], na
                 f"{variable} does not contain {cas}, which {_and(each.listener for each in needed)} still need. Add it "
                 "again, beside the new CA, until every listener has a certificate of the new one."
             )
-        removed = {sha for each in group for sha in each.removed}
+        removed = {sha for each in group for sha in each.cas_to_remove}
         unknown = [each.listener for each in served if not each.authorities]
         if removed and unknown:
             problems.append(
@@ -223,8 +223,8 @@ def _description(
         new = _new_cas(clients)
         step = "Step 1 of 3, trust" if new - _cas_of(served) else "Trust"
         return (
-            f"{step}: {_and(client.name for client in clients if client.new)} will also trust {_ca_names(names, new)}. The "
-            f"served certificates do not change.{later}"
+            f"{step}: {_and(client.name for client in clients if client.cas_to_add)} will also trust "
+            f"{_ca_names(names, new)}. The served certificates do not change.{later}"
         )
     if phase == "certificates":
         issuers = _ca_names(names, _cas_of(renewals))
@@ -234,9 +234,9 @@ def _description(
         step = "Renewal under the same CA" if same_ca else "Step 2 of 3, certificates"
         return f"{step}: {_and(each.node for each in renewals)}, in this order, reload with new certificates of {issuers}."
     if phase == "drop":
-        dropped = {sha for client in clients for sha in client.removed}
+        dropped = {sha for client in clients for sha in client.cas_to_remove}
         return (
-            f"Step 3 of 3, drop: {_and(client.name for client in clients if client.removed)} will no longer trust "
+            f"Step 3 of 3, drop: {_and(client.name for client in clients if client.cas_to_remove)} will no longer trust "
             f"{_ca_names(names, dropped)}, which no listener needs.{later}"
         )
     return f"No node needs a certificate from the inventory, and all clients trust the inventory's CAs.{later}"
@@ -259,7 +259,7 @@ def _next_step(
             "Run egi.secrets.site, which gives the CA to the backups, the monitoring and teams. Notify users who have their "
             f"own copy of the CA. When they have updated it, {then}."
         )
-    if phase == "certificates" and any(client.removed for client in clients):
+    if phase == "certificates" and any(client.cas_to_remove for client in clients):
         return "Run this again to remove the old CA."
     renewed = {each.node for each in renewals}
     used = _cas_of([*renewals, *(each for each in served if each.node not in renewed)])
@@ -275,7 +275,7 @@ def _next_step(
 
 def _new_cas(clients: Iterable[Client]) -> set[str]:
     """Return the declared CAs that a client does not trust yet."""
-    return {sha for each in clients for sha in each.new}
+    return {sha for each in clients for sha in each.cas_to_add}
 
 
 def _cas_of(certificates: Iterable[Served | Renewal]) -> set[str]:

@@ -44,7 +44,7 @@
   register: rolling_restart_takeover
   when: __rolling_restart_held | length > 0
 
-- name: Wait until the node of the interrupted run has caught up
+- name: Wait until the node that the interrupted run was restarting has caught up with the cluster
   egi.secrets.wait_until_healthy:
     restart: "{{ rolling_restart_takeover.repairs | first | default('') }}"
   run_once: true

@@ -64,8 +64,8 @@ def test_unrelated_errors_mention_no_quota(user):
 
 def test_full_disks_are_not_reported_as_an_exceeded_quota(user):
     root, login = user.service.server.client(), member(user)
-    default, *brake = (root.read(f"sys/policies/acl/{name}")["policy"] for name in ("default", *stops.BRAKE))
-    root.write("sys/policies/acl/default", {"policy": stops.joined(default, *brake)})
+    default, *deny_rules = (root.read(f"sys/policies/acl/{name}")["policy"] for name in ("default", *stops.DENY_POLICIES))
+    root.write("sys/policies/acl/default", {"policy": stops.joined(default, *deny_rules)})
     with in_group(user, stops.STOPPED_VOS):
         messages = [user.tries(*command, **login).stderr for command in (PUT, PUT_IN_VO)]
     root.write("sys/policies/acl/default", {"policy": default})

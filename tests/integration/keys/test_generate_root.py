@@ -318,13 +318,16 @@ def test_an_unknown_attempt_between_two_runs_gets_no_share(turns: Turns) -> None
     turns.token("alice", state="absent").succeeded()
 
 
-def test_an_unknown_attempt_for_the_recipients_key_gets_no_share(turns: Turns) -> None:
+def test_an_unknown_attempt_is_replaced_even_if_it_uses_the_recipients_pgp_key(turns: Turns) -> None:
     """Anybody can start an attempt with the recipient's public key, so the fingerprint does not prove who started it."""
     turns.network(turns.standby, "DELETE", ATTEMPT)
     key = base64.b64encode(turns.ceremony.people["alice"].gpg("--export")).decode()
     _, response = turns.network(turns.standby, "PUT", ATTEMPT, {"pgp_key": key})
     result = turns.turn("bob")
     assert any(response["nonce"] in message for message in result["messages"])
+    _, attempt = turns.network(turns.standby, "GET", ATTEMPT)
+    assert attempt["nonce"] == json.loads(turns.record)["nonce"] != response["nonce"]
+    assert attempt["progress"] == 1
 
 
 def test_a_wrong_share_only_restarts_the_attempt(turns: Turns) -> None:

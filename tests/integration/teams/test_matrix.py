@@ -47,7 +47,7 @@ def test_team_permissions_match_the_access_matrix(teams, persona):
 
 
 @pytest.mark.parametrize("persona", [name for name in CORE.personas if name != "anonymous"])
-def test_other_logins_and_lockers_of_members_have_no_team_permissions(teams, persona):
+def test_non_team_tokens_have_no_team_permissions_even_for_team_members(teams, persona):
     for member in PEOPLE:  # now their entities are in the groups
         teams.token(member)
     token = teams.service.persona(persona)

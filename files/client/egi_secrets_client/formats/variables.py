@@ -36,7 +36,8 @@ def variables(wanted: list[Wanted], secrets: Mapping[str, Mapping[str, object]])
                 )
             if "\0" in value:
                 raise ProblemError(
-                    f"{source} has a zero byte, which a variable cannot hold. Select other keys: run NAME=PATH:KEY"
+                    f"{source} contains a zero byte, which an environment variable cannot hold. "
+                    "To select only the keys that you need, pass NAME=PATH:KEY to the `run` command."
                 )
             environment[name] = value
     return environment

@@ -216,7 +216,7 @@ class UndoCopies:
         return failed
 
     def settle(self, last: Copy) -> None:
-        """Resolve pending journal entries: confirm the change in `last`, and cancel the pending writes after it.
+        """Resolve pending journal entries: mark `last.change` as confirmed, and later pending writes as cancelled.
 
         Call this before the undo, which overwrites the values from which `of_last_change` infers these outcomes.
         """

@@ -120,9 +120,9 @@ class Checker:
         """Return whether a site serves a name, according to this checker's probes."""
         return decide.status_of(self.memory.scores.get(name, {}).get(site, Score()), self.settings.rules)
 
-    def booked(self) -> dict[str, Booking]:
+    def active_bookings(self) -> dict[str, Booking]:
         """Return the sites that must be drained now, each with its booking."""
-        return self.memory.booked(self.clock() + (self.memory.cluster_offset or 0.0))
+        return self.memory.active_bookings(self.clock() + (self.memory.cluster_offset or 0.0))
 
     def has_new_failure(self) -> bool:
         """Whether a probe of this check failed at a site that is not yet counted as down."""

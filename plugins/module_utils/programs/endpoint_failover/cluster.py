@@ -193,7 +193,7 @@ class ClusterClient:
     def step_down(self) -> bool:
         """Make the active node step down, unless a standby cannot take over. Return whether it has stepped down."""
         record = self._read_takeover_record()
-        if takeover.against_step_down([record.standby(node, time.time()) for node in record.nodes]):
+        if takeover.step_down_obstacles([record.standby(node, time.time()) for node in record.nodes]):
             return False
         response = self._request_any((self._settings.observer,), "PUT", "sys/step-down", {})
         return response is not None and response.status in OK

@@ -27,7 +27,9 @@ def alarms(current: Iterable[Alarm], settings: Settings, memory: Memory, now: fl
         now: monotonic time, in seconds.
     """
     cluster_now = now + (memory.cluster_offset or 0.0)
-    drained = memory.booked(cluster_now).keys() - {site for place in memory.places.values() for site in place.places}
+    drained = memory.active_bookings(cluster_now).keys() - {
+        site for place in memory.places.values() for site in place.places
+    }
     planned = {f"observer {site}" for site in drained}
     planned |= {f"site {site} {name.name}" for site in drained for name in settings.probed}
     result = [alarm for alarm in current if alarm.key not in planned]
@@ -43,7 +45,7 @@ def alarms(current: Iterable[Alarm], settings: Settings, memory: Memory, now: fl
 
 
 def _old_hold_alarms(settings: Settings, memory: Memory, cluster_now: float) -> list[Alarm]:
-    booked, result = memory.booked(cluster_now), []
+    booked, result = memory.active_bookings(cluster_now), []
     for site, hold in memory.maintenance(cluster_now).items():
         by_hand = is_held(site, memory.holds, cluster_now)
         since = memory.held_since.get(site, cluster_now) if by_hand else booked[site].drain

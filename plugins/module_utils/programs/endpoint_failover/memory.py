@@ -87,11 +87,13 @@ class Memory:
         """Return the lease of a name, as last read; None if there is none."""
         return self.leases[name].value if name in self.leases else None
 
-    def booked(self, cluster_now: float) -> dict[str, Booking]:
+    def active_bookings(self, cluster_now: float) -> dict[str, Booking]:
         """Return the sites that must be drained now, each with its booking."""
         return {booking.site: booking for booking in self.bookings if booking.is_active(cluster_now)}
 
     def maintenance(self, cluster_now: float) -> dict[str, Hold]:
         """Return the sites that are held now, by an operator or for a booking."""
-        booked = {site: Hold(booking.end, booking.by, booking.why) for site, booking in self.booked(cluster_now).items()}
+        booked = {
+            site: Hold(booking.end, booking.by, booking.why) for site, booking in self.active_bookings(cluster_now).items()
+        }
         return booked | {site: hold for site, hold in self.holds.items() if hold.is_active(cluster_now)}

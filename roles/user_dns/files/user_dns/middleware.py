@@ -9,7 +9,7 @@ from .errors import RefusedError
 
 
 def from_nginx(view: View) -> View:
-    """Take the client's address from nginx, refuse NUL bytes, and forbid scripts and caches."""
+    """Read the client's address from nginx's header, reject NUL bytes, and set headers that disable scripts and caching."""
 
     def middleware(request: HttpRequest) -> HttpResponse:
         request.META["REMOTE_ADDR"] = request.headers["X-Real-IP"]

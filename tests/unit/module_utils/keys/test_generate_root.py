@@ -410,7 +410,7 @@ def made(monkeypatch: pytest.MonkeyPatch) -> Record:
     return replace(RECORD, nonce="n", given=(2, 1), message="bWVzc2FnZQ==")
 
 
-def test_a_failed_search_is_recorded_when_the_token_is_handed_over(made: Record, tmp_path: Path) -> None:
+def test_handover_records_a_failed_search_for_leftover_root_tokens(made: Record, tmp_path: Path) -> None:
     members: Any = [Member()]
     key: Any = None
     done = grant(members, made, key, [], path=tmp_path / "root-token.asc", ttl=600).record
@@ -427,7 +427,7 @@ def test_a_failed_search_stays_recorded_if_no_token_was_handed_over(made: Record
     assert (left is not None and (left.since, left.message) == (made.since, "")) is unswept
 
 
-def test_a_failed_search_is_recorded_when_the_token_is_discarded(made: Record, tmp_path: Path) -> None:
+def test_discard_records_a_failed_search_for_leftover_root_tokens(made: Record, tmp_path: Path) -> None:
     members: Any = [Member()]
     left = discard(members, made, [], tmp_path / "root-token.asc").record
     assert left is not None

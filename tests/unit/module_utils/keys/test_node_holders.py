@@ -31,8 +31,8 @@ def test_a_bundle_with_node_shares_needs_no_new_format_version():
 
 
 def test_a_node_holds_a_threshold_only_if_the_risk_is_accepted():
-    assert node_holders.check(2, risk_accepted=True) == []
-    assert "threshold of 2 or more" in node_holders.check(1, risk_accepted=True)[0]
+    assert node_holders.check_settings(2, risk_accepted=True) == []
+    assert "threshold of 2 or more" in node_holders.check_settings(1, risk_accepted=True)[0]
     with pytest.raises(CeremonyError, match="auto_unseal_risk_accepted"):
         node_holders.load({"a": "key", "b": "key"}, 2, risk_accepted=False)
 

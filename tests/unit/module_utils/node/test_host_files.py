@@ -139,7 +139,7 @@ def test_a_link_of_another_user_is_not_followed(tmp_path: Path) -> None:
     (tmp_path / "parent").symlink_to("target")
     os.lchown(tmp_path / "parent", 65534, 65534)
 
-    with pytest.raises(HostFileError, match="link of uid 65534"):
+    with pytest.raises(HostFileError, match="link owned by uid 65534"):
         host_files.plan([entry(tmp_path / "parent/file", content="x")])
 
 
@@ -147,7 +147,7 @@ def test_a_link_of_root_is_followed(tmp_path: Path) -> None:
     (tmp_path / "target").mkdir()
     (tmp_path / "parent").symlink_to("target")
     if os.geteuid() != 0:
-        pytest.skip("needs root to create a link of root")
+        pytest.skip("needs root to create a link that root owns")
 
     converge(entry(tmp_path / "parent/file", content="x"))
 

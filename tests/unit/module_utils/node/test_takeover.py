@@ -37,8 +37,8 @@ def test_if_standbys_cannot_take_over_only_they_may_be_stopped(cause):
 
 @pytest.mark.parametrize("cause", CAUSES)
 def test_step_down_needs_a_ready_standby_and_none_that_would_fail_if_elected(cause):
-    assert node_names(takeover.against_step_down([Standby("a", **cause), Standby("b")])) == ([] if cause == FAR else ["a"])
-    assert node_names(takeover.against_step_down([Standby("a", **cause)])) == ["a"]
+    assert node_names(takeover.step_down_obstacles([Standby("a", **cause), Standby("b")])) == ([] if cause == FAR else ["a"])
+    assert node_names(takeover.step_down_obstacles([Standby("a", **cause)])) == ["a"]
 
 
 @pytest.mark.parametrize(("other", "stopped", "tolerance"), [(2, "a", 1), (0, "a", 0), (2, "c", 0)])

@@ -4,7 +4,12 @@ from __future__ import annotations
 
 import pytest
 
-from ansible_collections.egi.secrets.plugins.module_utils.reconcile.compare import as_declared, differences, same, seconds
+from ansible_collections.egi.secrets.plugins.module_utils.reconcile.compare import (
+    differences,
+    normalise_live_value,
+    same,
+    seconds,
+)
 
 
 @pytest.mark.parametrize(
@@ -82,4 +87,9 @@ def test_normalised_values_differ_only_in_real_changes() -> None:
     declared = {"ttl": "1h", "cidrs": ["192.0.2.1/32", "192.0.2.9/32"], "new": 1, "none": ""}
     live = {"ttl": 3600, "cidrs": ["192.0.2.7", "192.0.2.1"], "old": 2}
 
-    assert as_declared(declared, live) == {"ttl": "1h", "cidrs": ["192.0.2.1/32", "192.0.2.7"], "old": 2, "none": ""}
+    assert normalise_live_value(declared, live) == {
+        "ttl": "1h",
+        "cidrs": ["192.0.2.1/32", "192.0.2.7"],
+        "old": 2,
+        "none": "",
+    }

@@ -123,7 +123,7 @@ def change(path: str, value: object) -> Callable[[Declared], None]:
         (change("mounts.1.path", "sys"), "is built in"),
         (change("mounts.0.path", "other"), "The mount 'operations' of the ledger is not declared"),
         (change("policies.0.name", "root"), "is built in"),
-        (change("policies.0.file", "../../README.md"), "Write the name of a file in"),
+        (change("policies.0.file", "../../README.md"), "Set `file` to the name of a file"),
         (change("policies.0.file", "missing.hcl"), "cannot be read"),
         (change("policies.0.variables", {"colour": "red"}), "does not use its variable colour"),
         (change("policies.0.file", "vo-read.hcl"), "uses ${vo}, which has no value"),

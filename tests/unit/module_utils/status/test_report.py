@@ -631,7 +631,7 @@ def test_the_status_says_whether_the_configuration_was_compared(outcome: dict[st
     assert expected in " ".join(screen(status).split())
 
 
-def test_a_comparison_that_fails_without_a_result_is_a_problem() -> None:
+def test_status_reports_an_error_that_prevents_comparing_the_configuration() -> None:
     text = " ".join(screen(service_status(inventory(vault_cluster_compare_error="No vault secrets were found."))).split())
     assert text == Mentions("To do:", "not be compared", "No vault secrets were found")
     assert "OIDC_ACCESS_TOKEN" not in text

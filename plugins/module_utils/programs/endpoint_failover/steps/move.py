@@ -61,7 +61,7 @@ def _decide(checker: Checker, name: Name) -> Decision:
             account=checker.accounts.get(name.name, ""),
             requested_site=checker.requested_sites.get(name.name, ""),
             aliases={alias: memory.scores.get(alias, {}) for alias in checker.settings.aliases_of(name.name)},
-            booked=checker.booked(),
+            booked=checker.active_bookings(),
         )
     )
     memory.names[name.name] = decision.memory

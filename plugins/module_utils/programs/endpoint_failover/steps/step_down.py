@@ -16,7 +16,7 @@ def step_down(checker: Checker) -> Generator[Effect, Any, None]:
     """Make this node step down during its booked downtime, but only if the other sites can form a quorum."""
     settings = checker.settings
     if (
-        settings.observer not in checker.booked()
+        settings.observer not in checker.active_bookings()
         or checker.dry_run
         or checker.clock() - checker.step_down_at < STEP_DOWN_RETRY_INTERVAL
     ):

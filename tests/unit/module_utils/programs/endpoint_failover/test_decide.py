@@ -891,7 +891,7 @@ def acts(s: Situation) -> Decision | None:
 
 
 @given(situations)
-def test_names_only_move_to_candidates_that_serve_and_are_not_held(s: Situation) -> None:
+def test_dns_names_move_only_to_healthy_candidates_that_are_not_in_maintenance(s: Situation) -> None:
     decision = acts(s)
 
     if decision is not None:

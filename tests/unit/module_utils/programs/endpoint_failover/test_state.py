@@ -273,7 +273,7 @@ def test_a_removed_name_is_dropped(tmp_path: Path) -> None:
     assert left.places == {"other.test": Place(None, ())}
 
 
-def test_unchanged_settings_drop_nothing(tmp_path: Path) -> None:
+def test_all_saved_state_is_kept_if_the_settings_are_unchanged(tmp_path: Path) -> None:
     memory = replace(MEMORY, places={NAME: MEMORY.places[NAME]})
     assert without_removed(memory, settings_of(tmp_path)) == memory
 
