@@ -279,8 +279,8 @@ def test_the_ca_is_replaced_without_interrupting_users(lab: Lab, tmp_path: Path)
         login = alice(lab)
         lab.play("lab/authority.yml", "-e", "trust=new")
         text = refused(lab, jwt=login)
-        assert "Check-in is not accepted" in text
-        assert "the DynDNS service is not accepted" in text
+        assert "Check-in cannot be verified with the CAs in vault_config_issuer_ca_file" in text
+        assert "the DynDNS service cannot be verified with the CAs in endpoint_failover_dyndns_ca_file" in text
         (lab.state / "ca/ca.crt").write_text(new + old)
         lab.play("deploy/config.yml", jwt=alice(lab))  # the server then trusts both CAs of Check-in
         new_certificates(lab, "dyndns:identity_provider")
