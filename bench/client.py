@@ -130,8 +130,8 @@ def main() -> None:
                 cases["release"] = partial(measure, old[command], options.round_trip)
             slow[name] = medians(cases, options.slow_runs)
             for case, figures in slow[name].items():
-                took, ratio = figures["seconds"], figures["seconds"] / slow[name][NO_DELAY]["seconds"]
-                print(f"{took:6.2f} s{ratio:6.1f} x{figures['connections']:5} connections  {name}: {case}")
+                ratio = figures["seconds"] / slow[name][NO_DELAY]["seconds"]
+                print(f"{figures['seconds']:6.2f} s{ratio:6.1f} x{figures['connections']:5} connections  {name}: {case}")
     (PROJECT / "bench/results").mkdir(exist_ok=True)
     (PROJECT / "bench/results/client.json").write_text(json.dumps({**cpu, "slow link": slow}, indent=1) + "\n")
 
