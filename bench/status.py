@@ -15,19 +15,12 @@ from collections.abc import Iterator
 from contextlib import contextmanager, nullcontext
 from pathlib import Path
 
+import yaml
+
 from shared.checkin import Checkin
 from shared.lab import PROJECT, Lab
 
 STATUS = "operate/show_status.yml"
-PING = [
-    {
-        "hosts": "vault:backup:monitoring",
-        "gather_facts": False,
-        "become": True,
-        "vars": {"ansible_control_path": "none"},
-        "tasks": [{"ansible.builtin.ping": None}],
-    }
-]
 # Commands that cut a host off, and connect it again. Its server keeps running, so it needs no shares afterwards.
 FAULTS = {
     "a host is off": ("ip link set eth0 arp off && ip neigh flush all", "ip link set eth0 arp on"),
@@ -36,6 +29,13 @@ FAULTS = {
         "nft delete table inet cut",
     ),
 }
+
+
+def ping_playbook() -> str:
+    """Return a playbook that pings the hosts that show_status reads, over new connections."""
+    first_play = yaml.safe_load((PROJECT / "playbooks" / STATUS).read_text())[0]
+    play = {key: first_play[key] for key in ("hosts", "gather_facts", "become")}
+    return json.dumps([play | {"vars": {"ansible_control_path": "none"}, "tasks": [{"ansible.builtin.ping": None}]}])
 
 
 def seconds(lab: Lab, playbook: str, runs: int, *, login: bool = False, code: int = 0) -> float:
@@ -67,7 +67,7 @@ def main() -> None:
     runs, lab = parser.parse_args().runs, Lab()
     node = next(each for each in lab.nodes if each != lab.active())
     with lab.brief(), tempfile.TemporaryDirectory() as place:
-        Path(place, "ping.yml").write_text(json.dumps(PING))
+        Path(place, "ping.yml").write_text(ping_playbook())
         lab.run(STATUS)  # warm up, because the first run queries apt on each host
         figures = {"ping": seconds(lab, f"{place}/ping.yml", runs)}
         for name in ("all is well", *FAULTS):
