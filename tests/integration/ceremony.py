@@ -79,8 +79,13 @@ class Ceremony:
         return self.run("revoke_root", bundle_file=str(self.bundle_file), gnupg_homes=self.homes(*names), **arguments)
 
     def stand_up(self) -> None:
+        """Initialise and unseal the cluster, and wait until it can lose a member.
+
+        Members become voters one at a time. While only two of them vote, the loss of either one stops the cluster.
+        """
         self.init().succeeded()
         self.unseal("alice", "bob").succeeded()
+        self.await_voters()
 
     def await_voters(self, seconds: float = 60) -> None:
         """Wait until every member is a voter, some seconds after it has joined. Only a voter can become active."""

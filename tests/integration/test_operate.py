@@ -226,7 +226,6 @@ def test_leadership_is_handed_over(ceremony: Ceremony) -> None:
         "ca_file": str(ceremony.cluster.ca_file),
         "token": ceremony.root_token().reveal(),
     }
-    ceremony.await_voters()
     before = run_plugin("step_down", node="n2", **options).succeeded()
     assert (before["changed"], before["leader"], before["attempts"]) == (False, "n1", 0)
     assert run_plugin("step_down", node="n1", check_mode=True, **options).succeeded()["leader"] == "n1"

@@ -29,7 +29,6 @@ class Service:
     def __init__(self, ceremony: Ceremony, sites: Sites) -> None:
         self.ceremony, self.sites, self.cluster = ceremony, sites, ceremony.cluster
         ceremony.stand_up()
-        ceremony.await_voters()
         self.rekey = Rekey(ceremony)
         for site in sites.values():
             site.start("watch")

@@ -166,7 +166,6 @@ def test_node_waiting_for_its_data_is_not_reported_as_a_wrong_bundle(ceremony: C
 def test_unsealing_a_member_can_be_retried_after_any_interruption(ceremony: Ceremony) -> None:
     """The node has a wrong share, so the run also resets its attempt."""
     ceremony.stand_up()
-    ceremony.await_voters()
     for changes in itertools.count(1):
         ceremony.cluster["n3"].restart()
         ceremony.submit_wrong_share(ceremony.cluster["n3"])
@@ -179,7 +178,6 @@ def test_unsealing_a_member_can_be_retried_after_any_interruption(ceremony: Cere
 def test_node_whose_clock_is_ahead_gets_no_share_without_ignore_clocks(ceremony: Ceremony, monkeypatch) -> None:
     """Go programs ignore faketime, so the test patches the time in the server's response instead."""
     ceremony.stand_up()
-    ceremony.await_voters()
     for name in ("n2", "n3"):
         ceremony.cluster[name].restart()
     real = Api.health

@@ -197,7 +197,6 @@ def running(
     try:
         ceremony = Ceremony(cluster, people, place / "controller")
         ceremony.stand_up()
-        ceremony.await_voters()
         # Let the first root token age. Otherwise it would be mistaken for the leftover of a killed run, and revoked.
         time.sleep(6)
         yield ceremony

@@ -120,7 +120,6 @@ def running(tmp_path_factory: pytest.TempPathFactory, authority: Authority, peop
     try:
         ceremony = Ceremony(servers, people, directory / "controller")
         ceremony.stand_up()
-        ceremony.await_voters()
         yield Rekey(ceremony)
     finally:
         servers.stop()
