@@ -376,7 +376,10 @@ class DnsServer:
             tcp.listen(8)
             self._sockets = [udp, tcp]
         self.port = udp.getsockname()[1]
-        threading.Thread(target=self._serve, args=(udp, tcp), daemon=True).start()
+        waiting = selectors.DefaultSelector()
+        for sock in self._sockets:  # before the thread starts, because a short test may have closed them by then
+            waiting.register(sock, selectors.EVENT_READ)
+        threading.Thread(target=self._serve, args=(waiting, udp, tcp), daemon=True).start()
         return self
 
     def __exit__(self, *_: object) -> None:
@@ -384,11 +387,9 @@ class DnsServer:
         for sock in self._sockets:
             sock.close()
 
-    def _serve(self, udp: socket.socket, tcp: socket.socket) -> None:
+    def _serve(self, waiting: selectors.BaseSelector, udp: socket.socket, tcp: socket.socket) -> None:
         kept = []
-        with selectors.DefaultSelector() as waiting:
-            waiting.register(udp, selectors.EVENT_READ)
-            waiting.register(tcp, selectors.EVENT_READ)
+        with waiting:
             while not self.ended.is_set():
                 for key, _ in waiting.select(0.02):
                     with suppress(OSError):
