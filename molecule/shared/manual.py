@@ -1,0 +1,62 @@
+"""Takes code blocks from the manual, so that tests run the commands that readers copy.
+
+    page = Page("docs/runbooks/change-setting.md").section("Data directory")
+    lab.ssh(node, "bash -e", stdin=page.block("systemctl stop", {"/srv/openbao": "/srv/other"}))
+
+If a scenario reads a page, list the page in READ_BY_SCENARIOS in .ci/parts.py.
+"""
+
+from __future__ import annotations
+
+import re
+import textwrap
+from collections.abc import Mapping
+from pathlib import Path
+
+_PROJECT = Path(__file__).resolve().parents[2]
+_BLOCK = re.compile(r"^ *```(?P<language>\w*)\n(?P<code>.*?)^ *```$", re.MULTILINE | re.DOTALL)
+# Matches whole blocks too, so that a comment in a block is not taken for a heading.
+_BLOCK_OR_HEADING = re.compile(_BLOCK.pattern + r"|^(?P<level>#+) (?P<title>[^\n]+)", _BLOCK.flags)
+
+
+class Page:
+    """A Markdown page, or a section of one. `path` is relative to the project."""
+
+    def __init__(self, path: str, text: str | None = None) -> None:
+        self.path = path
+        self.text = (_PROJECT / path).read_text() if text is None else text
+
+    def section(self, title: str) -> Page:
+        """Return the section with this heading, including its subsections."""
+        headings = [found for found in _BLOCK_OR_HEADING.finditer(self.text) if found["level"]]
+        matching = [heading for heading in headings if heading["title"] == title]
+        if len(matching) != 1:
+            raise LookupError(f"{self.path} has {len(matching)} headings {title!r}. Exactly one must match.")
+        start, level = matching[0].end(), len(matching[0]["level"])
+        ends = (each.start() for each in headings if each.start() > start and len(each["level"]) <= level)
+        return Page(self.path, self.text[start : next(ends, None)])
+
+    def blocks(self, language: str | None = None) -> list[str]:
+        """Return all code blocks without their indentation, or those of one language. Shell commands have the language ""."""
+        return [
+            textwrap.dedent(found["code"]) for found in _BLOCK.finditer(self.text) if language in (None, found["language"])
+        ]
+
+    def block(self, words: str = "", values: Mapping[str, object] | None = None) -> str:
+        """Return the only code block that contains `words`. See `filled_in` for `values`."""
+        matching = [block for block in self.blocks() if words in block]
+        if len(matching) != 1:
+            raise LookupError(f"{self.path} has {len(matching)} code blocks with {words!r}. Exactly one must match.")
+        return filled_in(matching[0], values or {})
+
+
+def filled_in(commands: str, values: Mapping[str, object]) -> str:
+    """Replace the placeholders, paths and host names of the manual with those of a test.
+
+    Raises:
+        LookupError: a key is not in `commands`. After an edit of the page, the test could otherwise use a real host or path.
+    """
+    if missing := [key for key in values if key not in commands]:
+        raise LookupError(f"These commands do not contain {missing}:\n{commands}")
+    keys = "|".join(map(re.escape, sorted(values, key=len, reverse=True)))
+    return re.sub(keys, lambda found: str(values[found[0]]), commands) if values else commands

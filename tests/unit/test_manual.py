@@ -1,0 +1,46 @@
+"""The helper that takes commands from the manual."""
+
+import pytest
+
+from shared.manual import Page, filled_in
+
+TEXT = """# Title
+## First
+1. Step:
+
+   ```
+   stop <node>
+   ```
+```sh
+# Second
+start
+```
+### Detail
+```yaml
+port: 1
+```
+## Second
+```
+start again
+```
+"""
+PAGE = Page("page.md", TEXT)
+
+
+def test_a_section_has_its_subsections_and_does_not_end_at_a_comment():
+    assert PAGE.section("First").blocks() == ["stop <node>\n", "# Second\nstart\n", "port: 1\n"]
+    assert PAGE.section("Second").block() == "start again\n"
+
+
+def test_blocks_are_selected_by_language():
+    assert PAGE.blocks("") == ["stop <node>\n", "start again\n"]
+
+
+@pytest.mark.parametrize(("words", "values"), [("start", {}), ("reload", {}), ("stop", {"<host>": "a"})])
+def test_a_page_that_no_longer_matches_its_test_is_an_error(words, values):
+    with pytest.raises(LookupError):
+        PAGE.block(words, values)
+
+
+def test_the_longest_key_wins_and_values_are_not_replaced_again():
+    assert filled_in("mv /data /data.old", {"/data": "/a/data", "/data.old": "/b/data"}) == "mv /a/data /b/data"
