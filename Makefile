@@ -35,7 +35,7 @@ PLAY := ansible-playbook
 TOOL_PACKAGES := gnupg openssh-client python3-venv scdaemon
 DEBIAN_PACKAGES := $(TOOL_PACKAGES) curl iptables mmdebstrap netavark aardvark-dns nftables podman runc shellcheck iproute2 debian-archive-keyring rclone vde-switch vde-wirefilter
 BROWSER_PACKAGES := chromium chromium-driver libnss3-tools
-JAVA_PACKAGES := default-jre-headless maven
+KEYCLOAK_PACKAGES := default-jre-headless maven oidc-agent-cli
 TANG_PACKAGES := clevis tang-common
 
 ##@ The demo: three servers on this machine, without root
@@ -177,9 +177,11 @@ release: $(CACHE)/monitoring check $(CACHE)/importer/ready  ## check the last co
 .PHONY: requirements
 requirements: $(VENV)/ready  ## update the pinned versions and hashes of all requirements.in
 	pin="uv pip compile --quiet --upgrade --python-version 3.11 --generate-hashes --no-header"
-	$$pin --universal --no-build --output-file requirements.txt requirements.in  # the controller: any Python from 3.11 on
-	$$pin --universal --no-build --no-annotate --constraint requirements.txt --output-file demo/requirements.txt demo/requirements.in
-	$$pin --universal --no-build --no-annotate --output-file .ci/requirements-importer.txt .ci/requirements-importer.in
+	top="$$pin --constraint .ci/constraints.txt"
+	pin+=" --constraint ../../../.ci/constraints.txt"  # relative, because uv writes the path into its output
+	$$top --universal --no-build --output-file requirements.txt requirements.in  # the controller: any Python from 3.11 on
+	$$top --universal --no-build --no-annotate --constraint requirements.txt --output-file demo/requirements.txt demo/requirements.in
+	$$top --universal --no-build --no-annotate --output-file .ci/requirements-importer.txt .ci/requirements-importer.in
 	for role in dyndns_server user_dns fedcloud_client; do  # hosts: Linux
 	  (cd roles/$$role/files && $$pin --python-platform linux --output-file requirements.txt requirements.in)
 	done
@@ -222,9 +224,9 @@ $(CACHE)/packages: PACKAGES := $(DEBIAN_PACKAGES)
 $(CACHE)/packages: | require-server
 $(CACHE)/browser-packages: PACKAGES := $(BROWSER_PACKAGES)
 $(CACHE)/tang-packages: PACKAGES := $(TANG_PACKAGES)
-$(CACHE)/java-packages: PACKAGES := $(JAVA_PACKAGES)
+$(CACHE)/keycloak-packages: PACKAGES := $(KEYCLOAK_PACKAGES)
 $(CACHE)/bench-packages: PACKAGES := wrk
-$(addprefix $(CACHE)/,tool-packages packages browser-packages tang-packages java-packages bench-packages): Makefile | require-debian
+$(addprefix $(CACHE)/,tool-packages packages browser-packages tang-packages keycloak-packages bench-packages): Makefile | require-debian
 	@mkdir -p $(@D)
 	$(ONE_APT)
 	# dpkg-query fails for unknown packages, which are missing too.
@@ -244,8 +246,8 @@ $(CACHE)/openbao/bao: roles/vault_server/vars/main/releases.yml inventories/lab/
 	@$(PLAY) playbooks/lab/obtain-release.yml
 	touch $@  # a hard link has the time of the download
 
-# Only the part `keycloak` needs Java and Maven.
-$(CACHE)/keycloak/ready: tests/keycloak/install | $(CACHE)/java-packages
+# Only the part `keycloak` needs Java, Maven and oidc-agent.
+$(CACHE)/keycloak/ready: tests/keycloak/install | $(CACHE)/keycloak-packages
 	@$< $(@D)
 	touch $@
 

@@ -1,7 +1,22 @@
-# The workflows pin each action by commit. This proposes newer ones.
+# The workflows pin each action by commit, and the requirements pin each Python package by hash. This proposes newer ones.
 version: 2
 updates:
   - package-ecosystem: github-actions
     directories: [/, /.github/actions/prepare]
     schedule:
       interval: monthly
+  # Run `make requirements` on the branch of such a pull request, because Dependabot does not know the Python versions of the hosts.
+  - package-ecosystem: pip
+    directories:
+      - /
+      - /.ci
+      - /demo
+      - /playbooks/lab/files/checkin
+      - /roles/dyndns_server/files
+      - /roles/fedcloud_client/files
+      - /roles/user_dns/files
+    schedule:
+      interval: weekly
+    groups:
+      python:
+        patterns: ["*"]

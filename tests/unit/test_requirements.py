@@ -1,0 +1,27 @@
+"""The pinned Python packages can be installed from PyPI, and Dependabot reports their new releases."""
+
+import re
+from pathlib import Path
+
+import pytest
+import yaml
+
+ROOT = Path(__file__).parents[2]
+PINNED = sorted(
+    file.relative_to(ROOT)
+    for folder in (".", ".ci", "demo", "playbooks/**", "roles/**")
+    for file in ROOT.glob(f"{folder}/requirements*.txt")
+)
+POST_RELEASES_ON_PYPI = {"outcome==1.3.0.post0"}
+
+
+@pytest.mark.parametrize("file", PINNED, ids=str)
+def test_no_pin_is_a_rebuild_by_a_mirror(file):
+    found = set(re.findall(r"(?m)^\S+==\S+(?:\.post|\+)\S+", (ROOT / file).read_text()))
+    assert found <= POST_RELEASES_ON_PYPI, "If pypi.org does not have this version, exclude it in .ci/constraints.txt."
+
+
+def test_dependabot_covers_all_pinned_packages():
+    updates = yaml.safe_load((ROOT / ".github/dependabot.yml").read_text())["updates"]
+    covered = {Path(folder) for each in updates if each["package-ecosystem"] == "pip" for folder in each["directories"]}
+    assert covered == {"/" / file.parent for file in PINNED}
