@@ -12,6 +12,8 @@ REPOSITORY = Path(__file__).resolve().parents[1]
 
 # Ignore any lab that runs in this checkout: its files are encrypted, and it may lack the optional components.
 os.environ["LAB_NAME"] = "none"
+# Playbooks must not get a real token from the developer's oidc-agent.
+os.environ.pop("OIDC_AGENT_ACCOUNT", None)
 # Tests run commands such as nft in user namespaces, but Debian puts these directories only on root's PATH.
 os.environ["PATH"] += ":/usr/sbin:/sbin"
 init_plugin_loader([str(REPOSITORY / "collections")])

@@ -47,7 +47,7 @@ def losses(run, kept, *, directory=None, reset=lambda: None, legitimate=(), may_
         assert recorded, "the healthy run has read nothing"
         assert must_stay, "the healthy run has kept nothing"
         lost = {}
-        for read, fault in [(read, fault) for read in sorted(recorded) for fault in FAULTS[read.split()[0]]]:
+        for read, fault in [(each, kind) for each in sorted(recorded) for kind in FAULTS[each.split()[0]]]:
             case = f"{read}: {fault}"
             if any(fnmatchcase(case, pattern) for pattern in legitimate):
                 continue

@@ -7,7 +7,7 @@ from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.egi.secrets.plugins.module_utils.client.login import REVIEW, Credentials, logged_in
+from ansible_collections.egi.secrets.plugins.module_utils.client.login import REVIEW, Credentials, access_token, logged_in
 from ansible_collections.egi.secrets.plugins.module_utils.client.nodes import active_node
 from ansible_collections.egi.secrets.plugins.module_utils.client.server import FORBIDDEN, Server
 from ansible_collections.egi.secrets.plugins.module_utils.client.transport import Secret
@@ -90,7 +90,7 @@ class ActionModule(Operation):
                 old = postponed.read(server)
                 declaration = old.applied_to(declaration)
                 limits = {name: options[name] for name in ("access_only", "lock_out_all_vos", "isolated")}
-                run = Run(server, declaration, Secret(options["jwt"]), **limits)
+                run = Run(server, declaration, access_token(options), **limits)
                 recorded_mounts = {} if options["access_only"] else users_path.known_mounts(server)
                 result = run.run(check_mode=self.check_mode)
                 if not options["access_only"]:  # enable auditing only now, because the run above writes the required policy
@@ -195,5 +195,6 @@ def _login(server: Server, options: dict[str, Any]) -> AbstractContextManager[st
     """Log in with the first root token, the operator's token, or their access token."""
     if options["bundle"]:
         return root_token.logged_in(server, bundle.parse(options["bundle"], "that the nodes have"), options["gnupg_homes"])
-    token = "" if options["prefer_access_token"] and options["jwt"] else options["token"]
-    return logged_in(server, Credentials(Secret(token), Secret(options["jwt"]), options["login_role"]))
+    jwt = access_token(options)
+    token = "" if options["prefer_access_token"] and jwt.reveal() else options["token"]
+    return logged_in(server, Credentials(Secret(token), jwt, options["login_role"]))

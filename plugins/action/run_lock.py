@@ -70,6 +70,9 @@ class ActionModule(Operation):
             raise
         except SecretsError as error:
             if options["kept"]:
+                if not options["required"] and session.agent_problem(options):
+                    message = f"The lock cannot be renewed, so do not start another run. {error}"
+                    return lock.LockResult(version=options["kept"], messages=(message,))
                 raise LockedError(
                     f"The lock cannot be renewed, so this run stops before its next change: {error} Run it again: it "
                     "continues where it stopped."
@@ -109,7 +112,7 @@ def _error_hint(error: SecretsError, options: dict[str, Any]) -> str:
     configure = "egi.secrets.deploy.config, which writes the operators' policy and creates the lock's mount."
     if error.status == FORBIDDEN and options["token"]:
         return (
-            " VAULT_TOKEN takes precedence over OIDC_ACCESS_TOKEN. If it has expired, run `unset VAULT_TOKEN`. "
+            " VAULT_TOKEN takes precedence over access tokens. If it has expired, run `unset VAULT_TOKEN`. "
             f"Otherwise run {configure}"
         )
     return f" Run {configure}"

@@ -6,7 +6,7 @@ from typing import Any
 
 from ansible_collections.egi.secrets.plugins.module_utils.client import session
 from ansible_collections.egi.secrets.plugins.module_utils.client.nodes import active_node
-from ansible_collections.egi.secrets.plugins.module_utils.errors import NoLeaderError
+from ansible_collections.egi.secrets.plugins.module_utils.errors import NoLeaderError, SecretsError
 from ansible_collections.egi.secrets.plugins.module_utils.reconcile import service_identity
 from ansible_collections.egi.secrets.plugins.plugin_utils import arguments
 from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Operation
@@ -21,12 +21,16 @@ class ActionModule(Operation):
         try:
             # This waits if an election is in progress. If the cluster is sealed, leave the credentials to the next run.
             leader, _ = active_node(arguments.connection(options), patience=0.0)
-        except NoLeaderError as error:
+            with session.as_operator(options, leader) as server:
+                done = service_identity.issue(
+                    server, options["service"], held, complete=options["complete"], check_mode=self.check_mode
+                )
+        except SecretsError as error:
+            if session.agent_problem(options):
+                self.warn(f"The credentials of {options['service']} were not checked. {error}")
+            elif not isinstance(error, NoLeaderError):
+                raise
             return {"changed": False, "role_id": "", "issued": {}, "missing": [], "revoked": [], "not_yet": str(error)}
-        with session.as_operator(options, leader) as server:
-            done = service_identity.issue(
-                server, options["service"], held, complete=options["complete"], check_mode=self.check_mode
-            )
         return {
             "changed": bool(done.missing or done.revoked),
             "role_id": done.role_id,

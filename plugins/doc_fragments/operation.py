@@ -25,6 +25,7 @@ options:
 notes:
   - Runs on the controller, once. Set C(run_once) and nothing else; no host is contacted over SSH.
   - Logs in with the environment variable C(VAULT_TOKEN), or with an access token of EGI Check-in in C(OIDC_ACCESS_TOKEN).
+    If an access token is needed and none is given, asks oidc-agent for one of the account in C(OIDC_AGENT_ACCOUNT).
   - Fails if no member answers, no node is active where one is needed, or the login is refused. The message says what to do.
 attributes:
   diff_mode: {description: Shows changes with C(--diff)., support: full}

@@ -5,8 +5,9 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 
 from ansible.plugins.lookup import LookupBase
+from ansible.utils.display import Display
 
-from ansible_collections.egi.secrets.plugins.plugin_utils import old_names
+from ansible_collections.egi.secrets.plugins.plugin_utils import login_options
 
 DOCUMENTATION = """
 name: has_login
@@ -16,6 +17,8 @@ short_description: Check whether a token is set for operations on the cluster
 description:
   - Returns true if C(VAULT_TOKEN), C(OIDC_ACCESS_TOKEN) or one of the older variables for them is set. The lookup does not
     test whether the token is valid.
+  - Otherwise, if C(OIDC_AGENT_ACCOUNT) is set, returns whether oidc-agent gives a token. If the agent fails, or if the
+    latest login of this run with its token has failed, the lookup shows a warning and returns false.
 """
 
 EXAMPLES = """
@@ -26,7 +29,7 @@ EXAMPLES = """
 """
 
 RETURN = """
-_raw: {description: Whether a token is set., type: list, elements: bool}
+_raw: {description: Whether a token is available., type: list, elements: bool}
 """
 
 
@@ -36,4 +39,11 @@ class LookupModule(LookupBase):
     def run(self, terms: Sequence[str], variables: Mapping[str, object] | None = None, **kwargs: object) -> list[bool]:
         """Return a one-element list that says whether credentials are available."""
         del terms, kwargs
-        return [any(old_names.login(variables or {}, self._templar.template).values())]  # type: ignore[union-attr]
+        login = login_options.of_task(variables or {}, self._templar.template)  # type: ignore[union-attr]
+        given, agent = bool(login["token"] or login["jwt"]), login["agent"]
+        if given or not agent:
+            return [given]
+        problem = agent.refusal if agent.token() else agent.failure
+        if problem:
+            Display().warning(f"Steps that need a login are skipped. {problem}")
+        return [not problem]

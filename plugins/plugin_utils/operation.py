@@ -24,7 +24,7 @@ from ansible.plugins.action import ActionBase
 from ansible.utils.display import Display
 
 from ansible_collections.egi.secrets.plugins.module_utils.errors import CeremonyError, SecretsError
-from ansible_collections.egi.secrets.plugins.plugin_utils import old_names, pipelining, terminal
+from ansible_collections.egi.secrets.plugins.plugin_utils import login_options, old_names, pipelining, terminal
 
 # Option → the inventory variable that provides its default.
 VARIABLES = {
@@ -65,7 +65,7 @@ class Operation(ActionBase):
 
         Args:
             options: its options, as documented in plugins/modules, with `nodes` (name, url and connect_address of each
-                member), `token` and `jwt` (the login, or empty).
+                member), and `token`, `jwt` and `agent` (the login, or empty).
 
         Returns:
             The result of the task. A failure has `failed` and `msg`.
@@ -97,6 +97,7 @@ class Operation(ActionBase):
                 result |= {"failed": True, "msg": str(error)}
             except Exception as error:  # catch everything, so that secrets in the message and traceback are masked below
                 result |= {"failed": True, "msg": f"{type(error).__name__}: {error}", "exception": traceback.format_exc()}
+        secrets |= options["agent"].issued if options["agent"] else set()
         masked: dict[str, Any] = _mask_secrets(_to_builtin_types(result), sorted(secrets, key=len, reverse=True))
         return masked
 
@@ -145,7 +146,7 @@ class Operation(ActionBase):
         options: dict[str, Any] = validated.validated_parameters
         if "members" in specification and "nodes" not in direct:
             options["nodes"] = self._nodes(options["members"])
-        return options | old_names.login(self.variables, self._templar.template) | direct
+        return options | login_options.of_task(self.variables, self._templar.template) | direct
 
     def _arguments(self, name: str) -> tuple[dict[str, Any], dict[str, Any]]:
         """Warn about old variable and module names, and return the task's arguments translated to the current names.

@@ -3,13 +3,15 @@
 from __future__ import annotations
 
 import time
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 from contextlib import contextmanager, suppress
 from dataclasses import dataclass
 from http import HTTPStatus
+from typing import Any
 
 from ..errors import NoLoginYetError, ReconcileError, RefusedError, SecretsError, UnreachableError
 from ..raft import ELECTION
+from .oidc_agent import Agent
 from .server import SERVER_ERROR, Server
 from .transport import Secret
 
@@ -22,6 +24,25 @@ _PROVIDER_ERRORS = ("error configuring token validator", "fetching keys")
 _NOT_CONFIGURED_ERRORS = ('" could not be found', "could not load configuration")  # missing role or configuration
 _PAUSE = 0.2
 _TEMPORARY_TTL = "30m"
+
+
+class AgentToken(Secret):
+    """An access token that is requested from oidc-agent at each use, so that it cannot expire during a run."""
+
+    def __init__(self, agent: Agent) -> None:
+        super().__init__("")
+        self.agent = agent
+
+    def reveal(self) -> str:
+        """Return a valid token, or an empty string if the agent fails."""
+        return self.agent.token()
+
+
+def access_token(options: Mapping[str, Any]) -> Secret:
+    """Return the access token of an operation: the given one, or else that of oidc-agent. It can be empty."""
+    if options["jwt"] or not options.get("agent") or options["login_role"] == REVIEW:
+        return Secret(options["jwt"])
+    return AgentToken(options["agent"])
 
 
 @dataclass(frozen=True)
@@ -52,20 +73,27 @@ def logged_in(server: Server, credentials: Credentials) -> Iterator[str]:
     if credentials.token.reveal():
         server.act_with(credentials.token)
         yield "the given token"
-    elif credentials.jwt.reveal():
-        token = (
-            _log_in_review_job(server, credentials.jwt) if credentials.login_role == REVIEW else _log_in(server, credentials)
+        return
+    jwt, role = credentials.jwt, credentials.login_role
+    if isinstance(jwt, AgentToken):
+        token = _log_in_with_agent(server, jwt.agent, role)
+    elif not jwt.reveal():
+        raise ReconcileError(
+            "No login found. Set OIDC_AGENT_ACCOUNT to your account in oidc-agent, or set OIDC_ACCESS_TOKEN or VAULT_TOKEN. "
+            "See docs/operator-shell.md."
         )
-        server.act_with(token)
-        try:
-            yield f"role {credentials.login_role}"
-        except BaseException:
-            with suppress(SecretsError):  # do not mask the original exception
-                server.request("POST", "auth/token/revoke-self", token=token)
-            raise
-        _log_out(server, token)
+    elif role == REVIEW:
+        token = _log_in_review_job(server, jwt)
     else:
-        raise ReconcileError("No login found. Set OIDC_ACCESS_TOKEN or VAULT_TOKEN.")
+        token = _log_in(server, jwt, role, "Set OIDC_ACCESS_TOKEN to a new access token")
+    server.act_with(token)
+    try:
+        yield f"role {role}"
+    except BaseException:
+        with suppress(SecretsError):  # do not mask the original exception
+            server.request("POST", "auth/token/revoke-self", token=token)
+        raise
+    _log_out(server, token)
 
 
 def log_in(server: Server, jwt: Secret, path: str, role: str) -> tuple[Secret, int]:
@@ -141,16 +169,30 @@ def _raise_if_provider_failed(error: RefusedError) -> None:
         ) from None
 
 
-def _log_in(server: Server, credentials: Credentials) -> Secret:
+def _log_in_with_agent(server: Server, agent: Agent, role: str) -> Secret:
+    jwt = agent.token()
+    if not jwt:
+        raise ReconcileError(agent.failure)
     try:
-        token, _ = log_in(server, credentials.jwt, OPERATORS_AUTH, credentials.login_role)
+        token = _log_in(server, Secret(jwt), role, f"OIDC_AGENT_ACCOUNT is {agent.account}. Set it to the account")
+    except SecretsError as error:
+        agent.record_login(str(error).replace(jwt, "********"))
+        raise
+    agent.record_login()
+    return token
+
+
+def _log_in(server: Server, jwt: Secret, role: str, remedy: str) -> Secret:
+    """Log in as an operator. `remedy` begins the sentence that says whose token is needed."""
+    try:
+        token, _ = log_in(server, jwt, OPERATORS_AUTH, role)
     except RefusedError as error:
         if error.redirected:
             raise
         _raise_if_provider_failed(error)
         if any(words in reason for words in _NOT_CONFIGURED_ERRORS for reason in error.reasons):
             raise NoLoginYetError(
-                f"The role {credentials.login_role} at auth/{OPERATORS_AUTH} is not configured. After a migration, the "
+                f"The role {role} at auth/{OPERATORS_AUTH} is not configured. After a migration, the "
                 "operator with the first root token creates it with egi.secrets.site. If it was deleted, see "
                 "docs/runbooks/generate-root.md."
             ) from None
@@ -166,8 +208,8 @@ def _log_in(server: Server, credentials: Credentials) -> Secret:
             ) from None
         client = ", from a client in vault_config_operator_client_ids" if is_about_the_client(error) else ""
         raise ReconcileError(
-            f"The login at auth/{OPERATORS_AUTH} with role {credentials.login_role} was refused: HTTP "
-            f"{error.status}, {'; '.join(error.reasons) or 'without a reason'}. Set OIDC_ACCESS_TOKEN to a new access token "
+            f"The login at auth/{OPERATORS_AUTH} with role {role} was refused: HTTP "
+            f"{error.status}, {'; '.join(error.reasons) or 'without a reason'}. {remedy} "
             f"of an operator in vault_config_operators{client}."
         ) from None
     return token

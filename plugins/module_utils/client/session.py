@@ -8,7 +8,7 @@ from typing import Any, TypeVar
 
 from ..errors import ReconcileError, RefusedError, SecretsError, UnreachableError
 from .api import Api
-from .login import Credentials, logged_in, temporary_approle
+from .login import Credentials, access_token, logged_in, temporary_approle
 from .nodes import NodeState
 from .server import Server
 from .transport import Secret
@@ -24,7 +24,7 @@ def as_operator(params: Mapping[str, Any], api: Api) -> Iterator[Server]:
     """Log in at a node as an operator, and log out afterwards.
 
     Args:
-        params: the operation's options, with `token`, `jwt` and `login_role`.
+        params: the operation's options, with `token`, `jwt`, `agent` and `login_role`.
         api: API of the node.
 
     Yields:
@@ -33,9 +33,18 @@ def as_operator(params: Mapping[str, Any], api: Api) -> Iterator[Server]:
     Raises:
         ReconcileError: no login was found, or it was refused.
     """
-    credentials = Credentials(Secret(params["token"]), Secret(params["jwt"]), params["login_role"])
+    credentials = Credentials(Secret(params["token"]), access_token(params), params["login_role"])
     with Server(api.node, api.ca_file, api.timeout, _CONCURRENCY) as server, logged_in(server, credentials):
         yield server
+
+
+def agent_problem(params: Mapping[str, Any]) -> str:
+    """Return why the login through oidc-agent has failed; empty if it has not, or if a token is given.
+
+    OIDC_AGENT_ACCOUNT is always set in an operator's shell, so such a failure must not stop work that needs no login.
+    """
+    agent = None if params["token"] or params["jwt"] else params.get("agent")
+    return str(agent.failure or agent.refusal) if agent else ""
 
 
 @contextmanager
@@ -85,8 +94,9 @@ class ActiveNode:
 
     @property
     def login_expired(self) -> bool:
-        """Whether the operator's access token has expired, so that waiting cannot help."""
-        return "token is expired" in str(self.refusal)
+        """Whether the operator's access token has expired, or oidc-agent gives no new one, so that waiting cannot help."""
+        agent = self._options.get("agent")
+        return "token is expired" in str(self.refusal) or bool(self.refusal and agent and agent.failure)
 
     def read(self, apis: list[Api], states: Sequence[NodeState], reader: Callable[[Server], Result]) -> Result | None:
         """Call `reader` on the active node, and return its result. Return None if no node is active or the read fails.

@@ -48,7 +48,7 @@
           {{ __host_program_spec.command | basename }}
           on {{ __host_program_held | dict2items | rejectattr('value') | map(attribute='key') | join(', ') }}
           cannot log in to the cluster yet, so {{ __host_program_spec.login.without }}.
-          {{ __host_program_answer.not_yet | default('OIDC_ACCESS_TOKEN is not set. Export the access token of an operator.', true) }}
+          {{ __host_program_answer.not_yet | default('OIDC_ACCESS_TOKEN is not set. Set it, or a working OIDC_AGENT_ACCOUNT.', true) }}
           Then run this playbook again.
       when:
         - inventory_hostname == __host_program_present | first and __host_program_held.values() is not all

@@ -45,7 +45,7 @@ __vault_cluster_people: >-
   {{ vault_config_operators | default([]) | items2dict(key_name='subject', value_name='name') }}
 
 # For show_status.yml. Reading the configuration needs a login and an active node.
-vault_cluster_can_ask: "{{ lookup('egi.secrets.has_login') and groups['vault'] | map('extract', hostvars) | egi.secrets.has_active_node }}"
+vault_cluster_can_ask: "{{ groups['vault'] | map('extract', hostvars) | egi.secrets.has_active_node and lookup('egi.secrets.has_login') }}"
 
 # Messages at the end of each run.
 __vault_cluster_root_valid: "{{ vault_cluster_init.root_token.state | default('') == 'valid' }}"
