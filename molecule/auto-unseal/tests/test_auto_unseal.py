@@ -14,7 +14,7 @@ import pytest
 from shared import backups
 from shared.checkin import Checkin
 from shared.faults import Faults
-from shared.lab import Lab, Run, wait_for
+from shared.lab import Lab, Run, happens_within, wait_for
 
 REKEY, RECOVER, STATUS = "operate/rekey.yml", "operate/recover_quorum.yml", "operate/show_status.yml"
 ON = {"auto_unseal_enabled": True, "auto_unseal_risk_accepted": True, "endpoint_failover_dyndns_url": ""}
@@ -22,6 +22,7 @@ NO_BACKUP = ("-e", "vault_cluster_rekey_backup=false")  # the restored data may 
 SURVIVOR, *LOST = "vault-infn", "vault-iisas", "vault-ifca"
 SECRET = {"password": "written before the reboots"}
 KEY = "/var/lib/auto-unseal/key.json"
+KEY_OFFER = 120  # seconds for which the server offers a new encryption key to its standbys
 CLEAR_SHARES = """
 from pathlib import Path
 from secrets_node.programs.auto_unseal import __main__, node_key, settings
@@ -69,6 +70,11 @@ class Scenario:
     def login(self) -> str:
         response = self.lab.api(self.lab.active(), "POST", "auth/jwt/login", {"jwt": self.checkin.token("ada")})
         return str(response.body["auth"]["client_token"])
+
+    def as_operator(self, node: str, path: str) -> int:
+        """Log in, and send a PUT request. Return its HTTP status."""
+        login = self.lab.api(node, "POST", "auth/jwt/login", {"jwt": self.checkin.token("alice"), "role": "operator"})
+        return self.lab.api(node, "PUT", path, token=login.body.get("auth", {}).get("client_token", "")).status
 
     def journal(self, host: str, unit: str = "auto-unseal") -> str:
         """Return what a unit has logged since its last start."""
@@ -283,6 +289,30 @@ def test_rekeys_disable_and_enable_auto_unseal(scenario: Scenario, lab: Lab) -> 
     left = "find /etc /run /usr/local /var/lib -name '*auto-unseal*'; ss -Hltn sport = :8210"
     assert [lab.ssh(node, left) for node in lab.nodes] == [""] * 3
     assert "hold 2 shares each, and unseal themselves" in scenario.play(REKEY, *NO_BACKUP).text
+
+
+# No node may join after this test, because it could load the key from before the rotation.
+def test_a_node_that_is_elected_without_the_encryption_key_restarts_and_unseals_itself(scenario: Scenario, lab: Lab) -> None:
+    token, active = scenario.login(), lab.active()
+    absent, other = (node for node in lab.nodes if node != active)
+    scenario.power("kill", absent)
+    assert scenario.as_operator(active, "sys/rotate/keyring") in (200, 204)
+    time.sleep(KEY_OFFER + 5)  # only a root token could see the end of the offer
+    scenario.power("start", absent)
+    scenario.faults.await_all_serving(120)
+    scenario.power("kill", other)
+
+    def has_sealed_itself() -> bool:
+        scenario.as_operator(active, "sys/step-down")
+        return happens_within(lambda: "error performing key upgrades" in lab.ssh(absent, "journalctl -u openbao"), 15)
+
+    wait_for(has_sealed_itself, 120, f"{absent} to be elected")
+
+    assert happens_within(lambda: scenario.serves(absent, token), 180), scenario.journal(absent)
+    assert scenario.journal(absent).count("Restarted the server") == 1
+    assert "allowed" in lab.ssh(absent, "ls /var/lib/auto-unseal").split()
+    scenario.power("start", other)
+    scenario.faults.await_all_serving(120)
 
 
 def test_recovery_requires_confirmation_that_all_lost_sites_are_isolated(scenario: Scenario, lab: Lab) -> None:

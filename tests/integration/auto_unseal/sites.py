@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import http.client
 import json
+import os
 import shutil
 import socket
 import subprocess
@@ -52,6 +53,7 @@ class Site:
         ]
         # Set a proxy that does not work, to verify that the program ignores it.
         variables = {"PYTHONPATH": str(REPOSITORY / "plugins"), "http_proxy": "http://127.0.0.1:9"}
+        variables["PATH"] = f"{self.directory / 'bin'}:{os.defpath}"  # a test can replace the commands of systemd
         if self.ahead:
             start = f"import runpy, time; real = time.time; time.time = lambda: real() + {self.ahead}"
             program[1:3] = ["-c", f"{start}; runpy.run_module({program[2]!r}, run_name='__main__')"]

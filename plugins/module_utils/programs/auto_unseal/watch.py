@@ -1,7 +1,8 @@
 """Watches the server, and unseals it after a start.
 
-If the same server process goes from unsealed to sealed, somebody sealed it on purpose. Auto-unseal then pauses until
-operators unseal the server. A restart causes no pause, because a stopping server closes its socket before it seals itself.
+If the same server process goes from unsealed to sealed, somebody sealed it on purpose, unless its journal shows otherwise
+(self_seal.py). Auto-unseal then pauses until operators unseal the server. A restart causes no pause, because a stopping
+server closes its socket before it seals itself.
 """
 
 from __future__ import annotations
@@ -13,7 +14,7 @@ from contextlib import suppress
 
 from ...common import files
 from ...node import damage
-from . import hold, node_key, peers, remote_hold, report, server, shares, stored
+from . import hold, node_key, peers, remote_hold, report, self_seal, server, shares, stored
 from .errors import DamagedError, UnsealError
 from .server import SealStatus
 from .settings import Settings
@@ -79,6 +80,8 @@ class Watch:
             raise
         if was_unsealed and not self._held_and_sealed:
             if server.seal_status(settings.socket) != status:  # the server is shutting down, and was not sealed manually
+                return
+            if self_seal.restart(settings, status.pid):
                 return
             remote_hold.place_anywhere(settings, "sealed")
         if reason := hold.reason(settings.state) or ("sealed" if was_unsealed else ""):
