@@ -3,9 +3,7 @@
 from __future__ import annotations
 
 import json
-import re
 import shlex
-import textwrap
 import time
 from collections.abc import Iterator
 
@@ -16,6 +14,7 @@ from shared.checkin import Checkin
 from shared.elections import make_active
 from shared.lab import NODES, PROJECT, Lab, Run, wait_for
 from shared.load import Load
+from shared.manual import Page
 from shared.upgrades import checksums, server_pids
 
 REPLACE = "operate/replace_site.yml"
@@ -23,7 +22,7 @@ THREE = ("vault-iisas", "vault-infn", "vault-ifca")
 SPARE = ("vault-cesnet", "vault-lip")
 MOVED = 52  # last octet of a moved host's new address
 DISKS = {"vault-lip": {"vault_server_data_dir": "/srv/openbao"}}  # one site has its data in another directory
-RUNBOOK = "docs/runbooks/damaged-node.md"
+PAGE = Page("docs/runbooks/damaged-node.md")
 BOOKINGS = "operations/data/bookings/all"
 DATABASE = "/var/lib/openbao/vault.db"
 BACKUP, BACKUP_KEY = "/srv/received/20270101T000000Z-vault-infn.backup", "/var/lib/secrets-backup/gnupg"
@@ -254,12 +253,6 @@ def test_wipe_affects_only_the_removed_host(
     assert lab.ssh(former, "find /etc -name 'secrets-heartbeat*'; systemctl list-timers | grep heartbeat", check=False) == ""
 
 
-def printed(heading: str) -> list[str]:
-    """Return the blocks of commands in a section of the runbook."""
-    section = (PROJECT / RUNBOOK).read_text().partition(f"## {heading}\n")[2].partition("\n## ")[0]
-    return [textwrap.dedent(block) for block in re.findall(r"```\n(.*?) *```", section, re.DOTALL)]
-
-
 def restart_after(lab: Lab, node: str, command: str) -> None:
     """Run a command while the server is stopped, then try to start it, as a reboot does."""
     lab.ssh(node, f"systemctl stop openbao; systemctl reset-failed openbao; {command}")
@@ -279,7 +272,7 @@ def assert_empty_disk_is_refused(lab: Lab, jwt: str, node: str, both: str) -> No
 def assert_damage_reported(run: Run, node: str, *reasons: str) -> None:
     """Assert that a run has failed with the reason and the runbook."""
     assert run.returncode != 0, run.output[-3000:]
-    for words in (f"The server on {node} {reasons[0]}", *reasons[1:], RUNBOOK):
+    for words in (f"The server on {node} {reasons[0]}", *reasons[1:], PAGE.path):
         assert words in run.text, run.output[-3000:]
 
 
@@ -294,7 +287,7 @@ def test_a_damaged_member_is_not_unsealed_and_the_runbook_replaces_its_data(lab:
     wait_for(lambda: lab.ssh(node, "systemctl is-active openbao", check=False) == "failed\n", 120, "systemd to give up")
     for playbook in ("operate/show_status.yml", "deploy/vault.yml"):
         assert_damage_reported(lab.run(playbook, jwt=jwt), node, "crashes, or fails to start", "vault.db: permission denied")
-    lab.ssh(node, f"set -e\n{printed('Start it again')[0]}")
+    lab.ssh(node, "bash -e", stdin=PAGE.section("Start it again").block())
     wait_for(lambda: lab.api(node, "GET", "sys/health").status == 503, 60, "a sealed server")
 
     restart_after(lab, node, f"rm {DATABASE}")
@@ -310,14 +303,13 @@ def test_a_damaged_member_is_not_unsealed_and_the_runbook_replaces_its_data(lab:
     )
     assert_damage_reported(sites.replace(jwt, "-e", f"remove={node}", "-e", "wipe=true"), node, cut)
 
-    move, replace, delete = printed("Replace the data")
-    lab.ssh(node, f"set -e\n{move}")
-    command = shlex.split(replace.replace("vault-ifca", node))
+    lab.ssh(node, "bash -e", stdin=PAGE.block("The data is in"))
+    command = shlex.split(PAGE.block("replace_site", {"vault-ifca": node}))
     assert command[:4] == ["ansible-playbook", "-i", "inventory", "egi.secrets.operate.replace_site"]
     options = [word for word in command[4:] if not word.startswith("--ask-")]
     assert "bob or carol can supply it" in lab.play(REPLACE, *options, operator="alice", jwt=jwt).text
     assert "All are healthy voters" in lab.play(REPLACE, *options, operator="bob", jwt=Checkin(lab).token("bob")).text
-    lab.ssh(node, delete)
+    lab.ssh(node, PAGE.section("Delete the old data").block())
     sites.assert_members(Checkin(lab).token("alice"), *THREE)
 
 

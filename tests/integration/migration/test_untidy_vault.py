@@ -2,20 +2,16 @@
 
 from __future__ import annotations
 
-import base64
-import json
 import re
 import shutil
 import subprocess
-import textwrap
-from contextlib import ExitStack, contextmanager
+from contextlib import ExitStack
 from dataclasses import replace
 from pathlib import Path
 from types import SimpleNamespace
 
 import pytest
 
-from ansible_collections.egi.secrets.plugins.module_utils.backup_base.local import LocalServer
 from ansible_collections.egi.secrets.plugins.module_utils.errors import RefusedError
 from ansible_collections.egi.secrets.plugins.module_utils.migration import (
     closing,
@@ -26,10 +22,10 @@ from ansible_collections.egi.secrets.plugins.module_utils.migration import (
 )
 from ansible_collections.egi.secrets.plugins.module_utils.migration.target import Target
 from ansible_collections.egi.secrets.plugins.module_utils.products import OPENBAO, VAULT
-from ansible_collections.egi.secrets.plugins.module_utils.programs.migration import opening
 from ansible_collections.egi.secrets.plugins.module_utils.programs.migration.holder import Holder
 from shared import old_vault
 from tests.integration.checkin import CLIENT, checkin
+from tests.integration.manual import without_ansible
 from tests.integration.migration.conftest import POLICIES, client, moved, old_server, opened, running
 from tests.integration.migration.test_migration import refused
 from tests.integration.migration.test_old_users import declaration
@@ -251,21 +247,6 @@ def test_a_failure_in_close_old_access_skips_no_later_step(untidy, new, denied):
     assert refused(client(new.cluster, untidy.old.tokens["year"]), "GET", "auth/token/lookup-self")
 
 
-@contextmanager
-def started_as_in_the_manual(kept, directory):
-    """Run the manual's commands with this test's paths and ports. Yield the server's Unix socket and its URL."""
-    blocks = re.findall(r"```\w*\n(.*?) *```", (REPOSITORY / "docs/migration.md").read_text(), re.DOTALL)
-    (commands,) = (textwrap.dedent(block) for block in blocks if "peers.json" in block)
-    api, raft = free_ports(2)
-    own = {"/var/lib/openbao.rolled-back-<time>": kept, "/root/opened": directory, "8200": api, "8201": raft}
-    own |= {"bao server": f"exec {server_binary()} server", " &\n": "\n"}
-    with subprocess.Popen(["bash", "-ec", re.sub("|".join(own), lambda found: str(own[found[0]]), commands)]) as process:
-        try:
-            yield LocalServer(directory / "socket", directory / "data", 60), f"http://{LOOPBACK}:{api}"
-        finally:
-            process.kill()
-
-
 def test_rollback_warns_about_a_new_transit_key_and_preserves_it_in_the_saved_data(untidy, new, tmp_path_factory):
     node, kept = new.cluster.servers[0], tmp_path_factory.mktemp("k") / "kept"
     options = {"bundle": new.bundle, "snapshot": str(untidy.holder.snapshot), **new.with_keys}
@@ -283,15 +264,7 @@ def test_rollback_warns_about_a_new_transit_key_and_preserves_it_in_the_saved_da
         subprocess.run([REPOSITORY / "roles/migration/files/keep-data", data, node.directory, kept], check=True)
         shutil.rmtree(data)
         data.mkdir()
-    shares = [
-        subprocess.check_output(
-            ["gpg", "--quiet", "--homedir", *new.ceremony.homes(share["operator"]), "--decrypt"],
-            input=base64.b64decode(share["message"]),
-        ).decode()
-        for share in json.loads((kept / "unseal-bundle.json").read_text())["shares"][:2]
-    ]
-    with started_as_in_the_manual(kept, kept.parent / "o") as (server, url):
-        login = {"VAULT_ADDR": url, "VAULT_TOKEN": opening.unseal(server, shares).token, "HOME": str(kept)}
-        command = [server_binary(), "write", "-field=plaintext", "transit/decrypt/key", f"ciphertext={encrypted}"]
-        assert subprocess.check_output(command, env=login, text=True).strip() == "a2VwdA=="
+    keyrings = {name: new.ceremony.people[name] for name in ("alice", "bob")}
+    with without_ansible.opened(kept, keyrings, kept.parent) as operators:
+        assert "a2VwdA==" in operators.shell.paste(f"bao write transit/decrypt/key ciphertext={encrypted}")
     assert kept.stat().st_mode & 0o777 == 0o700
