@@ -37,7 +37,7 @@ class Page:
         return Page(self.path, self.text[start : next(ends, None)])
 
     def blocks(self, language: str | None = None) -> list[str]:
-        """Return all code blocks without their indentation, or those of one language. Shell commands have the language ""."""
+        """Return all code blocks without their indentation, or those of one language. Commands have the language ""."""
         return [
             textwrap.dedent(found["code"]) for found in _BLOCK.finditer(self.text) if language in (None, found["language"])
         ]

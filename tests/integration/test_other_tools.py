@@ -2,7 +2,6 @@
 
 import json
 import os
-import re
 import subprocess
 import sys
 
@@ -11,6 +10,7 @@ import pytest
 import yaml
 from ansible.template import trust_as_template
 
+from shared.manual import Page
 from tests.integration.checkin import checkin
 from tests.integration.configured import OPERATOR, Configured
 from tests.integration.plugins import REPOSITORY
@@ -25,7 +25,7 @@ JOB = {"aud": "https://vault.services.fedcloud.eu", "project_id": "22", "ref_pro
 
 
 def examples(page, language):
-    return re.findall(rf"```{language}\n(.*?)```", (REPOSITORY / "docs" / page).read_text(), flags=re.DOTALL)
+    return Page(f"docs/{page}").blocks(language)
 
 
 def logins_of_the_runbook(issuer, ca_file):

@@ -1,5 +1,9 @@
 """The helper that takes commands from the manual."""
 
+import re
+import runpy
+from pathlib import Path
+
 import pytest
 
 from shared.manual import Page, filled_in
@@ -44,3 +48,12 @@ def test_a_page_that_no_longer_matches_its_test_is_an_error(words, values):
 
 def test_the_longest_key_wins_and_values_are_not_replaced_again():
     assert filled_in("mv /data /data.old", {"/data": "/a/data", "/data.old": "/b/data"}) == "mv /a/data /b/data"
+
+
+def test_a_change_of_a_page_repeats_the_scenarios_that_run_its_commands():
+    root = Path(__file__).resolve().parents[2]
+    sources = [file.read_text() for file in root.glob("molecule/**/*.py") if file.name != "manual.py"]
+    pages = set(re.findall(r'Page\("(docs/[^"]+)"', "".join(sources)))
+
+    assert pages
+    assert pages <= set(runpy.run_path(str(root / ".ci/parts.py"))["READ_BY_SCENARIOS"])

@@ -5,24 +5,23 @@ from __future__ import annotations
 import json
 import re
 import shutil
-import textwrap
 
 import pytest
 import yaml
 
 from shared.lab import PROJECT, wait_for
+from shared.manual import Page
 from shared.new_operators import controller_with_inventory
 from shared.old_cluster import NAMES, OldCluster
 from shared.programs import WORKING
 
 OLD, DOWN, SPARE = ["vault-iisas", "vault-infn", "vault-ifca"], "vault-ifca", "vault-cesnet"
-PAGE = (PROJECT / "docs/migration.md").read_text()
+PAGE = Page("docs/migration.md")
 
 
 def block(words):
     """Return the code block in docs/migration.md that contains `words`. Exactly one must match."""
-    (found,) = (each for each in re.findall(r"```\w*\n(.*?) *```", PAGE, re.DOTALL) if words in each)
-    return textwrap.dedent(found).replace("inventories/production", "inventory")
+    return PAGE.block(words).replace("inventories/production", "inventory")
 
 
 class Operators:

@@ -15,7 +15,8 @@ from selenium.webdriver import ActionChains, Chrome, Keys
 
 from shared import web
 from shared.csr import names_in, request_for
-from shared.lab import PROJECT, Lab
+from shared.lab import Lab
+from shared.manual import Page
 from shared.sign_in import Form
 from shared.user_dns import DOMAIN, HOST, URL, Host, User, connect, values
 
@@ -33,7 +34,7 @@ def register_in_web_ui(user: User, name: str) -> dict[str, str]:
 
 def documented_commands(beginning: str, host: Host) -> str:
     """Return a code block of docs/user-dns.md, with the names and the secret of a lab host."""
-    blocks = re.findall(r"```\w*\n(.*?)```", (PROJECT / "docs/user-dns.md").read_text(), re.DOTALL)
+    blocks = Page("docs/user-dns.md").blocks()
     (block,) = (each for each in blocks if each.startswith(beginning))
     for theirs, ours in (
         ("names.example.org", f"{HOST}.lab.test"),

@@ -28,6 +28,7 @@ from ansible_collections.egi.secrets.plugins.module_utils.migration import succe
 from ansible_collections.egi.secrets.plugins.module_utils.programs.users_path import logins, main, provider
 from ansible_collections.egi.secrets.plugins.module_utils.programs.users_path.records import EXPECTED, RESULT, Expected
 from ansible_collections.egi.secrets.plugins.module_utils.reconcile import postponed
+from shared.manual import Page
 from tests.integration.plugins import REPOSITORY
 from tests.integration.programs.users_path_job import job_settings, status_of
 from tests.integration.servers import Authority, wait_for
@@ -315,7 +316,7 @@ def test_hanging_logins_are_detected_and_fixed_by_closing_provider_connections(n
         assert "logins-fail.md" in node.configure(jwt=node.service.server.operator_token, timeout=2).refused()
         assert node.causes() == {"hangs": ["jwt"]}
         if by == "runbook":
-            page = (REPOSITORY / "docs/runbooks/logins-fail.md").read_text().splitlines()
+            page = Page("docs/runbooks/logins-fail.md").block("ss --kill").splitlines()
             *command, _ = next(line for line in page if "ss --kill" in line).split()[1:]
             subprocess.run([*command, node.service.checkin.issuer.removeprefix("https://")], check=True)
         wait_for(lambda: node.causes() == {}, 60)

@@ -13,6 +13,7 @@ import pytest
 from ansible_collections.egi.secrets.plugins.module_utils.errors import PgpError
 from ansible_collections.egi.secrets.plugins.module_utils.keys.pgp import Keyrings, load_public_key
 from ansible_collections.egi.secrets.plugins.module_utils.keys.preflight import Operator, check_keys
+from shared.manual import Page
 from tests.pgp_homes import PgpHome
 
 NOW = datetime.datetime.now(datetime.UTC)
@@ -177,9 +178,7 @@ def test_the_documented_commands_extend_a_key_and_its_expired_subkey(home: PgpHo
     fingerprint = home.make_key("alice", expire="1d", extra=("--faked-system-time", "20200101T000000!"))
     file = home.export(tmp_path / "alice.asc")
     assert "docs/backup.md#when-an-operators-pgp-key-expires" in refusal(file)
-    page = (Path(__file__).resolve().parents[4] / "docs/backup.md").read_text()
-    commands = page.partition("## When an operator's PGP key expires")[2].split("```")[1]
-    script = commands.replace("<fingerprint>", fingerprint).replace("<pgp_key_file>", str(file))
+    script = Page("docs/backup.md").block("--quick-set-expire", {"<fingerprint>": fingerprint, "<pgp_key_file>": file})
 
     subprocess.run(["sh", "-ec", script], env=os.environ | {"GNUPGHOME": str(home.path)}, check=True)
 
