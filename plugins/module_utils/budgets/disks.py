@@ -5,9 +5,10 @@ from __future__ import annotations
 import time
 from collections.abc import Mapping
 from dataclasses import replace
+from datetime import datetime
 from typing import Any
 
-from ..backup_base.errors import BackupError
+from ..backup_base.errors import BackupError, ForbiddenError
 from ..node import takeover, takeover_record
 from . import settings
 from .api import Api
@@ -20,6 +21,8 @@ _REPORT_INTERVAL = 300  # seconds after which a standby repeats its report, unle
 # Consecutive failures to send a standby's disk report before the job fails. An election can cause a single failure.
 _MAX_ATTEMPTS = 3
 _HOUR = 3600
+_ABSENT_AFTER = 300  # seconds for which a member must be unhealthy, so that a restart or an election blocks nobody
+_AUTOPILOT = "sys/storage/raft/autopilot/state"
 _REKEY_PATHS = ("sys/rotate/root/init", "sys/rekey/init")  # OpenBao, HashiCorp Vault
 
 
@@ -48,9 +51,25 @@ def report_space(api: Api, limits: Limits, last_report: dict[str, Any], *, low: 
 
 
 def most_are_low(api: Api) -> bool:
-    """Return whether so many standbys are low on disk space that losing them would cost the quorum."""
-    low = sum(_is_unexpired(api.record(f"disks/{name}").get("until", 0)) for name in api.others)
-    return 2 * low >= len(api.others) + 1
+    """Return whether the quorum depends on a standby that is low on disk space."""
+    low = {name for name in api.others if _is_unexpired(api.record(f"disks/{name}").get("until", 0))}
+    tolerance = len(api.others) // 2
+    return bool(low) and (len(low) > tolerance or len(low | _absent(api)) > tolerance)
+
+
+def _absent(api: Api) -> set[str]:
+    """Return the standbys that autopilot has reported as unhealthy for several minutes."""
+    try:
+        peers = api.ask("GET", _AUTOPILOT).get("servers", {})
+    except ForbiddenError:  # the job still has the policy of an earlier release
+        return set()
+    return {
+        name
+        for name, peer in peers.items()
+        if name in api.others
+        and not peer["healthy"]
+        and time.time() - datetime.fromisoformat(peer["stable_since"]).timestamp() >= _ABSENT_AFTER
+    }
 
 
 def step_down(api: Api) -> str:
@@ -67,7 +86,7 @@ def _step_down_obstacle(api: Api) -> str:  # noqa: PLR0911 - one for each reason
         return "the cluster has fewer than three nodes"
     if _is_unexpired(api.record("step-down").get("next", 0)):
         return "a node with low disk space has already stepped down in the last hour"
-    peers = api.ask("GET", "sys/storage/raft/autopilot/state").get("servers", {})
+    peers = api.ask("GET", _AUTOPILOT).get("servers", {})
     for name in sorted({*api.others, *peers} - {api.node}):
         if not (peers.get(name, {}).get("healthy") and peers[name].get("status") == "voter"):
             return f"{name} is not a healthy voter"
@@ -89,7 +108,7 @@ def _step_down_obstacle(api: Api) -> str:  # noqa: PLR0911 - one for each reason
 def _standbys(api: Api, indexes: Mapping[str, int]) -> list[takeover.Standby]:
     try:
         record = takeover_record.Record.from_response(api.ask("GET", takeover_record.PATH))
-    except BackupError:  # for example, the job still has the policy of an earlier release
+    except ForbiddenError:  # the job still has the policy of an earlier release
         record = takeover_record.Record()
     return [
         replace(record.standby(name, time.time()), behind=indexes.get(api.node, 0) - indexes[name]) for name in api.others

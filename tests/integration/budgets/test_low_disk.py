@@ -8,8 +8,9 @@ from dataclasses import dataclass
 
 import pytest
 
+from ansible_collections.egi.secrets.plugins.module_utils.backup_base.errors import BackupError
 from ansible_collections.egi.secrets.plugins.module_utils.backup_base.settings import Member, Settings
-from ansible_collections.egi.secrets.plugins.module_utils.budgets import budgets, settings
+from ansible_collections.egi.secrets.plugins.module_utils.budgets import budgets, disks, settings
 from ansible_collections.egi.secrets.plugins.module_utils.budgets.api import Api
 from ansible_collections.egi.secrets.plugins.module_utils.budgets.settings import MB, Limits
 from ansible_collections.egi.secrets.plugins.module_utils.client.server import Server as Client
@@ -125,6 +126,38 @@ def test_no_step_down_if_a_standby_cannot_take_over(nodes):
     message = assert_no_step_down(nodes)
     nodes.client().write(PATH, {"data": {"record": Record().text()}})
     assert "three cannot become active, because it has missed a rotation" in message
+
+
+def test_a_low_standby_blocks_writes_only_while_the_other_one_has_long_been_down(nodes, monkeypatch):
+    def is_blocked(free):
+        nodes.free |= {"one": PLENTY, "two": free}
+        (nodes.server.cluster["one"].directory / "budgets/tally.db").unlink()  # an idle job would decide nothing
+        return nodes.check("two", "one")["everybody"]
+
+    nodes.server.cluster["three"].kill()
+    wait_for(lambda: "three" not in nodes.healthy(), 120)
+    blocked = {"just down": is_blocked(RESERVE - 1)}
+    monkeypatch.setattr(disks, "_ABSENT_AFTER", 0)
+    blocked |= {"only absent": is_blocked(PLENTY), "absent and low": is_blocked(RESERVE - 1)}
+    nodes.server.cluster["three"].start()
+    nodes.server.cluster["three"].wait_for_port()
+    nodes.unseal("three")
+    wait_for(lambda: "three" in nodes.healthy(), 120)
+    blocked["back"] = is_blocked(RESERVE - 1)
+
+    assert blocked == {"just down": False, "only absent": False, "absent and low": True, "back": False}
+
+
+def test_no_step_down_if_the_takeover_record_cannot_be_read(nodes, monkeypatch):
+    ask = Api.ask
+
+    def fail_for_the_record(api, method, path, body=None):
+        if path == PATH:
+            raise BackupError("HTTP 500")
+        return ask(api, method, path, body)
+
+    monkeypatch.setattr(Api, "ask", fail_for_the_record)
+    assert "HTTP 500" in assert_no_step_down(nodes)
 
 
 def test_no_step_down_during_a_rekey(nodes):
