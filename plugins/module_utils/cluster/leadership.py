@@ -69,8 +69,14 @@ def step_down(server: Server, apis: list[Api], name: str, hosts: Sequence[standb
 
 def _require_successors(server: Server, apis: list[Api], hosts: Sequence[standbys.HostFacts]) -> None:
     """Raise LeadershipError if a step-down could elect a node that cannot take over."""
-    if found := takeover.step_down_obstacles(standbys.read(server, apis, observe_nodes(apis), hosts).unsealed):
-        raise LeadershipError(f"{server.node.name} was not asked to step down. {' '.join(map(str, found))}")
+    known = standbys.read(server, apis, observe_nodes(apis), hosts)
+    if found := takeover.step_down_obstacles([*known.unsealed, *known.unreachable]):
+        advice = [
+            f"This controller cannot reach {each.name}, but Raft could still elect it. First repair the connection or "
+            "the host. If the host is lost, run egi.secrets.operate.replace_site."
+            for each in known.unreachable
+        ]
+        raise LeadershipError(" ".join([f"{server.node.name} was not asked to step down.", *map(str, found), *advice]))
 
 
 def move_to(options: Mapping[str, Any], apis: list[Api], names: Collection[str]) -> list[str]:

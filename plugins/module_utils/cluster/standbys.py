@@ -35,11 +35,14 @@ class Standbys:
         unsealed: the facts about each unsealed standby.
         too_early: the standbys that a restart would not repair yet, because their data lacks a rotation that they missed.
         indexes: node → its applied Raft index, of the unsealed nodes that report one, including the active node.
+        unreachable: the voters that the controller cannot reach, and that cannot take over according to the record. They
+            may be running, so Raft could elect them.
     """
 
     unsealed: Sequence[Standby] = ()
     too_early: Sequence[str] = ()
     indexes: Mapping[str, int] = field(default_factory=dict)
+    unreachable: Sequence[Standby] = ()
 
 
 def read(server: Server, apis: list[Api], states: Sequence[NodeState], hosts: Sequence[HostFacts] = ()) -> Standbys:
@@ -68,7 +71,16 @@ def read(server: Server, apis: list[Api], states: Sequence[NodeState], hosts: Se
         unsealed.append(standby)
         if name in record.missed and not own.includes(record.missed[name]):
             too_early.append(name)
-    return Standbys(unsealed, too_early, {name: each.index for name, each in positions.items() if each.index})
+    indexes = {name: each.index for name, each in positions.items() if each.index}
+    silent = [record.standby(each.name, now) for each in states if each.role == "unreachable" and each.name != active]
+    return Standbys(
+        unsealed, too_early, indexes, [each for each in silent if each.obstacle and _is_voter(server, each.name)]
+    )
+
+
+def _is_voter(server: Server, name: str) -> bool:
+    peers = (server.read("sys/storage/raft/configuration") or {})["config"]["servers"]
+    return any(peer["node_id"] == name and peer["voter"] for peer in peers)
 
 
 def without_key(apis: list[Api], names: Sequence[str]) -> list[str]:

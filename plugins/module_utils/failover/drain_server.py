@@ -62,7 +62,7 @@ def read_service(
     }
     found = standbys.read(server, apis, states, hosts)
     raft = AutopilotState.from_response(server.read(AUTOPILOT) or {}).with_indexes(found.indexes)
-    return Service(sites, names, raft, now, found.unsealed)
+    return Service(sites, names, raft, now, [*found.unsealed, *found.unreachable])
 
 
 def _read_report(server: Server, site: str, oldest: float) -> tuple[dict[str, dict[str, str]] | None, bool]:

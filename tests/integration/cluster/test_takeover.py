@@ -7,8 +7,10 @@ from dataclasses import replace
 
 import pytest
 
+from ansible_collections.egi.secrets.plugins.module_utils.client.api import Api
 from ansible_collections.egi.secrets.plugins.module_utils.client.server import Server
 from ansible_collections.egi.secrets.plugins.module_utils.cluster import standbys
+from ansible_collections.egi.secrets.plugins.module_utils.errors import UnreachableError
 from ansible_collections.egi.secrets.plugins.module_utils.node.takeover_record import Position, Record
 from ansible_collections.egi.secrets.plugins.module_utils.products import OPENBAO
 from ansible_collections.egi.secrets.plugins.module_utils.raft import BEHIND
@@ -67,6 +69,21 @@ def test_missed_rotation_blocks_step_down_and_other_restarts(nodes):
     nodes.run_jobs()
     report = json.loads((nodes.cluster[active].directory / "takeover.json").read_text())
     assert Record.from_text(report["record"]).nodes == [absent]
+
+
+def test_missed_rotation_blocks_step_down_if_the_controller_cannot_reach_that_standby(nodes, monkeypatch):
+    active, hidden, health = nodes.active(), standbys_of(nodes)[0], Api.health
+    miss_rotation(nodes, hidden)
+
+    def fail_for_the_standby(api):
+        if api.node.name == hidden:
+            raise UnreachableError(hidden, "no route to host")
+        return health(api)
+
+    monkeypatch.setattr(Api, "health", fail_for_the_standby)
+
+    assert f"{hidden} cannot become active" in nodes.run("step_down", node=active, ssh=False).refused()
+    assert nodes.active() == active
 
 
 def test_two_standbys_that_missed_rotations_are_repaired(nodes):

@@ -191,9 +191,9 @@ class ClusterClient:
         return int(response.part("data").get("version") or 0)
 
     def step_down(self) -> bool:
-        """Make the active node step down, unless a standby cannot take over. Return whether it has stepped down."""
+        """Make the active node step down, unless a standby may be unable to take over. Return whether it did."""
         record = self._read_takeover_record()
-        if takeover.step_down_obstacles([record.standby(node, time.time()) for node in record.nodes]):
+        if record is None or takeover.step_down_obstacles([record.standby(node, time.time()) for node in record.nodes]):
             return False
         response = self._request_any((self._settings.observer,), "PUT", "sys/step-down", {})
         return response is not None and response.status in OK
@@ -243,12 +243,17 @@ class ClusterClient:
             raise UnreachableError("answer", f"HTTP {response.status}")
         return bookings.parse(response.part("data", "data"))
 
-    def _read_takeover_record(self) -> takeover_record.Record:
+    def _read_takeover_record(self) -> takeover_record.Record | None:
+        """Return the takeover record; None if the read has failed."""
         try:
-            response = self._read_key(self._settings.observer, takeover_record.KEY)
-        except UnreachableError:  # for example, an earlier release's policy does not allow this read
+            response = self._request(
+                self._settings.observer, "GET", f"{self._settings.cluster.mount}/data/{takeover_record.KEY}"
+            )
+        except UnreachableError:
+            return None
+        if response.status == FORBIDDEN:  # an earlier release's policy does not allow this read
             return takeover_record.Record()
-        return takeover_record.Record.from_response(response.part("data"))
+        return takeover_record.Record.from_response(response.part("data")) if response.status in (*OK, 404) else None
 
     def _list_keys(self, site: str, path: str) -> list[str]:
         response = self._request(site, "LIST", path)

@@ -424,3 +424,10 @@ def test_reading_takes_one_timeout_for_each_site_that_stops_responding(sites: Si
         assert read(sites) is None
     # The list of holds, and then two reports and a lease in parallel.
     assert [each.accepted for each in sites.servers.values()] == [5, 5, 5]
+
+
+@pytest.mark.parametrize(("status", "steps_down"), [(404, True), (403, True), (500, False), (503, False)])
+def test_no_step_down_if_reading_the_takeover_record_fails(sites: Sites, status: int, steps_down: bool) -> None:
+    sites.answers |= {"operations/data/takeover/standbys": (status, {"errors": []}), "sys/step-down": (200, {})}
+
+    assert (sites.cluster().step_down(), bool(sites.asked("step-down"))) == (steps_down, steps_down)
