@@ -37,7 +37,8 @@ class ActionModule(Operation):
         units = units_status.reports([with_report(hostvars[host]) for host in ours])
         entries = self.variable(mutes.VARIABLE) if mutes.VARIABLE in self.variables else []
         muted, invalid = muted_warnings.read(entries, groups, hostvars)
-        status = with_reports(status, [*units, *part_reports.reports(self.variables, status.blocked)], muted)
+        ended = muted_warnings.ended(entries, groups, hostvars)
+        status = with_reports(status, [*units, *part_reports.reports(self.variables, status.blocked)], muted, ended)
         status.notes.extend(f"{problem} This mute is ignored." for problem in invalid)
         status.notes.extend(notifications.warnings(groups, hostvars))
         login = ("vault_config_issuer", "vault_config_operator_client_ids")

@@ -13,7 +13,14 @@ def read(
     entries: object, groups: Mapping[str, Sequence[str]], hostvars: Mapping[str, HostVars]
 ) -> tuple[list[mutes.Mute], list[str]]:
     """Return the mutes that are in effect now, and a message for each invalid entry."""
-    if not entries:
-        return [], []
+    return mutes.read(entries, _hosts(groups, hostvars), time.time()) if entries else ([], [])
+
+
+def ended(entries: object, groups: Mapping[str, Sequence[str]], hostvars: Mapping[str, HostVars]) -> list[mutes.Mute]:
+    """Return the mutes that have expired recently."""
+    return mutes.ended(entries, _hosts(groups, hostvars), time.time()) if entries else []
+
+
+def _hosts(groups: Mapping[str, Sequence[str]], hostvars: Mapping[str, HostVars]) -> dict[str, str]:
     node_ids = {name: str(hostvars[name]["vault_node_id"]) for name in groups.get("vault", ())}
-    return mutes.read(entries, {name: name for name in groups.get("all", ())} | node_ids, time.time())
+    return {name: name for name in groups.get("all", ())} | node_ids

@@ -109,12 +109,14 @@ class Finding:
         what: what is wrong, and the smallest command that repairs it. It can name users, so no heartbeat sends it.
         host: the affected hosts, separated by commas; empty if there is no particular one.
         labels: name and value of each label of the check.
+        seen_by: the nodes that report it, if `host` is empty. A mute with a host applies to these nodes.
     """
 
     check: Check
     what: str
     host: str = ""
     labels: tuple[tuple[str, str], ...] = ()
+    seen_by: tuple[str, ...] = ()
 
     @property
     def runbook(self) -> str:

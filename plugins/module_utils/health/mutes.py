@@ -8,6 +8,7 @@ from dataclasses import dataclass
 
 from .. import spelling, values
 from . import catalogue
+from .checks import monitoring, users_path
 from .model import CRITICAL, HOST, Check, Finding
 
 VARIABLE = "monitoring_muted_warnings"
@@ -15,6 +16,9 @@ MAX_DAYS = 90
 _SUGGESTED_DAYS = 14
 _DAY = 86_400
 _REQUIRED_FIELDS = ("check", "until", "reason")
+_ENDED_DAYS = 14  # for how long a warning says that its mute has ended
+# These warnings mean that critical checks did not run. Release 1.4.0 accepted entries for them, so those are not refused.
+_NEVER_MUTED = (monitoring.FAILED.name, users_path.OLD.name)
 
 
 @dataclass(frozen=True)
@@ -51,11 +55,26 @@ def read(entries: object, hosts: Mapping[str, str], now: float) -> tuple[list[Mu
     mutes, problems = [], []
     for number, entry in enumerate(entries or (), 1):
         try:
-            if mute := _parse(entry, hosts, now):
+            if (mute := _parse(entry, hosts, now)) and mute.check not in _NEVER_MUTED:
                 mutes.append(mute)
         except ValueError as error:
             problems.append(f"Entry {number} of {VARIABLE} is invalid: {error}")
     return mutes, problems
+
+
+def ended(entries: object, hosts: Mapping[str, str], now: float) -> list[Mute]:
+    """Return the mutes that have expired recently. See `read` for the arguments."""
+    return [mute for mute in read(entries, hosts, now - _ENDED_DAYS * _DAY)[0] if mute.until <= now]
+
+
+def warnings(entries: object) -> list[str]:
+    """Return a message for each entry whose check is a warning that cannot be muted."""
+    return [
+        f"Entry {number} of {VARIABLE} has no effect: {entry['check']} cannot be muted, because it means that critical "
+        "checks may not have run. Remove the entry."
+        for number, entry in enumerate(entries if isinstance(entries, list) else (), 1)
+        if isinstance(entry, Mapping) and entry.get("check") in _NEVER_MUTED
+    ]
 
 
 def _parse(entry: object, hosts: Mapping[str, str], now: float) -> Mute | None:
@@ -104,7 +123,7 @@ def _spelling_hint(name: str, candidates: Iterable[str]) -> str:
 def covering(finding: Finding, mutes: Sequence[Mute]) -> Mute | None:
     """Return the mute that covers a finding and expires first; None unless the finding is muted on all its hosts."""
     longest = []
-    for host in finding.host.split(", "):
+    for host in finding.seen_by or finding.host.split(", "):
         if not (matching := [mute for mute in mutes if mute.covers(finding.check.name, host)]):
             return None
         longest.append(max(matching, key=lambda mute: mute.until))
@@ -115,7 +134,7 @@ def suggested_lines(findings: Iterable[Finding], now: float) -> list[str]:
     """Return the YAML that mutes the warnings among these findings, once the operator has filled in the reasons."""
     until, checks, lines = _date(now + _SUGGESTED_DAYS * _DAY), catalogue.checks(), []
     for finding in findings:
-        if finding.check.severity != CRITICAL and finding.check.name in checks:
+        if finding.check.severity != CRITICAL and finding.check.name in checks.keys() - _NEVER_MUTED:
             for host in finding.host.split(", ") if finding.check.scope == HOST else [""]:
                 where = f"host: {host}, " if host else ""
                 lines.append(f'  - {{check: {finding.check.name}, {where}until: {until}, reason: ""}}')

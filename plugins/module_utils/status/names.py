@@ -20,6 +20,14 @@ def locations(report: CheckerReport | None) -> dict[str, dict[str, str]]:
     }
 
 
+def known_locations(report: CheckerReport | None) -> dict[str, list[str]]:
+    """Return name → its different locations, according to the DNS servers that respond."""
+    return {
+        name: sorted({response["at"] or NO_RECORD for response in entry["servers"].values() if not response["error"]})
+        for name, entry in (report["names"] if report else {}).items()
+    }
+
+
 def last_accepted(reports: Sequence[CheckerReport | None]) -> dict[str, float | None]:
     """Return name → when its DynDNS server last accepted an update, s since the epoch; None if that is not known."""
     accepted: dict[str, float | None] = {}

@@ -14,9 +14,10 @@ from ..health.facts import Facts, ServiceFacts
 from ..health.model import CRITICAL, WARNING, Finding, Report
 from ..health.nodes import UNSEALED, NodeStatus
 from ..node.checker_reports import holds
+from ..node.root_record import format_time
 from . import ports
 from .backups import NewestBackup, newest_backup
-from .names import last_accepted, last_moves, locations, served
+from .names import known_locations, last_accepted, last_moves, locations, served
 
 if TYPE_CHECKING:
     from ..keys.bundle import RootToken  # slow to import, and every task loads this file through the filters
@@ -44,6 +45,7 @@ class Status:
         dyndns_accepted: generic name → when its DynDNS server last accepted an update, s since the epoch; None: unknown.
         moves: generic name → its last move; see `last_moves`.
         muted: the warnings that are not in `todo` because of a mute.
+        names_at: generic name → the different results in `names` of the DNS servers that respond.
     """
 
     nodes: list[NodeStatus]
@@ -63,6 +65,7 @@ class Status:
     dyndns_accepted: dict[str, float | None] = field(default_factory=dict)
     moves: dict[str, dict[str, Any]] = field(default_factory=dict)
     muted: list[tuple[Finding, mutes.Mute]] = field(default_factory=list)
+    names_at: dict[str, list[str]] = field(default_factory=dict)
 
     @property
     def verdict(self) -> str:
@@ -74,7 +77,8 @@ class Status:
     def as_json(self) -> dict[str, Any]:
         """Return the status as data that can be serialised to JSON."""
         muted = [{**finding.as_json(), "until": mute.until, "reason": mute.reason} for finding, mute in self.muted]
-        return asdict(self) | {"verdict": self.verdict, "todo": [finding.as_json() for finding in self.todo], "muted": muted}
+        public = {key: value for key, value in asdict(self).items() if key != "names_at"}
+        return public | {"verdict": self.verdict, "todo": [finding.as_json() for finding in self.todo], "muted": muted}
 
 
 def status_of(
@@ -99,6 +103,7 @@ def status_of(
         cluster=_cluster_summary(facts),
         configuration=_configuration_summary(facts, has_leader=any(member.active for member in facts.members.values())),
         names=locations(report),
+        names_at=known_locations(report),
         dyndns_accepted=last_accepted(facts.checkers),
         served=served(report, [node.site for node in facts.down if not node.serves]),
         aliases=dict(facts.aliases),
@@ -120,19 +125,29 @@ def status_of(
     )
 
 
-def with_reports(status: Status, reports: Sequence[Report], muted: Sequence[mutes.Mute] = ()) -> Status:
-    """Add the reports of the optional components to the status. Each problem is listed once, critical ones first."""
+def with_reports(
+    status: Status, reports: Sequence[Report], muted: Sequence[mutes.Mute] = (), ended: Sequence[mutes.Mute] = ()
+) -> Status:
+    """Add the reports of the optional components to the status. Each problem is listed once, critical ones first.
+
+    `muted` has the mutes that are in effect, and `ended` those that have expired recently.
+    """
     findings = status.todo + [finding for report in reports for finding in report.findings]
     explained = {finding.alert for finding in findings}
     symptoms = [symptom for report in reports for symptom in report.symptoms if symptom.alert not in explained]
     covered = [(finding, mutes.covering(finding, muted)) for finding in findings + symptoms]
     return replace(
         status,
-        todo=catalogue.causes([finding for finding, mute in covered if not mute]),
+        todo=catalogue.causes([_with_end_of_mute(finding, [*muted, *ended]) for finding, mute in covered if not mute]),
         muted=[(finding, mute) for finding, mute in covered if mute],
         notes=status.notes + [note for report in reports for note in report.notes],
         not_checked=status.not_checked + [part for report in reports for part in report.not_checked],
     )
+
+
+def _with_end_of_mute(finding: Finding, recent: Sequence[mutes.Mute]) -> Finding:
+    mute = mutes.covering(finding, recent)
+    return replace(finding, what=f"{finding.what} Its mute ended at {format_time(mute.until)}.") if mute else finding
 
 
 def _not_checked(nodes: Sequence[NodeStatus], facts: ServiceFacts) -> list[str]:

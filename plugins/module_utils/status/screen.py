@@ -130,8 +130,8 @@ def _users_may_be_locked_out(status: Status) -> bool:
 
 def _names(status: Status) -> Iterator[str]:
     for name, servers in status.names.items():
-        locations = set(servers.values())
-        where = f"at {locations.pop()}" if len(locations) == 1 else "at different places"
+        locations = status.names_at.get(name) or ["an unknown address"]
+        where = f"at {locations[0]}" if len(locations) == 1 else "at different places"
         responses = "; ".join(f"{server}: {at}" for server, at in servers.items())
         yield f"{name} is {where} (DNS server {responses})."
         if move := status.moves.get(name):

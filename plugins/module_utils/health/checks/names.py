@@ -97,7 +97,10 @@ def findings(facts: Facts) -> list[Finding]:
     down = [node.site for node in facts.nodes if node.node in absent]
     found = checker_findings(facts.checkers, facts.names, read, down, has_leader=facts.has_leader)
     node_at = {node.site: node.node for node in facts.nodes}  # checker reports name sites, not nodes
-    return [replace(finding, host=node_at.get(finding.host, "")) for finding in found]
+    return [
+        replace(finding, host=node_at.get(finding.host, ""), seen_by=tuple(node_at.get(at, "") for at in finding.seen_by))
+        for finding in found
+    ]
 
 
 def checker_findings(
@@ -122,7 +125,8 @@ def checker_findings(
         problem = f"No checker made a check within {FRESH:g} s, so the generic names are not moved. "
         # If no host was reached, missing reports are not a separate problem.
         expected = (names or any(reports)) and (sites or not down)
-        return [SILENT.found(problem + _REINSTALL_ADVICE.format(nodes="nodes", them="the checkers"))] if expected else []
+        silent = SILENT.found(problem + _REINSTALL_ADVICE.format(nodes="nodes", them="the checkers"))
+        return [replace(silent, seen_by=tuple(sites))] if expected else []
     raised = {str(alarm.get("key")) for report in current for alarm in _lasting_alarms(report)}
     # Keys of alarms that are consequences of other problems. Without an active node, no site serves and no checker can read
     # the reports of the others.
@@ -230,11 +234,11 @@ def _alarms(current: Sequence[CheckerReport], suppressed: Collection[str]) -> li
             names, observers = merged.setdefault((text, check), ([], []))
             names += [] if name in names else [name]
             observers += [] if report["observer"] in observers else [report["observer"]]
-    return [
-        check.found(f"{_checkers_label(observers)} {'report' if observers[1:] else 'reports'}: "
-                    f"{text.replace(_NAMES, ', '.join(names))}")
-        for (text, check), (names, observers) in merged.items()
-    ]  # fmt: skip
+    found = []
+    for (text, check), (names, observers) in merged.items():
+        who = f"{_checkers_label(observers)} {'report' if observers[1:] else 'reports'}"
+        found.append(replace(check.found(f"{who}: {text.replace(_NAMES, ', '.join(names))}"), seen_by=tuple(observers)))
+    return found
 
 
 def _dns_alarms(report: CheckerReport) -> dict[str, str]:

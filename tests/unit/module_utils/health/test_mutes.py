@@ -7,10 +7,11 @@ import time
 import pytest
 import yaml
 
-from ansible_collections.egi.secrets.plugins.module_utils.health import mutes
+from ansible_collections.egi.secrets.plugins.module_utils.health import catalogue, mutes
+from ansible_collections.egi.secrets.plugins.module_utils.status.report import with_reports
 from ansible_collections.egi.secrets.plugins.module_utils.status.screen import screen
 from tests.status_parts import status_with
-from tests.unit.module_utils.health.cases import CASES
+from tests.unit.module_utils.health.cases import CASES, on_node
 from tests.unit.module_utils.health.service import FIRST, LAST, NODES, NOW, SECOND, status, url_of
 
 HOSTS = {node: node for node in NODES}
@@ -46,6 +47,44 @@ def test_a_mute_for_one_host_does_not_apply_to_other_hosts(nodes):
 def test_a_node_ignores_a_mute_of_a_critical_check(nodes):
     nodes.mutes, nodes.changes = [ENTRY | {"check": "DiskFull"}], {SECOND: CASES["DiskFull"]}
     assert nodes.silent(1) == {SECOND}
+
+
+@pytest.mark.parametrize(
+    "name",
+    [
+        name
+        for name, check in catalogue.checks().items()
+        if (check.severity, check.scope, check.why_not_local) == ("warning", "host", "")
+        and name != "UsersPathNotChecked"
+        and not CASES[name].keys() & {"peers", "nodes"}
+    ],
+)
+def test_the_status_applies_a_mute_to_the_node_whose_heartbeat_has_the_warning(name):
+    node, changes = on_node(name)
+
+    def is_listed(host):
+        found = status({node: changes}, mutes=valid(ENTRY | {"check": name, "host": host}))
+        return name in [finding.check.name for finding in found.todo]
+
+    assert [host for host in NODES if not is_listed(host)] == [node]
+
+
+@pytest.mark.parametrize("name", ["CheckFailed", "UsersPathNotChecked"])
+def test_a_mute_cannot_hide_that_critical_checks_did_not_run(nodes, name):
+    nodes.everywhere, nodes.mutes = CASES[name], [ENTRY | {"check": name}]
+
+    found = status(dict.fromkeys(NODES, CASES[name]), mutes=valid(*nodes.mutes))
+
+    assert (found.verdict, nodes.silent(2)) == ("warning", {url_of("warning", nodes)})
+    assert mutes.VARIABLE not in screen(found)
+    assert ["Entry 2" in warning for warning in mutes.warnings([ENTRY, *nodes.mutes])] == [True]
+
+
+@pytest.mark.parametrize(("until", "says_so"), [("2027-01-15", True), ("2026-12-01", False)])
+def test_a_warning_says_when_its_mute_ended(until, says_so):
+    ended = mutes.ended([ENTRY | {"until": until}], HOSTS, NOW)
+    (finding,) = with_reports(status({LAST: WARNING}), [], ended=ended).todo
+    assert finding.what.endswith(f"Its mute ended at {until} 00:00:00 UTC.") == says_so
 
 
 def test_the_status_lists_a_muted_warning():
