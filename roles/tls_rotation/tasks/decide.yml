@@ -14,12 +14,17 @@
     name: vault_server
     tasks_from: read-state
 
+- name: Look for the CA file of the checker
+  ansible.builtin.stat:
+    path: /etc/endpoint-failover/ca.crt
+  register: __tls_rotation_checker_file
+  when: endpoint_failover_names | default([]) | length > 0
+
 - name: Read the CAs that the checkers trust
   ansible.builtin.slurp:
     src: /etc/endpoint-failover/ca.crt
   register: tls_rotation_checker_ca
-  failed_when: false  # without a checker there is no file
-  when: endpoint_failover_names | default([]) | length > 0
+  when: __tls_rotation_checker_file is not skipped and __tls_rotation_checker_file.stat.exists
 
 - name: Check the certificate of every listener
   egi.secrets.tls_listeners:

@@ -32,3 +32,16 @@ def test_the_certificate_from_the_sites_own_acme_client_is_installed(site: Site,
     assert site.served().sha256 == certificates.fingerprints(pair[0].read_text())[0]
     assert site.renew(**own(pair)) == ""
     assert "Use that client" in site.run("renew", "--now", **own(pair)).stderr
+
+
+def test_the_backup_of_an_interrupted_run_stays_until_the_new_certificate_is_served(
+    site: Site, authority: Authority
+) -> None:
+    settings, backup = own(authority.issue(site.server.fqdn, GENERIC)), site.home / "backup"
+    backup.mkdir()
+
+    site.renew(**settings, ports=free_ports(1))
+    assert backup.exists()
+
+    site.renew(**settings)
+    assert not backup.exists()

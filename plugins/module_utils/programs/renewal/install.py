@@ -53,7 +53,8 @@ def install_if_new(settings: Settings, source: Pair, work_dir: Path, outcome: Ou
     written = _write(files)
     if must_reload and (problem := _reload(settings, wanted)):
         raise RenewalError(f"The server did not load {source.certificate}: {problem}. {_roll_back(settings)}")
-    shutil.rmtree(settings.backup.directory, ignore_errors=True)  # there is no backup unless a reload was needed
+    if served:  # otherwise the backup of an interrupted run may be the only pair that the server can load
+        shutil.rmtree(settings.backup.directory, ignore_errors=True)  # there is no backup unless a reload was needed
     if written or must_reload:
         leaf = certificates.first(text)
         outcome.report(
