@@ -6,6 +6,7 @@ import time
 
 import pytest
 
+from shared import fedcloud_user
 from shared.checkin import Checkin
 from shared.lab import wait_for
 from shared.load import HANG_SECONDS, STEP_DOWN_INTERRUPTIONS, count_interruptions, longest_interruption
@@ -19,6 +20,7 @@ def stage(lab):
         lab.play(playbook, jwt=Checkin(lab).token("alice"))
     with Stage(lab).watched() as one:
         one.ready()
+        fedcloud_user.install(lab)
         yield one
 
 
@@ -56,19 +58,20 @@ def test_a_booked_site_can_be_switched_off_without_interrupting_users_and_then_r
     stage.make_site_of_the_name_active()
     site = stage.site_of(stage.names[0])
     stage.ready()
-    began = time.monotonic()
-    lab.play("operate/drain_site.yml", "--check", "-e", f"site={site} start={at(time.time() + 3600)} for=1h", jwt=jwt)
-    assert checker(lab)["bookings"] == []
-    ahead = 60 + 2 * (time.monotonic() - began)  # one minute, plus time for the playbook on a busy machine
-    start = int(time.time() + ahead)
-    lab.play("operate/drain_site.yml", "-e", f"site={site} start={at(start)} for=1h", jwt=jwt)
-    wait_for(lambda: time.time() >= start, ahead + 10, "the downtime to start")
+    with fedcloud_user.never_fails(lab):
+        began = time.monotonic()
+        lab.play("operate/drain_site.yml", "--check", "-e", f"site={site} start={at(time.time() + 3600)} for=1h", jwt=jwt)
+        assert checker(lab)["bookings"] == []
+        ahead = 60 + 2 * (time.monotonic() - began)  # one minute, plus time for the playbook on a busy machine
+        start = int(time.time() + ahead)
+        lab.play("operate/drain_site.yml", "-e", f"site={site} start={at(start)} for=1h", jwt=jwt)
+        wait_for(lambda: time.time() >= start, ahead + 10, "the downtime to start")
 
-    assert lab.active() != f"vault-{site}"
-    with stage.faults.host_stopped(f"vault-{site}") as struck:
-        wait_for(lambda: checker(lab)["observers"][site]["fresh"] is False, 60, "the site to be missed")
-        assert [each for each in checker(lab)["alarms"] if each["told"]] == []
-        stage.user.await_success(time.monotonic(), 60)
+        assert lab.active() != f"vault-{site}"
+        with stage.faults.host_stopped(f"vault-{site}") as struck:
+            wait_for(lambda: checker(lab)["observers"][site]["fresh"] is False, 60, "the site to be missed")
+            assert [each for each in checker(lab)["alarms"] if each["told"]] == []
+            stage.user.await_success(time.monotonic(), 60)
     operations = [each for each in stage.user.operations if each.at >= began]
     assert stage.address(site) not in {each.address for each in operations if each.at >= struck}
     assert count_interruptions(each for each in operations if each.at < struck) <= STEP_DOWN_INTERRUPTIONS

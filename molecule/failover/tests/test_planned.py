@@ -8,6 +8,7 @@ from functools import partial
 
 import pytest
 
+from shared import fedcloud_user
 from shared.lab import Run
 from shared.load import HANG_SECONDS, STEP_DOWN_INTERRUPTIONS, count_interruptions, longest_interruption
 from shared.rounds import Stage
@@ -15,6 +16,12 @@ from shared.rounds import Stage
 TTL = 10  # seconds, the default of dyndns_server_ttl
 
 pytestmark = pytest.mark.long
+
+
+@pytest.fixture(scope="module", autouse=True)
+def client(stage: Stage) -> None:
+    stage.ready()
+    fedcloud_user.install(stage.lab)
 
 
 def play(stage: Stage, playbook: str, *arguments: str, jwt: str = "") -> Run:
@@ -28,10 +35,11 @@ def refused(stage: Stage, playbook: str, *arguments: str, jwt: str = "") -> str:
 
 
 def interruptions(stage: Stage, work: Callable[[], None]) -> int:
-    """Return how often planned work interrupts a user who retries once after a second."""
+    """Return how often planned work interrupts a user who retries once after a second. `fedcloud` must never fail."""
     stage.ready()
     began = time.monotonic()
-    work()
+    with fedcloud_user.never_fails(stage.lab):
+        work()
     stage.user.await_success(time.monotonic(), 60)
     operations = [each for each in stage.user.operations if each.at >= began]
     assert longest_interruption(operations) < HANG_SECONDS
