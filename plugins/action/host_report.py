@@ -17,9 +17,10 @@ from ansible_collections.egi.secrets.plugins.module_utils.cluster import lock
 from ansible_collections.egi.secrets.plugins.module_utils.errors import SecretsError
 from ansible_collections.egi.secrets.plugins.module_utils.keys.preflight import measure_clock
 from ansible_collections.egi.secrets.plugins.module_utils.status import ports
-from ansible_collections.egi.secrets.plugins.plugin_utils import old_names, part_reports
+from ansible_collections.egi.secrets.plugins.plugin_utils import broken_hosts, old_names, part_reports
 
 _TIMEOUT = 2.0  # seconds per API request
+_REPORT_SECONDS = 90  # the module allows 30 s for each of its commands
 _SLOW_SSH = 15  # SSH connection timeout in seconds when retrying a slow host
 _TIMED_OUT_RE = re.compile("timeout|timed out", re.IGNORECASE)
 _API_VARIABLES = ("vault_node_id", "vault_api_address", "vault_connect_address", "vault_cluster_ca_file")
@@ -62,9 +63,16 @@ class ActionModule(ActionBase):
 
     def _read(self, options: dict[str, Any]) -> dict[str, Any]:
         try:
-            return dict(self._execute_module(module_args=options, task_vars=self.variables))
+            found = broken_hosts.within(
+                _REPORT_SECONDS,
+                self._connection,
+                lambda: self._execute_module(module_args=options, task_vars=self.variables),
+            )
+            if found.get("failed"):
+                broken_hosts.probe(self._connection, self._low_level_execute_command)
         except AnsibleConnectionFailure as error:
             return {"unreachable": True, "msg": str(error)}
+        return dict(found)
 
     def _variable(self, name: str) -> Any:  # noqa: ANN401
         return self._templar.template(self.variables[name])

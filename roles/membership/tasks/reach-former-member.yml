@@ -7,7 +7,7 @@
     delegation_targets: ["{{ membership_former }}"]
 
 - name: Check whether the host can be reached
-  ansible.builtin.ping:
+  egi.secrets.connect:
   delegate_to: "{{ membership_former }}"
   run_once: true
   ignore_unreachable: true

@@ -2,6 +2,9 @@
 __reachability_down: >-
   {{ ansible_play_hosts_all | map('extract', hostvars) | selectattr('__reachability_contact.unreachable', 'defined')
      | map(attribute='inventory_hostname') }}
+# The cause for each of them that accepts SSH, but hangs or cannot write.
+__reachability_causes: >-
+  {{ __reachability_down | map('extract', hostvars, '__reachability_contact') | selectattr('broken', 'defined') | map(attribute='broken') }}
 # The hosts of the play that were reachable, and have failed or lost their connection since.
 __reachability_stopped: "{{ ansible_play_hosts_all | reject('in', ansible_play_hosts + __reachability_down) }}"
 
@@ -13,5 +16,5 @@ __reachability_not_finished: >-
   NOT FINISHED: {{ __reachability_stopped | join(', ') }}. Correct the errors above, and run this playbook again.
 # In check mode, a new host leaves the play without an error.
 __reachability_report: >-
-  {{ ([__reachability_not_reached] if __reachability_down else [])
+  {{ (__reachability_causes + [__reachability_not_reached] if __reachability_down else [])
      + ([__reachability_not_finished] if __reachability_stopped and not ansible_check_mode else []) }}

@@ -1,0 +1,82 @@
+"""Detects hosts that accept SSH, but cannot run Ansible's modules. They count as unreachable."""
+
+from __future__ import annotations
+
+import contextvars
+import os
+import signal
+import threading
+from collections.abc import Callable
+from concurrent.futures import Future
+from contextlib import suppress
+from pathlib import Path
+from typing import Any
+
+from ansible.errors import AnsibleConnectionFailure, AnsibleError
+from ansible.plugins.connection import ConnectionBase
+
+Result = dict[str, Any]
+
+_PROBE_SECONDS = 30
+_CANNOT_WRITE = 73  # EX_CANTCREAT
+# A module unpacks itself into the first of these directories that accepts a small file (Python's tempfile.gettempdir).
+# If the login user cannot write, but 32 MB are free, they are reserved for root, and tasks with sudo still work.
+_PROBE = f"""
+try() {{
+    file=$(mktemp "$dir/egi-secrets.XXXXXX" 2>&1) || {{ why=${{why:-$file}}; return 1; }}
+    error=$(head -c "$1" /dev/zero 2>&1 > "$file"); code=$?
+    why=${{why:-$error}}; rm -f "$file"; return $code
+}}
+for dir in "${{TMPDIR:-/tmp}}" /tmp /var/tmp .; do
+    try 262144 && exit 0
+    [ "$(id -u)" != 0 ] && [ -w "$dir" ] && [ $(($(stat -f -c "%f * %S > 32000000 && %d > 0" "$dir"))) = 1 ] && exit 0
+    try 4 && break
+done
+echo "${{why##*: }}"; exit {_CANNOT_WRITE}
+"""
+
+
+class BrokenHostError(AnsibleConnectionFailure):
+    """The host hangs, or cannot write temporary files."""
+
+
+def probe(connection: ConnectionBase, execute: Callable[[str], Result]) -> Result:
+    """Run a test command with `execute`, and return its result. It needs no Python on the host.
+
+    Raises:
+        AnsibleConnectionFailure: the host is unreachable or broken.
+    """
+    result = within(_PROBE_SECONDS, connection, lambda: execute(_PROBE.strip()))
+    if result["rc"] == _CANNOT_WRITE:
+        reason = result["stdout"].strip().rpartition("\n")[2]
+        raise BrokenHostError(f"The login works, but Ansible cannot write its temporary files to /tmp: {reason}")
+    return result
+
+
+def within(seconds: int, connection: ConnectionBase, work: Callable[[], Result]) -> Result:
+    """Return the result of work on a host, which may take `seconds` in addition to the time for connecting.
+
+    Ansible's keyword `timeout` is no alternative, because it makes the host fail instead of making it unreachable.
+
+    Raises:
+        BrokenHostError: the time is over.
+    """
+    with suppress(AnsibleError, KeyError):  # only SSH has these options
+        seconds += connection.get_option("timeout") * (connection.get_option("reconnection_retries") + 2)
+    outcome: Future[Result] = Future()
+
+    def run() -> None:
+        try:
+            outcome.set_result(work())
+        except Exception as error:
+            outcome.set_exception(error)
+
+    thread = threading.Thread(target=contextvars.copy_context().run, args=(run,), daemon=True)
+    thread.start()
+    thread.join(seconds)
+    if outcome.done():
+        return outcome.result()
+    with suppress(OSError):  # end the SSH client that the thread has started; only Linux has this file
+        for child in Path(f"/proc/self/task/{thread.native_id}/children").read_text(encoding="ascii").split():
+            os.kill(int(child), signal.SIGKILL)
+    raise BrokenHostError(f"The host hangs: a command did not finish within {seconds} s. Check its disks and its load")

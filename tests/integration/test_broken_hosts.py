@@ -1,0 +1,77 @@
+"""A host that accepts SSH, but hangs or cannot write, counts as down. A script replaces `ssh`, and runs commands locally."""
+
+import json
+import os
+import subprocess
+import sys
+from pathlib import Path
+
+import pytest
+
+from tests.integration.plugins import REPOSITORY
+from tests.system_programs import need_user_namespaces
+
+# The mounts exist only in the namespace of the command.
+FULL = """exec unshare --map-root-user --mount sh -c 'mount -t tmpfs -o size=4k tmpfs /tmp && exec sh -c "$0"' "$command\""""
+READ_ONLY = (
+    "exec unshare --map-root-user --mount sh -c 'mount -t tmpfs -o ro tmpfs /tmp && mount --bind /tmp /var/tmp && "
+    """cd /tmp && exec sh -c "$0"' "$command\""""
+)
+HANGS = 'echo $$ > "$0.pid"; exec sleep 600'
+
+pytestmark = pytest.mark.long
+
+
+@pytest.fixture
+def play(tmp_path):
+    """Runs tasks on a healthy host and on hosts with the given faults, and returns the exit code and the output."""
+    need_user_namespaces()
+
+    def run(tasks, **faults):
+        hosts = {}
+        for name, script in (faults | {"healthy": 'exec sh -c "$command"'}).items():
+            (tmp_path / name).write_text(f"#!/bin/sh\nunset TMPDIR\nfor command; do :; done\n{script}\n")
+            (tmp_path / name).chmod(0o700)
+            hosts[name] = {"ansible_ssh_executable": str(tmp_path / name)}
+        variables = {"ansible_python_interpreter": os.path.realpath(sys.executable), "ansible_pipelining": True}
+        (tmp_path / "hosts.yml").write_text(json.dumps({"all": {"hosts": hosts, "vars": variables}}))
+        (tmp_path / "play.yml").write_text(json.dumps([{"hosts": "all", "gather_facts": False, "tasks": tasks}]))
+        environment = {name: value for name, value in os.environ.items() if not name.startswith("ANSIBLE_")}
+        environment |= {"ANSIBLE_COLLECTIONS_PATH": str(REPOSITORY / "collections"), "HOME": str(tmp_path)}
+        command = [Path(sys.executable).with_name("ansible-playbook"), "-i", "hosts.yml", "--timeout=1", "play.yml"]
+        result = subprocess.run(
+            command, cwd=tmp_path, env=environment, capture_output=True, text=True, check=False, timeout=300
+        )
+        return result.returncode, " ".join((result.stdout + result.stderr).split())
+
+    return run
+
+
+def steps(*names):
+    return [{"import_role": {"name": "egi.secrets.reachability", "tasks_from": name}} for name in names]
+
+
+@pytest.mark.parametrize(("step", "exit_code"), [("main", 4), ("find", 0)])
+def test_the_run_continues_without_hosts_that_cannot_write(play, step, exit_code):
+    code, output = play(steps(step, "report"), full=FULL, frozen=READ_ONLY)
+
+    assert code == exit_code, output
+    for fragment in ("NOT REACHED: full, frozen.", "No space left on device", "Read-only file system"):
+        assert fragment in output.rpartition("TASK [")[2], output
+
+
+def test_the_run_continues_without_a_host_that_hangs(play, tmp_path):
+    code, output = play(steps("main", "report"), slow=HANGS)
+
+    assert (code, "slow: The host hangs" in output, "NOT REACHED: slow." in output) == (4, True, True), output
+    assert not Path("/proc", (tmp_path / "slow.pid").read_text().strip(), "cwd").exists(), "the SSH client still runs"
+
+
+def test_the_status_names_the_cause(play):
+    read = {"egi.secrets.host_report": {}, "register": "report", "ignore_unreachable": True}
+    show = {"debug": {"msg": "{{ inventory_hostname }}: {{ 'read' if 'parts' in report else report.msg }}"}}
+
+    code, output = play([read, show], frozen=READ_ONLY)
+
+    assert (code, "healthy: read" in output) == (0, True), output
+    assert "frozen: The login works, but Ansible cannot write its temporary files to /tmp: Read-only" in output
