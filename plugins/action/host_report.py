@@ -17,7 +17,7 @@ from ansible_collections.egi.secrets.plugins.module_utils.cluster import lock
 from ansible_collections.egi.secrets.plugins.module_utils.errors import SecretsError
 from ansible_collections.egi.secrets.plugins.module_utils.keys.preflight import measure_clock
 from ansible_collections.egi.secrets.plugins.module_utils.status import ports
-from ansible_collections.egi.secrets.plugins.plugin_utils import broken_hosts, old_names, part_reports
+from ansible_collections.egi.secrets.plugins.plugin_utils import broken_hosts, login_options, part_reports
 
 _TIMEOUT = 2.0  # seconds per API request
 _REPORT_SECONDS = 90  # the module allows 30 s for each of its commands
@@ -38,7 +38,7 @@ class ActionModule(ActionBase):
         api_query, reachable = None, {}
         with ThreadPoolExecutor() as pool:
             if "vault" in options["groups"]:
-                login = old_names.login(self.variables, self._templar.template) | {"login_role": "operator"}
+                login = login_options.of_task(self.variables, self._templar.template) | {"login_role": "operator"}
                 node, url, address, ca_file = (str(self._variable(name)) for name in _API_VARIABLES)
                 api_query = pool.submit(_query_api, login, node, url, address, ca_file)
                 options["node"] = dict(self._variable("__vault_server_state_options"))
@@ -78,7 +78,7 @@ class ActionModule(ActionBase):
         return self._templar.template(self.variables[name])
 
 
-def _query_api(login: dict[str, str], name: str, url: str, address: str, ca_file: str) -> dict[str, Any]:
+def _query_api(login: dict[str, Any], name: str, url: str, address: str, ca_file: str) -> dict[str, Any]:
     """Return a node's role (such as active) and clock offset.
 
     For the active node, if credentials are available, also return the lock status in the format of the run_lock module.
@@ -89,10 +89,11 @@ def _query_api(login: dict[str, str], name: str, url: str, address: str, ca_file
     except SecretsError as error:
         return {"error": str(error)}
     found: dict[str, Any] = {"role": health.role, "clock": [round(offset.middle, 3), round(offset.uncertainty, 3)]}
-    if health.role == "active" and (login["token"] or login["jwt"]):
+    if health.role == "active" and (login["token"] or login["jwt"] or login["agent"]):
         try:
             with session.as_operator(login, api) as server:
                 found["lock"] = {"messages": [lock.describe(lock.read(server), health.second)]}
         except SecretsError as error:
-            found["lock"] = {"msg": str(error)}
+            if not session.agent_problem(login):  # the lookup has_login reports that
+                found["lock"] = {"msg": str(error)}
     return found
