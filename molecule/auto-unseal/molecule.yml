@@ -1,21 +1,7 @@
 ---
 # Nodes that unseal themselves, on Debian 12 and 13: docs/auto-unseal.md.
-prerun: false
 ansible:
   env:
-    ANSIBLE_CONFIG: ${MOLECULE_PROJECT_DIRECTORY}/ansible.cfg
     LAB_HOSTS: vault,identity_provider
-  executor:
-    args:
-      ansible_playbook:
-        - --inventory=${MOLECULE_PROJECT_DIRECTORY}/inventories/lab
   playbooks:
     create: ../shared/create-with-cluster.yml
-    converge: converge.yml
-    destroy: ../shared/destroy.yml
-verifier:
-  name: testinfra
-  options:
-    v: true
-scenario:
-  test_sequence: [create, converge, verify, destroy]

@@ -5,22 +5,8 @@
 #   3. the cluster in use: writes through each node, a killed server, a reboot, manual changes
 #   4. the first initialisation again: a node that is down, a run that is killed (LONG=1)
 # The other hosts are for the scenario `access`, which can follow on the same cluster: .ci/stories cluster+access
-prerun: false
 ansible:
   env:
-    ANSIBLE_CONFIG: ${MOLECULE_PROJECT_DIRECTORY}/ansible.cfg
     LAB_HOSTS: vault,identity_provider,clients,jobs
-  executor:
-    args:
-      ansible_playbook:
-        - --inventory=${MOLECULE_PROJECT_DIRECTORY}/inventories/lab
   playbooks:
     create: ../shared/create-with-services.yml
-    converge: converge.yml
-    destroy: ../shared/destroy.yml
-verifier:
-  name: testinfra
-  options:
-    v: true
-scenario:
-  test_sequence: [create, converge, verify, destroy]

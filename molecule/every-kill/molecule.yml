@@ -7,22 +7,8 @@
 #   KILLS_SINGLE=5       number of single kills, by default 2. `all`: after each change, and in the middle of its task
 #   KILLS_SEED=123       chooses the single kills. By default it is random, and printed
 #   KILLS_AT=7           no chain, only the two single kills at the seventh task that changes something
-prerun: false
 ansible:
   env:
-    ANSIBLE_CONFIG: ${MOLECULE_PROJECT_DIRECTORY}/ansible.cfg
     LAB_HOSTS: vault,identity_provider,clients
-  executor:
-    args:
-      ansible_playbook:
-        - --inventory=${MOLECULE_PROJECT_DIRECTORY}/inventories/lab
   playbooks:
     create: ../shared/create.yml
-    converge: converge.yml
-    destroy: ../shared/destroy.yml
-verifier:
-  name: testinfra
-  options:
-    v: true
-scenario:
-  test_sequence: [create, converge, verify, destroy]

@@ -1,21 +1,8 @@
 ---
 # Three emergencies as an operator meets them: a stolen laptop, a site without power, a user who fills the disks.
-prerun: false
 ansible:
   env:
-    ANSIBLE_CONFIG: ${MOLECULE_PROJECT_DIRECTORY}/ansible.cfg
     LAB_HOSTS: vault,identity_provider,dns,dyndns,monitoring
-  executor:
-    args:
-      ansible_playbook:
-        - --inventory=${MOLECULE_PROJECT_DIRECTORY}/inventories/lab
   playbooks:
     create: ../shared/create-with-cluster.yml
     converge: ../monitoring/converge.yml
-    destroy: ../shared/destroy.yml
-verifier:
-  name: testinfra
-  options:
-    v: true
-scenario:
-  test_sequence: [create, converge, verify, destroy]

@@ -1,21 +1,12 @@
 ---
-# Tests the service with HashiCorp Vault (vault_product: vault). Needs its binary at .cache/vault/bin/vault: `make .cache/vault`
-# installs it with micromamba. For the differences see docs/architecture.md.
-prerun: false
+# Tests the service with HashiCorp Vault (vault_product: vault). For the differences, see docs/compatibility.md.
+dependency:
+  command: molecule/shared/require vault
 ansible:
   env:
-    ANSIBLE_CONFIG: ${MOLECULE_PROJECT_DIRECTORY}/ansible.cfg
     LAB_HOSTS: vault,identity_provider
-  executor:
-    args:
-      ansible_playbook:
-        - --inventory=${MOLECULE_PROJECT_DIRECTORY}/inventories/lab
   playbooks:
     create: ../shared/create-with-services.yml
-    destroy: ../shared/destroy.yml
-verifier:
-  name: testinfra
-  options:
-    v: true
 scenario:
-  test_sequence: [create, verify, destroy]
+  converge_sequence: [dependency, create]
+  test_sequence: [dependency, destroy, create, verify, destroy]

@@ -1,20 +1,10 @@
 ---
 # Tests the recovery from the loss of all sites, and of two, and of one user's secrets.
-prerun: false
 ansible:
   env:
-    ANSIBLE_CONFIG: ${MOLECULE_PROJECT_DIRECTORY}/ansible.cfg
     LAB_HOSTS: vault,identity_provider,jobs,dns,dyndns
-  executor:
-    args:
-      ansible_playbook:
-        - --inventory=${MOLECULE_PROJECT_DIRECTORY}/inventories/lab
   playbooks:
     create: ../shared/create-with-cluster.yml
-    destroy: ../shared/destroy.yml
-verifier:
-  name: testinfra
-  options:
-    v: true
 scenario:
-  test_sequence: [create, verify, destroy]
+  converge_sequence: [dependency, create]
+  test_sequence: [dependency, destroy, create, verify, destroy]

@@ -1,10 +1,8 @@
 ---
 # For `make test-on-hosts`: runs the short tests of three other scenarios on one service. The cluster is installed and
 # configured. Then users work with it, sites fail, and the rest of site.yml adds backups and monitoring.
-prerun: false
 ansible:
   env:
-    ANSIBLE_CONFIG: ${MOLECULE_PROJECT_DIRECTORY}/ansible.cfg
     LAB_HOSTS: vault,identity_provider,clients,dns,dyndns,monitor
   executor:
     args:
@@ -13,16 +11,10 @@ ansible:
         - --extra-vars=lab_release=bookworm  # a second image takes two minutes. The other scenarios have Debian 13 too
   playbooks:
     create: ../shared/create.yml
-    converge: converge.yml
-    destroy: ../shared/destroy.yml
 verifier:
-  name: testinfra
   directory: ../cluster/tests
   # ../conftest.py has their order.
   additional_files_or_dirs: [../../access/tests, ../../failover/tests, ../../short/tests]
   options:
-    v: true
     m: not long
     k: not test_client.py and not test_web.py  # they need EGI's client and a browser: see the scenario `access`
-scenario:
-  test_sequence: [create, converge, verify, destroy]

@@ -1,21 +1,7 @@
 ---
 # Tests the renewal of certificates and the replacement of the CA under load. Invalid files are refused.
-prerun: false
 ansible:
   env:
-    ANSIBLE_CONFIG: ${MOLECULE_PROJECT_DIRECTORY}/ansible.cfg
     LAB_HOSTS: vault,identity_provider,clients,dns,dyndns,monitoring
-  executor:
-    args:
-      ansible_playbook:
-        - --inventory=${MOLECULE_PROJECT_DIRECTORY}/inventories/lab
   playbooks:
     create: ../shared/create-with-cluster.yml
-    converge: converge.yml
-    destroy: ../shared/destroy.yml
-verifier:
-  name: testinfra
-  options:
-    v: true
-scenario:
-  test_sequence: [create, converge, verify, destroy]

@@ -7,22 +7,8 @@
 #   test_5_upgrade         the upgrade to the new release loses no write
 #   test_6_interruptions   the next run completes one that was interrupted
 # Run all of it with `LONG=1 .ci/stories upgrade`. Without LONG=1, only the upgrade runs.
-prerun: false
 ansible:
   env:
-    ANSIBLE_CONFIG: ${MOLECULE_PROJECT_DIRECTORY}/ansible.cfg
     LAB_HOSTS: vault,identity_provider,clients,dns,dyndns,monitoring
-  executor:
-    args:
-      ansible_playbook:
-        - --inventory=${MOLECULE_PROJECT_DIRECTORY}/inventories/lab
   playbooks:
     create: ../shared/create-with-services.yml
-    converge: converge.yml
-    destroy: ../shared/destroy.yml
-verifier:
-  name: testinfra
-  options:
-    v: true
-scenario:
-  test_sequence: [create, converge, verify, destroy]

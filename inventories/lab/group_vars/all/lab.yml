@@ -1,6 +1,7 @@
 # Settings of the lab. For a second lab on the same machine, set another LAB_NAME and LAB_SUBNET.
+# Molecule scenarios use the name `story`, which has its own subnet.
 lab_name: "{{ lookup('ansible.builtin.env', 'LAB_NAME', default='lab') }}"
-lab_subnet: "{{ lookup('ansible.builtin.env', 'LAB_SUBNET', default='10.213.10') }}"  # the first three octets
+lab_subnet: "{{ lookup('ansible.builtin.env', 'LAB_SUBNET', default='10.213.20' if lab_name == 'story' else '10.213.10') }}"  # the first three octets
 lab_resource: "egi-secrets-{{ lab_name }}"  # name of the network, and prefix of container names
 lab_checkout: "{{ lookup('ansible.builtin.config', 'CONFIG_FILE') | dirname }}"
 lab_state_dir: "{{ lab_checkout }}/.lab/{{ lab_name }}"  # CA, SSH and PGP keys; 0700, ignored by git
@@ -22,5 +23,5 @@ lab_inotify_instances: 1024
 lab_become: "{{ lookup('ansible.builtin.pipe', 'id -u') != '0' }}"  # podman runs as root, since systemd does
 lab_environment:
   CONTAINERS_CONF: "{{ lab_state_dir }}/containers.conf"
-  LAB_NO_FSYNC: "{{ lookup('ansible.builtin.env', 'LAB_NO_FSYNC') }}"  # these two for the hosts of stories
+  LAB_NO_FSYNC: "{{ lookup('ansible.builtin.env', 'LAB_NO_FSYNC') }}"  # these two for the hosts of scenarios
   LAB_CACHE_BYTECODE: "{{ lookup('ansible.builtin.env', 'LAB_CACHE_BYTECODE') }}"
