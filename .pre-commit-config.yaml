@@ -1,5 +1,5 @@
 # The checks of `make check` that are quick enough for every commit, with the same tools at the same pinned versions:
-# they run from .venv (any make target makes it), so no mirror of hooks has to be reachable.
+# they run from .venv (`make tools` creates it), so pre-commit downloads no hooks.
 default_install_hook_types: [pre-commit]
 fail_fast: false
 repos:

@@ -9,7 +9,7 @@ tags: [infrastructure, security, vault, openbao]
 dependencies:
   community.general: "*"
   ansible.posix: "*"  # docs/runbooks/operators.md adds SSH keys with it
-# What only developers need. The controller's Python packages are in meta/requirements.txt.
+# Files that only developers need. The controller's Python packages are in meta/requirements.txt.
 build_ignore:
   - ".?*"
   - "*.tar.gz"

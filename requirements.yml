@@ -1,5 +1,5 @@
-# Collections, where Galaxy can be reached: ansible-galaxy collection install -r requirements.yml
-# Where it cannot, the PyPI package `ansible` of requirements.txt carries the same ones.
+# To install the required collections from Galaxy: ansible-galaxy collection install -r requirements.yml
+# The PyPI package `ansible` in requirements.txt also contains them, for machines that cannot reach Galaxy.
 collections:
   - name: ansible.posix
     version: ">=2.1.0,<3.0.0"
