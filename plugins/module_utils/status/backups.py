@@ -8,6 +8,7 @@ from typing import Any
 from .. import values
 from ..backup_base.errors import BackupError
 from ..health.checks.backups import Reports, arrival, last_rehearsal, median_time, newest_age, past_backups
+from ..health.reports.backups import Backup
 from ..programs.backup import places
 
 
@@ -17,7 +18,7 @@ class NewestBackup:
 
     Attributes:
         age: seconds since it was received.
-        hosts: the hosts that have a verified backup of about this age, within half a backup interval.
+        hosts: the hosts that have verified this backup.
         rehearsed: seconds since the operators' shares last opened a backup; None: never.
     """
 
@@ -35,11 +36,20 @@ def newest_backup(reports: Reports) -> NewestBackup | None:
     ages = {host: age for host, report in reports.items() if report and (age := newest_age(report)) is not None}
     if not ages:
         return None
-    newest = min(ages.values())
-    interval = max(report["interval"] for report in reports.values() if report)
-    hosts = tuple(host for host, age in ages.items() if age < newest + interval / 2)
+    verified = {
+        host: [backup for backup in past_backups(report, report["now"]) if backup["verified"]]
+        for host, report in reports.items()
+        if report
+    }
+    newest = max(verified[min(ages, key=lambda host: ages[host])], key=arrival)
+    # Each receiver names and dates its copy by its own clock, so only the time of the snapshot identifies a backup.
+    hosts = tuple(host for host, backups in verified.items() if _snapshot_time(newest) in map(_snapshot_time, backups))
     last = last_rehearsal(reports)
-    return NewestBackup(newest, hosts, median_time(reports) - last["time"] if last else None)
+    return NewestBackup(min(ages.values()), hosts, median_time(reports) - last["time"] if last else None)
+
+
+def _snapshot_time(backup: Backup) -> float:
+    return backup.get("taken") or backup["received"]
 
 
 def newer_backup_warning(reports: Reports, taken: float) -> str:

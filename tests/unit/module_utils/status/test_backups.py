@@ -39,6 +39,14 @@ def test_recent_backups_are_no_problem() -> None:
     assert (newest.age, newest.hosts) == (0.5 * HOUR, ("infn", "ifca"))
 
 
+def test_only_hosts_that_have_the_newest_backup_are_named() -> None:
+    reports = {"iisas": report(0.11), "infn": report(0.11, 0.1), "ifca": report(0.3), "slow": report(0.1)}
+    reports["slow"]["backups"][0]["received"] += 200
+    newest = newest_backup(reports)
+    assert newest is not None
+    assert newest.hosts == ("infn", "slow")
+
+
 def test_a_new_installation_has_a_grace_period_for_its_first_backup() -> None:
     assert problem_messages(infn=report(installed=1)) == []
     assert newest_backup({"infn": report()}) is None
