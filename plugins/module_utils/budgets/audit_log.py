@@ -169,7 +169,8 @@ class AuditLog:
         return [file for file in self._rotated_files() if file.early or file.time > since]
 
     def _rotated_files(self) -> list[Rotated]:
-        named = ((path, _ROTATED.search(path.name)) for path in self._current.parent.glob(f"{self._current.name}-*"))
+        paths = self._current.parent.iterdir()  # glob() would hide an error, and the files' ages would be lost
+        named = ((path, _ROTATED.search(path.name)) for path in paths if path.name.startswith(f"{self._current.name}-"))
         seen, now = (self._ages.seen, self._ages.clock.seconds) if self._ages else ({}, 0.0)
         return sorted(
             Rotated(int(name[2]), bool(name[1]), _size(path), path, seen.get(_name_without_gz(path), now))
@@ -207,6 +208,8 @@ class AuditLog:
                         checked = time.monotonic()
                         if not path.exists():
                             return
+                if plain.tell() != path.stat().st_size:
+                    raise OSError(f"{path} was not read to its end, so the next run compresses it again")
             files.sync(self._unfinished)
             # Preserve the modification time, because searches use it to select files.
             os.utime(self._unfinished, (path.stat().st_mtime,) * 2)

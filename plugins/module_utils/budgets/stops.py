@@ -86,6 +86,8 @@ class Stops:
         default, *deny_rules = (
             self._ask("GET", f"sys/policies/acl/{name}").get("policy", "") for name in ("default", *DENY_POLICIES)
         )
+        if not default:  # this policy always exists, and would be replaced by the deny rules alone
+            raise BackupError("The server did not return the policy default")
         base_policy = strip_deny_rules(default, deny_rules)
         if (wanted := joined(base_policy, *deny_rules) if stop else base_policy) != default.strip():
             self._ask("POST", "sys/policies/acl/default", {"policy": wanted})

@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
+import gzip
 import time
+from unittest import mock
 
 import pytest
 
@@ -10,6 +12,7 @@ from ansible_collections.egi.secrets.plugins.module_utils.budgets import audit_a
 from ansible_collections.egi.secrets.plugins.module_utils.common import json_files
 from ansible_collections.egi.secrets.plugins.module_utils.common.clocks import DAY, HOUR
 from ansible_collections.egi.secrets.plugins.module_utils.programs.backup import audit
+from tests.failing_reads import losses
 from tests.inventories import ROOT
 from tests.unit.module_utils.programs.backup.receiver import BEGIN, GB, MB, YEAR
 
@@ -87,6 +90,34 @@ def test_the_size_limit_applies_after_a_first_run_with_the_clock_ahead(node):
     node.run()
     assert [each.exists() for each in (before, first, second)] == [True, False, True]
     assert json_files.read(node.limits.report_file(audit_log.JOB))["deleted"] == node.clock
+
+
+def test_no_failing_read_destroys_an_audit_file(node, tmp_path):
+    node.run()
+    (node.logs / f"audit.log-20270115-{BEGIN + 1}").write_text("expired")
+    node.run(48)
+    for name in (f"audit.log-20270117-{node.clock}", f"audit.log-early-20270117-{node.clock}", "audit.log"):
+        (node.logs / name).write_text(name)
+    node.clock, node.uptime = node.clock + HOUR, node.uptime + HOUR
+
+    def kept():
+        return {(gzip.decompress if file.suffix == ".gz" else bytes)(file.read_bytes()) for file in node.logs.iterdir()}
+
+    assert losses(node.run, kept, directory=tmp_path, may_raise=OSError) == {}
+    node.run()
+    assert len(kept()) == 3
+
+
+def test_a_log_directory_that_cannot_be_listed_fails_the_job_and_keeps_the_ages(node, monkeypatch):
+    file = node.rotate()
+    node.run(48)
+    with monkeypatch.context() as denied:
+        for name in ("os.listdir", "os.scandir"):
+            denied.setattr(name, mock.Mock(side_effect=PermissionError))
+        with pytest.raises(PermissionError):
+            node.run()
+    node.run(1)
+    assert not file.exists()
 
 
 def test_stored_ages_are_read():
