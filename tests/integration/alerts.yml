@@ -230,6 +230,7 @@ tests:
       - { series: 'secrets_backup_verified_timestamp_seconds{job="secrets-backup", instance="refuses"}', values: -900x30 }
       - { series: 'up{job="secrets-backup", instance="refuses"}', values: 1x30 }
       - { series: 'secrets_backup_newest_damaged{job="secrets-backup", instance="damaged"}', values: 1x30 }
+      - { series: 'secrets_backup_unreadable_files{job="secrets-backup", instance="unreadable"}', values: 3x30 }
       - { series: 'up{job="secrets-backup", instance="off"}', values: 0x30 }
       - { series: 'up{job="secrets-backup", instance="not installed"}', values: 1x30 }
       - { series: 'secrets_backup_newest_copied{job="secrets-backup", instance="s3"}', values: 0x30 }
@@ -242,6 +243,7 @@ tests:
         exp_samples:
           - { labels: '{alertname="SecretsBackupNotStored", instance="refuses"}', value: 1 }
           - { labels: '{alertname="SecretsBackupNotStored", instance="damaged"}', value: 1 }
+          - { labels: '{alertname="SecretsBackupNotStored", instance="unreadable"}', value: 1 }
           - { labels: '{alertname="SecretsBackupNotStored", instance="off"}', value: 1 }
           - { labels: '{alertname="SecretsBackupNotStored", instance="not installed"}', value: 1 }
           - { labels: '{alertname="SecretsBackupNotCopied", instance="s3"}', value: 1 }

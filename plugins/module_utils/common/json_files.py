@@ -11,7 +11,10 @@ from . import files
 
 
 def read(path: Path) -> dict[str, Any]:
-    """Return a file's JSON object. A missing, damaged or unreadable file counts as empty, so that it cannot stop a job."""
+    """Return a file's JSON object. A missing, damaged or unreadable file counts as empty, so that it cannot stop a job.
+
+    If an empty result could delete or overwrite data, use `files.read_json` instead.
+    """
     try:
         return files.read_or_empty(path)
     except OSError:

@@ -17,6 +17,9 @@
 - name: Install the program and its timer
   ansible.builtin.import_tasks: install.yml
 
+- name: Update the hosts that have missed a restore of the cluster
+  ansible.builtin.import_tasks: missed-restore.yml
+
 # The private keys never leave the host. A reinstalled host gets new keys, and the other hosts get its public keys in the same run.
 - name: Create missing SSH and PGP keys
   ansible.builtin.command:

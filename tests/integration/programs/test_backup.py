@@ -256,12 +256,24 @@ def test_truncated_altered_and_old_backups_are_detected(sites: Sites, service: C
     service.client().write("secrets/users/ada", {"password": "another"})
     time.sleep(1)  # backup names have a resolution of one second
     assert sites.send() == ""
+    sites.stored()
     altered = content[:-40] + bytes([content[-40] ^ 1]) + content[-39:]
     for second, wrong in enumerate((content[: len(content) // 2], altered, content)):
         (sites.ifca.settings.storage / storage.name_of("infn", time.time() + 2 + second)).write_bytes(wrong)
+        sites.stored()
     # Both verified backups of this hour are kept, and of failed ones the last two.
     assert [backup.verified for backup in sites.stored()] == [True, True, False, False]
     assert "is old" in sites.stored()[-1].problem
+
+
+@pytest.mark.long
+def test_old_backups_survive_lost_results_and_a_new_pgp_key(sites: Sites) -> None:
+    assert sites.send() == ""
+    (first,) = sites.stored()
+    for day in range(1, 4):
+        shutil.copy(sites.file(first), sites.ifca.settings.storage / storage.name_of("infn", first.received - day * 86400))
+    for host, verified in ((sites.infn, None), (sites.ifca, True)):  # the key of infn cannot decrypt them
+        assert [backup.verified for backup in verify.run(sites.ifca.settings, host.state)] == [*[verified] * 3, True]
 
 
 @pytest.mark.long

@@ -44,10 +44,12 @@ MISSING = Check("BackupMissing", WARNING, SERVICE, pages.BACKUP,
     promql=f"""time() - max(secrets_backup_verified_timestamp_seconds{_ALL_HOSTS_SELECTOR} < time() + {TOLERANCE:g})
     > {MISSED + 1} * max(secrets_backup_interval_seconds{_ALL_HOSTS_SELECTOR})""")
 NOT_STORED = Check("BackupNotStored", WARNING, HOST, pages.BACKUP,
-    f"The newest backup is damaged, or older than {MISSED} times backup_interval and {GRACE / 60:g} min.",
+    f"The newest backup is damaged, or older than {MISSED} times backup_interval and {GRACE / 60:g} min, or the host cannot "
+    "read its backups.",
     "Read `journalctl -u secrets-backup` on this host and on the nodes that send to it. Check its disk space and SSH "
-    "port.", delay="15m",
-    promql=f"""{FOUND} or secrets_backup_newest_damaged{_STORE} == 1 or up{_STORE} unless
+    "port. `egi.secrets.deploy.backup` repairs the owner of the files.", delay="15m",
+    promql=f"""{FOUND} or secrets_backup_newest_damaged{_STORE} == 1
+    or secrets_backup_unreadable_files{_STORE} > 0 or up{_STORE} unless
     time() - secrets_backup_verified_timestamp_seconds{_STORE}
     < {MISSED} * secrets_backup_interval_seconds{_STORE} + {GRACE:g}""")
 NOT_COPIED = Check("BackupNotCopied", WARNING, HOST, pages.BACKUP, "The backups are not copied to S3 or SFTP.",
@@ -89,6 +91,7 @@ def storage(facts: Facts) -> list[Finding]:
     reports = facts.backups
     without = ", ".join(host for host, report in reports.items() if report is None)
     findings = [NOT_STORED.found(f"{without} cannot take or store backups. {_DEPLOY_ADVICE}", without)] if without else []
+    findings += _findings_by_cause(NOT_STORED, facts, lambda _, report: _read_problem(report))
     return findings + _findings_by_cause(
         NOT_STORED, facts, lambda host, own: _storage_problem(host, own, reports, has_leader=facts.has_leader)
     )
@@ -239,6 +242,21 @@ def _storage_problem(host: str, report: BackupReport, reports: Reports, *, has_l
     why = "; ".join(sorted(reasons)) or "no host has tried to send one"
     message = "No verified backup" if age is None else f"No new verified backup for {age / _HOUR:.0f} h"
     return message + " at {}: " + _with_full_stop(why)
+
+
+def _read_problem(report: BackupReport) -> str:
+    """Return which backups or state files a host cannot read, with `{}` for its name; empty if it can read all."""
+    unknown = [backup for backup in report["backups"] if backup["verified"] is None and backup["problem"]]
+    if unknown:
+        problem = f"Backups at {{}} are kept, but cannot be verified: {len(unknown)}, such as {unknown[0]['name']}"
+        reason = unknown[0]["problem"]
+    elif errors := report.get("unreadable"):  # older releases do not report it
+        problem, reason = "The backup job at {} cannot read its state", "; ".join(errors)
+    else:
+        return ""
+    return (
+        f"{problem}: {_with_full_stop(reason)} {_DEPLOY_ADVICE} If that does not help, see docs/backup.md#unreadable-files."
+    )
 
 
 def _copy_problem(report: BackupReport) -> str:

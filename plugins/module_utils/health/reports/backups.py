@@ -66,6 +66,7 @@ class BackupReport(TypedDict):
     backups: list[Backup]
     sent: dict[str, Sent]
     copy_to: NotRequired[str]
+    unreadable: NotRequired[list[str]]
     unreached: NotRequired[dict[str, str]]
     low_room: NotRequired[dict[str, DiskSpace]]
     raft_key_unchanged: NotRequired[float]

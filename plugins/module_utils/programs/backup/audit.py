@@ -11,10 +11,10 @@ import re
 import time
 from collections.abc import Mapping
 from pathlib import Path
-from typing import NamedTuple
+from typing import Any, NamedTuple
 
 from ...backup_base.errors import BackupError
-from ...common import audit_files, json_files
+from ...common import audit_files, files, json_files
 from ...common.clocks import DAY
 
 # The name that logrotate gives a rotated file, without .gz; captures the rotation time.
@@ -72,7 +72,29 @@ def digests(directory: Path, state: Path) -> dict[str, str]:
     return {name: digest for name, (digest, _) in current.items()}
 
 
-def remember(storage: Path, sender: str, sent: Mapping[str, str], days: int, now: Now) -> None:
+def load(storage: Path, sender: str) -> dict[str, Any]:
+    """Return the stored digests of a sender; empty only if there are none yet.
+
+    Raises:
+        DamagedError: the file is damaged.
+        OSError: it cannot be read.
+    """
+    return files.read_json(_record_file(storage, sender), first=dict, last=dict)
+
+
+def sender_key(directory: Path, sender: str) -> str:
+    """Return the SSH key that a playbook has authorised for a sender, in the settings' directory; empty if it is unknown."""
+    try:
+        authorized = (directory / ".ssh/authorized_keys").read_text(errors="replace")
+    except OSError:
+        return ""
+    entry = re.search(rf' receive {re.escape(sender)}"\S* (\S+ \S+)', authorized)
+    return entry[1] if entry else ""
+
+
+def remember(
+    storage: Path, sender: str, sent: Mapping[str, str], days: int, now: Now, *, key: str = ""
+) -> None:
     """Store the digests of a sender's audit files, so that `problems` can compare the latest with the first received.
 
     The first digest of a file is kept for as long as the sender must keep that file.
@@ -83,12 +105,18 @@ def remember(storage: Path, sender: str, sent: Mapping[str, str], days: int, now
         sent: its digests, by file.
         days: how long it keeps the files.
         now: when they were verified.
+        key: see `sender_key`. A new key means that the sender was reinstalled, and may have lost its files with its disk.
 
     Raises:
         BackupError: the sender has too many audit files.
+        DamagedError: the stored digests are damaged. They are not replaced.
+        OSError: they cannot be read or written.
     """
-    path = storage / f"{sender}.audit.json"
-    record = json_files.read(path)
+    record = load(storage, sender)
+    if key and record.get("key") not in (None, "", key):
+        # Files that were missing or altered before the reinstallation are still reported.
+        for name in record["last"].keys() - sent.keys() - set(_altered(record)):
+            record["first"].pop(name, None)
     first = {name: digest for name, digest in sent.items() if digest} | record.get("first", {})
     seen = {name: record.get("seen", {}).get(name, now.elapsed) for name in first}
     gone = [name for name in first if name not in sent]
@@ -97,7 +125,8 @@ def remember(storage: Path, sender: str, sent: Mapping[str, str], days: int, now
         del first[name], seen[name]
     if len({*first, *sent}) > _MAX_FILES:
         raise BackupError(f"{sender} has more than {_MAX_FILES} rotated audit files")
-    json_files.write(path, {"first": first, "last": sent, "seen": seen, "now": now})
+    content = {"first": first, "last": sent, "seen": seen, "now": now, "key": key or record.get("key", "")}
+    json_files.write(_record_file(storage, sender), content)
 
 
 def problems(storage: Path, days: Mapping[str, int]) -> dict[str, dict[str, list[str]]]:
@@ -109,15 +138,11 @@ def problems(storage: Path, days: Mapping[str, int]) -> dict[str, dict[str, list
     """
     by_sender = {}
     for sender, retention_days in days.items():
-        record = json_files.read(storage / f"{sender}.audit.json") or {"first": {}, "last": {}}
+        record: dict[str, Any] = {"first": {}, "last": {}} | json_files.read(_record_file(storage, sender))
         last, seen = record["last"], record.get("seen", {})
         now = Now(*record.get("now", (time.time(), 0)))  # releases up to 1.1.0 wrote neither `now` nor `seen`
         by_sender[sender] = {
-            "altered": [
-                name
-                for name, digest in record["first"].items()
-                if last.get(name) not in (None, "", digest) or last.get(name) == _DAMAGED_DIGEST
-            ],
+            "altered": _altered(record),
             # Subtract a day from the retention period, because this host first sees a file hours after its rotation.
             "missing": [
                 name
@@ -126,6 +151,19 @@ def problems(storage: Path, days: Mapping[str, int]) -> dict[str, dict[str, list
             ],
         }
     return by_sender
+
+
+def _altered(record: Mapping[str, Any]) -> list[str]:
+    last = record["last"]
+    return [
+        name
+        for name, digest in record["first"].items()
+        if last.get(name) not in (None, "", digest) or last.get(name) == _DAMAGED_DIGEST
+    ]
+
+
+def _record_file(storage: Path, sender: str) -> Path:
+    return storage / f"{sender}.audit.json"
 
 
 def _digest(path: Path) -> str:

@@ -9,8 +9,9 @@ from collections.abc import Collection, Mapping
 from dataclasses import asdict, dataclass, field
 from pathlib import Path
 
-from ...common import json_files
+from ...common import files, json_files
 from ...common.clocks import Elapsed
+from ...node.backup_dates import is_future
 
 FILE = "history.json"
 FORMAT = 1
@@ -65,7 +66,7 @@ class History:
 
     @classmethod
     def begin(cls, received: Mapping[str, int], now: float, uptime: float, restored: float) -> History:
-        """Create the initial history of a host. Only this step trusts the backups' dates. Arguments: see `advance`."""
+        """Create the initial history of a host. It trusts the backups' dates. Arguments: see `advance`."""
         before = [name for name, date in received.items() if date < restored]
         return cls(Elapsed(max([now, *received.values()]), uptime), dict(received), {}, restored, before)
 
@@ -87,6 +88,24 @@ class History:
             for name, date in received.items()
         }
 
+    def note_unrecorded(self, received: Mapping[str, int], now: float, uptime: float) -> None:
+        """Add the older backups that the history lacks. Call this before `advance`, and leave out the new backups.
+
+        An operator has copied them here, or they arrived while the history was unreadable. Their dates give their ages.
+        Otherwise they would all count as backups of this hour, of which only one is kept.
+        """
+        unrecorded = {name: date for name, date in received.items() if name not in self.arrived}
+        last = max(received.keys() & self.arrived.keys(), key=lambda name: self.arrived[name], default=None)
+        if last and any(received[last] < date <= now for date in unrecorded.values()):  # the history's clock has paused
+            self.clock = Elapsed(max(self.clock.seconds, self.arrived[last] + now - received[last]), uptime)
+        self.arrived |= {name: self.clock.seconds - max(0, now - date) for name, date in unrecorded.items()}
+        self.before_restore += [name for name, date in unrecorded.items() if date < self.restored]
+
+    def note_missed_restore(self, received: Mapping[str, int], now: float, restored: float) -> None:
+        """Record a restore that this host has missed. Backups may have arrived since then, so their dates decide."""
+        self.restored = restored
+        self.before_restore = [name for name, date in received.items() if date < restored or is_future(date, now)]
+
     def note_raft_key(self, digest: str) -> None:
         """Record the digest of the Raft TLS key in a backup that was just verified. `digest` is empty if it is unknown."""
         first = self.raft_key_seen[0] if digest and digest == self.raft_key else self.clock.seconds
@@ -104,15 +123,29 @@ def raft_key_age(history: History | None, members: Collection[str]) -> float:
     return history.raft_key_seen[1] - history.raft_key_seen[0] if history and len(members) > 1 else 0.0
 
 
-def read(storage: Path) -> History | None:
-    """Return the history in the directory for backups; None if it is missing, damaged, or of a newer format."""
-    content = json_files.read(storage / FILE)
+def load(storage: Path) -> History | None:
+    """Return the history in the directory for backups; None only if there is none yet.
+
+    Raises:
+        DamagedError: it is damaged, or of a newer format.
+        OSError: it cannot be read.
+    """
+    if not (content := files.read_json(storage / FILE, format=int)):
+        return None
+    if content.pop("format") != FORMAT:
+        raise files.DamagedError(f"{storage / FILE} is from a newer release")
     try:
-        if content.pop("format") != FORMAT:
-            return None
         rooms = {sender: SenderSpace(**fields) for sender, fields in content["rooms"].items()}
         return History(**content | {"clock": Elapsed(**content["clock"]), "rooms": rooms})
     except (KeyError, TypeError, AttributeError):
+        raise files.DamagedError(f"{storage / FILE} is damaged") from None
+
+
+def read(storage: Path) -> History | None:
+    """Return the history for a report; None if `load` finds none, or fails."""
+    try:
+        return load(storage)
+    except (OSError, files.DamagedError):
         return None
 
 

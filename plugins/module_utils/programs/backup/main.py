@@ -88,7 +88,7 @@ def work(config: settings.Settings, state: Path) -> int:
         resource.setrlimit(resource.RLIMIT_FSIZE, (disk.f_bavail * disk.f_frsize // 4,) * 2)
         if send.read_unreached(state):  # test again, so that the status stops reporting repaired receivers
             send.reach(config, state)
-        received = storage.stored(config.storage)
+        received = _listed_backups(config)
         requested = _backup_request_time(state)
         due = list(config.receivers) if requested else send.due(config, send.read_sent(state), received, time.time())
         keys = recipients.states(config)
@@ -105,9 +105,20 @@ def work(config: settings.Settings, state: Path) -> int:
         for backup in copies.run(config, backups):
             print(f"{backup.name}: {backup.problem or f'copied to {config.copy_to}'}", flush=True)
             problems.append(backup.problem)
+        unreadable = verify.unreadable_state(config, state)
+        for problem in unreadable:
+            print(problem, flush=True)
         # List the backups again, so that the metrics include the uploads above.
-        metrics.write(config, storage.stored(config.storage), opened.last_rehearsal(state), keys)
-    return 1 if any(problems) else 0
+        metrics.write(config, storage.stored(config.storage), opened.last_rehearsal(state), keys, len(unreadable))
+    return 1 if any(problems) or unreadable else 0
+
+
+def _listed_backups(config: settings.Settings) -> list[storage.Stored]:
+    """Return the received backups, or none if they cannot be listed. This host must still send backups, and report."""
+    try:
+        return storage.stored(config.storage)
+    except OSError:
+        return []
 
 
 def _send(
@@ -144,7 +155,8 @@ def status(config: settings.Settings, state: Path) -> dict[str, Any]:
         "installed": (config.directory / settings.SSH_KEY).stat().st_mtime,
         "interval": config.interval,
         "copy_to": config.copy_to,
-        "backups": [asdict(item) for item in storage.stored(config.storage)],
+        "backups": [asdict(item) for item in _listed_backups(config)],
+        "unreadable": verify.unreadable_state(config, state),
         "sent": {name: asdict(item) for name, item in send.read_sent(state).items()},
         "unreached": send.read_unreached(state),
         "free": disk.f_bavail * disk.f_frsize,

@@ -18,7 +18,11 @@ _FILE = Path("/var/lib/secrets-metrics/backup/backup.prom")  # for the textfile 
 
 
 def write(
-    settings: Settings, backups: Iterable[Stored], rehearsed: Mapping[str, Any] | None, keys: Iterable[OperatorKey]
+    settings: Settings,
+    backups: Iterable[Stored],
+    rehearsed: Mapping[str, Any] | None,
+    keys: Iterable[OperatorKey],
+    unreadable: int,
 ) -> None:
     """Replace the metrics file atomically.
 
@@ -29,6 +33,7 @@ def write(
         backups: the backups on this host, in the order of their arrival.
         rehearsed: the last rehearsal of a restore, as `opened.last_rehearsal` returns it.
         keys: the operators' PGP keys.
+        unreadable: the number of state files that cannot be read.
     """
     backups, now, backup_history = list(backups), time.time(), history.read(settings.storage)
     dated = [backup for backup in backups if not is_future(backup.received, now)]
@@ -44,6 +49,7 @@ def write(
         "ever_verified": int(bool(verified)),
         "ever_rehearsed": int(bool(rehearsed)),
         "newest_damaged": int(checked[-1:] == [False]),
+        "unreadable_files": unreadable + sum(backup.is_unknown for backup in backups),
         "future_dates": len(backups) - len(dated),
         "room_low": len(history.senders_low_on_space(backup_history, settings.audit_days)),
         "raft_key_unchanged_seconds": round(history.raft_key_age(backup_history, settings.audit_days)),

@@ -23,7 +23,6 @@ from . import retention, storage
 from .storage import Stored
 
 _CHUNK = 1 << 20
-_MAX_UNVERIFIED_BACKUPS = 2  # per sender
 _STORE = re.compile(r"store (\d{1,15}) ([0-9a-f]{64})")
 
 
@@ -91,8 +90,8 @@ def refusal(settings: Settings, backups: Sequence[Stored], sender: str, size: in
         spare: bytes that backups may still take on the filesystem.
     """
     own = [backup for backup in backups if backup.sender == sender]
-    if sum(backup.verified is None for backup in own) >= _MAX_UNVERIFIED_BACKUPS:
-        return f"{_MAX_UNVERIFIED_BACKUPS} backups of {sender} are waiting for verification"
+    if sum(backup.is_new for backup in own) >= storage.MAX_WAITING:
+        return f"{storage.MAX_WAITING} backups of {sender} are waiting for verification"
     used = sum(backup.size for backup in own)
     if used + size > settings.limit:
         return (

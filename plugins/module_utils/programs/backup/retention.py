@@ -119,6 +119,9 @@ def _free_space(settings: Settings, history: History, space: SenderSpace, own: S
         failed = [backup for backup in own if backup.verified is False and backup.size]
         decision.emptied += failed
         space.used -= sum(backup.size for backup in failed)
+    # Backups without a result count towards the sender's limit, but no verified backup is pruned to make up for them.
+    unverified = sum(backup.size for backup in own if backup.verified is None)
+    space.used -= unverified
     # Only a new backup renews the pruning allowance (`credit`). So if the next backup would not fit, ignore the allowance.
     stuck = space.used + newest > space.size and own[0].sender in settings.audit_days
     if not verified or space.used <= target:
@@ -132,6 +135,7 @@ def _free_space(settings: Settings, history: History, space: SenderSpace, own: S
             space.used -= backup.size
         if space.used <= target:
             space.credit = 0
+    space.used += unverified
 
 
 def _select_backups_to_prune(

@@ -4,15 +4,17 @@ from __future__ import annotations
 
 import datetime as dt
 import os
+from collections import Counter
 from collections.abc import Iterable
 from contextlib import suppress
 from dataclasses import asdict, dataclass, replace
 from pathlib import Path
 
-from ...common import json_files
+from ...common import files, json_files
 from . import history
 
 SUFFIX = ".backup"
+MAX_WAITING = 2  # new backups of one sender that may wait for their verification
 _RESERVED_FRACTION = 0.1  # part of the filesystem that is left free
 _TIME_FORMAT = "%Y%m%dT%H%M%SZ"
 
@@ -27,7 +29,7 @@ class Stored:
         received: when it arrived, by this host's clock, in seconds since the epoch.
         size: in bytes.
         verified: None before the verification, then whether it succeeded.
-        problem: why it failed, or why it was not copied.
+        problem: why it failed, why its result is unknown, or why it was not copied.
         taken: time of the snapshot by the cluster's clock, in seconds since the epoch.
         index: last Raft entry in it.
         seal: identifies the keys that open it, for the comparison with the last rehearsal.
@@ -45,6 +47,16 @@ class Stored:
     seal: str = ""
     copied_to: str = ""
 
+    @property
+    def is_new(self) -> bool:
+        """Whether it waits for its first verification."""
+        return self.verified is None and not self.problem
+
+    @property
+    def is_unknown(self) -> bool:
+        """Whether this host cannot read it, or has lost its result. It may be a good backup, so it is never deleted."""
+        return self.verified is None and bool(self.problem)
+
 
 def name_of(sender: str, now: float) -> str:
     """Return the name of the file of a backup that is received now."""
@@ -52,20 +64,53 @@ def name_of(sender: str, now: float) -> str:
 
 
 def stored(storage: Path) -> list[Stored]:
-    """Return all received backups in the order of their arrival, even if a wrong clock has dated them differently."""
+    """Return all received backups in the order of their arrival, even if a wrong clock has dated them differently.
+
+    Raises:
+        OSError: the directory cannot be listed.
+    """
     backups = []
-    for path in sorted(storage.glob(f"*{SUFFIX}")):
+    for path in sorted(path for path in storage.iterdir() if path.suffix == SUFFIX):  # glob() would hide an error
         time, _, sender = path.name.removesuffix(SUFFIX).partition("-")
         try:
             received = int(dt.datetime.strptime(time, _TIME_FORMAT).replace(tzinfo=dt.UTC).timestamp())
         except ValueError:  # this program did not create the file
             continue
-        backup = Stored(path.name, sender, received, path.stat().st_size)
-        with suppress(TypeError):  # another release has written the record
-            backup = replace(backup, **json_files.read(_record_file(storage, backup)))
+        backup = Stored(path.name, sender, received, 0)
+        try:
+            backup = replace(backup, size=path.stat().st_size)
+            backup = _with_result(storage, backup)
+        except FileNotFoundError:  # it was pruned just now
+            continue
+        except OSError as error:
+            backup = replace(backup, problem=str(error))
         backups.append(backup)
+    # A sender cannot store more than MAX_WAITING new backups. So these are older ones, whose results were lost.
+    waiting = Counter(backup.sender for backup in backups if backup.is_new)
+    for position, backup in enumerate(backups):
+        if backup.is_new and waiting[backup.sender] > MAX_WAITING:
+            backups[position] = replace(backup, problem="Its verification result is missing")
     record = history.read(storage)
     return sorted(backups, key=lambda item: record.arrived.get(item.name, float("inf"))) if record else backups
+
+
+def is_readable(storage: Path, backup: Stored) -> bool:
+    """Return whether this user can open a backup, and its verification result if it has one."""
+    try:
+        _with_result(storage, backup)
+    except OSError:
+        return False
+    return True
+
+
+def _with_result(storage: Path, backup: Stored) -> Stored:
+    """Return a backup with its verification result. Raise OSError if either cannot be opened."""
+    try:
+        backup = replace(backup, **files.read_json(_record_file(storage, backup)))
+    except (files.DamagedError, TypeError):  # TypeError: another release has written the record
+        backup = replace(backup, problem="Its verification result is damaged")
+    with (storage / backup.name).open("rb"):
+        return backup
 
 
 def record(storage: Path, backup: Stored) -> None:
