@@ -30,6 +30,7 @@ from ..common import files
 MANYLINUX = ("manylinux2014_x86_64", "manylinux_2_17_x86_64")
 DOWNLOAD_TIMEOUT = 600  # seconds
 _CHUNK = 1 << 20  # bytes
+_ARMORED_BLOCK_RE = re.compile(rb"(?ms)^-----BEGIN PGP .*?^-----END PGP [^\n]*")
 _ELF_MACHINE_TYPES = {3: "i686", 21: "ppc64le", 22: "s390x", 40: "armv7l", 62: "x86_64", 183: "aarch64", 243: "riscv64"}
 
 
@@ -216,7 +217,8 @@ def _verify_signature(release: Release, signature: Signature, artefact: Path, sc
             f"vault_server_signing_key_file ({signature.key_file.absolute()}) does not exist. Save the publisher's public "
             "key there."
         )
-    status = gpg_verify(signature.key_file, detached, signed, scratch)
+    with keyring(signature.key_file.read_bytes(), str(signature.key_file)) as publisher:
+        status = publisher.verify(detached, signed)
     if signature.of_url and not _contains_checksum(signed, release.sha256):
         raise ReleaseError(
             f"{signature.of_url} is signed, but does not list sha256 {release.sha256}. Nothing was installed."
@@ -225,20 +227,17 @@ def _verify_signature(release: Release, signature: Signature, artefact: Path, sc
 
 
 def _check_signers(signature: Signature | None, signers_file: Path) -> str:
-    """Raise ReleaseError if a signing key is revoked. Return a warning if one has expired.
+    """Raise ReleaseError if a signing key is revoked. Return a warning if one has expired, or is not in the key file.
 
-    `gpg --verify` succeeds in both cases, and reports only the expiry of a key that is also revoked. So this reads the key
+    `gpg --verify` succeeds for revoked and expired keys, and reports only the expiry if both apply. So this reads the key
     file, which also works for a cached release. Caches of release 1.3.0 and earlier do not list the signers.
     """
     if not (signature and signature.key_file.is_file() and signers_file.exists()):
         return ""
     signers = signers_file.read_text(encoding="ascii").split()
-    with tempfile.TemporaryDirectory() as home:
-        command = ["gpg", "--homedir", home, "--batch", "--no-autostart", "--with-colons", "--show-keys"]
-        done = subprocess.run(command, input=signature.key_file.read_bytes(), capture_output=True, timeout=60, check=True)
-    # doc/DETAILS of GnuPG: field 2 of a key is its validity, and field 10 of the next `fpr` record is its fingerprint.
-    records = [line.decode().split(":") for line in done.stdout.splitlines() if line.startswith((b"pub:", b"sub:", b"fpr:"))]
-    by_validity = {key[1]: after[9] for key, after in pairwise(records) if after[0] == "fpr" and after[9] in signers}
+    with keyring(signature.key_file.read_bytes(), str(signature.key_file)) as publisher:
+        validities = publisher.validities()
+    by_validity = {validities.get(signer): signer for signer in signers}
     if "r" in by_validity:
         raise ReleaseError(
             f"The key {by_validity['r']} that made the signature {signature.url} is revoked. Nothing was installed. Get a "
@@ -250,32 +249,70 @@ def _check_signers(signature: Signature | None, signers_file: Path) -> str:
             f"The key {by_validity['e']} that made the signature {signature.url} has expired. The release is accepted, "
             f"because it has the pinned checksum. Save the publisher's current key as {signature.key_file}."
         )
+    if None in by_validity:
+        return (
+            f"{signature.key_file} does not contain the key {by_validity[None]} that made the signature {signature.url}. "
+            "The cached release is accepted, because it has the pinned checksum, but a new download would be refused. "
+            "Add the publisher's current copy of that key to the file."
+        )
     return ""
 
 
-def gpg_verify(key_file: Path, detached: Path, signed: Path, scratch: Path) -> str:
-    """Verify a signature against `key_file` only, ignoring the operator's keyring. Return gpg's status lines."""
-    home, keyring = scratch / "gnupg", scratch / "publisher.gpg"
-    home.mkdir(mode=0o700)
-    gpg = ["gpg", "--homedir", str(home), "--batch", "--no-autostart", "--status-fd", "1"]
-    verify = [*gpg, "--no-default-keyring", "--keyring", str(keyring), "--trust-model", "always", "--verify"]
-    commands = [[*verify, str(detached), str(signed)]]
-    if key_file.read_bytes().startswith(b"-----BEGIN PGP"):
-        commands.insert(0, [*gpg, "--output", str(keyring), "--dearmor", str(key_file)])
-    else:
-        shutil.copyfile(key_file, keyring)
-    try:
-        for command in commands:
-            done = subprocess.run(command, capture_output=True, text=True, timeout=60, check=False)
-            if done.returncode != 0:
-                raise ReleaseError(
-                    f"The signature is not valid. Nothing was installed. Output of gpg: {done.stderr.strip()[-600:]}"
-                )
-    except FileNotFoundError as error:
-        raise ReleaseError(
-            "gpg is not installed on this controller. Install gnupg to verify the signature of the release."
-        ) from error
-    return done.stdout
+@dataclass(frozen=True)
+class Keyring:
+    """A GnuPG home that has only the publisher's keys, and none of the operator's."""
+
+    home: str
+
+    def gpg(self, *arguments: str | Path, stdin: bytes = b"") -> subprocess.CompletedProcess[bytes]:
+        """Run gpg, which may fail. Raise ReleaseError if it is not installed."""
+        options = ["--homedir", self.home, "--batch", "--no-autostart", "--trust-model", "always"]
+        try:
+            return subprocess.run(["gpg", *options, *arguments], input=stdin, capture_output=True, timeout=60, check=False)
+        except FileNotFoundError as error:
+            raise ReleaseError(
+                "gpg is not installed on this controller. Install gnupg to verify the signature of the release."
+            ) from error
+
+    def validities(self) -> dict[str, str]:
+        """Return fingerprint → validity of each key and subkey: `r` if it is revoked, and `e` if it has expired."""
+        lines = self.gpg("--with-colons", "--list-keys").stdout.splitlines()
+        # doc/DETAILS of GnuPG: field 2 of a key is its validity, and field 10 of the next `fpr` record is its fingerprint.
+        records = [line.decode().split(":") for line in lines if line.startswith((b"pub:", b"sub:", b"fpr:"))]
+        return {after[9]: key[1] for key, after in pairwise(records) if after[0] == "fpr"}
+
+    def verify(self, detached: Path, signed: Path) -> str:
+        """Verify a signature, and return gpg's status lines. Raise ReleaseError if it is not valid."""
+        done = self.gpg("--status-fd", "1", "--verify", detached, signed)
+        if done.returncode != 0:
+            output = done.stderr.decode(errors="replace").strip()[-600:]
+            raise ReleaseError(f"The signature is not valid. Nothing was installed. Output of gpg: {output}")
+        return done.stdout.decode(errors="replace")
+
+
+@contextlib.contextmanager
+def keyring(keys: bytes, origin: str) -> Iterator[Keyring]:
+    """Import keys and revocation certificates into a temporary keyring.
+
+    Args:
+        keys: content of a key file, binary or ASCII-armored.
+        origin: its path or URL, for messages.
+
+    Raises:
+        ReleaseError: it contains no key.
+    """
+    with tempfile.TemporaryDirectory() as home:
+        imported = Keyring(home)
+        imported.gpg("--import", stdin=keys)
+        # gpg applies a revocation certificate only if it gets that certificate alone, and already has the key.
+        for block in _ARMORED_BLOCK_RE.findall(keys):
+            imported.gpg("--import", stdin=block)
+        if not imported.validities():
+            raise ReleaseError(
+                f"{origin} contains no OpenPGP public key. Nothing was installed. Check that it is the publisher's key, "
+                "and not a web page."
+            )
+        yield imported
 
 
 def _contains_checksum(checksums: Path, sha256: str) -> bool:

@@ -11,7 +11,7 @@ from dataclasses import dataclass, replace
 from pathlib import Path
 
 from ..common import files
-from .releases import Release, ReleaseError, download, gpg_verify, private_directory
+from .releases import Release, ReleaseError, download, keyring, private_directory
 
 
 @dataclass(frozen=True)
@@ -65,7 +65,8 @@ def _download_verified_checksums(folder: str, key_url: str, fingerprint: str) ->
         scratch = Path(directory)
         checksums = download(f"{folder}/checksums.txt", scratch / "checksums")
         signature = download(f"{folder}/checksums.txt.gpgsig", scratch / "signature")
-        status = gpg_verify(download(key_url, scratch / "key"), signature, checksums, scratch)
+        with keyring(download(key_url, scratch / "key").read_bytes(), key_url) as publisher:
+            status = publisher.verify(signature, checksums)
         # The VALIDSIG line ends with the primary key's fingerprint (see GnuPG's doc/DETAILS). gpg prints it even for a
         # revoked or expired key, so check for those separately.
         valid = re.search(rf"(?m)^\[GNUPG:\] VALIDSIG .* {fingerprint}$", status)

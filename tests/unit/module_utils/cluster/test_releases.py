@@ -228,6 +228,48 @@ def test_a_revoked_signing_key_is_refused(tmp_path: Path, keyring: PgpHome, life
     assert list((tmp_path / "empty").rglob("bao")) == []
 
 
+@pytest.mark.parametrize("layout", ["{key}{revocation}", "{revocation}{key}"])
+def test_a_revocation_certificate_in_the_key_file_is_applied(tmp_path: Path, keyring: PgpHome, layout: str) -> None:
+    release = signed_in_2020(tmp_path, keyring, "never", subkey=True)
+    obtain(release, tmp_path / "filled")
+    revocation = next(keyring.path.glob("openpgp-revocs.d/*")).read_text().partition("\n:")[2]
+    key_file = release.signature.key_file
+    key_file.write_text(layout.format(key=key_file.read_text(), revocation=revocation))
+
+    for cache in ("empty", "filled"):
+        with pytest.raises(ReleaseError, match="is revoked"):
+            obtain(release, tmp_path / cache)
+
+
+def test_another_key_in_the_key_file_gives_a_warning_only_for_a_cached_release(tmp_path, keyring, publisher) -> None:
+    release = signed_in_2020(tmp_path, keyring, "never")
+    obtain(release, tmp_path / "filled")
+    publisher.export(release.signature.key_file)
+
+    assert f"does not contain the key {keyring.fingerprints()[0]}" in obtain(release, tmp_path / "filled").warning
+    with pytest.raises(ReleaseError, match="The signature is not valid"):
+        obtain(release, tmp_path / "empty")
+
+
+@pytest.mark.parametrize("content", ["<!DOCTYPE html><title>Not found</title>", ""])
+def test_a_key_file_without_a_key_is_named(tmp_path: Path, keyring: PgpHome, content: str) -> None:
+    release = signed_in_2020(tmp_path, keyring, "never")
+    obtain(release, tmp_path / "filled")
+    release.signature.key_file.write_text(content)
+
+    for cache in ("empty", "filled"):
+        with pytest.raises(ReleaseError, match=r"publisher\.asc contains no OpenPGP public key"):
+            obtain(release, tmp_path / cache)
+
+
+@pytest.mark.parametrize("before", ["\n", "The key of our publisher:\n\n"])
+def test_a_key_file_may_have_text_before_the_key(tmp_path: Path, keyring: PgpHome, before: str) -> None:
+    release = signed_in_2020(tmp_path, keyring, "never")
+    release.signature.key_file.write_text(before + release.signature.key_file.read_text())
+
+    assert obtain(release, tmp_path / "cache").warning == ""
+
+
 def test_an_expired_signing_key_gives_a_warning_also_from_the_cache(tmp_path: Path, keyring: PgpHome) -> None:
     release = signed_in_2020(tmp_path, keyring, "1y", subkey=True)
 

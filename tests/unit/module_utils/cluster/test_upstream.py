@@ -54,3 +54,8 @@ def test_a_changed_file_is_refused(obtain, tmp_path, file, message):
 def test_an_older_release_is_not_mistaken_for_a_newer_one(obtain, tmp_path):
     (tmp_path / "mirror/v2.7.2").rename(tmp_path / "mirror/v2.7.3")
     assert "does not list openbao_2.7.3_linux_amd64.tar.gz" in obtain(version="2.7.3").refused()
+
+
+def test_a_key_url_that_returns_a_web_page_is_named(obtain, tmp_path):
+    (tmp_path / "mirror/key.asc").write_text("<html>Moved</html>")
+    assert "mirror/key.asc contains no OpenPGP public key" in obtain().refused()
