@@ -80,3 +80,17 @@
           ansible.builtin.import_role:
             name: vault_cluster
             tasks_from: unlock
+
+- name: Update the version in the alert about new releases
+  hosts: "{{ lookup('egi.secrets.hosts', 'monitoring') }}"
+  strategy: linear
+  gather_facts: false
+  become: true
+  tasks:
+    - name: Give the monitoring host the version that all servers run
+      ansible.builtin.include_role:
+        name: monitoring_server
+        tasks_from: update-version
+      when:
+        - hostvars[groups['vault'][0]].rolling_restart_health.leader is defined  # the play above has verified the cluster
+        - hostvars[groups['vault'][0]].vault_newest_release_url | default('', true) | length > 0

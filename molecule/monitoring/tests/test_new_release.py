@@ -8,6 +8,7 @@ import time
 import pytest
 
 from shared.lab import Lab, wait_for
+from shared.upgrades import OLD
 
 FOLDER, PORT = "/srv/releases", 8099
 SERVE = f"systemd-run --unit releases python3 -m http.server --bind 127.0.0.1 --directory {FOLDER} {PORT}"
@@ -17,7 +18,7 @@ ASK_OFTEN = (
 
 
 @pytest.mark.long
-def test_the_alert_for_a_newer_release_stays_while_the_release_list_is_missing(lab: Lab, service, undo) -> None:
+def test_the_alert_for_a_newer_release_stays_until_the_upgrade(lab: Lab, service, undo) -> None:
     version = lab.api(lab.active(), "GET", "sys/health").body["version"]
 
     def publish(tag: str) -> None:
@@ -34,11 +35,12 @@ def test_the_alert_for_a_newer_release_stays_while_the_release_list_is_missing(l
 
         wait_for(lambda: sent() == set(alerts), 240, f"the alerts {alerts}")
 
-    publish(f"v{version}1")
+    url = {"vault_newest_release_url": f"http://127.0.0.1:{PORT}/latest"}
+    publish(f"v{version}")
     lab.ssh("monitor", SERVE)
     undo.callback(lab.ssh, "monitor", "systemctl stop releases")
     undo.callback(service.play, "deploy/monitoring.yml", "--limit", "monitor")
-    service.play("deploy/monitoring.yml", "--limit", "monitor", vault_newest_release_url=f"http://127.0.0.1:{PORT}/latest")
+    service.play("deploy/monitoring.yml", "--limit", "monitor", vault_version=OLD, **url)  # as before an upgrade
     lab.ssh("monitor", ASK_OFTEN)
     expect("SecretsReleaseBehind")
 
@@ -46,4 +48,7 @@ def test_the_alert_for_a_newer_release_stays_while_the_release_list_is_missing(l
     expect("SecretsReleaseBehind", "SecretsReleaseUnknown")
 
     publish(f"v{version}")
+    expect("SecretsReleaseBehind")
+
+    service.play("operate/upgrade_cluster.yml", **url)
     expect()

@@ -39,9 +39,7 @@
 - name: Write the configuration of the blackbox exporter, Prometheus and Alertmanager
   egi.secrets.host_files:
     files:
-      - path: /etc/prometheus/blackbox.yml
-        content: "{{ lookup('ansible.builtin.template', 'blackbox.yml.j2') }}"
-        validate: [[prometheus-blackbox-exporter, --config.check, "--config.file=%s"]]
+      - "{{ __monitoring_server_blackbox_file }}"
       - path: /etc/prometheus/prometheus.yml
         content: "{{ lookup('ansible.builtin.template', 'prometheus.yml.j2') }}"
         validate: [[promtool, check, config, --syntax-only, "%s"]]

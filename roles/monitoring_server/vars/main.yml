@@ -6,3 +6,11 @@ __monitoring_server_service_files:
 
 __monitoring_server_ca: >-
   {{ lookup('egi.secrets.pem', hostvars[groups['vault'][0]].vault_cluster_ca_file, variable='vault_cluster_ca_file') }}
+
+__monitoring_server_blackbox_file:
+  path: /etc/prometheus/blackbox.yml
+  content: "{{ lookup('ansible.builtin.template', 'blackbox.yml.j2') }}"
+  validate: [[prometheus-blackbox-exporter, --config.check, "--config.file=%s"]]
+__monitoring_server_version_advice: >-
+  The servers are not affected. If you have changed vault_version, run egi.secrets.deploy.monitoring when this host works again.
+  Until then, the alert SecretsReleaseBehind can fire.

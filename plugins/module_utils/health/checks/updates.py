@@ -25,7 +25,8 @@ OVERDUE = Check("UpdatesOverdue", WARNING, HOST, pages.UPDATE,
 # Use only probes with HTTP 200, because the exporter reports no version mismatch when the request fails.
 RELEASE_BEHIND = Check("ReleaseBehind", WARNING, SERVICE, pages.UPGRADE,
     "vault_version is not the newest release. OpenBao fixes security bugs only in its newest release.",
-    "Set `vault_version`, and run `egi.secrets.operate.upgrade_cluster`. Then run `egi.secrets.deploy.monitoring`.",
+    "Set `vault_version`, and run `egi.secrets.operate.upgrade_cluster`. If the servers already run the newest release, "
+    "run `egi.secrets.deploy.monitoring`.",
     why_not_local=ELSEWHERE,
     promql='last_over_time((probe_failed_due_to_regex{job="secrets-release"}'
     ' and probe_http_status_code{job="secrets-release"} == 200)[1d:1m]) == 1')
