@@ -90,9 +90,13 @@ def subject_of(server: Server, user: str, patterns: Sequence[str]) -> str:
         listed = f"several users: {', '.join(sorted(matches))}" if matches else "nobody who has logged in"
         raise UserError(f"person is {text!r}, which is {listed}. Write the whole subject. Nothing was changed.")
     subject = matches.pop()
-    # Use the capitalisation that the server has stored: aliases are case-insensitive, but folder names are not.
-    names = _subjects(entities_of(server, subject).values(), logins(server))
-    spellings = sorted(each for each in names if each.lower() == subject.lower())
+    # Use the capitalisation that the server has stored: aliases can be case-insensitive, but folder names are not.
+    spellings = _spellings(subject, entities_of(server, subject).values(), logins(server))
+    if not spellings and (others := _spellings(subject, all_entities(server).values(), logins(server))):
+        raise UserError(
+            f"Nobody has logged in as {subject!r}, and the server distinguishes upper and lower case. If you mean the user "
+            f"with another spelling, use {' or '.join(f'-e person={each}' for each in others)}. Nothing was changed."
+        )
     subject = spellings[0] if spellings and subject not in spellings else subject
     if not _SUBJECT.fullmatch(subject) or not (spellings or any(fnmatch.fnmatchcase(subject, each) for each in patterns)):
         raise UserError(
@@ -100,6 +104,10 @@ def subject_of(server: Server, user: str, patterns: Sequence[str]) -> str:
             "egi.secrets.operate.ask_audit or egi.secrets.operate.show_usage. Nothing was changed."
         )
     return subject
+
+
+def _spellings(subject: str, entities: Iterable[Entity], accessors: Mapping[str, str]) -> list[str]:
+    return sorted(each for each in _subjects(entities, accessors) if each.lower() == subject.lower())
 
 
 def _subjects(entities: Iterable[Entity], accessors: Mapping[str, str]) -> set[str]:
