@@ -103,6 +103,13 @@ test-image: $(CACHE)/packages
 test-on-hosts: $(HOSTS_NEED) test-image  ## deploy the service on containers and fail it over: the Molecule scenario `short`; needs sudo
 	@MAKEFLAGS= .ci/stories short
 
+.PHONY: test-server
+# Only from the command line, because other programs also set variables with these names.
+option = $(if $(filter command line,$(origin $1)),--$2="$$$1")
+test-server: $(VENV)/ready | require-server  ## test a server release, without root: VERSION=2.7.3, VERSION=newest or BINARY=path/to/bao
+	@PYTHONPATH=collections python -m tests.server \
+	  $(call option,VERSION,version) $(call option,BINARY,binary) $(call option,VARS,vars) $(call option,SUBJECTS,subjects)
+
 .PHONY: mutations
 mutations: export VAULT_TEST_BINARY := $(CACHE)/openbao/bao
 mutations: export REQUIRE_PROGRAMS := 1

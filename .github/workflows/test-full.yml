@@ -1,5 +1,5 @@
 # Runs `make test-full` once a week. Each of its parts is a job, because a job may last only six hours. The Makefile lists the
-# parts, and ci.yml explains the container.
+# parts, and ci.yml explains the container. Another job tests the newest release of OpenBao.
 name: Full tests
 on:
   schedule:
@@ -45,3 +45,9 @@ jobs:
       - run: make test-part PART=${{ matrix.part }}
         env:
           KILLS_SINGLE: all  # see molecule/every-kill/molecule.yml
+  newest-server:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 45
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1  # v7.0.1
+      - run: make test-server VERSION=newest

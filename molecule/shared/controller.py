@@ -16,6 +16,7 @@ import yaml
 
 from shared import mirror
 from shared.lab import ANSI, PROJECT, Lab, Run
+from tests.server.versions import TESTED
 
 DEPRECATED = "[DEPRECATION WARNING]"
 SSH_CONFIG = """\
@@ -111,10 +112,10 @@ class Controller:
             shutil.copy(file, self.service / "tls")
         shutil.copytree(self.lab.state / "pgp", self.service / "pgp", dirs_exist_ok=True)
         self.variables = yaml.safe_load((self.service / "inventory/group_vars/all.yml").read_text())
-        version, newest = self.variables["vault_version"], self.home / "newest.json"
-        newest.write_text(f'{{"tag_name": "v{version}"}}')
-        self.set(vault_newest_release_url=newest.as_uri())
-        upstream = mirror.publish(self.home / "mirror", version, PROJECT / ".cache/openbao/bao")
+        newest = self.home / "newest.json"
+        newest.write_text(f'{{"tag_name": "v{TESTED}"}}')
+        self.set(vault_version=TESTED, vault_newest_release_url=newest.as_uri())
+        upstream = mirror.publish(self.home / "mirror", TESTED, PROJECT / ".cache/openbao/bao")
         (self.service / "inventory/mirror.yml").write_text(yaml.safe_dump({"all": {"vars": upstream}}))
 
     def jump(self, node: str, over: str) -> None:

@@ -6,8 +6,9 @@ import json
 import re
 
 from shared.lab import Lab, Run
+from tests.server.versions import TESTED
 
-OLD, NEW = "2.7.1", "2.7.2"
+OLD, NEW = "2.7.1", TESTED
 PLAYBOOK = "operate/upgrade_cluster.yml"
 CHANGE_OF_CONFIGURATION = "vault_server_log_level=debug"  # needs a restart
 

@@ -98,6 +98,8 @@ def test_no_unencrypted_private_key_is_in_git() -> None:
     assert [name for name, text in texts.items() if "PRIVATE KEY" in text and text.startswith("-----BEGIN")] == []
 
 
-def test_the_lab_does_not_contact_github() -> None:
-    variables = inventory("lab").variables("vault-iisas")
-    assert (variables["vault_server_source"], variables["vault_newest_release_url"]) == ("pypi", "")
+@pytest.mark.parametrize(("chosen", "source"), [("", "pypi"), ("upstream", "upstream")])
+def test_the_lab_contacts_github_only_on_request(monkeypatch: pytest.MonkeyPatch, chosen: str, source: str) -> None:
+    monkeypatch.setenv("LAB_SOURCE", chosen)
+    variables, render = inventory("lab").variables("vault-iisas"), inventory("lab").templar("vault-iisas").template
+    assert (render(variables["vault_server_source"]), variables["vault_newest_release_url"]) == (source, "")

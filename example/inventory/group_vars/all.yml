@@ -1,7 +1,7 @@
 # This file has all variables that you must set. The others have defaults, which docs/variables.md lists.
 service_zone: example.org
 ansible_host: "{{ vault_node_fqdn }}"  # set your SSH user in ~/.ssh/config; that user needs sudo
-vault_version: 2.7.2  # version of OpenBao
+vault_version: 2.7.3  # version of OpenBao
 vault_server_source: upstream  # OpenBao's official release, whose signature is verified
 vault_newest_release_url: https://api.github.com/repos/openbao/openbao/releases/latest  # enables the alert about new releases
 

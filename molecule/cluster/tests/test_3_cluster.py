@@ -9,6 +9,7 @@ from collections.abc import Iterator
 import pytest
 
 from shared.lab import Lab, wait_for
+from tests.server.versions import OPEN_STANDBYS
 
 FOLDER = "story"
 
@@ -122,37 +123,42 @@ def test_a_node_connects_to_the_cluster_port_of_members_only(lab: Lab, node: str
         assert [lab.ssh(node, reach.format(controller, port)).strip() for port in ports] == ["closed", "open"]
 
 
-# Status of requests without a login, by the node's role. A standby accepts some of them (docs/security.md).
+# Status of requests without a login. The standbys of old releases accept some of them (docs/security.md).
 WITHOUT_LOGIN = {
-    "active": {("GET", "attempt"): {405}, ("PUT", "attempt"): {405}, ("DELETE", "attempt"): {405},
+    "closed": {("GET", "attempt"): {405}, ("PUT", "attempt"): {405}, ("DELETE", "attempt"): {405},
                ("GET", "init"): {405}, ("PUT", "init"): {405}, ("DELETE", "init"): {405}},
-    "standby": {("GET", "attempt"): {200}, ("PUT", "attempt"): {200}, ("DELETE", "attempt"): {204},
-                ("GET", "init"): {200}, ("PUT", "init"): {400, 500}, ("DELETE", "init"): {204}},
+    "open": {("GET", "attempt"): {200}, ("PUT", "attempt"): {200}, ("DELETE", "attempt"): {204},
+             ("GET", "init"): {200}, ("PUT", "init"): {400, 500}, ("DELETE", "init"): {204}},
 }  # fmt: skip
 PATHS = {"attempt": "sys/generate-root/attempt", "init": "sys/rekey/init"}
 
 
+def is_open(lab: Lab, node: str) -> bool:
+    active = lab.active()
+    return node != active and OPEN_STANDBYS.affects(lab.api(active, "GET", "sys/health").body["version"])
+
+
 @pytest.mark.parametrize("node", Lab.nodes)
 def test_unauthenticated_requests_get_the_documented_status(lab: Lab, node: str) -> None:
-    role = "active" if node == lab.active() else "standby"
+    state = "open" if is_open(lab, node) else "closed"
     found = {
         (method, name): lab.api(node, method, path, {}).status
         for name, path in PATHS.items()
         for method in ("GET", "PUT", "DELETE")
     }
-    wrong = {request: status for request, status in found.items() if status not in WITHOUT_LOGIN[role][request]}
-    assert wrong == {}, (role, wrong)
+    wrong = {request: status for request, status in found.items() if status not in WITHOUT_LOGIN[state][request]}
+    assert wrong == {}, (state, wrong)
     assert lab.api(node, "GET", "sys/metrics").status in (400, 403)
     assert lab.api(node, "PUT", "sys/rotate/root/init", {"secret_shares": 1, "secret_threshold": 1}).status in (400, 403)
 
 
 @pytest.mark.parametrize("node", Lab.nodes)
 def test_unauthenticated_root_token_generation_yields_no_token(lab: Lab, token: str, node: str) -> None:
-    """Anybody can start root token generation on a standby, but completing it requires enough valid shares."""
-    if node == lab.active():
-        return  # the active node refuses such requests
+    """Even where anybody can start root token generation, completing it requires enough valid shares."""
     started = lab.api(node, "PUT", PATHS["attempt"], {})
-    assert started.status == 200
+    assert started.status == (200 if is_open(lab, node) else 405)
+    if started.status != 200:
+        return
     other = lab.api(node, "PUT", "sys/generate-root/update", {"nonce": "of another attempt", "key": "00" * 33})
     assert other.status == 400  # the nonce check keeps an operator's share out of somebody else's attempt
     for _ in range(3):

@@ -15,8 +15,16 @@ from shared.lab import Lab, Run, leaks
 
 GENERATE, DISCARD = "operate/generate_root.yml", "operate/discard_root.yml"
 FOR_ALICE = ("-e", "operator=alice")
-ATTEMPT, UPDATE = "sys/generate-root/attempt", "sys/generate-root/update"
+ATTEMPT = "sys/generate-root/attempt"
 RECORD = "/etc/openbao/root-attempt.json"
+ON_SOCKET = """
+import http.client, socket, sys
+connection = http.client.HTTPConnection("localhost")
+connection.sock = socket.socket(socket.AF_UNIX)
+connection.sock.connect("/run/openbao/openbao.sock")
+connection.request(*sys.argv[1:])
+sys.stdout.buffer.write(connection.getresponse().read())
+"""
 
 
 def together(lab: Lab, *names: str) -> str:
@@ -24,20 +32,19 @@ def together(lab: Lab, *names: str) -> str:
     return json.dumps({"vault_cluster_gnupg_homes": [str(lab.state / "gpg" / name) for name in names]})
 
 
-def standby(lab: Lab) -> str:
-    active = lab.active()
-    return next(node for node in lab.nodes if node != active)
+def attempt(lab: Lab, method: str, **body: str) -> dict[str, Any]:
+    """Send a request without a playbook. It uses the active node's socket, where all releases accept it."""
+    return json.loads(
+        lab.ssh(lab.active(), f"python3 - {method} /v1/{ATTEMPT} '{json.dumps(body)}'", stdin=ON_SOCKET) or "{}"
+    )
 
 
 def unknown_attempt(lab: Lab) -> str:
-    """Start root token generation as an outsider: on a standby, with no login and another PGP key. Return the nonce."""
-    node = standby(lab)
+    """Start root token generation as an outsider, with no login and another PGP key. Return the nonce."""
     carols = subprocess.run(["gpg", "--dearmor"], input=(lab.state / "pgp/carol.asc").read_bytes(),
                             capture_output=True, check=True).stdout  # fmt: skip
-    lab.api(node, "DELETE", ATTEMPT)
-    began = lab.api(node, "PUT", ATTEMPT, {"pgp_key": base64.b64encode(carols).decode()})
-    assert began.status == 200
-    return str(began.body["nonce"])
+    attempt(lab, "DELETE")
+    return str(attempt(lab, "PUT", pgp_key=base64.b64encode(carols).decode())["nonce"])
 
 
 def token_file(lab: Lab) -> Path:
@@ -152,14 +159,14 @@ def test_an_unknown_operator_is_refused(lab: Lab) -> None:
     run = lab.run(GENERATE, "-e", "operator=mallory", operator="bob")
     assert run.returncode != 0
     assert "who is not in vault_cluster_operators" in run.text
-    assert not lab.api(standby(lab), "GET", ATTEMPT).body["started"]
+    assert not attempt(lab, "GET")["started"]
 
 
 def test_without_pipelining_no_share_is_sent(lab: Lab, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("ANSIBLE_KEEP_REMOTE_FILES", "1")
     run = lab.run(GENERATE, *FOR_ALICE, operator="bob")
     assert "without SSH pipelining" in run.text
-    assert lab.api(standby(lab), "GET", ATTEMPT).body["progress"] == 0
+    assert attempt(lab, "GET")["progress"] == 0
     monkeypatch.delenv("ANSIBLE_KEEP_REMOTE_FILES")
     lab.play(DISCARD, operator="bob")  # cancelling an attempt needs no key
 

@@ -23,6 +23,7 @@ from typing import Any
 import pytest
 
 from ansible_collections.egi.secrets.plugins.module_utils.client.transport import Secret
+from ansible_collections.egi.secrets.plugins.module_utils.common import http_client
 from ansible_collections.egi.secrets.plugins.module_utils.errors import CeremonyError, SecretsError
 from ansible_collections.egi.secrets.plugins.module_utils.health.checks.keys import root_token_findings
 from ansible_collections.egi.secrets.plugins.module_utils.keys import root_shares
@@ -36,6 +37,7 @@ from tests.integration.plugins import REPOSITORY, Result, run_plugin
 from tests.integration.servers import Authority, Cluster, Server
 from tests.messages import Mentions
 from tests.pgp_homes import PgpHome
+from tests.server.versions import OPEN_STANDBYS
 
 pytestmark = pytest.mark.long
 
@@ -172,6 +174,12 @@ class Turns:
         connection.close()
         return response.status, json.loads(text) if text else {}
 
+    def stranger(self, method: str, path: str, body: dict[str, str] | None = None) -> tuple[int, Any]:
+        """Send a request without a playbook. It uses the active node's socket, where all releases accept it."""
+        connection = http_client.UnixConnection(self.active.socket, 10)
+        with http_client.request(connection, method, http_client.api_path(path), body) as response:
+            return response.status, json.loads(response.read() or "{}")
+
     def root_tokens(self, token: str) -> list[dict[str, Any]]:
         deadline = time.monotonic() + 60  # there is no response during an election
         status: int = 0
@@ -286,11 +294,11 @@ def test_the_token_is_stored_only_encrypted(turns: Turns) -> None:
 
 
 def unknown_attempt(turns: Turns) -> str:
-    """Start an attempt on a standby, which needs no login, for the PGP key of somebody else."""
+    """Start an attempt for the PGP key of somebody else."""
     home = turns.ceremony.people["carol"]
     key = base64.b64encode(home.gpg("--export")).decode()
-    turns.network(turns.standby, "DELETE", ATTEMPT)
-    status, response = turns.network(turns.standby, "PUT", ATTEMPT, {"pgp_key": key})
+    turns.stranger("DELETE", ATTEMPT)
+    status, response = turns.stranger("PUT", ATTEMPT, {"pgp_key": key})
     assert status == 200
     return str(response["nonce"])
 
@@ -300,7 +308,7 @@ def test_an_unknown_attempt_is_cancelled_and_reported(turns: Turns) -> None:
     result = turns.turn("bob")
     assert any("UNKNOWN" in message and nonce in message for message in result["messages"])
     assert root_record.parse(turns.record).given == (2,)  # type: ignore[union-attr]
-    status, _ = turns.network(turns.standby, "PUT", UPDATE, {"nonce": nonce, "key": "00" * 33})
+    status, _ = turns.stranger("PUT", UPDATE, {"nonce": nonce, "key": "00" * 33})
     assert status == 400
 
 
@@ -319,12 +327,12 @@ def test_an_unknown_attempt_between_two_runs_gets_no_share(turns: Turns) -> None
 
 def test_an_unknown_attempt_is_replaced_even_if_it_uses_the_recipients_pgp_key(turns: Turns) -> None:
     """Anybody can start an attempt with the recipient's public key, so the fingerprint does not prove who started it."""
-    turns.network(turns.standby, "DELETE", ATTEMPT)
+    turns.stranger("DELETE", ATTEMPT)
     key = base64.b64encode(turns.ceremony.people["alice"].gpg("--export")).decode()
-    _, response = turns.network(turns.standby, "PUT", ATTEMPT, {"pgp_key": key})
+    _, response = turns.stranger("PUT", ATTEMPT, {"pgp_key": key})
     result = turns.turn("bob")
     assert any(response["nonce"] in message for message in result["messages"])
-    _, attempt = turns.network(turns.standby, "GET", ATTEMPT)
+    _, attempt = turns.stranger("GET", ATTEMPT)
     assert attempt["nonce"] == json.loads(turns.record)["nonce"] != response["nonce"]
     assert attempt["progress"] == 1
 
@@ -333,7 +341,7 @@ def test_a_wrong_share_only_restarts_the_attempt(turns: Turns) -> None:
     turns.turn("bob")
     nonce = json.loads(turns.record)["nonce"]
     share = turns.ceremony.wrong_share.reveal()
-    status, response = turns.network(turns.standby, "PUT", UPDATE, {"nonce": nonce, "key": share})
+    status, response = turns.stranger("PUT", UPDATE, {"nonce": nonce, "key": share})
     assert status == 400 and "aborted" in str(response)
     result = turns.turn("alice", "bob")
     assert any("has 0 shares, but playbooks submitted 1" in message for message in result["messages"])
@@ -346,7 +354,7 @@ def test_a_token_is_generated_although_a_wrong_share_was_submitted_first(turns: 
     turns.turn()
     nonce = json.loads(turns.record)["nonce"]
     share = turns.ceremony.wrong_share.reveal()
-    assert turns.network(turns.standby, "PUT", UPDATE, {"nonce": nonce, "key": share})[0] == 200
+    assert turns.stranger("PUT", UPDATE, {"nonce": nonce, "key": share})[0] == 200
     result = turns.turn("bob", "alice")
     assert any("has 1 share, but playbooks submitted 0" in message for message in result["messages"])
     assert result["complete"]
@@ -438,7 +446,7 @@ def test_discard_root_can_be_retried_after_any_interruption(turns: Turns, genera
         killed = interrupted(turns.discard_root, changes, logouts=True)
         if killed:
             turns.discard_root()
-        assert not turns.network(turns.standby, "GET", ATTEMPT)[1]["started"], changes
+        assert not turns.stranger("GET", ATTEMPT)[1]["started"], changes
         if not has_token:  # only a root token can revoke the token whose response was lost
             assert turns.record, changes
             turns.generate_root()
@@ -615,7 +623,7 @@ def test_playbook_submits_shares_without_printing_them(turns: Turns, tmp_path: P
         return result.stdout + result.stderr
 
     assert "No secret was sent" in " ".join(play(ANSIBLE_KEEP_REMOTE_FILES="1").split())
-    assert turns.network(turns.standby, "GET", ATTEMPT)[1]["progress"] == 0
+    assert turns.stranger("GET", ATTEMPT)[1]["progress"] == 0
     output = play()
     assert "complete: True" in output, output[-3000:]
     shares = [turns.ceremony.clear_share(number).reveal() for number in (1, 2, 3)]
@@ -641,8 +649,8 @@ ENDPOINTS = [
 ]
 
 
-def test_only_standbys_accept_unauthenticated_generate_root_requests(turns: Turns) -> None:
-    """Active and sealed nodes refuse all of these requests. A standby accepts some of them, which is harmless."""
+def test_unauthenticated_key_requests_are_refused_except_by_standbys_of_old_releases(turns: Turns) -> None:
+    version = turns.network(turns.active, "GET", "sys/health")[1]["version"]
     found = {turns.network(turns.active, method, f"sys/{path}", {})[0] for method, path in ENDPOINTS}
     assert found == {405}
     accepted = {
@@ -650,9 +658,11 @@ def test_only_standbys_accept_unauthenticated_generate_root_requests(turns: Turn
         for endpoint in ENDPOINTS
         if turns.network(turns.standby, endpoint[0], f"sys/{endpoint[1]}", {})[0] in (200, 204)
     }
-    assert accepted == {
-        (method, path) for method in ("GET", "DELETE") for path in ("generate-root/attempt", "rekey/init")
-    } | {("PUT", "generate-root/attempt")}
+    exposed = {
+        *itertools.product(("GET", "DELETE"), ("generate-root/attempt", "rekey/init")),
+        ("PUT", "generate-root/attempt"),
+    }
+    assert accepted == (exposed if OPEN_STANDBYS.affects(version) else set())
     sealed = turns.standby
     sealed.restart()
     deadline = time.monotonic() + 60

@@ -16,8 +16,9 @@ from ansible_collections.egi.secrets.plugins.module_utils.users import blocks
 from tests.integration.checkin import checkin
 from tests.integration.configured import Configured
 from tests.integration.plugins import REPOSITORY
-from tests.integration.servers import LOOPBACK, Authority, Cluster, free_ports
+from tests.integration.servers import LOOPBACK, Authority, Cluster, free_ports, server_binary
 from tests.inventories import Inventory
+from tests.server.versions import CASE_INSENSITIVE_ALIASES, version_of
 
 pytestmark = pytest.mark.long
 
@@ -103,11 +104,16 @@ def test_no_subject_opens_the_folder_of_another(other, person):
         other.login(person).read(path)
 
 
-def test_subjects_that_differ_only_in_case_share_a_folder_as_the_manual_warns(other):
+def test_subjects_that_differ_only_in_case_share_a_folder_only_if_they_are_one_user(other):
     first, second = ADA.replace("a", "c"), ADA.replace("a", "C")
     path = f"secrets/users/{other.subject(first)}/one"
     other.login(first).write(path, {"a": "1"})
-    assert other.login(second).read(path) == {"a": "1"}
+    entities = {other.login(each).read("auth/token/lookup-self")["entity_id"] for each in (first, second)}
+    if CASE_INSENSITIVE_ALIASES.affects(version_of(server_binary())) or len(entities) == 1:
+        assert other.login(second).read(path) == {"a": "1"}
+    else:
+        with pytest.raises(RefusedError, match="HTTP 403"):
+            other.login(second).read(path)
     assert "differ only in upper and lower case" in PAGE
 
 

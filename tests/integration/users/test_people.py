@@ -15,7 +15,9 @@ from ansible_collections.egi.secrets.plugins.module_utils.users import blocks, f
 from tests.integration import test_access
 from tests.integration.configured import OPERATOR
 from tests.integration.plugins import run_plugin
+from tests.integration.servers import server_binary
 from tests.integration.test_access import MEMBER, VO, Service, play, service
+from tests.server.versions import CASE_INSENSITIVE_ALIASES, version_of
 
 __all__ = ["service"]
 SHARED = f"secrets/vos/{VO}/shared"
@@ -186,7 +188,7 @@ def test_an_interrupted_block_grants_no_access_and_the_next_run_completes_it(ser
 def test_a_user_is_found_by_what_ask_audit_prints(person, service):
     token = person.use("jwt")[0]
     entity = service.server.client(token).read("auth/token/lookup-self")["entity_id"]
-    for printed in (f"{person.subject[:8]}…", f"entity {entity}", person.subject.upper(), f" {person.subject}\n"):
+    for printed in (f"{person.subject[:8]}…", f"entity {entity}", f" {person.subject}\n"):
         assert person.change("blocked", person=printed, check_mode=True)["subject"] == person.subject
     assert person.works(token), "check mode"
 
@@ -205,6 +207,34 @@ def test_a_user_is_found_by_what_ask_audit_prints(person, service):
 )
 def test_invalid_requests_are_refused(service, state, name, expected):
     assert expected in run(service, "person", person=name, state=state, subjects=["*@egi.eu"]).refused()
+
+
+def test_another_spelling_blocks_the_user_or_names_them(person):
+    token = person.use("jwt")[0]
+
+    result = person.change("blocked", person=person.subject.upper())
+
+    if CASE_INSENSITIVE_ALIASES.affects(version_of(server_binary())) or not result.failed:
+        assert (result.succeeded()["subject"], person.works(token)) == (person.subject, False)
+    else:
+        assert f"-e person={person.subject}" in result.refused()
+
+
+@pytest.mark.parametrize("state", ["blocked", "unblocked", "removed"])
+def test_another_spelling_is_named_if_aliases_are_case_sensitive(person, monkeypatch, state):
+    write = Server.write
+
+    def case_sensitive(self, path, body):
+        response = write(self, path, body)
+        names = [each["name"] for each in (response.get("data") or {}).get("aliases") or ()]
+        return {} if "alias_name" in body and body["alias_name"] not in names else response
+
+    token = person.use("jwt")[0]
+    monkeypatch.setattr(Server, "write", case_sensitive)
+    typed = person.subject.upper().replace("@EGI.EU", "@egi.eu")
+
+    assert f"-e person={person.subject}. Nothing was changed" in person.change(state, person=typed).refused()
+    assert person.works(token)
 
 
 def test_a_subject_that_nobody_has_used_is_blocked_with_a_warning(person):
