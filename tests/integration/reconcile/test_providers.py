@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 from dataclasses import dataclass
 from typing import Any
 
@@ -13,6 +12,7 @@ from ansible.template import trust_as_template
 from ansible_collections.egi.secrets.plugins.module_utils.errors import RefusedError
 from ansible_collections.egi.secrets.plugins.module_utils.reconcile import settings
 from ansible_collections.egi.secrets.plugins.module_utils.users import blocks
+from shared.manual import Page
 from tests.integration.checkin import checkin
 from tests.integration.configured import Configured
 from tests.integration.plugins import REPOSITORY
@@ -22,8 +22,8 @@ from tests.server.versions import CASE_INSENSITIVE_ALIASES, version_of
 
 pytestmark = pytest.mark.long
 
-PAGE = (REPOSITORY / "docs/other-providers.md").read_text()
-SETTINGS = dict(zip(("keycloak", "iam", "voperson"), re.findall(r"```yaml\n(.*?)```", PAGE, re.DOTALL), strict=True))
+PAGE = Page("docs/other-providers.md")
+SETTINGS = dict(zip(("keycloak", "iam", "voperson"), PAGE.blocks("yaml"), strict=True))
 ALICE, ADA, BEN = (f"{digit * 8}-7d1e-4c55-8a0b-3f9e6c2d4b71" for digit in "1ab")
 CLIENT = "secrets-cli"
 
@@ -114,7 +114,7 @@ def test_subjects_that_differ_only_in_case_share_a_folder_only_if_they_are_one_u
     else:
         with pytest.raises(RefusedError, match="HTTP 403"):
             other.login(second).read(path)
-    assert "differ only in upper and lower case" in PAGE
+    assert "differ only in upper and lower case" in PAGE.text
 
 
 @pytest.mark.parametrize(
