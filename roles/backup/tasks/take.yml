@@ -26,7 +26,8 @@
   delay: 0
   vars:
     __backup_waiting: >-
-      {{ (backup_status.stdout | default('{}', true) | from_json).backups | default([]) | selectattr('verified', 'none') }}
+      {{ (backup_status.stdout | default('{}', true) | from_json).backups | default([]) | selectattr('verified', 'none')
+         | rejectattr('problem') }}
 
 - name: Find the newest verified backup
   ansible.builtin.set_fact:
