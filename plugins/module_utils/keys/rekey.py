@@ -38,7 +38,7 @@ from .unseal import MISSING_KEY_HINT, OperatorShares
 PLAYBOOK = "egi.secrets.operate.rekey"
 Step = Literal["begin", "give", "verify", "close"]
 
-_KEYS_MATCH_MESSAGE = "The keys match the inventory."
+_KEYS_MATCH_MESSAGE = "The keys match the inventory. To replace the shares anyway, add -e vault_cluster_rekey_anew=true."
 
 
 class UnsafeLeaderError(CeremonyError):

@@ -42,17 +42,5 @@
     __backup_sent: "{{ (hostvars[__backup_sender].backup_status.stdout | default('{}', true) | from_json).sent | default({}) }}"
     __backup_not_received: "WARNING: not all hosts have received it. {{ backup_problem }}"
     __backup_used: "{{ hostvars[__backup_sender].__backup_deployed.stdout | from_json }}"
-    # A revocation must not fail because of a missing key file.
-    __backup_declared_keys: >-
-      {{ query('ansible.builtin.file', *(hostvars[__backup_sender].vault_cluster_operators | default([]) | map(attribute='pgp_key_file')),
-               errors='ignore') }}
-    __backup_former: >-
-      {{ __backup_used.operator_names | default([]) | zip(__backup_used.operators) | rejectattr(1, 'in', __backup_declared_keys)
-         | map('first') }}
-    __backup_outdated: >-
-      WARNING: the backup recipients on {{ __backup_sender }} are outdated. This backup can be decrypted with a PGP key of
-      {{ __backup_former | join(' and ') }} that is no longer in the inventory.
-      {{ 'This run updates the recipients next. Afterwards,' if __site_checked | default(false)
-         else 'Run egi.secrets.deploy.backup. Then' }}
-      run egi.secrets.operate.take_backup.
+    __backup_source: "{{ __backup_sender }}"
   run_once: true

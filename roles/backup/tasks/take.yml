@@ -1,5 +1,9 @@
 # Takes a backup now, in a play with all hosts that store backups. With backup_take_new false, it only looks for the newest one.
 # Sets backup_taken, a verified backup as `secrets-backup status` lists it, or else {} and backup_problem.
+- name: Compare the recipients with the inventory
+  ansible.builtin.import_tasks: check-recipients.yml
+  when: __backup_take_new and __backup_sender is not defined  # take-where-possible.yml has the warning in its result
+
 - name: Take a backup, and send it to the other hosts
   ansible.builtin.shell: |
     date +%s

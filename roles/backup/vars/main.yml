@@ -47,3 +47,18 @@ __backup_member: "{{ inventory_hostname in groups['vault'] }}"
 __backup_binary: >-
   {{ __backup_profile.paths.install_dir ~ '/current/' ~ __backup_profile.binary if __backup_member
      else __backup_library ~ '/' ~ __backup_profile.binary }}
+
+# The warning about outdated recipients. It needs __backup_source, the host that takes a backup, and its settings in __backup_used.
+# A revocation must not fail because of a missing key file.
+__backup_declared_keys: >-
+  {{ query('ansible.builtin.file', *(hostvars[__backup_source].vault_cluster_operators | default([]) | map(attribute='pgp_key_file')),
+           errors='ignore') }}
+__backup_former: >-
+  {{ __backup_used.operator_names | default([]) | zip(__backup_used.operators) | rejectattr(1, 'in', __backup_declared_keys)
+     | map('first') }}
+__backup_outdated: >-
+  WARNING: the backup recipients on {{ __backup_source }} are outdated. This backup can be decrypted with a PGP key of
+  {{ __backup_former | join(' and ') }} that is no longer in the inventory.
+  {{ 'This run updates the recipients next. Afterwards,' if __site_checked | default(false)
+     else 'Run egi.secrets.deploy.backup. Then' }}
+  run egi.secrets.operate.take_backup.

@@ -534,7 +534,8 @@ def test_cancelling_a_rekey_with_an_unknown_outcome_keeps_the_valid_keys(tmp_pat
     abandoned = model.newest().pending
     model.leader = "n2"
     messages = model.run("b", PEOPLE, 2)
-    assert "The old shares are valid. The keys match the inventory." in messages
+    assert "The old shares are valid. The keys match the inventory." in " ".join(messages)
+    assert "-e vault_cluster_rekey_anew=true" in " ".join(messages)
     final = model.newest()
     assert (final.bundle_id, final.pending) == (OLD.bundle_id, None)
     assert not model.attempts.get("n2")
