@@ -28,8 +28,8 @@ FAILED_LOGINS = 50  # alert threshold, per ten minutes
 # mtail's counter does not exist before the first line.
 FAILS = Check("AuditFails", CRITICAL, HOST, pages.FULL_DISK,
     f"The audit log cannot be written, or the active node has written nothing for {MAX_AUDIT_SILENCE:g} s.",
-    "Free disk space for the audit log, or correct its permissions with `egi.secrets.site`. Then run `systemctl reload "
-    "openbao` on the node.", delay="2m",
+    "Free disk space for the audit log, or correct its owner. Then run `systemctl reload openbao` on the node. If the file "
+    "still does not grow, make the node step down as in the runbook.", delay="2m",
     promql=f"""increase(vault_audit_log_request_failure[1m]) > 0
         unless increase(vault_audit_log_request_failure[1m]) < increase(vault_audit_log_request_count[1m]) / 4
     or increase(vault_audit_log_response_failure[1m]) > 0
@@ -81,8 +81,11 @@ def _audit_findings(name: str, state: NodeState, *, has_checkers: bool) -> list[
         if not audit:
             messages.append(f"The audit file {path} of the active node {name} does not exist.")
         elif audit.get("open") is False:
-            text = f"The audit file {path} on {name} was replaced, and the server still writes to the old one."
-            messages.append(f"{text} Reload it (systemctl reload on that host).")
+            # A reload reopens only the audit devices that worked when the node became active.
+            messages.append(
+                f"The audit file {path} on {name} was replaced, or the server could not open it. Check its owner, and "
+                f"reload the server. If the file still does not grow, make {name} step down: see {pages.FULL_DISK}."
+            )
         elif has_checkers and (age := state["time"] - audit["modified"]) > MAX_AUDIT_SILENCE:
             messages.append(f"The active node {name} has written nothing to {path} for {age:.0f} s.")
     return [FAILS.found(message, name) for message in messages]

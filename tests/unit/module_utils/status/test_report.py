@@ -422,6 +422,7 @@ def test_lagging_and_non_voting_nodes_are_reported() -> None:
     [
         (None, "The audit file /log of the active node vault-iisas does not exist"),
         ({"modified": NOW, "open": False}, "The audit file /log on vault-iisas was replaced"),
+        ({"modified": NOW, "open": False}, "make vault-iisas step down"),
         ({"modified": NOW - 600, "open": True}, "has written nothing to /log for 600 s"),
     ],
 )
