@@ -22,6 +22,10 @@ class ActionModule(Operation):
         If a node has just restarted or joined, first update the stored list of nodes that missed an encryption key rotation.
         """
         apis, hosts, restarted = arguments.connection(options), self.hosts(options["members"]), options["restarted"]
+        if options["anonymous"]:
+            missed = key_rotation.standbys_without_key(apis)
+            problems = {name: str(takeover.Standby(name, missed_rotation=True).obstacle) for name in missed}
+            return {"changed": False, "problems": problems, "missed_rotation": missed, "repairs": missed}
         leader, _ = active_node(apis)
         with session.as_operator(options, leader) as server:
             changed = bool(restarted) and restarted in standbys.read_record(server).nodes

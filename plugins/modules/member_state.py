@@ -9,7 +9,7 @@ from pathlib import Path
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ansible_collections.egi.secrets.plugins.module_utils.node import member_state, version
+from ansible_collections.egi.secrets.plugins.module_utils.node import member_state, takeover_record, version
 
 DOCUMENTATION = r"""
 ---
@@ -49,6 +49,12 @@ RETURN = r"""
 server: {description: "Health, seal, leader, autopilot's gauges, applied index.", type: dict, returned: always}
 bundle: {description: Content of the copy. Empty if there is none., type: str, returned: always}
 settled: {description: Whether the node is settled., type: bool, returned: always}
+missed_rotation:
+  description: The members that have missed a rotation of the encryption key, as this node knew up to a minute ago.
+  type: list
+  elements: str
+  returned: always
+  version_added: 1.5.0
 root:
   description: The record of generate_root, the attempt in progress, and the node's time.
   type: dict
@@ -87,6 +93,7 @@ def main() -> None:
         server=state.server,
         bundle=bundle,
         settled=state.settled,
+        missed_rotation=sorted(takeover_record.local_copy().missed),
         waited=round(state.waited, 2),
         root=member_state.root_attempt(socket, options["attempt_path"], options["root_record"]),
     )

@@ -13,6 +13,13 @@ description:
   - An unsealed standby cannot take over from the active node if it has missed a rotation of the encryption key, if one of
     its audit devices differs from that of the active node, or if it is far behind in Raft.
 options:
+  anonymous:
+    description:
+      - Do not log in, and find only the standbys that report a missing encryption key. They do so after an election.
+      - Waits up to a minute for standbys that are catching up. O(restarted) and O(joined) are ignored.
+    type: bool
+    default: false
+    version_added: 1.5.0
   restarted:
     description:
       - Raft node id of a node that you have just restarted. The cluster then no longer records that it missed a rotation.

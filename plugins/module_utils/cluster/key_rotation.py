@@ -21,6 +21,8 @@ from .health import AUTOPILOT, AutopilotState
 _REPLICATION_TIMEOUT = 20.0
 # By this index, Raft has removed the start of its log: it takes a snapshot every 8192 entries, and keeps about 10,000.
 _COMPACTED_INDEX = 20_000
+_CATCH_UP_TIMEOUT = 60.0  # seconds for a standby that was just unsealed
+_KEY_POLL = 12.0  # seconds; a standby looks for an offered key every ten seconds
 _PAUSE = 0.2
 
 
@@ -66,6 +68,24 @@ def record_new_member(server: Server, leader: Api, name: str, *, check_mode: boo
     if at_risk and not check_mode:
         _record(server, [name], now)
     return at_risk
+
+
+def standbys_without_key(apis: list[Api]) -> list[str]:
+    """Return the standbys that cannot follow the active node, because they lack the encryption key. Needs no login.
+
+    A standby that was just unsealed reports this only when it has received the last election, so wait until it catches up.
+    """
+    states = observe_nodes(apis)
+    names = [state.name for state in states if state.role == "standby"]
+    index = max(applied_indexes(apis, [state for state in states if state.role == "active"]).values(), default=0)
+    wait = Wait(_CATCH_UP_TIMEOUT, stuck_timeout=_KEY_POLL)
+    while True:
+        indexes, missing = applied_indexes(apis, states), standbys.without_key(apis, names)
+        behind = [name for name in names if name not in missing and indexes.get(name, 0) < index]
+        waiting = ", ".join([*behind, *missing])
+        if not waiting or wait.is_over(f"Not up to date with the active node: {waiting}.", possible=bool(behind)):
+            return missing
+        time.sleep(_PAUSE)
 
 
 def _absent_members(server: Server, apis: list[Api]) -> tuple[int, list[str]]:

@@ -6,14 +6,19 @@ Playbooks and all nodes write it, always with check-and-set.
 from __future__ import annotations
 
 import json
+import time
 from collections.abc import Mapping
 from dataclasses import asdict, dataclass, field, replace
+from pathlib import Path
 from typing import Any
 
+from ..common import files
 from .takeover import Standby
 
 KEY = "takeover/standbys"
 PATH = f"operations/data/{KEY}"
+COPY = Path("/var/lib/secrets-users-path/takeover.json")  # on each node; programs/users_path/standby.py writes it
+COPY_VALID = 900  # maximum age of that copy in seconds; the job runs every minute
 AUDIT_VALID = 600.0  # seconds for which a standby's report of a changed audit device is valid
 
 
@@ -101,3 +106,12 @@ class Record:
         changed = self.changed_audit.get(node)
         device = changed.device if changed and abs(now - changed.time) < AUDIT_VALID else ""
         return Standby(node, missed_rotation=node in self.missed, changed_audit=device)
+
+
+def local_copy() -> Record:
+    """Return this node's copy of the record, for messages only: it is empty if the copy is unreadable or outdated."""
+    try:
+        copy = files.read_json(COPY, record=str, time=(int, float))
+    except (OSError, files.DamagedError):
+        return Record()
+    return Record.from_text(copy["record"]) if copy and abs(time.time() - copy["time"]) < COPY_VALID else Record()

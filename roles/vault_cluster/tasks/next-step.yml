@@ -1,5 +1,19 @@
 ---
-# The last task of each run of the first key ceremony.
+# The last tasks of a deployment or an unseal.
+- name: Report the nodes that have missed a rotation of the encryption key
+  egi.secrets.show:
+    msg: >-
+      RESTART NEEDED: {{ __vault_cluster_missed | join(', ') }}. A node that has missed a rotation of the encryption key cannot become
+      active. When all nodes are unsealed, restart it with egi.secrets.operate.upgrade_cluster.
+  vars:
+    __vault_cluster_missed: >-
+      {{ hostvars[__vault_cluster_leader].vault_cluster_member.missed_rotation | default([])
+         | reject('in', __vault_cluster_absent + [hostvars[__vault_cluster_leader].vault_node_id]) }}
+  run_once: true
+  when:
+    - __vault_cluster_leader | length > 0
+    - __vault_cluster_missed | length > 0
+
 - name: Print the next step for each operator
   egi.secrets.next_step:
     nodes: "{{ vault_cluster_unseal.nodes | default([]) }}"

@@ -29,11 +29,21 @@
   run_once: true
   when: __vault_cluster_messages | length > 0
 
+- name: Find the standbys that cannot become healthy without a restart
+  egi.secrets.takeover:
+    anonymous: true
+  run_once: true
+  register: __vault_cluster_takeover
+  when:
+    - __vault_cluster_shares_complete
+    - not __vault_cluster_was_settled
+
 # Autopilot makes a new member a voter when it has been healthy for ten seconds.
 - name: Wait until every member is a healthy voter
   ansible.builtin.include_tasks: read-member-state.yml
   vars:
-    vault_cluster_settle_timeout: "{{ __vault_cluster_voter_wait | int }}"
+    __vault_cluster_without_key: "{{ __vault_cluster_takeover.missed_rotation }}"
+    vault_cluster_settle_timeout: "{{ 0 if vault_node_id in __vault_cluster_without_key else __vault_cluster_voter_wait | int }}"
   when:
     - __vault_cluster_shares_complete
     - not __vault_cluster_was_settled

@@ -52,7 +52,7 @@ NOT_INSTALLED = Check("NotInstalled", CRITICAL, SERVICE, pages.INSTALL, "No node
 TWO_CLUSTERS = Check("TwoClusters", CRITICAL, SERVICE, pages.RECOVER, "The nodes are not in the same cluster.",
     "Do not unseal any node. Use the runbook to find out which nodes have the old data, and stop their servers.",
     delay="5m", alert_name="SecretsMembersWrong", why_not_local=COMPARISON, promql="count(vault_core_active == 1) > 1")
-UNREACHABLE = Check("HostUnreachable", CRITICAL, HOST, pages.INDEX, "The host, or its node exporter, does not respond.",
+UNREACHABLE = Check("HostUnreachable", CRITICAL, HOST, pages.SITE_DOWN, "The host, or its node exporter, does not respond.",
     "Start the host or repair its network. If it has rebooted, run `egi.secrets.operate.unseal`.",
     delay="2m", why_not_local=SILENCE, promql='up{job="secrets"} == 0')
 # The next two alerts use the server's live metrics instead of the periodic health check, so that a short restart does not
@@ -208,7 +208,10 @@ def _down_findings(down: Sequence[NodeStatus], members: int) -> Iterator[Finding
 def _down_message(node: NodeStatus) -> str:
     advice = "Check that its host is running. Then unseal it with egi.secrets.operate.unseal."
     if node.api_role:
-        advice = f"Its API responds: it is {node.api_role}. Repair SSH. On a slow link, add -e ansible_ssh_timeout=20."
+        advice = (
+            f"Its API responds: it is {node.api_role}. Repair SSH or the host. "
+            "On a slow link, add -e ansible_ssh_timeout=20."
+        )
     return {
         "unreachable": f"{node.node} cannot be reached by SSH{f' ({node.why})' if node.why else ''}. {advice}",
         "failed": f"The state of {node.node} could not be read: {node.why or 'no reason given'}. If this is about sudo, add "

@@ -4,9 +4,10 @@ from __future__ import annotations
 
 from typing import TypedDict
 
+from ...node.takeover_record import COPY, COPY_VALID
 from ..model import Source
 
-FRESH = 900  # maximum age of a copy in seconds; the job runs every minute
+FRESH = COPY_VALID
 
 
 class TakeoverReport(TypedDict):
@@ -16,4 +17,4 @@ class TakeoverReport(TypedDict):
     time: float
 
 
-SOURCE = Source("takeover", "cat /var/lib/secrets-users-path/takeover.json", TakeoverReport)
+SOURCE = Source("takeover", f"cat {COPY}", TakeoverReport)

@@ -21,9 +21,8 @@ from ...backup_base.api import Api
 from ...backup_base.errors import BackupError
 from ...common import files
 from ...node import missing_key, settings
-from ...node.takeover_record import PATH, ChangedAudit, Position, Record
+from ...node.takeover_record import COPY, PATH, ChangedAudit, Position, Record
 
-REPORT = Path("/var/lib/secrets-users-path/takeover.json")
 # The systemd unit copies the server's configuration here at each start, so the mtime identifies the start (node/state.py).
 _STARTUP_CONFIG_COPIES = (Path("/run/openbao-started/openbao.hcl"), Path("/run/vault-started/vault.hcl"))
 
@@ -47,7 +46,7 @@ class _Report:
     time: float = 0.0
 
 
-def update(api: Api, file: Path = REPORT, started: Path | None = None) -> None:
+def update(api: Api, file: Path = COPY, started: Path | None = None) -> None:
     """Update the takeover record and the local report. After an outage or a write conflict, the next run retries.
 
     Args:
