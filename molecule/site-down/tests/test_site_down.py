@@ -1,9 +1,13 @@
 """The runbook "A site is down". The tests run in order, and each one continues from the state of the one before."""
 
 import json
+import os
 import ssl
+import subprocess
+import sys
 import time
 from dataclasses import dataclass, field
+from pathlib import Path
 from secrets import token_hex
 
 import pytest
@@ -12,11 +16,13 @@ from shared import backups
 from shared.checkin import Checkin
 from shared.elections import make_active
 from shared.faults import SEALED, SITES, Faults
-from shared.lab import Lab, leaks, wait_for
+from shared.lab import PROJECT, VAULT_PASSWORD, Lab, leaks, wait_for
+from shared.manual import Page
 
 NODE, OTHERS = "vault-ifca", ("vault-iisas", "vault-infn")
 NAME = "vault.services.lab.test"
 KEY_OFFER = 120  # seconds for which the server offers a new encryption key to its standbys
+OPERATORS = Page("docs/runbooks/operators.md")
 # What a node stores about the other members.
 PEERS = """cd /etc/secrets-backup; cat known_hosts .ssh/authorized_keys /etc/openbao/firewall.nft
 grep -E '"(members|receivers|audit_days)"' settings.json"""
@@ -63,8 +69,55 @@ class Service:
         return self.lab.api(node, "PUT" if value else "GET", f"secrets/users/{checkin.people['ada']}/a", value, token=token)
 
 
+@dataclass
+class Account:
+    """The account of the operator Jo, which the commands of the runbook create and delete. `keys` has Jo's SSH keys."""
+
+    lab: Lab
+    keys: Path
+
+    def create(self, key):
+        subprocess.run(["ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-f", self.keys / key], check=True)
+        password = subprocess.check_output(["openssl", "passwd", "-6", key], text=True).strip()
+        self._follow("authorized_key", {"jo.pub": self.keys / f"{key}.pub", "$6$…": password}, 0)
+
+    def delete(self, exit_code=0):
+        self._follow("userdel", {}, exit_code)
+
+    def _follow(self, words, values, exit_code):
+        commands = OPERATORS.block(words, values | {"-i inventory": f"-i {self.lab.inventory}", "--ask-become-pass": ""})
+        environment = os.environ | {
+            "PATH": f"{Path(sys.executable).parent}:{os.environ['PATH']}",
+            "ANSIBLE_CONFIG": str(PROJECT / "ansible.cfg"),
+            "ANSIBLE_VAULT_PASSWORD_FILE": str(VAULT_PASSWORD),
+        }
+        done = subprocess.run(
+            ["bash", "-ec", commands], cwd=PROJECT, env=environment, input="", capture_output=True, text=True, check=False
+        )
+        assert (done.returncode, "FAILED" in done.stdout) == (exit_code, False), done.stdout + done.stderr
+
+    def ssh(self, node, key, command):
+        options = ("BatchMode=yes", "IdentitiesOnly=yes", f"UserKnownHostsFile={self.lab.state / 'ssh/known_hosts'}")
+        login = ["ssh", "-F", "none", "-i", self.keys / key, *(f"-o{each}" for each in options)]
+        streams = {"stdin": subprocess.DEVNULL, "stdout": subprocess.PIPE, "stderr": subprocess.STDOUT}
+        return subprocess.Popen([*login, f"jo@{self.lab.addresses[node]}", command], text=True, **streams)
+
+    def becomes_root(self, node, key):
+        return "uid=0" in self.ssh(node, key, f"echo {key} | sudo -S id").communicate()[0]
+
+    def is_refused(self, node, key):
+        return "Permission denied (publickey" in self.ssh(node, key, "true").communicate()[0]
+
+
 @pytest.fixture(scope="module")
-def service(lab):
+def account(lab, tmp_path_factory):
+    account = Account(lab, tmp_path_factory.mktemp("keys"))
+    account.create("old")
+    return account
+
+
+@pytest.fixture(scope="module")
+def service(lab, account):
     (lab.state / "only-core").touch()
     service = Service(lab, {"vault_cluster_gnupg_homes": [str(lab.state / "gpg" / name) for name in ("alice", "bob")]})
     for part in ("config", "backup", "failover", "monitoring"):
@@ -96,6 +149,16 @@ def test_a_rekey_and_a_restart_are_refused(service, playbook):
     assert (run.returncode, run.recap("changed")) == (4, 0)
     assert f"Nothing was changed, because SSH cannot reach {NODE}" in run.text
     assert "continues with the other" not in run.text
+
+
+def test_the_runbook_ends_the_ssh_session_of_an_operator_and_refuses_their_key(service, account):
+    session = account.ssh(OTHERS[0], "old", "echo '@daily true' | crontab - && echo ready && sleep 600")
+    assert "ready\n" in session.stdout
+
+    account.delete(exit_code=4)
+
+    session.communicate(timeout=60)
+    assert all(account.is_refused(node, "old") for node in OTHERS)
 
 
 def test_an_operator_is_removed_from_the_backups_and_the_absent_node_keeps_its_keys(lab, service):
@@ -150,13 +213,28 @@ def test_certificates_are_renewed(lab, service):
     assert all(serves_certificate_of_inventory(lab, node) for node in OTHERS)
 
 
-def test_the_status_says_what_the_returned_node_has_missed(lab, service):
+def test_the_account_is_deleted_on_the_returned_node_before_it_is_unsealed(lab, service, account):
     faults = Faults(lab)
     wait_for(lambda: time.monotonic() > service.rotated + KEY_OFFER, 2 * KEY_OFFER, "the offer of the key to end")
     faults.start_host("ns-ifca")
     lab.podman("start", faults.container(NODE))
     wait_for(lambda: faults.announce(NODE) or faults.health(NODE) == SEALED, 180, f"{NODE} to boot")
-    service.play("operate/unseal.yml")
+    wait_for(lambda: account.becomes_root(NODE, "old"), 120, f"SSH on {NODE}")
+
+    account.delete()
+
+    assert account.is_refused(NODE, "old")
+
+
+def test_an_operator_who_gets_access_again_can_use_only_the_new_key(lab, account):
+    account.create("new")
+
+    assert [(account.becomes_root(node, "new"), account.is_refused(node, "old")) for node in lab.nodes] == [(True, True)] * 3
+    assert lab.ssh(OTHERS[0], "crontab -l -u jo", check=False) == ""
+
+
+def test_the_status_says_what_the_returned_node_has_missed(service):
+    assert f"RESTART NEEDED: {NODE}." in service.play("operate/unseal.yml").text
 
     problems = (f"recipients on {NODE} are outdated", f"secrets on {NODE} are outdated", f"{NODE} cannot take over")
     service.wait_for_status(lambda text: all(each in text for each in problems) and "loss of 1" not in text, problems)
@@ -168,10 +246,11 @@ def test_the_runbook_brings_the_site_back(lab, service):
 
     before = servers()
 
-    service.play("site.yml")
+    deployment = service.play("site.yml")
     service.play("operate/rotate_tls.yml", "--limit", "!clients")
     service.play("operate/upgrade_cluster.yml")
 
+    assert f"RESTART NEEDED: {NODE}." in deployment.text
     assert operators_of_backups(lab, NODE) == ["alice", "bob"]
     assert serves_certificate_of_inventory(lab, NODE)
     assert servers() == before
