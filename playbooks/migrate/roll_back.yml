@@ -7,7 +7,7 @@
 #                 egi.secrets.site has run since the cutover, an operator's access token in OIDC_ACCESS_TOKEN.
 # Safety checks   The run fails if users have written to the new service. To accept the loss of these writes, add -e lose_writes=true.
 #                 Changes in secrets engines other than KV only cause a warning.
-# Host down       Refuses to run, and changes nothing.
+# Host down       Refuses to run, and changes nothing, unless the host is in migration_new_hosts_down or migration_old_hosts_down.
 # If interrupted  Run the playbook again.
 ---
 - name: Roll back the migration
@@ -29,12 +29,20 @@
         name: migration
         tasks_from: require-old-hosts
 
+    - name: Continue without the new hosts that are named as down
+      ansible.builtin.import_role:
+        name: migration
+        tasks_from: skip-new-hosts-down
+
     - name: Require SSH to every new host
       ansible.builtin.import_role:
         name: reachability
         tasks_from: require
       vars:
-        __reachability_why: A new host that misses the rollback would keep its server and its failover checker.
+        __reachability_why: >-
+          A new host that misses the rollback keeps its server and its failover checker. To roll back without it, make sure that it stays
+          off, and add it to migration_new_hosts_down.
+      when: __migration_new_skipped | length == 0
 
     - name: Read the state of the migration
       ansible.builtin.import_role:
@@ -122,3 +130,12 @@
           - Users can reach the old service again. Give its cron script the new host secrets, so that DNS failover works again.
           - Other operators must move their unseal bundle aside, if they have one. To migrate again, run egi.secrets.migrate.prepare.
       run_once: true
+
+    - name: Report the skipped hosts
+      egi.secrets.show:
+        msg:
+          - "NOT RETIRED: {{ __migration_new_skipped | join(', ') }}. Keep such a host off, because it still has its data and its jobs."
+          - To retire it, start it, and run this playbook again immediately. Do not unseal it. Do this before you migrate again.
+          - If it is lost, see docs/migration.md#if-a-new-host-is-down.
+      run_once: true
+      when: __migration_new_skipped | length > 0

@@ -171,17 +171,32 @@ def test_a_cutover_that_is_killed_during_the_downtime_is_finished_by_the_next_ru
     assert "and is in use" in scenario.run("migrate/prepare.yml", fails=True).text
 
 
-def test_a_rollback_works_until_a_user_writes(scenario):
+def test_a_rollback_works_until_a_user_writes_even_if_the_first_new_host_is_down(scenario, tmp_path):
     assert scenario.client("vault-infn", scenario.tokens["ada"]).read(f"secrets/vos/{VO}/shared")
     root = scenario.client(scenario.lab.active(), scenario.lab.root_token())
     root.write("sys/mounts/transit", {"type": "transit"})
     root.write("transit/keys/new", {})
+    scenario.lab.ssh("vault-iisas", "systemctl stop openbao")
+    down = {"hosts": {"vault-iisas": {"ansible_port": 2}}, "vars": {"migration_new_hosts_down": ["vault-iisas"]}}
+    (tmp_path / "down.yml").write_text(json.dumps({"all": down}))
 
-    killed = scenario.run("migrate/roll_back.yml", kill_at="Update the generic names")
-    run = scenario.run("migrate/roll_back.yml")
+    killed = scenario.run("migrate/roll_back.yml", "-i", str(tmp_path / "down.yml"), kill_at="Update the generic names")
+    run = scenario.run("migrate/roll_back.yml", "-i", str(tmp_path / "down.yml"))
 
     assert "written in transit/" in killed.text
     assert "are kept in /var/lib/openbao.rolled-back-" in run.text
+    assert "NOT RETIRED: vault-iisas. Keep such a host off" in run.text
+    assert has_data(scenario) == [node == "vault-iisas" for node in scenario.lab.nodes]
+    assert scenario.named_hosts() == ["old-infn"] * 2
+    assert scenario.reaches("vm-job", "old-infn")
+
+
+def test_a_second_rollback_retires_the_host_that_was_down(scenario):
+    scenario.lab.ssh("vault-iisas", "systemctl reset-failed openbao; systemctl start openbao")
+
+    run = scenario.run("migrate/roll_back.yml")
+
+    assert "NOT RETIRED" not in run.text
     assert rollbacks_kept(scenario) == [1] * 3
     assert scenario.named_hosts() == ["old-infn"] * 2
     assert scenario.reaches("vm-job", "old-infn")

@@ -11,6 +11,8 @@ migration_old_ca_file: "{{ vault_cluster_ca_file }}"
 migration_old_ports: "{{ [vault_api_port | egi.secrets.integer, 443] + vault_server_extra_ports }}"
 # Hosts of the group old_vault that are switched off and will stay off.
 migration_old_hosts_down: []
+# Hosts of the group vault that egi.secrets.migrate.roll_back skips if they are down.
+migration_new_hosts_down: []
 # Directories on the old hosts that are searched for an old cron script that could move the generic names back.
 migration_old_script_paths: [/etc, /home, /opt, /root, /usr/local, /var/spool/cron]
 # Seconds that egi.secrets.migrate.move waits for the shares of other operators before it reopens the old service.

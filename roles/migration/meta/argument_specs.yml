@@ -34,6 +34,12 @@ argument_specs:
         description: >-
           Hosts of the group C(old_vault) that are switched off and will stay off. Nobody may unseal them again, because the migration
           does not close them to users.
+      migration_new_hosts_down:
+        type: list
+        elements: str
+        default: []
+        description: >-
+          Hosts of the group C(vault) that C(egi.secrets.migrate.roll_back) skips if they are down. They must be a minority of the group.
       migration_old_script_paths:
         type: list
         elements: str

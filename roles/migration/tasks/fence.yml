@@ -10,7 +10,7 @@
     enabled: "{{ migration_closed }}"
     daemon_reload: true
   delegate_to: "{{ item }}"
-  loop: "{{ __migration_old_up if migration_side == 'old' else groups['vault'] }}"
+  loop: "{{ __migration_old_up if migration_side == 'old' else __migration_new_up }}"
   run_once: true
   register: __migration_fenced
   failed_when: __migration_fenced is failed and (migration_closed or 'not find' not in __migration_fenced.msg | default(''))

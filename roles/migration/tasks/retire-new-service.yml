@@ -43,6 +43,8 @@
     name: "{{ __migration_profile.unit }}"
     state: stopped
     enabled: false
+  register: __migration_disabled  # a host that was reinstalled has no server
+  failed_when: __migration_disabled is failed and 'not find' not in __migration_disabled.msg | default('')
 
 # The bundle is needed for the backups of the abandoned cluster, but would block the next migration if it stayed in place.
 - name: Move this controller's unseal bundle away
@@ -59,8 +61,9 @@
   ansible.builtin.command:
     argv: [bash, -s, "{{ __migration_data_dir }}", "{{ __migration_profile.paths.config_dir }}", "{{ __migration_kept_dir }}"]
     stdin: "{{ lookup('ansible.builtin.file', 'keep-data') }}"
+    removes: "{{ __migration_data_dir }}"
   register: __migration_kept
-  changed_when: __migration_kept.stdout | length > 0
+  changed_when: __migration_kept is changed and __migration_kept.stdout | length > 0
 
 - name: Empty the data directory for the next migration
   ansible.builtin.import_tasks: wipe.yml
@@ -68,7 +71,7 @@
 - name: Report where the data is
   egi.secrets.show:
     msg:
-      - The data of the new service and its unseal bundle are kept in {{ __migration_kept_dir }} on each new host.
+      - The data of the new service and its unseal bundle are kept in {{ __migration_kept_dir }} on {{ __migration_new_up | join(', ') }}.
       - To read the data, start a temporary server with it, and unseal it with the new shares (docs/migration.md#open-the-kept-data).
       - Delete these directories when users have confirmed that they need nothing that was created after the cutover.
   run_once: true
@@ -77,3 +80,12 @@
   ansible.builtin.file:
     path: "{{ __migration_dir }}"
     state: absent
+  when: __migration_new_skipped | length == 0
+
+# The state `returning` overrides the state `serving` of a skipped host. The run that retires that host must not move the names again,
+# because the old cron script manages them by then.
+- name: Record that only the skipped hosts remain to be retired
+  ansible.builtin.import_tasks: write-state.yml
+  vars:
+    migration_next: {names: {}}
+  when: __migration_new_skipped | length > 0

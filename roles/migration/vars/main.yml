@@ -1,5 +1,6 @@
 # Derived values. Do not set them in the inventory.
-__migration_first: "{{ groups['vault'] | first }}"
+__migration_new_up: "{{ groups['vault'] | reject('in', __migration_new_skipped | default([])) }}"  # only a rollback skips hosts
+__migration_first: "{{ __migration_new_up | first }}"
 __migration_old: "{{ groups['old_vault'] | default([]) }}"
 __migration_old_up: "{{ __migration_old | reject('in', migration_old_hosts_down) }}"
 __migration_profile: "{{ vault_product | egi.secrets.product_profile }}"
@@ -30,7 +31,7 @@ __migration_new_record: "{{ migration_record | combine({'format': 1}, migration_
 __migration_state_advice:
   none: The new hosts are not prepared. Run egi.secrets.migrate.prepare.
   serving: The service was migrated to these hosts, and is in use. To roll back, run egi.secrets.migrate.roll_back.
-  returning: A rollback was interrupted. Run egi.secrets.migrate.roll_back again.
+  returning: A rollback was interrupted, or has skipped a host. Run egi.secrets.migrate.roll_back again.
 
 __migration_program:  # for the role host_program
   command: /usr/local/bin/secrets-migration
