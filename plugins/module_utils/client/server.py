@@ -8,6 +8,7 @@ import ssl
 import time
 from collections.abc import Callable, Mapping, Sequence
 from concurrent.futures import ThreadPoolExecutor
+from http import HTTPStatus
 from types import TracebackType
 from typing import Any, BinaryIO, Self, TypeVar
 
@@ -24,6 +25,7 @@ METHOD_NOT_ALLOWED = 405
 SERVER_ERROR = 500
 _OK = range(200, 300)
 _REDIRECT_STATUSES = range(300, 400)
+_READS = ("GET", "LIST")
 _PAUSE = 0.5
 _CHUNK = 1 << 20
 _FIRST_BYTE_TIMEOUT = 60.0  # seconds; the active node writes the whole snapshot before it sends it
@@ -104,7 +106,7 @@ class Server:
             The JSON object of the response, empty if there is none.
 
         Raises:
-            RefusedError: the server responded with an error.
+            RefusedError: the server responded with an error, or its response to a read is empty or damaged.
             UnreachableError: it did not respond.
         """
         limit, election = Wait(RATE_LIMIT_PATIENCE), Wait(ELECTION)
@@ -121,14 +123,18 @@ class Server:
                 break
             time.sleep(_PAUSE)
         if status in _OK:
-            return _object(text)
+            content = _object(text)
+            if not content and status == HTTPStatus.OK and method in _READS:  # callers would take it for "nothing there"
+                message = f"{self.node.name} sent an empty or damaged response to {method} {shortened(path)}."
+                raise RefusedError(self.node.name, status, ["empty or damaged response"], f"{message} Run this again.")
+            return content
         if missing_ok and (status == NOT_FOUND or (method == "LIST" and status == METHOD_NOT_ALLOWED)):
             return None
         raise self._refusal(method, path, status, text)
 
     def _send(self, method: str, path: str, token: Secret | None, **options: object) -> Response:
         """Send a request. If the connection breaks, retry a read once. Never retry a write, which may have succeeded."""
-        may_repeat = method in ("GET", "LIST")
+        may_repeat = method in _READS
         while True:
             try:
                 return self._transport.send(method, path, token, **options)
