@@ -7,7 +7,8 @@
 # Requirements    Run egi.secrets.site first. You need an operator's access token in OIDC_ACCESS_TOKEN.
 # Safety checks   The run fails if it would lock out clients that have logged in since the cutover, or the owners of folders in the
 #                 older layout. To accept that, add -e shut_out=true.
-# Host down       Continues on the other hosts, and names the hosts that it has not reached.
+# Host down       Continues on the other hosts, and names the hosts that it has not reached. Before the change, it warns
+#                 that the logins at such a node are unknown.
 # If interrupted  Run the playbook again.
 ---
 - name: Disable legacy access after the migration
@@ -41,6 +42,7 @@
         - name: Revoke the old tokens and lockers, and delete the old auth methods, roles, policies and groups
           egi.secrets.close_old_access:
             uses: "{{ __migration_known_uses }}"
+            unread_nodes: "{{ __migration_without_uses }}"
             shut_out: "{{ shut_out | default(false) | egi.secrets.boolean }}"
           run_once: true
           register: migration_closing
@@ -52,7 +54,7 @@
 
         - name: Report which legacy access was disabled
           egi.secrets.show:
-            msg: "{{ [migration_closing.message] + (__migration_unknown_uses if migration_closing is changed else []) }}"
+            msg: "{{ [migration_closing.message] }}"
           run_once: true
 
       always:

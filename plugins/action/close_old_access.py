@@ -28,6 +28,12 @@ class ActionModule(migration_step.MigrationStep):
             if record == old_access.Record():
                 return {"changed": False, "message": "No legacy access is enabled."}
             closing.require_declared_logins(server)
+            if options["unread_nodes"]:
+                self.warn(
+                    f"The record of old logins on {', '.join(options['unread_nodes'])} could not be read. Clients that "
+                    "have logged in only there are not listed, and the closing locks them out. If the node is down, wait "
+                    "for it if you can."
+                )
             losses = closing.losses(server, record, options["uses"])
             if losses and not (self.check_mode or options["shut_out"]):
                 raise MigrationError(

@@ -14,6 +14,12 @@ description:
   - If a step fails, it completes the other steps, and then fails with a list of what remains.
 options:
   uses: {description: Each node's record of when old logins were last used., type: list, elements: dict, default: []}
+  unread_nodes:
+    description: The nodes whose record is not in O(uses). They cause a warning before the change.
+    type: list
+    elements: str
+    default: []
+    version_added: 1.5.0
   shut_out: {description: Close the old access even if users still need it., type: bool, default: false}
   copy_bundle: {description: "For the rehearsal: the copy's unseal bundle, whose root token is used.", type: str}
 attributes:

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import time
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from dataclasses import dataclass, field, replace
 from typing import Any
@@ -76,16 +76,23 @@ def listed(objects: Iterable[str]) -> str:
 
 
 def require_declared_logins(server: Server) -> None:
-    """Fail if the service has only the old auth methods.
+    """Fail if the service has only the old auth methods, or if it is not known which objects the inventory declares.
 
     Raises:
-        MigrationError: egi.secrets.site has not created the declared auth methods yet.
+        MigrationError: egi.secrets.site has not created the declared auth methods yet, or the ledger is incomplete.
     """
-    if not succession.declared_role(server, ledger.read(server), "jwt/personal"):
+    managed = ledger.read(server)
+    if not succession.declared_role(server, managed, "jwt/personal"):
         raise MigrationError("The declared auth methods do not exist yet. Run egi.secrets.site first. Nothing was changed.")
+    for kind in ("auth", "policy"):  # every configured service has objects of these kinds
+        if not managed.managed[kind]:
+            raise MigrationError(
+                f"{ledger.MOUNT}/ledger/{kind} is missing or empty, so declared objects could be deleted as old ones. Run "
+                "egi.secrets.site first. Nothing was changed."
+            )
 
 
-def losses(server: Server, record: Record, uses: Iterable[Mapping[str, Any]]) -> list[str]:
+def losses(server: Server, record: Record, uses: Sequence[Mapping[str, Any]]) -> list[str]:
     """Return lines that list who would be locked out, and what to add to the inventory; empty if nobody."""
     old_clients = [client for client in clients.recorded(uses) if f"role:{client.role}" in record.objects]
     successors = old_access.successors(server, record, {client.role for client in old_clients})
@@ -93,6 +100,10 @@ def losses(server: Server, record: Record, uses: Iterable[Mapping[str, Any]]) ->
         f"  {client}, last {old_access.shown_time(client.last)}: {reasons}."
         for client in old_clients
         if (reasons := "; ".join(successors[client.role].refusals(client)))
+    ]
+    lines += [
+        f"  Logins with {name}, last {old_access.shown_time(last)}. To keep them, see docs/runbooks/job-login.md."
+        for name, last in sorted(_other_logins(server, record, uses).items())
     ]
     proposed = clients.proposal(old_clients, successors)
     if record.older_folders and not ledger.read(server).has(Ident("policy", older_folders.POLICY)):
@@ -102,11 +113,29 @@ def losses(server: Server, record: Record, uses: Iterable[Mapping[str, Any]]) ->
     return ["Closing legacy access locks out:", *lines, *(advice if proposed else [])] if lines else []
 
 
+def _other_logins(server: Server, record: Record, uses: Sequence[Mapping[str, Any]]) -> dict[str, float]:
+    """Return id → time of the last login, for old roles and auth methods that have no OIDC clients and no successor.
+
+    Examples are AppRoles and passwords.
+    """
+    with_clients = {f"role:{client.role}" for client in clients.recorded(uses)} & record.objects.keys()
+    used = {name for node in uses for name in node if name.startswith("role:")} - with_clients
+    found: dict[str, float] = {}
+    for ident in used:
+        role = ident.removeprefix("role:")
+        removed = ident if ident in record.objects else f"auth:{role.rpartition('/')[0]}"
+        if removed in record.objects:
+            successor = old_access.successors(server, record, [role])[role]
+            if not (successor.role and successor.reached):
+                found[removed] = max(found.get(removed, 0), *(node.get(ident, 0) for node in uses))
+    return found
+
+
 def close(server: Server, record: Record) -> Outcome:
     """Remove the old logins, revoke the old tokens and lockers, and delete the old policies and groups, in this order.
 
-    If a step fails, the later steps still run. The migration record is deleted only if all steps succeed, so the run can be
-    repeated.
+    If a step fails, the later steps still run. But the old roles that users need, and their policies, stay until the
+    declared roles have replaced them. The migration record is deleted only if all steps succeed, so the run can be repeated.
 
     Args:
         server: the API, with the login of a configurator.
@@ -118,14 +147,19 @@ def close(server: Server, record: Record) -> Outcome:
     require_declared_logins(server)
     # Unlike `record`, `stored` still lists the objects that an earlier run has deleted.
     stored, outcome = old_access.as_stored(server), Outcome()
+    needed = succession.awaiting_successors(server, record.objects, record.default_roles)
 
     # Auth methods and roles come first, so that nobody gets a new token.
-    with outcome.attempt("Replace the old roles with the declared ones (until this succeeds, users' logins may fail)"):
+    with outcome.attempt("Replace the old roles with the declared ones"):
         outcome.next_steps = [
             f"Run egi.secrets.site: the default role of auth/{path} still has its old name."
             for path in succession.replace_roles(server, stored.objects, record.default_roles)
         ]
-    _delete(server, record, ("auth", "role", "token-role"), outcome)
+        needed = set()
+    if needed:
+        outcome.failures.append(f"Not deleted, so that users can still log in: {', '.join(sorted(needed))}.")
+    obsolete = [name for name in record.objects if name not in needed]
+    _delete(server, obsolete, ("auth", "role", "token-role"), outcome)
 
     with outcome.attempt("Revoke the old tokens"), temporary_approle(server, "close-old-access", _TEMPORARY_POLICY) as login:
         token = Secret(server.write("auth/approle/login", login)["auth"]["client_token"])
@@ -143,7 +177,7 @@ def close(server: Server, record: Record) -> Outcome:
             succession.remove_group_policies(server, group, policies)
     with outcome.attempt("Replace the old policies with the declared ones"):
         succession.replace_policies(server, stored.objects)
-    _delete(server, record, ("policy", "group"), outcome)
+    _delete(server, obsolete, ("policy", "group"), outcome)
 
     with outcome.attempt("Update the record of the migration"):
         if not outcome.failures:
@@ -159,11 +193,11 @@ def close(server: Server, record: Record) -> Outcome:
     return outcome
 
 
-def _delete(server: Server, record: Record, kinds: tuple[str, ...], outcome: Outcome) -> None:
+def _delete(server: Server, objects: Sequence[str], kinds: tuple[str, ...], outcome: Outcome) -> None:
     """Delete the old objects of some kinds, unless a declared object has replaced them."""
     with outcome.attempt(f"Find the old objects to delete ({', '.join(kinds)})"):
         declared = old_access.declared(ledger.read(server))
-        for ident in (ident for kind in kinds for ident in record.objects if ident.startswith(f"{kind}:")):
+        for ident in (ident for kind in kinds for ident in objects if ident.startswith(f"{kind}:")):
             kind, _, name = ident.partition(":")
             with outcome.attempt(f"Delete {ident}"):
                 is_gone = kind == "role" and f"auth:{name.rpartition('/')[0]}" in outcome.removed

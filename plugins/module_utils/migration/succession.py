@@ -10,7 +10,7 @@ from contextlib import suppress
 from typing import Any
 
 from ..client.server import Server
-from ..errors import NodeError
+from ..errors import MigrationError, NodeError
 from ..reconcile import ledger, users_path
 from ..reconcile.objects import Ident, api_path
 from ..reconcile.postponed import NEW
@@ -65,6 +65,14 @@ def replace_roles(server: Server, old: Collection[str], default_roles: Mapping[s
     return list(unfinished)
 
 
+def awaiting_successors(server: Server, old: Collection[str], default_roles: Mapping[str, Sequence[str]]) -> set[str]:
+    """Return the ids of the old roles that `replace_roles` replaces, and of their old policies."""
+    roles = {*_postponed_names(server, "role", old), *(f"{path}/{name}" for path, (name, _) in default_roles.items())}
+    roles = {name for name in roles if f"role:{name}" in old}
+    policies = {f"policy:{each}" for name in roles for each in read_role(server, name).get("token_policies", ())}
+    return {f"role:{name}" for name in roles} | policies.intersection(old)
+
+
 def remove_group_policies(server: Server, name: str, policies: Sequence[str]) -> None:
     """Remove the old policies from an adopted group."""
     path = api_path(Ident("group", name))
@@ -77,6 +85,8 @@ def replace_policies(server: Server, old: Collection[str]) -> None:
     for name in _postponed_names(server, "policy", old):
         if new := server.read(api_path(Ident("policy", name + NEW))):
             server.write(api_path(Ident("policy", name)), {"policy": new["policy"]})
+        else:
+            _require_copied(server, Ident("policy", name + NEW), Ident("policy", name))
         _add_to_ledger(server, Ident("policy", name))
         for role_name in sorted(ledger.read(server).managed["role"]):
             role = read_role(server, role_name)
@@ -92,10 +102,20 @@ def _postponed_names(server: Server, kind: str, old: Collection[str]) -> list[st
 
 
 def _copy_role(server: Server, source: str, target: str) -> None:
+    """Overwrite a role with one request, so that the old role still works if the request fails."""
     if role := read_role(server, source):
-        server.delete(api_path(Ident("role", target)))  # otherwise fields of the old role would stay
-        server.write(api_path(Ident("role", target)), role)
+        emptied = {key: type(value)() for key, value in read_role(server, target).items()}
+        server.write(api_path(Ident("role", target)), emptied | role)
         _add_to_ledger(server, Ident("role", target))
+    else:
+        _require_copied(server, Ident("role", source), Ident("role", target))
+
+
+def _require_copied(server: Server, source: Ident, target: Ident) -> None:
+    """Fail if a declared object is missing, unless an interrupted run has deleted it after copying it."""
+    managed = ledger.read(server)
+    if managed.has(source) and not managed.has(target):
+        raise MigrationError(f"The declared {source} does not exist. Run egi.secrets.site to create it.")
 
 
 def _add_to_ledger(server: Server, ident: Ident) -> None:
