@@ -9,6 +9,7 @@ import json
 import pytest
 
 from shared.lab import wait_for
+from shared.manual import Page
 from shared.old_vault import LEFTOVER_SECRETS, MANY_KEYS, VO
 from shared.programs import WORKING
 
@@ -302,8 +303,8 @@ def test_the_documented_downgrade_procedure_restores_a_raw_snapshot(scenario):
     with (lab.state / "before.snap").open("wb") as file:
         scenario.client(active, login["client_token"]).download("sys/storage/raft/snapshot", file)
     for node in lab.nodes:
-        lab.ssh(node, "systemctl stop openbao; mkdir -m 700 /root/newer-data && mv /var/lib/openbao/* /root/newer-data/")
-        lab.ssh(node, "rm /opt/openbao/current")
+        lab.ssh(node, "bash -e", stdin=Page("docs/runbooks/damaged-node.md").block("The data is in"))
+        lab.ssh(node, Page("docs/runbooks/upgrade-cluster.md").block("rm /opt/openbao/current"))
 
     scenario.run("operate/restore_cluster.yml", "-e", f"backup={lab.state / 'before.snap'}")
     lab.play("operate/unseal.yml", operator="bob")
