@@ -7,7 +7,9 @@
 #                 isolated.
 # Options         -e lost=<host>[,<host>] names the lost hosts (required).
 #                 -e fenced=<host>[,<host>] confirms that they are wiped or isolated (required with auto-unseal).
-# Safety checks   The run fails if a lost host still has its data, if its server responds, or if the cluster has an active node.
+#                 -e accept_data_loss=true continues although a verified backup has later data than the survivors.
+# Safety checks   The run fails if a lost host still has its data, if its server responds, or if the cluster has an active node. It also
+#                 fails if a verified backup has later data, or if --limit leaves out a member.
 # Host down       Refuses to run if that host is in the group vault, and changes nothing.
 # If interrupted  Run the playbook again. If more shares are needed, the next operator runs egi.secrets.operate.unseal.
 ---
@@ -28,6 +30,19 @@
       register: raft_log
       ignore_unreachable: true
 
+- name: List the backups on the remaining hosts
+  hosts: "{{ lookup('egi.secrets.hosts', 'vault', 'backup') }}"
+  strategy: linear
+  gather_facts: false
+  become: true
+  vars:
+    ansible_ssh_retries: 0  # a lost host must not delay the recovery
+  tasks:
+    - name: Read the state of the backups
+      ansible.builtin.import_role:
+        name: backup
+        tasks_from: read-status
+
 - name: Recover the quorum
   hosts: "{{ lookup('egi.secrets.hosts', 'vault') }}"
   strategy: linear
@@ -42,7 +57,7 @@
   tasks:
     - name: Check the options and the variables
       egi.secrets.check_input:
-        options: { lost: str, fenced: str }
+        options: { lost: str, fenced: str, accept_data_loss: bool }
       run_once: true
 
     - name: Check that the operator has listed the lost hosts
@@ -63,6 +78,11 @@
       vars:
         __reachability_why: >-
           Every host in the group vault must get the new list of members. If a host is lost too, move it to the group spare.
+
+    - name: Check that the run includes all members
+      ansible.builtin.include_role:
+        name: vault_cluster
+        tasks_from: require-all-members
 
     - name: Check the inventory, the hosts and the release
       ansible.builtin.include_role:
@@ -176,6 +196,12 @@
         auto_unseal_unfenced: >-
           {{ lost_hosts | map('extract', hostvars) | selectattr('raft_log.unreachable', 'defined') | map(attribute='inventory_hostname')
              | reject('in', fenced | default('', true) | split(',') | map('trim') | list) }}
+
+    - name: Check that no backup has later data than the surviving members
+      egi.secrets.validate:
+        what: survivors
+        settings: { accept_data_loss: "{{ accept_data_loss | default(false) }}" }
+      run_once: true
 
     - name: End here in check mode
       ansible.builtin.meta: end_play

@@ -7,8 +7,8 @@
 #                 It warns if a host has a newer verified backup. Finally, it says which revocations you must repeat.
 # Requirements    You need your PGP key, and new hosts in the group vault.
 # Options         -e backup=<file> selects a backup or a plain snapshot on this controller (required).
-# Safety checks   The run fails if a host has Raft data or another server, or if the backup is from a newer version than
-#                 vault_version.
+# Safety checks   The run fails if a host has Raft data or another server, if the backup is from a newer version than
+#                 vault_version, or if --limit leaves out a member.
 # Host down       Refuses to run, and changes nothing.
 # If interrupted  Run the playbook again with the same backup. If more shares are needed, the next operator runs
 #                 egi.secrets.operate.unseal.
@@ -50,11 +50,11 @@
     bundle_path: "{{ vault_cluster_bundle_file | expanduser | realpath }}"
     opened_directory: "{{ bundle_path | dirname }}/restore"
     profile: "{{ vault_product | egi.secrets.product_profile }}"
-    # The marker file exists until the end of the playbook. The copied snapshot exists only until it is restored.
+    # The marker file names the backup, and exists until the end of the playbook. The copied snapshot exists only until it is restored.
     mark: "{{ profile.paths.config_dir }}/restore-in-progress"
     copied_snapshot: "{{ profile.paths.config_dir }}/restore.snap"
-    interrupted: "{{ found.results[0].stat.exists }}"
-    restored: "{{ interrupted and not found.results[1].stat.exists }}"
+    interrupted: "{{ hostvars[first_node].vault_server_state.restore }}"
+    restored: "{{ not restore_plan.restore_data }}"
   tasks:
     - name: Require SSH to every member
       ansible.builtin.import_role:
@@ -62,6 +62,11 @@
         tasks_from: require
       vars:
         __reachability_why: A restore must check that no member has data. To restore without a host, move it to the group spare.
+
+    - name: Check that the run includes all members
+      ansible.builtin.include_role:
+        name: vault_cluster
+        tasks_from: require-all-members
 
     - name: Check the inventory, the hosts and the release
       ansible.builtin.include_role:
@@ -73,28 +78,12 @@
         name: vault_server
         tasks_from: read-state
 
-    - name: Resolve the address of the first node
-      ansible.builtin.import_role:
-        name: delegation
-      vars:
-        delegation_targets: ["{{ first_node }}"]
-
-    - name: Look for an interrupted restore on the first node
-      ansible.builtin.stat:
-        path: "{{ item }}"
-      loop: ["{{ mark }}", "{{ copied_snapshot }}"]
-      delegate_to: "{{ first_node }}"
+    - name: Check that no host has Raft data, except from an interrupted restore of this backup
+      egi.secrets.validate:
+        what: restore
+        settings: { backup: "{{ backup }}", first_node: "{{ first_node }}" }
       run_once: true
-      register: found
-
-    - name: Check that no host has Raft data
-      ansible.builtin.assert:
-        that: not vault_server_state.has_raft_data or restored or (interrupted and inventory_hostname == first_node)
-        fail_msg: >-
-          {{ inventory_hostname }} has Raft data, which a restore would replace. If it is the cluster's newest data, do not use a backup:
-          run egi.secrets.operate.recover_quorum. Otherwise stop its server and empty
-          {{ vault_server_data_dir | default(profile.paths.data_dir) }}. Nothing was changed.
-        quiet: true
+      register: restore_plan
 
     - name: Report the checks
       ansible.builtin.debug:
@@ -125,6 +114,26 @@
             quiet: true
           run_once: true
 
+        - name: Continue a restore whose marker names no backup, as in release 1.4.0
+          when: restored and interrupted.backup == ''
+          run_once: true
+          vars:
+            began: "{{ '%Y-%m-%d %H:%M:%S' | strftime(interrupted.began, utc=true) }}"
+          block:
+            - name: Check that the backup existed when that restore began
+              ansible.builtin.assert:
+                that: opened.taken <= began
+                fail_msg: >-
+                  {{ first_node }} has Raft data, which a restore would replace. It was restored from another backup on {{ began }} UTC.
+                  To use this backup, stop the server on each node, and empty its data directory. Nothing was changed.
+                quiet: true
+
+            - name: Warn that the backup of that restore is not known
+              ansible.builtin.debug:
+                msg: >-
+                  WARNING: this run finishes the restore of {{ began }} UTC, and keeps its data. If that restore used another backup, see
+                  docs/runbooks/restore-cluster.md#if-a-newer-backup-exists.
+
         - name: Print the age of the data
           ansible.builtin.debug:
             msg: >-
@@ -132,23 +141,20 @@
               revoked, so users must log in again and create new lockers.
           run_once: true
 
-        - name: Use the unseal bundle of the backup
-          ansible.builtin.copy:
-            src: "{{ opened_directory }}/unseal-bundle.json"
-            dest: "{{ bundle_path }}"
-            mode: "0600"
-            backup: true  # the existing bundle may have the shares of a later rekey
-          delegate_to: localhost
-          run_once: true
-          become: false
-
         # Otherwise servers that site.yml has started would join before the snapshot is restored.
         - name: Stop all servers, and remove what an interrupted restore left
           ansible.builtin.include_role:
             name: vault_server
             tasks_from: retire
           vars:
-            vault_server_wipe: "{{ interrupted }}"
+            vault_server_wipe: "{{ interrupted is not none }}"
+            __vault_server_keep_bundles: true  # they may have the only shares of a later rekey
+          when: not restored
+
+        - name: Remove the marker of an earlier restore
+          ansible.builtin.file:
+            path: "{{ mark }}"
+            state: absent
           when: not restored
 
         - name: Remove the keys for auto-unseal, so that only operators unseal the restored data
@@ -179,7 +185,7 @@
 
             - name: Mark the restore as in progress
               ansible.builtin.copy:
-                content: ""
+                content: "{{ opened.sha256 }}"
                 dest: "{{ mark }}"
                 owner: root
                 group: root
@@ -206,10 +212,36 @@
                 path: "{{ copied_snapshot }}"
                 state: absent
 
+        # From here on, these keys win against every controller's copy, because this node has the data.
+        - name: Write the unseal bundle of the backup to the first node
+          ansible.builtin.copy: &write_bundle
+            src: "{{ opened_directory }}/unseal-bundle.json"
+            dest: "{{ profile.paths.config_dir }}/unseal-bundle.json"
+            owner: root
+            group: root
+            mode: "0600"
+            backup: true  # the existing bundle may have the shares of a later rekey
+          when: restore_plan.write_keys and inventory_hostname == first_node
+
+        - name: Use the unseal bundle of the backup on this controller
+          ansible.builtin.copy:
+            src: "{{ opened_directory }}/unseal-bundle.json"
+            dest: "{{ bundle_path }}"
+            mode: "0600"
+            backup: true
+          delegate_to: localhost
+          run_once: true
+          become: false
+          when: restore_plan.write_keys
+
         - name: Install the other nodes
           ansible.builtin.include_role:
             name: vault_server
           when: inventory_hostname != first_node
+
+        - name: Write the unseal bundle of the backup to the other nodes
+          ansible.builtin.copy: *write_bundle
+          when: restore_plan.write_keys and inventory_hostname != first_node
 
         - name: Write the older unseal bundles to the nodes
           ansible.builtin.copy:
@@ -239,6 +271,8 @@
     - name: Unseal the cluster, and let the other nodes join
       ansible.builtin.include_role:
         name: vault_cluster
+      vars:
+        __vault_cluster_in_restore: true
 
 - name: Update the hosts that store backups
   hosts: "{{ lookup('egi.secrets.hosts', 'vault', 'backup') }}"
@@ -261,8 +295,9 @@
   tasks:
     - name: Remove the restore-in-progress marker
       ansible.builtin.file:
-        path: "{{ (vault_product | egi.secrets.product_profile).paths.config_dir }}/restore-in-progress"
+        path: "{{ (vault_product | egi.secrets.product_profile).paths.config_dir }}/{{ item }}"
         state: absent
+      loop: [restore.snap, restore-in-progress]
       when: inventory_hostname == first_node
 
     - name: Print the next steps

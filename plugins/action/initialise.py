@@ -30,6 +30,10 @@ class ActionModule(Operation):
                 options["bundle_file"],
                 options["node_bundles"],
                 check_mode=self.check_mode,
+                hosts={
+                    host["vault_node_id"]: host.get("vault_server_state") or {} for host in self.hosts(options["members"])
+                },
+                for_unseal=options["for_unseal"],
             )
         except BundleNotWrittenError as error:
             return {"failed": True, "msg": str(error), "bundle": error.content}
@@ -42,6 +46,7 @@ class ActionModule(Operation):
             "bundle_id": bundle.bundle_id if bundle else "",
             "root_token": root_token.state(bundle) if bundle else {"state": "none"},
             "initialised": outcome.initialised,
+            "archives": outcome.archives,
             "messages": outcome.messages,
             "diff": arguments.diff(outcome.before, outcome.after, options["bundle_file"]),
         }

@@ -10,7 +10,7 @@ from ansible_collections.egi.secrets.plugins.module_utils.backup_base import sna
 from ansible_collections.egi.secrets.plugins.module_utils.backup_base.errors import BackupError
 from ansible_collections.egi.secrets.plugins.module_utils.keys import bundle as bundles
 from ansible_collections.egi.secrets.plugins.module_utils.programs.backup import package
-from ansible_collections.egi.secrets.plugins.module_utils.recovery import plain_snapshot
+from ansible_collections.egi.secrets.plugins.module_utils.recovery import plain_snapshot, restore_plan
 from ansible_collections.egi.secrets.plugins.module_utils.status.backups import newer_backup_warning
 from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Operation
 from ansible_collections.egi.secrets.plugins.plugin_utils.service_status import backup_reports
@@ -37,6 +37,10 @@ class ActionModule(Operation):
                 options["bundle_id"],
             )
             file.write_text(bundle.render())
+            if current and current.bundle.is_of_same_cluster(bundle):
+                for archive, text in bundles.archives(file, current.bundle, bundle).items():
+                    archive.write_text(text)
+            checksum = restore_plan.checksum_of(backup)
             whole, snapshot = directory / package.SNAPSHOT, directory / "restore.snap"
             index = snapshots.check(whole)
             dropped = (*snapshots.AUDIT, *snapshots.TOKENS)
@@ -52,6 +56,7 @@ class ActionModule(Operation):
             "snapshot": str(snapshot),
             "bundles": {path.name: str(path) for path in sorted(directory.glob("unseal-bundle*.json"))},
             "taken": f"{dt.datetime.fromtimestamp(manifest['taken'], dt.UTC):%Y-%m-%d %H:%M:%S}",
+            "sha256": checksum,
             "index": index,
             "approles": approles,
             "sender": str(manifest.get("sender") or ""),

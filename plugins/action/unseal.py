@@ -4,13 +4,15 @@ from __future__ import annotations
 
 from typing import Any
 
-from ansible_collections.egi.secrets.plugins.module_utils.client.api import Api
+from ansible_collections.egi.secrets.plugins.module_utils import values
 from ansible_collections.egi.secrets.plugins.module_utils.client.nodes import observe_nodes
 from ansible_collections.egi.secrets.plugins.module_utils.errors import CeremonyError
-from ansible_collections.egi.secrets.plugins.module_utils.keys import unseal
-from ansible_collections.egi.secrets.plugins.module_utils.node import recoveries
+from ansible_collections.egi.secrets.plugins.module_utils.keys import bundle, unseal
+from ansible_collections.egi.secrets.plugins.module_utils.node import members, recoveries
 from ansible_collections.egi.secrets.plugins.plugin_utils import arguments
 from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Operation
+
+_ALLOW_EMPTY = "vault_server_allow_empty_disk"
 
 
 class ActionModule(Operation):
@@ -20,16 +22,19 @@ class ActionModule(Operation):
         """Submit the operator's key shares to sealed nodes."""
         apis = arguments.connection(options)
         states = {host["vault_node_id"]: host.get("vault_server_state") for host in self.hosts(options["members"])}
-        _refuse_a_second_cluster(apis, states)
+        roles = {node.name: node.role for node in observe_nodes(apis)} if any(states.values()) else {}
+        if problems := recoveries.problems(states, roles):
+            raise CeremonyError(" ".join([*problems, "No share was sent."]))
         outcome = unseal.run(
             apis,
-            arguments.bundle(options, check_mode=self.check_mode),
+            bundle.parse(options["bundle"], "on the nodes") if options["bundle"] else bundle.require(options["bundle_file"]),
             options["gnupg_homes"],
             timeouts=unseal.Timeouts(options["join_timeout"], options["unseal_timeout"], options["leader_timeout"]),
             check_mode=self.check_mode,
             ignore_clocks=options["ignore_clocks"],
             damaged={name: state["damage"] for name, state in states.items() if state and state.get("damage")},
             sealed_themselves=[name for name, state in states.items() if state and state.get("sealed_itself")],
+            must_not_join=self._join_objections(options, states, roles),
         )
         before = {node.before.name: node.before.brief() for node in outcome.nodes}
         after = {node.state.name: node.state.brief() for node in outcome.nodes}
@@ -46,9 +51,18 @@ class ActionModule(Operation):
             return {**result, "failed": True, "msg": messages, "failures": outcome.failures}
         return result
 
-
-def _refuse_a_second_cluster(apis: list[Api], states: dict[str, Any]) -> None:
-    if not any(states.values()):
-        return
-    if problems := recoveries.problems(states, {node.name: node.role for node in observe_nodes(apis)}):
-        raise CeremonyError(" ".join([*problems, "No share was sent."]))
+    def _join_objections(self, options: dict[str, Any], states: dict[str, Any], roles: dict[str, str]) -> dict[str, str]:
+        # The task's own variable includes those of its play, which the variables of the hosts lack.
+        if not roles or (_ALLOW_EMPTY in self.variables and values.boolean(self.variable(_ALLOW_EMPTY))):
+            return {}
+        hosts = self.hosts(options["members"])
+        new = [
+            *options["new_members"],
+            *(host["vault_node_id"] for host in hosts if values.boolean(host.get(_ALLOW_EMPTY, False))),
+        ]
+        objections = members.join_objections(
+            [members.Member.from_node_state(name, state) for name, state in states.items()],
+            {name: (state or {}).get("has_raft_data") for name, state in states.items()},
+            [name for name, role in roles.items() if role == "uninitialised"],
+        )
+        return {name: why for name, why in objections.items() if name not in new}

@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
+from dataclasses import asdict
+from pathlib import Path
 from typing import Any
 from urllib.parse import urlsplit
 
@@ -21,11 +23,13 @@ from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_fail
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.errors import SettingsError
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.settings import parse
 from ansible_collections.egi.secrets.plugins.module_utils.reconcile import programs, settings
+from ansible_collections.egi.secrets.plugins.module_utils.recovery import restore_plan, survivors
 from ansible_collections.egi.secrets.plugins.module_utils.tls import rotation
 from ansible_collections.egi.secrets.plugins.module_utils.users import budgets
 from ansible_collections.egi.secrets.plugins.plugin_utils import tls_rotation
 from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Operation
 from ansible_collections.egi.secrets.plugins.plugin_utils.rolling_nodes import rolling_nodes
+from ansible_collections.egi.secrets.plugins.plugin_utils.service_status import backup_reports
 
 
 class ActionModule(Operation):
@@ -49,6 +53,8 @@ class ActionModule(Operation):
             "restart": self._restart_problems,
             "cluster": self._cluster_problems,
             "recovery": self._recovery_problems,
+            "restore": lambda: self._plan_restore(**options["settings"]),
+            "survivors": lambda: self._compare_survivors(**options["settings"]),
         }[options["what"]]()
         for message in self.warned:
             self.warn(message)
@@ -197,6 +203,17 @@ class ActionModule(Operation):
 
     def _recovery_problems(self) -> list[str]:
         return recoveries.problems({host["vault_node_id"]: host.get("vault_server_state") for host in self.hosts()}, {})
+
+    def _plan_restore(self, backup: str, first_node: str) -> list[str]:
+        states = {host["inventory_hostname"]: host["vault_server_state"] for host in self.hosts()}
+        self.returned |= asdict(restore_plan.plan(states, first_node, Path(backup).expanduser()))
+        return []
+
+    def _compare_survivors(self, *, accept_data_loss: bool) -> list[str]:
+        indexes = {host["inventory_hostname"]: host["vault_server_state"]["raft_index"] for host in self.hosts()}
+        reports = backup_reports(self.variables["hostvars"].values())
+        self.warned.append(survivors.compare_with_backups(indexes, reports, accepted=values.boolean(accept_data_loss)))
+        return []
 
     def _cluster_problems(self) -> list[str]:
         reached = self.hosts(self.variable("ansible_play_hosts"))

@@ -13,7 +13,7 @@ description:
     the first root token are encrypted to an operator's PGP key. The bundle is written on the controller before the task
     returns.
   - If the cluster is already initialised, the task compares all copies of the bundle, and replaces a missing or older copy
-    on the controller.
+    on the controller. If the copies have different keys, the nodes with data decide, and the replaced keys are archived.
   - It refuses any action that would lose or mix up keys, and says what to do.
 options:
   cluster_name: {description: Name of the cluster in the bundle., type: str, required: true}
@@ -27,6 +27,13 @@ options:
     type: bool
     default: false
     version_added: 1.4.0
+  for_unseal:
+    description:
+      - If the keys in O(bundle_file) cannot be archived, keep that file and only warn. You must then pass RV(bundle) to
+        M(egi.secrets.unseal).
+    type: bool
+    default: false
+    version_added: 1.5.0
 extends_documentation_fragment:
   - egi.secrets.operation
   - egi.secrets.operation.keys
@@ -53,6 +60,11 @@ bundle:
     - It is also returned if the task fails to write it, because the result is then the only copy.
   returned: always
   type: str
+archives:
+  description: For each node, the names and contents of the files to store beside its copy before you replace that copy.
+  returned: success
+  type: dict
+  version_added: 1.5.0
 bundle_id: {description: SHA-256 of threshold and shares., returned: always, type: str}
 root_token:
   description: Whom the first root token is encrypted to, and whether it is C(valid), C(revoked), or C(none) yet.

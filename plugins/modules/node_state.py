@@ -72,6 +72,7 @@ state:
     - C(damage) is null, or has C(why) and C(kind). V(damaged) cannot use its data; V(crashed) crashes, or fails to start.
     - C(server.missing_key) is the term of an encryption key that the server reports as missing, or 0. C(sealed_itself) says
       whether the running process has sealed itself because it was elected without that key.
+    - C(raft_index) is the last Raft entry on the disk. C(restore) describes an unfinished restore on this node.
     - C(raft_key_written) is the date of the last TLS key of Raft that this server has written in the last days.
     - C(tls.renewal) has source, interval, and time and error of the last run, if the role C(node_certificate) is installed.
     - Unknown values are null, such as C(autopilot) on a standby.

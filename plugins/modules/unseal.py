@@ -16,7 +16,18 @@ description:
   - Anyone who can reach a sealed node can submit a share of another cluster. The task restarts such an unseal attempt.
   - If the clock of a node is more than an hour ahead of all other responding nodes, that node gets no shares. The other
     nodes get their shares, and the task then fails.
+  - The same applies to a node without data that may still be a voter, if the role C(vault_server) has read the nodes.
 options:
+  bundle:
+    description: The bundle as M(egi.secrets.initialise) returned it. If it is empty, O(bundle_file) is read.
+    type: str
+    default: ""
+  new_members:
+    description: Raft node ids of the nodes that may join because Raft is known to have no peer with that id.
+    type: list
+    elements: str
+    default: []
+    version_added: 1.5.0
   ignore_clocks:
     description: Whether to unseal a node even if its clock is ahead. The default is C(vault_cluster_ignore_clocks).
     type: bool
@@ -24,7 +35,7 @@ options:
   join_timeout: {description: Seconds to wait for a node to join., type: float, default: 300.0}
   unseal_timeout: {description: Seconds to wait for a node that has all its shares., type: float, default: 120.0}
   leader_timeout: {description: Seconds to wait for an active node once a majority is unsealed., type: float, default: 120.0}
-extends_documentation_fragment: [egi.secrets.operation, egi.secrets.operation.keys, egi.secrets.operation.bundle]
+extends_documentation_fragment: [egi.secrets.operation, egi.secrets.operation.keys]
 attributes:
   check_mode: {description: Runs with C(--check)., support: full}
 """

@@ -15,7 +15,7 @@ options:
     type: str
     required: true
     choices: [members, declared_members, logins, checker, records, limits, ports, settings, ca, versions, restart, cluster,
-              recovery]
+              recovery, restore, survivors]
     description:
       - V(members) checks the names, addresses, ports and audit devices of the members in the inventory.
       - V(declared_members) checks the members and candidates as far as that is possible without DNS.
@@ -32,7 +32,11 @@ options:
       - V(cluster) checks that the hosts of the play form one cluster, in which the members of the inventory are healthy
         voters.
       - V(recovery) checks that no node has data from before the last recovery of the quorum.
-  settings: {description: Content of the checker's settings file., type: dict}
+      - V(restore) checks that no node has data, except from an unfinished restore of the same backup. O(settings) has
+        C(backup) and C(first_node). Added in 1.5.0.
+      - V(survivors) checks that the newest verified backup has no later data than the nodes. O(settings) has
+        C(accept_data_loss). Added in 1.5.0.
+  settings: {description: "Content of the checker's settings file, or the values that O(what) names.", type: dict}
   note: {description: Last sentence of the error message., type: str, default: ""}
 attributes:
   check_mode: {description: Runs with C(--check)., support: full}
@@ -49,6 +53,8 @@ EXAMPLES = r"""
 
 RETURN = r"""
 warned: {description: The warnings that it has shown., type: list, elements: str, returned: success, version_added: 1.2.0}
+restore_data: {description: Whether to restore the snapshot., type: bool, returned: for V(restore), version_added: 1.5.0}
+write_keys: {description: Whether to write the unseal bundle., type: bool, returned: for V(restore), version_added: 1.5.0}
 kept_addresses:
   description: Addresses that are not in the inventory, and that the firewall must still admit.
   type: list

@@ -87,3 +87,12 @@ def test_a_host_that_cannot_run_commands_stops_a_deployment(play, tmp_path):
 
     assert code == 2, output
     assert "No command can be run on two" in output.rpartition("TASK [")[2]
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("command", ["recover_quorum -e lost=lost", "restore_cluster -e backup=file"])
+def test_a_recovery_refuses_a_limit_that_leaves_out_a_member(play, command):
+    code, output = play(*f"egi.secrets.operate.{command} --check --limit !one".split())
+
+    assert code != 0, output
+    assert "these are missing: one" in output.rpartition("TASK [")[2], output

@@ -2,13 +2,14 @@
 
 from __future__ import annotations
 
+import hashlib
 import json
 import os
 import re
 import shlex
 import time
 from collections.abc import Iterator
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from pathlib import Path
 from secrets import token_hex
 
@@ -17,6 +18,8 @@ import dns.query
 import pytest
 import yaml
 
+from ansible_collections.egi.secrets.plugins.module_utils.keys import bundle as bundles
+from ansible_collections.egi.secrets.plugins.module_utils.keys.shares import Retired
 from ansible_collections.egi.secrets.plugins.module_utils.node import raft_key
 from shared.backups import REQUEST
 from shared.backups import verified as verified_backups
@@ -31,6 +34,7 @@ APPLY = "operate/apply_config.yml"
 SURVIVOR, *LOST = "vault-infn", "vault-iisas", "vault-ifca"
 STORAGE = "vm-job"
 BACKUPS = "/var/backups/secrets"
+MARKER = "/etc/openbao/restore-in-progress"
 SECRET = {"password": "written before the loss"}
 STATUS = "runuser -u endpoint-failover -- endpoint-failover status --json --now"
 
@@ -168,6 +172,22 @@ def test_the_suggested_restore_command_selects_the_backup_from_before_the_remova
     assert working_jobs(lab, revoked) == ["honest"]
 
 
+def unseal_with_wrong_keys(lab: Lab, operator: str, *, abandoned_restore: bool) -> None:
+    """Run unseal from a controller whose bundle looks newer than that of the nodes, and check that the valid keys stay."""
+    file = lab.state / "unseal-bundle.json"
+    valid = bundles.require(str(file))
+    other = replace(valid, shares=tuple(replace(share, message=valid.root_token.message) for share in valid.shares))
+    history = [other, valid] if abandoned_restore else [valid]
+    replaces = tuple(Retired(each.bundle_id, *each.keys.numbers) for each in history)
+    bundles.write(file, replace(other, serial=9, replaces=replaces).render())
+
+    lab.play(UNSEAL, operator=operator)
+
+    copies = [lab.bundle(), *(json.loads(lab.ssh(node, "cat /etc/openbao/unseal-bundle.json")) for node in lab.nodes)]
+    assert {copy["bundle_id"] for copy in copies} == {valid.bundle_id}
+    assert bundles.require(str(bundles.retired_file(file, other.bundle_id))).keys == other.keys
+
+
 @pytest.fixture(scope="module")
 def first_unsealed(lab: Lab, revoked: Revoked) -> Run:
     """Alice has restored her backup on new hosts, and Bob has sent his share. Her first run was killed halfway."""
@@ -186,7 +206,7 @@ def first_unsealed(lab: Lab, revoked: Revoked) -> Run:
     assert killed.returncode < 0, killed.output[-3000:]
     with lab.brief():
         run = lab.play(RESTORE, *options)
-    lab.play(UNSEAL, operator="bob")
+    unseal_with_wrong_keys(lab, "bob", abandoned_restore=False)  # he has the keys of a rekey after the backup
     return run
 
 
@@ -202,7 +222,7 @@ def test_users_can_work_as_soon_as_one_node_is_unsealed(lab: Lab, first_unsealed
 @pytest.fixture(scope="module")
 def restored(lab: Lab, first_unsealed: Run) -> Run:
     """All nodes are unsealed."""
-    lab.play(UNSEAL)
+    unseal_with_wrong_keys(lab, "alice", abandoned_restore=True)
     return first_unsealed
 
 
@@ -252,6 +272,22 @@ def test_a_backup_is_taken_and_verified_right_after_the_restore(lab: Lab, person
     assert "The first backup is taken and verified." in lab.play(BACKUP, jwt=personas.checkin.token("alice")).text
     backups = json.loads(lab.ssh(STORAGE, "secrets-backup status"))["backups"]
     assert [each for each in backups if each["verified"] and each["taken"] > began] != []
+
+
+def test_the_marker_of_an_unfinished_restore_does_not_apply_to_another_backup(
+    lab: Lab, restored: Run, revoked: Revoked, tmp_path: Path
+) -> None:
+    (first,) = [node for node in lab.nodes if f"The generic names point at {node}" in restored.text]
+    lab.ssh(first, f"printf {hashlib.sha256(revoked.backup.read_bytes()).hexdigest()} > {MARKER}")
+    newest = json.loads(lab.ssh(STORAGE, "secrets-backup status"))["backups"][-1]["name"]
+    lab.podman("cp", f"{lab.resource}-{STORAGE}:{BACKUPS}/{newest}", str(tmp_path / newest))
+
+    run = lab.run(RESTORE, "-e", f"backup={tmp_path / newest}")
+
+    assert (run.returncode != 0, run.changes) == (True, []), run.output[-3000:]
+    assert "It was restored from another backup" in run.text
+    lab.play("deploy/vault.yml", jwt=Checkin(lab).token("alice"))
+    assert lab.ssh(first, f"ls {MARKER}", check=False) == ""
 
 
 @pytest.mark.usefixtures("restored")
@@ -369,6 +405,7 @@ def kill_recovery(lab: Lab, task: str, *options: str) -> None:
 
 def test_the_last_surviving_site_serves_users_after_a_quorum_recovery(lab: Lab, recovered: Run, personas: Personas) -> None:
     assert len(recovered.printed) <= 40, recovered.output
+    assert "The newest backup has no later data" in recovered.text
     path = f"{folder(personas)}/vm"
     wait_for(lambda: lab.api(SURVIVOR, "GET", "sys/health").status == 200, 20, "the active node")
     token = personas.fresh("ada")

@@ -2,7 +2,7 @@
 
 It contains only PGP ciphertext, so it is not secret. But the server has no copy of the shares, so it must not be lost. The
 controller and every node have a copy. Two copies have the same keys if their `bundle_id` is the same. The bundle also
-records the progress of a rekey, so that another operator's run can continue it. The newest copy wins.
+records the progress of a rekey, so that another operator's run can continue it. bundle_choice.py selects the valid copy.
 """
 
 from __future__ import annotations
@@ -112,6 +112,10 @@ class Bundle:
     def known_ids(self) -> set[str]:
         """The ids of the current key set and of all key sets that this cluster had before."""
         return {self.bundle_id, *(each.bundle_id for each in self.replaces)}
+
+    def is_of_same_cluster(self, other: Bundle) -> bool:
+        """Return whether both bundles go back to the same initialisation."""
+        return self.cluster_name == other.cluster_name and _root_token_id(self) == _root_token_id(other)
 
     def candidates(self, node: str) -> list[KeySet]:
         """Return the keys that may unseal a node, the most likely first."""
@@ -240,7 +244,7 @@ def reconcile(copies: Mapping[str, Bundle]) -> Bundle:
     older = newest.known_ids
     kinds: dict[str, list[str]] = {}
     for place, bundle in copies.items():
-        same = bundle.cluster_name == newest.cluster_name and _root_token_id(bundle) == _root_token_id(newest)
+        same = bundle.is_of_same_cluster(newest)
         kind = "" if same and bundle.bundle_id in older else mark_revoked(bundle, None).render()
         kinds.setdefault(kind, []).append(place)
     if len(kinds) > 1:
@@ -288,8 +292,8 @@ def read(path: Path) -> BundleFile | None:
         BundleError: it cannot be read or is damaged.
     """
     try:
-        text = path.read_text(encoding="utf-8")
-        mode = stat.S_IMODE(path.stat().st_mode)
+        with path.open(encoding="utf-8") as file:
+            text, mode = file.read(), stat.S_IMODE(os.fstat(file.fileno()).st_mode)
     except FileNotFoundError:
         return None
     except (OSError, UnicodeDecodeError) as error:
@@ -342,8 +346,7 @@ def restored(backup: Bundle, current: Bundle | None, accepted: str) -> Bundle:
         )
     if backup.bundle_id == current.bundle_id:  # the keys are unchanged, or the restore is being repeated
         return replace(current, pending=backup.pending, previous=None)
-    # The restore undoes a rekey. Mark the current keys as replaced, so that this copy takes precedence over copies that
-    # still have them.
+    # The restore undoes a rekey. Mark the current keys as replaced, so that their backups can still be restored.
     replaced = Retired(current.bundle_id, current.threshold, len(current.shares))
     return replace(
         current,
@@ -469,14 +472,30 @@ def archive_abandoned(path: Path, old: Bundle, new: Bundle) -> None:
     Raises:
         OSError: the disk is full, or the directory is not writable.
     """
+    for file, text in _abandoned(path, old, new).items():
+        write(file, text)
+
+
+def archives(path: Path, old: Bundle, new: Bundle) -> dict[Path, str]:
+    """Return the files, with their content, that must be written before `new` replaces `old` in the bundle file `path`."""
+    if old.is_of_same_cluster(new):  # so that the files are the same on all hosts
+        old = mark_revoked(old, new.root_token.revoked_at)
+    files = _abandoned(path, old, new)
+    if old.bundle_id != new.bundle_id:
+        files[retired_file(path, old.bundle_id)] = _with_keys(old, old.keys).render()
+    return files
+
+
+def _abandoned(path: Path, old: Bundle, new: Bundle) -> dict[Path, str]:
     if old.pending is None or not old.pending.closing:
-        return
+        return {}
     keys = old.pending.keys
     kept_ids = new.known_ids
     if new.pending is not None and new.pending.shares:
         kept_ids.add(new.pending.keys.key_id)
     if keys.key_id not in kept_ids:
-        write(path.with_name(f"{path.stem}.abandoned-{keys.key_id[:12]}{path.suffix}"), _with_keys(old, keys).render())
+        return {path.with_name(f"{path.stem}.abandoned-{keys.key_id[:12]}{path.suffix}"): _with_keys(old, keys).render()}
+    return {}
 
 
 def _with_keys(bundle: Bundle, keys: KeySet) -> Bundle:

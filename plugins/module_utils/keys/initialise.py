@@ -14,18 +14,20 @@ from collections.abc import Collection, Iterator, Mapping
 from contextlib import contextmanager, suppress
 from dataclasses import dataclass, field
 from pathlib import Path
+from typing import Any
 
 from ..client.api import Api
 from ..client.nodes import NodeState, observe_nodes
 from ..errors import BundleError, BundleNotWrittenError, CeremonyError, NodeError, RefusedError, UnreachableError
 from . import bundle as bundles
-from . import node_holders, rekey_progress, stored_numbers
+from . import bundle_choice, node_holders, rekey_progress, stored_numbers
 from .bundle import Bundle, RootToken
 from .pgp import PublicKey, fingerprints_in
 from .preflight import Operator, check_membership, check_shares, load_key
 from .shares import Share
 
 CONTROLLER = "the controller"
+_ON_NODE = Path("unseal-bundle.json")
 
 
 @dataclass(frozen=True)
@@ -60,6 +62,7 @@ class InitialiseResult:
         warnings: nodes that may still need old shares, or that store an outdated threshold.
         differences: what a rekey would change, because the inventory differs from the bundle.
         initialised: name of the node that this run has initialised. Empty: none.
+        archives: node → name and content of the files that it must store before its copy is replaced.
     """
 
     changed: bool
@@ -70,10 +73,15 @@ class InitialiseResult:
     warnings: list[str] = field(default_factory=list)
     differences: list[str] = field(default_factory=list)
     initialised: str = ""
+    archives: dict[str, dict[str, str]] = field(default_factory=dict)
 
 
 def decide(
-    states: list[NodeState], copies: Mapping[str, Bundle], bundle_file: str, unread: Collection[str] = ()
+    states: list[NodeState],
+    copies: Mapping[str, Bundle],
+    bundle_file: str,
+    unread: Collection[str] = (),
+    hosts: Mapping[str, Mapping[str, Any]] | None = None,
 ) -> Bundle | None:
     """Return the cluster's bundle, or None if the cluster must be initialised.
 
@@ -82,6 +90,7 @@ def decide(
         copies: location → bundle, from the controller and the nodes.
         bundle_file: path of the controller's copy, for messages.
         unread: names of nodes whose copy could not be read.
+        hosts: node → result of the module node_state, as far as this run has read it.
 
     Raises:
         CeremonyError: to continue would lose or mix up keys.
@@ -93,7 +102,8 @@ def decide(
     if failures:
         raise CeremonyError(" ".join(failures))
     if initialised and copies:
-        current = bundles.reconcile(copies)
+        with_data = [state.name for state in states if _has_data_of_its_copy(state, (hosts or {}).get(state.name, {}))]
+        current = bundle_choice.choose(copies, with_data)
         _check_numbers(states, current, bundle_file)
         return current
     if initialised:
@@ -123,6 +133,16 @@ def decide(
             "exists, move the bundle away (do not delete it) and run this again."
         )
     return None
+
+
+def _has_data_of_its_copy(state: NodeState, host: Mapping[str, Any]) -> bool:
+    """Return False if the node's disk was emptied or restored after its copy of the bundle was written."""
+    if host.get("restore") and not host["restore"]["has_keys"]:
+        return False
+    if state.role in ("active", "standby"):
+        return True
+    # The disk is better evidence than the API, where a node counts as initialised as soon as it begins to join.
+    return bool(host.get("has_raft_data", state.role != "uninitialised"))
 
 
 def _check_numbers(states: list[NodeState], current: Bundle, bundle_file: str) -> None:
@@ -187,7 +207,14 @@ def holders(operators: list[Operator]) -> list[str]:
 
 
 def run(
-    apis: list[Api], plan: Plan, bundle_file: str, node_bundles: Mapping[str, str], *, check_mode: bool
+    apis: list[Api],
+    plan: Plan,
+    bundle_file: str,
+    node_bundles: Mapping[str, str],
+    *,
+    check_mode: bool,
+    hosts: Mapping[str, Mapping[str, Any]] | None = None,
+    for_unseal: bool = False,
 ) -> InitialiseResult:
     """Initialise the cluster if it is new. Otherwise compare the copies of its bundle, and update the controller's.
 
@@ -197,6 +224,8 @@ def run(
         bundle_file: path of the controller's copy.
         node_bundles: node → text of its copy. Empty: it has none.
         check_mode: change nothing.
+        hosts: node → result of the module node_state, as far as this run has read it.
+        for_unseal: if the keys of the controller's copy cannot be archived, keep that copy and only warn.
 
     Raises:
         CeremonyError: refused. BundleNotWrittenError: the bundle could not be written, and the error contains it.
@@ -219,17 +248,23 @@ def run(
         messages.append(f"The unseal bundle was restored from an interrupted write, {file}.")
     # Hosts without SSH, or excluded by --limit, are missing in `node_bundles`.
     unread = [state.name for state in states if state.name not in node_bundles] if node_bundles else []
-    current = decide(states, copies, str(path), unread)
+    current = decide(states, copies, str(path), unread, hosts)
     before = own.bundle.summary() if own else None
     if current is not None:
         current, done, warned = rekey_progress.check(current, apis)
         text = current.render()
         changed = own is None or own.text != text or not own.private
         if changed and not check_mode:
-            bundles.prepare_directory(path)
-            if own is not None:
-                _archive_replaced(path, own.bundle, current)
-            _write(path, text)
+            try:
+                _archive_replaced(path, own.bundle if own else current, current)
+            except BundleError as error:
+                if not for_unseal:
+                    raise
+                changed = False
+                warned.append(f"{error} This run keeps that file, and uses the nodes' copy.")
+            else:
+                bundles.prepare_directory(path)
+                _write(path, text)
         reported = {
             state.name: (state.status.threshold, state.status.shares)
             for state in states
@@ -237,7 +272,14 @@ def run(
         }
         warnings = [*warned, *stored_numbers.problems(current, reported)]
         differences = compare_with_inventory(current, plan)
-        return InitialiseResult(changed, current, before, current.summary(), [*messages, *done], warnings, differences)
+        archives = {
+            node: {file.name: content for file, content in bundles.archives(_ON_NODE, copy, current).items()}
+            for node, copy in copies.items()
+            if node in node_bundles
+        }
+        return InitialiseResult(
+            changed, current, before, current.summary(), [*messages, *done], warnings, differences, archives=archives
+        )
     keys = load_keys(plan.operators, plan.threshold)
     if plan.root_token_operator not in keys:
         raise CeremonyError(
@@ -294,9 +336,8 @@ def _write(path: Path, text: str) -> None:
 def _archive_replaced(path: Path, old: Bundle, new: Bundle) -> None:
     """Archive the shares that the new bundle drops, in files beside the bundle."""
     try:
-        if old.bundle_id != new.bundle_id:
-            bundles.archive(path, old)
-        bundles.archive_abandoned(path, old, new)
+        for file, text in bundles.archives(path, old, new).items():
+            bundles.write(file, text)
     except OSError as error:
         raise BundleError(
             f"The previous shares, which unseal older snapshots, could not be written beside {path} ({error.strerror}). "

@@ -309,6 +309,7 @@ def run(
     ignore_clocks: bool = False,
     damaged: Mapping[str, damage.Damage] | None = None,
     sealed_themselves: Collection[str] = (),
+    must_not_join: Mapping[str, str] | None = None,
 ) -> UnsealResult:
     """Unseal the members of the cluster. Then make the other nodes join, and unseal them.
 
@@ -323,6 +324,7 @@ def run(
         ignore_clocks: also unseal a node whose clock is far ahead of all others.
         damaged: node → why its server cannot start or use its data. These get no share; the others do.
         sealed_themselves: nodes whose process was elected without the encryption key. These get no share either.
+        must_not_join: node → why it gets no share if it turns out to have no data.
 
     Raises:
         CeremonyError: no node is initialised, or none responds.
@@ -340,7 +342,7 @@ def run(
         state.name: NodeResult(state, state, (state.status.threshold if state.status else 0) or bundle.threshold)
         for state in states
     }
-    this_run = _Run(apis, bundle, shares, timeouts, results)
+    this_run = _Run(apis, bundle, shares, timeouts, results, must_not_join=must_not_join or {})
     for name in [state.name for state in states if state.sealed and state.name in sealed_themselves]:
         results[name].blocked = name not in refused
         refused.setdefault(
@@ -392,6 +394,7 @@ class _Run:
     results: Mapping[str, NodeResult]
     active: str = ""
     shares_of_keys: dict[KeySet, OperatorShares] = field(default_factory=dict)
+    must_not_join: Mapping[str, str] = field(default_factory=dict)
 
     def unseal(self) -> None:
         """Unseal the existing members before the new nodes, because a new node can join only through an active node."""
@@ -549,6 +552,8 @@ class _Run:
             return
         node = self.results[api.node.name]
         joining = node.joining = self._ask(api, api.is_joining)
+        if joining and (why := self.must_not_join.get(api.node.name)):
+            raise NodeError(api.node.name, f"No share was sent to {api.node.name}. {why}")
         candidates = self._candidates(api, status, joining=joining)
         node.keys = candidates[0][1]
         skipped: list[KeySet] = []

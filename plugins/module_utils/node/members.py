@@ -233,6 +233,36 @@ def members_without_data(members: Sequence[Member], empty: Sequence[str]) -> lis
     return [name for name in empty if name in raft_members]
 
 
+def join_objections(
+    members: Sequence[Member], has_data: Mapping[str, bool | None], uninitialised: Collection[str]
+) -> dict[str, str]:
+    """Return the nodes that must not join because they may still be voters, each with the reason and the remedy.
+
+    This covers what `members_without_data` cannot see: an active node or a disk that was not read.
+
+    Args:
+        members: reports of the nodes.
+        has_data: each node → whether its disk has Raft data; None if it was not read.
+        uninitialised: the nodes whose API reports that they have no data.
+    """
+    voters = {name for member in members if member.active and member.autopilot for name in member.autopilot.nodes}
+    if voters:
+        return {
+            name: f"It is a member of Raft, but has no Raft data. Make it reachable by SSH, and check that its filesystem "
+            f"is mounted. If the data is lost, run egi.secrets.operate.replace_site -e remove={name}."
+            for name, known in has_data.items()
+            if known is None and name in voters
+        }
+    # If only one node has data and becomes active, it is the only voter, as in a new or a restored cluster.
+    may_have_data = {name for name, known in has_data.items() if known is not False} - set(uninitialised)
+    return {
+        name: "It has no Raft data, and only the active node knows whether it is still a member of Raft. Make sure that SSH "
+        "reaches the active node, and run this playbook again."
+        for name, known in has_data.items()
+        if not known and len(may_have_data - {name}) > 1
+    }
+
+
 def removed_members(members: Sequence[Member], with_data: Sequence[str]) -> list[str]:
     """Return the nodes that have Raft data on their disk but are not members, according to the active node's autopilot.
 

@@ -24,7 +24,20 @@ from typing import Any
 
 from ..common import commands, http_client
 from ..errors import PemError
-from . import certificates, damage, listeners, missing_key, nft, pem, raft_key, renewal_record, settings, version
+from . import (
+    certificates,
+    damage,
+    listeners,
+    missing_key,
+    nft,
+    pem,
+    raft_index,
+    raft_key,
+    renewal_record,
+    restore_marker,
+    settings,
+    version,
+)
 from . import ports as tcp_ports
 from .listeners import Listener
 
@@ -126,9 +139,11 @@ def read_state(node: Node, *, with_binary: bool = True) -> Json:
         "firewall_correct": firewall_correct(*node.firewall) if node.firewall else None,
         "audit": {str(path): audit_of(path, unit["pid"]) for path in node.audit_files},
         "has_raft_data": damage.has_raft_data(node.raft_log),
+        "raft_index": raft_index.last_index(node.raft_log),
         "damage": damage_of(node, unit, server),
         "raft_key_written": raft_key.written(node.unit, run),
         "recovery": text_of(node.recovery_record) if node.recovery_record else "",
+        "restore": restore_marker.read(node.recovery_record.parent) if node.recovery_record else None,
         "filesystems": {str(path): filesystem_of(path) for path in node.filesystems},
     }
 

@@ -55,8 +55,14 @@ def _keys(bundle_file: Path, bundle_id: str) -> bundles.Bundle:
     current = bundles.read(bundle_file)
     if current is None:
         raise BackupError(f"a snapshot has no key shares. Copy the unseal bundle to {bundle_file}. Nothing was changed.")
-    retired = [bundles.read(bundles.retired_file(bundle_file, each.bundle_id)) for each in current.bundle.replaces]
-    available = [*(each.bundle for each in retired if each), current.bundle]
+    ids = [*(each.bundle_id for each in current.bundle.replaces), current.bundle.bundle_id]
+    # restore_cluster keeps the bundle that it replaces as <name>.<time>~. After a restore, an id occurs more than once.
+    files = [
+        *bundle_file.parent.glob(f"{bundle_file.name}.*~"),
+        *(bundles.retired_file(bundle_file, each) for each in ids[:-1]),
+    ]
+    found = {each.bundle.bundle_id: each.bundle for each in (*map(bundles.read, files), current) if each}
+    available = [found[each] for each in dict.fromkeys(ids) if each in found]
     chosen = [each for each in available if each.bundle_id.startswith(bundle_id)]
     if len(chosen) != 1:
         raise BackupError(

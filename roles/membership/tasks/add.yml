@@ -42,6 +42,7 @@
   egi.secrets.unseal:
     members: "{{ __membership_participants + __membership_leaving_voters }}"
     bundle: "{{ hostvars[__membership_participants | first].vault_cluster_init.bundle }}"
+    new_members: ["{{ membership_plan.next.name }}"]
   run_once: true
   register: membership_unseal
   failed_when: membership_unseal is failed and not membership_unseal.blocked | default([])
@@ -56,6 +57,7 @@
       vars:
         vault_cluster_hosts: "{{ __membership_participants + __membership_leaving_voters }}"
         vault_cluster_blocked: "{{ membership_unseal.blocked }}"
+        __vault_cluster_new_members: ["{{ membership_plan.next.name }}"]
       when: inventory_hostname in __membership_participants
 
     - name: Use the result of the second attempt

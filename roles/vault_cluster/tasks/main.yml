@@ -9,6 +9,8 @@
 
 - name: Initialise a new cluster, or compare the copies of the unseal bundle
   ansible.builtin.import_tasks: initialise.yml
+  vars:
+    __vault_cluster_for_unseal: true
 
 # The bundle contains the key shares, each encrypted with an operator's PGP key.
 - name: Write the unseal bundle to each node
@@ -19,3 +21,14 @@
 
 - name: Submit shares to sealed nodes, and verify the members
   ansible.builtin.import_tasks: submit-shares.yml
+
+# Otherwise a later restore of the same backup would count as the rest of this one.
+- name: Remove the files of a restore that was finished without restore_cluster
+  egi.secrets.host_files:
+    files:
+      - { path: "{{ __vault_cluster_profile.paths.config_dir }}/restore.snap", state: absent }
+      - { path: "{{ __vault_cluster_profile.paths.config_dir }}/restore-in-progress", state: absent }
+  when:
+    - vault_server_state.restore | default(none) is not none
+    - __vault_cluster_shares_complete
+    - not __vault_cluster_in_restore | default(false)

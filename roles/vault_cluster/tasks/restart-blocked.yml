@@ -36,5 +36,6 @@
 - name: Submit the operator's shares again
   egi.secrets.unseal:
     bundle: "{{ vault_cluster_init.bundle }}"
+    new_members: "{{ __vault_cluster_new_members | default([]) }}"
   run_once: true
   register: vault_cluster_unseal

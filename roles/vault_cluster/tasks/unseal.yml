@@ -1,6 +1,8 @@
 ---
 - name: Compare the copies of the unseal bundle
   ansible.builtin.import_tasks: compare-bundles.yml
+  vars:
+    __vault_cluster_for_unseal: true
 
 - name: Submit shares to sealed nodes, and verify the members
   ansible.builtin.import_tasks: submit-shares.yml

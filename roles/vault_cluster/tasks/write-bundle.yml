@@ -1,10 +1,22 @@
 ---
-- name: Write the unseal bundle to the node
-  egi.secrets.host_files:
-    files:
-      - path: "{{ __vault_cluster_node_bundle }}"
-        content: "{{ vault_cluster_init.bundle }}"
-        owner: root
-        group: root
-        mode: "0600"
+- name: Replace the node's copy, unless its keys could not be archived
+  vars:
+    __vault_cluster_not_archived: "{{ __vault_cluster_archived.results | default([]) | rejectattr('changed_paths', 'defined') }}"
   when: vault_cluster_init.bundle | length > 0  # empty in check mode on a new cluster
+  block:
+    - name: Write the unseal bundle to the node
+      egi.secrets.host_files:
+        files:
+          - path: "{{ __vault_cluster_node_bundle }}"
+            content: "{{ vault_cluster_init.bundle }}"
+            owner: root
+            group: root
+            mode: "0600"
+      when: __vault_cluster_not_archived | length == 0
+
+    - name: Report that the node keeps an outdated unseal bundle
+      ansible.builtin.debug:
+        msg: >-
+          WARNING: {{ inventory_hostname }} keeps its outdated unseal bundle, because the keys in it could not be archived
+          ({{ __vault_cluster_not_archived[0].msg }}). Correct this, and run egi.secrets.operate.unseal again.
+      when: __vault_cluster_not_archived | length > 0

@@ -28,12 +28,12 @@
 - name: Remove the unseal bundles and the record of root token attempts
   ansible.builtin.command:
     argv:
-      [find, "{{ __vault_server_paths.config_dir }}", -maxdepth, "1", "(", -name, "unseal-bundle*.json", -o, -name, root-attempt.json,
+      [find, "{{ __vault_server_paths.config_dir }}", -maxdepth, "1", "(", -name, "unseal-bundle*.json*", -o, -name, root-attempt.json,
        ")", -print, -delete]
   register: __vault_server_removed_records
   changed_when: __vault_server_removed_records.stdout | length > 0
   failed_when: __vault_server_removed_records is failed and 'No such file' not in __vault_server_removed_records.stderr | default('')
-  when: vault_server_wipe
+  when: vault_server_wipe and not __vault_server_keep_bundles | default(false)
 
 # Last, because the Raft log shows that the host has data: after an interruption, the next run continues. The directory itself stays;
 # it can be a mount point.

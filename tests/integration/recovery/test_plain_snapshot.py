@@ -13,6 +13,7 @@ from ansible_collections.egi.secrets.plugins.module_utils.keys.shares import Ret
 from tests.integration.ceremony import Ceremony
 from tests.integration.plugins import run_plugin
 from tests.integration.servers import Cluster, server_binary
+from tests.unit.module_utils.keys.test_bundle import make
 
 pytestmark = pytest.mark.long
 
@@ -70,3 +71,18 @@ def test_truncated_snapshot_and_missing_bundle_are_refused(taken, tmp_path):
 
     assert "not a complete snapshot" in opened(tmp_path / "cut.snap", ceremony.bundle_file, tmp_path).refused()
     assert "a snapshot has no key shares" in opened(snapshot, tmp_path / "none.json", tmp_path).refused()
+
+
+def test_an_interrupted_restore_is_repeated_with_the_same_or_with_other_keys(taken, tmp_path):
+    ceremony, snapshot, _ = taken
+    first, file = bundles.require(str(ceremony.bundle_file)), tmp_path / "unseal-bundle.json"
+    later = replace(first, shares=make("later").shares, replaces=(Retired(first.bundle_id, 2, 3),))
+    bundles.write(file, later.render())
+    bundles.archive(file, first)
+
+    for number, keys in enumerate((first, first, later, first)):
+        result = opened(snapshot, file, tmp_path, bundle_id=keys.bundle_id[:12]).succeeded()
+        file.rename(f"{file}.{number}.2027-01-02@12:00:00~")  # as the playbook's copy task does
+        Path(result["bundles"]["unseal-bundle.json"]).rename(file)
+
+        assert bundles.require(str(file)).keys == keys.keys

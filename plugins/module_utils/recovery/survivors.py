@@ -1,0 +1,48 @@
+"""Compares the data of the surviving members with the backups, before a recovery of the quorum."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+
+from ..errors import SecretsError
+from ..health.checks.backups import Reports
+
+_RUNBOOK = "docs/runbooks/recover-quorum.md#if-a-backup-has-later-data"
+
+
+def compare_with_backups(indexes: Mapping[str, int | None], reports: Reports, *, accepted: bool) -> str:
+    """Return a warning about the changes that the recovery may lose.
+
+    Args:
+        indexes: surviving host → its last Raft entry; None if that is not known.
+        reports: host → what `secrets-backup status` prints there.
+        accepted: the operator accepts the loss of data that a backup has.
+
+    Raises:
+        SecretsError: the newest verified backup has later data than every survivor, and the loss is not accepted.
+    """
+    verified = [
+        (backup.get("taken", 0), backup.get("index", 0), backup["name"], host)
+        for host, report in reports.items()
+        if report
+        for backup in report["backups"]
+        if backup["verified"] and backup.get("taken", 0) <= report["now"]
+    ]
+    survivors = " and ".join(indexes)
+    warning = f"Writes and revocations that {survivors} did not receive are lost."
+    if not verified:
+        return f"{warning} No verified backup was found for a comparison."
+    # Only the newest backup counts, because backups from before a restore can have higher indexes.
+    _, index, name, host = max(verified)
+    known = [each for each in indexes.values() if each is not None]
+    if len(known) < len(indexes):
+        return f"{warning} The Raft log could not be read, so the backup {name} on {host} may have them. See {_RUNBOOK}."
+    if index <= max(known):
+        return f"{warning} The newest backup has no later data."
+    later = f"The verified backup {name} on {host} has later data than {survivors} (Raft entry {index}, not {max(known)})."
+    if accepted:
+        return f"{later} {warning}"
+    raise SecretsError(
+        f"{later} To keep the later writes and revocations, restore that backup: see {_RUNBOOK}. To continue without "
+        "them, add -e accept_data_loss=true. Nothing was changed."
+    )

@@ -1,0 +1,125 @@
+"""Which copy of the unseal bundle wins, and that no keys are lost when another copy is replaced."""
+
+import io
+import json
+import os
+from dataclasses import replace
+from pathlib import Path
+
+import pytest
+import requests
+
+from ansible_collections.egi.secrets.plugins.module_utils.client.api import Api
+from ansible_collections.egi.secrets.plugins.module_utils.client.transport import Node, Transport
+from ansible_collections.egi.secrets.plugins.module_utils.errors import BundleError, SecretsError
+from ansible_collections.egi.secrets.plugins.module_utils.keys import bundle as bundles
+from ansible_collections.egi.secrets.plugins.module_utils.keys import initialise
+from ansible_collections.egi.secrets.plugins.module_utils.keys.shares import Retired
+from tests.failing_reads import losses
+from tests.integration.servers import Authority
+from tests.unit.module_utils.keys.test_bundle import make
+from tests.unit.module_utils.keys.test_initialise import PLAN, node
+
+
+def rekeyed(old, seed):
+    return replace(
+        old, shares=make(seed).shares, serial=old.serial + 5, replaces=(*old.replaces, Retired(old.bundle_id, 2, 3))
+    )
+
+
+OLD = make("a")
+NEW = rekeyed(OLD, "b")
+NEWER = rekeyed(NEW, "c")
+RESTORED = bundles.restored(OLD, NEW, "")
+CORRECTED = bundles.restored(NEW, RESTORED, "")
+DATA, EMPTY = {"has_raft_data": True}, {"has_raft_data": False}
+CASES = {
+    "abandoned restore": (RESTORED, [(NEW, DATA)] * 3, NEW),
+    "abandoned restore, one node is read": (RESTORED, [(NEW, {})], NEW),
+    "abandoned restore that was rekeyed": (rekeyed(RESTORED, "d"), [(NEW, DATA)], NEW),
+    "abandoned restore has left a node": (RESTORED, [(RESTORED, DATA), (NEW, DATA)], NEW),
+    "abandoned restore has left files": (RESTORED, [(RESTORED, EMPTY), (RESTORED, EMPTY), (NEW, DATA)], NEW),
+    "restored": (NEW, [(RESTORED, DATA), (NEW, EMPTY), (NEW, EMPTY)], RESTORED),
+    "restored by an operator who had missed a rekey": (NEWER, [(RESTORED, DATA)], RESTORED),
+    "restored by an operator without a bundle": (NEW, [(OLD, DATA)], OLD),
+    "restored without a bundle, and rekeyed": (NEW, [(rekeyed(OLD, "d"), DATA)], rekeyed(OLD, "d")),
+    "restored, but not yet the node's copy": (
+        RESTORED,
+        [(NEW, DATA | {"restore": {"has_keys": False}}), (NEW, EMPTY)],
+        RESTORED,
+    ),
+    "restored, and no node has a copy": (RESTORED, [], RESTORED),
+    "restored again with other keys": (RESTORED, [(CORRECTED, DATA), (RESTORED, EMPTY)], CORRECTED),
+    "the controller has missed a rekey": (OLD, [(NEW, DATA), (OLD, DATA), (OLD, DATA)], NEW),
+}
+
+
+@pytest.mark.parametrize(("controller", "nodes", "expected"), CASES.values(), ids=CASES)
+def test_the_keys_of_the_nodes_data_win(controller, nodes, expected):
+    copies = {"controller": controller} | {f"n{number}": copy for number, (copy, _) in enumerate(nodes)}
+    hosts = {f"n{number}": host for number, (_, host) in enumerate(nodes)}
+    states = [node(f"n{number}", "sealed", threshold=2) for number in range(3)]
+
+    assert initialise.decide(states, copies, "/b", hosts=hosts) == expected
+
+
+@pytest.fixture
+def compare(tmp_path, tmp_path_factory, monkeypatch):
+    """Compares the file `controller.json` with a node's copy. The node's server is sealed."""
+
+    def send(*_, **__):
+        body = {"initialized": True, "sealed": True, "t": 2, "n": 3, "server_time_utc": 1, "version": "2.7.2"}
+        response = requests.Response()
+        response.status_code, response.raw = 200, io.BytesIO(json.dumps(body).encode())
+        return response
+
+    monkeypatch.setattr(Transport, "send", send)
+    monkeypatch.setattr(os, "fsync", lambda _: None)
+    ca_file = str(Authority(tmp_path_factory.mktemp("ca")).ca_file)
+    apis = [Api(Node(name, f"https://{name}.test", ""), ca_file, 1) for name in ("n1", "n2")]
+    file = str(tmp_path / "controller.json")
+    return lambda copies, **options: initialise.run(apis, PLAN, file, copies, check_mode=False, **options)
+
+
+@pytest.mark.parametrize(("controller", "valid"), [(RESTORED, NEW), (NEW, OLD)], ids=["abandoned", "restored"])
+def test_no_failing_read_loses_keys_or_replaces_the_valid_ones(compare, tmp_path, controller, valid):
+    nodes = [tmp_path / "n1", tmp_path / "n2"]
+    for file, bundle in {tmp_path / "controller.json": controller, nodes[0]: valid, nodes[1]: valid}.items():
+        bundles.write(file, bundle.render())
+
+    def read(file):  # as the module member_state does
+        return file.read_text() if file.exists() else ""
+
+    def run():
+        result = compare({file.name: read(file) for file in nodes}, for_unseal=True)
+        for file in nodes:
+            file.write_text(result.bundle.render())
+
+    def kept():
+        ids = {file: bundles.require(str(file)).bundle_id for file in tmp_path.iterdir()}
+        return {*ids.values(), *((file.name, ids[file]) for file in nodes)}
+
+    new_controller = "open controller.json: missing"
+    may_raise = (SecretsError, OSError, requests.Timeout)
+    assert losses(run, kept, directory=tmp_path, legitimate=[new_controller], may_raise=may_raise) == {}
+
+
+def test_a_node_gets_an_archive_of_the_keys_that_it_loses(compare):
+    result = compare({"n1": RESTORED.render(), "n2": NEW.render()}, hosts={"n2": EMPTY})
+
+    ((name, text),) = result.archives["n2"].items()
+    assert name == bundles.retired_file(Path("unseal-bundle.json"), NEW.bundle_id).name
+    assert (bundles.parse(text, "").keys, result.archives["n1"]) == (NEW.keys, {})
+
+
+def test_keys_that_cannot_be_archived_stay_and_only_an_unseal_continues(compare, tmp_path):
+    file = tmp_path / "controller.json"
+    bundles.write(file, NEW.render())
+    bundles.retired_file(file, NEW.bundle_id).mkdir()
+
+    with pytest.raises(BundleError, match="could not be written"):
+        compare({"n1": RESTORED.render()})
+    result = compare({"n1": RESTORED.render()}, for_unseal=True)
+
+    assert (result.bundle, bundles.require(str(file))) == (RESTORED, NEW)
+    assert "keeps that file" in result.warnings[0]
