@@ -24,11 +24,18 @@
     product_data_dir: "{{ (member.vault_product | egi.secrets.product_profile).paths.data_dir }}"
     data_dir: "{{ vault_server_data_dir | default(member.vault_server_data_dir | default(product_data_dir)) }}"
   tasks:
-    - name: Look for the Raft log
-      ansible.builtin.stat:
-        path: "{{ data_dir }}/raft/raft.db"
-      register: raft_log
-      ignore_unreachable: true
+    - name: Search the host
+      block:
+        - name: Look for the Raft log
+          ansible.builtin.stat:
+            path: "{{ data_dir }}/raft/raft.db"
+            get_checksum: false
+          register: raft_log
+          ignore_unreachable: true
+          timeout: 300  # a host with a dead disk can accept SSH, and then hang
+      rescue:
+        - name: Continue to the check that names this host
+          ansible.builtin.meta: noop
 
 - name: List the backups on the remaining hosts
   hosts: "{{ lookup('egi.secrets.hosts', 'vault', 'backup') }}"
@@ -42,6 +49,16 @@
       ansible.builtin.import_role:
         name: backup
         tasks_from: read-status
+
+    - name: Read the time of the last restore, which began a new Raft log
+      ansible.builtin.command:
+        argv: [grep, -sxE, "[0-9]+([.][0-9]+)?", "/var/lib/secrets-backup/restored"]
+      register: last_restore
+      changed_when: false
+      failed_when: false  # without this time, all backups are compared
+      check_mode: false
+      ignore_unreachable: true
+      when: backup_status.rc | default(1) == 0
 
 - name: Recover the quorum
   hosts: "{{ lookup('egi.secrets.hosts', 'vault') }}"
@@ -139,7 +156,7 @@
         that: unknown | length == 0
         fail_msg: >-
           {{ unknown | join(', ') }} could not be examined, and may have the data of a member. Run this without --limit. If the host is
-          reachable by SSH, make sudo work there. Nothing was changed.
+          reachable by SSH, make sudo work there, or switch it off. Nothing was changed.
         quiet: true
       run_once: true
       vars:
@@ -200,7 +217,9 @@
     - name: Check that no backup has later data than the surviving members
       egi.secrets.validate:
         what: survivors
-        settings: { accept_data_loss: "{{ accept_data_loss | default(false) }}" }
+        settings:
+          accept_data_loss: "{{ accept_data_loss | default(false) }}"
+          restored: "{{ groups['all'] | map('extract', hostvars) | map(attribute='last_restore.stdout', default='') | map('float') | max }}"
       run_once: true
 
     - name: End here in check mode

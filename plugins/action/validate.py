@@ -209,10 +209,12 @@ class ActionModule(Operation):
         self.returned |= asdict(restore_plan.plan(states, first_node, Path(backup).expanduser()))
         return []
 
-    def _compare_survivors(self, *, accept_data_loss: bool) -> list[str]:
+    def _compare_survivors(self, *, accept_data_loss: bool, restored: float = 0) -> list[str]:
         indexes = {host["inventory_hostname"]: host["vault_server_state"]["raft_index"] for host in self.hosts()}
         reports = backup_reports(self.variables["hostvars"].values())
-        self.warned.append(survivors.compare_with_backups(indexes, reports, accepted=values.boolean(accept_data_loss)))
+        self.warned.append(
+            survivors.compare_with_backups(indexes, reports, restored, accepted=values.boolean(accept_data_loss))
+        )
         return []
 
     def _cluster_problems(self) -> list[str]:

@@ -35,7 +35,7 @@ options:
       - V(restore) checks that no node has data, except from an unfinished restore of the same backup. O(settings) has
         C(backup) and C(first_node). Added in 1.5.0.
       - V(survivors) checks that the newest verified backup has no later data than the nodes. O(settings) has
-        C(accept_data_loss). Added in 1.5.0.
+        C(accept_data_loss), and C(restored), the time of the last restore in seconds since the epoch. Added in 1.5.0.
   settings: {description: "Content of the checker's settings file, or the values that O(what) names.", type: dict}
   note: {description: Last sentence of the error message., type: str, default: ""}
 attributes:

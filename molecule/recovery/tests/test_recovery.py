@@ -391,7 +391,9 @@ def recovered(lab: Lab, restored: Run, inventory: Path, keyrings: str) -> Run:
     invalid = lab.run(RECOVER, *options, "-e", json.dumps({"vault_peer_addresses": ["a.name"]}))
     assert "is not an IP address" in invalid.text
     assert invalid.changes == []
-    assert lab.play(RECOVER, *options, "--check").recap("changed") == 0
+    checked = lab.play(RECOVER, *options, "--check")
+    assert checked.recap("changed") == 0
+    assert "The newest backup has no later data" in checked.text, checked.output[-3000:]
     for task in ("Look for an interrupted recovery", "Write the list of members", "Write the TLS files", "Check the nodes"):
         kill_recovery(lab, task, *options)
     with lab.brief():
@@ -405,7 +407,6 @@ def kill_recovery(lab: Lab, task: str, *options: str) -> None:
 
 def test_the_last_surviving_site_serves_users_after_a_quorum_recovery(lab: Lab, recovered: Run, personas: Personas) -> None:
     assert len(recovered.printed) <= 40, recovered.output
-    assert "The newest backup has no later data" in recovered.text
     path = f"{folder(personas)}/vm"
     wait_for(lambda: lab.api(SURVIVOR, "GET", "sys/health").status == 200, 20, "the active node")
     token = personas.fresh("ada")

@@ -10,12 +10,13 @@ from ..health.checks.backups import Reports
 _RUNBOOK = "docs/runbooks/recover-quorum.md#if-a-backup-has-later-data"
 
 
-def compare_with_backups(indexes: Mapping[str, int | None], reports: Reports, *, accepted: bool) -> str:
+def compare_with_backups(indexes: Mapping[str, int | None], reports: Reports, restored: float = 0, *, accepted: bool) -> str:
     """Return a warning about the changes that the recovery may lose.
 
     Args:
         indexes: surviving host → its last Raft entry; None if that is not known.
         reports: host → what `secrets-backup status` prints there.
+        restored: time of the last restore, in seconds since the epoch. Earlier backups are of another Raft log.
         accepted: the operator accepts the loss of data that a backup has.
 
     Raises:
@@ -26,13 +27,12 @@ def compare_with_backups(indexes: Mapping[str, int | None], reports: Reports, *,
         for host, report in reports.items()
         if report
         for backup in report["backups"]
-        if backup["verified"] and backup.get("taken", 0) <= report["now"]
+        if backup["verified"] and restored < backup.get("taken", 0) <= report["now"]
     ]
     survivors = " and ".join(indexes)
     warning = f"Writes and revocations that {survivors} did not receive are lost."
     if not verified:
         return f"{warning} No verified backup was found for a comparison."
-    # Only the newest backup counts, because backups from before a restore can have higher indexes.
     _, index, name, host = max(verified)
     known = [each for each in indexes.values() if each is not None]
     if len(known) < len(indexes):

@@ -26,3 +26,7 @@ def test_a_backup_with_later_data_is_named_and_needs_the_option():
 )
 def test_without_proof_there_is_only_a_warning(indexes, backups, expected):
     assert expected in compare_with_backups(indexes, reports(*backups), accepted=False)
+
+
+def test_a_backup_from_before_a_restore_proves_nothing():
+    assert "No verified backup" in compare_with_backups({"n1": 50}, reports((9, 900, True)), 10, accepted=False)
