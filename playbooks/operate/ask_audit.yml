@@ -58,6 +58,11 @@
         quiet: true
       run_once: true
 
+    - name: Find the hosts that are down
+      ansible.builtin.import_role:
+        name: reachability
+        tasks_from: find
+
     # All audit files of a node have the same entries, so one is enough.
     - name: Search the audit file and its rotated files
       egi.secrets.run_module:
@@ -66,6 +71,7 @@
       register: audit_log
       failed_when: false  # the report lists the nodes that could not be searched
       ignore_unreachable: true
+      when: __reachability_contact is reachable
 
     - name: Combine the results of all nodes
       egi.secrets.audit_answer:

@@ -33,6 +33,11 @@
         quiet: true
       run_once: true
 
+    - name: Find the hosts that are down
+      ansible.builtin.import_role:
+        name: reachability
+        tasks_from: find
+
     - name: Delete the node's tang keys on each member
       ansible.builtin.include_role:
         name: auto_unseal
@@ -40,6 +45,7 @@
         apply: { ignore_unreachable: true }  # the next task names such a host
       vars:
         auto_unseal_node: "{{ hostvars[node].vault_node_id }}"
+      when: __reachability_contact is reachable
 
     - name: Check that every other member was reached
       ansible.builtin.assert:

@@ -19,10 +19,16 @@
   gather_facts: false
   become: true
   tasks:
+    - name: Find the hosts that are down
+      ansible.builtin.import_role:
+        name: reachability
+        tasks_from: find
+
     - name: Read the CAs that the VM trusts
       ansible.builtin.import_role:
         name: fedcloud_client
         tasks_from: read-trusted-cas
+      when: __reachability_contact is reachable
 
 - name: Decide on the next step, and update the CA files of nodes and checkers
   hosts: "{{ lookup('egi.secrets.hosts', 'vault') }}"

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Mapping
 from typing import Any
 
 from ansible_collections.egi.secrets.plugins.module_utils.status import audit_answer
@@ -13,6 +14,11 @@ class ActionModule(Operation):
 
     def operate(self, options: dict[str, Any]) -> dict[str, Any]:
         """Combine what the nodes found in their audit logs."""
-        results = {host["vault_node_id"]: host.get("audit_log") or {} for host in self.hosts()}
+        results = {host["vault_node_id"]: _search_result(host) for host in self.hosts()}
         screen = audit_answer.screen(results, options["search"], options["people"], options["lines"])
         return {"changed": False, "screen": screen, "error": audit_answer.error(results)}
+
+
+def _search_result(host: Mapping[str, Any]) -> Mapping[str, Any]:
+    contact = host.get("__reachability_contact") or {}
+    return contact if contact.get("unreachable") else host.get("audit_log") or {}

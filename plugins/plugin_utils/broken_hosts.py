@@ -50,7 +50,8 @@ def probe(connection: ConnectionBase, execute: Callable[[str], Result]) -> Resul
     if result["rc"] == _CANNOT_WRITE:
         reason = result["stdout"].strip().rpartition("\n")[2]
         raise BrokenHostError(f"The login works, but Ansible cannot write its temporary files to /tmp: {reason}")
-    return result
+    # A login shell such as csh, or `sudo -i`, cannot pass on a script with several lines, but can run modules.
+    return within(_PROBE_SECONDS, connection, lambda: execute("true")) if result["rc"] else result
 
 
 def within(seconds: int, connection: ConnectionBase, work: Callable[[], Result]) -> Result:

@@ -67,6 +67,12 @@ def test_the_run_continues_without_a_host_that_hangs(play, tmp_path):
     assert not Path("/proc", (tmp_path / "slow.pid").read_text().strip(), "cwd").exists(), "the SSH client still runs"
 
 
+def test_a_login_shell_that_removes_line_breaks_is_accepted(play):
+    code, output = play(steps("main"), other="""exec sh -c "$(printf %s "$command" | tr -d '\\n')\"""")
+
+    assert code == 0, output
+
+
 def test_the_status_names_the_cause(play):
     read = {"egi.secrets.host_report": {}, "register": "report", "ignore_unreachable": True}
     show = {"debug": {"msg": "{{ inventory_hostname }}: {{ 'read' if 'parts' in report else report.msg }}"}}

@@ -81,6 +81,12 @@ def test_invalid_duration_stops_a_playbook(tmp_path):
     assert "'an hour', which is not a duration" in output
 
 
+def test_a_mute_that_has_no_effect_causes_a_warning(tmp_path):
+    code, output = play(tmp_path, "monitoring_muted_warnings: [{check: CheckFailed, until: 2027-01-16, reason: known}]")
+
+    assert (code, "CheckFailed cannot be muted" in output) == (0, True), output
+
+
 def test_custom_variables_cause_at_most_a_warning(tmp_path):
     variables = """
 egi_secrets_own_variables: [backup_dailyy, "monitoring_my_*"]

@@ -15,6 +15,15 @@ PLAYBOOKS = {
 }
 # Behaviour → the task file of the role reachability that implements it.
 STEPS = {"Continues": "report", "Refuses": "require", "Reports": None, "Not affected": None}
+IMPORTS = [f"ansible.builtin.{name}" for name in ("import_playbook", "import_tasks", "include_tasks")]
+# Playbooks validate their input with these modules, which run on the controller.
+INPUT_CHECKS = {
+    *(f"ansible.builtin.{name}" for name in ("assert", "fail", "set_fact")),
+    *(
+        f"egi.secrets.{name}"
+        for name in ("check_input", "person", "renamed", "requirements", "show", "tls_files", "validate")
+    ),
+}
 
 
 def declared(file):
@@ -36,6 +45,23 @@ def imported_steps(items):
                 yield from imported_steps(load(ROOT / f"roles/{role['name']}/tasks/{name}.yml"))
 
 
+def tasks_in_order(items, folder):
+    """Yield the tasks of plays, with those that they import. An import of the role reachability stays one task."""
+    for item in items:
+        role = item.get("ansible.builtin.import_role")
+        if role and role["name"] != "reachability":
+            tasks = ROOT / f"roles/{role['name']}/tasks"
+            yield from tasks_in_order(load(tasks / f"{role.get('tasks_from', 'main')}.yml"), tasks)
+        elif file := next(filter(None, map(item.get, IMPORTS)), None):
+            yield from tasks_in_order(load(folder / file), (folder / file).parent)
+        elif "hosts" in item or "block" in item:
+            roles = [{"ansible.builtin.import_role": {"name": each["role"]}} for each in item.get("roles", ())]
+            for tasks in (item.get("pre_tasks"), roles, item.get("tasks"), item.get("block"), item.get("post_tasks")):
+                yield from tasks_in_order(tasks or (), folder)
+        else:
+            yield item
+
+
 def load(file):
     return yaml.load(file.read_text(), yaml.CSafeLoader)
 
@@ -45,6 +71,15 @@ def test_a_playbook_implements_its_declared_host_down_behaviour(name):
     steps = set(imported_steps(load(PLAYBOOKS[name])))
 
     assert steps & {"report", "require"} == {STEPS[declared(PLAYBOOKS[name])]} - {None}
+
+
+@pytest.mark.parametrize("name", sorted(name for name, file in PLAYBOOKS.items() if declared(file) == "Continues"))
+def test_a_playbook_that_continues_finds_the_hosts_that_are_down_before_it_does_any_work(name):
+    tasks = tasks_in_order(load(PLAYBOOKS[name]), PLAYBOOKS[name].parent)
+
+    first = next(task for task in tasks if not task.keys() & INPUT_CHECKS)
+
+    assert list(imported_steps([first])) in (["main"], ["find"], ["check-host"]), first
 
 
 def test_the_runbook_lists_the_behaviour_of_each_playbook():
