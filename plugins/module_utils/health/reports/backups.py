@@ -14,6 +14,7 @@ class Backup(TypedDict):
     verified: bool | None
     problem: str
     taken: NotRequired[float]
+    index: NotRequired[int]
     seal: NotRequired[str]
     copied_to: NotRequired[str]
 
