@@ -13,6 +13,7 @@ import tty
 import pytest
 
 from tests.integration.fedcloud_client.user import COMMAND
+from tests.terminal import LOGIN, in_terminal
 
 DB = {"user": "ada", "password": "old"}
 PEM = "-----BEGIN TEST-----\n" + f"{'horse' * 12}\n" * 150 + "-----END TEST-----"  # more than a terminal's buffer
@@ -26,9 +27,7 @@ def secret(user):
 def at_a_terminal(user, arguments, *inputs, prompt=b": "):
     """Send an input at each prompt, and return the exit code and the output. No input may be left for the shell."""
     ours, theirs = os.openpty()
-    with_terminal = "import os, sys; os.login_tty(0); os.execv(sys.argv[1], sys.argv[1:])"
-    interruptible = "import signal; signal.signal(signal.SIGINT, signal.SIG_DFL); "  # a background job ignores SIGINT
-    command, shown = [sys.executable, "-c", interruptible + with_terminal, *COMMAND, "secret", *arguments.split()], b""
+    command, shown = [sys.executable, "-c", LOGIN, *COMMAND, "secret", *arguments.split()], b""
     mode = termios.tcgetattr(theirs)
     with subprocess.Popen(command, stdin=theirs, env=user.variables) as process, os.fdopen(ours, "r+b", 0) as terminal:
         for number, text in enumerate(inputs):
@@ -86,3 +85,30 @@ def test_a_prompt_needs_a_terminal(user):
         command, input=b"a\na\n", env=user.variables, capture_output=True, start_new_session=True, check=False
     )
     assert (result.returncode, b"need a terminal" in result.stderr, user.stored("db")) == (1, True, DB)
+
+
+@pytest.mark.parametrize("resume", ["fg", "bg; wait %1; fg"])
+def test_input_stays_hidden_after_ctrl_z(user, resume):
+    with in_terminal(["bash", "--norc", "-i"], user.variables | {"PS1": "shell> "}) as terminal:
+        for prompt, text in (
+            ("shell> ", f"{' '.join(COMMAND)} secret put db --ask key\n"),
+            ("Value of key: ", "lost\x1a"),
+            ("shell> ", f"{resume}\n"),
+            ("Value of key: ", "horse\n"),
+            ("Repeat it: ", "horse\n"),
+        ):
+            terminal.expect(prompt)
+            terminal.type(text)
+        terminal.expect("shell> ")
+    assert ("horse" in terminal.shown, user.stored("db")) == (False, {"key": "horse"}), terminal.shown
+
+
+@pytest.mark.parametrize(
+    ("value", "redirection", "hint"),
+    [("pw\n", "", True), ("pw", "", False), ("a\nb\n", "", False), ("pw\n", "|& cat", False)],
+)
+def test_the_line_break_of_echo_is_stored_with_a_hint_in_a_terminal(user, value, redirection, hint):
+    line = f"printf '{value}' | {' '.join(COMMAND)} secret put db key=- {redirection}; echo finished"
+    with in_terminal(["bash", "-c", line], user.variables) as terminal:
+        terminal.expect("finished")
+    assert ("line break" in terminal.shown, user.stored("db")) == (hint, {"key": value})

@@ -6,7 +6,7 @@ import os
 import select
 import sys
 import time
-from contextlib import ExitStack
+from contextlib import ExitStack, suppress
 
 from ..base.messages import ProblemError
 
@@ -71,13 +71,24 @@ def _read_hidden(prompt: str) -> str:
 
 
 def _read_terminal(keyboard: int, screen: int, prompt: bytes) -> bytes:
+    import signal
     import termios
     from tty import CC, LFLAG
 
     original, mode, data = termios.tcgetattr(keyboard), termios.tcgetattr(keyboard), b""
+    handler = signal.getsignal(signal.SIGCONT)
+
+    def resume(*_: object) -> None:
+        """Hide the input again after Ctrl-Z and `fg`, because the shell has turned the echo on."""
+        with suppress(termios.error):  # after `bg`, this call stops the process, and the next SIGCONT interrupts it
+            termios.tcsetattr(keyboard, termios.TCSAFLUSH, mode)
+            if not data:
+                os.write(screen, prompt)
+
     try:
         mode[LFLAG] &= ~termios.ECHO
         termios.tcsetattr(keyboard, termios.TCSAFLUSH, mode)
+        signal.signal(signal.SIGCONT, resume)
         os.write(screen, prompt)
         while b"\n" not in data and (chunk := os.read(keyboard, MAX_LINE + 1)):
             data += chunk
@@ -90,6 +101,7 @@ def _read_terminal(keyboard: int, screen: int, prompt: bytes) -> bytes:
         while select.select([keyboard], [], [], wait)[0] and (chunk := os.read(keyboard, MAX_LINE)):
             data, wait = data + chunk, PASTE_END_TIMEOUT
     finally:
+        signal.signal(signal.SIGCONT, handler)
         termios.tcsetattr(keyboard, termios.TCSAFLUSH, original)
     os.write(screen, b"\n")
     return data

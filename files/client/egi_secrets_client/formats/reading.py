@@ -13,7 +13,7 @@ from pathlib import Path
 from typing import IO, Any
 
 from ..base import values
-from ..base.messages import ProblemError, UsageError, warn
+from ..base.messages import ProblemError, UsageError, inform, is_at_terminal, warn
 from ..base.settings import setting
 from .prompts import MAX_LINE, ask_hidden
 
@@ -135,6 +135,10 @@ def _read_file_as_value(key: str, value: str, *, binary: bool) -> str:
         raise ProblemError(f"The file for the key {key!r} cannot be read: {error.strerror}. {LEADING_AT_HINT}") from None
     if value == "@" and not data:
         raise ProblemError(f"The key {key!r} has no file name after its @. {LEADING_AT_HINT}")
+    if not binary and is_at_terminal() and re.fullmatch(rb"[^\r\n]+\r?\n", data):
+        inform(
+            f"Hint: The value of {key!r} includes its final line break. To avoid that, use --ask, or `printf %s` for `echo`"
+        )
     try:
         return base64.b64encode(data).decode() if binary else data.decode()
     except UnicodeError:
