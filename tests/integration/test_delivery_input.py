@@ -274,3 +274,9 @@ def test_the_pauses_between_attempts_are_random(service, tmp_path: Path, on_vm, 
     pauses = json.loads(output.splitlines()[-1])
     assert len(set(pauses)) == 30
     assert shortest <= min(pauses) < max(pauses) <= longest
+
+
+def test_user_data_with_an_empty_script_has_no_cloud_config_that_could_replace_the_images(service, tmp_path):
+    (tmp_path / "empty-script").write_text("#!/bin/sh\n")
+    archive = email.message_from_string(run(service, "app/db", "--cloud-config", str(tmp_path / "empty-script")).stdout)
+    assert {part.get_payload(decode=True).split()[0] for part in archive.get_payload()} == {b"#!/bin/sh", b"#cloud-boothook"}

@@ -136,8 +136,8 @@ def arguments() -> argparse.Namespace:
         "single-use tokens.",
         epilog="To authenticate, the command uses the first of these that is set: FEDCLOUD_LOCKER_TOKEN, VAULT_TOKEN, "
         "VAULT_ROLE_ID with VAULT_SECRET_ID, OIDC_ACCESS_TOKEN. Otherwise it uses the credentials of `fedcloud secret`, "
-        "such as FEDCLOUD_VAULT_TOKEN or the cached token. The URL of the service is VAULT_ADDR, or else "
-        "FEDCLOUD_VAULT_ENDPOINT. To set the fallback nodes, use EGI_SECRETS_NODES=ADDRESS=NODE,NODE.",
+        "such as FEDCLOUD_VAULT_TOKEN or the cached token, and finally oidc-agent. The URL of the service is VAULT_ADDR, "
+        "or else FEDCLOUD_VAULT_ENDPOINT. To set the fallback nodes, use EGI_SECRETS_NODES=ADDRESS=NODE,NODE.",
     )
     add = parser.add_argument
     place = "path as in `fedcloud secret`, or secrets/vos/VO/PATH. NAME is its name on the VM (default: last part of PATH)"

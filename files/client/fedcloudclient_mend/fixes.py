@@ -57,7 +57,11 @@ def fix_saved_settings(auth: ModuleType) -> None:
 
     @wraps(original)
     def save_config(filename: str, config_data: Mapping[str, Any]) -> None:
-        original(filename, settings_to_save(config_data, conf.load_config(filename) or {}, conf.DEFAULT_SETTINGS))
+        saved = conf.load_config(filename) or {}
+        new = settings_to_save(config_data, saved, conf.DEFAULT_SETTINGS)
+        original(filename, new)
+        if sys.stderr and (account := new.get("oidc_agent_account")) != saved.get("oidc_agent_account"):
+            print(f"Saved `oidc_agent_account: {account}` in {filename}. Later commands use this account", file=sys.stderr)
 
     vars(auth)["save_config"] = save_config
 

@@ -55,7 +55,9 @@ def test_the_oidc_agent_account_is_saved_but_no_token(run, tmp_path, command_lin
     own.write_text("site: SITE\n")
     result = run(*command, "next", FEDCLOUD_SITE="OTHER")
     assert own.read_text() == "oidc_agent_account: next\nsite: SITE\n", "saved settings are kept"
-    assert (result.returncode, result.stderr[:7]) == (1, "Error: "), "the agent's token is not valid"
+    saved, error = result.stderr.split("\n", 1)
+    assert saved.startswith(f"Saved `oidc_agent_account: next` in {own}.")
+    assert (result.returncode, error[:7]) == (1, "Error: "), "the agent's token is not valid"
 
 
 def test_fedcloud_secret_imports_no_slow_library(run):

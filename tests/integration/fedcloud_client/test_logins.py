@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import socket
 import stat
 import subprocess
 import sys
@@ -269,3 +270,36 @@ def test_fedcloud_warns_if_the_cached_token_replaces_an_empty_variable(user, com
     user.caches_login(VO, [MEMBER])
     result = user.tries(*command_line.split(), **{variable: ""})
     assert (result.code, f"Warning: {variable} is empty" in result.stderr) == (0, warns), result.stderr
+
+
+def test_login_says_that_the_provider_is_down(user, monkeypatch):
+    user.caches_login()  # the server caches the provider's endpoints
+    monkeypatch.setattr(user.service.checkin, "is_away", True)
+    result = user.tries("login")
+    assert (result.code, "Check-in, which may be down" in result.stderr) == (1, True), result.stderr
+
+
+@pytest.mark.parametrize("command", ["get", "secrets-for-vm"])
+def test_command_without_a_terminal_gives_up_on_an_agent_that_hangs(quick_user, monkeypatch, command):
+    monkeypatch.setattr(sys, "path", [*sys.path, str(published())])  # for liboidcagent
+    monkeypatch.setattr("egi_secrets_client.base.agent.AGENT_NOTICE_SECONDS", 0)
+    monkeypatch.setattr("egi_secrets_client.base.agent.AGENT_TIMEOUT", 1)
+    program = quick_user.home / "oidc-token"
+    program.write_text("#!/bin/sh\nexec /bin/sleep 600\n")
+    program.chmod(0o755)
+    with socket.socket(socket.AF_UNIX) as agent:
+        agent.bind("socket")
+        agent.listen()
+        result = quick_user.tries(command, "db", OIDC_ACCESS_TOKEN="", OIDC_SOCK="socket", PATH=str(quick_user.home))
+    notice, error = result.stderr.splitlines()
+    assert (result.code, notice.startswith("Waiting for"), "in time" in error) == (1, True, True), result.stderr
+
+
+def test_secrets_for_vm_asks_the_agent_only_for_the_service_of_fedcloud(user):
+    user.store("db", {"k": "v"})
+    program = user.home / "oidc-token"
+    program.write_text(f"#!/bin/sh\necho {user.variables.pop('OIDC_ACCESS_TOKEN')}\n")
+    program.chmod(0o755)
+    user.variables |= {"OIDC_SOCK": "socket", "PATH": str(user.home)}
+    assert "can be opened once" in for_vm(user)
+    assert "No login found" in for_vm(user, FEDCLOUD_VAULT_ENDPOINT="https://localhost:1")

@@ -2,27 +2,62 @@
 
 from __future__ import annotations
 
+import base64
 import http.client
 import json
 import os
 import re
 from collections.abc import Mapping
-from contextlib import suppress
-from typing import Optional
+from typing import NamedTuple, Optional
 
+from .agent import IGNORE_AGENT, NoAccountError, ask_with_library, has_agent_socket, wait_for_agent
 from .messages import ProblemError, warn
 from .proxies import ProxyError, proxy_for
 from .service import CA_VARIABLES, tls_context
-from .settings import DEFAULT_SETTINGS, remember_account, setting
+from .settings import DEFAULT_SETTINGS, places_of, remember_account, setting
 
 Options = Mapping[str, Optional[str]]  # setting name → value of its command-line option, or None if not given
 
-# Prefixes of the errors that liboidcagent raises if no agent is running or the account is unknown.
-NO_ACCOUNT_ERROR_PREFIXES = ("No account configured", "Could not connect to oidc-agent", "OIDC_SOCK env var not set")
+OTHER_USER_CLAIMS = ("voperson_id", "eduperson_unique_id")  # a service can identify its users by these instead of `sub`
 MYTOKEN_ROTATED_WARNING = (
     "The mytoken server has rotated your mytoken, so it will not work again. This command does not store the new one. "
     "Create a mytoken without rotation, or let the mytoken client get the access token for OIDC_ACCESS_TOKEN"
 )
+
+
+class Source(NamedTuple):
+    """Describes the credential of a command, for messages.
+
+    Attributes:
+        name: such as "the token in VAULT_TOKEN".
+        how_to_ignore: such as "unset VAULT_TOKEN".
+        subjects: the identifiers of its user, if they are known.
+        account: the oidc-agent account that was used, or whose failure was reported.
+        precedes_agent: whether it takes precedence over oidc-agent.
+    """
+
+    name: str
+    how_to_ignore: str = ""
+    subjects: tuple[str, ...] = ()
+    account: str = ""
+    precedes_agent: bool = False
+
+    def __str__(self) -> str:
+        return f"{self.name} (user {self.subjects[0]})" if self.subjects else self.name
+
+
+def claims_in(access_token: str) -> dict[str, object]:
+    """Return the claims of a JWT, without verifying it. Empty for any other text."""
+    try:
+        return dict(json.loads(base64.urlsafe_b64decode(access_token.split(".")[1] + "==")))
+    except (ValueError, LookupError, TypeError):
+        return {}
+
+
+def subjects_in(access_token: str) -> tuple[str, ...]:
+    """Return the claim `sub` of an access token, followed by its user's other identifiers. Empty without `sub`."""
+    claims = claims_in(access_token)
+    return tuple(str(claims[name]) for name in ("sub", *OTHER_USER_CLAIMS) if name in claims) if "sub" in claims else ()
 
 
 def clean(token: str) -> str:
@@ -52,26 +87,58 @@ def given_token(options: Options, name: str) -> str:
     return clean(value)
 
 
-def find_access_token(options: Options) -> str:
-    """Return an access token from mytoken, else from oidc-agent, else from the settings. Empty if none of them is set."""
-    failures = []
-    for source in (
-        _access_token_from_mytoken,
-        _access_token_from_agent,
-        lambda options: given_token(options, "oidc_access_token"),
+def given_values(options: Options, name: str) -> dict[str, str]:
+    """Like `places_of`, but begin with the command-line option, if it is given."""
+    value = options.get(name)
+    return ({} if value is None else {f"--{name.replace('_', '-')}": value}) | places_of(name)
+
+
+def how_to_unset(name: str, place: str) -> str:
+    """Return advice on removing a setting from one of the places in `given_values`."""
+    if place == "config.yaml":
+        return f"remove {name} from {place}"
+    return f"omit {place}" if place.startswith("--") else f"unset {place}"
+
+
+def source_of(options: Options, name: str) -> Source:
+    """Describe the token that `given_token` returns."""
+    value = _option_or_setting(options, name)
+    places = [place for place, there in given_values(options, name).items() if there == value]
+    place = places[-1] if places else f"FEDCLOUD_{name.upper()}"
+    return Source(f"the token in {place}", how_to_unset(name, place), precedes_agent=name != "oidc_access_token")
+
+
+def agent_source(account: str, access_token: str) -> Source:
+    """Describe an access token from oidc-agent."""
+    return Source(f"the oidc-agent account {account}", IGNORE_AGENT, subjects_in(access_token), account)
+
+
+def find_access_token(options: Options) -> tuple[str, Source] | None:
+    """Return an access token from mytoken, else from oidc-agent, else from the settings. None if none of them is set."""
+    failures: dict[str, str] = {}
+    account = _option_or_setting(options, "oidc_agent_account")
+    for name, get in (
+        ("mytoken", lambda: _access_token_from_mytoken(options)),
+        ("agent", lambda: _access_token_from_agent(account, required=bool(options.get("oidc_agent_account")))),
+        ("oidc_access_token", lambda: given_token(options, "oidc_access_token")),
     ):
         try:
-            access_token = source(options)
+            access_token = get()
         except ProblemError as error:
-            failures.append(str(error))
+            failures[name] = str(error)
             continue
-        if access_token:
-            for failure in failures:
-                warn(f"{failure}. Using the next available access token")
-            return access_token
+        if not access_token:
+            continue
+        source = agent_source(account, access_token)
+        if name != "agent":
+            reported = account if "agent" in failures else ""
+            source = source_of(options, name)._replace(subjects=source.subjects, account=reported)
+        for failure in failures.values():
+            warn(f"{failure}. Using the next available access token: {source}")
+        return access_token, source
     if failures:
-        raise ProblemError("; ".join(failures))
-    return ""
+        raise ProblemError("; ".join(failures.values()))
+    return None
 
 
 def _access_token_from_mytoken(options: Options) -> str:
@@ -105,21 +172,17 @@ def _access_token_from_mytoken(options: Options) -> str:
     raise ProblemError(f"{server} did not return a valid mytoken response. Check FEDCLOUD_MYTOKEN_SERVER")
 
 
-def _access_token_from_agent(options: Options) -> str:
-    """Get an access token from oidc-agent. A missing agent or account is an error only with --oidc-agent-account."""
-    account, named = _option_or_setting(options, "oidc_agent_account"), bool(options.get("oidc_agent_account"))
-    if not account or not (named or os.environ.keys() & {"OIDC_SOCK", "OIDC_REMOTE_SOCK"}):
+def _access_token_from_agent(account: str, *, required: bool) -> str:
+    """Get an access token from oidc-agent. A missing agent or account is an error only if `required` is set."""
+    if not account or not (required or has_agent_socket()):
         return ""
-    import liboidcagent
-
-    seconds = int(DEFAULT_SETTINGS["min_access_token_time"])
-    with suppress(ValueError):
-        seconds = max(int(setting(name) or 0) for name in ("min_access_token_time", "_MIN_ACCESS_TOKEN_TIME"))
     try:
-        access_token = liboidcagent.get_access_token(account, min_valid_period=seconds, application_hint="fedcloudclient")
-    except (liboidcagent.OidcAgentError, OSError, ValueError, KeyError) as error:
-        if not named and str(error).startswith(NO_ACCOUNT_ERROR_PREFIXES):
-            return ""
-        raise ProblemError(f"oidc-agent returned no access token for {account}: {' '.join(str(error).split())}") from None
+        access_token = wait_for_agent(ask_with_library, account)
+    except NoAccountError:
+        if required:
+            raise
+        return ""
+    except ProblemError as error:
+        raise ProblemError(f"{error}. To ignore the agent, {IGNORE_AGENT}") from None
     remember_account(account)
     return clean(access_token)

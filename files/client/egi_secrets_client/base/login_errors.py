@@ -12,12 +12,19 @@ from .service import RefusedError
 NO_DEVICE_GRANT = "Check-in does not allow device codes for this service. Ask its operators to allow that grant"
 WRONG_OIDC_CLIENT_HINT = (
     "Check-in does not accept the credentials of this service. Ask its operators to check its client secret and id: "
-    "vault_config_web_client_secret, vault_config_web_client_id. The client must also allow client_secret_post"
+    "vault_config_web_client_secret, vault_config_web_client_id. The client must also be enabled, and allow "
+    "client_secret_post"
 )
+NO_SUBJECT = (
+    "The access token has no subject (claim `sub`), so a new one will not help. Ask the operators of the service to turn "
+    "off lightweight access tokens for its client, and to check the client's scopes"
+)
+NO_PROVIDER = "The service gets no valid response from Check-in, which may be down. Try again later, or ask the operators"
 # Substrings of the server's login errors, with their explanations. The first match is used.
 CAUSES = {
     "token is expired": "The access token has expired. Get a new access token",
     'claim "azp"': "The access token is for a client that the service does not accept. Use EGI's token portal or oidc-agent",
+    'claim "sub" not found': NO_SUBJECT,
     'claim "sub"': "The service does not accept accounts of your community. Ask its operators",
     'claim "client_id"': "The access token is for a client that the service does not accept. Ask its operators",
     'claim "voperson_id"': "Your voperson_id is missing or not accepted. Request this scope, or ask the operators",
@@ -41,6 +48,11 @@ CAUSES = {
     "unauthorized_client": WRONG_OIDC_CLIENT_HINT,
     "invalid_client": WRONG_OIDC_CLIENT_HINT,
     "invalid_scope": "Check-in does not allow a scope that this service asks for. Ask its operators",
+    "error decoding issuer response": NO_PROVIDER,
+    "no device auth endpoint": f"{NO_PROVIDER} whether it offers device logins",
+    "error configuring token validator": NO_PROVIDER,
+    "error getting provider": NO_PROVIDER,
+    "fetching keys": NO_PROVIDER,
 }
 
 

@@ -5,25 +5,37 @@ The order of precedence is: locker token, OpenBao/Vault token, Check-in access t
 
 from __future__ import annotations
 
-import base64
-import json
 import os
 from http import HTTPStatus
 from typing import NamedTuple
 
 from .addresses import is_service_of_fedcloud
+from .agent import NoAccountError, ask_with_program, has_agent_socket, wait_for_agent
 from .cached_logins import CachedLogin, cached_login
-from .credentials import Options, clean, credential, find_access_token, given_token
-from .login_errors import CAUSES, login_error
+from .credentials import (
+    Options,
+    Source,
+    agent_source,
+    claims_in,
+    clean,
+    credential,
+    find_access_token,
+    given_token,
+    source_of,
+    subjects_in,
+)
+from .login_errors import CAUSES, NO_SUBJECT, login_error
 from .messages import ProblemError, UsageError, warn
 from .service import SUSPENDED, RefusedError, Service
 from .settings import TOKEN_SETTINGS, from_environment, setting
+from .unused_credentials import named_accounts, warn_of_unused_credentials
 
 NO_LOGIN_MESSAGE = (
     "No login found. Run `fedcloud secret login`, or set OIDC_ACCESS_TOKEN, FEDCLOUD_VAULT_TOKEN or FEDCLOUD_LOCKER_TOKEN"
 )
 VO_LOGIN_COMMAND = "export VAULT_TOKEN=$(secrets-for-vm --login {role})"
 VM_LOGIN_VARIABLES = ("VAULT_TOKEN", "VAULT_ROLE_ID", "OIDC_ACCESS_TOKEN")  # for secrets-for-vm, by precedence
+VM_TOKEN_VARIABLES = ("FEDCLOUD_LOCKER_TOKEN", "VAULT_TOKEN", "VAULT_ROLE_ID")  # it warns if one of these is empty
 
 
 class Login(NamedTuple):
@@ -37,6 +49,7 @@ class Login(NamedTuple):
         is_new: this command has logged in to get it, so no other command uses it.
         is_orchestrator: it is from an AppRole, which may only wrap secrets.
         cached: the cache entry, if the token is from `fedcloud secret login`.
+        source: the credential that the user has provided.
     """
 
     service: Service
@@ -46,6 +59,7 @@ class Login(NamedTuple):
     is_new: bool = False
     is_orchestrator: bool = False
     cached: CachedLogin | None = None
+    source: Source = Source("the given token")
 
     def __repr__(self) -> str:
         return "Login(…)"
@@ -59,7 +73,8 @@ def login_for_folder(service: Service, options: Options) -> Login:
     if login := _login_from_settings(service, options, vo or "") or _login_from_cache(service, options, vo or ""):
         return login
     if not vo:
-        raise ProblemError(NO_LOGIN_MESSAGE)
+        hints = [f". To use oidc-agent, add --oidc-agent-account {account}" for account in named_accounts(options)]
+        raise ProblemError(NO_LOGIN_MESSAGE + "".join(hints[:1]))
     raise UsageError(writers_advice(vo) or f"--vo needs a login for the VO. Run: fedcloud secret login --vo {vo}")
 
 
@@ -72,32 +87,54 @@ def writers_advice(vo: str) -> str:
 def login_for_new_locker(service: Service, options: Options) -> Login:
     """Return the login to use as a new locker's parent. An access token is preferred, as it gives the longest lifetime."""
     # As in EGI's client, the environment takes precedence over config.yaml for this command.
+    preferred = options
     if options.get("oidc_access_token") is None:
-        options = {**options, "oidc_access_token": from_environment().get("oidc_access_token") or None}
-    if login := _login_from_access_token(service, options):
-        return login
-    if token := given_token(options, "vault_token"):
-        return Login(service, token)
-    if login := _login_from_cache(service, options, ""):
-        return login
-    raise ProblemError("No login found. Run `fedcloud secret login`, or set OIDC_ACCESS_TOKEN")
+        preferred = {**options, "oidc_access_token": from_environment().get("oidc_access_token") or None}
+    login = _login_from_access_token(service, preferred)
+    if not login and (token := given_token(options, "vault_token")):
+        login = Login(service, token, source=source_of(options, "vault_token")._replace(precedes_agent=False))
+    if not (login := login or _login_from_cache(service, options, "")):
+        raise ProblemError("No login found. Run `fedcloud secret login`, or set OIDC_ACCESS_TOKEN")
+    warn_of_unused_credentials(service.url, login.source, options)
+    return login
 
 
 def login_for_vm(service: Service, vo: str) -> Login:
     """Return the login for `secrets-for-vm`.
 
-    Its environment variables take precedence over the credentials of `fedcloud secret`.
+    Its environment variables take precedence over the credentials of `fedcloud secret`, of which oidc-agent is the last.
     """
     if locker := credential("FEDCLOUD_LOCKER_TOKEN"):
         return Login(service, locker, is_locker=True)
+    login: Login | None
     if variable := next(filter(credential, VM_LOGIN_VARIABLES), None):
-        return _login_from_vm_variable(service, variable, vo)
-    options = {"oidc_agent_account": ""}  # disable oidc-agent: the standalone secrets-for-vm lacks its library
-    login = _login_from_settings(service, options, vo) if is_service_of_fedcloud(service.url) else None
-    if login := login or _login_from_cache(service, options, vo, ("FEDCLOUD_LOCKER_TOKEN", "VAULT_TOKEN", "VAULT_ROLE_ID")):
-        return login
-    advice = f". For the VO, run: {VO_LOGIN_COMMAND.format(role=vo)}" if vo else ", or run: fedcloud secret login"
-    raise ProblemError(f"No login found. Set OIDC_ACCESS_TOKEN, VAULT_TOKEN or FEDCLOUD_LOCKER_TOKEN{advice}")
+        login = _login_from_vm_variable(service, variable, vo)
+    else:
+        is_same_service = is_service_of_fedcloud(service.url)
+        login = _login_from_settings(service, {"oidc_agent_account": ""}, vo) if is_same_service else None
+        login = login or _login_from_cache(service, {}, vo, VM_TOKEN_VARIABLES)
+        if not login and is_same_service and not vo:
+            login = _login_from_oidc_token(service)
+    if not login:
+        advice = f". For the VO, run: {VO_LOGIN_COMMAND.format(role=vo)}" if vo else ", or run: fedcloud secret login"
+        raise ProblemError(f"No login found. Set OIDC_ACCESS_TOKEN, VAULT_TOKEN or FEDCLOUD_LOCKER_TOKEN{advice}")
+    if not vo and not login.is_locker:
+        # A variable is this command's way to choose a credential, and `_login_from_vm_variable` has compared the settings.
+        chosen = {"oidc_agent_account": "", "oidc_access_token": ""} if variable else {}
+        warn_of_unused_credentials(service.url, login.source, chosen, for_vm=True)
+    return login
+
+
+def _login_from_oidc_token(service: Service) -> Login | None:
+    if not (account := setting("oidc_agent_account")) or not has_agent_socket():
+        return None
+    try:
+        access_token = wait_for_agent(ask_with_program, account)
+    except NoAccountError:
+        return None
+    source = agent_source(account, access_token)
+    _warn_of_empty_variables({}, "", VM_TOKEN_VARIABLES, str(source))
+    return _log_in_as_user(service, access_token, source)
 
 
 def _login_from_vm_variable(service: Service, variable: str, vo: str) -> Login:
@@ -112,7 +149,10 @@ def _login_from_vm_variable(service: Service, variable: str, vo: str) -> Login:
         login = _log_in(service, "approle", body, {"": "Ask the operators of the service for a new secret ID"})
         return login._replace(is_orchestrator=True)
     missing = f"Access tokens of EGI Check-in do not list your VOs. Run: {VO_LOGIN_COMMAND}"
-    return _log_in(service, "jwt", {"jwt": value, "role": vo}, {**CAUSES, "is missing": missing})
+    is_lightweight = claims_in(value) and not subjects_in(value)  # the server may first complain about the audience
+    causes = {"": NO_SUBJECT} if is_lightweight else {**CAUSES, "is missing": missing}
+    login = _log_in(service, "jwt", {"jwt": value, "role": vo}, causes)
+    return login._replace(source=Source(f"the token in {variable}", f"unset {variable}", subjects_in(value)))
 
 
 def _login_from_settings(service: Service, options: Options, vo: str) -> Login | None:
@@ -121,33 +161,42 @@ def _login_from_settings(service: Service, options: Options, vo: str) -> Login |
         token = token or clean(os.environ.get("VAULT_TOKEN", ""))
         return Login(service, token) if token else None
     if locker or token:
-        return Login(service, locker or token, is_locker=bool(locker))
+        source = source_of(options, "locker_token" if locker else "vault_token")
+        return Login(service, locker or token, is_locker=bool(locker), source=source)
     return _login_from_access_token(service, options)
 
 
 def _login_from_cache(service: Service, options: Options, vo: str, own_variables: tuple[str, ...] = ()) -> Login | None:
-    """Return the cached login, if there is one.
-
-    Warn if a token variable is set but empty, because the user probably intended to use other credentials. An empty option
-    or an empty OIDC_ACCESS_TOKEN deliberately disables those credentials, so it causes no warning.
-    """
     if not (cached := cached_login(service.url, vo)):
         return None
+    _warn_of_empty_variables(options, vo, own_variables, f"the cached token of {cached.subject}")
+    service.unlimited.add(cached.token)  # tokens from auth/vo have unlimited uses
+    return Login(
+        service, cached.token, cached.subject, cached=cached, source=Source("the cached token", "", (cached.subject,))
+    )
+
+
+def _warn_of_empty_variables(options: Options, vo: str, own_variables: tuple[str, ...], used: str) -> None:
+    """Warn if a token variable is set but empty, because the user probably intended to use other credentials.
+
+    An empty option or an empty OIDC_ACCESS_TOKEN deliberately disables those credentials, so it causes no warning.
+    """
     for variable in sorted({*own_variables, "FEDCLOUD_VAULT_TOKEN", "VAULT_TOKEN" if vo else "FEDCLOUD_MYTOKEN"}):
         if os.environ.get(variable) == "" and options.get(variable.removeprefix("FEDCLOUD_").lower()) is None:
-            warn(f"{variable} is empty, so this command uses the cached token of {cached.subject}")
-    service.unlimited.add(cached.token)  # tokens from auth/vo have unlimited uses
-    return Login(service, cached.token, cached.subject, cached=cached)
+            warn(f"{variable} is empty, so this command uses {used}")
 
 
 def _login_from_access_token(service: Service, options: Options) -> Login | None:
-    if not (access_token := find_access_token(options)):
-        return None
-    try:
-        subject = str(json.loads(base64.urlsafe_b64decode(access_token.split(".")[1] + "=="))["sub"])
-    except (ValueError, LookupError, TypeError):  # do not send what may be a token for another service
-        raise ProblemError("The access token is not valid: it is not a JWT with a subject. Get a new one") from None
-    return _log_in(service, "jwt", {"jwt": access_token, "role": setting("vault_role")}, CAUSES)._replace(subject=subject)
+    found = find_access_token(options)
+    return _log_in_as_user(service, *found) if found else None
+
+
+def _log_in_as_user(service: Service, access_token: str, source: Source) -> Login:
+    if not source.subjects:  # do not send what may be a token for another service
+        invalid = "The access token is not valid: it is not a JWT with a subject. Get a new one"
+        raise ProblemError(NO_SUBJECT if claims_in(access_token) else invalid)
+    login = _log_in(service, "jwt", {"jwt": access_token, "role": setting("vault_role")}, CAUSES)
+    return login._replace(subject=source.subjects[0], source=source)
 
 
 def _log_in(service: Service, method: str, body: dict[str, str], causes: dict[str, str]) -> Login:

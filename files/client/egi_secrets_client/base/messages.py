@@ -28,6 +28,11 @@ def warn(text: str) -> None:
     inform(f"Warning: {text}")
 
 
+def is_at_terminal() -> bool:
+    """Return whether messages go to a terminal, and not to a log or a program."""
+    return bool(sys.stderr and sys.stderr.isatty())
+
+
 def format_time(seconds: float) -> str:
     """Format a Unix timestamp for display, in UTC."""
     return time.strftime("%Y-%m-%d %H:%M UTC", time.gmtime(seconds))

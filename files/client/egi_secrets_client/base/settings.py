@@ -8,7 +8,7 @@ from contextlib import suppress
 from functools import cache
 from pathlib import Path
 
-from .messages import warn
+from .messages import inform, warn
 from .private_files import private_file
 
 # Support users without a home directory: Path.home() would raise, and without the leading "/" an unexpanded "~" would be
@@ -72,6 +72,14 @@ def setting(name: str) -> str:
     return "" if value is None else str(value)
 
 
+def places_of(name: str) -> dict[str, str]:
+    """Return each place where a setting is set, with its value there, in the order of precedence."""
+    saved = _load_config_file() or {}
+    variables = [f"FEDCLOUD_{name.upper()}", *["OIDC_ACCESS_TOKEN"] * (name == "oidc_access_token")]
+    in_file = {"config.yaml": setting(name)} if name in saved else {}
+    return in_file | {variable: os.environ[variable] for variable in variables if variable in os.environ}
+
+
 def remember_account(account: str) -> None:
     """Make an account of oidc-agent the default for later commands, as EGI's client does."""
     name, saved = "oidc_agent_account", _load_config_file()
@@ -85,3 +93,7 @@ def remember_account(account: str) -> None:
         CONFIG.mkdir(0o700, parents=True, exist_ok=True)
         with private_file(str(_config_file())) as file:
             file.write(yaml.safe_dump({**saved, name: account}).encode())
+        inform(
+            f"Saved `{name}: {account}` in {_config_file()}. Later commands use this account, even if a variable names "
+            "another one. To undo this, delete that line"
+        )

@@ -14,6 +14,7 @@ from ..base.logins import login_for_folder, subject_of, writers_advice
 from ..base.messages import ProblemError, UsageError, redacted, warn
 from ..base.service import RefusedError, Service
 from ..base.settings import setting
+from ..base.unused_credentials import warn_of_unused_credentials
 from ..base.values import Values
 from . import refusals
 
@@ -58,10 +59,14 @@ class Folder:
         self.older = ""  # the path of the user's folder in the older layout, secrets/<subject>/
         if self.login.is_locker:
             self._mount, self._home = setting("vault_locker_mount_point").strip("/").removeprefix("v1/"), ""
+            if options.get("oidc_agent_account"):  # an account in the settings does not mean that the locker is a mistake
+                warn_of_unused_credentials(service.url, self.login.source, options)
         elif self.vo:
             self._mount, self._home = setting("vault_mount_point").strip("/"), f"vos/{self.vo}"
         else:
             subject = subject_of(self.login)
+            source = self.login.source
+            warn_of_unused_credentials(service.url, source._replace(subjects=source.subjects or (subject,)), options)
             self._mount, self._home = setting("vault_mount_point").strip("/"), f"users/{subject}"
             self.older = f"../../{subject}"
 

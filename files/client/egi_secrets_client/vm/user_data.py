@@ -68,7 +68,8 @@ def cloud_config(files: list[tuple[str, str, str]], units: list[str]) -> str:
     restarts = "".join(f"  - systemctl restart --no-block {unit}\n" for unit in units)
     return (
         "#cloud-config\n"
-        # Append to the files and commands of other cloud-configs, instead of replacing them.
+        # Append to the files and commands of other cloud-configs in the same user data. cloud-init does not apply
+        # this to those of the image or the vendor data, which only `combine` keeps.
         "merge_how: list(append)+dict(no_replace,recurse_list)+str()\n"
         f"write_files:\n{written}"
         "runcmd:\n"

@@ -52,7 +52,8 @@ SHARED_CHECKS = (LOGIN, REDIRECT, MOUNT, POLICY, BLOCKED, CHANGED)  # all nodes 
 ADVICE = {
     "unreachable": "Check the identity provider, and the DNS and outgoing firewall of that node.",
     "untrusted": "Check that certificate, and vault_config_issuer_ca_file.",
-    "secret": "Correct vault_config_web_client_secret or vault_config_web_client_id, and run egi.secrets.deploy.config.",
+    "secret": "If the web client is disabled at the identity provider, enable it. Otherwise correct "
+    "vault_config_web_client_secret or vault_config_web_client_id, and run egi.secrets.deploy.config.",
     "secret_method": "Allow client_secret_post for the web client at the identity provider.",
     "redirect": "Register the URIs of vault_config_web_redirect_uris for the web client at the identity provider.",
     "scope": "Allow the scopes for the web client at the identity provider, or correct vault_config_web_scopes.",

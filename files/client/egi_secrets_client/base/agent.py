@@ -1,0 +1,109 @@
+"""Gets access tokens from oidc-agent. The agent blocks for minutes while it waits for a new sign-in or a password."""
+
+from __future__ import annotations
+
+import os
+import threading
+from collections.abc import Callable
+from contextlib import suppress
+
+from .messages import ProblemError, inform, is_at_terminal
+from .settings import DEFAULT_SETTINGS, setting
+
+AGENT_NOTICE_SECONDS = 5  # after this time, a command says what it waits for
+AGENT_TIMEOUT = 180  # seconds; applies only without a terminal
+IGNORE_AGENT = "add --oidc-agent-account ''"
+# Prefixes of the errors if no agent is running or the account is unknown.
+NO_ACCOUNT_ERROR_PREFIXES = (
+    "No account configured",
+    "Could not connect to oidc-agent",
+    "OIDC_SOCK env var not set",
+    "did not receive any response",  # from oidc-token
+)
+
+
+class NoAccountError(ProblemError):
+    """No agent is running, or it does not know the account."""
+
+
+def has_agent_socket() -> bool:
+    """Return whether the environment names an agent."""
+    return "OIDC_SOCK" in os.environ or "OIDC_REMOTE_SOCK" in os.environ
+
+
+def ask_with_library(account: str, timeout: float | None) -> str:
+    """Return an access token, using liboidcagent. `timeout` is in seconds.
+
+    Raises:
+        ProblemError: the agent returned no token in time.
+    """
+    import liboidcagent
+
+    options = {"min_valid_period": _min_lifetime(), "application_hint": "fedcloudclient"}
+    results: list[str | Exception] = []
+
+    def ask() -> None:
+        try:
+            results.append(liboidcagent.get_access_token(account, **options))
+        except (liboidcagent.OidcAgentError, OSError, ValueError, KeyError) as error:
+            results.append(error)
+
+    thread = threading.Thread(target=ask, daemon=True)  # the library has no timeout
+    thread.start()
+    thread.join(timeout)
+    if not results:
+        raise _agent_timeout(account)
+    if isinstance(results[0], Exception):
+        raise _agent_error(account, str(results[0]))
+    return results[0]
+
+
+def ask_with_program(account: str, timeout: float | None) -> str:
+    """Like `ask_with_library`, but run oidc-token, because the standalone secrets-for-vm has only the standard library."""
+    import subprocess
+
+    command = ["oidc-token", f"--time={_min_lifetime()}", "--name=secrets-for-vm", "--", account]
+    try:
+        result = subprocess.run(command, input="", capture_output=True, errors="replace", timeout=timeout, check=False)
+    except subprocess.TimeoutExpired:
+        raise _agent_timeout(account) from None
+    except OSError as error:
+        raise ProblemError(f"oidc-token cannot be run: {error.strerror}. Install it, or set OIDC_ACCESS_TOKEN") from None
+    if result.returncode or not result.stdout.strip():
+        raise _agent_error(account, result.stderr.removeprefix("Error: "))
+    return result.stdout.strip()
+
+
+def wait_for_agent(ask: Callable[[str, float | None], str], account: str) -> str:
+    """Return the access token from `ask`, and notify the user if the agent is slow."""
+    text = f"Waiting for an access token from oidc-agent. {_sign_in_advice(account)}"
+    notice = threading.Timer(AGENT_NOTICE_SECONDS, inform, [text])
+    try:
+        notice.start()
+        return ask(account, None if is_at_terminal() else AGENT_TIMEOUT)
+    finally:
+        notice.cancel()
+
+
+def _min_lifetime() -> int:
+    with suppress(ValueError):
+        return max(int(setting(name) or 0) for name in ("min_access_token_time", "_MIN_ACCESS_TOKEN_TIME"))
+    return int(DEFAULT_SETTINGS["min_access_token_time"])
+
+
+def _sign_in_advice(account: str) -> str:
+    # An agent that waits for a sign-in does not respond to oidc-gen either.
+    command = f"oidc-gen {account} --reauthenticate --flow device"
+    return f"If its login has expired or was revoked, restart the agent, and run `{command}`"
+
+
+def _agent_timeout(account: str) -> ProblemError:
+    return ProblemError(f"oidc-agent returned no access token for {account} in time. {_sign_in_advice(account)}")
+
+
+def _agent_error(account: str, reason: str) -> ProblemError:
+    text = f"oidc-agent returned no access token for {account}: {' '.join(reason.split()).rstrip('.')}"
+    if reason.startswith(NO_ACCOUNT_ERROR_PREFIXES):
+        return NoAccountError(text)
+    advice = f"Run `oidc-add {account}`" if "not loaded" in reason else _sign_in_advice(account)
+    return ProblemError(f"{text}. {advice}")
