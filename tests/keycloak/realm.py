@@ -40,7 +40,7 @@ class Realm:
     def definition(self) -> dict[str, Any]:
         public = {"publicClient": True, "redirectUris": [REDIRECT]}
         clients = {
-            CLI: public,
+            CLI: public | {"attributes": {DEVICE_GRANT: "true", "access.token.lifespan": "3600"}},
             OTHER: public,
             WEB: {"secret": self.web_secret, "redirectUris": self.redirect_uris, "attributes": {DEVICE_GRANT: "true"}},
             PIPELINE: {"secret": self.pipeline_secret, "serviceAccountsEnabled": True, "standardFlowEnabled": False},
@@ -50,7 +50,6 @@ class Realm:
             "enabled": True,
             "bruteForceProtected": True,
             "failureFactor": 1,
-            "accessTokenLifespan": 3600,
             "eventsEnabled": True,
             "oauth2DevicePollingInterval": 1,
             "groups": [{"name": GROUP}],
@@ -90,6 +89,9 @@ class Realm:
 
     def subject(self, user: str) -> str:
         return claims_of(self.tokens(user).access)["sub"]
+
+    def revoke_refresh_tokens(self, user: str) -> None:
+        self.admin("DELETE", f"users/{self.user_id(user)}/consents/{CLI}")
 
     def sign_in(self, url: str, user: str) -> Page:
         return Browser(self.issuer, LOOPBACK, self.keycloak.ca_file).sign_in(url, user, self.password)
@@ -154,4 +156,8 @@ class CheckinRealm(Realm):
 
     def client_settings(self) -> dict[str, Any]:
         subject = mapper("subject", "usermodel-attribute", EVERYWHERE, {"user.attribute": "subject", "claim.name": "sub"})
-        return {"protocolMappers": [subject], "defaultClientScopes": [], "optionalClientScopes": ["entitlements"]}
+        return {
+            "protocolMappers": [subject],
+            "defaultClientScopes": [],
+            "optionalClientScopes": ["entitlements", "offline_access"],
+        }

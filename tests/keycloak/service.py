@@ -61,6 +61,7 @@ class Service:
     vo: str
     declared: dict[str, Any]
     probe: Probe
+    variables: dict[str, Any]  # those that differ from the lab's inventory
 
     @property
     def url(self) -> str:
@@ -74,17 +75,19 @@ class Service:
     def web_login(self, user: str, role: str = ""):
         return web_login(self.server, self.url, role, lambda url: self.realm.sign_in(url, user))
 
-    def fedcloud(self, home: Path, *arguments: str, token: str = "", user: str = "") -> tuple[int, str]:
-        """Run `fedcloud secret`, and return its exit code and all output. `user` confirms a device code."""
-        variables = {
+    def environment(self, home: Path) -> dict[str, str]:
+        """Return the variables of a user without credentials."""
+        return {
             "PATH": os.environ["PATH"],
             "HOME": str(home),
-            "PYTHONPATH": str(PACKAGE),
             "VAULT_ADDR": self.url,
             "EGI_SECRETS_NODES": "",
             "SSL_CERT_FILE": str(self.server.cluster.ca_file),
-            "OIDC_ACCESS_TOKEN": token,
         }
+
+    def fedcloud(self, home: Path, *arguments: str, token: str = "", user: str = "") -> tuple[int, str]:
+        """Run `fedcloud secret`, and return its exit code and all output. `user` confirms a device code."""
+        variables = self.environment(home) | {"PYTHONPATH": str(PACKAGE), "OIDC_ACCESS_TOKEN": token}
         pipes = {"stdin": subprocess.DEVNULL, "stdout": subprocess.PIPE, "stderr": subprocess.STDOUT}
         with subprocess.Popen([*COMMAND, "secret", *arguments], cwd=home, env=variables, text=True, **pipes) as process:
             try:
@@ -155,4 +158,4 @@ def running(keycloak: Keycloak, variant: str, directory: Path) -> Iterator[Servi
     }
     declared = rendered("__vault_config_declared", nodes | settings | own)
     with configured(cluster, declared, realm.tokens(OPERATOR).access) as server:
-        yield Service(server, realm, vo, declared, Probe(server))
+        yield Service(server, realm, vo, declared, Probe(server), nodes | settings | own)

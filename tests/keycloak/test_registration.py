@@ -1,5 +1,8 @@
 """Each likely mistake in the registration of the clients is reported with the setting to correct."""
 
+import subprocess
+import sys
+
 import pytest
 
 from tests.integration.plugins import REPOSITORY
@@ -15,6 +18,7 @@ MISTAKES = {
     "device grant withdrawn": (NO_DEVICE_GRANT, "`device code`", "does not allow device codes"),
     "wrong secret": ({"secret": "another"}, "vault_config_web_client_secret", "vault_config_web_client_secret"),
     "wrong client ID": ({"clientId": "another"}, "vault_config_web_client_id", "vault_config_web_client_id"),
+    "disabled client": ({"enabled": False}, "is disabled", "be enabled"),
     "only basic authentication": (ONLY_BASIC, "client_secret_post", "client_secret_post"),
     "required PKCE": (PKCE, "PKCE optional", "PKCE optional"),
 }
@@ -100,3 +104,12 @@ def test_id_token_with_the_audience_is_accepted_as_the_manual_warns(plain):
     with plain.realm.with_audience(CLI, audience("secrets", EVERYWHERE)):
         assert plain.log_in(plain.realm.tokens(MEMBER).id).read("auth/token/lookup-self")
     assert "Do not add the audience to ID tokens" in (REPOSITORY / "docs/other-providers.md").read_text()
+
+
+def test_lightweight_access_tokens_are_named_by_the_login(service, tmp_path):
+    with service.realm.changed(CLI, attributes={"client.use.lightweight.access.token.enabled": "true"}):
+        token = service.realm.tokens(OPERATOR).access
+    command = [sys.executable, REPOSITORY / "files/delivery/secrets-for-vm", "db"]
+    variables = service.environment(tmp_path) | {"OIDC_ACCESS_TOKEN": token}
+    assert "lightweight" in service.fedcloud(tmp_path, "list", token=token)[1]
+    assert "lightweight" in subprocess.run(command, env=variables, capture_output=True, text=True, check=False).stderr
