@@ -2,7 +2,7 @@
 
 import json
 import shutil
-import subprocess
+import socket
 from contextlib import ExitStack, contextmanager, suppress
 from dataclasses import dataclass
 from pathlib import Path
@@ -15,10 +15,10 @@ from ansible_collections.egi.secrets.plugins.module_utils.client.transport impor
 from ansible_collections.egi.secrets.plugins.module_utils.errors import RefusedError
 from ansible_collections.egi.secrets.plugins.module_utils.programs.backup import package
 from shared.manual import Page, filled_in
-from tests.integration.ceremony import Ceremony
+from tests.integration.ceremony import OPERATORS, Ceremony
 from tests.integration.keys.test_rekey import Rekey
 from tests.integration.manual.terminal import environment, terminal
-from tests.integration.manual.without_ansible import PAGE, Operators, opened
+from tests.integration.manual.without_ansible import PAGE, SUDO, Operators, isolate, opened
 from tests.integration.plugins import REPOSITORY
 from tests.integration.servers import LOOPBACK, Authority, Cluster, server_binary
 from tests.inventories import Inventory
@@ -136,15 +136,19 @@ def test_two_operators_read_a_secret_from_a_backup_and_leave_nothing_behind(live
     assert (list(processes_in(tmp_path)), operators.directory.exists()) == ([], False)
 
 
-def test_the_temporary_server_is_isolated_from_the_cluster_and_the_host(live, people, tmp_path):
-    connect = f"(: < /dev/tcp/{LOOPBACK}/{live.ceremony.cluster.servers[0].port})"
-    subprocess.run(["bash", "-c", connect], check=True)
+def test_the_shell_of_the_temporary_server_is_isolated(tmp_path):
+    variables = environment(tmp_path, sudo=SUDO) | {"BAO_ADDR": "https://live.test", "VAULT_TOKEN": "of live.test"}
+    with socket.create_server((LOOPBACK, 0)) as other, terminal(tmp_path, variables) as shell:
+        connect = f"(: < /dev/tcp/{LOOPBACK}/{other.getsockname()[1]})"
+        shell.paste(connect)
 
-    with opened(live.backups["before-rekey"], keyrings(people, "alice", "bob"), tmp_path) as operators:
-        assert "Connection refused" in operators.shell.paste(f"{connect} || true")
-        assert [link["ifname"] for link in json.loads(operators.shell.paste("ip -json link show up")) if link] == ["lo"]
+        isolate(shell)
+
+        assert "Connection refused" in shell.paste(f"{connect} || true")
+        assert [link["ifname"] for link in json.loads(shell.paste("ip -json link show up")) if link] == ["lo"]
+        assert "live.test" not in shell.paste("env")
         for directory in ("/run", "/var/log"):
-            assert int(operators.shell.paste(f"stat --format=%d {directory}")) != Path(directory).stat().st_dev
+            assert int(shell.paste(f"stat --format=%d {directory}")) != Path(directory).stat().st_dev
 
 
 def test_a_backup_of_hashicorp_vault_is_opened(people, tmp_path, tmp_path_factory):
@@ -156,7 +160,7 @@ def test_a_backup_of_hashicorp_vault_is_opened(people, tmp_path, tmp_path_factor
 
 
 def test_a_backup_of_an_earlier_release_is_opened(tmp_path, request):
-    samples, homes = REPOSITORY / "tests/samples/fc409a7", {name: PgpHome.create() for name in ("alice", "bob")}
+    samples, homes = REPOSITORY / "tests/samples/fc409a7", {name: PgpHome.create() for name in OPERATORS}
     for name, home in homes.items():
         request.addfinalizer(home.destroy)
         home.gpg("--import", str(samples / f"keys/{name}.asc"))

@@ -15,6 +15,7 @@ from tests.pgp_homes import PgpHome
 from tests.system_programs import need, need_user_namespaces
 
 PAGE = Page("docs/runbooks/without-ansible.md")
+SUDO = 'exec unshare --user --map-root-user "$@"'
 
 
 @dataclass
@@ -52,23 +53,27 @@ class Operators:
         return token
 
 
+def isolate(shell: Terminal, page: Page = PAGE) -> None:
+    """Start the isolated shell."""
+    need_user_namespaces()
+    need("ip")
+    screen = shell.enter(page.block("sudo unshare"))
+    assert screen.endswith("isolated# "), screen
+
+
 @contextmanager
 def opened(source: Path, keyrings: dict[str, PgpHome], home: Path, product: str = "openbao") -> Iterator[Operators]:
     """Open a backup or a directory with old data. Yield when the isolated shell has a root token, and then clean up."""
-    need_user_namespaces()
     need("jq")
-    need("ip")
-    page, programs = PAGE, {"sudo": 'exec unshare --user --map-root-user "$@"'}
+    page, programs = PAGE, {"sudo": SUDO}
     if product == "vault":
         page = Page(PAGE.path, re.sub(r"\b(open)?bao\b", "vault", PAGE.text))
         programs["vault"] = f'exec {need("vault")} "$@"'
     with terminal(home, environment(home, **programs) | {"GNUPGHOME": str(next(iter(keyrings.values())).path)}) as shell:
         placeholder = "<backup file>" if source.is_file() else "<old directory>"
         shell.paste(page.block(placeholder, {placeholder: source}))
-        isolate, start = page.section("Start a temporary server").blocks()
-        screen = shell.enter(isolate, r"\n(reader\$|isolated#) \Z")
-        assert screen.endswith("isolated# "), screen
-        shell.paste(start)
+        isolate(shell, page)
+        shell.paste(page.block("> server.hcl"))
         if source.is_file():
             for block in page.section("Restore the snapshot").blocks():
                 shell.paste(block)

@@ -1,0 +1,99 @@
+"""The users' curl commands work, and fail without a second request if a standby redirects them."""
+
+import json
+import re
+
+import pytest
+
+from demo.tour import HOW_TO_USE
+from shared.manual import Page, filled_in
+from tests.integration.configured import Configured
+from tests.integration.manual.terminal import PRODUCTION, environment, run
+from tests.integration.plugins import REPOSITORY
+from tests.integration.servers import LOOPBACK, Authority, Cluster, wait_for
+from tests.system_programs import need
+
+CLIENT, ORCHESTRATORS = Page("docs/client.md"), Page("docs/orchestrators.md")
+REDIRECTED = 47  # curl's exit code
+# With this header, a standby responds as it does during an election: HTTP 307.
+ELECTION = """echo 'header = "X-Vault-No-Request-Forwarding: true"' >> .curlrc\n"""
+
+
+@pytest.fixture(scope="module")
+def service(tmp_path_factory):
+    need("curl")
+    need("jq")
+    directory = tmp_path_factory.mktemp("curl")
+    cluster = Cluster(directory, ["active", "standby"], Authority(directory), patience=5)
+    try:
+        service = Configured.start(cluster, REPOSITORY / "files/policies")
+        service.run().succeeded()
+        service.unseal(cluster["standby"])
+        yield service
+    finally:
+        cluster.stop()
+
+
+@pytest.fixture
+def at_standby(service, tmp_path):
+    """Run commands against the standby. curl can reach the active node too, so it could follow a redirect."""
+    names = "".join(f"resolve = {each.fqdn}:{each.port}:{LOOPBACK}\n" for each in service.cluster.servers)
+    variables = environment(tmp_path, **{"oidc-token": f"echo {service.provider.token('ada@egi.eu')}"})
+
+    def run_there(commands, typed="", **more):
+        (tmp_path / ".curlrc").write_text(f"{names}cacert = {service.cluster.ca_file}\n")
+        return run(filled_in(commands, {PRODUCTION: service.cluster["standby"].url}), tmp_path, variables | more, typed)
+
+    wait_for(lambda: "permission denied" in run_there(f"curl {PRODUCTION}/v1/sys/mounts").stdout, 60)
+    return run_there
+
+
+def test_a_user_logs_in_writes_and_reads(service, at_standby):
+    result = at_standby(CLIENT.block("api()", {"<subject>": "ada@egi.eu", "…": "stored"}))
+
+    assert (result.returncode, json.loads(result.stdout)["data"]) == (0, {"password": "stored"})
+    assert service.client().read("secrets/users/ada@egi.eu/app/db") == {"password": "stored"}
+
+
+def test_a_redirected_login_write_or_read_fails(service, at_standby):
+    block = CLIENT.block("api()", {"<subject>": "ada@egi.eu", "app/db": "lost"})
+    login, write, read = re.split(r"(?m)^(?=api -)", block)
+
+    scripts = (ELECTION + login, login + ELECTION + write, login + ELECTION + read)
+    codes = [at_standby(script).returncode for script in scripts]
+
+    assert codes == [REDIRECTED] * 3
+    assert service.client().read("secrets/users/ada@egi.eu/lost") is None
+
+
+def test_a_redirect_does_not_use_up_a_locker(service, at_standby):
+    locker = service.client().write("auth/token/create", {"policies": ["default"], "num_uses": 2})["auth"]["client_token"]
+    service.client(locker).write("cubbyhole/job", {"password": "once"})
+    read = CLIENT.block("/cubbyhole/job")
+
+    assert at_standby(ELECTION + read, FEDCLOUD_LOCKER_TOKEN=locker).returncode == REDIRECTED
+    assert json.loads(at_standby(read, FEDCLOUD_LOCKER_TOKEN=locker).stdout)["data"] == {"password": "once"}
+    assert at_standby(read, FEDCLOUD_LOCKER_TOKEN=locker).returncode != 0
+
+
+def test_an_orchestrator_gets_its_credentials_once_and_notices_each_failure(service, at_standby, tmp_path):
+    role, file = "auth/approle/role/backup", tmp_path / "secrets-login"
+    wrap = f"curl -X POST -H 'X-Vault-Wrap-TTL: 1h' -H 'X-Vault-Token: {service.root}' {PRODUCTION}/v1/{role}/secret-id"
+    token = json.loads(at_standby(wrap).stdout)["wrap_info"]["token"]
+    values = {"<role id>": service.client().read(f"{role}/role-id")["role_id"], "/etc/secrets-login": file}
+    steps = filled_in(ORCHESTRATORS.block("read -rs") + ORCHESTRATORS.block("wrapping/unwrap"), values)
+
+    assert at_standby(ELECTION + steps, token).returncode == REDIRECTED
+    assert at_standby(steps, token).returncode == 0
+    credentials = {name.lower(): value for name, value in re.findall(r"VAULT_(\w+)=(.*)", file.read_text())}
+    assert service.client("none").write("auth/approle/login", credentials)["auth"]["client_token"]
+    assert file.stat().st_mode & 0o777 == 0o600
+    again = at_standby(steps, token)
+    assert again.returncode != 0
+    assert "400" in again.stderr
+
+
+def test_the_redirected_login_of_the_demo_fails(at_standby):
+    (login,) = re.findall("curl .*", HOW_TO_USE.format(address=""))
+
+    assert at_standby(f"{ELECTION}VAULT_ADDR={PRODUCTION}\n{login}").returncode == REDIRECTED
