@@ -33,7 +33,6 @@ READ_BY_SCENARIOS = (
     "docs/runbooks/damaged-node.md",
     "docs/runbooks/full-disk.md",
     "docs/runbooks/operators.md",
-    "docs/runbooks/site-down.md",
     "docs/runbooks/upgrade-cluster.md",
 )
 FIRST_SUBNET = 21  # the third octet in 10.213.x; `make test-on-hosts` uses 20

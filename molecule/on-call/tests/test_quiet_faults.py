@@ -5,13 +5,13 @@ from __future__ import annotations
 import json
 import re
 from contextlib import ExitStack
-from pathlib import Path
 
 from shared.lab import Lab
+from shared.manual import Page
 
 DYNDNS, DNS, LOGS = "dyndns-iisas", "ns-ifca", "/var/log/openbao"
 DROP_IN = "/run/systemd/system/{}.service.d"
-RUNBOOK = Path(__file__).parents[3] / "docs/runbooks/full-disk.md"
+RUNBOOK = Page("docs/runbooks/full-disk.md")
 
 
 def replace_command(lab: Lab, undo: ExitStack, host: str, job: str, settings: str) -> None:
@@ -56,7 +56,7 @@ def test_faults_that_fail_no_systemd_unit_are_reported_and_repaired(lab: Lab) ->
 
         broken = lab.run("operate/show_status.yml").text
 
-        (create,) = re.findall(r"^sudo (runuser .*)", RUNBOOK.read_text(), re.MULTILINE)
+        (create,) = re.findall(r"^sudo (runuser .*)", RUNBOOK.block("runuser"), re.MULTILINE)
         assert lab.ssh(standby, f"rm {LOGS}/filler*; {create}; stat -c '%U %a' {LOGS}/audit.log").strip() == "openbao 640"
     repaired = lab.run("operate/show_status.yml").text
 
