@@ -106,6 +106,7 @@ class Run:
         plan = self._with_removed_content(plan)
         notes += [f"{ident} existed before it was declared. This project manages it from now on." for ident in plan.adopted]
         notes += access.lingering_permissions(declared, plan)
+        notes += plans.unknown_tuning(declared, live)
         notes += self._unknown_removals(live, stored)
         if self.isolated:
             skipped = [f"the settings of auth/{each.ident.name}" for each in declared if self._is_skipped(each)]

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field
 from typing import Any
@@ -10,11 +11,32 @@ from .candidate import CANDIDATE_AUTH, DEFAULT
 from .compare import declared_or_set, differences, normalise_live_value, reset_value
 from .ledger import VOS, Ledger, matches
 from .live import Live
-from .objects import KEPT_KINDS, KINDS, DeclaredObject, Ident
+from .objects import KEPT_KINDS, KINDS, LOCKOUT, DeclaredObject, Ident
 
 HIDDEN = "(hidden)"
 LISTED = ("mount", "auth", "policy", "role", "group", "quota")  # kinds of which live.py lists all names
 _READ_ONLY_FIELDS = {"quota": ("name", "type", "inheritable"), "config": ("status",), "role": ("role_id",)}
+# The tuning fields of the tested releases of OpenBao and Vault. The default of any other field is unknown, so resetting it
+# could turn off a protection that a newer server has added.
+_KNOWN_TUNING = (
+    "allowed_managed_keys",
+    "allowed_response_headers",
+    "audit_non_hmac_request_keys",
+    "audit_non_hmac_response_keys",
+    "default_lease_ttl",
+    "delegated_auth_accessors",
+    "force_no_cache",
+    "identity_token_key",
+    "listing_visibility",
+    "max_lease_ttl",
+    "override_pinned_version",
+    "passthrough_request_headers",
+    "plugin_name",
+    "plugin_version",
+    "token_type",
+    "trim_request_trailing_slashes",
+    LOCKOUT,
+)
 
 
 @dataclass(frozen=True)
@@ -148,6 +170,24 @@ def without_removed(managed: Mapping[str, set[str]], plan: Plan) -> dict[str, se
     return by_kind
 
 
+def unknown_tuning(declared: Iterable[DeclaredObject], live: Live) -> list[str]:
+    """Return a note for each tuning field that is set on the server, but is neither declared nor known."""
+    return [
+        f"{each.ident} has the tuning field {key} = {json.dumps(value)}, which this collection does not know. "
+        "It is not changed."
+        for each in declared
+        for key, value in _tuning(each, live.content.get(each.ident, {}))[1].items()
+    ]
+
+
+def _tuning(desired: DeclaredObject, current: Mapping[str, Any]) -> tuple[dict[str, Any], dict[str, Any]]:
+    """Split the current tuning fields that are declared or set into those to compare, and the unknown ones."""
+    declared = desired.content.get("tune") or {}
+    fields = declared_or_set(current.get("tune") or {}, declared)
+    unknown = {key: value for key, value in fields.items() if key not in declared and key not in _KNOWN_TUNING}
+    return {key: value for key, value in fields.items() if key not in unknown}, unknown
+
+
 def _step(desired: DeclaredObject, live: Live, ledger: Ledger) -> Step | None:
     secret = {
         key: HIDDEN
@@ -165,20 +205,20 @@ def _step(desired: DeclaredObject, live: Live, ledger: Ledger) -> Step | None:
         return None
     if "tune" in after:
         declared = desired.content.get("tune") or {}
-        tuned = declared_or_set(current.get("tune") or {}, declared)
+        tuned = comparable["tune"]
         after["tune"] = {**{key: reset_value(value) for key, value in tuned.items() if key not in declared}, **declared}
     before = {key: HIDDEN if key in secret else normalise_live_value(after[key], comparable.get(key)) for key in after}
     return Step("update", desired.ident, desired, before, after)
 
 
 def _comparable(desired: DeclaredObject, current: Mapping[str, Any]) -> dict[str, Any]:
-    """Return the current fields without read-only and secret ones, and without default values in a mount's tuning."""
+    """Return the current fields without read-only and secret ones, and without default or unknown tuning."""
     kind, fields = desired.ident.kind, dict(current)
     for key in (*_READ_ONLY_FIELDS.get(kind, ()), *desired.secrets):
         if key not in desired.content:
             fields.pop(key, None)
     if kind in ("mount", "auth"):
-        fields["tune"] = declared_or_set(current.get("tune") or {}, desired.content.get("tune") or {})
+        fields["tune"], _ = _tuning(desired, current)
         if not desired.content.get("options"):
             fields.pop("options", None)
     return fields

@@ -151,3 +151,18 @@ def test_the_hash_of_a_secret_is_salted_and_matches_only_that_secret() -> None:
     assert not matches("correct horse", "")
     assert not matches("correct horse", "garbage")
     assert hash_of("correct horse") != hashed
+
+
+def test_an_unknown_tuning_field_is_noted_and_changed_only_if_it_is_declared() -> None:
+    jwt = Ident("auth", "jwt")
+    live = live_of({jwt: {"tune": {"case_sensitive_alias": True, "unset": False, "max_lease_ttl": 90}}})
+
+    def outcome(**tune: object) -> tuple[list[object], int]:
+        steps = make({jwt: {"tune": tune}}, live, ledger_of([jwt])).steps
+        notes = plans.unknown_tuning([DeclaredObject(jwt, {"tune": tune})], live)
+        assert all("auth:jwt has the tuning field case_sensitive_alias" in note for note in notes)
+        return [step.after["tune"] for step in steps], len(notes)
+
+    assert outcome(max_lease_ttl=90) == ([], 1)
+    assert outcome() == ([{"max_lease_ttl": 0}], 1)
+    assert outcome(case_sensitive_alias=False) == ([{"max_lease_ttl": 0, "case_sensitive_alias": False}], 0)
