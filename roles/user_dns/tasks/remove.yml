@@ -1,7 +1,8 @@
 # For remove_part. The records stay in DNS, and PostgreSQL keeps running.
-- name: Delete the database
+- name: Delete the database, and the copies that restores have kept
   ansible.builtin.command:
-    argv: [runuser, -u, postgres, --, dropdb, --if-exists, --force, dyndns]
+    argv: [runuser, -u, postgres, --, psql, --set, ON_ERROR_STOP=1]
+    stdin: SELECT format('DROP DATABASE %I (FORCE)', datname) FROM pg_database WHERE datname ~ '^dyndns(_before_[0-9_]+)?$' \gexec
     chdir: /
     removes: /var/lib/dyndns
   when: __host_program_wipe

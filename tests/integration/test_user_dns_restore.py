@@ -1,0 +1,76 @@
+"""`user-dns-restore` with a real PostgreSQL whose current database cannot be dumped."""
+
+import os
+import re
+import shlex
+import shutil
+import subprocess
+import tempfile
+from pathlib import Path
+
+import pytest
+import yaml
+
+from tests.inventories import ROOT
+from tests.system_programs import need
+
+pytestmark = pytest.mark.long
+
+# Shell functions replace the host's users, its units and the app.
+HOST = """
+runuser() { [[ $* == *django* ]] || PGUSER=$2 "${@:4}"; }
+systemctl() { :; }
+user-dns() { :; }
+user-dns-dump() { false; }
+"""
+SCRIPT = re.sub("/var/(backups|lib)/dyndns", ".", (ROOT / "roles/user_dns/files/user-dns-restore").read_text())
+RESTORE = f"set -- good.dump{HOST}{SCRIPT}"
+CONTENT = "psql -U dyndns -tAc 'SELECT * FROM user_dns_entry' "
+
+
+@pytest.fixture
+def shell():
+    """Runs commands beside a database that contains `current`, and a dump that contains `dumped`."""
+    need("pg_ctlcluster")
+    programs, user = max(Path("/usr/lib/postgresql").glob("*/bin")), None if os.geteuid() else "nobody"
+    with tempfile.TemporaryDirectory(dir="/tmp") as directory:  # PostgreSQL refuses root, and tmp_path is private
+        if user:
+            shutil.chown(directory, user)
+        environment = {"PATH": f"{programs}:/usr/bin:/bin", "PGHOST": directory, "PGDATA": "data", "PGUSER": "postgres"}
+
+        def run(script):
+            return subprocess.check_output(["bash", "-ec", script], cwd=directory, env=environment, user=user, text=True)
+
+        run("""initdb --no-sync -U postgres -A trust; pg_ctl start -l log -o "-F -k $PGHOST -h ''" """)
+        try:
+            run("""
+                createuser dyndns; createdb --owner=dyndns dyndns
+                psql -U dyndns -c "CREATE TABLE user_dns_entry AS SELECT 'dumped' AS name"
+                pg_dump -U dyndns --format=custom --file=good.dump
+                psql -U dyndns -c "UPDATE user_dns_entry SET name = 'current'"
+            """)
+            yield run
+        finally:
+            run("pg_ctl stop -m immediate")
+
+
+def test_a_database_that_cannot_be_dumped_is_kept_under_another_name(shell):
+    (kept,) = re.findall(r"kept as (\w+)", shell(RESTORE))
+
+    assert shell(f"{CONTENT} dyndns; {CONTENT} {kept}").split() == ["dumped", "current"]
+
+
+def test_the_restore_continues_if_the_database_cannot_be_kept(shell):
+    output = shell(f"createdb() {{ false; }}\n{RESTORE}")
+
+    assert "WARNING" in output
+    assert shell(CONTENT).split() == ["dumped"]
+
+
+def test_wiping_the_part_deletes_the_kept_database_too(shell):
+    command = yaml.safe_load((ROOT / "roles/user_dns/tasks/remove.yml").read_text())[0]["ansible.builtin.command"]
+    shell(RESTORE)
+
+    shell(f"{HOST}{shlex.join(command['argv'])} <<< {shlex.quote(command['stdin'])}")
+
+    assert "dyndns" not in shell("psql --list")
