@@ -2,9 +2,9 @@
 # Runbook: docs/runbooks/pull-request.md
 #
 # Requirements    You need an operator's access token in OIDC_ACCESS_TOKEN. The ansible-vault password is needed only for auth methods
-#                 that have a secret. SSH and sudo are needed only for the backup that follows the removal of a login. Without them,
-#                 the playbook prints a warning.
-# Options         -e new_backup=false skips that backup.
+#                 that have a secret. SSH and sudo are needed only for the backups before the deletion of secrets and after the removal
+#                 of a login. Without them, the playbook prints a warning.
+# Options         -e new_backup=false skips these backups.
 # Safety checks   The playbook rejects an invalid inventory, and any change that would lock the operators out. It does not run during
 #                 the migration from an old Vault.
 # Host down       Reports in its result what is missing because of that host.
@@ -39,6 +39,11 @@
           ansible.builtin.import_role:
             name: vault_cluster
             tasks_from: lock
+
+        - name: Take a backup if the run will delete secrets
+          ansible.builtin.import_role:
+            name: vault_config
+            tasks_from: back-up
 
         - name: Apply the changes
           ansible.builtin.import_role:

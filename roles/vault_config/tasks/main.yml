@@ -7,6 +7,16 @@
     timeout: 0
   register: vault_config_member
 
+# A run that --limit restricts to a standby does not need a login.
+- name: Ask the API whether a node outside this run is active
+  egi.secrets.find_active_node:
+  run_once: true
+  register: __vault_config_asked
+  when:
+    - not __vault_config_seen_available
+    - groups['vault'] is not subset(ansible_play_hosts)
+    - ansible_play_hosts_all is not subset(ansible_play_hosts) or lookup('egi.secrets.has_login')
+
 - name: Report why the configuration is skipped
   ansible.builtin.debug:
     msg: "{{ __vault_config_not_ready }}"

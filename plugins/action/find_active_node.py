@@ -1,0 +1,22 @@
+"""Ask the nodes' APIs which node is active."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from ansible_collections.egi.secrets.plugins.module_utils.client.nodes import active_node
+from ansible_collections.egi.secrets.plugins.module_utils.errors import NoLeaderError
+from ansible_collections.egi.secrets.plugins.plugin_utils import arguments
+from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Operation
+
+
+class ActionModule(Operation):
+    """See plugins/modules/find_active_node.py."""
+
+    def operate(self, options: dict[str, Any]) -> dict[str, Any]:
+        """Ask the nodes' APIs which node is active."""
+        try:
+            leader, _ = active_node(arguments.connection(options), patience=0.0)
+        except NoLeaderError:
+            return {"changed": False, "active": ""}
+        return {"changed": False, "active": leader.node.name}

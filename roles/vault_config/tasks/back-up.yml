@@ -1,0 +1,31 @@
+# Runs before the configuration is applied. It needs an operator's login.
+- name: Take a backup if the run will delete secrets
+  when:
+    - vault_config_remove | select('match', __vault_config_with_secrets) | length > 0
+    - new_backup | default(true) | egi.secrets.boolean
+    - not ansible_check_mode
+  block:
+    - name: Find the mounts and VO folders that will be deleted
+      egi.secrets.configure:
+        login_role: configurator
+        declared: "{{ __vault_config_declared }}"
+        policy_dir: "{{ vault_config_policy_dir }}"
+        remove: "{{ vault_config_remove }}"
+        concurrency: "{{ vault_config_concurrency }}"
+      vars:
+        __vault_config_comparing: true  # secrets that cannot be decrypted are left out
+      run_once: true
+      check_mode: true
+      diff: false
+      changed_when: false
+      register: __vault_config_planned
+
+    - name: Take a backup of the secrets that will be deleted
+      ansible.builtin.include_role:
+        name: backup
+        tasks_from: before-deletion
+      vars:
+        __backup_deleted: >-
+          {{ __vault_config_planned.plan | selectattr('action', 'eq', 'remove') | map(attribute='id')
+             | select('match', __vault_config_with_secrets) | join(', ') }}
+      when: __backup_deleted | length > 0
