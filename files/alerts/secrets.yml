@@ -138,7 +138,8 @@ groups:
       - alert: SecretsBackupNotStored
         expr: max without (check, severity, scope) (secrets_health_check{job="secrets",
           check="BackupNotStored"}) == 1 or secrets_backup_newest_damaged{job="secrets-backup"}
-          == 1 or up{job="secrets-backup"} unless time() - secrets_backup_verified_timestamp_seconds{job="secrets-backup"}
+          == 1 or secrets_backup_unreadable_files{job="secrets-backup"} > 0 or
+          up{job="secrets-backup"} unless time() - secrets_backup_verified_timestamp_seconds{job="secrets-backup"}
           < 2 * secrets_backup_interval_seconds{job="secrets-backup"} + 900
         for: 15m
         labels:
@@ -147,7 +148,8 @@ groups:
           check_severity: warning
         annotations:
           summary: '{{ with $labels.instance }}{{ . }}: {{ end }}The newest backup
-            is damaged, or older than 2 times backup_interval and 15 min.'
+            is damaged, or older than 2 times backup_interval and 15 min, or the
+            host cannot read its backups.'
           runbook: docs/health-checks.md#backupnotstored
       - alert: SecretsBackupNotCopied
         expr: max without (check, severity, scope) (secrets_health_check{job="secrets",
