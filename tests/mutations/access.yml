@@ -478,7 +478,7 @@
 - fault: A run leaves the operator's login behind, with which anybody could configure
   promise: docs/security.md, "the playbook revokes it at its end"
   file: plugins/module_utils/client/login.py
-  old: "        _log_out(server, token)\n"
+  old: "    _log_out(server, token)\n"
   new: ""
   test: tests/unit/module_utils/client/test_login.py::test_logout_is_retried_during_an_election
 - fault: site.yml, killed after it revoked the first root token, fails each time it is run again
