@@ -52,7 +52,7 @@
 
     - name: Read the time of the last restore, which began a new Raft log
       ansible.builtin.command:
-        argv: [grep, -sxE, "[0-9]+([.][0-9]+)?", "/var/lib/secrets-backup/restored"]
+        argv: [grep, -hsxE, "[0-9]+([.][0-9]+)?", /var/lib/secrets-backup/restored, /var/lib/secrets-backup/restore-missed]
       register: last_restore
       changed_when: false
       failed_when: false  # without this time, all backups are compared
@@ -219,7 +219,9 @@
         what: survivors
         settings:
           accept_data_loss: "{{ accept_data_loss | default(false) }}"
-          restored: "{{ groups['all'] | map('extract', hostvars) | map(attribute='last_restore.stdout', default='') | map('float') | max }}"
+          restored: >-
+            {{ groups['all'] | map('extract', hostvars) | map(attribute='last_restore.stdout_lines', default=[]) | flatten
+               | union([0]) | map('float') | max }}
       run_once: true
 
     - name: End here in check mode

@@ -7,7 +7,7 @@ from typing import Any
 from ansible_collections.egi.secrets.plugins.module_utils import values
 from ansible_collections.egi.secrets.plugins.module_utils.client.nodes import observe_nodes
 from ansible_collections.egi.secrets.plugins.module_utils.errors import CeremonyError
-from ansible_collections.egi.secrets.plugins.module_utils.keys import bundle, unseal
+from ansible_collections.egi.secrets.plugins.module_utils.keys import unseal
 from ansible_collections.egi.secrets.plugins.module_utils.node import members, recoveries
 from ansible_collections.egi.secrets.plugins.plugin_utils import arguments
 from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Operation
@@ -27,7 +27,7 @@ class ActionModule(Operation):
             raise CeremonyError(" ".join([*problems, "No share was sent."]))
         outcome = unseal.run(
             apis,
-            bundle.parse(options["bundle"], "on the nodes") if options["bundle"] else bundle.require(options["bundle_file"]),
+            arguments.bundle(options, check_mode=self.check_mode or options["use_bundle"]),
             options["gnupg_homes"],
             timeouts=unseal.Timeouts(options["join_timeout"], options["unseal_timeout"], options["leader_timeout"]),
             check_mode=self.check_mode,

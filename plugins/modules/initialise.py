@@ -30,7 +30,7 @@ options:
   for_unseal:
     description:
       - If the keys in O(bundle_file) cannot be archived, keep that file and only warn. You must then pass RV(bundle) to
-        M(egi.secrets.unseal).
+        M(egi.secrets.unseal), with C(use_bundle).
     type: bool
     default: false
     version_added: 1.5.0

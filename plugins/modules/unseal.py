@@ -18,10 +18,11 @@ description:
     nodes get their shares, and the task then fails.
   - The same applies to a node without data that may still be a voter, if the role C(vault_server) has read the nodes.
 options:
-  bundle:
-    description: The bundle as M(egi.secrets.initialise) returned it. If it is empty, O(bundle_file) is read.
-    type: str
-    default: ""
+  use_bundle:
+    description: Whether to use O(bundle) instead of O(bundle_file) outside check mode too.
+    type: bool
+    default: false
+    version_added: 1.5.0
   new_members:
     description: Raft node ids of the nodes that may join because Raft is known to have no peer with that id.
     type: list
@@ -35,7 +36,7 @@ options:
   join_timeout: {description: Seconds to wait for a node to join., type: float, default: 300.0}
   unseal_timeout: {description: Seconds to wait for a node that has all its shares., type: float, default: 120.0}
   leader_timeout: {description: Seconds to wait for an active node once a majority is unsealed., type: float, default: 120.0}
-extends_documentation_fragment: [egi.secrets.operation, egi.secrets.operation.keys]
+extends_documentation_fragment: [egi.secrets.operation, egi.secrets.operation.keys, egi.secrets.operation.bundle]
 attributes:
   check_mode: {description: Runs with C(--check)., support: full}
 """

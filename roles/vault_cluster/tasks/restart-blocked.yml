@@ -36,6 +36,7 @@
 - name: Submit the operator's shares again
   egi.secrets.unseal:
     bundle: "{{ vault_cluster_init.bundle }}"
+    use_bundle: true
     new_members: "{{ __vault_cluster_new_members | default([]) }}"
   run_once: true
   register: vault_cluster_unseal

@@ -34,7 +34,7 @@ def test_a_node_is_unsealed_after_an_abandoned_restore_even_if_no_archive_can_be
     bundles.retired_file(file, old.bundle_id).mkdir()
     single.cluster["n1"].restart()
 
-    result = single.unseal("alice", "bob", bundle=rekey.compare(for_unseal=True)["bundle"]).succeeded()
+    result = single.unseal("alice", "bob", bundle=rekey.compare(for_unseal=True)["bundle"], use_bundle=True).succeeded()
 
     assert (result["active"], single.bundle["bundle_id"]) == ("n1", old.bundle_id)
 
