@@ -25,6 +25,9 @@
   run_once: true
   when: __vault_config_root_valid
 
+- name: Take a backup if the run will delete secrets
+  ansible.builtin.import_tasks: back-up.yml
+
 - name: Configure mounts, auth methods, policies, VOs and quotas
   egi.secrets.configure:
     login_role: configurator
