@@ -25,8 +25,9 @@ def cli() -> None:
     gc.disable()  # garbage collection during the imports would take a seventh of the time of a `get`
     import click
 
-    from .commands.group import explain, secret
+    from .commands.group import explain, secret_group
 
+    secret = secret_group(*arguments[1:2])
     gc.freeze()
     gc.enable()
     try:

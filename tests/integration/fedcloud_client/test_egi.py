@@ -64,6 +64,7 @@ def test_fedcloud_secret_imports_no_slow_library(run):
     imported = run(sys.executable, "-X", "importtime", *COMMAND[1:], "secret", "get", "x", FEDCLOUD_VAULT_TOKEN="t").stderr
     names = {line.split()[-1] for line in imported.splitlines()}
     assert "egi_secrets_client.store.folder" in names
+    assert "egi_secrets_client.store.changes" not in names
     assert (
         names & {"fedcloudclient", "urllib.request", "requests", "yaml", "cryptography", "liboidcagent", "email.mime"}
         == set()

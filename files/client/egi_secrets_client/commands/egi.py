@@ -18,7 +18,7 @@ from ..base.addresses import DEFAULT_SERVICE
 from ..base.messages import inform
 from ..base.settings import DEFAULT_SETTINGS, TOKEN_SETTINGS, setting
 from ..base.version import VERSION
-from .group import secret
+from .group import secret_group
 
 EGI_SUBCOMMANDS = ("config", "endpoint", "openstack", "openstack-int", "select", "site", "token")
 EGI_CLIENT_MIN_PYTHON = (3, 11)
@@ -44,11 +44,11 @@ def main(arguments: list[str]) -> None:
         _prepare_environment()  # must come first, because EGI's client reads its settings at import
         fedcloudclient_mend.install()
         group = import_module("fedcloudclient.cli").cli
-        group.add_command(secret)
+        group.add_command(secret_group())
         group.help = "The command-line client of the EGI Cloud."
         group(prog_name="fedcloud")
     elif completion or arguments == ["--help"]:
-        click.Group(commands=[secret], epilog=_missing_client_message())(prog_name="fedcloud")
+        click.Group(commands=[secret_group()], epilog=_missing_client_message())(prog_name="fedcloud")
     elif arguments and arguments[0] in EGI_SUBCOMMANDS:
         sys.exit(f"Error: {_missing_client_message()}")
     else:

@@ -1,22 +1,36 @@
-"""Defines the `fedcloud secret` command group and its usage errors. Register new subcommands in `secret`."""
+"""Defines the `fedcloud secret` command group and its usage errors. Register new subcommands in `MODULES`."""
 
 from __future__ import annotations
 
+from importlib import import_module
+
 import click
 
-from . import lockers, login, read, run, undo, usage, write
+# Each module of this package, with its subcommands.
+MODULES = {
+    "login": ("login", "logout"),
+    "lockers": ("locker",),
+    "read": ("get", "list"),
+    "run": ("run",),
+    "usage": ("usage",),
+    "write": ("put", "patch", "delete", "copy"),
+    "undo": ("undo",),
+}
 
-secret = click.Group(
-    "secret",
-    [
-        *(login.login, login.logout, lockers.locker),
-        *(read.get, read.list_, run.run, usage.usage),
-        *(write.put, write.patch, write.delete, write.copy, undo.undo),
-    ],
-    help="Store and read secrets in the secret management service.",
-    no_args_is_help=False,
-    context_settings={"help_option_names": ["-h", "--help"], "max_content_width": 120},
-)
+
+def secret_group(subcommand: str = "") -> click.Group:
+    """Return the command group. For a known `subcommand`, import only its module, so that the command starts faster."""
+    group = click.Group(
+        "secret",
+        help="Store and read secrets in the secret management service.",
+        no_args_is_help=False,
+        context_settings={"help_option_names": ["-h", "--help"], "max_content_width": 120},
+    )
+    for module in [module for module, names in MODULES.items() if subcommand in names] or MODULES:
+        for command in vars(import_module(f".{module}", __package__)).values():
+            if isinstance(command, click.Command) and command.name in MODULES[module]:
+                group.add_command(command)
+    return group
 
 
 def explain(error: click.UsageError) -> str:
