@@ -111,5 +111,6 @@ def test_lightweight_access_tokens_are_named_by_the_login(service, tmp_path):
         token = service.realm.tokens(OPERATOR).access
     command = [sys.executable, REPOSITORY / "files/delivery/secrets-for-vm", "db"]
     variables = service.environment(tmp_path) | {"OIDC_ACCESS_TOKEN": token}
+    assert "lightweight" in service.server.run(service.declared, jwt=token).refused()
     assert "lightweight" in service.fedcloud(tmp_path, "list", token=token)[1]
     assert "lightweight" in subprocess.run(command, env=variables, capture_output=True, text=True, check=False).stderr

@@ -201,10 +201,16 @@ def _log_in(server: Server, jwt: Secret, role: str, remedy: str) -> Secret:
                 f"The operators' auth method auth/{OPERATORS_AUTH} does not exist. The operator with the first root token "
                 "creates it with egi.secrets.site. If it was deleted, see docs/runbooks/generate-root.md."
             ) from None
+        if any('claim "sub" not found' in reason for reason in error.reasons):
+            raise ReconcileError(
+                "The access token has no subject, so a new token will not help. At the identity provider, turn off "
+                f"lightweight access tokens for its client, and check the client's scopes. See {_RUNBOOK}."
+            ) from None
         if any("audience claim" in reason for reason in error.reasons):
             raise ReconcileError(
                 f"The login at auth/{OPERATORS_AUTH} was refused: {'; '.join(error.reasons)}. Set OIDC_ACCESS_TOKEN to an "
-                f"access token, not an ID token. Its audience must match vault_config_audiences: see {_RUNBOOK}."
+                f"access token, not an ID token or a lightweight token. Its audience must match "
+                f"vault_config_audiences: see {_RUNBOOK}."
             ) from None
         client = ", from a client in vault_config_operator_client_ids" if is_about_the_client(error) else ""
         raise ReconcileError(
