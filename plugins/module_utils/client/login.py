@@ -133,7 +133,7 @@ def temporary_approle(server: Server, name: str, policy: str) -> Iterator[dict[s
     server.write(f"sys/policies/acl/{name}", {"policy": policy})
     try:
         server.write(role, role_settings)
-        role_id = (server.read(f"{role}/role-id") or {})["role_id"]
+        role_id = (server.request("GET", f"{role}/role-id") or {})["data"]["role_id"]
         yield {"role_id": role_id, "secret_id": server.write(f"{role}/secret-id", {})["data"]["secret_id"]}
     finally:
         server.delete(role)
