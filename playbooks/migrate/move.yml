@@ -201,5 +201,5 @@
       egi.secrets.show:
         msg:
           - The service was migrated. It has no backups and no failover yet.
-          - Next, unset VAULT_TOKEN, set OIDC_ACCESS_TOKEN, and run egi.secrets.site.
+          - Next, unset VAULT_TOKEN, set OIDC_AGENT_ACCOUNT or OIDC_ACCESS_TOKEN, and run egi.secrets.site.
       run_once: true

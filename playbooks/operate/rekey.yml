@@ -7,9 +7,9 @@
 #                 It then submits the shares that you can decrypt: first the old ones, and then the new ones to verify them. It says
 #                 how many are missing and who holds them, and writes the unseal bundle to every node after each step.
 #                 With auto_unseal_enabled, the nodes get shares too, so a rekey turns auto-unseal on or off. See docs/auto-unseal.md.
-# Requirements    You need your PGP key (GNUPGHOME, agent or smart card), SSH access to every node, and an operator's access token in
-#                 OIDC_ACCESS_TOKEN or a token in VAULT_TOKEN. Enough operators to reach the threshold must run the playbook, first
-#                 with old shares and then with new ones.
+# Requirements    You need your PGP key (GNUPGHOME, agent or smart card), SSH access to every node, and an operator's login
+#                 (docs/operator-shell.md). Enough operators to reach the threshold must run the playbook, first with old shares and
+#                 then with new ones.
 # Options         -e vault_cluster_rekey_anew=true generates new shares for the same operators.
 #                 -e vault_cluster_rekey_backup=false does not require the backup.
 # Safety checks   The run fails if a PGP key cannot encrypt or expires soon, a host is unreachable by SSH, or the backup fails. It

@@ -33,7 +33,7 @@ class Operators:
 
     def paste(self, words, options="", *, operator="alice", typed="", **variables):
         """Run a code block of docs/migration.md, and enter the passwords of sudo and ansible-vault."""
-        commands = f'oidc-token() {{ echo "$FROM_AGENT"; }}\n{block(words).rstrip()}{options}\n'
+        commands = f"export OIDC_AGENT_ACCOUNT=egi\n{block(words).rstrip()}{options}\n"  # as in docs/operator-shell.md
         variables |= {"FROM_AGENT": self.old.checkin.token(operator), "OLD_VAULT_TOKEN": self.old_token}
         typed += "\n" + self.lab.secret("vault-password")
         run = self.controller.execute(["bash", "-ec", commands], operator, variables, typed)
@@ -70,6 +70,9 @@ def operators(lab, old, tmp_path_factory):
     for controller in controller_with_inventory(lab, tmp_path_factory, "git"):
         shutil.copy(controller.collection / "example/ansible.cfg", controller.service)
         (controller.home / "venv/bin/vault").symlink_to(PROJECT / ".cache/vault/bin/vault")
+        agent = controller.home / "venv/bin/oidc-token"
+        agent.write_text('#!/bin/sh\necho "$FROM_AGENT"\n')
+        agent.chmod(0o755)
         controller.set(
             endpoint_failover_dyndns_url="https://dyndns-iisas.lab.test/nic/update",
             endpoint_failover_dyndns_ca_file="{{ vault_cluster_ca_file }}",

@@ -82,7 +82,8 @@ def credentials(settings: Settings) -> dict[str, str]:
         return approle.credentials(settings.directory / "approle")
     except OSError:
         raise BackupError(
-            f"{settings.host} has no AppRole credentials. Run egi.secrets.deploy.backup with OIDC_ACCESS_TOKEN set"
+            f"{settings.host} has no AppRole credentials. Run egi.secrets.deploy.backup "
+            "with OIDC_AGENT_ACCOUNT or OIDC_ACCESS_TOKEN set"
         ) from None
 
 

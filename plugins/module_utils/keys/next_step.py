@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from typing import Any
 
-_RUN_SITE_INSTRUCTION = "runs egi.secrets.site, with an access token in OIDC_ACCESS_TOKEN."
+_RUN_SITE_INSTRUCTION = "runs egi.secrets.site, with an access token from OIDC_AGENT_ACCOUNT or OIDC_ACCESS_TOKEN."
 _CEREMONY_COMPLETE_MESSAGE = (
     "The key ceremony is complete. Next: each operator keeps a copy of the unseal bundle away from the sites "
     "(docs/key-ceremony.md), and one runs egi.secrets.operate.show_status."

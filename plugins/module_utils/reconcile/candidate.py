@@ -25,7 +25,7 @@ DEFAULT = Ident("policy", "default")
 _COPY = OPERATORS_AUTH + CANDIDATE_AUTH  # path of the temporary auth method for the login test
 _WRONG_OIDC_CLIENT_HINT = (
     " The client of your access token is not in vault_config_operator_client_ids (if it is empty, vault_config_client_ids)."
-    " If the list is right, set OIDC_ACCESS_TOKEN to a token of a client in it: docs/runbooks/operators.md."
+    " If the list is right, use a client in it for OIDC_AGENT_ACCOUNT or OIDC_ACCESS_TOKEN: docs/runbooks/operators.md."
     " If the claim is missing, correct vault_config_client_claim."
 )
 

@@ -190,7 +190,7 @@ def _configuration_summary(facts: ServiceFacts, *, has_leader: bool) -> str:
         return f"Configuration: not compared. {facts.drift_error}."
     if not has_leader:
         return "Configuration: not compared, no node is active."
-    return "Configuration: not compared. Set OIDC_ACCESS_TOKEN or VAULT_TOKEN, and run this again."
+    return "Configuration: not compared. Set OIDC_AGENT_ACCOUNT, OIDC_ACCESS_TOKEN or VAULT_TOKEN, and run this again."
 
 
 def _excluded_nodes_note(nodes: Sequence[NodeStatus]) -> list[str]:

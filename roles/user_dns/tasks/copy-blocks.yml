@@ -31,7 +31,7 @@
     msg: >-
       WARNING: the blocks of the cluster were not copied to {{ inventory_hostname }}, so blocked users may be able to use the Dynamic DNS.
       {{ __user_dns_cluster.msg | default('') }}
-      Run egi.secrets.deploy.user_dns with an operator's access token in OIDC_ACCESS_TOKEN.
+      Run egi.secrets.deploy.user_dns with an operator's access token from OIDC_AGENT_ACCOUNT or OIDC_ACCESS_TOKEN.
   vars:
     __user_dns_read: "{{ __user_dns_cluster.subjects is defined }}"
   when:

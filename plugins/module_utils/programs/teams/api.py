@@ -45,7 +45,9 @@ class Api:
         try:
             login = approle.credentials(directory)
         except OSError as error:
-            raise TeamError(f"Login failed: {error}. Run egi.secrets.deploy.teams with OIDC_ACCESS_TOKEN set.") from None
+            raise TeamError(
+                f"Login failed: {error}. Run egi.secrets.deploy.teams with OIDC_AGENT_ACCOUNT or OIDC_ACCESS_TOKEN set."
+            ) from None
         problems = []
         for server in servers:
             self._server = server

@@ -6,7 +6,7 @@ import pytest
 
 from ansible_collections.egi.secrets.plugins.module_utils.keys import next_step
 
-SITE = "alice runs egi.secrets.site, with an access token in OIDC_ACCESS_TOKEN."
+SITE = "alice runs egi.secrets.site, with an access token from OIDC_AGENT_ACCOUNT or OIDC_ACCESS_TOKEN."
 UNSEAL = "runs egi.secrets.operate.unseal."
 
 

@@ -620,8 +620,8 @@ def test_durations_are_formatted() -> None:
 @pytest.mark.parametrize(
     ("outcome", "expected"),
     [
-        (None, "Configuration: not compared. Set OIDC_ACCESS_TOKEN or VAULT_TOKEN"),
-        ({"skipped": True}, "Configuration: not compared. Set OIDC_ACCESS_TOKEN"),
+        (None, "Configuration: not compared. Set OIDC_AGENT_ACCOUNT, OIDC_ACCESS_TOKEN or VAULT_TOKEN"),
+        ({"skipped": True}, "Configuration: not compared. Set OIDC_AGENT_ACCOUNT, OIDC_ACCESS_TOKEN"),
         ({"failed": True, "msg": "The login was refused."}, "Configuration: not compared. The login was refused."),
         ({"plan": [], "foreign": []}, "Configuration: as in the inventory."),
     ],
