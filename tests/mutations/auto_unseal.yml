@@ -30,7 +30,7 @@
   new: if False and not
   test: tests/integration/auto_unseal/test_watch.py::test_two_lost_sites_stay_sealed_if_the_survivor_reports_a_quorum_recovery
 - fault: A member with an empty disk unseals itself, and votes without its data
-  promise: docs/architecture.md, "A host with an empty disk joins as a new member"
+  promise: docs/design.md, "A host with an empty disk joins as a new member"
   file: plugins/module_utils/programs/auto_unseal/watch.py
   old: "if not server.has_raft_data(settings.raft_log):"
   new: "if False:"

@@ -1,30 +1,30 @@
 # Faults of the users' commands. A test that runs the single file secrets-for-vm needs its fault in that file.
 - fault: secrets-for-vm tries EGI's nodes for another service
-  promise: docs/failover.md, "only for this address"
+  promise: docs/client-failover.md, "only for this address"
   file: files/delivery/secrets-for-vm
   old: ' if service == url.lower() else []'
   new: ''
   test: tests/unit/test_client_nodes.py::test_the_default_nodes_are_used_only_for_the_default_service
 - fault: The commands trust a host that only has the name of a node
-  promise: docs/failover.md, "a certificate for the generic name"
+  promise: docs/client-failover.md, "a certificate for the generic name"
   file: files/client/egi_secrets_client/base/transport.py
   old: 'lambda sock, **_: ssl.SSLContext.wrap_socket(context, sock, server_hostname=name)'
   new: 'context.wrap_socket'
   test: tests/integration/test_client_failover.py::test_a_node_whose_certificate_lacks_the_generic_name_gets_no_request[fedcloud]
 - fault: secrets-for-vm repeats a request, and uses a locker twice
-  promise: docs/failover.md, "sent once"
+  promise: docs/client-failover.md, "sent once"
   file: files/delivery/secrets-for-vm
   old: 'request if repeatable else PING'
   new: 'request'
   test: tests/integration/test_client_failover.py::test_locker_request_is_not_retried_if_its_response_is_lost[wrap-redirect]
 - fault: A VM reports a theft after a lost response
-  promise: docs/failover.md, "sent once"
+  promise: docs/client-failover.md, "sent once"
   file: files/delivery/secrets-for-vm
   old: 'if sent:'
   new: 'if False:'
   test: tests/integration/test_client_failover.py::test_a_vm_does_not_send_a_token_again_that_it_has_used_up[lost]
 - fault: A read of a locker is sent without a ping, and may be repeated
-  promise: docs/failover.md, "sent once"
+  promise: docs/client-failover.md, "sent once"
   file: files/client/egi_secrets_client/base/service.py
   old: ' and token in self.unlimited'
   new: ''

@@ -3,7 +3,7 @@
 # Certificates and keys as users save them
 
 - fault: A CA file to which a certificate was appended without a line break is refused.
-  promise: docs/architecture.md, one parser for certificates and keys
+  promise: docs/design.md, one parser for certificates and keys
   file: plugins/module_utils/node/pem.py
   old: (r"-----BEGIN
   new: (r"(?m)^-----BEGIN
@@ -31,7 +31,7 @@
   test: tests/unit/module_utils/node/test_pem.py::test_key_with_a_passphrase_is_refused
 
 - fault: An operator's PGP key that was saved with a byte order mark is refused.
-  promise: docs/architecture.md, one parser for certificates and keys
+  promise: docs/design.md, one parser for certificates and keys
   file: plugins/module_utils/keys/pgp.py
   old: content = _normalised(Path(path).read_bytes())
   new: content = Path(path).read_bytes()
@@ -154,7 +154,7 @@
   test: tests/integration/test_vm.py::test_playbook_continues_if_the_vm_is_unreachable
 
 - fault: site.yml goes to another CA in one go, and locks users out.
-  promise: docs/architecture.md, a new CA takes three runs
+  promise: docs/design.md, a new CA takes three runs
   file: plugins/module_utils/tls/rotation.py
   old: return not (served & node.declared and new & node.trusts)
   new: return not (served or new)
@@ -262,7 +262,7 @@
 # Releases, and their installation
 
 - fault: A release that is not what was pinned is installed.
-  promise: docs/architecture.md, "The controller verifies the release"
+  promise: docs/connections.md, "The controller verifies the release"
   file: plugins/module_utils/cluster/releases.py
   old: if found != release.sha256
   new: if not found
@@ -276,7 +276,7 @@
   test: tests/unit/module_utils/cluster/test_releases.py::test_nothing_is_downloaded_without_a_checksum
 
 - fault: A binary that was changed in the controller's cache is installed.
-  promise: docs/architecture.md, "The controller verifies the release"
+  promise: docs/connections.md, "The controller verifies the release"
   file: plugins/module_utils/cluster/releases.py
   old: if cached_digest == digest_of(binary)
   new: if cached_digest and binary.exists()
@@ -325,7 +325,7 @@
   test: tests/unit/test_filters.py::test_a_new_member_may_not_run_an_older_version_than_the_others
 
 - fault: A configuration or firewall that its checker refuses is written all the same.
-  promise: docs/architecture.md, one task for all files of a node
+  promise: docs/design.md, one task for all files of a node
   file: plugins/module_utils/node/host_files.py
   old: "if result.returncode != 0:"
   new: "if result.returncode is None:"
@@ -348,7 +348,7 @@
 # What the inventory says of the nodes, and what hosts must have
 
 - fault: A release of HashiCorp Vault without a Unix socket is installed.
-  promise: docs/architecture.md, product differences in one table
+  promise: docs/design.md, product differences in one table
   file: plugins/module_utils/cluster/inventory.py
   old: if complete and product.too_old(version)
   new: if not complete and product.too_old(version)
@@ -369,7 +369,7 @@
   test: tests/unit/module_utils/cluster/test_inventory.py::test_different_audit_devices_are_refused
 
 - fault: Two nodes with the same Raft node id are accepted.
-  promise: docs/architecture.md, the inventory defines the members
+  promise: docs/design.md, the inventory defines the members
   file: plugins/module_utils/cluster/inventory.py
   old: "if times > 1:"
   new: "if times > 2:"
@@ -390,14 +390,14 @@
   test: tests/unit/test_vault_server_templates.py::test_only_members_reach_the_cluster_port
 
 - fault: Raft's traffic goes out to anybody whom a member's name leads to.
-  promise: docs/architecture.md, connections
+  promise: docs/connections.md, connections
   file: roles/vault_server/templates/peers.nft.j2
   old: "{{ peers('daddr') | trim }}"
   new: accept
   test: tests/unit/test_vault_server_templates.py::test_only_members_reach_the_cluster_port
 
 - fault: A client does not find through a standby what it has just written.
-  promise: docs/architecture.md, standby reads off
+  promise: docs/design.md, standby reads off
   file: roles/vault_server/templates/server.hcl.j2
   old: (not vault_server_standby_reads
   new: (vault_server_standby_reads
@@ -418,7 +418,7 @@
   test: tests/unit/test_vault_server_templates.py::test_openbao_has_its_audit_devices_and_restricted_endpoints
 
 - fault: A node does not join, since it expects its own name on the others' certificates.
-  promise: docs/architecture.md, connections
+  promise: docs/connections.md, connections
   file: roles/vault_server/templates/server.hcl.j2
   old: hostvars[member].vault_node_fqdn
   new: vault_node_fqdn
@@ -434,7 +434,7 @@
   test: tests/unit/test_vault_server_templates.py::test_vault_gets_no_unknown_setting
 
 - fault: HashiCorp Vault cannot be deployed, since a command that it does not have is to judge its configuration.
-  promise: docs/architecture.md, product differences in one table
+  promise: docs/design.md, product differences in one table
   file: roles/vault_server/vars/main/internal.yml
   old: "if __vault_server_profile.validate else []"
   new: ""
@@ -448,7 +448,7 @@
   test: tests/unit/test_vault_server_templates.py::test_vault_gets_no_unknown_setting
 
 - fault: A rekey of HashiCorp Vault 1.20 cannot be cancelled.
-  promise: docs/architecture.md, product differences in one table
+  promise: docs/design.md, product differences in one table
   file: plugins/module_utils/keys/rekey_server.py
   old: '{"nonce": attempt.nonce} if attempt else None'
   new: None
@@ -578,7 +578,7 @@
   test: tests/unit/module_utils/keys/test_bundle.py::test_a_directory_that_other_users_can_write_to_is_refused
 
 - fault: On a full disk, the bundle is replaced by an incomplete one.
-  promise: docs/architecture.md, shares are never stored in clear text
+  promise: docs/design.md, shares are never stored in clear text
   file: plugins/module_utils/keys/bundle.py
   old: temporary = _write_temporary(path, text)
   new: path.write_text(text[:9]); temporary = _write_temporary(path, text)
@@ -640,7 +640,7 @@
   test: tests/unit/module_utils/keys/test_rekey.py::test_the_progress_check_waits_for_an_unsealed_node_to_catch_up
 
 - fault: A member with an empty disk is unsealed and votes with an empty log.
-  promise: docs/architecture.md, a host with an empty disk joins as a new member
+  promise: docs/design.md, a host with an empty disk joins as a new member
   file: plugins/module_utils/node/members.py
   old: return [name for name in empty if name in raft_members]
   new: return [name for name in empty if name not in raft_members]
@@ -730,7 +730,7 @@
   test: tests/integration/keys/test_generate_root.py::test_the_token_expires
 
 - fault: A root token from shares is stored in clear text on the controller.
-  promise: docs/architecture.md, shares are never stored in clear text
+  promise: docs/design.md, shares are never stored in clear text
   file: plugins/module_utils/keys/root_grant.py
   old: encrypt(Secret(str(created["client_token"])), key)
   new: str(created["client_token"])
@@ -837,7 +837,7 @@
   test: tests/unit/module_utils/keys/test_rekey.py::test_no_sequence_of_events_loses_the_keys_or_blocks_the_rekey
 
 - fault: The last new share is submitted before the nodes record this, and a power cut loses the valid keys.
-  promise: docs/architecture.md, rekey progress is stored on every node
+  promise: docs/design.md, rekey progress is stored on every node
   file: plugins/module_utils/keys/rekey.py
   old: "early = available[: max(self.pending.keys.threshold - 1 - progress, 0)]"
   new: "early = available"
@@ -1213,7 +1213,7 @@
   test: tests/unit/module_utils/node/test_members.py::test_an_active_node_missing_in_the_inventory_is_reported
 
 - fault: A cluster with a member that does not vote counts as healthy.
-  promise: docs/architecture.md, status needs no login
+  promise: docs/design.md, status needs no login
   file: plugins/module_utils/node/members.py
   old: and autopilot.failure_tolerance != tolerance
   new: and autopilot.failure_tolerance > tolerance
@@ -1343,14 +1343,14 @@
   test: tests/unit/modules/test_host_files.py::test_private_keys_are_not_written_to_the_journal
 
 - fault: A file is written through a link that a user of the host planted.
-  promise: docs/architecture.md, one task for all files of a node
+  promise: docs/design.md, one task for all files of a node
   file: plugins/module_utils/node/host_files.py
   old: "if status.st_uid != 0:"
   new: "if status.st_uid < 0:"
   test: tests/unit/module_utils/node/test_host_files.py::test_a_link_of_another_user_is_not_followed
 
 - fault: A firewall rule that was changed by hand is not found.
-  promise: docs/architecture.md, one task for all files of a node
+  promise: docs/design.md, one task for all files of a node
   file: plugins/module_utils/node/state.py
   old: return nft.live(table) == nft.normalised(table, definition)
   new: return bool(nft.live(table)) and bool(nft.normalised(table, definition))
@@ -1405,7 +1405,7 @@
   test: tests/unit/module_utils/programs/backup/test_retention.py::test_with_enough_disk_space_nothing_is_pruned_early
 
 - fault: A stolen host erases its older backups within hours, by sending large ones.
-  promise: docs/backup.md, older backups go at a bounded rate
+  promise: docs/backup-internals.md, older backups go at a bounded rate
   file: plugins/module_utils/programs/backup/retention.py
   old: "_PRUNE_INTERVAL = 6 * HOUR"
   new: "_PRUNE_INTERVAL = 0"
@@ -1426,7 +1426,7 @@
   test: tests/unit/module_utils/keys/test_bundle.py::test_restoring_a_backup_with_unknown_keys_requires_its_bundle_id
 
 - fault: An old snapshot counts as a new backup.
-  promise: docs/backup.md, an old snapshot is refused
+  promise: docs/backup-internals.md, an old snapshot is refused
   file: plugins/module_utils/programs/backup/verify.py
   old: "if backup.index < newest:"
   new: "if backup.index < 0:"

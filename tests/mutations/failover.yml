@@ -1,64 +1,64 @@
 # Generic names: failover checkers, planned moves, holds, DynDNS, DNS
 # --- When a site counts as down
 - fault: A site counts as down after one failed check.
-  promise: docs/failover.md, Up and down
+  promise: docs/failover-checker.md, Up and down
   file: plugins/module_utils/programs/endpoint_failover/decide.py
   old: if history.fails >= rules.fall
   new: if history.fails
   test:
     tests/unit/module_utils/programs/endpoint_failover/test_decide.py::test_a_site_is_down_after_enough_consecutive_failures_while_another_serves
 - fault: A site that was down gets a name after its first good check.
-  promise: docs/failover.md, Up and down
+  promise: docs/failover-checker.md, Up and down
   file: plugins/module_utils/programs/endpoint_failover/decide.py
   old: if oks >= rules.rise
   new: if oks
   test:
     tests/unit/module_utils/programs/endpoint_failover/test_decide.py::test_a_site_that_was_down_is_up_only_after_enough_consecutive_successes
 - fault: An election of the cluster counts as a failure of every site.
-  promise: docs/failover.md, Up and down
+  promise: docs/failover-checker.md, Up and down
   file: plugins/module_utils/programs/endpoint_failover/decide.py
   old: "elif any_serves:"
   new: "elif True:"
   test: tests/unit/module_utils/programs/endpoint_failover/test_decide.py::test_failed_writes_at_all_sites_are_not_counted
 - fault: A checker that stood still sends an update for what it saw before.
-  promise: docs/failover.md, Up and down
+  promise: docs/failover-checker.md, Up and down
   file: plugins/module_utils/programs/endpoint_failover/checker.py
   old: return began is None or self.clock() - began > self.settings.rules.view_ttl
   new: return False
   test:
     tests/unit/module_utils/programs/endpoint_failover/test_cycle.py::test_the_only_running_checker_sends_no_update_after_it_was_suspended
 - fault: A checker that was away goes on counting where it stopped.
-  promise: docs/failover.md, Up and down
+  promise: docs/failover-checker.md, Up and down
   file: plugins/module_utils/programs/endpoint_failover/steps/observe.py
   old: if not 0 <= pause <= rules.view_ttl
   new: if False
   test: tests/unit/module_utils/programs/endpoint_failover/test_cycle.py::test_a_long_gap_between_checks_resets_the_site_status_to_unclear
 - fault: A standby that lost its leader counts as serving, because it answers health checks.
-  promise: docs/failover.md, Serving
+  promise: docs/failover-checker.md, Serving
   file: plugins/module_utils/programs/endpoint_failover/probe.py
   old: return connection.request(write.method, write.path, write.headers, write.body)
   new: return connection.request("GET", "/v1/sys/health", {})
   test: tests/unit/module_utils/programs/endpoint_failover/test_probe.py::test_a_site_serves_if_the_write_is_committed
 - fault: A site with a certificate for another name counts as serving.
-  promise: docs/failover.md, Serving
+  promise: docs/failover-checker.md, Serving
   file: plugins/module_utils/programs/endpoint_failover/https.py
   old: context.minimum_version = ssl.TLSVersion.TLSv1_2
   new: context.check_hostname = False
   test: tests/unit/module_utils/programs/endpoint_failover/test_https.py::test_a_certificate_for_another_name_is_refused
 - fault: A site that serves one generic name counts as serving the other, whose certificate is wrong.
-  promise: docs/failover.md, Serving
+  promise: docs/failover-checker.md, Serving
   file: plugins/module_utils/programs/endpoint_failover/probe.py
   old: if isinstance(response, UnreachableError) and (response.stage != "answer" or verdict.serves)
   new: if False
   test: tests/unit/module_utils/programs/endpoint_failover/test_probe.py::test_a_probe_writes_once_but_verifies_the_certificate_of_each_name
 - fault: A checker that the cluster refuses (403) takes all sites for down.
-  promise: docs/failover.md, Serving
+  promise: docs/failover-checker.md, Serving
   file: plugins/module_utils/programs/endpoint_failover/model.py
   old: return self.kind in (ProbeStatus.OK, ProbeStatus.FORBIDDEN)
   new: return self.kind is ProbeStatus.OK
   test: tests/unit/module_utils/programs/endpoint_failover/test_decide.py::test_http_403_counts_as_a_successful_probe
 - fault: A server that answers one byte at a time holds up the check of all sites.
-  promise: docs/failover.md, Settings (timeout)
+  promise: docs/failover-checker.md, Settings (timeout)
   file: plugins/module_utils/programs/endpoint_failover/https.py
   old: self._deadline = time.monotonic() + timeout
   new: self._deadline = time.monotonic() + 15 * timeout
@@ -66,55 +66,55 @@
 
 # --- Who decides
 - fault: One checker that cannot reach a site moves its names, although the other sites see it serve.
-  promise: docs/failover.md, Reports
+  promise: docs/failover-checker.md, Reports
   file: plugins/module_utils/programs/endpoint_failover/decide.py
   old: return 2 * votes > counted
   new: return votes > 0
   test: tests/unit/module_utils/programs/endpoint_failover/test_cycle.py::test_without_the_others_agreement_nothing_is_moved
 - fault: With two checkers dead, the third does not move a name off a site that is down.
-  promise: docs/failover.md, Reports
+  promise: docs/failover-checker.md, Reports
   file: plugins/module_utils/programs/endpoint_failover/decide.py
   old: if is_stale(watched, s.rules, s.now)
   new: if False
   test: tests/unit/module_utils/programs/endpoint_failover/test_decide.py::test_a_site_is_down_if_a_majority_of_active_checkers_reports_it
 - fault: A checker that has just started decides alone, before it has heard the others.
-  promise: docs/failover.md, Reports
+  promise: docs/failover-checker.md, Reports
   file: plugins/module_utils/programs/endpoint_failover/decide.py
   old: if is_stale(watched, s.rules, s.now)
   new: if not is_fresh(watched, s.rules, s.now)
   test: tests/unit/module_utils/programs/endpoint_failover/test_decide.py::test_a_site_is_down_if_a_majority_of_active_checkers_reports_it
 - fault: Two checkers get the lease of a name at the same time, and move it to two sites.
-  promise: docs/failover.md, The lease
+  promise: docs/failover-checker.md, The lease
   file: plugins/module_utils/programs/endpoint_failover/cluster.py
   old: '{"options": {"cas": cas}'
   new: '{"options": {}'
   test: tests/integration/programs/test_endpoint_failover.py::test_only_one_of_two_checkers_gets_the_lease
 - fault: A checker moves a name that another one is moving.
-  promise: docs/failover.md, The lease
+  promise: docs/failover-checker.md, The lease
   file: plugins/module_utils/programs/endpoint_failover/decide.py
   old: and value.phase is Phase.MOVING
   new: and False
   test: tests/unit/module_utils/programs/endpoint_failover/test_decide.py::test_the_lease_of_another_checker_is_respected
 - fault: A checker that dies during a move keeps the others from moving that name for good.
-  promise: docs/failover.md, The lease
+  promise: docs/failover-checker.md, The lease
   file: plugins/module_utils/programs/endpoint_failover/decide.py
   old: and s.now - lease.seen_since < s.rules.lease_time
   new: ''
   test: tests/unit/module_utils/programs/endpoint_failover/test_decide.py::test_a_lease_that_is_free_is_taken
 - fault: A slow checker sends its update when another may have the lease already.
-  promise: docs/failover.md, The lease
+  promise: docs/failover-checker.md, The lease
   file: plugins/module_utils/programs/endpoint_failover/decide.py
   old: if has_lease and in_time
   new: if has_lease
   test: tests/unit/module_utils/programs/endpoint_failover/test_decide.py::test_a_lease_that_expires_soon_is_taken_again_before_an_update
 - fault: A name is moved to a site that stopped committing writes a moment ago.
-  promise: docs/failover.md, The lease
+  promise: docs/failover-checker.md, The lease
   file: plugins/module_utils/programs/endpoint_failover/steps/move.py
   old: decision.cas, decision.target)
   new: decision.cas, checker.usable_sites()[0])
   test: tests/unit/module_utils/programs/endpoint_failover/test_cycle.py::test_the_lease_is_written_through_the_target
 - fault: A name is moved to a site that an operator held while the lease was taken.
-  promise: docs/failover.md, The lease
+  promise: docs/failover-checker.md, The lease
   file: plugins/module_utils/programs/endpoint_failover/steps/move.py
   old: "checker.cluster_read = False\n    yield from checker.read_cluster()\n    return checker.cluster_read"
   new: return True
@@ -122,19 +122,19 @@
 
 # --- Whether and where a name moves
 - fault: A name goes back to its first candidate by itself.
-  promise: docs/failover.md, When a name moves
+  promise: docs/failover-checker.md, When a name moves
   file: plugins/module_utils/programs/endpoint_failover/decide.py
   old: return fault if fault[0] else _requested_move(s)
   new: return fault if fault[0] else _requested_move(replace(s, requested_site=s.name.candidates[0]))
   test: tests/unit/module_utils/programs/endpoint_failover/test_decide.py::test_a_name_stays_at_a_site_without_problems
 - fault: A name is not moved to the first candidate in the inventory's order.
-  promise: docs/failover.md, The new site
+  promise: docs/failover-checker.md, The new site
   file: plugins/module_utils/programs/endpoint_failover/decide.py
   old: return min(eligible,
   new: return min(reversed(eligible),
   test: tests/unit/module_utils/programs/endpoint_failover/test_decide.py::test_the_target_is_the_first_candidate_that_serves
 - fault: A name is moved to a held site.
-  promise: docs/failover.md, The new site
+  promise: docs/failover-checker.md, The new site
   file: plugins/module_utils/programs/endpoint_failover/decide.py
   old: and not is_held(site, s.holds, s.cluster_now)
   new: ''
@@ -153,50 +153,50 @@
   new: self.until > 0
   test: tests/unit/module_utils/programs/endpoint_failover/test_decide.py::test_a_hold_lasts_until_its_end_or_its_release
 - fault: A checker that cannot read the holds forgets them.
-  promise: docs/failover.md, Holds
+  promise: docs/failover-checker.md, Holds
   file: plugins/module_utils/programs/endpoint_failover/cluster.py
   old: "response = self._request(site, \"LIST\", path)\n        if response.status not in (*OK, 404)"
   new: "response = self._request(site, \"LIST\", path)\n        if False"
   test: tests/unit/module_utils/programs/endpoint_failover/test_cluster.py::test_an_unreadable_list_of_holds_is_not_treated_as_empty
 - fault: A reboot makes a checker forget the holds.
-  promise: docs/failover.md, Holds
+  promise: docs/failover-checker.md, Holds
   file: plugins/module_utils/programs/endpoint_failover/state.py
   old: return Memory(holds=memory.holds), {}
   new: return Memory(), {}
   test: tests/unit/module_utils/programs/endpoint_failover/test_state.py::test_after_a_reboot_only_holds_are_kept
 - fault: A name without an address record gets none.
-  promise: docs/failover.md, When a name moves
+  promise: docs/failover-checker.md, When a name moves
   file: plugins/module_utils/programs/endpoint_failover/decide.py
   old: return "no record", "it has no address record"
   new: return "", ""
   test: tests/unit/module_utils/programs/endpoint_failover/test_decide.py::test_each_kind_of_persistent_problem_starts_a_move
 - fault: A name stays at an address that belongs to no site.
-  promise: docs/failover.md, When a name moves
+  promise: docs/failover-checker.md, When a name moves
   file: plugins/module_utils/programs/endpoint_failover/decide.py
   old: return "foreign", f"{place} is not the address of a site"
   new: return "", ""
   test: tests/unit/module_utils/programs/endpoint_failover/test_decide.py::test_each_kind_of_persistent_problem_starts_a_move
 - fault: One odd answer of a DNS server moves a name.
-  promise: docs/failover.md, When a name moves
+  promise: docs/failover-checker.md, When a name moves
   file: plugins/module_utils/programs/endpoint_failover/decide.py
   old: return (s.rules.fall - 1) * s.rules.retry
   new: return 0.0
   test: tests/unit/module_utils/programs/endpoint_failover/test_decide.py::test_a_move_starts_only_after_the_grace_period_for_its_cause
 - fault: A secondary that is behind the primary causes an update that changes nothing.
-  promise: docs/failover.md, When a name moves
+  promise: docs/failover-checker.md, When a name moves
   file: plugins/module_utils/programs/endpoint_failover/decide.py
   old: (s.place.primary is not None and not faults[s.place.primary][0])
   new: 'False'
   test: tests/unit/module_utils/programs/endpoint_failover/test_decide.py::test_no_update_is_sent_if_only_the_secondary_is_wrong
 - fault: One silent DNS server keeps a name at a site that is down.
-  promise: docs/failover.md, DNS
+  promise: docs/failover-checker.md, DNS
   file: plugins/module_utils/programs/endpoint_failover/model.py
   old: if len(set(self.places)) == 1
   new: if len(set(self.places)) == 1 and not self.silent
   test:
     tests/unit/module_utils/programs/endpoint_failover/test_decide.py::test_a_dns_server_that_does_not_answer_raises_an_alarm_and_does_not_stop_a_move
 - fault: A resolver's cached answer is taken for the DNS server's own.
-  promise: docs/failover.md, DNS
+  promise: docs/failover-checker.md, DNS
   file: plugins/module_utils/programs/endpoint_failover/dns_lookup.py
   old: not response.flags & dns.flags.AA
   new: 'False'
@@ -210,55 +210,55 @@
   new: if False
   test: tests/unit/module_utils/programs/endpoint_failover/test_decide.py::test_an_obstacle_delays_an_update_and_raises_an_alarm
 - fault: A primary that only this checker cannot reach stops moves for good.
-  promise: docs/failover.md, DNS
+  promise: docs/failover-checker.md, DNS
   file: plugins/module_utils/programs/endpoint_failover/decide.py
   old: PRIMARY_WAIT = 120.0
   new: PRIMARY_WAIT = 1e9
   test: tests/unit/module_utils/programs/endpoint_failover/test_cycle.py::test_a_silent_primary_delays_an_update_by_two_minutes
 - fault: After dnserr, updates are sent while the domain is still locked.
-  promise: docs/failover.md, Answers of the DynDNS server
+  promise: docs/failover-checker.md, Answers of the DynDNS server
   file: plugins/module_utils/programs/endpoint_failover/decide.py
   old: LOCK_WAIT = 125.0
   new: LOCK_WAIT = 5.0
   test: tests/unit/module_utils/programs/endpoint_failover/test_cycle.py::test_the_pause_after_an_update_depends_on_the_response
 - fault: After dnserr for one name, another name of the locked domain is updated.
-  promise: docs/failover.md, Answers of the DynDNS server
+  promise: docs/failover-checker.md, Answers of the DynDNS server
   file: plugins/module_utils/programs/endpoint_failover/steps/move.py
   old: (other.dyndns.url, other.servers) == (name.dyndns.url, name.servers)
   new: 'False'
   test: tests/unit/module_utils/programs/endpoint_failover/test_cycle.py::test_a_dyndns_lock_applies_to_all_names_of_the_domain
 - fault: After dnserr at one checker, another checker sends an update to the locked domain.
-  promise: docs/failover.md, Answers of the DynDNS server
+  promise: docs/failover-checker.md, Answers of the DynDNS server
   file: plugins/module_utils/programs/endpoint_failover/decide.py
   old: lease.value.lock > s.now - lease.seen_since
   new: 'False'
   test: tests/unit/module_utils/programs/endpoint_failover/test_decide.py::test_an_obstacle_delays_an_update_and_raises_an_alarm
 - fault: A wrong host secret is sent again within seconds.
-  promise: docs/failover.md, Answers of the DynDNS server
+  promise: docs/failover-checker.md, Answers of the DynDNS server
   file: plugins/module_utils/programs/endpoint_failover/decide.py
   old: REFUSED_WAIT = 900.0
   new: REFUSED_WAIT = 5.0
   test: tests/unit/module_utils/programs/endpoint_failover/test_cycle.py::test_the_pause_after_an_update_depends_on_the_response
 - fault: A corrected host secret is not tried for 15 minutes.
-  promise: docs/failover.md, Answers of the DynDNS server
+  promise: docs/failover-checker.md, Answers of the DynDNS server
   file: plugins/module_utils/programs/endpoint_failover/decide.py
   old: and not (memory.blocked and memory.blocked != s.account)
   new: ''
   test: tests/unit/module_utils/programs/endpoint_failover/test_cycle.py::test_a_changed_account_is_tried_at_once_after_a_refusal
 - fault: The checkers believe the DynDNS server when it reports success, and do not look at DNS.
-  promise: docs/failover.md, DNS
+  promise: docs/failover-checker.md, DNS
   file: plugins/module_utils/programs/endpoint_failover/decide.py
   old: s.now - memory.sent_at < s.rules.verify
   new: 'True'
   test: tests/unit/module_utils/programs/endpoint_failover/test_cycle.py::test_a_lost_update_is_repeated_with_growing_pauses
 - fault: Updates that fail are repeated without a pause.
-  promise: docs/failover.md, Answers of the DynDNS server
+  promise: docs/failover-checker.md, Answers of the DynDNS server
   file: plugins/module_utils/programs/endpoint_failover/decide.py
   old: return min(maximum, minimum * 2.0 ** min(tries - 1, 16))
   new: return 0.0
   test: tests/unit/module_utils/programs/endpoint_failover/test_cycle.py::test_a_lost_update_is_repeated_with_growing_pauses
 - fault: A checker sends more than max_sends updates of a name in ten minutes.
-  promise: docs/failover.md, Settings (max_sends)
+  promise: docs/failover-checker.md, Settings (max_sends)
   file: plugins/module_utils/programs/endpoint_failover/decide.py
   old: '>= s.rules.max_sends'
   new: '>= 1000'
@@ -304,7 +304,7 @@
   new: if False
   test: tests/unit/module_utils/programs/endpoint_failover/test_cycle.py::test_the_end_of_an_alarm_is_reported_after_three_checks
 - fault: An alarm that lasts is reported only once.
-  promise: docs/failover.md, Settings (alarm_repeat)
+  promise: docs/failover-checker.md, Settings (alarm_repeat)
   file: plugins/module_utils/programs/endpoint_failover/steps/alarms.py
   old: not 0 <= now - new.told_at < checker.settings.rules.alarm_repeat
   new: 'False'
@@ -368,7 +368,7 @@
 
 # --- Runs of the checker
 - fault: A damaged memory file keeps the checker from starting.
-  promise: docs/failover.md, Files
+  promise: docs/failover-checker.md, Files
   file: plugins/module_utils/programs/endpoint_failover/state.py
   old: except (OSError, ValueError, KeyError, TypeError, AttributeError, RecursionError)
   new: except OSError
@@ -386,7 +386,7 @@
   new: (signal.SIGTERM, KILL_TIMEOUT)
   test: tests/unit/module_utils/programs/endpoint_failover/test_lock.py::test_a_hanging_run_is_killed_after_the_timeout
 - fault: After a nudge, a checker still learns of a new hold only half a minute later.
-  promise: docs/failover.md, Settings (shared_interval)
+  promise: docs/failover-checker.md, Settings (shared_interval)
   file: plugins/module_utils/programs/endpoint_failover/loop.py
   old: self._full_checks = FULL_CHECKS_AFTER_TRIGGER
   new: self._full_checks = 0
@@ -398,20 +398,20 @@
   new: pass
   test: tests/unit/module_utils/programs/endpoint_failover/test_main.py::test_an_error_at_the_start_is_in_the_journal
 - fault: A checker logs in anew each time instead of renewing its token, and leases pile up in the cluster.
-  promise: docs/failover.md, Settings (what the lab measured)
+  promise: docs/failover-checker.md, Settings (what the lab measured)
   file: plugins/module_utils/programs/endpoint_failover/cluster.py
   old: or not self._renew(via)
   new: or True
   test: tests/integration/programs/test_endpoint_failover.py::test_a_checker_logs_in_once_and_renews_its_token
 - fault: While all is well, each check writes through every site, and the audit logs grow three times as fast.
-  promise: docs/failover.md, Settings (idle_interval)
+  promise: docs/failover-checker.md, Settings (idle_interval)
   file: plugins/module_utils/programs/endpoint_failover/steps/observe.py
   old: or site in with_name
   new: or True
   test:
     tests/unit/module_utils/programs/endpoint_failover/test_cycle.py::test_without_faults_only_the_site_with_the_name_is_probed_in_each_check
 - fault: A site that was repaired or upgraded is a candidate only after half a minute, so names move twice in an upgrade.
-  promise: docs/failover.md, Settings (interval)
+  promise: docs/failover-checker.md, Settings (interval)
   file: plugins/module_utils/programs/endpoint_failover/steps/observe.py
   old: or any(checker.status(name.name, site) is SiteStatus.DOWN for name in checker.settings.probed)
   new: ""
@@ -437,13 +437,13 @@
   new: return
   test: tests/unit/module_utils/programs/endpoint_failover/test_settings.py::test_an_invalid_setting_is_refused
 - fault: Rules that contradict each other are deployed.
-  promise: docs/failover.md, Settings
+  promise: docs/failover-checker.md, Settings
   file: plugins/module_utils/programs/endpoint_failover/settings.py
   old: if value < minimum
   new: if False
   test: tests/unit/module_utils/programs/endpoint_failover/test_settings.py::test_a_check_setting_below_its_minimum_is_refused
 - fault: With default rules, a name leaves a failed site only after a quarter of a minute.
-  promise: docs/failover.md, Settings
+  promise: docs/failover-checker.md, Settings
   file: plugins/module_utils/programs/endpoint_failover/settings.py
   old: 'interval: float = 2.0'
   new: 'interval: float = 15.0'
@@ -464,7 +464,7 @@
   new: if False
   test: tests/unit/module_utils/programs/endpoint_failover/test_status.py::test_each_format_has_a_message_about_a_stopped_checker
 - fault: endpoint-failover status --now answers with what was seen before.
-  promise: docs/failover.md, Settings (shared_interval)
+  promise: docs/failover-checker.md, Settings (shared_interval)
   file: plugins/module_utils/programs/endpoint_failover/main.py
   old: triggered = move_requests.trigger_check(settings.state_dir)
   new: triggered = False
@@ -798,19 +798,19 @@
   test: tests/integration/test_monitoring.py::test_alerts_fire_when_they_should
 # --- Aliases, and updates without effect
 - fault: A name that is a CNAME gets updates.
-  promise: docs/failover.md, Updates without effect
+  promise: docs/failover-checker.md, Updates without effect
   file: plugins/module_utils/programs/endpoint_failover/decide.py
   old: "if s.place.cname:"
   new: "if False:"
   test: tests/unit/module_utils/programs/endpoint_failover/test_aliases.py::test_a_cname_gets_no_update_and_is_reported_with_its_remedy
 - fault: Updates without effect never end.
-  promise: docs/failover.md, Updates without effect
+  promise: docs/failover-checker.md, Updates without effect
   file: plugins/module_utils/programs/endpoint_failover/decide.py
   old: memory.futile >= MAX_FUTILE_UPDATES
   new: "False"
   test: tests/unit/module_utils/programs/endpoint_failover/test_aliases.py::test_updates_without_effect_stop_until_an_operator_acts
 - fault: A test update is sent although the name has moved since the last lookup
-  promise: docs/failover.md, "it does not cross a move"
+  promise: docs/failover-checker.md, "it does not cross a move"
   file: plugins/module_utils/programs/endpoint_failover/steps/trial_update.py
   old: if in_time and memory.places[name.name] == place
   new: if in_time

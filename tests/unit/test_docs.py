@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 import subprocess
+from functools import cache
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
@@ -106,6 +107,18 @@ def test_every_alert_is_listed_on_the_health_checks_page() -> None:
     assert set(re.findall(r"`(Secrets\w+)`", (ROOT / "docs/health-checks.md").read_text())) == alerts
 
 
+@cache
+def anchors_of(page: Path) -> set[str]:
+    text = page.read_text()
+    headings = {re.sub(r"[^\w -]", "", each).lower().replace(" ", "-") for each in re.findall(r"(?m)^#+ (.+)", text)}
+    return headings | set(re.findall(r'<a id="(.+?)">', text))
+
+
+def exists(link: str) -> bool:
+    page, _, anchor = link.partition("#")
+    return (ROOT / page).is_file() and (not anchor or anchor in anchors_of(ROOT / page))
+
+
 def test_pages_and_anchors_in_messages_exist() -> None:
     """Sphinx checks only the links between pages."""
     command = [
@@ -120,16 +133,19 @@ def test_pages_and_anchors_in_messages_exist() -> None:
         "files",
     ]
     found = subprocess.run(command, cwd=ROOT, capture_output=True, text=True, check=True).stdout
-    for link in set(re.findall(r"docs/\S+", found)):
-        page, _, anchor = link.partition("#")
-        headings = re.findall(r"^#+ (.+)", (ROOT / page).read_text(), flags=re.MULTILINE)
-        assert not anchor or anchor in {re.sub(r"[^\w -]", "", heading).lower().replace(" ", "-") for heading in headings}, (
-            link
-        )
+
+    assert {link for link in re.findall(r"docs/\S+", found) if not exists(link)} == set()
+
+
+def test_pages_and_anchors_in_released_messages_still_exist() -> None:
+    """Hosts run programs of earlier releases, and operators keep copies of the alert rules."""
+    links = (ROOT / "tests/samples/released-links.txt").read_text().split()
+
+    assert [link for link in links if not exists(link)] == []
 
 
 def test_the_map_of_the_code_names_files_and_functions_that_exist():
-    section = (ROOT / "docs/architecture.md").read_text().partition("## Map of the code")[2]
+    section = (ROOT / "docs/code-map.md").read_text()
     named = re.findall(r"`([\w/-]+/[\w.-]*)`(?: \(`(\w+)`\))?", section)
 
     assert len(named) > 40
@@ -139,7 +155,7 @@ def test_the_map_of_the_code_names_files_and_functions_that_exist():
 
 
 def test_the_map_of_the_code_has_every_role_and_folder():
-    section = (ROOT / "docs/architecture.md").read_text().partition("## Map of the code")[2]
+    section = (ROOT / "docs/code-map.md").read_text()
     roles = {file.parents[1].name for file in ROOT.glob("roles/*/tasks/main.yml")}
     folders = {f"`{file.parent.name}/" for file in ROOT.glob("plugins/module_utils/*/__init__.py")}
 

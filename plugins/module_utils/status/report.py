@@ -1,6 +1,6 @@
 """The state of the service and its problems, from what nodes and checkers report. Needs no token.
 
-`Status` becomes the JSON of `-e output=json`, which docs/runbooks/show-status.md describes. screen.py formats it.
+`Status` becomes the JSON of `-e output=json`, which docs/status-json.md describes. screen.py formats it.
 """
 
 from __future__ import annotations

@@ -1,4 +1,4 @@
-"""Sends requests to an available node over a persistent connection. See docs/failover.md for how the node is chosen."""
+"""Sends requests to an available node over a persistent connection. See docs/client-failover.md."""
 
 from __future__ import annotations
 

@@ -1,6 +1,7 @@
 """Decides whether and where a name moves: pure functions that read no clock, file or network.
 
-docs/failover.md explains the rules. The tests in tests/unit/module_utils/programs/endpoint_failover/simulation check them.
+docs/failover-checker.md explains the rules.
+The tests in tests/unit/module_utils/programs/endpoint_failover/simulation check them.
 """
 
 from __future__ import annotations

@@ -60,4 +60,4 @@ def test_the_alert_pattern_ignores_backports_prereleases_and_free_text(version, 
 
 
 def test_manual_contains_the_alert_pattern():
-    assert newest_release.newer_pattern("2.7.2") in (Path(__file__).parents[4] / "docs/monitoring.md").read_text()
+    assert newest_release.newer_pattern("2.7.2") in (Path(__file__).parents[4] / "docs/prometheus.md").read_text()
