@@ -27,7 +27,8 @@ def commands() -> Iterator[object]:
     """Yield the Ansible commands in the docs: whole lines, and inline code that names an inventory or a playbook."""
     for page in PAGES:
         text = re.sub(r"\\\n\s*", "", page.read_text())
-        lines = re.findall(r"^ *(?:\w+=\S+ )*(ansible(?:-playbook)? +(?:-|egi\.|playbooks/).*)$", text, re.MULTILINE)
+        rest = r"(?: -a '[^']*'|.)*"  # a module's quoted arguments can span lines
+        lines = re.findall(rf"^ *(?:\w+=\S+ )*(ansible(?:-playbook)? +(?:-|egi\.|playbooks/){rest})$", text, re.MULTILINE)
         for command in lines + re.findall(r"`(ansible(?:-playbook)? (?:-i |egi\.)[^`]+)`", text):
             yield pytest.param(command, id=f"{page.name}: {command[-60:]}")
 
