@@ -13,6 +13,7 @@ from contextlib import ExitStack, contextmanager, suppress
 from fnmatch import fnmatchcase
 from pathlib import Path
 from unittest.mock import patch
+from urllib.parse import unquote
 
 import requests
 
@@ -68,7 +69,7 @@ def losses(run, kept, *, directory=None, reset=lambda: None, legitimate=(), may_
 @contextmanager
 def _reads(directory, failing=None, fault=None):
     """Yield the set in which the reads are recorded. The read `failing` gets the fault each time."""
-    recorded, real_send = set(), Transport.send
+    recorded, real_request = set(), Transport.request
 
     def fails(read):
         recorded.add(read)
@@ -89,9 +90,9 @@ def _reads(directory, failing=None, fault=None):
 
         return call
 
-    def send(transport, method, path, *args, **options):
-        if method not in FAULTS or not fails(f"{method} {path}"):
-            return real_send(transport, method, path, *args, **options)
+    def request(transport, method, url, *args, **options):
+        if method.upper() not in FAULTS or not fails(f"{method.upper()} {unquote(url).removeprefix('/v1/')}"):
+            return real_request(transport, method, url, *args, **options)
         if fault == "timeout":
             raise requests.ReadTimeout
         response = requests.Response()
@@ -105,7 +106,7 @@ def _reads(directory, failing=None, fault=None):
         "os.listdir": on_files("list", os.listdir),
         "os.scandir": on_files("list", os.scandir),
     }
-    with patch.object(Transport, "send", send), ExitStack() as stack:
+    with patch.object(Transport, "request", request), ExitStack() as stack:
         for name, replacement in replacements.items() if directory else ():
             stack.enter_context(patch(name, replacement))
         yield recorded

@@ -73,9 +73,7 @@ def compare(tmp_path, tmp_path_factory, monkeypatch):
         response.status_code, response.raw = 200, io.BytesIO(json.dumps(body).encode())
         return response
 
-    monkeypatch.setattr(Transport, "send", send)
-    # hvac calls `request` directly. The failing reads are injected into `send`.
-    monkeypatch.setattr(Transport, "request", lambda self, method, url, **_: self.send(method.upper(), url))
+    monkeypatch.setattr(Transport, "request", send)
     monkeypatch.setattr(os, "fsync", lambda _: None)
     ca_file = str(Authority(tmp_path_factory.mktemp("ca")).ca_file)
     apis = [Api(Node(name, f"https://{name}.test", ""), ca_file, 1) for name in ("n1", "n2")]
