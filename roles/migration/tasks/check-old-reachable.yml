@@ -6,7 +6,7 @@
     delegation_targets: "{{ __migration_old_up }}"
 
 - name: Connect to the old hosts
-  ansible.builtin.ping:
+  egi.secrets.connect:
   delegate_to: "{{ item }}"
   loop: "{{ __migration_old_up }}"
   # With run_once or any_errors_fatal, an unreachable host ends the play without a message.
@@ -20,7 +20,8 @@
     that: __migration_unreached | length == 0
     fail_msg: >-
       The old host {{ __migration_unreached | join(', ') }} cannot be reached by SSH. Repair it. Or make sure that it stays off, and add it
-      to migration_old_hosts_down. Nothing was changed.
+      to migration_old_hosts_down.
+      {{ (__migration_pinged.results | selectattr('broken', 'defined') | map(attribute='broken') + ['Nothing was changed.']) | join(' ') }}
     quiet: true
   run_once: true
   vars:
