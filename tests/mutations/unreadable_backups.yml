@@ -38,3 +38,11 @@
   new: 'record = json_files.read(_record_file(storage, sender))'
   test: >-
     tests/unit/module_utils/programs/backup/test_missing_evidence.py::test_no_failing_read_destroys_a_backup_or_a_digest
+
+- fault: A compromised host invents a restore, and the last backup from before the real one expires.
+  promise: docs/backup.md, retention
+  file: plugins/module_utils/programs/backup/retention.py
+  old: 'if backup.received < history.own_restore}'
+  new: 'if False}'
+  test: >-
+    tests/unit/module_utils/programs/backup/test_missing_evidence.py::test_a_restore_that_another_host_invents_does_not_expire_the_backup_before_the_real_one

@@ -53,6 +53,8 @@ class History:
         rooms: the disk space of each sender.
         raft_key: digest of Raft's TLS key in the newest backup; empty if it is not known.
         raft_key_seen: when the first and the last backup with that key were verified, by `clock`.
+        own_restore: if only another host has reported `restored`, the date of the last restore that a playbook has recorded
+            on this host; otherwise 0. It is not stored.
     """
 
     clock: Elapsed
@@ -63,6 +65,7 @@ class History:
     rooms: dict[str, SenderSpace] = field(default_factory=dict)
     raft_key: str = ""
     raft_key_seen: list[float] = field(default_factory=lambda: [0.0, 0.0])
+    own_restore: float = 0.0
 
     @classmethod
     def begin(cls, received: Mapping[str, int], now: float, uptime: float, restored: float) -> History:
@@ -151,4 +154,5 @@ def read(storage: Path) -> History | None:
 
 def write(storage: Path, history: History) -> None:
     """Write the history file, replacing the old one."""
-    json_files.write(storage / FILE, {"format": FORMAT, **asdict(history)})
+    content = {name: value for name, value in asdict(history).items() if name != "own_restore"}
+    json_files.write(storage / FILE, {"format": FORMAT, **content})

@@ -100,7 +100,10 @@ def _kept_by_schedule(settings: Settings, history: History, backups: Sequence[St
 def _last_before_restore(history: History, verified: Sequence[Stored]) -> set[str]:
     """Return each sender's newest backup from before the last restore. They are kept in case that restore was a mistake."""
     before = set(history.before_restore)
-    return set({backup.sender: backup.name for backup in verified if backup.name in before}.values())
+    last = {backup.sender: backup.name for backup in verified if backup.name in before}
+    # A compromised host can invent a later restore. That must not end the protection of the backups before the real one.
+    own = {backup.sender: backup.name for backup in verified if backup.received < history.own_restore}
+    return {*last.values(), *own.values()}
 
 
 def _free_space(settings: Settings, history: History, space: SenderSpace, own: Sequence[Stored], decision: Decision) -> None:

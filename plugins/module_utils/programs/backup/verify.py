@@ -94,6 +94,7 @@ def _updated_history(settings: Settings, state: Path, backups: list[Stored]) -> 
     # A lost file is not a new restore, which would end the protection of the last backup from before the real one.
     is_lost = restored <= missed or restored < backup_history.restored <= now
     backup_history.advance(received, now, uptime, backup_history.restored if is_lost else restored)
+    backup_history.own_restore = restored if restored < backup_history.restored else 0.0
     return backup_history
 
 

@@ -231,6 +231,15 @@ def test_a_host_that_has_missed_a_restore_accepts_new_backups_and_keeps_the_last
     assert host.results() == {good[-1]: True, newest: True, replayed: False}
 
 
+def test_a_restore_that_another_host_invents_does_not_expire_the_backup_before_the_real_one(host, good):
+    host.settings = replace(host.settings, hourly=1, daily=1, monthly=0)
+    (host.home / verify.RESTORED).write_text(str(host.now + HOUR))
+    between = host.receive(1)
+    (host.home / verify.MISSED_RESTORE).write_text(str(host.now + HOUR))
+    _, newest = host.receive(2), host.receive(3)
+    assert list(host.results()) == [good[-1], between, newest]
+
+
 @pytest.mark.parametrize("reinstalled", [True, False])
 def test_only_audit_files_that_were_lost_in_a_reinstallation_are_not_reported(host, reinstalled):
     deleted_before, altered_before, lost, altered = LOGS
