@@ -288,6 +288,7 @@ def test_the_marker_of_an_unfinished_restore_does_not_apply_to_another_backup(
     assert "It was restored from another backup" in run.text
     lab.play("deploy/vault.yml", jwt=Checkin(lab).token("alice"))
     assert lab.ssh(first, f"ls {MARKER}", check=False) == ""
+    assert "restore-missed" in lab.ssh(first, "ls /var/lib/secrets-backup").split()
 
 
 @pytest.mark.usefixtures("restored")

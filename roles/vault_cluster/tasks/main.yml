@@ -22,13 +22,23 @@
 - name: Submit shares to sealed nodes, and verify the members
   ansible.builtin.import_tasks: submit-shares.yml
 
-# Otherwise a later restore of the same backup would count as the rest of this one.
-- name: Remove the files of a restore that was finished without restore_cluster
-  egi.secrets.host_files:
-    files:
-      - { path: "{{ __vault_cluster_profile.paths.config_dir }}/restore.snap", state: absent }
-      - { path: "{{ __vault_cluster_profile.paths.config_dir }}/restore-in-progress", state: absent }
+- name: End a restore that was finished without restore_cluster
   when:
     - vault_server_state.restore | default(none) is not none
     - __vault_cluster_shares_complete
     - not __vault_cluster_in_restore | default(false)
+  block:
+    - name: Record that the Raft index was reset
+      ansible.builtin.include_role:
+        name: backup
+        tasks_from: record-unfinished-restore
+      vars:
+        __backup_restore_began: "{{ vault_server_state.restore.began }}"
+      when: not ansible_check_mode
+
+    # Otherwise a later restore of the same backup would count as the rest of this one.
+    - name: Remove the files of the restore
+      egi.secrets.host_files:
+        files:
+          - { path: "{{ __vault_cluster_profile.paths.config_dir }}/restore.snap", state: absent }
+          - { path: "{{ __vault_cluster_profile.paths.config_dir }}/restore-in-progress", state: absent }

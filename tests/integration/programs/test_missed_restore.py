@@ -4,8 +4,10 @@ from __future__ import annotations
 
 import json
 import os
+from pathlib import Path
 
 import pytest
+import yaml
 
 from tests.integration.programs.test_backup_on_request import run
 
@@ -27,3 +29,29 @@ def test_only_hosts_that_have_missed_a_restore_get_its_time(tmp_path):
     assert (code, output.count("accepts the backups of the restored cluster")) == (0, 2)
     copied = {file.parent.name: float(file.read_text()) for file in tmp_path.glob("*/restore-missed")}
     assert copied == dict.fromkeys(["first-restore", "second-restore"], float((tmp_path / "new-node/restored").read_text()))
+
+
+@pytest.mark.long
+@pytest.mark.skipif(os.geteuid() != 0, reason="the role writes files as root")
+def test_all_hosts_get_the_time_of_a_restore_that_a_deployment_finishes(tmp_path):
+    tasks = yaml.safe_load((Path(__file__).parents[3] / "roles/vault_cluster/tasks/main.yml").read_text())
+    steps = [
+        {"set_fact": {"vault_server_state": {"restore": {"began": 1000.5}}}, "when": "report is undefined"},
+        *(task for task in tasks if task["name"].startswith("End a restore")),
+        {"import_role": {"name": "egi.secrets.backup", "tasks_from": "missed-restore"}},
+    ]
+    play = {"hosts": "vault", "gather_facts": False, "collections": ["egi.secrets"], "tasks": steps}
+    (tmp_path / "play.json").write_text(json.dumps([play]))
+    (tmp_path / "restore-in-progress").touch()
+    variables = {
+        "__backup_state_dir": "{{ inventory_dir }}/{{ inventory_hostname }}",
+        "__backup_user": "nobody",
+        "__vault_cluster_shares_complete": True,
+        "__vault_cluster_profile": {"paths": {"config_dir": str(tmp_path)}},
+    }
+
+    code, output = run(tmp_path, {"store": {"report": {}}, "node": {}}, "-e", json.dumps(variables), tmp_path / "play.json")
+
+    assert code == 0, output
+    assert [(tmp_path / host / "restore-missed").read_text() for host in ("node", "store")] == ["1000.5"] * 2
+    assert not (tmp_path / "restore-in-progress").exists()
