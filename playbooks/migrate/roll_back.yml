@@ -116,7 +116,7 @@
       ansible.builtin.import_role:
         name: migration
         tasks_from: wipe
-      when: migration_record.state == 'copy'
+      when: migration_record.state == 'copy' and __migration_has_state
 
     - name: Stop the new service
       ansible.builtin.include_role:

@@ -194,10 +194,12 @@ def close(server: Server, record: Record) -> Outcome:
 
 
 def _delete(server: Server, objects: Sequence[str], kinds: tuple[str, ...], outcome: Outcome) -> None:
-    """Delete the old objects of some kinds, unless a declared object has replaced them."""
+    """Delete the old objects of some kinds, unless a declared object replaces them."""
     with outcome.attempt(f"Find the old objects to delete ({', '.join(kinds)})"):
         declared = old_access.declared(ledger.read(server))
         for ident in (ident for kind in kinds for ident in objects if ident.startswith(f"{kind}:")):
+            if ident + NEW in declared and ident not in declared:  # its replacement has failed, which is reported
+                continue
             kind, _, name = ident.partition(":")
             with outcome.attempt(f"Delete {ident}"):
                 is_gone = kind == "role" and f"auth:{name.rpartition('/')[0]}" in outcome.removed

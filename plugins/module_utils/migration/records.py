@@ -67,6 +67,8 @@ def compare_all(server: Server, snapshot: Path) -> tuple[Difference, Difference]
 def _mounts(server: Server) -> tuple[dict[str, str], dict[str, str]]:
     """Return two maps of mount UUID → path: one for KV mounts and lockers, and one for the other secrets engines."""
     mounts = {path: mount for path, mount in facts.mounts(server).items() if path != MOUNT}
+    if not mounts:  # every server has built-in ones
+        raise MigrationError(f"{server.node.name} did not list its mounts, so no secret was compared. Run this again.")
     return (
         {mount["uuid"]: path for path, mount in mounts.items() if mount["type"] in ("kv", "cubbyhole")},
         {mount["uuid"]: path for path, mount in mounts.items() if mount["type"] not in ("kv", *facts.BUILT_IN)},

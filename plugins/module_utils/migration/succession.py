@@ -46,8 +46,10 @@ def replace_roles(server: Server, old: Collection[str], default_roles: Mapping[s
     for name in waiting:
         _copy_role(server, name + NEW, name)
     unfinished = {}
-    for path, (_, declared) in default_roles.items():
+    for path, (old_default, declared) in default_roles.items():
         settings = server.read(f"auth/{path}/config") or {}
+        if not settings and _is_listed(server, f"{path}/{old_default}"):
+            raise MigrationError(f"The settings of auth/{path} could not be read, so its default role is unknown.")
         if (current := settings.get("default_role", declared)) == declared:
             continue
         if not settings.get("oidc_client_id"):
@@ -90,10 +92,17 @@ def replace_policies(server: Server, old: Collection[str]) -> None:
         _add_to_ledger(server, Ident("policy", name))
         for role_name in sorted(ledger.read(server).managed["role"]):
             role = read_role(server, role_name)
+            if not role and _is_listed(server, role_name):
+                raise MigrationError(f"role:{role_name} could not be read, and may still need policy:{name}{NEW}.")
             if name + NEW in role.get("token_policies", ()):
                 role["token_policies"] = sorted({*role["token_policies"], name} - {name + NEW})
                 server.write(api_path(Ident("role", role_name)), role)
         _remove(server, Ident("policy", name + NEW))
+
+
+def _is_listed(server: Server, role: str) -> bool:
+    path, _, name = role.rpartition("/")
+    return name in server.names(f"auth/{path}/role")
 
 
 def _postponed_names(server: Server, kind: str, old: Collection[str]) -> list[str]:

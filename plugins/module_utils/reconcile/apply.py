@@ -223,7 +223,9 @@ class Run:
         deleted = [
             step.ident
             for step in steps
-            if step.ident.kind == "group" and (step.action == "remove" or {"alias", "auth"} & step.after.keys())
+            if step.ident.kind == "group"
+            and step.action != "create"
+            and (step.action == "remove" or {"alias", "auth"} & step.after.keys())
         ]
         self.server.each(deleted, lambda ident: self.server.delete(api_path(ident)))
         for ident in deleted:

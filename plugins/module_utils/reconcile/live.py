@@ -50,7 +50,7 @@ def read(server: Server, declared: Iterable[DeclaredObject], auth_paths: Iterabl
     """
     live = Live()
     idents = [each.ident for each in declared]
-    mounts, methods = server.each(["sys/mounts", "sys/auth"], lambda path: server.read(path) or {})
+    mounts, methods = server.each(["sys/mounts", "sys/auth"], lambda path: _built_in(server, "GET", path))
     for kind, table in (("mount", mounts), ("auth", methods)):
         for path, entry in table.items():
             if isinstance(entry, dict) and entry.get("type") not in _BUILT_IN_TYPES:
@@ -67,6 +67,11 @@ def read(server: Server, declared: Iterable[DeclaredObject], auth_paths: Iterabl
         live.present.add(ident)
         live.content[ident] = _group(live, ident.name, found, paths) if ident.kind == "group" else found
     return live
+
+
+def _built_in(server: Server, method: str, path: str) -> dict[str, Any]:
+    """Read a list that always has built-in entries. HTTP 404 is then an error, and does not mean that it is empty."""
+    return (server.request(method, path) or {}).get("data") or {}
 
 
 def _is_readable(ident: Ident, live: Live) -> bool:
@@ -99,15 +104,14 @@ def _add_names(live: Live, server: Server, auth_paths: list[str]) -> None:
     """Add all policies, roles, groups and quotas to `live.present`."""
     existing = [path for path in auth_paths if Ident("auth", path) in live.present]
     lists = [
-        ("policy", "", "sys/policies/acl"),
         ("group", "", "identity/group/name"),
         ("quota", "", "sys/quotas/rate-limit"),
         *(("role", f"{path}/", f"auth/{path}/role") for path in existing),
     ]
     for (kind, prefix, _), names in zip(lists, server.each(lists, lambda each: server.names(each[2])), strict=True):
-        for name in names:
-            if kind != "policy" or name not in BUILT_IN_POLICIES or name == "default":
-                live.present.add(Ident(kind, prefix + name))
+        live.present |= {Ident(kind, prefix + name) for name in names}
+    policies = _built_in(server, "LIST", "sys/policies/acl").get("keys") or ()
+    live.present |= {Ident("policy", name) for name in policies if name not in BUILT_IN_POLICIES or name == "default"}
 
 
 def _policy_texts(server: Server, idents: list[Ident]) -> dict[Ident, dict[str, Any]]:

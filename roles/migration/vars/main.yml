@@ -27,6 +27,8 @@ __migration_records: >-
 __migration_record: >-
   {{ (__migration_records | selectattr('state', 'eq', 'returning') | list
       + __migration_records | selectattr('state', 'eq', 'serving') | list + __migration_records + [{'state': 'none'}]) | first }}
+# A host without its own state has received no copy, so any data there is of another service.
+__migration_has_state: "{{ __migration_state_file.content | default('') | length > 0 }}"
 __migration_new_record: "{{ migration_record | combine({'format': 1}, migration_next) }}"
 __migration_state_advice:
   none: The new hosts are not prepared. Run egi.secrets.migrate.prepare.
