@@ -336,7 +336,7 @@
   new: ((ident.kind
   test: tests/integration/reconcile/test_vault_config.py::test_undeclared_objects_are_removed_unless_they_have_data
 - fault: A mount that the inventory lost is removed with all that users keep there
-  promise: docs/architecture.md, "A ledger of managed objects"
+  promise: docs/design.md, "A ledger of managed objects"
   file: plugins/module_utils/reconcile/objects.py
   old: KEPT_KINDS = ("mount", "auth", "config")
   new: KEPT_KINDS = ("config",)
@@ -414,7 +414,7 @@
   new: 'if drift := []:'
   test: tests/unit/module_utils/status/test_report.py
 - fault: Operators are locked out by a mistake in how they log in
-  promise: docs/architecture.md, "Login changes are tested on a copy"
+  promise: docs/design.md, "Login changes are tested on a copy"
   file: plugins/module_utils/reconcile/apply.py
   old: critical = {step.ident for step in self._login_changes(plan)}
   new: critical = set()
@@ -426,13 +426,13 @@
   new: if critical or self.jwt.reveal()
   test: tests/integration/reconcile/test_vault_config.py::test_change_of_the_login_needs_an_access_token
 - fault: A denial in the policy default locks operators out
-  promise: docs/architecture.md, "Login changes are tested on a copy"
+  promise: docs/design.md, "Login changes are tested on a copy"
   file: plugins/module_utils/reconcile/candidate.py
   old: if DEFAULT in self.changed
   new: if DEFAULT not in self.changed
   test: tests/integration/reconcile/test_vault_config.py::test_a_default_policy_that_locks_operators_out_is_not_written
 - fault: A policy with which the next run could not even begin is written
-  promise: docs/architecture.md, "Login changes are tested on a copy"
+  promise: docs/design.md, "Login changes are tested on a copy"
   file: plugins/module_utils/reconcile/candidate.py
   old: ("sys/mounts", "sys/auth")
   new: ()
