@@ -1,7 +1,7 @@
 # Applies changes to auth methods, policies, VOs and rate limits through the API.
 # Runbook: docs/runbooks/pull-request.md
 #
-# Requirements    You need an operator's access token in OIDC_ACCESS_TOKEN. The ansible-vault password is needed only for auth methods
+# Requirements    You need an operator's login (docs/operator-shell.md). The ansible-vault password is needed only for auth methods
 #                 that have a secret. SSH and sudo are needed only for the backups before the deletion of secrets and after the removal
 #                 of a login. Without them, the playbook prints a warning.
 # Options         -e new_backup=false skips these backups.

@@ -29,7 +29,7 @@ options:
     elements: str
     default: [""]
   prefer_access_token:
-    description: Whether to log in with C(OIDC_ACCESS_TOKEN) even if C(VAULT_TOKEN) is set. This tests the operators' login.
+    description: Whether to log in with the access token even if C(VAULT_TOKEN) is set. This tests the operators' login.
     type: bool
     default: false
   validate_only:

@@ -164,9 +164,9 @@ class Run:
         )
         if not check_mode:
             raise ReconcileError(
-                f"{reason}. Set OIDC_ACCESS_TOKEN to an operator's access token, and run this again. Nothing was changed."
+                f"{reason}. Set OIDC_ACCESS_TOKEN or a working OIDC_AGENT_ACCOUNT, and run this again. Nothing was changed."
             )
-        return [f"{reason}. Set OIDC_ACCESS_TOKEN to an operator's access token when you apply it."]
+        return [f"{reason}. Set OIDC_ACCESS_TOKEN or a working OIDC_AGENT_ACCOUNT when you apply it."]
 
     def _login_changes(self, plan: Plan) -> list[Step]:
         """Return the changes that could lock operators out."""

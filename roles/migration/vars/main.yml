@@ -63,4 +63,4 @@ __migration_known_uses: "{{ __migration_all_uses.values() | select | map('b64dec
 __migration_unknown_uses: >-
   {{ ['The last uses of old logins on ' ~ __migration_without_uses | join(', ') ~ ' are not known.'] if __migration_without_uses else [] }}
 __migration_uses_note: "{{ __migration_unknown_uses if __migration_open.notes | default([]) | length > 1 else [] }}"
-__migration_not_read: Legacy access may still be enabled. To check it, set OIDC_ACCESS_TOKEN.
+__migration_not_read: Legacy access may still be enabled. To check it, set OIDC_AGENT_ACCOUNT or OIDC_ACCESS_TOKEN.
