@@ -42,6 +42,7 @@ class ActionModule(MigrationStep):
             "socket": on_node.get("socket"),
             "target": None if step in ("check_old_active", "check_old_unchanged") else options["target"],
             "unchanged_since": options["snapshot"] if step == "check_old_unchanged" else None,
+            "unread_nodes": [],
         }
         for checking, option in (("check_old", "target"), ("check_old_unchanged", "snapshot")):
             if step == checking and options[option] is None:  # without it, check_old_service would silently skip the check
