@@ -30,9 +30,7 @@ class ActionModule(Operation):
                 options["bundle_file"],
                 options["node_bundles"],
                 check_mode=self.check_mode,
-                hosts={
-                    host["vault_node_id"]: host.get("vault_server_state") or {} for host in self.hosts(options["members"])
-                },
+                hosts={node: state or {} for node, state in self.node_states(options["members"]).items()},
                 for_unseal=options["for_unseal"],
             )
         except BundleNotWrittenError as error:

@@ -21,7 +21,7 @@ class ActionModule(Operation):
     def operate(self, options: dict[str, Any]) -> dict[str, Any]:
         """Submit the operator's key shares to sealed nodes."""
         apis = arguments.connection(options)
-        states = {host["vault_node_id"]: host.get("vault_server_state") for host in self.hosts(options["members"])}
+        states = self.node_states(options["members"])
         roles = {node.name: node.role for node in observe_nodes(apis)} if any(states.values()) else {}
         if problems := recoveries.problems(states, roles):
             raise CeremonyError(" ".join([*problems, "No share was sent."]))

@@ -105,6 +105,14 @@ class Operation(ActionBase):
         """Return the variables of the hosts with these inventory names. The default is the group vault."""
         return [self.variables["hostvars"][name] for name in names or self.variables["groups"]["vault"]]
 
+    def node_states(self, members: Iterable[str] | None) -> dict[str, Any]:
+        """Return each member's result of the module node_state by node id, or None if this run has not read it.
+
+        A task that passes the old option `nodes` needs no members in its inventory.
+        """
+        hosts = self.hosts(members) if members or "vault" in self.variables["groups"] else []
+        return {host["vault_node_id"]: host.get("vault_server_state") for host in hosts if "vault_node_id" in host}
+
     def variable(self, name: str) -> Any:  # noqa: ANN401
         """Return the value of a variable of the task. Unlike `hosts`, this includes the variables of its role."""
         return self._templar.template(self.variables[name])

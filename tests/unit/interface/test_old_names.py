@@ -14,6 +14,7 @@ from ansible.parsing.dataloader import DataLoader
 from ansible.template import Templar, trust_as_template
 
 from ansible_collections.egi.secrets.plugins.plugin_utils import old_names
+from tests.integration.servers import Authority
 from tests.inventories import ROOT, Inventory
 
 NODE = {"vault_node_id": "one", "vault_api_address": "https://one.test", "vault_connect_address": ""}
@@ -30,11 +31,11 @@ def _no_login(monkeypatch):
 
 def run(operation, arguments=None, called=None, operate=None, **variables):
     """Run an action plugin with these task arguments and variables, and return its result."""
-    variables |= {
+    variables = {
         "hostvars": {"one": NODE | {"group_names": ["vault"]}},
         "groups": {"vault": ["one"]},
         "vault_cluster_ca_file": "ca.crt",
-    }
+    } | variables
     task = SimpleNamespace(args=arguments or {}, check_mode=False, async_val=0, action=called or operation)
     connection, loader = SimpleNamespace(_shell=SimpleNamespace(tmpdir="")), DataLoader()
     plugin = importlib.import_module(f"ansible_collections.egi.secrets.plugins.action.{operation}")
@@ -87,6 +88,16 @@ def test_an_old_module_takes_its_old_options(monkeypatch):
 
     assert got["nodes"] == [{"name": "two", "url": "https://two.test", "connect_address": ""}]
     assert (got["token"], got["jwt"], got["state"], got["duration"]) == ("", "j", "read", "2h")
+
+
+def test_an_old_module_with_its_own_nodes_needs_no_members_in_the_inventory(tmp_path):
+    arguments = {"nodes": [{"name": "one", "url": "https://127.0.0.1:1"}], "ca_file": str(Authority(tmp_path).ca_file)}
+    arguments |= {"bundle_file": str(tmp_path / "bundle.json"), "cluster_name": "test", "root_token_operator": "alice"}
+    arguments |= {"operators": [], "threshold": 2}
+
+    result = run("initialise", arguments, called="egi.secrets.vault_cluster_init", groups={})
+
+    assert "127.0.0.1:1" in result["msg"]
 
 
 def test_a_custom_login_path_is_refused():
