@@ -13,13 +13,13 @@ from contextlib import suppress
 
 from ...common import commands, files
 from ...node import missing_key
-from ...products import PRODUCTS
 from . import hold, stored
 from .errors import UnsealError
 from .settings import Settings
 
 log = logging.getLogger(__name__)
 
+_SERVER_UNITS = ("openbao.service", "vault.service")
 _QUERY_TIMEOUT = 10.0  # seconds
 _SYNC_TIMEOUT = 2.0  # seconds; short, because the pause after a person's seal is stored only afterwards
 _RESTART_TIMEOUT = 150.0  # seconds; more than systemd allows for the stop and the start
@@ -53,11 +53,11 @@ def restart(settings: Settings, pid: int) -> bool:
 
 def _unit_of(pid: int) -> tuple[str, str]:
     """Return the systemd unit whose main process is `pid`, and its invocation ID; empty strings if there is none."""
-    for product in PRODUCTS.values():
-        lines = _output(["systemctl", "show", "--property=MainPID,InvocationID", product.unit]).splitlines()
+    for unit in _SERVER_UNITS:
+        lines = _output(["systemctl", "show", "--property=MainPID,InvocationID", unit]).splitlines()
         properties = dict(line.partition("=")[::2] for line in lines)
         if properties.get("MainPID") == str(pid):
-            return product.unit, properties.get("InvocationID", "")
+            return unit, properties.get("InvocationID", "")
     return "", ""
 
 

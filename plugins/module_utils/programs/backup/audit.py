@@ -92,9 +92,7 @@ def sender_key(directory: Path, sender: str) -> str:
     return entry[1] if entry else ""
 
 
-def remember(
-    storage: Path, sender: str, sent: Mapping[str, str], days: int, now: Now, *, key: str = ""
-) -> None:
+def remember(storage: Path, sender: str, sent: Mapping[str, str], days: int, now: Now, *, key: str = "") -> None:
     """Store the digests of a sender's audit files, so that `problems` can compare the latest with the first received.
 
     The first digest of a file is kept for as long as the sender must keep that file.
