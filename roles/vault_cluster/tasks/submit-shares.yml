@@ -40,7 +40,7 @@
     - not __vault_cluster_was_settled
 
 # Autopilot makes a new member a voter when it has been healthy for ten seconds.
-- name: Wait until every member is a healthy voter
+- name: Wait until every member is a healthy voter  # noqa: jinja[invalid] - the linter takes the list below for a string
   ansible.builtin.include_tasks: read-member-state.yml
   vars:
     __vault_cluster_without_key: "{{ __vault_cluster_takeover.missed_rotation }}"
