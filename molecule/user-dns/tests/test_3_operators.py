@@ -92,7 +92,8 @@ def test_a_failure_of_dns_locks_nothing_and_shows_in_the_status_and_the_alerts(
     assert [each.status_code for each in refused] == [502] * 3
     assert {name: each["ipv4"] for name, each in ada.hosts().items()} == {host.fqdn: "192.0.2.1"}
     lab.ssh(HOST, "systemctl start user-dns-status")
-    assert f"Dynamic DNS for users: The primary DNS server of {DOMAIN} fails" in lab.run("operate/show_status.yml").text
+    status = lab.run("operate/show_status.yml").text
+    assert f"Dynamic DNS for users: A request to the primary DNS server of {DOMAIN} has failed" in status
     await_alerts("Problem")
     lab.ssh("ns-iisas", "systemctl start named")
     dig = f"dig +short @{lab.addresses['ns-iisas']} {host.fqdn}"
