@@ -32,7 +32,10 @@ READ_BY_SCENARIOS = (
     "tests/samples/",
     "docs/runbooks/damaged-node.md",
     "docs/runbooks/full-disk.md",
+    "docs/runbooks/lost-mount.md",
     "docs/runbooks/operators.md",
+    "docs/runbooks/restore-cluster.md",
+    "docs/runbooks/revoke-root.md",
     "docs/runbooks/upgrade-cluster.md",
 )
 FIRST_SUBNET = 21  # the third octet in 10.213.x; `make test-on-hosts` uses 20

@@ -1,10 +1,9 @@
-"""The runbook "A site is down". The tests run in order, and each one continues from the state of the one before."""
+"""The runbooks for emergencies, above all "A site is down". Each test continues from the state of the one before."""
 
 import json
-import os
+import re
 import ssl
 import subprocess
-import sys
 import time
 from dataclasses import dataclass, field
 from pathlib import Path
@@ -16,13 +15,18 @@ from shared import backups
 from shared.checkin import Checkin
 from shared.elections import make_active
 from shared.faults import SEALED, SITES, Faults
-from shared.lab import PROJECT, VAULT_PASSWORD, Lab, leaks, wait_for
+from shared.lab import Lab, leaks, wait_for
 from shared.manual import Page
+from shared.operator_shell import paste
 
 NODE, OTHERS = "vault-ifca", ("vault-iisas", "vault-infn")
 NAME = "vault.services.lab.test"
 KEY_OFFER = 120  # seconds for which the server offers a new encryption key to its standbys
 OPERATORS = Page("docs/runbooks/operators.md")
+REVOKE_ROOT = Page("docs/runbooks/revoke-root.md")
+LOST_MOUNT = Page("docs/runbooks/lost-mount.md")
+DAMAGED_NODE = Page("docs/runbooks/damaged-node.md")
+RESTORE = Page("docs/runbooks/restore-cluster.md")
 # What a node stores about the other members.
 PEERS = """cd /etc/secrets-backup; cat known_hosts .ssh/authorized_keys /etc/openbao/firewall.nft
 grep -E '"(members|receivers|audit_days)"' settings.json"""
@@ -33,6 +37,7 @@ class Service:
     """The lab, with the changes that the operators have made to its inventory."""
 
     lab: Lab
+    directory: Path
     variables: dict = field(default_factory=dict)
     rotated: float = 0.0
 
@@ -54,6 +59,16 @@ class Service:
         last_line = run.output.partition("PLAY RECAP")[0].strip().splitlines()[-1]
         assert last_line.startswith(f"NOT REACHED: {', '.join(hosts)}."), run.output[-3000:]
         return run
+
+    def paste(self, commands, exit_code=0):
+        run = paste(self.lab, commands, self.directory, self.variables)
+        assert run.returncode == exit_code, run.output[-6000:]
+        return run
+
+    def log_in(self, person, role):
+        return self.lab.api(
+            self.lab.active(), "POST", "auth/jwt/login", {"jwt": Checkin(self.lab).token(person), "role": role}
+        )
 
     def wait_for_status(self, condition, what):
         wait_for(lambda: condition(self.run("operate/show_status.yml").text), 420, what)
@@ -85,16 +100,8 @@ class Account:
         self._follow("userdel", {}, exit_code)
 
     def _follow(self, words, values, exit_code):
-        commands = OPERATORS.block(words, values | {"-i inventory": f"-i {self.lab.inventory}", "--ask-become-pass": ""})
-        environment = os.environ | {
-            "PATH": f"{Path(sys.executable).parent}:{os.environ['PATH']}",
-            "ANSIBLE_CONFIG": str(PROJECT / "ansible.cfg"),
-            "ANSIBLE_VAULT_PASSWORD_FILE": str(VAULT_PASSWORD),
-        }
-        done = subprocess.run(
-            ["bash", "-ec", commands], cwd=PROJECT, env=environment, input="", capture_output=True, text=True, check=False
-        )
-        assert (done.returncode, "FAILED" in done.stdout) == (exit_code, False), done.stdout + done.stderr
+        run = paste(self.lab, OPERATORS.block(words, values), self.keys)
+        assert (run.returncode, "FAILED" in run.output) == (exit_code, False), run.output
 
     def ssh(self, node, key, command):
         options = ("BatchMode=yes", "IdentitiesOnly=yes", f"UserKnownHostsFile={self.lab.state / 'ssh/known_hosts'}")
@@ -117,9 +124,10 @@ def account(lab, tmp_path_factory):
 
 
 @pytest.fixture(scope="module")
-def service(lab, account):
+def service(lab, account, tmp_path_factory):
     (lab.state / "only-core").touch()
-    service = Service(lab, {"vault_cluster_gnupg_homes": [str(lab.state / "gpg" / name) for name in ("alice", "bob")]})
+    keyrings = [str(lab.state / "gpg" / name) for name in ("alice", "bob")]
+    service = Service(lab, tmp_path_factory.mktemp("controller"), {"vault_cluster_gnupg_homes": keyrings})
     for part in ("config", "backup", "failover", "monitoring"):
         service.play(f"deploy/{part}.yml")
     service.power_off("ifca")
@@ -132,6 +140,20 @@ def operators_of_backups(lab, node):
 
 def serves_certificate_of_inventory(lab, node):
     return ssl.get_server_certificate((lab.addresses[node], 8200)) in (lab.state / f"tls/{node}.crt").read_text()
+
+
+def test_the_runbook_revokes_the_first_root_token(lab, tmp_path):
+    """This test is first, because a deployment with an operator's login also revokes the token."""
+    token = lab.root_token()
+    deployment = lab.start("deploy/config.yml", variables={"VAULT_TOKEN": token})
+    output, _ = deployment.communicate()
+    assert deployment.returncode == 0, output[-6000:]
+    assert lab.api(lab.active(), "GET", "auth/token/lookup-self", token=token).status == 200
+
+    run = paste(lab, REVOKE_ROOT.block("operate.revoke_root"), tmp_path)
+
+    assert run.returncode == 0, run.output
+    assert lab.api(lab.active(), "GET", "auth/token/lookup-self", token=token).status == 403
 
 
 def test_encryption_key_rotation_reports_the_node_that_is_down(service):
@@ -161,13 +183,15 @@ def test_the_runbook_ends_the_ssh_session_of_an_operator_and_refuses_their_key(s
     assert all(account.is_refused(node, "old") for node in OTHERS)
 
 
-def test_an_operator_is_removed_from_the_backups_and_the_absent_node_keeps_its_keys(lab, service):
+def test_a_removed_operator_loses_the_login_and_new_backups_and_the_absent_node_keeps_its_keys(lab, service):
     before = [lab.ssh(node, PEERS) for node in OTHERS]
+    assert service.log_in("carol", "operator").status == 200
     service.variables["lab_operators"] = ["alice", "bob"]
 
-    assert "egi.secrets.deploy.backup" in service.play("operate/apply_config.yml").text
-    service.play_without([NODE], "deploy/backup.yml")
+    run = service.paste(OPERATORS.block("deploy.backup"), exit_code=4)
 
+    assert (run.recap("failed"), run.text.count(f"NOT REACHED: {NODE}.")) == (0, 2), run.output
+    assert service.log_in("carol", "operator").status == 400
     assert [operators_of_backups(lab, node) for node in OTHERS] == [["alice", "bob"]] * 2
     assert [lab.ssh(node, PEERS) for node in OTHERS] == before
     assert all(f"receive {NODE}" in each for each in before)
@@ -261,6 +285,30 @@ def test_the_returned_node_can_become_active_and_has_the_writes_from_the_outage(
     make_active(lab, jwt, [NODE])
 
     assert service.secret(NODE).body["data"] == {"written": "during the outage"}
+
+
+def test_the_runbooks_restore_a_deleted_mount_on_the_same_hosts(lab, service):
+    token = service.log_in("alice", "configurator").body["auth"]["client_token"]
+    service.play("operate/take_backup.yml")
+    # Fetched before the deletion, so that no scheduled backup is newer.
+    listed = service.paste(RESTORE.block("grep -l", {"vault:backup": NODE})).output
+    backup = {"20261218T120007Z-vault-infn": re.findall(r"(\S+)\.json", listed)[-1]}
+    service.paste(RESTORE.block("-m fetch", backup | {"HOST": NODE}))
+    assert lab.api(lab.active(), "DELETE", "sys/mounts/secrets", token=token).status == 204
+    assert "ok sys/mounts/secrets" in service.paste(LOST_MOUNT.block("ask_audit")).text
+    service.wait_for_status(lambda text: LOST_MOUNT.path in text, "the report of the lost mount")
+
+    for node in lab.nodes:
+        lab.ssh(node, "bash -e", stdin=DAMAGED_NODE.block("The data is in"))
+    service.paste(RESTORE.block("operate.restore_cluster", backup))
+    service.play("operate/unseal.yml")
+    service.play("site.yml")
+    for node in lab.nodes:
+        lab.ssh(node, DAMAGED_NODE.section("Delete the old data").block())
+
+    assert service.secret(NODE).body["data"] == {"written": "during the outage"}
+    assert lab.api(lab.active(), "GET", "auth/token/lookup-self", token=token).status == 403
+    service.wait_for_status(lambda text: "loss of 1" in text and LOST_MOUNT.path not in text, "a restored service")
 
 
 def test_site_yml_runs_without_the_first_node_the_primary_dns_server_and_the_dyndns_server(lab, service):

@@ -1,21 +1,22 @@
 """The search for a former operator's tokens. The scenario site-down runs the SSH commands of the same page."""
 
 import json
-import subprocess
 
 import pytest
 
 from shared.manual import Page
 from tests.integration.configured import Configured
-from tests.integration.manual.terminal import environment
+from tests.integration.manual.terminal import PRODUCTION, environment, output_of
 from tests.integration.plugins import REPOSITORY
 from tests.integration.servers import LOOPBACK, Cluster
 from tests.system_programs import need
 
 pytestmark = pytest.mark.long
 
+PAGE = Page("docs/runbooks/operators.md")
 
-def test_an_orphan_token_is_listed_but_logins_and_lockers_are_not(tmp_path, authority, request):
+
+def test_an_orphan_token_is_listed_and_revoked_but_logins_and_lockers_are_not(tmp_path, authority, request):
     need("jq")
     cluster = Cluster(tmp_path, ["n1"], authority)
     request.addfinalizer(cluster.stop)
@@ -25,11 +26,16 @@ def test_an_orphan_token_is_listed_but_logins_and_lockers_are_not(tmp_path, auth
     root = service.client()
     root.write("auth/token/create", {"policies": ["default"]})
     orphan = root.write("auth/token/create-orphan", {"policies": ["configurator"]})["auth"]["accessor"]
-    address = {"https://vault.services.fedcloud.eu:8200": f"https://{LOOPBACK}:{server.port}"}
-    commands = Page("docs/runbooks/operators.md").block("auth/token/accessors", address)
+    address = {PRODUCTION: f"https://{LOOPBACK}:{server.port}"}
+    commands = PAGE.block("auth/token/accessors", address)
     login = {"VAULT_TOKEN": service.root, "VAULT_CACERT": str(cluster.ca_file), "VAULT_TLS_SERVER_NAME": server.fqdn}
+    shell, own = environment(tmp_path) | login, root.read("auth/token/lookup-self")["accessor"]
 
-    output = subprocess.check_output(["bash", "-eo", "pipefail", "-c", commands], env=environment(tmp_path) | login)
+    def listed():
+        return {json.loads(line)["accessor"] for line in output_of(commands, tmp_path, shell).splitlines()}
 
-    listed = {json.loads(line)["accessor"] for line in output.splitlines()}
-    assert listed == {orphan, root.read("auth/token/lookup-self")["accessor"]}
+    assert listed() == {orphan, own}
+
+    output_of(commands + PAGE.block("token revoke", {"<accessor>": orphan}), tmp_path, shell)
+
+    assert listed() == {own}
