@@ -296,7 +296,7 @@ def test_the_runbooks_restore_a_deleted_mount_on_the_same_hosts(lab, service):
     service.paste(RESTORE.block("-m fetch", backup | {"HOST": NODE}))
     assert lab.api(lab.active(), "DELETE", "sys/mounts/secrets", token=token).status == 204
     assert "ok sys/mounts/secrets" in service.paste(LOST_MOUNT.block("ask_audit")).text
-    service.wait_for_status(lambda text: LOST_MOUNT.path in text, "the report of the lost mount")
+    service.wait_for_status(lambda text: "was deleted" in text, "the report of the lost mount")
 
     for node in lab.nodes:
         lab.ssh(node, "bash -e", stdin=DAMAGED_NODE.block("The data is in"))
@@ -308,7 +308,7 @@ def test_the_runbooks_restore_a_deleted_mount_on_the_same_hosts(lab, service):
 
     assert service.secret(NODE).body["data"] == {"written": "during the outage"}
     assert lab.api(lab.active(), "GET", "auth/token/lookup-self", token=token).status == 403
-    service.wait_for_status(lambda text: "loss of 1" in text and LOST_MOUNT.path not in text, "a restored service")
+    service.wait_for_status(lambda text: "loss of 1" in text and "was deleted" not in text, "a restored service")
 
 
 def test_site_yml_runs_without_the_first_node_the_primary_dns_server_and_the_dyndns_server(lab, service):
