@@ -15,7 +15,7 @@ from shared import backups
 from shared.checkin import Checkin
 from shared.elections import make_active
 from shared.faults import SEALED, SITES, Faults
-from shared.lab import Lab, leaks, wait_for
+from shared.lab import Lab, at_task, leaks, wait_for
 from shared.manual import Page
 from shared.operator_shell import paste
 
@@ -142,12 +142,11 @@ def serves_certificate_of_inventory(lab, node):
     return ssl.get_server_certificate((lab.addresses[node], 8200)) in (lab.state / f"tls/{node}.crt").read_text()
 
 
-def test_the_runbook_revokes_the_first_root_token(lab, tmp_path):
-    """This test is first, because a deployment with an operator's login also revokes the token."""
+def test_the_runbook_revokes_the_first_root_token_after_an_interrupted_installation(lab, jwt, tmp_path):
+    """This test is first, because a complete installation also revokes the token."""
     token = lab.root_token()
-    deployment = lab.start("deploy/config.yml", variables={"VAULT_TOKEN": token})
-    output, _ = deployment.communicate()
-    assert deployment.returncode == 0, output[-6000:]
+    killed = lab.kill_at("deploy/config.yml", at_task("Configure mounts, auth methods"), jwt=jwt)
+    assert killed.returncode < 0, killed.output[-6000:]
     assert lab.api(lab.active(), "GET", "auth/token/lookup-self", token=token).status == 200
 
     run = paste(lab, REVOKE_ROOT.block("operate.revoke_root"), tmp_path)
