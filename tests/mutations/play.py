@@ -74,11 +74,8 @@ def check() -> int:
 
 
 def run(copy: Path, *command: str) -> subprocess.CompletedProcess[str]:
-    """Run a command in a copy of the checkout.
-
-    Bytecode caching is disabled, because a mutated file may have the same mtime and size as the original.
-    """
-    environment = os.environ | {"PYTHONDONTWRITEBYTECODE": "1", "ANSIBLE_CONFIG": str(copy / "ansible.cfg"), "LONG": "1"}
+    """Run a command in a copy of the checkout."""
+    environment = os.environ | {"ANSIBLE_CONFIG": str(copy / "ansible.cfg"), "LONG": "1"}
     if command[0] == "ansible-playbook":  # playbooks need the password for the lab's encrypted secrets
         environment["ANSIBLE_VAULT_PASSWORD_FILE"] = str(copy / "playbooks/lab/files/vault-password")
     return subprocess.run(command, cwd=copy, env=environment, capture_output=True, text=True, check=False)
@@ -89,19 +86,26 @@ def tests(copy: Path, *names: str) -> subprocess.CompletedProcess[str]:
     return run(copy, "pytest", "--quiet", "--exitfirst", "-p", "no:cacheprovider", *names)
 
 
+def rewrite(path: Path, text: str) -> None:
+    """Write a file, and advance its mtime. Python reuses cached bytecode if the size and the second are the same."""
+    later = path.stat().st_mtime + 1
+    path.write_text(text)
+    os.utime(path, (later, later))
+
+
 def play(mutation: Mutation, copy: Path) -> str:
     """Apply a mutation to a copy of the checkout, run its test, and revert it. Return `caught`, or what went wrong."""
     if why := mismatch(mutation, copy):
         return f"STALE: {why}"
     path = copy / mutation.file
     before = path.read_text()
-    path.write_text(before.replace(mutation.old, mutation.new))
+    rewrite(path, before.replace(mutation.old, mutation.new))
     try:
         if mutation.playbook and (played := run(copy, "ansible-playbook", mutation.playbook)).returncode:
             return f"NOT PLAYED: {mutation.playbook} failed:\n{played.stdout[-1500:]}"
         result = tests(copy, mutation.test)
     finally:
-        path.write_text(before)
+        rewrite(path, before)
         if mutation.playbook:
             run(copy, "ansible-playbook", mutation.playbook)
     if result.returncode == 1:  # 2 and above: pytest could not run it
