@@ -168,6 +168,7 @@ bench: $(CACHE)/packages $(VENV)/ready $(CACHE)/openbao/bao  ## measure deployme
 bench-lab: $(VENV)/ready $(CACHE)/bench-packages  ## measure the status, requests, failover, upgrades and a restore in a running lab (make lab-full), in an hour and a half
 	python bench/status.py
 	python bench/capacity.py
+	python bench/step_down.py
 	python bench/upgrade.py
 	python bench/failover.py
 	python bench/user_dns.py
