@@ -193,17 +193,19 @@ def test_a_run_ends_after_its_configured_duration(env: Environment) -> None:
 
 
 def test_a_triggered_check_starts_at_once_and_reads_the_holds(env: Environment) -> None:
-    run = Run(env.settings)
-    for _ in range(4):
-        run.check()
-    asked = len(env.sites.asked("metadata/holds"))
+    env.sites.answers["sys/step-down"] = (405, {"errors": []})  # the ping succeeds
     rare = replace(env.settings.rules, interval=3600.0, shared_interval=3600.0)
-    run.settings = run.checker.settings = replace(env.settings, rules=rare)
+    run = Run(replace(env.settings, rules=rare), dry_run=True)  # without a test update, which also reads the holds
+    servers.eventually(lambda: run.check() == rare.interval)  # until the sites count as up, every check reads the holds
+    asked = len(env.sites.asked("metadata/holds"))
+    run.check()
+    assert len(env.sites.asked("metadata/holds")) == asked
+    checked_at = run.checker.memory.checked_at
     going = threading.Thread(target=run.run)
     going.start()
-    servers.eventually(lambda: env.heartbeats() > 12)
-    run.trigger_check()
     try:
+        servers.eventually(lambda: run.checker.memory.checked_at != checked_at)
+        run.trigger_check()
         servers.eventually(lambda: len(env.sites.asked("metadata/holds")) > asked)
     finally:
         run.stop()
