@@ -792,9 +792,9 @@
 
 - fault: A slow restart causes an alert at the moment when its site is released.
   promise: docs/monitoring.md
-  file: plugins/module_utils/health/alerts.py
-  old: max_over_time(endpoint_failover_site_held[2m])
-  new: endpoint_failover_site_held
+  file: files/alerts/secrets.yml
+  old: max_over_time(endpoint_failover_site_held{job="secrets"}[2m])
+  new: endpoint_failover_site_held{job="secrets"}
   test: tests/integration/test_monitoring.py::test_alerts_fire_when_they_should
 # --- Aliases, and updates without effect
 - fault: A name that is a CNAME gets updates.
