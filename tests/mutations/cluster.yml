@@ -1314,9 +1314,9 @@
 
 - fault: The status for scripts is not JSON.
   promise: docs/runbooks/show-status.md, for scripts
-  file: plugins/module_utils/programs/endpoint_failover/cluster.py
-  old: 'json.dumps(asdict'
-  new: 'str(asdict'
+  file: plugins/action/status.py
+  old: 'json.dumps(status.as_json'
+  new: 'str(status.as_json'
   test: tests/integration/status/test_show_status.py::test_json_is_written_to_the_given_file
 
 - fault: show_status ends with status 0 although something needs doing.
@@ -1324,7 +1324,7 @@
   file: playbooks/operate/show_status.yml
   old: "when: vault_cluster_status.todo | length > 0"
   new: "when: false"
-  test: tests/integration/status/test_show_status.py::test_json_is_written_to_the_given_file
+  test: tests/integration/status/test_show_status.py::test_unknown_addresses_do_not_prevent_the_rest_of_the_status
 
 # Secrets and files on hosts, and the tools of the environment
 
