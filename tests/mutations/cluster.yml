@@ -321,7 +321,7 @@
   promise: docs/runbooks/replace-site.md, what it refuses
   file: plugins/module_utils/cluster/rolling.py
   old: if node.running is None or node.running == node.wanted
-  new: if node.running != nodes[0].running or node.running == node.wanted
+  new: if node.running != nodes[0].running or node.running in (None, node.wanted)
   test: tests/unit/test_filters.py::test_a_new_member_may_not_run_an_older_version_than_the_others
 
 - fault: A configuration or firewall that its checker refuses is written all the same.
