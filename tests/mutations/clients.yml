@@ -77,6 +77,12 @@
   old: 'rest.strip() or '
   new: ''
   test: tests/integration/fedcloud_client/test_prompts.py::test_a_paste_that_would_be_truncated_is_refused[second prompt]
+- fault: The prompt shows the input if Ctrl-Z was pressed just before the read
+  promise: docs/client.md, Secrets
+  file: files/client/egi_secrets_client/formats/prompts.py
+  old: 'select.select([keyboard, signals], '
+  new: 'select.select([keyboard], '
+  test: tests/integration/fedcloud_client/test_prompts.py::test_input_stays_hidden_after_ctrl_z[just before the read]
 - fault: The password of an HTTPS proxy is sent unencrypted
   promise: docs/client.md, Use a proxy
   file: files/client/egi_secrets_client/base/proxies.py

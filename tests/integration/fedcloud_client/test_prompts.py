@@ -18,6 +18,14 @@ from tests.terminal import LOGIN, in_terminal
 DB = {"user": "ada", "password": "old"}
 PEM = "-----BEGIN TEST-----\n" + f"{'horse' * 12}\n" * 150 + "-----END TEST-----"  # more than a terminal's buffer
 
+# A signal that arrives just before a read does not interrupt it. Here no SIGCONT does, because another thread receives it.
+UNINTERRUPTED = """
+import runpy, signal, threading
+threading.Thread(target=threading.Event().wait, daemon=True).start()
+signal.pthread_sigmask(signal.SIG_BLOCK, [signal.SIGCONT])
+runpy.run_module("egi_secrets_client", run_name="__main__")
+"""
+
 
 @pytest.fixture(autouse=True)
 def secret(user):
@@ -87,11 +95,16 @@ def test_a_prompt_needs_a_terminal(user):
     assert (result.returncode, b"need a terminal" in result.stderr, user.stored("db")) == (1, True, DB)
 
 
-@pytest.mark.parametrize("resume", ["fg", "bg; wait %1; fg"])
-def test_input_stays_hidden_after_ctrl_z(user, resume):
-    with in_terminal(["bash", "--norc", "-i"], user.variables | {"PS1": "shell> "}) as terminal:
+@pytest.mark.parametrize(
+    ("start", "resume"),
+    [("-m egi_secrets_client", "fg"), ("-m egi_secrets_client", "bg; wait %1; fg"), ('-c "$UNINTERRUPTED"', "fg")],
+    ids=["fg", "bg", "just before the read"],
+)
+def test_input_stays_hidden_after_ctrl_z(user, start, resume):
+    variables = user.variables | {"PS1": "shell> ", "UNINTERRUPTED": UNINTERRUPTED}
+    with in_terminal(["bash", "--norc", "-i"], variables) as terminal:
         for prompt, text in (
-            ("shell> ", f"{' '.join(COMMAND)} secret put db --ask key\n"),
+            ("shell> ", f"{sys.executable} {start} secret put db --ask key\n"),
             ("Value of key: ", "lost\x1a"),
             ("shell> ", f"{resume}\n"),
             ("Value of key: ", "horse\n"),

@@ -2,11 +2,13 @@
 
 from __future__ import annotations
 
+import errno
 import os
 import select
 import sys
 import time
-from contextlib import ExitStack, suppress
+from collections.abc import Callable, Iterator
+from contextlib import ExitStack, contextmanager, suppress
 
 from ..base.messages import ProblemError
 
@@ -61,8 +63,10 @@ def _read_hidden(prompt: str) -> str:
     encoding = locale.getpreferredencoding(do_setlocale=False)
     with ExitStack() as stack:
         try:
-            keyboard = screen = os.open("/dev/tty", os.O_RDWR | os.O_NOCTTY)
+            keyboard = os.open("/dev/tty", os.O_RDONLY | os.O_NOCTTY | os.O_NONBLOCK)
             stack.callback(os.close, keyboard)
+            screen = os.open("/dev/tty", os.O_WRONLY | os.O_NOCTTY)
+            stack.callback(os.close, screen)
         except OSError:  # no controlling terminal, as after `su -c`
             keyboard, screen = 0, 2
         if not os.isatty(keyboard):
@@ -71,37 +75,66 @@ def _read_hidden(prompt: str) -> str:
 
 
 def _read_terminal(keyboard: int, screen: int, prompt: bytes) -> bytes:
-    import signal
     import termios
     from tty import CC, LFLAG
 
     original, mode, data = termios.tcgetattr(keyboard), termios.tcgetattr(keyboard), b""
-    handler = signal.getsignal(signal.SIGCONT)
+    mode[LFLAG] &= ~termios.ECHO
 
-    def resume(*_: object) -> None:
-        """Hide the input again after Ctrl-Z and `fg`, because the shell has turned the echo on."""
-        with suppress(termios.error):  # after `bg`, this call stops the process, and the next SIGCONT interrupts it
+    def hide_input() -> None:
+        """This also runs after Ctrl-Z and `fg`, because the shell has turned the echo on."""
+        try:
             termios.tcsetattr(keyboard, termios.TCSAFLUSH, mode)
+        except termios.error as error:
+            if error.args[0] != errno.EINTR:  # after `bg`, the call stops the process, and the next SIGCONT interrupts it
+                raise
+        else:
             if not data:
                 os.write(screen, prompt)
 
     try:
-        mode[LFLAG] &= ~termios.ECHO
-        termios.tcsetattr(keyboard, termios.TCSAFLUSH, mode)
-        signal.signal(signal.SIGCONT, resume)
-        os.write(screen, prompt)
-        while b"\n" not in data and (chunk := os.read(keyboard, MAX_LINE + 1)):
-            data += chunk
-        if not data:
-            raise EOFError
-        mode[LFLAG] &= ~termios.ICANON  # disable line buffering, because a paste may not end with a line break
-        mode[CC][termios.VMIN], mode[CC][termios.VTIME] = 1, 0
-        termios.tcsetattr(keyboard, termios.TCSANOW, mode)
-        wait = PASTE_END_TIMEOUT if data.startswith(PEM_HEADER.encode()) else PASTE_GAP_SECONDS
-        while select.select([keyboard], [], [], wait)[0] and (chunk := os.read(keyboard, MAX_LINE)):
-            data, wait = data + chunk, PASTE_END_TIMEOUT
+        with _on_continue(hide_input) as signals:
+            hide_input()
+            while b"\n" not in data and (chunk := _read_chunk(keyboard, signals)):
+                data += chunk
+            if not data:
+                raise EOFError
+            mode[LFLAG] &= ~termios.ICANON  # disable line buffering, because a paste may not end with a line break
+            mode[CC][termios.VMIN], mode[CC][termios.VTIME] = 1, 0
+            termios.tcsetattr(keyboard, termios.TCSANOW, mode)
+            wait = PASTE_END_TIMEOUT if data.startswith(PEM_HEADER.encode()) else PASTE_GAP_SECONDS
+            while chunk := _read_chunk(keyboard, signals, wait):
+                data, wait = data + chunk, PASTE_END_TIMEOUT
     finally:
-        signal.signal(signal.SIGCONT, handler)
         termios.tcsetattr(keyboard, termios.TCSAFLUSH, original)
     os.write(screen, b"\n")
     return data
+
+
+@contextmanager
+def _on_continue(action: Callable[[], None]) -> Iterator[int]:
+    """Call `action` at each SIGCONT. Yields a file descriptor that becomes readable when any handled signal arrives."""
+    import signal
+
+    with ExitStack() as stack:
+        reader, writer = os.pipe()
+        stack.callback(os.close, reader)
+        stack.callback(os.close, writer)
+        os.set_blocking(writer, False)
+        stack.callback(signal.set_wakeup_fd, signal.set_wakeup_fd(writer))
+        stack.callback(signal.signal, signal.SIGCONT, signal.signal(signal.SIGCONT, lambda *_: action()))
+        yield reader
+
+
+def _read_chunk(keyboard: int, signals: int, timeout: float | None = None) -> bytes:
+    """Return the next input. The result is empty after Ctrl-D, or after `timeout` seconds without input.
+
+    A blocking read would miss a signal that arrives just before it, because Python runs handlers between calls.
+    """
+    while ready := select.select([keyboard, signals], [], [], timeout)[0]:
+        if signals in ready:
+            os.read(signals, MAX_LINE)
+        else:
+            with suppress(BlockingIOError):  # Ctrl-Z has discarded the input
+                return os.read(keyboard, MAX_LINE + 1)
+    return b""
