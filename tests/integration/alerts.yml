@@ -294,12 +294,11 @@ tests:
       - { series: 'vault_raft_storage_stats_applied_index{job="secrets", instance="b"}', values: 0+3000x10 30000x9 63000+3000x19 }
     promql_expr_test:
       - { expr: ALERTS, eval_time: 10m, exp_samples: [] }
-      - &members
-        expr: count by (alertname) (ALERTS{alertstate="firing"})
+      - expr: &firing count by (alertname) (ALERTS{alertstate="firing"})
         eval_time: 19m
-        exp_samples: [{ labels: '{alertname="SecretsMembersWrong"}', value: 1 }]
+        exp_samples: &members [{ labels: '{alertname="SecretsMembersWrong"}', value: 1 }]
       - { expr: ALERTS, eval_time: 28m, exp_samples: [] }
-      - { <<: *members, eval_time: 39m }
+      - { expr: *firing, eval_time: 39m, exp_samples: *members }
 
   - name: bundles that differ, and a rekey without a rehearsal
     interval: 1h
@@ -333,10 +332,10 @@ tests:
       - { series: 'secrets_user_dns_problem{job="secrets-user-dns", instance="n", what="Wrong."}', values: _x10 1x7 stale }
     promql_expr_test:
       - { expr: ALERTS, eval_time: 9m, exp_samples: [] }
-      - { <<: *members, eval_time: 16m, exp_samples: [{ labels: '{alertname="SecretsUserDnsProblem"}', value: 1 }] }
+      - { expr: *firing, eval_time: 16m, exp_samples: [{ labels: '{alertname="SecretsUserDnsProblem"}', value: 1 }] }
       - { expr: ALERTS, eval_time: 23m, exp_samples: [] }
-      - { <<: *members, eval_time: 30m, exp_samples: [{ labels: '{alertname="SecretsUserDnsSilent"}', value: 1 }] }
-      - { <<: *members, eval_time: 49m, exp_samples: [{ labels: '{alertname="SecretsUserDnsSilent"}', value: 1 }] }
+      - { expr: *firing, eval_time: 30m, exp_samples: [{ labels: '{alertname="SecretsUserDnsSilent"}', value: 1 }] }
+      - { expr: *firing, eval_time: 49m, exp_samples: [{ labels: '{alertname="SecretsUserDnsSilent"}', value: 1 }] }
 
   - name: a downtime will be an outage if half of the checkers say so
     interval: 1m
