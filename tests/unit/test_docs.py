@@ -78,9 +78,10 @@ def test_every_variable_that_is_named_exists() -> None:
 
 def test_the_command_for_the_redirect_uris_works() -> None:
     page = (ROOT / "docs/runbooks/stand-up.md").read_text()
-    found = re.search(r"^ +(ansible -i [^\n]*\\\n[^\n]*)$", page, flags=re.MULTILINE)
+    found = re.search(r"^ +ansible -i inventory (.*)\s+For EGI's inventory .* use `(.*)`", page, flags=re.MULTILINE)
     assert found
-    result = subprocess.run(["bash", "-c", found[1]], cwd=ROOT, capture_output=True, text=True, check=False)
+    command = f"ansible {found[2]} {found[1]}"
+    result = subprocess.run(["bash", "-c", command], cwd=ROOT, capture_output=True, text=True, check=False)
     assert "https://secrets.egi.eu/ui/vault/auth/oidc/oidc/callback" in result.stdout, result.stdout + result.stderr
 
 
