@@ -8,6 +8,7 @@ from pathlib import Path
 
 import pytest
 
+from tests.project_files import project_files
 from tests.system_programs import need
 
 ROOT = Path(__file__).resolve().parents[1]
@@ -29,7 +30,6 @@ def run(*command):
     result = subprocess.run(command, cwd=ROOT, env=os.environ | {"PATH": path}, capture_output=True, text=True, check=False)
     if result.returncode:
         pytest.fail(result.stdout + result.stderr, pytrace=False)
-    return result.stdout
 
 
 @pytest.mark.parametrize("name", CHECKS)
@@ -38,7 +38,6 @@ def test_lint_command_passes(name):
 
 
 def test_shellcheck():
-    files = [ROOT / name for name in run("git", "ls-files", "--cached", "--others", "--exclude-standard").splitlines()]
-    plain = [file for file in files if file.is_file() and not file.is_symlink() and file.suffix != ".j2"]
+    plain = [file for file in project_files() if not file.is_symlink() and file.suffix != ".j2"]
 
     run(need("shellcheck"), *(file for file in plain if re.match(rb"#!.*\b(ba)?sh\b", file.read_bytes())))

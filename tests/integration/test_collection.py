@@ -12,6 +12,8 @@ from pathlib import Path
 import pytest
 import yaml
 
+from tests.project_files import commit_project
+
 ROOT = Path(__file__).resolve().parents[2]
 PROGRAMS = Path(sys.executable).parent
 COLLECTION = "ansible_collections/egi/secrets"
@@ -33,10 +35,12 @@ def run(program: str, *arguments: str | Path, place: Path) -> str:
 
 @pytest.fixture(scope="module", params=["git", pytest.param("package", marks=pytest.mark.long)])
 def installed(request: pytest.FixtureRequest, tmp_path_factory: pytest.TempPathFactory) -> Path:
-    """A folder of collections with this one, as ansible-galaxy installs it. From git, that is the last commit."""
+    """A folder of collections with this one, as ansible-galaxy installs it."""
     place = tmp_path_factory.mktemp("collections")
-    source = f"git+file://{ROOT}"
-    if request.param == "package":
+    if request.param == "git":
+        commit_project(repository := tmp_path_factory.mktemp("repository"))
+        source = f"git+file://{repository}"
+    else:
         run("ansible-galaxy", "collection", "build", ROOT, place=place)
         source = str(next(place.glob("egi-secrets-*.tar.gz")))
     run("ansible-galaxy", "collection", "install", "--no-deps", "-p", place, source, place=place)

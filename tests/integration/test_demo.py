@@ -5,7 +5,6 @@ from __future__ import annotations
 import json
 import os
 import re
-import shutil
 import signal
 import socket
 import subprocess
@@ -18,6 +17,7 @@ import pytest
 
 from tests.integration.plugins import REPOSITORY
 from tests.integration.servers import wait_for
+from tests.project_files import copy_project
 
 pytestmark = pytest.mark.long
 
@@ -26,11 +26,7 @@ pytestmark = pytest.mark.long
 def checkout(tmp_path: Path) -> Iterator[Path]:
     """The project's files, at a path that is too long for a Unix socket. Only the server's download is there already."""
     place = tmp_path / ("deep" * 25)
-    listing = ["git", "ls-files", "--cached", "--others", "--exclude-standard"]
-    for name in subprocess.check_output(listing, cwd=REPOSITORY, text=True).splitlines():
-        (place / name).parent.mkdir(parents=True, exist_ok=True)
-        with suppress(FileNotFoundError):  # deleted, and not yet committed
-            shutil.copy(REPOSITORY / name, place / name, follow_symlinks=False)
+    copy_project(place)
     (place / ".cache").mkdir()
     if (REPOSITORY / ".cache/releases").exists():
         (place / ".cache/releases").symlink_to(REPOSITORY / ".cache/releases")

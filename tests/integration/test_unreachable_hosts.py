@@ -10,11 +10,13 @@ import pytest
 
 from tests.integration.plugins import REPOSITORY
 from tests.integration.servers import free_ports
+from tests.system_programs import need
 
 
 @pytest.fixture
 def play(tmp_path):
     """Runs a playbook, and returns its exit code and its output."""
+    need("ssh")
     down = {"ansible_host": "127.0.0.1", "ansible_port": free_ports(1)[0], "ansible_connection": "ssh"}
     variables = {"ansible_connection": "local", "ansible_become": False, "ansible_python_interpreter": sys.executable}
     variables |= {"service_zone": "test", "vault_connect_address": "127.0.0.1", "vault_api_port": free_ports(1)[0]}

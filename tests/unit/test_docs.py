@@ -7,15 +7,9 @@ import subprocess
 from functools import cache
 from pathlib import Path
 
-ROOT = Path(__file__).resolve().parents[2]
-TRACKED = subprocess.run(
-    ["git", "ls-files", "--cached", "--others", "--exclude-standard", "*.md"],
-    cwd=ROOT,
-    capture_output=True,
-    text=True,
-    check=True,
-).stdout.splitlines()
-PAGES = [ROOT / name for name in TRACKED if (ROOT / name).is_file()]
+from tests.project_files import ROOT, project_files
+
+PAGES = project_files("*.md")
 
 
 def test_every_runbook_playbook_has_its_page() -> None:
@@ -122,20 +116,11 @@ def exists(link: str) -> bool:
 
 def test_pages_and_anchors_in_messages_exist() -> None:
     """Sphinx checks only the links between pages."""
-    command = [
-        "git",
-        "grep",
-        "-ohE",
-        r"(^|[ (\"])docs/[a-z/-]+\.md(#[a-z-]+)?",
-        "--",
-        "plugins",
-        "roles",
-        "playbooks",
-        "files",
-    ]
-    found = subprocess.run(command, cwd=ROOT, capture_output=True, text=True, check=True).stdout
+    texts = [file.read_text(errors="replace") for file in project_files("plugins", "roles", "playbooks", "files")]
+    links = {link for text in texts for link in re.findall(r'(?m)(?:^|[ ("])(docs/[a-z/-]+\.md(?:#[a-z-]+)?)', text)}
 
-    assert {link for link in re.findall(r"docs/\S+", found) if not exists(link)} == set()
+    assert links
+    assert {link for link in links if not exists(link)} == set()
 
 
 def test_pages_and_anchors_in_released_messages_still_exist() -> None:

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import functools
 import re
-import subprocess
 from pathlib import Path
 
 import pytest
@@ -13,6 +12,7 @@ from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
 from ansible.parsing.dataloader import DataLoader
 
 from tests.inventories import Inventory
+from tests.project_files import project_files
 
 ROOT = Path(__file__).resolve().parents[2]
 INVENTORIES = ("lab", "production")
@@ -90,10 +90,7 @@ def test_the_role_accepts_the_inventory(name: str, role: str) -> None:
 
 
 def test_no_unencrypted_private_key_is_in_git() -> None:
-    tracked = subprocess.run(
-        ["git", "ls-files", "inventories", "example"], cwd=ROOT, capture_output=True, text=True, check=True
-    ).stdout.splitlines()
-    texts = {name: (ROOT / name).read_text(errors="replace") for name in tracked if (ROOT / name).is_file()}
+    texts = {file: file.read_text(errors="replace") for file in project_files("inventories", "example")}
 
     assert [name for name, text in texts.items() if "PRIVATE KEY" in text and text.startswith("-----BEGIN")] == []
 
