@@ -50,4 +50,12 @@ jobs:
     timeout-minutes: 45
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1  # v7.0.1
-      - run: make test-server VERSION=newest
+      # With a token, because all runners at one address share GitHub's rate limit for anonymous requests.
+      - name: Read the list of OpenBao's releases
+        env:
+          TOKEN: ${{ github.token }}
+        run: |
+          curl --fail --silent --show-error --max-time 60 --retry 5 --retry-all-errors --output "$RUNNER_TEMP/releases.json" \
+            --header @- "$GITHUB_API_URL/repos/openbao/openbao/releases" <<< "Authorization: Bearer $TOKEN"
+          echo "vault_newest_release_url: file://$RUNNER_TEMP/releases.json" > "$RUNNER_TEMP/releases.yml"
+      - run: make test-server VERSION=newest VARS="$RUNNER_TEMP/releases.yml"
