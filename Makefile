@@ -17,7 +17,7 @@ LAB_NAME ?= lab
 LAB_SUBNET ?= 10.213.10
 export LAB_NAME LAB_SUBNET
 
-requirements := requirements.txt
+requirements := .config/requirements.txt
 VENV := $(CURDIR)/.venv
 CACHE := $(CURDIR)/.cache
 LAB := $(CURDIR)/.lab/$(LAB_NAME)
@@ -33,7 +33,7 @@ export UV_SYSTEM_CERTS ?= 1
 PLAY := ansible-playbook
 
 TOOL_PACKAGES := gnupg openssh-client python3-venv scdaemon
-DEBIAN_PACKAGES := $(TOOL_PACKAGES) curl iptables mmdebstrap netavark aardvark-dns nftables podman runc shellcheck iproute2 debian-archive-keyring rclone vde-switch vde-wirefilter
+DEBIAN_PACKAGES := $(TOOL_PACKAGES) curl jq openssl iptables mmdebstrap netavark aardvark-dns nftables podman runc shellcheck iproute2 debian-archive-keyring rclone vde-switch vde-wirefilter
 BROWSER_PACKAGES := chromium chromium-driver libnss3-tools
 KEYCLOAK_PACKAGES := default-jre-headless maven oidc-agent-cli
 TANG_PACKAGES := clevis tang-common
@@ -121,8 +121,8 @@ mutations: $(CACHE)/openbao/bao  ## insert known faults into the code, and check
 FULL_STORIES := membership upgrade+failover site-down access auto-unseal keys tls acme cluster monitoring+on-call heartbeat recovery migration keep-hosts installed new-release user-dns teams budgets downtime dns product delivery lab-itself
 SEQUENCES := tests/integration/cluster/test_sequences.py
 FULL_KILLS := site upgrade-cluster rekey replace-site
-FULL_PARTS := $(addprefix kill-,$(FULL_KILLS)) $(FULL_STORIES) integration sequences test keycloak simulation
-FULL_NEEDS := $(HOSTS_NEED) test-programs $(CACHE)/openbao/bao $(CACHE)/acme $(CACHE)/browser-packages $(CACHE)/tang-packages $(CACHE)/python-3.13 $(CACHE)/python-3.9
+FULL_PARTS := $(addprefix kill-,$(FULL_KILLS)) $(FULL_STORIES) integration sequences test minimal-debian keycloak simulation
+FULL_NEEDS := $(HOSTS_NEED) test-programs $(CACHE)/openbao/bao $(CACHE)/acme $(CACHE)/browser-packages $(CACHE)/tang-packages $(CACHE)/python-3.13 $(CACHE)/python-3.9 $(CACHE)/postgresql
 PARTS ?= $(FULL_PARTS)
 # The scenario new-release keeps its earlier name.
 override PARTS := $(PARTS:takeover=new-release)
@@ -147,6 +147,7 @@ test-part: $(FULL_NEEDS)  ## run one part of test-full in this checkout; a skipp
 	  integration) pytest --quiet --numprocesses 2 -m long tests/unit tests/integration --ignore $(SEQUENCES) ;;
 	  sequences) pytest --quiet --numprocesses 4 $(SEQUENCES) ;;  # they mostly wait
 	  keycloak) $(MAKE) $(CACHE)/keycloak/ready; pytest --quiet tests/keycloak ;;
+	  minimal-debian) .ci/minimal-debian ;;
 	  simulation) .ci/long-simulation ;;
 	  kill-*) LONG=1 KILLS=$${PART#kill-} .ci/stories every-kill ;;
 	  *) LONG=1 WITHOUT_SHORT=1 .ci/stories "$$PART" ;;  # the part `test` has the scenario `short`
@@ -187,8 +188,8 @@ requirements: $(VENV)/ready  ## update the pinned versions and hashes of all req
 	pin="uv pip compile --quiet --upgrade --python-version 3.11 --generate-hashes --no-header"
 	top="$$pin --constraint .ci/constraints.txt"
 	pin+=" --constraint ../../../.ci/constraints.txt"  # relative, because uv writes the path into its output
-	$$top --universal --no-build --output-file requirements.txt requirements.in  # the controller: any Python from 3.11 on
-	$$top --universal --no-build --no-annotate --constraint requirements.txt --output-file demo/requirements.txt demo/requirements.in
+	$$top --universal --no-build --output-file $(requirements) .config/requirements.in  # the controller: any Python from 3.11 on
+	$$top --universal --no-build --no-annotate --constraint $(requirements) --output-file demo/requirements.txt demo/requirements.in
 	$$top --universal --no-build --no-annotate --output-file .ci/requirements-importer.txt .ci/requirements-importer.in
 	for role in dyndns_server user_dns fedcloud_client; do  # hosts: Linux
 	  (cd roles/$$role/files && $$pin --python-platform linux --output-file requirements.txt requirements.in)
@@ -282,6 +283,10 @@ $(CACHE)/python-3.13: | $(CACHE)/actionlint
 # The oldest Python of `fedcloud secret`, for the test of its installation.
 $(CACHE)/python-3.9: | $(CACHE)/python-3.13
 	@if command -v micromamba > /dev/null; then micromamba create --yes --quiet --prefix $@ --channel conda-forge python=3.9; fi
+
+# For the test of `user-dns-restore`. Debian's package would run as a service on this machine.
+$(CACHE)/postgresql: | $(CACHE)/python-3.9
+	@if command -v micromamba > /dev/null; then micromamba create --yes --quiet --prefix $@ --channel conda-forge postgresql=15; fi
 
 # Programs for tests of the monitoring. Installed as packages, they would run as services on this machine.
 $(CACHE)/monitoring: | $(CACHE)/packages

@@ -27,7 +27,6 @@ build_ignore:
   - molecule
   - playbooks/lab
   - pyproject.toml
-  - requirements.in
   - requirements.txt
   - requirements.yml
   - tests

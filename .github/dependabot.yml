@@ -8,8 +8,8 @@ updates:
   # Run `make requirements` on the branch of such a pull request, because Dependabot does not know the Python versions of the hosts.
   - package-ecosystem: pip
     directories:
-      - /
       - /.ci
+      - /.config
       - /demo
       - /playbooks/lab/files/checkin
       - /roles/dyndns_server/files

@@ -6,24 +6,49 @@ import os
 import shutil
 import subprocess
 from pathlib import Path
-from typing import NoReturn
+from typing import NamedTuple, NoReturn
 
 import pytest
 
 CACHE = Path(__file__).resolve().parents[1] / ".cache"
-# `make test-programs` installs these into the checkout.
-IN_CACHE = {
-    "actionlint": "actionlint/bin",
-    "mtail": "monitoring/usr/bin",
-    "promtool": "monitoring/usr/bin",
-    "vault": "vault/bin",
-    "weed": "seaweedfs/bin",
+
+
+class Source(NamedTuple):
+    """Where a program comes from. test_other_machines.py compares this with the Makefile."""
+
+    package: str
+    target: str = "test-programs"  # the make target that installs the package
+    folder: str = ""  # in CACHE, if the package is installed into the checkout
+
+
+# Each Debian has these, or the README asks for them.
+PRESENT = {"git", "make", "setsid", "sha256sum", "unshare", "update-ca-certificates"}
+SOURCES = {
+    "actionlint": Source("actionlint", folder="actionlint/bin"),
+    "clevis": Source("clevis", "test-full"),
+    "curl": Source("curl"),
+    "gpg": Source("gnupg"),
+    "initdb": Source("postgresql", "test-full", "postgresql/bin"),
+    "ip": Source("iproute2"),
+    "jq": Source("jq"),
+    "mtail": Source("mtail", folder="monitoring/usr/bin"),
+    "nft": Source("nftables"),
+    "oidc-agent": Source("oidc-agent-cli", f"{CACHE}/keycloak/ready"),
+    "openssl": Source("openssl"),
+    "promtool": Source("prometheus", folder="monitoring/usr/bin"),
+    "rclone": Source("rclone"),
+    "shellcheck": Source("shellcheck"),
+    "ssh": Source("openssh-client"),
+    "vault": Source("vault", folder="vault/bin"),
+    "weed": Source("seaweedfs", folder="seaweedfs/bin"),
 }
 
 
 def need(program: str) -> Path:
     """Return the path of a system program."""
-    cached = shutil.which(program, path=CACHE / IN_CACHE[program]) if program in IN_CACHE else None
+    source = SOURCES.get(program)
+    assert source or program in PRESENT, f"Add {program} to tests/system_programs.py, and its package to the Makefile."
+    cached = shutil.which(program, path=CACHE / source.folder) if source and source.folder else None
     return Path(cached or shutil.which(program) or _missing(f"the program {program}"))
 
 

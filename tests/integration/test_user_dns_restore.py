@@ -3,16 +3,14 @@
 import os
 import re
 import shlex
-import shutil
 import subprocess
 import tempfile
-from pathlib import Path
 
 import pytest
 import yaml
 
 from tests.inventories import ROOT
-from tests.system_programs import need
+from tests.system_programs import need, need_user_namespaces
 
 pytestmark = pytest.mark.long
 
@@ -31,15 +29,15 @@ CONTENT = "psql -U dyndns -tAc 'SELECT * FROM user_dns_entry' "
 @pytest.fixture
 def shell():
     """Runs commands beside a database that contains `current`, and a dump that contains `dumped`."""
-    need("pg_ctlcluster")
-    programs, user = max(Path("/usr/lib/postgresql").glob("*/bin")), None if os.geteuid() else "nobody"
-    with tempfile.TemporaryDirectory(dir="/tmp") as directory:  # PostgreSQL refuses root, and tmp_path is private
-        if user:
-            shutil.chown(directory, user)
+    programs, user = need("initdb").parent, []
+    if os.geteuid() == 0:  # PostgreSQL refuses root, and another user may be unable to read the checkout
+        need_user_namespaces()
+        user = ["unshare", "--map-user=nobody"]
+    with tempfile.TemporaryDirectory(dir="/tmp") as directory:  # short, for the socket
         environment = {"PATH": f"{programs}:/usr/bin:/bin", "PGHOST": directory, "PGDATA": "data", "PGUSER": "postgres"}
 
         def run(script):
-            return subprocess.check_output(["bash", "-ec", script], cwd=directory, env=environment, user=user, text=True)
+            return subprocess.check_output([*user, "bash", "-ec", script], cwd=directory, env=environment, text=True)
 
         run("""initdb --no-sync -U postgres -A trust; pg_ctl start -l log -o "-F -k $PGHOST -h ''" """)
         try:

@@ -1,5 +1,6 @@
 """If a prerequisite is missing, make reports it before installing anything, and tests name the program that they need."""
 
+import re
 import shutil
 import subprocess
 import sys
@@ -7,7 +8,8 @@ from pathlib import Path
 
 import pytest
 
-from tests.system_programs import need
+from tests.project_files import project_files
+from tests.system_programs import PRESENT, SOURCES, need
 
 ROOT = Path(__file__).parents[2]
 PYTHON_3_15 = f'exec {sys.executable} -c "import sys; sys.version_info = (3, 15, 0); $2"'
@@ -40,8 +42,27 @@ def test_make_refuses_an_unsupported_machine_with_a_one_line_error(tmp_path, tar
 @pytest.mark.parametrize(("required", "outcome"), [("", pytest.skip.Exception), ("1", pytest.fail.Exception)])
 def test_a_missing_program_skips_a_test_but_fails_it_in_ci(monkeypatch, required, outcome):
     monkeypatch.setenv("REQUIRE_PROGRAMS", required)
+    monkeypatch.setenv("PATH", "")
 
-    with pytest.raises((pytest.skip.Exception, pytest.fail.Exception), match="needs the program no-such-program") as raised:
-        need("no-such-program")
+    with pytest.raises((pytest.skip.Exception, pytest.fail.Exception), match="needs the program jq") as raised:
+        need("jq")
 
     assert raised.type is outcome
+
+
+def test_each_program_that_a_test_needs_has_a_source():
+    """This also finds the programs of long tests, which CI does not run."""
+    texts = [file.read_text() for file in project_files("tests/*.py", "molecule/*.py")]
+    needed = {program for text in texts for program in re.findall(r"""\bneed\(["']([\w-]+)""", text)}
+
+    assert "gpg" in needed
+    assert needed - PRESENT - set(SOURCES) == set()
+
+
+@pytest.mark.parametrize("program", SOURCES)
+def test_make_installs_the_package_of_each_program(program):
+    dry_run = ["make", "--dry-run", "--always-make", "SHELL=true"]  # even a dry run executes the recipes that call make
+    commands = subprocess.check_output([*dry_run, SOURCES[program].target], cwd=ROOT, text=True)
+    installed = re.findall(r"(?:dpkg-query --show|apt-get download|--channel conda-forge) (.*)", commands)
+
+    assert SOURCES[program].package in re.split("[ =;]", " ".join(installed))

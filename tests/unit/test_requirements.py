@@ -9,8 +9,9 @@ import yaml
 ROOT = Path(__file__).parents[2]
 PINNED = sorted(
     file.relative_to(ROOT)
-    for folder in (".", ".ci", "demo", "playbooks/**", "roles/**")
+    for folder in (".", ".ci", ".config", "demo", "playbooks/**", "roles/**")
     for file in ROOT.glob(f"{folder}/requirements*.txt")
+    if not file.is_symlink()
 )
 POST_RELEASES_ON_PYPI = {"outcome==1.3.0.post0"}
 
@@ -25,3 +26,8 @@ def test_dependabot_covers_all_pinned_packages():
     updates = yaml.safe_load((ROOT / ".github/dependabot.yml").read_text())["updates"]
     covered = {Path(folder) for each in updates if each["package-ecosystem"] == "pip" for folder in each["directories"]}
     assert covered == {"/" / file.parent for file in PINNED}
+
+
+def test_dependabot_does_not_resolve_pins_with_the_python_of_the_client():
+    """For Dependabot, `requires-python` of a pyproject.toml in the same directory overrides .python-version."""
+    assert [file for file in PINNED if (ROOT / file).with_name("pyproject.toml").exists()] == []

@@ -5,7 +5,6 @@ from __future__ import annotations
 import http.client
 import json
 import os
-import shutil
 import socket
 import subprocess
 import sys
@@ -17,6 +16,7 @@ from typing import Any
 
 from tests.integration.plugins import REPOSITORY
 from tests.integration.servers import free_ports, wait_for
+from tests.system_programs import need
 
 ADDRESSES = {"n1": "127.0.0.11", "n2": "127.0.0.12", "n3": "127.0.0.13"}
 STRANGER = "127.0.0.66"
@@ -122,7 +122,7 @@ class Sites(dict[str, Site]):
 
 @contextmanager
 def sites_with_keys(servers: Path) -> Iterator[Sites]:
-    assert shutil.which("clevis"), "Run `apt-get install --no-install-recommends clevis tang-common`. They start no service."
+    need("clevis")
     (port,) = free_ports(1)
     with tempfile.TemporaryDirectory(prefix="au-", dir="/tmp") as directory:  # short, for the socket of gpg-agent
         sites = Sites({name: Site(name, Path(directory, name), port, servers / name) for name in ADDRESSES})
