@@ -47,3 +47,9 @@
   old: ' or ("--decrypt" in words and "[GNUPG:] DECRYPTION_OKAY" not in lines)'
   new: ''
   test: tests/integration/teams/test_commands.py::test_nothing_is_imported_if_one_entry_cannot_be_decrypted[incomplete]
+- fault: The requester's text is shown to the approver as it was sent
+  promise: docs/teams.md, "Master credentials"
+  file: files/teams/team-secrets
+  old: '    text = json.dumps(value)'
+  new: '    text = str(value)'
+  test: tests/unit/test_approval_prompt.py

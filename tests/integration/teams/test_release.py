@@ -3,9 +3,11 @@
 from __future__ import annotations
 
 import json
+import shlex
 
 import pytest
 
+from tests.awkward_texts import AWKWARD_TEXTS, FORGED
 from tests.integration.teams.service import accessors
 from tests.integration.teams.test_approvals import MASTER, VALUE
 
@@ -19,6 +21,14 @@ def test_a_secret_can_be_read_after_another_member_has_reviewed_and_approved_the
     assert (declined.returncode, asking.poll()) == (1, None)
     teams.ok(teams.token("ben"), f"echo yes | team-secrets approve {accessor}")
     assert asking.communicate(timeout=120)[0] == f"{VALUE}\n"
+
+
+def test_a_parameter_cannot_forge_the_request_that_the_approver_sees(teams):
+    note = shlex.quote(AWKWARD_TEXTS["line-breaks"])
+    request = json.loads(teams.ok(teams.token("ada"), f"bao read -format=json {MASTER} note={note}"))["wrap_info"]
+    shown = teams.run(teams.token("ben"), f"echo no | team-secrets approve {request['accessor']}").stderr
+    assert FORGED not in shown
+    assert shown.splitlines()[2] == "To let ada read teams/infra/master/cloud, type yes:"
 
 
 @pytest.mark.long
