@@ -10,10 +10,17 @@
 - fault: Backups are deleted because the host cannot read its PGP key.
   promise: docs/backup.md, unreadable files
   file: plugins/module_utils/programs/backup/verify.py
-  old: 'if problem := self._read_error(backup):'
+  old: 'if problem := self._host_problem(backup):'
   new: 'if problem := "":'
   test: >-
     tests/unit/module_utils/programs/backup/test_missing_evidence.py::test_new_backups_are_kept_while_the_hosts_pgp_key_is_unreadable
+
+- fault: Good backups are deleted because the host has lost the secret part of its PGP key.
+  promise: docs/backup.md, unreadable files
+  file: plugins/module_utils/programs/backup/verify.py
+  old: 'return host_keys.decryption_problem(self.state / package.HOME)'
+  new: 'return ""'
+  test: tests/integration/programs/test_backup_host_key.py::test_a_host_that_cannot_decrypt_keeps_backups_and_gets_a_new_key
 
 - fault: Unreadable backups displace verified ones.
   promise: docs/backup.md, unreadable files

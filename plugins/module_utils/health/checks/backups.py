@@ -92,6 +92,7 @@ def storage(facts: Facts) -> list[Finding]:
     without = ", ".join(host for host, report in reports.items() if report is None)
     findings = [NOT_STORED.found(f"{without} cannot take or store backups. {_DEPLOY_ADVICE}", without)] if without else []
     findings += _findings_by_cause(NOT_STORED, facts, lambda _, report: _read_problem(report))
+    findings += _findings_by_cause(NOT_STORED, facts, lambda _, report: _damage_problem(report))
     return findings + _findings_by_cause(
         NOT_STORED, facts, lambda host, own: _storage_problem(host, own, reports, has_leader=facts.has_leader)
     )
@@ -218,14 +219,30 @@ def arrival(backup: Backup) -> tuple[float, float]:
     return dates(backup["received"], backup.get("taken", 0))
 
 
+def _checked_backups(report: BackupReport) -> list[Backup]:
+    return [backup for backup in past_backups(report, report["now"]) if backup["verified"] is not None]
+
+
+def _damaged_backups(report: BackupReport) -> list[Backup]:
+    """Return the newest backup of each member, if it has failed its verification."""
+    checked = _checked_backups(report)
+    members = report.get("members") or [backup["sender"] for backup in checked[-1:]]  # older releases do not report them
+    newest = {backup["sender"]: backup for backup in checked if backup["sender"] in members}
+    return [backup for backup in newest.values() if not backup["verified"]]
+
+
+def _damage_problem(report: BackupReport) -> str:
+    if not (damaged := _damaged_backups(report)):
+        return ""
+    senders = " and from ".join(sorted(backup["sender"] for backup in damaged))
+    reasons = _with_full_stop("; ".join(sorted({backup["problem"] for backup in damaged})))
+    return f"The newest backup from {senders} at {{}} cannot be restored: {reasons}"
+
+
 def _storage_problem(host: str, report: BackupReport, reports: Reports, *, has_leader: bool) -> str:
     """Return what is wrong with the backups that a host receives, with `{}` for its name; empty if nothing is."""
-    last_checked = next(
-        (backup for backup in reversed(past_backups(report, report["now"])) if backup["verified"] is not None), None
-    )
-    if last_checked and not last_checked["verified"]:
-        reason = _with_full_stop(last_checked["problem"])
-        return f"The newest backup from {last_checked['sender']} at {{}} cannot be restored: {reason}"
+    if any(backup in _damaged_backups(report) for backup in _checked_backups(report)[-1:]):
+        return ""  # `_damage_problem` reports the cause
     unreached = {sender: why for sender, other in reports.items() if other and (why := other.get("unreached", {}).get(host))}
     if unreached:
         causes = _with_full_stop("; ".join(sorted(set(unreached.values()))))

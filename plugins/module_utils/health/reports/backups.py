@@ -66,6 +66,7 @@ class BackupReport(TypedDict):
     interval: float
     backups: list[Backup]
     sent: dict[str, Sent]
+    members: NotRequired[list[str]]
     copy_to: NotRequired[str]
     unreadable: NotRequired[list[str]]
     unreached: NotRequired[dict[str, str]]

@@ -14,6 +14,8 @@ _SSHD_KEY = Path("/etc/ssh/ssh_host_ed25519_key.pub")
 def public_keys(ssh_key: Path, gnupg_home: Path, host: str, *, create: bool) -> dict[str, str | bool]:
     """Return the public keys, and create missing ones.
 
+    A PGP key that cannot decrypt counts as missing. It stays in the keyring, because its secret part may be recovered.
+
     Args:
         ssh_key: file of the private SSH key.
         gnupg_home: directory of the PGP key.
@@ -26,28 +28,45 @@ def public_keys(ssh_key: Path, gnupg_home: Path, host: str, *, create: bool) -> 
     Raises:
         BackupError: a program failed.
     """
-    gpg = ["gpg", "--homedir", str(gnupg_home), "--batch"]
-    missing = [
-        command
-        for path, command in (
-            (ssh_key, ["ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-C", host, "-f", str(ssh_key)]),
-            (
-                gnupg_home / "pubring.kbx",
-                [*gpg, "--passphrase", "", "--quick-gen-key", host, "future-default", "default", "never"],
-            ),
-        )
-        if not path.exists()
-    ]
+    missing = [] if ssh_key.exists() else [["ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-C", host, "-f", str(ssh_key)]]
+    # Test twice, because the test may use the gpg-agent of a backup job, which ends with that job.
+    if all(decryption_problem(gnupg_home) for _ in range(2)):
+        generate = ("--quick-gen-key", host, "future-default", "default", "never")
+        missing.append(_gpg(gnupg_home, "--yes", "--passphrase", "", *generate))
     for command in missing if create else []:
         _run(command)
     if missing and not create:
         return {"ssh_key": "", "pgp_key": "", "host_key": "", "created": True}
     return {
         "ssh_key": _read(ssh_key.with_suffix(".pub")),
-        "pgp_key": _run([*gpg, "--armor", "--export"]),
+        "pgp_key": _run(_gpg(gnupg_home, "--armor", "--export", _newest_key(gnupg_home))),
         "host_key": " ".join(_read(_SSHD_KEY).split()[:2]),
         "created": bool(missing),
     }
+
+
+def decryption_problem(gnupg_home: Path) -> str:
+    """Return why this host cannot decrypt a test message with the PGP key that senders get; empty if it can."""
+    try:
+        encrypt = _gpg(gnupg_home, "--recipient", _newest_key(gnupg_home), "--armor", "--encrypt")
+        _run(_gpg(gnupg_home, "--decrypt"), stdin=_run(encrypt, stdin="test"))
+    except (BackupError, OSError) as error:
+        return f"This host cannot decrypt with its own PGP key ({error})"
+    return ""
+
+
+def _newest_key(gnupg_home: Path) -> str:
+    """Return the ID of the key that was added last."""
+    keyring = gnupg_home / "pubring.kbx"
+    listing = _run(_gpg(gnupg_home, "--with-colons", "--list-keys")) if keyring.exists() else ""  # gpg would create it
+    if keys := [line.split(":")[4] for line in listing.splitlines() if line.startswith("pub:")]:
+        return keys[-1]
+    raise BackupError(f"{keyring} has no key")
+
+
+def _gpg(gnupg_home: Path, *arguments: str) -> list[str]:
+    # With another trust model, gpg fails if its trust database names a lost key.
+    return ["gpg", "--homedir", str(gnupg_home), "--batch", "--quiet", "--trust-model", "always", *arguments]
 
 
 def _read(path: Path) -> str:
@@ -57,8 +76,8 @@ def _read(path: Path) -> str:
         raise BackupError(f"{path} cannot be read: {error.strerror}") from None
 
 
-def _run(command: list[str]) -> str:
-    result = commands.run(command, _COMMAND_TIMEOUT)
+def _run(command: list[str], stdin: str = "") -> str:
+    result = commands.run(command, _COMMAND_TIMEOUT, stdin=stdin)
     if result.returncode:
         raise BackupError(f"{command[0]} failed: {' '.join(result.stderr.split())}")
     return result.stdout

@@ -38,7 +38,7 @@ def write(
     backups, now, backup_history = list(backups), time.time(), history.read(settings.storage)
     dated = [backup for backup in backups if not is_future(backup.received, now)]
     verified = [backup for backup in dated if backup.verified]
-    checked = [backup.verified for backup in dated if backup.verified is not None]
+    last_results = {backup.sender: backup.verified for backup in dated if backup.verified is not None}
     installed = int((settings.directory / SSH_KEY).stat().st_mtime)
     installed = 0 if is_future(installed, now) else installed
     rehearsed = None if rehearsed and is_future(rehearsed["time"], now) else rehearsed
@@ -48,7 +48,7 @@ def write(
         "rehearsed_timestamp_seconds": rehearsed["time"] if rehearsed else installed,
         "ever_verified": int(bool(verified)),
         "ever_rehearsed": int(bool(rehearsed)),
-        "newest_damaged": int(checked[-1:] == [False]),
+        "newest_damaged": int(any(last_results.get(member) is False for member in settings.audit_days)),
         "unreadable_files": unreadable + sum(backup.is_unknown for backup in backups),
         "future_dates": len(backups) - len(dated),
         "room_low": len(history.senders_low_on_space(backup_history, settings.audit_days)),

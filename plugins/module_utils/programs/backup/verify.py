@@ -22,14 +22,16 @@ from ...backup_base import snapshots
 from ...backup_base.errors import BackupError, ServerError
 from ...backup_base.settings import Settings
 from ...backup_base.trial import temporary_server
+from ...common import commands
 from ...common.clocks import DAY
 from ...common.files import DamagedError
-from . import audit, history, package, retention, storage
+from . import audit, history, host_keys, package, retention, storage
 from .history import History
 from .storage import Stored
 
 RESTORED = "restored"  # file in the state directory: time of the last restore of the cluster, which began a new Raft log
 MISSED_RESTORE = "restore-missed"  # the same, if a later deployment has copied that time from another host
+_VERSION_TIMEOUT = 300.0  # seconds; long, because the unit runs with idle I/O priority
 _RETRY_PERIOD = 3600.0  # seconds
 _UNKNOWN_TIME_LIMIT = 60.0  # seconds per run for backups whose result is unknown, so that they do not delay new ones
 _ROOT_KEY_PATH = "core/hsm/barrier-unseal-keys"  # the cluster's root key, encrypted with the unseal key
@@ -169,7 +171,7 @@ class _Verifier:
 
     def _failed(self, backup: Stored, error: Exception) -> tuple[Stored, bool]:
         """Return the result of a verification that has raised an error, and whether to save it."""
-        if problem := self._read_error(backup):
+        if problem := self._host_problem(backup):
             return replace(backup, problem=problem), True
         problem = (
             str(error) if isinstance(error, BackupError | OSError) else f"It is damaged ({type(error).__name__}: {error})"
@@ -182,21 +184,20 @@ class _Verifier:
         retry = isinstance(error, OSError | ServerError) and age < _RETRY_PERIOD
         return replace(backup, verified=None if retry else False, problem=problem), not retry
 
-    def _read_error(self, backup: Stored) -> str:
-        """Return why this host cannot read a backup, its own PGP key or the server's binary; empty if it can.
+    def _host_problem(self, backup: Stored) -> str:
+        """Return why this host could not verify even a good backup; empty if it could.
 
-        Other processes read these files, and their exit codes do not distinguish a failed read from a damaged backup.
+        The exit codes of gpg and the server do not distinguish a fault of this host from a damaged backup.
         """
-        home = self.state / package.HOME
         try:
-            for path in (*(home / "private-keys-v1.d").iterdir(), *home.glob("pubring.kbx"), self.settings.binary):
-                path.open("rb").close()
             with (self.settings.storage / backup.name).open("rb") as file:
                 while file.read(1 << 20):
                     pass
+            if code := commands.run([self.settings.binary, "version"], _VERSION_TIMEOUT).returncode:
+                return f"{self.settings.binary} does not run (exit code {code})"
         except OSError as error:
             return str(error)
-        return ""
+        return host_keys.decryption_problem(self.state / package.HOME)
 
 
 def _try_restore(binary: Path, directory: Path) -> None:

@@ -20,6 +20,7 @@ from ansible_collections.egi.secrets.plugins.module_utils.common.clocks import D
 from ansible_collections.egi.secrets.plugins.module_utils.programs.backup import (
     audit,
     history,
+    host_keys,
     main,
     metrics,
     package,
@@ -44,8 +45,10 @@ class Receiver:
         self.home, self.storage, self.now, self.manifest = home, home / "storage", BEGIN, {}
         for folder in ("storage", "gnupg/private-keys-v1.d", "ssh", ".ssh"):
             (home / folder).mkdir(parents=True)
-        for file in (SSH_KEY, "bao", "gnupg/private-keys-v1.d/a.key"):
+        for file in (SSH_KEY, "gnupg/private-keys-v1.d/a.key"):
             (home / file).touch()
+        (home / "bao").write_text("#!/bin/sh\n")
+        (home / "bao").chmod(0o755)
         self.authorize("first")
         self.settings = replace(settings_of("a", "ab"), storage=self.storage, directory=home, binary=home / "bao")
         monkeypatch.setattr(time, "time", lambda: self.now)
@@ -56,6 +59,7 @@ class Receiver:
         monkeypatch.setattr(metrics, "_FILE", home / "metrics")
         monkeypatch.setattr(storage, "spare", lambda _: 100 * GB)
         monkeypatch.setattr(package, "unpack", self._unpack)
+        monkeypatch.setattr(host_keys, "decryption_problem", self._decryption_problem)
         monkeypatch.setattr(snapshots, "check", lambda _: self.manifest["index"])
         monkeypatch.setattr(snapshots, "read_values", lambda *_: {})
         monkeypatch.setattr(verify, "_try_restore", lambda *_: None)
@@ -65,13 +69,20 @@ class Receiver:
         self.manifest = json.loads(backup.read_text())
         return self.manifest
 
+    def _decryption_problem(self, home):
+        try:
+            (home / "private-keys-v1.d/a.key").read_bytes()
+        except OSError as error:
+            return str(error)
+        return ""
+
     def authorize(self, key):
         entry = f'restrict,from="192.0.2.1",command="/usr/local/bin/secrets-backup receive b" ssh-ed25519 {key} b\n'
         (self.home / ".ssh/authorized_keys").write_text(entry)
 
-    def store(self, index, digests=None, after=DAY):
+    def store(self, index, digests=None, after=DAY, sender="b"):
         self.now += after
-        file = self.storage / storage.name_of("b", self.now)
+        file = self.storage / storage.name_of(sender, self.now)
         file.write_text(json.dumps({"index": index, "taken": self.now, "audit": digests or {}}).ljust(SIZE))
         return file.name
 
@@ -190,6 +201,33 @@ def test_a_sender_cannot_make_the_host_keep_damaged_backups(host):
             host.store("damaged", after=1)
         host.run()
     assert list(host.results().values()) == [False, False]
+
+
+@pytest.mark.parametrize("content", ["", "#!/bin/sh\nexit 1\n"], ids=["empty", "crashes"])
+def test_new_backups_are_kept_while_the_servers_binary_does_not_run(host, content):
+    host.settings.binary.write_text(content)
+    with mock.patch.object(verify, "_try_restore", side_effect=verify.ServerError("It did not start")):
+        names = [host.receive(index, after=2 * HOUR) for index in range(5)]
+    host.run()
+    assert host.results() == dict.fromkeys(names, True)
+
+
+@pytest.mark.parametrize("end", ["good backup", "removal"])
+def test_a_good_backup_does_not_hide_the_damaged_one_of_another_member(host, end):
+    def reported():
+        metrics.write(host.settings, host.run(), None, [], 0)
+        return host.findings(), "secrets_backup_newest_damaged 1" in (host.home / "metrics").read_text()
+
+    host.settings = replace(host.settings, audit_days=dict.fromkeys("abc", 60))
+    host.receive("damaged", sender="c")
+    host.receive(1)
+    assert reported() == ([Mentions("The newest backup from c at a cannot be restored")], True)
+
+    if end == "removal":
+        host.settings = replace(host.settings, audit_days=dict.fromkeys("ab", 60))
+    else:
+        host.receive(2, sender="c")
+    assert reported() == ([], False)
 
 
 def test_backups_that_are_copied_to_a_running_host_keep_their_ages(host, good):
