@@ -744,6 +744,12 @@
   new: 'when: false'
   test: molecule/dns/tests/test_dns.py::test_new_primary_copies_the_zones_from_the_secondary
   playbook: egi.secrets.deploy.dns
+- fault: A rebuilt primary begins with empty zones if its secondary fails after the preflight.
+  promise: docs/dns.md, Troubleshooting
+  file: roles/dns_server/vars/main.yml
+  old: '(ansible_play_hosts + __dns_server_unreachable)'
+  new: ansible_play_hosts
+  test: tests/integration/test_dns_zone.py::test_the_zone_is_empty_only_if_the_preflight_saw_no_copy
 - fault: A rebuilt primary replaces the records of a secondary that is out of reach.
   promise: docs/dns.md, Troubleshooting
   file: roles/dns_server/tasks/preflight.yml

@@ -8,10 +8,23 @@
       stdin: 'key "transfer" { algorithm hmac-sha512; secret "{{ dns_server_transfer_key }}"; };'
   register: __dns_server_transferred
   changed_when: false
-  failed_when: "'SOA' not in __dns_server_transferred.stdout"
+  failed_when: false  # the next task fails, with a message that is not hidden
   check_mode: false
   no_log: "{{ hide_secrets }}"
   when: __dns_server_holders | length > 0
+
+- name: Check that the copy is complete, {{ dns_zone }}
+  ansible.builtin.assert:
+    that:
+      - __dns_server_transferred.rc | default(1) == 0
+      - "'SOA' in __dns_server_transferred.stdout"
+      - "'; Transfer failed.' not in __dns_server_transferred.stdout_lines"
+    fail_msg: >-
+      The zone {{ dns_zone }} was not created on {{ inventory_hostname }}, because it could not be copied from the secondary at
+      {{ __dns_server_holders | first | default('') }}. Check that BIND runs there, that its TCP port 53 is open, and that it has the same
+      dns_server_transfer_key. Then run this again.
+    quiet: true
+  when: __dns_server_transferred is not skipped
 
 # The user bind owns the directory. Unlike `template`, this module does not follow a link that this user has put there.
 - name: Write the zone file, {{ dns_zone }}

@@ -14,9 +14,10 @@ __dns_server_installed: "{{ __dns_server_packages is not changed }}"  # whether 
 __dns_server_operator_key: "{{ __dns_server_key_file.content | default('') | b64decode | trim }}"
 __dns_server_missing_zones: "{{ __dns_server_zone_names | difference(__dns_server_has_zones) if __dns_server_is_primary else [] }}"
 __dns_server_unreachable: "{{ groups['dns'] | difference(ansible_play_hosts) }}"
-# Addresses of the secondaries that have the zone dns_zone.
+# Addresses of the secondaries that had the zone dns_zone in the preflight. Those that have left the run since then come last.
 __dns_server_holders: >-
-  {{ ansible_play_hosts | map('extract', hostvars) | selectattr('dns_server_kind', 'eq', 'secondary')
+  {{ (ansible_play_hosts + __dns_server_unreachable) | map('extract', hostvars)
+     | selectattr('dns_server_kind', 'eq', 'secondary') | selectattr('__dns_server_has_zones', 'defined')
      | selectattr('__dns_server_has_zones', 'contains', dns_zone) | map(attribute='dns_server_address') }}
 # Alias → generic name.
 __dns_server_aliases: "{{ endpoint_names | default([]) | egi.secrets.aliases }}"
