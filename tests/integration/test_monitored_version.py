@@ -49,6 +49,17 @@ def test_the_version_is_written_and_hosts_with_problems_are_only_reported(tmp_pa
     assert newer_pattern("2.8.1") in (tmp_path / "etc/prometheus/blackbox.yml").read_text()
 
 
+def test_a_monitoring_host_that_hangs_counts_as_down(tmp_path):
+    (tmp_path / "hangs").write_text("#!/bin/sh\nexec sleep 120\n")
+    (tmp_path / "hangs").chmod(0o700)
+    slow = {"ansible_ssh_executable": str(tmp_path / "hangs"), "ansible_ssh_timeout": 1, "ansible_become": False}
+
+    output = last_play(tmp_path, "upgrade_cluster", {"slow": slow}, rolling_restart_health={"leader": "one"})
+
+    assert "slow: The host hangs" in output
+    assert "The servers are not affected" in output
+
+
 def test_an_unfinished_upgrade_does_not_end_the_alert(tmp_path):
     last_play(tmp_path, "upgrade_cluster", {"here": HERE})
 

@@ -14,6 +14,12 @@
   vars:
     delegation_targets: ["{{ __migration_first }}"]
 
+- name: Test the SSH connection to the first node
+  egi.secrets.connect:
+  delegate_to: "{{ __migration_first }}"
+  run_once: true
+  when: __migration_from_snapshot
+
 - name: Survey the old service
   egi.secrets.survey_old_service:
     from_snapshot: "{{ __migration_from_snapshot }}"

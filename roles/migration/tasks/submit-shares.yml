@@ -9,6 +9,11 @@
   vars:
     delegation_targets: ["{{ __migration_first }}"]
 
+- name: Test the SSH connection to the first node
+  egi.secrets.connect:
+  delegate_to: "{{ __migration_first }}"
+  run_once: true
+
 # The bundle is not saved on this controller, because the keys of a rehearsal would block the cutover.
 - name: Submit your shares when they are needed, until the other run has ended
   egi.secrets.submit_new_shares:

@@ -2,10 +2,16 @@
 - name: Update the blackbox exporter, which compares the newest release with vault_version
   ignore_unreachable: true
   block:
+    - name: Find the hosts that are down
+      ansible.builtin.import_role:
+        name: reachability
+        tasks_from: find
+
     - name: Write the configuration of the blackbox exporter
       egi.secrets.host_files:
         files: ["{{ __monitoring_server_blackbox_file }}"]
       register: __monitoring_server_written
+      when: __reachability_contact is reachable
 
     - name: Restart the blackbox exporter if its configuration has changed
       egi.secrets.units:
@@ -14,12 +20,15 @@
             state: current
             files: ["{{ __monitoring_server_blackbox_file.path }}"]
       register: __monitoring_server_restarted
-      when: __monitoring_server_written is reachable
+      when: __reachability_contact is reachable and __monitoring_server_written is reachable
 
     - name: Report that the monitoring host is down
       egi.secrets.show:
-        msg: "SSH cannot reach {{ inventory_hostname }}. {{ __monitoring_server_version_advice }}"
-      when: __monitoring_server_written is unreachable or __monitoring_server_restarted is unreachable
+        msg: >-
+          {{ __reachability_contact.broken | default('SSH cannot reach ' ~ inventory_hostname ~ '.') }}
+          {{ __monitoring_server_version_advice }}
+      when: >-
+        __reachability_contact is unreachable or __monitoring_server_written is unreachable or __monitoring_server_restarted is unreachable
   rescue:
     - name: Report that the monitoring host was not updated
       egi.secrets.show:
