@@ -23,6 +23,11 @@ PINENTRY_TIMEOUT = 180.0
 
 _DAY = datetime.timedelta(days=1)
 EXTEND_KEY = "docs/backup.md#when-an-operators-pgp-key-expires"
+VERSION_5_PROBLEM = (
+    "contains a key in the version 5 format, which gpg uses for Ed448, Cv448 and Kyber. The server cannot encrypt to it. "
+    "Ask the operator for an Ed25519 key with a Cv25519 subkey, or an RSA key"
+)
+_VERSION_5_DIGITS = 64  # of a fingerprint
 _HOME_PREFIX = "egi-pgp-"  # name prefix of temporary GnuPG homes
 _TTY_HINT = "`export GPG_TTY=$(tty)` lets pinentry use this terminal."
 
@@ -74,12 +79,14 @@ class PublicKey:
         user_id: its first user id.
         binary: the key as OpenPGP packets. The server expects them in base64.
         expires: time when it or its encryption subkey expires, whichever is first. None: never.
+        version_5: whether it or an encryption subkey has that format, which the server refuses.
     """
 
     fingerprint: str
     user_id: str
     binary: bytes
     expires: datetime.datetime | None
+    version_5: bool = False
 
     def days_left(self, now: datetime.datetime) -> float | None:
         """Return the days until it expires. None: never."""
@@ -143,7 +150,9 @@ def load_public_key(path: str, now: datetime.datetime) -> PublicKey:
         if not exported.stdout:
             raise PgpError(f"cannot be read by gpg ({_last_line(exported.stderr)}). Ask the operator to export it again")
     expiries = [each.expires for each in (key, key.encryption_key(now)) if each is not None and each.expires is not None]
-    return PublicKey(key.fingerprint, key.user_id, exported.stdout, min(expiries, default=None))
+    subkeys = [each for each in key.subkeys if "e" in each.capabilities and each.usable(now)]
+    version_5 = any(len(each.fingerprint) == _VERSION_5_DIGITS for each in (key, *subkeys))
+    return PublicKey(key.fingerprint, key.user_id, exported.stdout, min(expiries, default=None), version_5)
 
 
 def fingerprints_in(path: str) -> list[str]:
@@ -157,6 +166,8 @@ def fingerprints_in(path: str) -> list[str]:
 
 def _keys_in(content: bytes, home: str) -> list[Key]:
     shown = _gpg(["--show-keys", "--with-colons", "--with-subkey-fingerprint"], home=home, stdin=content)
+    if not shown.stdout and b"unknown version 5" in shown.stderr:  # gpg 2.2
+        raise PgpError(VERSION_5_PROBLEM)
     return parse_listing(shown.stdout.decode(errors="replace"))
 
 

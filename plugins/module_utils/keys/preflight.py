@@ -15,7 +15,7 @@ from ..client.api import Api, Health, in_parallel
 from ..client.nodes import NodeState, mixed_products, observe_nodes
 from ..errors import PgpError, SecretKeyError, SecretsError
 from .clock import Judgement, Offset, judge, narrow, observe
-from .pgp import EXTEND_KEY, PublicKey, load_public_key
+from .pgp import EXTEND_KEY, VERSION_5_PROBLEM, PublicKey, load_public_key
 from .shares import NODE_PREFIX
 
 # Seconds between the requests that measure the clocks, and the maximum number of requests. The measurement is accurate to
@@ -173,7 +173,11 @@ def check_keys(
         else:
             keys[operator.name] = result
             left = result.days_left(now)
-            if left is not None and left < min_days:
+            if result.version_5:
+                unusable.append(
+                    f"vault_cluster_operators: {operator.name}'s pgp_key_file {operator.pgp_key_file} {VERSION_5_PROBLEM}."
+                )
+            elif left is not None and left < min_days:
                 unusable.append(
                     f"vault_cluster_operators: {operator.name}'s pgp_key_file {operator.pgp_key_file} contains a key that "
                     f"expires in {left:.0f} days, on {result.expires:%Y-%m-%d}, but vault_cluster_key_min_days is "

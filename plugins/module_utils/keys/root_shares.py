@@ -16,7 +16,7 @@ from ..errors import CeremonyError, PgpError
 from ..node.root_attempt import shares_to_submit
 from ..node.root_record import DISCARD, PLAYBOOK, Record, format_time, newest
 from .bundle import Bundle, shares_of
-from .pgp import Keyrings, PublicKey, load_public_key
+from .pgp import VERSION_5_PROBLEM, Keyrings, PublicKey, load_public_key
 from .preflight import Operator
 from .shares import Share
 
@@ -100,6 +100,8 @@ def recipient_key(name: str, operators: Sequence[Operator], bundle: Bundle) -> P
         key = load_public_key(found.pgp_key_file, datetime.datetime.now(datetime.UTC))
     except PgpError as error:
         raise CeremonyError(f"vault_cluster_operators: {name}'s pgp_key_file {found.pgp_key_file} {error}.") from None
+    if key.version_5:
+        raise CeremonyError(f"vault_cluster_operators: {name}'s pgp_key_file {found.pgp_key_file} {VERSION_5_PROBLEM}.")
     if not any(share.fingerprint == key.fingerprint for share in bundle.shares):
         raise CeremonyError(
             f"{name} ({key.fingerprint}) has no share in the unseal bundle, but the recipient of the token must submit the "

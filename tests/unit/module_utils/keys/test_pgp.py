@@ -56,6 +56,15 @@ def test_a_key_is_read_in_every_encoding(home: PgpHome, tmp_path: Path) -> None:
         assert load_public_key(str(file), NOW) == key
 
 
+@pytest.mark.usefixtures("home")
+@pytest.mark.parametrize("name", ["primary.asc", "subkey.asc"])
+def test_a_key_with_curve_448_is_reported_with_its_file(name: str) -> None:
+    file = Path(__file__).with_name("version_5") / name  # gpg 2.2 cannot create such keys
+    _, (message,), never_accepted = check_keys([Operator("alice", str(file), 1)], 90, NOW)
+    assert f"alice's pgp_key_file {file} contains a key in the version 5 format" in message
+    assert never_accepted == []
+
+
 def test_unusable_keys_are_refused(home: PgpHome, tmp_path: Path) -> None:
     signing = home.make_key("signer", encryption=None)
     assert "cannot encrypt (it has no encryption subkey)" in refusal(home.export(tmp_path / "s.asc", signing))
