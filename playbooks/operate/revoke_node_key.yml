@@ -53,6 +53,7 @@
         fail_msg: >-
           The key of {{ node }} is NOT revoked at {{ missed | join(', ') }}, which can still decrypt it. Run this again, without --limit, as
           soon as SSH works there. Until then, have that site block port {{ auto_unseal_port | default(8210) }}.
+          Be ready to unseal the other nodes manually, because without the tang keys of {{ node }} they may not unseal themselves.
         quiet: true
       run_once: true
 

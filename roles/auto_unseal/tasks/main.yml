@@ -43,6 +43,11 @@
       register: __auto_unseal_bound
       changed_when: __auto_unseal_bound.rc == 0 and (__auto_unseal_bound.stdout | from_json).changes | length > 0
 
+    - name: Report that the node cannot unseal itself
+      egi.secrets.show:
+        msg: "WARNING: {{ (__auto_unseal_bound.stdout | from_json).warnings | join(' ') }}"
+      when: (__auto_unseal_bound.stdout | from_json).warnings | length > 0
+
 - name: Read the node's public key
   ansible.builtin.command:
     argv: ["{{ __auto_unseal_command }}", public-key]

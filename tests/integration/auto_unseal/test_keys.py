@@ -16,6 +16,7 @@ from ansible_collections.egi.secrets.plugins.module_utils.programs.auto_unseal.e
 from ansible_collections.egi.secrets.plugins.module_utils.programs.auto_unseal.settings import Settings
 from tests.integration.auto_unseal.sites import ADDRESSES, STRANGER, Site, Sites, sites_with_keys
 from tests.integration.plugins import REPOSITORY
+from tests.messages import Mentions
 
 pytestmark = pytest.mark.long
 
@@ -95,6 +96,21 @@ def test_a_revoked_key_cannot_be_decrypted_and_other_nodes_keep_their_keys(sites
     assert sites["n1"].key["fingerprint"] != stolen.fingerprint
     assert stolen_tang.isdisjoint(file.name for file in sites["n1"].state.glob("tang/*/*"))
     assert (sites["n2"].key["fingerprint"], can_decrypt(sites["n2"], "n1")) == (other, True)
+
+
+def test_a_revocation_while_a_member_is_down_gives_a_warning_until_that_member_is_back(sites):
+    fingerprint = sites["n2"].key["fingerprint"]
+    sites["n1"].stop()
+    for name in ("n2", "n3"):
+        sites[name].run_ok("revoke", "n3")
+
+    for _ in range(2):
+        result = json.loads(sites["n2"].run_ok("bind", stdin=sites.advertise("n2", "n3")))
+        assert result["warnings"] == [Mentions("n2 cannot unseal itself", "only n1 can decrypt", "revoke_node_key")]
+
+    sites["n1"].start("serve")
+    assert json.loads(sites["n2"].run_ok("bind", stdin=sites.advertise()))["warnings"] == []
+    assert (sites["n2"].key["fingerprint"], can_decrypt(sites["n2"], "n3")) == (fingerprint, True)
 
 
 def test_a_former_member_loses_its_keys_at_tang(sites):

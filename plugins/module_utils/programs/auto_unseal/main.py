@@ -141,7 +141,8 @@ def run_playbook_command(options: argparse.Namespace, settings: Settings) -> dic
     offered = {
         member: by_node[settings.node] for member, by_node in json.load(sys.stdin).items() if settings.node in by_node
     }
-    return {"changes": node_key.bind(settings, offered)}
+    changes, warnings = node_key.bind(settings, offered)
+    return {"changes": changes, "warnings": warnings}
 
 
 def run(options: argparse.Namespace) -> int:

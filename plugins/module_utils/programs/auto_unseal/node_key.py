@@ -68,7 +68,7 @@ def read(path: Path) -> NodeKey | None:
     return key
 
 
-def bind(settings: Settings, advertisements: Mapping[str, Mapping[str, Any]]) -> list[str]:
+def bind(settings: Settings, advertisements: Mapping[str, Mapping[str, Any]]) -> tuple[list[str], list[str]]:
     """Encrypt a copy of the node's key for each member's tang server that has none. If no copy is usable, create a new key.
 
     Args:
@@ -76,7 +76,7 @@ def bind(settings: Settings, advertisements: Mapping[str, Mapping[str, Any]]) ->
         advertisements: member → result of `tang.advertisement`. Members that are down are omitted; their copies are kept.
 
     Returns:
-        What was changed.
+        What was changed, and warnings.
 
     Raises:
         UnsealError: a tang server does not decrypt its copy. Nothing was changed.
@@ -92,10 +92,18 @@ def bind(settings: Settings, advertisements: Mapping[str, Mapping[str, Any]]) ->
         changes = [f"removed the copy for {member}" for member in (old.copies if old else ()) if member not in kept]
         if not missing and not kept:
             file(settings).unlink(missing_ok=True)
-            return changes
+            return changes, []
+        warnings = []
         if old and kept:
             key = replace(old, copies=kept)
-            secret = _decrypt_key(settings, key, kept, work_dir) if missing else b""
+            try:
+                secret = _decrypt_key(settings, key, kept, work_dir) if missing else b""
+            except UnsealError:
+                if kept.keys() & advertisements.keys():
+                    raise
+                # A new key would hold no shares, so keep this one until the absent members are back.
+                warnings.append(_absent_helpers_warning(settings.node, kept, missing))
+                secret, missing = b"", []
         else:
             key, secret = _create(settings.node, work_dir)
             changes.append(f"created the key {key.fingerprint}")
@@ -107,7 +115,16 @@ def bind(settings: Settings, advertisements: Mapping[str, Mapping[str, Any]]) ->
             changes.append(f"encrypted the key for {member}")
         if changes:
             files.write(file(settings), json.dumps({"format": FORMAT, **asdict(key)}, indent=1) + "\n")
-        return changes
+        return changes, warnings
+
+
+def _absent_helpers_warning(node: str, helpers: Iterable[str], missing: Iterable[str]) -> str:
+    absent = " or ".join(helpers)
+    return (
+        f"{node} cannot unseal itself, because only {absent} can decrypt its key, and was not reached. The tang keys of "
+        f"{', '.join(missing)} are new, for example after revoke_node_key. Run egi.secrets.site when {absent} is back. "
+        f"Until then, operators must unseal {node} after a restart."
+    )
 
 
 @contextmanager

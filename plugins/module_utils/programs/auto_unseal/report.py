@@ -73,8 +73,9 @@ def problems(settings: Settings) -> list[str]:
         return [*messages, f"{node} does not unseal itself. {error}"]
     messages += [f"{node} may no longer be a member: {objection}" for objection in survey.objections]
     messages += [f"{node} does not unseal itself. {survey.wrong_clock}"] if survey.wrong_clock else []
+    when = f" when {' or '.join(survey.silent)} is back" if survey.silent and not survey.helpers else ""
     messages += [
-        f"The tang server of {member} cannot decrypt the key of {node}. Run egi.secrets.site."
+        f"The tang server of {member} cannot decrypt the key of {node}. Run egi.secrets.site{when}."
         for member in survey.without_key
     ]
     return messages + [
