@@ -5,6 +5,7 @@ No message contains a share, a token or decrypted text.
 
 from __future__ import annotations
 
+import re
 import sys
 from pathlib import Path
 
@@ -17,8 +18,14 @@ _MAX_PATH_SHOWN = 300  # characters; the folder of a user alone has about 90
 
 
 def shortened(path: str) -> str:
-    """Return a path for a message. A very long one is cut, and followed by its length."""
-    return path if len(path) <= _MAX_PATH_SHOWN else f"{path[: _MAX_PATH_SHOWN // 2]}... ({len(path)} characters)"
+    """Return a path or a name that a user chose, in a form that cannot add lines to a message or a table.
+
+    A very long one is cut, and followed by its length. Control characters become `?`. Many spaces in a row are replaced
+    by their number, because they would move the rest to the next line of a terminal.
+    """
+    text = path if len(path) <= _MAX_PATH_SHOWN else f"{path[: _MAX_PATH_SHOWN // 2]}... ({len(path)} characters)"
+    printable = "".join(char if char.isprintable() else "?" for char in text)
+    return re.sub(" {4,}", lambda spaces: f"<{len(spaces[0])} spaces>", printable)
 
 
 def install_advice() -> str:

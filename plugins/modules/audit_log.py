@@ -6,7 +6,6 @@
 from __future__ import annotations
 
 import dataclasses
-import sys
 import zlib
 from datetime import UTC, datetime
 from pathlib import Path
@@ -109,7 +108,6 @@ ARGUMENTS: dict[str, dict[str, object]] = {
 def main() -> None:
     module = AnsibleModule(argument_spec=ARGUMENTS, supports_check_mode=True)
     options = module.params
-    sys.setrecursionlimit(12_000)  # users' secrets can be nested 10,000 deep
     uses: list[audit_log.TokenUse] = []
     requests: list[audit_log.Request] = []
     damaged: list[str] = []

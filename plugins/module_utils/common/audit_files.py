@@ -17,6 +17,8 @@ Json = Mapping[str, Any]
 
 DAMAGE = (EOFError, gzip.BadGzipFile, zlib.error)  # raised by a damaged gzip file. Earlier data is still readable
 _MAX_TRACKED_FILES = 50
+_MAX_DEPTH = 50
+_STRING_OR_BRACKET = re.compile(rb'"(?:[^"\\]|\\.)*"?|[\[\]{}]')
 
 
 def since(current: Path, start: float) -> list[Path]:
@@ -40,6 +42,35 @@ def opened(path: Path) -> BufferedIOBase:
     if not path.stat().st_size:  # gzip.open would accept an empty file without an error
         raise EOFError
     return gzip.open(path)
+
+
+def parse(line: bytes) -> dict[str, Any]:
+    """Return the entry in a line. The server accepts bodies that are nested too deeply for Python, and those are cut off.
+
+    Raises:
+        ValueError: the line is not JSON.
+    """
+    try:
+        entry: dict[str, Any] = json.loads(line)
+    except RecursionError:
+        entry = json.loads(b"null".join(_shallow_parts(line)))
+    return entry
+
+
+def _shallow_parts(line: bytes) -> Iterator[bytes]:
+    """Yield the parts of a line before, between and after the lists and objects at `_MAX_DEPTH`."""
+    depth = start = 0
+    for token in _STRING_OR_BRACKET.finditer(line):
+        if token[0] in b"[{":
+            depth += 1
+            if depth == _MAX_DEPTH:
+                yield line[start : token.start()]
+        elif token[0] in b"]}":
+            if depth == _MAX_DEPTH:
+                start = token.end()
+            depth -= 1
+    if depth < _MAX_DEPTH:  # otherwise the line is truncated
+        yield line[start:]
 
 
 def new_entries(
@@ -88,7 +119,7 @@ def _entries(
 def _parse_entry(line: bytes) -> Json:
     """Return an entry; empty if a crash has truncated it, or a damaged gzip has changed its fields."""
     with suppress(ValueError, KeyError, TypeError):
-        entry: Json = json.loads(line)
+        entry = parse(line)
         if entry["time"] and entry["request"]["operation"]:
             return entry
     return {}

@@ -3,7 +3,7 @@
 One day's log can reach 1 GB, mostly from the failover checkers' test writes. So lines are searched as bytes, and only
 matches are parsed.
 
-Format: https://openbao.org/docs/audit/. The log has only HMACs of values and tokens, and this module never returns them.
+Format: https://openbao.org/docs/audit/. This module never returns a value, a token or their HMACs.
 OpenBao begins an entry with its time. HashiCorp Vault 2 sorts the keys, so the time is near the end.
 """
 
@@ -40,6 +40,7 @@ _TIME_AT_START_RE, _TIME_AT_END_RE = re.compile(b"{" + _TIME), re.compile(_TIME 
 _TAIL_BYTES = 80  # bytes at the end of a line that are searched for `_TIME_AT_END_RE`
 _READ_OPERATIONS = ("read", "list", "scan", "help", "login")  # prefixes of the operations that change nothing
 _LOGIN_PATH_SUFFIXES = ("/login", "/oidc/callback")
+_NAMED_LOGIN = re.compile("auth/.+/(roles?|users|groups|certs)/login$")  # an object with that name, not a login
 # Polled during a device login. The log does not show whether a poll without a token is pending or was refused.
 _POLL = "/oidc/poll"
 _UNWRAP_PATHS = ("sys/wrapping/unwrap", "sys/wrapping/rewrap")
@@ -184,7 +185,7 @@ def _timestamp_and_entry(line: bytes) -> tuple[bytes, bytes]:
     if found and line.startswith(b'{"') and line.endswith(b"}\n") and b'"request":{' in line:
         return found[1], line
     try:  # slow, but works with any order of keys and any time zone
-        entry = json.loads(line)
+        entry = audit_files.parse(line)
         time = datetime.fromisoformat(entry["time"])
         if entry["type"] not in ("request", "response") or "operation" not in entry["request"] or not time.tzinfo:
             return b"", b""
@@ -280,7 +281,7 @@ def _final_entries(log: Iterable[bytes], matches: Callable[[bytes], bool]) -> It
         if not matches(line) or not (b'"type":"response"' in line or b'"error":"' in line):
             continue
         try:
-            entry = json.loads(line)
+            entry = audit_files.parse(line)
         except ValueError:  # a crash cut an entry, and the next one is in the same line
             continue
         identifier = entry["request"].get("id")
@@ -310,7 +311,7 @@ def _request(entry: Json) -> Request:
     path, operation = str(request.get("path", "")), str(request.get("operation", ""))
     error = str(entry.get("error") or "")
     outcome = "ok" if not error else "refused" if "permission denied" in error else "failed"
-    if path.startswith("auth/") and path.endswith((*_LOGIN_PATH_SUFFIXES, _POLL)):
+    if path.startswith("auth/") and path.endswith((*_LOGIN_PATH_SUFFIXES, _POLL)) and not _NAMED_LOGIN.match(path):
         operation = "login"
         role = (auth.get("metadata") or {}).get("role")
         if not response.get("auth"):  # a refused login has no error in the log

@@ -9,6 +9,7 @@ from datetime import UTC, datetime, timedelta
 from typing import Any, TypeVar
 
 from .. import values
+from ..errors import shortened
 from ..node.audit_log import OTHERS, Request, TokenUse
 
 LIMIT = 200  # default number of lines per page
@@ -135,7 +136,7 @@ def screen(
                 request.operation,
                 request.address or "the node",
                 request.outcome,
-                request.path,
+                shortened(request.path),
             )
             for request in requests[page]
         ]
@@ -187,7 +188,7 @@ def _totals(results: Iterable[Mapping[str, Any]], names: Mapping[str, str]) -> d
         for field, pairs in result.get("totals", {}).items():
             for value, count in pairs:
                 empty = "the node" if field == "address" else "-"
-                totals["result" if field == "outcome" else field][names.get(value, value) or empty] += count
+                totals["result" if field == "outcome" else field][shortened(names.get(value, value)) or empty] += count
     return totals
 
 
@@ -246,7 +247,7 @@ def _align_columns(table: Sequence[Sequence[str]]) -> Iterator[str]:
 
 
 def _shorten_for_display(text: str) -> str:
-    """Abbreviate the users' subjects in a text, and mask control characters, which a client may have sent in a path."""
+    """Abbreviate the users' subjects in a text, and mask control characters."""
     return _SUBJECT.sub(r"\1…", "".join(char if char.isprintable() else "?" for char in text))
 
 
@@ -272,7 +273,9 @@ def _token_rows(uses: Sequence[TokenUse], until: str, names: Mapping[str, str]) 
             path = next((use.path for use in history if use.path), "")
             opened, refused = (_addresses(history, what) for what in ("opened", "refused"))
             created = _format_time(first.time) if first.what == "created" else "earlier"
-            rows.append((created, names.get(first.person, first.person), first.kind, problem, opened, refused, path))
+            rows.append(
+                (created, names.get(first.person, first.person), first.kind, problem, opened, refused, shortened(path))
+            )
     return rows
 
 

@@ -9,7 +9,7 @@ from dataclasses import dataclass
 
 from ..client.erasure import erase
 from ..client.server import Server
-from ..errors import UserError
+from ..errors import UserError, shortened
 from ..values import size_text
 from .tokens import folders_of
 
@@ -50,7 +50,10 @@ def table(folders: list[Usage], shown: int) -> list[str]:
     return [
         f"Each node stores {size_text(total)}. Folders of users: {users}, of VOs: {vos}. The largest:",
         f"{'SIZE':>9}  {'SHARE':>5}  {'RECORDS':>8}  FOLDER",
-        *(f"{size_text(one.size):>9}  {one.size / total:>5.0%}  {one.records:>8}  {one.folder}" for one in folders[:shown]),
+        *(
+            f"{size_text(one.size):>9}  {one.size / total:>5.0%}  {one.records:>8}  {shortened(one.folder)}"
+            for one in folders[:shown]
+        ),
     ]
 
 

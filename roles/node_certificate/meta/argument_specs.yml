@@ -18,6 +18,7 @@ argument_specs:
       node_certificate_acme_eab_key:
         type: str
         default: ""
+        no_log: true
         description: HMAC key for external account binding, in base64url. Encrypt it with C(ansible-vault).
       node_certificate_acme_ca_file:
         type: str

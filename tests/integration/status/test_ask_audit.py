@@ -9,6 +9,7 @@ import shutil
 import subprocess
 import sys
 import time
+from collections.abc import Callable
 from datetime import date
 from functools import cache
 from pathlib import Path
@@ -38,11 +39,11 @@ def log_dir(request: pytest.FixtureRequest, tmp_path_factory: pytest.TempPathFac
     """The directory of an audit log with the requests of two users, a policy change, lockers and wrapped responses."""
     if request.param == "vault":
         need("vault")
-    return logged(request.param, tmp_path_factory.getbasetemp() / f"audit-{request.param}")
+    return logged(request.param, tmp_path_factory.getbasetemp() / f"audit-{request.param}", use)
 
 
 @cache  # test_monitoring.py reads the same logs
-def logged(product: str, directory: Path) -> Path:
+def logged(product: str, directory: Path, send_requests: Callable[[Configured], None]) -> Path:
     directory.mkdir()
     authority = Authority(directory)
     cluster = Cluster(directory, ["one"], authority)
@@ -60,7 +61,7 @@ def logged(product: str, directory: Path) -> Path:
         if product == "vault":
             service.client().write("sys/audit/file", {"type": "file", "options": {"file_path": log}})
         service.run().succeeded()
-        use(service)
+        send_requests(service)
     finally:
         cluster.stop()
     return server.directory

@@ -10,7 +10,7 @@ from contextlib import suppress
 from pathlib import Path
 from typing import Any
 
-from ...common import files
+from ...common import audit_files, files
 
 LOCKERS, LOGINS = "lockers", "logins"
 SUBJECT = "old_subject"
@@ -63,7 +63,7 @@ def follow(lines: Iterable[str], file: Path, moved: float) -> None:
     counted_until = max([moved, *(login["last"] for login in last_uses.get(LOGINS, {}).values())])
     for line in lines:
         with suppress(ValueError, KeyError, AttributeError):  # skip a line that a full disk has truncated
-            entry = json.loads(line)
+            entry = audit_files.parse(line.encode(errors="replace"))
             time = _timestamp(entry["time"])
             new = {name: time for name in used(entry, moved) if time >= max(moved, last_uses.get(name, 0) + _WRITE_INTERVAL)}
             if (time > counted_until and _count_login(entry, time, last_uses.setdefault(LOGINS, {}))) or new:

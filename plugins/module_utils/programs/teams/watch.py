@@ -15,6 +15,7 @@ from pathlib import Path
 from typing import Any
 
 from ...common import files, metrics
+from ...errors import shortened
 from . import audit, root_password
 from .api import Api, TeamError
 
@@ -62,7 +63,8 @@ def run(connect: Callable[[], Api], settings: Mapping[str, Any], state: Path, *,
         dangers = [
             (
                 PERMISSIONS_CHANGED,
-                f"{message}, first at {finding['time'][:19]} UTC in {finding['path']}. Make sure that the team has agreed.",
+                f"{message}, first at {finding['time'][:19]} UTC in {shortened(finding['path'])}. "
+                "Make sure that the team has agreed.",
             )
             for message, finding in report["dangers"].items()
         ]
@@ -148,10 +150,17 @@ def problem(path: str, metadata: Mapping[str, Any], now: datetime, remind_days: 
         return (ROOT, f"{message}. See `journalctl -u team-host` there.") if late or locked else None
     if owner and due:
         soon = (due - today).days <= remind_days
-        return (DUE, f"{owner} must rotate teams/{path} by {due}, and then set its next date.") if soon else None
+        return (
+            (DUE, f"{shortened(owner)} must rotate teams/{shortened(path)} by {due}, and then set its next date.")
+            if soon
+            else None
+        )
     if folder == "tls" and not custom:
         return None
-    return DUE, f"teams/{path} needs an owner and a date like 2027-06-30, in its metadata `owner` and `rotate_by`."
+    return (
+        DUE,
+        f"teams/{shortened(path)} needs an owner and a date like 2027-06-30, in its metadata `owner` and `rotate_by`.",
+    )
 
 
 def _date(text: str) -> date | None:
