@@ -2,10 +2,12 @@
 
 from __future__ import annotations
 
+from pathlib import Path
 from typing import Any
 
 from ansible_collections.egi.secrets.plugins.module_utils.errors import BundleNotWrittenError
-from ansible_collections.egi.secrets.plugins.module_utils.keys import initialise, node_holders, root_token
+from ansible_collections.egi.secrets.plugins.module_utils.keys import initialise, node_holders, retired_keys, root_token
+from ansible_collections.egi.secrets.plugins.module_utils.node import retired_bundles
 from ansible_collections.egi.secrets.plugins.plugin_utils import arguments
 from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Operation
 
@@ -35,9 +37,11 @@ class ActionModule(Operation):
             )
         except BundleNotWrittenError as error:
             return {"failed": True, "msg": str(error), "bundle": error.content}
-        for warning in outcome.warnings if options["in_rekey"] else [*outcome.differences, *outcome.warnings]:
-            self.warn(warning)
         bundle = outcome.bundle
+        retired = retired_keys.warnings(bundle, plan.operators, self._archived_keys(options)) if bundle else []
+        differences = [] if options["in_rekey"] or retired else outcome.differences  # they advise a rekey
+        for warning in (*retired, *differences, *outcome.warnings):
+            self.warn(warning)
         return {
             "changed": outcome.changed,
             "bundle": bundle.render() if bundle else "",
@@ -48,3 +52,10 @@ class ActionModule(Operation):
             "messages": outcome.messages,
             "diff": arguments.diff(outcome.before, outcome.after, options["bundle_file"]),
         }
+
+    def _archived_keys(self, options: dict[str, Any]) -> dict[str, list[str]]:
+        """Return the PGP keys of the retired bundles. A controller that is newer than a rekey lacks its retired bundle."""
+        found = retired_bundles.fingerprints(Path(options["bundle_file"]).expanduser())
+        for host in self.variables["ansible_play_hosts"]:
+            found |= self.variables["hostvars"][host].get("vault_cluster_member", {}).get("retired_keys", {})
+        return found

@@ -9,7 +9,7 @@ from pathlib import Path
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ansible_collections.egi.secrets.plugins.module_utils.node import member_state, takeover_record, version
+from ansible_collections.egi.secrets.plugins.module_utils.node import member_state, retired_bundles, takeover_record, version
 
 DOCUMENTATION = r"""
 ---
@@ -55,6 +55,11 @@ missed_rotation:
   elements: str
   returned: always
   version_added: 1.5.0
+retired_keys:
+  description: The id of each retired unseal bundle on the node, with the fingerprints of the PGP keys that held its shares.
+  type: dict
+  returned: always
+  version_added: 1.6.0
 root:
   description: The record of generate_root, the attempt in progress, and the node's time.
   type: dict
@@ -92,6 +97,7 @@ def main() -> None:
         changed=False,
         server=state.server,
         bundle=bundle,
+        retired_keys=retired_bundles.fingerprints(Path(options["bundle"])),
         settled=state.settled,
         missed_rotation=sorted(takeover_record.local_copy().missed),
         waited=round(state.waited, 2),
