@@ -124,7 +124,7 @@ class ActionModule(Operation):
             notes = [*outcome["kept"], *outcome["notes"], *(f"New audit device: {each}" for each in audited.enabled)]
             notes += [f"Secrets that were not compared: {', '.join(sorted({key for _, key in unknown}))}"] if unknown else []
             notes += [f"The permissions of {each} are accepted, and not shown." for each in options["accepted_grants"]]
-            outcome["markdown"] = review.markdown(declaration, result.plan, outside["grants"], notes)
+            outcome["markdown"] = review.markdown(declaration, result.plan, outside["grants"], notes, options["people"])
         return outcome
 
     def _record_and_check_mounts(

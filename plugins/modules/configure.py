@@ -68,6 +68,11 @@ options:
     description: Return RV(markdown), and read no entities. A secret setting that is null is kept as it is on the server.
     type: bool
     default: false
+  people:
+    description: Maps the subject of each operator to their name, for RV(markdown).
+    type: dict
+    default: {}
+    version_added: 1.6.0
   accepted_grants:
     description: IDs of objects that O(find_grants) should not report.
     type: list

@@ -12,7 +12,7 @@ from functools import cache
 from itertools import product
 from typing import Any
 
-from ..client.login import CLIENT_CLAIMS
+from ..client.login import CLIENT_CLAIMS, OPERATORS_AUTH
 from ..errors import DeclarationError
 from . import compare, policies
 from .objects import DeclaredObject, Ident
@@ -24,6 +24,7 @@ Texts = set[tuple[str, str]]  # name and text of policies
 
 EVERY_TOKEN = "every token and locker"  # noqa: S105
 _CHECK_IN_AUTH_PATHS = ("jwt", "oidc", "vo")  # a subject is the same user at each of these auth methods
+_OPERATORS_ROLES = ("operator", "configurator")  # each has a policy of the same name
 _USERS_ROLE = Ident("role", "jwt/personal")
 _SUBJECT_TEMPLATE_RE = re.compile(r"\{\{identity\.entity\.aliases\.[^}]*\.name\}\}")
 # Matches the policy template that restricts a path to one service account's group. See programs.py.
@@ -45,6 +46,36 @@ class Change:
     capabilities: tuple[str, ...]
     paths: list[str]
     policies: list[str]
+
+
+@dataclass(frozen=True)
+class OperatorChange:
+    """A user who becomes an operator, or is no longer one. `claim` is the claim that contains their subject."""
+
+    claim: str
+    subject: str
+    gains: bool
+
+    def explains(self, change: Change) -> bool:
+        """Return whether a change of access only lists the permissions of this operator."""
+        same = (change.who, change.gains) == (f"{self.claim} = {self.subject}", self.gains)
+        return same and set(change.policies) <= set(_OPERATORS_ROLES)
+
+
+def operator_changes(declared: Iterable[DeclaredObject], plan: Plan) -> list[OperatorChange]:
+    """Return who becomes an operator, and then who is no longer one."""
+    old, new = map(_operators, _objects_before_and_after(declared, plan))
+    return [OperatorChange(*each, gains=each in new) for each in (*sorted(new - old), *sorted(old - new))]
+
+
+def _operators(objects: Objects) -> set[tuple[str, str]]:
+    """Return the claim and the subject of each user whom one of the operators' roles names."""
+    roles = [objects.get(Ident("role", f"{OPERATORS_AUTH}/{name}"), {}) for name in _OPERATORS_ROLES]
+    return {
+        (role["user_claim"], subject)
+        for role in roles
+        for subject in listed((role.get("bound_claims") or {}).get(role.get("user_claim")))
+    }
 
 
 def changes(declared: Iterable[DeclaredObject], plan: Plan) -> list[Change]:

@@ -23,7 +23,9 @@ _KINDS_WITH_DATA = ("mount", "auth")
 _MAX_LISTED = 8  # maximum number of objects that are listed for one change
 
 
-def markdown(declaration: Declaration, plan: Plan, problems: Sequence[str], notes: Sequence[str]) -> str:
+def markdown(
+    declaration: Declaration, plan: Plan, problems: Sequence[str], notes: Sequence[str], people: Mapping[str, str]
+) -> str:
     """Return the plan as Markdown, shortened to fit into a GitHub comment.
 
     Args:
@@ -31,13 +33,18 @@ def markdown(declaration: Declaration, plan: Plan, problems: Sequence[str], note
         plan: the changes.
         problems: differences that the plan does not correct.
         notes: further messages.
+        people: subject → name of each operator in the inventory.
     """
     lost = sorted(str(ident) for ident in plan.removed if ident.kind in _KINDS_WITH_DATA)
+    objects = declaration.all_objects({})
+    operators = access.operator_changes(objects, plan)
+    changes = [change for change in access.changes(objects, plan) if not any(each.explains(change) for each in operators)]
     sections = {
+        "Operators": [_describe_operator(each, people) for each in operators],
         "Deleted permanently, with all content": [
             _code_span(each) for each in [*lost, *(f"vo:{vo}" for vo in plan.removed_vos)]
         ],
-        "Access": [_describe_change(each) for each in access.changes(declaration.all_objects({}), plan)],
+        "Access": [_describe_change(each) for each in changes],
         "Objects": _describe_objects(plan, declaration.of_vos),
         "Permissions outside the inventory": list(map(_code_span, problems)),
         "Notes": list(map(_code_span, notes)),
@@ -50,6 +57,13 @@ def markdown(declaration: Declaration, plan: Plan, problems: Sequence[str], note
         return text
     kept = text.encode()[:LONGEST].rpartition(b"\n")[0].decode()
     return f"**This plan is too long, and its end is missing.** `egi.secrets.operate.show_drift` shows all.\n\n{kept}\n"
+
+
+def _describe_operator(change: access.OperatorChange, people: Mapping[str, str]) -> str:
+    what = "becomes an operator" if change.gains else "is no longer an operator"
+    if name := people.get(change.subject):
+        return f"{_code_span(f'{name} {what}')}, with the subject {_code_span(change.subject)}"
+    return _code_span(f"{change.subject} {what}")  # the service does not store the name of a removed operator
 
 
 def _describe_change(change: access.Change) -> str:

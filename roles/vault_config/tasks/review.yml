@@ -2,6 +2,7 @@
 - name: Plan or apply the changes of auth methods, policies and VOs
   egi.secrets.configure:
     review: true
+    people: "{{ vault_config_operators | items2dict(key_name='subject', value_name='name') }}"
     login_role: "{{ __vault_config_login_role }}"
     declared: "{{ __vault_config_declared }}"
     policy_dir: "{{ vault_config_policy_dir }}"

@@ -89,8 +89,24 @@ def test_plan_shows_an_added_address_and_ignores_reordered_ones(service):
 def test_a_new_operator_and_a_new_client_are_named(service):
     operators = [{"name": "alice", "subject": OPERATOR}, {"name": "eve", "subject": "eve@egi.eu"}]
     changed = declared(service, vault_config_operators=operators, vault_config_portals=[{"name": "a", "client_id": "new"}])
-    assert {line.partition(" gains ")[0] for line in access(service, changed)} == {"sub = eve@egi.eu"}
-    assert "`bound_claims.azp` gets `new`: " in as_job(service, changed).succeeded()["markdown"]
+
+    plan = as_job(service, changed, people={"eve@egi.eu": "eve"}).succeeded()["markdown"]
+
+    assert re.findall("(?m)^- (.*)", plan)[0] == "`eve becomes an operator`, with the subject `eve@egi.eu`"
+    assert "**gains**" not in plan
+    assert "`bound_claims.azp` gets `new`: " in plan
+
+
+def test_other_permissions_of_a_new_operator_are_still_listed(service):
+    operators = [{"name": "alice", "subject": OPERATOR}, {"name": "eve", "subject": "eve@egi.eu"}]
+    changed = declared(service, vault_config_operators=operators)
+    settings = {"role_type": "jwt", "user_claim": "sub", "bound_claims": {"sub": "eve@egi.eu"}}
+    role = {"auth": "jwt", "name": "more", "settings": settings | {"token_policies": [f"vo-{VO}-write"]}}
+
+    (line,) = access(service, changed | {"roles": [*changed["roles"], role]})
+
+    assert line.startswith("sub = eve@egi.eu gains")
+    assert f"secrets/vos/{VO}/*" in line
 
 
 def test_the_plan_shows_that_a_rule_in_the_default_policy_applies_to_every_locker(service, tmp_path):
