@@ -13,6 +13,10 @@
       egi.secrets.check_input:
       run_once: true
 
+    - name: Check that the checkout is up to date, and record its commit
+      egi.secrets.applied_inventory:
+      run_once: true
+
     - name: Continue without hosts that are down
       ansible.builtin.import_role:
         name: reachability

@@ -35,6 +35,10 @@
             tasks_from: lock
           run_once: true
 
+        - name: Check that the checkout is up to date, and record its commit
+          egi.secrets.applied_inventory:
+          run_once: true
+
         - name: Configure auth methods, policies, VOs and quotas
           ansible.builtin.import_role:
             name: vault_config

@@ -16,6 +16,10 @@
       run_once: true
       when: not __site_checked | default(false)  # site.yml has already run this check
 
+    - name: Check that the checkout is up to date, and record its commit
+      egi.secrets.applied_inventory:
+      run_once: true
+
   roles:
     - role: dyndns_server
 

@@ -37,6 +37,10 @@
             tasks_from: lock
           run_once: true
 
+        - name: Check that the checkout is up to date, and record its commit
+          egi.secrets.applied_inventory:
+          run_once: true
+
         - name: Deploy the checkers
           ansible.builtin.import_role:
             name: endpoint_failover

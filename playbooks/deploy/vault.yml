@@ -48,6 +48,10 @@
             tasks_from: lock
           run_once: true
 
+        - name: Check that the checkout is up to date, and record its commit
+          egi.secrets.applied_inventory:
+          run_once: true
+
         - name: Deploy the server on each node
           ansible.builtin.import_role:
             name: vault_server

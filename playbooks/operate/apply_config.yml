@@ -40,6 +40,10 @@
             name: vault_cluster
             tasks_from: lock
 
+        - name: Check that the checkout is up to date, and record its commit
+          egi.secrets.applied_inventory:
+          run_once: true
+
         - name: Take a backup if the run will delete secrets
           ansible.builtin.import_role:
             name: vault_config

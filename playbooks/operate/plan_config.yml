@@ -31,6 +31,13 @@
         tasks_from: review
       check_mode: true
 
+    - name: Warn if the checkout is not up to date
+      egi.secrets.applied_inventory:
+        state: read
+      run_once: true
+      register: __applied_inventory
+      when: __vault_config_login_role == 'operator'  # the CI job may not read the record
+
     - name: Write the plan to a file
       ansible.builtin.copy:
         content: "{{ vault_config_outcome.markdown }}"
@@ -43,7 +50,10 @@
 
     - name: Fail if the service differs from the inventory
       ansible.builtin.fail:
-        msg: The service differs from the inventory. See the plan above, and docs/runbooks/show-drift.md.
+        msg: >-
+          The service differs from the inventory.
+          {{ __applied_inventory.message if __applied_inventory.outdated | default(false)
+             else 'See the plan above, and docs/runbooks/show-drift.md.' }}
       run_once: true
       when:
         - fail_on_drift | default(false) | egi.secrets.boolean

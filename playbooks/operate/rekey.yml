@@ -49,6 +49,10 @@
             name: vault_cluster
             tasks_from: lock
 
+        - name: Check that the checkout is up to date, and record its commit
+          egi.secrets.applied_inventory:
+          run_once: true
+
         - name: Compare the unseal bundles, and check that a node can do the rekey
           ansible.builtin.import_role:
             name: vault_cluster

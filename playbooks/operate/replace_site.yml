@@ -75,6 +75,11 @@
          | selectattr('vault_node_id', 'in', membership_remove) | map(attribute='inventory_hostname') }}
     vault_cluster_hosts: "{{ groups['vault'] + membership_leaving }}"  # a member that leaves may be the active node
   tasks:
+    - name: Check that the checkout is up to date
+      egi.secrets.applied_inventory:
+        state: checked
+      run_once: true
+
     - name: Fail if a host has a server that this collection did not install
       ansible.builtin.include_role:
         name: vault_server
@@ -95,6 +100,10 @@
           ansible.builtin.import_role:
             name: vault_cluster
             tasks_from: lock
+
+        - name: Check that the checkout is up to date, and record its commit
+          egi.secrets.applied_inventory:
+          run_once: true
 
         - name: Plan again under the lock, and stop servers that an earlier run removed
           ansible.builtin.import_role:

@@ -55,6 +55,10 @@
             name: vault_cluster
             tasks_from: lock
 
+        - name: Check that the checkout is up to date, and record its commit
+          egi.secrets.applied_inventory:
+          run_once: true
+
         - name: Decide on the next step
           ansible.builtin.import_role:
             name: tls_rotation

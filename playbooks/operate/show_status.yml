@@ -41,6 +41,12 @@
     - name: Compare the configuration, if there is a login and an active node
       when: vault_cluster_can_ask
       block:
+        - name: Warn if the checkout is not up to date
+          egi.secrets.applied_inventory:
+            state: read
+          run_once: true
+          register: __applied_inventory
+
         - name: Compare the configuration with the inventory
           ansible.builtin.import_role:
             name: vault_config

@@ -35,6 +35,10 @@
             name: vault_cluster
             tasks_from: lock
 
+        - name: Check that the checkout is up to date, and record its commit
+          egi.secrets.applied_inventory:
+          run_once: true
+
         - name: Install the server's release and configuration, and resume an interrupted run
           ansible.builtin.import_role:
             name: rolling_restart

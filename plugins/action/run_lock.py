@@ -7,7 +7,7 @@ from typing import Any
 
 from ansible_collections.egi.secrets.plugins.module_utils.client import session
 from ansible_collections.egi.secrets.plugins.module_utils.client.nodes import active_node
-from ansible_collections.egi.secrets.plugins.module_utils.client.server import FORBIDDEN, NOT_FOUND, Server
+from ansible_collections.egi.secrets.plugins.module_utils.client.server import FORBIDDEN, NOT_FOUND
 from ansible_collections.egi.secrets.plugins.module_utils.cluster import lock, lock_owner
 from ansible_collections.egi.secrets.plugins.module_utils.errors import (
     LockedError,
@@ -58,7 +58,7 @@ class ActionModule(Operation):
                     raise LockedError(refusal)
                 return lock.take(
                     server,
-                    _this_run(options, server),
+                    lock.this_run(server, options["people"]),
                     health.second,
                     lease=options["lease"],
                     kept=options["kept"],
@@ -99,7 +99,7 @@ class ActionModule(Operation):
         try:
             leader, _ = active_node(arguments.connection(options), patience=0.0)
             with session.as_operator(options, leader) as server:
-                return lock.release(server, _this_run(options, server), check_mode=self.check_mode)
+                return lock.release(server, lock.this_run(server, options["people"]), check_mode=self.check_mode)
         except SecretsError as error:
             message = f"The lock could not be released. It expires after {options['lease']} s: {error}"
             return lock.LockResult(messages=(message,))
@@ -116,12 +116,6 @@ def _error_hint(error: SecretsError, options: dict[str, Any]) -> str:
             f"Otherwise run {configure}"
         )
     return f" Run {configure}"
-
-
-def _this_run(options: dict[str, Any], server: Server) -> lock.Run:
-    login = str((server.read("auth/token/lookup-self") or {}).get("display_name") or "somebody")
-    process, playbook = lock_owner.current()
-    return lock.Run(str(options["people"].get(login.removeprefix("jwt-")) or login), playbook, process)
 
 
 def _lease_as_result(lease: lock.Lease | None) -> dict[str, Any] | None:

@@ -35,6 +35,7 @@ _SHARED: dict[str, dict[str, Any]] = {
     "endpoint_names": {"type": "list", "options": {"port": {"type": "int"}}},
     OWN: {"type": "list"},
     "egi_secrets_allow_older": {"type": "bool"},
+    "egi_secrets_require_current_inventory": {"type": "bool"},
     "vault_newest_release_url": {},
 }
 

@@ -120,6 +120,24 @@ def _configuration(result: Mapping[str, Any]) -> dict[str, Any]:
     return {"drift": changes, "foreign": result["foreign"], **details}
 
 
+def _inventory_facts(hosts: list[HostVars]) -> dict[str, Any]:
+    """Convert the result of the module applied_inventory to `ServiceFacts` fields."""
+    result: Mapping[str, Any] = next((host["__applied_inventory"] for host in hosts if "__applied_inventory" in host), {})
+    return {
+        "inventory": result.get("summary") or None,
+        "outdated_checkout": result["message"] if result.get("outdated") else "",
+    }
+
+
+def _inventory_facts(hosts: list[HostVars]) -> dict[str, Any]:
+    """Convert the result of the module applied_inventory to `ServiceFacts` fields."""
+    result: Mapping[str, Any] = next((host["__applied_inventory"] for host in hosts if "__applied_inventory" in host), {})
+    return {
+        "inventory": result.get("summary") or None,
+        "outdated_checkout": result["message"] if result.get("outdated") else "",
+    }
+
+
 def service_status(
     hosts: Iterable[HostVars],
     clocks: Mapping[str, Any] | None = None,
@@ -185,6 +203,7 @@ def service_status(
             if "rc" in result
         },
         **_configuration(_drift_check_result(nodes)),
+        **_inventory_facts(nodes),
         **_clock_facts(nodes, clocks or {}),
     )
     status = status_of(states, bundle.root_token if bundle else None, findings, facts)

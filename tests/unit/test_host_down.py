@@ -18,6 +18,7 @@ STEPS = {"Continues": "report", "Refuses": "require", "Reports": None, "Not affe
 IMPORTS = [f"ansible.builtin.{name}" for name in ("import_playbook", "import_tasks", "include_tasks")]
 # Playbooks validate their input with these modules, which run on the controller.
 INPUT_CHECKS = {
+    "egi.secrets.applied_inventory",
     *(f"ansible.builtin.{name}" for name in ("assert", "fail", "set_fact")),
     *(
         f"egi.secrets.{name}"

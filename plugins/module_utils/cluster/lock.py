@@ -14,17 +14,19 @@ from __future__ import annotations
 
 import hashlib
 import time
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Iterator, Mapping
+from contextlib import contextmanager
 from dataclasses import asdict, dataclass
 from typing import Any, Literal
 
 from ..client.server import Server
 from ..errors import LockedError, RefusedError
-from .lock_owner import Process
+from .lock_owner import Process, current
 
 PATH = "operations/data/lock/run"
 _METADATA_PATH = PATH.replace("/data/", "/metadata/")
 _ATTEMPTS = 5
+_SHORT_LEASE = 60  # seconds
 
 State = Literal["free", "own", "lost", "held", "unreadable", "expired", "ended", "abandoned"]
 
@@ -212,6 +214,33 @@ def release(server: Server, run: Run, *, check_mode: bool = False) -> LockResult
         return LockResult(before=stored.lease, after=None if own else stored.lease)
     _write(server, {}, stored.version)  # a version conflict is harmless: it means that this run has already lost the lock
     return LockResult(before=stored.lease)
+
+
+@contextmanager
+def held(server: Server, run: Run, now: int) -> Iterator[None]:
+    """Hold the lock for a few requests. If the run already holds it, it keeps its lease.
+
+    Raises:
+        LockedError: the lock is not free. The lock of a dead run stays, because it shows that work may be unfinished.
+    """
+    stored = read(server)
+    state = decide(stored, run, now, kept=0, take_over="", ended=lambda _: False)
+    if state == "own":
+        yield
+        return
+    if state != "free" or not _write(server, asdict(Lease(run, now, now + _SHORT_LEASE)), stored.version):
+        raise LockedError("Another run has the lock: see docs/runbooks/two-operators.md.")
+    try:
+        yield
+    finally:
+        release(server, run)
+
+
+def this_run(server: Server, people: Mapping[Any, Any]) -> Run:
+    """Return the current run. `people` maps the subject of each operator to their name."""
+    login = str((server.read("auth/token/lookup-self") or {}).get("display_name") or "somebody")
+    process, playbook = current()
+    return Run(str(people.get(login.removeprefix("jwt-")) or login), playbook, process)
 
 
 def read(server: Server) -> StoredLock:

@@ -24,6 +24,8 @@ from .reports.host import Host, KeyFiles, System, Units
 from .reports.state import NodeState
 
 T = TypeVar("T")
+# With `outdated_checkout`, this replaces the advice to apply the inventory.
+UPDATE_CHECKOUT = "Update your checkout of the inventory, and run the status again."
 _SLOW_SSH = re.compile("banner exchange|privilege escalation")  # timeouts after the host has accepted the connection
 
 
@@ -48,6 +50,8 @@ class ServiceFacts:
         backups: report of `secrets-backup status` for each host that was reached; None if it gives none.
         lock: message about the holder of the lock; empty if it is free; None if it could not be read.
         lock_error: why it could not be read although there is a login.
+        inventory: who applied which commit of the inventory last; None if that was not read.
+        outdated_checkout: a warning if this controller's inventory may lack what was applied last; otherwise empty.
         names: generic names in the inventory that checkers move.
         aliases: alias → its generic name, according to the inventory.
         drift: changes that would make the configuration match the inventory; None if it was not compared.
@@ -69,6 +73,8 @@ class ServiceFacts:
     backups: Mapping[str, object] = field(default_factory=dict)
     lock: str | None = None
     lock_error: str = ""
+    inventory: str | None = None
+    outdated_checkout: str = ""
     names: Sequence[str] = ()
     aliases: Mapping[str, str] = field(default_factory=dict)
     drift: Sequence[Difference] | None = None

@@ -46,6 +46,8 @@ class Status:
         moves: generic name → its last move; see `last_moves`.
         muted: the warnings that are not in `todo` because of a mute.
         names_at: generic name → the different results in `names` of the DNS servers that respond.
+        inventory: who applied which commit of the inventory last; None if that was not read.
+        outdated_checkout: a warning if this controller's inventory may lack what was applied last; otherwise empty.
     """
 
     nodes: list[NodeStatus]
@@ -66,6 +68,8 @@ class Status:
     moves: dict[str, dict[str, Any]] = field(default_factory=dict)
     muted: list[tuple[Finding, mutes.Mute]] = field(default_factory=list)
     names_at: dict[str, list[str]] = field(default_factory=dict)
+    inventory: str | None = None
+    outdated_checkout: str = ""
 
     @property
     def verdict(self) -> str:
@@ -110,6 +114,8 @@ def status_of(
         holds=holds(report),
         bookings=[dict(booking) for booking in report.get("bookings", ())] if report else [],
         lock=facts.lock,
+        inventory=facts.inventory,
+        outdated_checkout=facts.outdated_checkout,
         backup=newest_backup(facts.backups),
         moves=last_moves(facts.checkers),
         todo=[*results.findings, *more],

@@ -50,7 +50,8 @@ def screen(status: Status, operators: Mapping[str, str] | None = None) -> str:
         f"Muted until {_time(mute.until)} ({mute.reason}): {finding} [{finding.check.severity}: {finding.check.name}]"
         for finding, mute in status.muted
     ]
-    return "\n".join([*lines(*_problems(status), *muted, ""), *rows, *facts])
+    verdict, *problems = _problems(status)
+    return "\n".join([*lines(verdict, *_checkout_warning(status), *problems, *muted, ""), *rows, *facts])
 
 
 def _with_operator_names(text: str, operators: Mapping[str, str]) -> str:
@@ -73,6 +74,13 @@ def _problems(status: Status) -> Iterator[str]:
     yield from (f"To do: {finding} [{finding.check.severity}: {finding.check.name}]" for finding in (*critical, *warnings))
 
 
+def _checkout_warning(status: Status) -> Iterator[str]:
+    if status.outdated_checkout:
+        yield status.outdated_checkout
+        if status.todo:
+            yield "Update your checkout before you follow the advice below, because it can be the cause of these problems."
+
+
 def _all_clear_message(status: Status) -> str:
     left_out = f" Not checked: {', '.join(status.not_checked)}." if status.not_checked else ""
     if count := len(status.muted):
@@ -85,6 +93,7 @@ def _all_clear_message(status: Status) -> str:
 
 
 def _fact_lines(status: Status) -> Iterator[str]:
+    yield f"Inventory: {status.inventory or 'the check of the last applied commit was skipped.'}"
     if deployed := {node.deployed_with for node in status.nodes if node.deployed_with is not None}:
         versions = " and ".join(version or "before 1.1.0" for version in sorted(deployed))
         advice = "" if deployed == {VERSION} else " See docs/upgrading.md."

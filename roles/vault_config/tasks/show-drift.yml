@@ -1,4 +1,10 @@
 ---
+- name: Warn if the checkout is not up to date
+  egi.secrets.applied_inventory:
+    state: read
+  run_once: true
+  register: __applied_inventory
+
 - name: Compare the configuration with the inventory
   ansible.builtin.import_tasks: compare.yml
   diff: true

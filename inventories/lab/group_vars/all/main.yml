@@ -7,6 +7,7 @@ vault_config_issuer: "https://checkin.{{ lab_zone }}/auth/realms/egi"
 vault_files_dir: "{{ lab_state_dir }}"
 vault_cluster_bundle_file: "{{ lab_state_dir }}/unseal-bundle.json"
 vault_cache_dir: "{{ lab_cache_dir | dirname }}"
+egi_secrets_require_current_inventory: false  # developers switch branches and rebase while a lab runs
 # By default, the lab needs only package mirrors, and does not ask GitHub.
 vault_server_source: "{{ lookup('ansible.builtin.env', 'LAB_SOURCE') or 'pypi' }}"
 vault_newest_release_url: ""

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from ...node import pages
-from ..facts import Facts, rule
+from ..facts import UPDATE_CHECKOUT, Facts, rule
 from ..model import (
     CONTROLLER,
     SERVICE,
@@ -54,7 +54,8 @@ def findings(facts: Facts) -> Iterator[Finding]:
         yield DRIFT.found(f"{more} more permissions are not in the inventory. Run egi.secrets.operate.show_drift.")
     if drift := facts.drift:
         rest = [f"{len(drift) - _MAX_SHOWN} more"] if drift[_MAX_SHOWN:] else []
+        advice = "egi.secrets.operate.show_drift shows the difference, and egi.secrets.deploy.config corrects it."
         yield DRIFT.found(
             f"The configuration differs from the inventory: {'; '.join([*map(str, drift[:_MAX_SHOWN]), *rest])}. "
-            "egi.secrets.operate.show_drift shows the difference, and egi.secrets.deploy.config corrects it."
+            f"{UPDATE_CHECKOUT if facts.outdated_checkout else advice}"
         )

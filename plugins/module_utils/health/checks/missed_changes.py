@@ -7,7 +7,7 @@ from collections.abc import Iterator, Mapping
 from ...node import pages
 from ...node.backup_dates import is_future
 from ...node.deployed import Recipients, Revision, Revisions
-from ..facts import Facts, rule
+from ..facts import UPDATE_CHECKOUT, Facts, rule
 from ..model import HOST, WARNING, Check, Finding, Note
 
 DEPLOYMENT_GRACE_SECONDS = 120.0  # seconds that a deployment may take from one node to the next
@@ -42,8 +42,11 @@ def recipients(facts: Facts) -> Iterator[Finding | Note]:
             by_reason.setdefault(reasons[node], []).append(node)
     for reason, nodes in by_reason.items():
         hosts = ", ".join(nodes)
-        message = f"The backup recipients on {hosts} are outdated: {reason}. Run egi.secrets.deploy.backup"
-        yield RECIPIENTS.found(f"{message} with the newest inventory.", hosts)
+        if facts.outdated_checkout:
+            problem = f"differ from your inventory: {reason}. {UPDATE_CHECKOUT}"
+        else:
+            problem = f"are outdated: {reason}. Run egi.secrets.deploy.backup with the newest inventory."
+        yield RECIPIENTS.found(f"The backup recipients on {hosts} {problem}", hosts)
 
 
 @rule(HOST_SECRET)

@@ -46,8 +46,10 @@ __vault_config_messages: >-
   {{ (['Not created by this project, and not changed: ' ~ (vault_config_outcome.foreign | join(', '))]
       if vault_config_outcome.foreign else [])
      + vault_config_outcome.kept + vault_config_outcome.notes + vault_config_outcome.not_compared }}
+__vault_config_drift_advice: >-
+  {{ __applied_inventory.message if __applied_inventory.outdated | default(false) else 'To correct these, run egi.secrets.site.' }}
 __vault_config_drift: >-
   {{ vault_config_outcome.plan | map(attribute='action') | zip(vault_config_outcome.plan | map(attribute='id')) | map('join', ' ') | list
      + (['update the ledger of managed objects'] if vault_config_outcome.changed and not vault_config_outcome.plan else [])
-     + (['To correct these, run egi.secrets.site.'] if vault_config_outcome.changed else [])
+     + ([__vault_config_drift_advice] if vault_config_outcome.changed else [])
      + vault_config_outcome.grants + vault_config_outcome.open_blocks + team_secrets_compared.bypasses | default([]) }}
