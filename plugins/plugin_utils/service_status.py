@@ -129,15 +129,6 @@ def _inventory_facts(hosts: list[HostVars]) -> dict[str, Any]:
     }
 
 
-def _inventory_facts(hosts: list[HostVars]) -> dict[str, Any]:
-    """Convert the result of the module applied_inventory to `ServiceFacts` fields."""
-    result: Mapping[str, Any] = next((host["__applied_inventory"] for host in hosts if "__applied_inventory" in host), {})
-    return {
-        "inventory": result.get("summary") or None,
-        "outdated_checkout": result["message"] if result.get("outdated") else "",
-    }
-
-
 def service_status(
     hosts: Iterable[HostVars],
     clocks: Mapping[str, Any] | None = None,
