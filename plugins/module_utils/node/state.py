@@ -117,6 +117,7 @@ def read_state(node: Node, *, with_binary: bool = True) -> Json:
     tls = tls_of(node)
     server = server_of(node.socket) if process else None
     sealed_itself = process is not None and missing_key.has_sealed_itself(unit["invocation"], run)
+    config_dir, data_dir = node.recovery_record.parent if node.recovery_record else None, node.raft_log.parent.parent
     return {
         "time": time.time(),
         "unit": unit,
@@ -143,7 +144,8 @@ def read_state(node: Node, *, with_binary: bool = True) -> Json:
         "damage": damage_of(node, unit, server),
         "raft_key_written": raft_key.written(node.unit, run),
         "recovery": text_of(node.recovery_record) if node.recovery_record else "",
-        "restore": restore_marker.read(node.recovery_record.parent) if node.recovery_record else None,
+        "restore": restore_marker.read(config_dir, data_dir) if config_dir else None,
+        "restored_keys": restore_marker.restored_keys(config_dir, data_dir) if config_dir else None,
         "filesystems": {str(path): filesystem_of(path) for path in node.filesystems},
     }
 

@@ -22,7 +22,7 @@ def planned(tmp_path):
             os.utime(tmp_path / name, (second, second))
         server = {"health": {"sealed": not unsealed_by}, "seal": {"n": unsealed_by}}
         states = {f"n{number}": {"has_raft_data": number < with_data} for number in range(3)}
-        states["n0"] |= {"restore": restore_marker.read(tmp_path), "server": server}
+        states["n0"] |= {"restore": restore_marker.read(tmp_path, tmp_path), "server": server}
         return plan(states, "n0", backup)
 
     return run
