@@ -67,6 +67,7 @@ class BackupReport(TypedDict):
     backups: list[Backup]
     sent: dict[str, Sent]
     members: NotRequired[list[str]]
+    server_missing: NotRequired[bool]
     copy_to: NotRequired[str]
     unreadable: NotRequired[list[str]]
     unreached: NotRequired[dict[str, str]]

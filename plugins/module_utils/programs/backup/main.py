@@ -157,6 +157,7 @@ def status(config: settings.Settings, state: Path) -> dict[str, Any]:
         "copy_to": config.copy_to,
         "backups": [asdict(item) for item in _listed_backups(config)],
         "members": list(config.audit_days),
+        "server_missing": config.host in config.audit_days and not os.access(config.binary, os.X_OK),
         "unreadable": verify.unreadable_state(config, state),
         "sent": {name: asdict(item) for name, item in send.read_sent(state).items()},
         "unreached": send.read_unreached(state),
