@@ -148,8 +148,8 @@ groups:
           check_severity: warning
         annotations:
           summary: '{{ with $labels.instance }}{{ . }}: {{ end }}The newest backup
-            is damaged, or older than 2 times backup_interval and 15 min, or the
-            host cannot read its backups.'
+            is older than 2 times backup_interval and 15 min, a member''s newest
+            backup is damaged, or the host cannot read its backups.'
           runbook: docs/health-checks.md#backupnotstored
       - alert: SecretsBackupNotCopied
         expr: max without (check, severity, scope) (secrets_health_check{job="secrets",

@@ -70,6 +70,7 @@ state:
       (directories in its unit), and admitted (addresses in the file of its firewall).
     - C(cluster_peers) has the remote addresses of the open connections on the cluster port.
     - C(damage) is null, or has C(why) and C(kind). V(damaged) cannot use its data; V(crashed) crashes, or fails to start.
+    - C(write_problem) says why the running server cannot write its data, or is empty.
     - C(server.missing_key) is the term of an encryption key that the server reports as missing, or 0. C(sealed_itself) says
       whether the running process has sealed itself because it was elected without that key.
     - C(raft_index) is the last Raft entry on the disk. C(restore) describes an unfinished restore on this node.

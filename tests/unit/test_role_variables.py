@@ -77,6 +77,10 @@ def test_a_new_configuration_is_validated_by_the_current_and_the_target_release(
         (["2.6.2", "2.7.2"], "2.6.2", None, "2.6.2"),  # after a crash, too
         (["2.6.2", "2.7.2"], "nowhere", "2.6.2", "2.6.2"),
         (["2.7.2"], "nowhere", None, "2.7.2"),
+        ([], "2.7.2", "/root/bao", "2.7.2"),  # the binary was moved
+        ([], "bao", "/root/bao", "2.7.2"),
+        (["2.7.2.old"], "2.7.2", "2.7.2.old", "2.7.2"),
+        ([], "2.6.2", "2.6.2", "2.7.2"),  # it was deleted
     ],
 )
 def test_a_node_keeps_its_current_release_until_its_rolling_restart(

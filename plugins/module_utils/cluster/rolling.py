@@ -66,7 +66,12 @@ def version_problems(product: Product, nodes: Sequence[Node]) -> list[str]:
         if node.running is None or node.running == node.wanted:
             continue
         old, new = numbers(node.running), numbers(node.wanted)
-        if old is None or new is None:
+        if node.running.startswith("/"):
+            problems.append(
+                f"{node.name} runs {node.running}, which is not an installed release and cannot be compared with "
+                "vault_version. If the file was moved, move it back to the directory of its release."
+            )
+        elif old is None or new is None:
             invalid = node.running if old is None else node.wanted
             problems.append(
                 f"{node.name} runs {node.running} and vault_version is '{node.wanted}'. They cannot be compared, because "

@@ -9,9 +9,12 @@ internal/common/meta.go.
 
 from __future__ import annotations
 
+import errno
+import os
 import re
 import struct
 from collections.abc import Callable, Mapping, Sequence
+from contextlib import suppress
 from pathlib import Path
 
 from .pages import DAMAGED_NODE
@@ -20,6 +23,7 @@ DAMAGED, CRASHED = "damaged", "crashed"
 Damage = Mapping[str, str]  # `kind` is DAMAGED or CRASHED. `why` continues the text "The server on <node> "
 
 _TERM, _KEYRING = b"CurrentTerm", b"core/keyring"
+_WRITE_ERRORS = (errno.EROFS, errno.EIO, errno.EPERM)  # a read-only or failed filesystem, or an immutable file
 _BLOCK = 1 << 20
 _META = struct.Struct("=16xI4xI28xQ")  # magic number, size of a page, number of pages
 _BBOLT_MAGIC = 0xED0CDAED
@@ -91,6 +95,35 @@ def data_problem(log: Path) -> str:
         return ""
     lost, kept = (database, log) if has_term else (log, database)
     return f"{lost} is missing or has lost its content, although {kept.name} shows that the node was a member"
+
+
+def write_problem(pid: int, log: Path) -> str:
+    """Return why a running server cannot write its data; empty if no reason is known. It writes nothing.
+
+    It opens the files by the server's descriptors, because their paths are read-only in the health checks' sandbox.
+
+    Args:
+        pid: the server's process.
+        log: `raft/raft.db` in the server's data directory.
+    """
+    for file, descriptor in _descriptors(pid, (log.name, "vault.db")).items():
+        try:
+            os.close(os.open(descriptor, os.O_WRONLY | os.O_NONBLOCK))
+        except OSError as error:
+            if error.errno in _WRITE_ERRORS:
+                return f"{file}: {os.strerror(error.errno).lower()}"
+    return ""
+
+
+def _descriptors(pid: int, names: Sequence[str]) -> dict[Path, Path]:
+    """Return file → its descriptor in /proc, for the open files of a process that have one of these names."""
+    found = {}
+    with suppress(OSError):  # the process has ended
+        for descriptor in Path(f"/proc/{pid}/fd").iterdir():
+            with suppress(FileNotFoundError):  # it was closed
+                if (file := descriptor.readlink()).name in names:
+                    found[file] = descriptor
+    return found
 
 
 def crash_reason(unit: Mapping[str, object], runner: Callable[[Sequence[str]], str]) -> str:

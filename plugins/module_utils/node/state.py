@@ -142,6 +142,7 @@ def read_state(node: Node, *, with_binary: bool = True) -> Json:
         "has_raft_data": damage.has_raft_data(node.raft_log),
         "raft_index": raft_index.last_index(node.raft_log),
         "damage": damage_of(node, unit, server),
+        "write_problem": damage.write_problem(unit["pid"], node.raft_log),
         "raft_key_written": raft_key.written(node.unit, run),
         "recovery": text_of(node.recovery_record) if node.recovery_record else "",
         "restore": restore_marker.read(config_dir, data_dir) if config_dir else None,

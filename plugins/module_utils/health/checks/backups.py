@@ -44,15 +44,15 @@ MISSING = Check("BackupMissing", WARNING, SERVICE, pages.BACKUP,
     promql=f"""time() - max(secrets_backup_verified_timestamp_seconds{_ALL_HOSTS_SELECTOR} < time() + {TOLERANCE:g})
     > {MISSED + 1} * max(secrets_backup_interval_seconds{_ALL_HOSTS_SELECTOR})""")
 NOT_STORED = Check("BackupNotStored", WARNING, HOST, pages.BACKUP,
-    f"The newest backup is damaged, or older than {MISSED} times backup_interval and {GRACE / 60:g} min, or the host cannot "
-    "read its backups.",
+    f"The newest backup is older than {MISSED} times backup_interval and {GRACE / 60:g} min, a member's newest backup is "
+    "damaged, or the host cannot read its backups.",
     "Read `journalctl -u secrets-backup` on this host and on the nodes that send to it. Check its disk space and SSH "
     "port. `egi.secrets.deploy.backup` repairs the owner of the files.", delay="15m",
     promql=f"""{FOUND} or secrets_backup_newest_damaged{_STORE} == 1
     or secrets_backup_unreadable_files{_STORE} > 0 or up{_STORE} unless
     time() - secrets_backup_verified_timestamp_seconds{_STORE}
     < {MISSED} * secrets_backup_interval_seconds{_STORE} + {GRACE:g}""")
-NOT_COPIED = Check("BackupNotCopied", WARNING, HOST, pages.BACKUP, "The backups are not copied to S3 or SFTP.",
+NOT_COPIED = Check("BackupNotCopied", WARNING, HOST, pages.BACKUP_COPIES, "The backups are not copied to S3 or SFTP.",
     "Check the address, credentials and free space of the remote storage. The status shows the last error.",
     delay="15m", promql=f"{FOUND} or secrets_backup_newest_copied{_STORE} == 0")
 FUTURE = Check("BackupFromFuture", WARNING, HOST, pages.CLOCK, "Backups have a date in the future.",
@@ -271,9 +271,8 @@ def _read_problem(report: BackupReport) -> str:
         problem, reason = "The backup job at {} cannot read its state", "; ".join(errors)
     else:
         return ""
-    return (
-        f"{problem}: {_with_full_stop(reason)} {_DEPLOY_ADVICE} If that does not help, see docs/backup.md#unreadable-files."
-    )
+    advice = "Run egi.secrets.deploy.vault." if unknown and report.get("server_missing") else _DEPLOY_ADVICE
+    return f"{problem}: {_with_full_stop(reason)} {advice} If that does not help, see docs/backup.md#unreadable-files."
 
 
 def _copy_problem(report: BackupReport) -> str:

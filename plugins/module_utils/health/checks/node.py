@@ -30,8 +30,9 @@ DISK_FULL = Check("DiskFull", CRITICAL, HOST, pages.FULL_DISK,
     "directory.",
     delay="2m", labels=("mountpoint",), promql=f"node_filesystem_avail_bytes{{{ALL_HOSTS}}}"
     f" / node_filesystem_size_bytes{{{ALL_HOSTS}}} < {MIN_FREE_DISK_PERCENT / 100} or on (instance) {FOUND}")
-DISK_MISSING = node_problem("DiskUnreadable", CRITICAL, pages.INDEX, "A filesystem of the server cannot be read.",
-    "Check that the directory exists, and that its disk is mounted.")
+DISK_MISSING = node_problem("DiskUnreadable", CRITICAL, pages.DAMAGED_NODE,
+    "A filesystem of the server cannot be read, or the server cannot write its data.",
+    "Check that the directory exists, and that its disk is mounted and writable.")
 PORT = node_problem("PortClosed", CRITICAL, pages.UNSEAL, "The server does not listen on one of its ports.",
     "Stop any other process that uses the port, restart the server, and unseal it. For a new port, run `egi.secrets.site` "
     "and then `egi.secrets.operate.upgrade_cluster`.")
@@ -51,7 +52,11 @@ RESTART = Check("RestartPending", WARNING, HOST, pages.RESTART, "The server runs
 def settings(facts: Facts) -> Iterator[Finding]:
     """Yield the settings that are not in effect on a node."""
     for name, state in facts.states.items():
-        if state["restart_pending"]:
+        versions = state["versions"]
+        if state["running"] and "installed" in versions and versions.get("current") not in versions["installed"]:
+            message = f"The server on {name} cannot start again, because its binary or the link `current` is missing."
+            yield DISABLED.found(f"{message} Do not restart it. Run egi.secrets.deploy.vault.", name)
+        elif state["restart_pending"]:
             yield RESTART.found(f"Restart pending on {name}: {'; '.join(state['restart_pending'])}.", name)
         if state["reload_pending"]:
             message = f"Reload pending on {name}: {'; '.join(state['reload_pending'])}. Run egi.secrets.operate.rotate_tls."
@@ -76,9 +81,11 @@ def ports(facts: Facts) -> Iterator[Finding]:
 
 @rule(DISK_FULL, DISK_MISSING)
 def disks(facts: Facts) -> Iterator[Finding]:
-    """Yield the full and unreadable filesystems of each node."""
+    """Yield the full, unreadable and read-only filesystems of each node."""
     for name, state in facts.states.items():
         yield from _filesystem_findings(name, state["filesystems"])
+        if problem := state.get("write_problem"):
+            yield DISK_MISSING.found(f"The server on {name} cannot write to {problem}. Do not stop another node.", name)
 
 
 def _port_findings(name: str, state: NodeState, *, unsealed: bool) -> Iterator[Finding]:

@@ -15,9 +15,11 @@ class Process(TypedDict):
 
 
 class Versions(TypedDict):
-    """The version of the running server."""
+    """The releases of the server. `current` is the one for the next start."""
 
     running: str | None
+    current: NotRequired[str | None]
+    installed: NotRequired[list[str]]
 
 
 class Health(TypedDict):
@@ -144,5 +146,6 @@ class NodeState(TypedDict):
     deployed_with: NotRequired[str | None]
     has_raft_data: NotRequired[bool | None]
     damage: NotRequired[Damage | None]
+    write_problem: NotRequired[str]
     raft_key_written: NotRequired[float | None]
     recovery: NotRequired[str]

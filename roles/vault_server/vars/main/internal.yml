@@ -19,7 +19,10 @@ __vault_server_binary: "{{ __vault_server_version_dir }}/{{ __vault_server_profi
 __vault_server_current: "{{ __vault_server_paths.install_dir }}/current"
 __vault_server_versions: "{{ vault_server_state.versions }}"
 __vault_server_current_if_installed: "{{ [__vault_server_versions.current] | intersect(__vault_server_versions.installed) }}"
-__vault_server_next_release: "{{ __vault_server_current_if_installed[0] | default(__vault_server_versions.running or vault_version) }}"
+__vault_server_available: "{{ __vault_server_versions.installed + [vault_version] }}"  # after install.yml
+__vault_server_kept_releases: >-
+  {{ [__vault_server_versions.current, __vault_server_versions.running] | select('in', __vault_server_available) }}
+__vault_server_next_release: "{{ __vault_server_kept_releases[0] | default(vault_version) }}"
 # Commands that check a new configuration. Until the rolling restart, a crash starts the current release with it.
 __vault_server_validators: >-
   {{ (__vault_server_current_if_installed + [vault_version]) | unique
@@ -48,8 +51,10 @@ __vault_server_previous_files:
     source: "{{ __vault_server_paths.started_dir }}/{{ __vault_server_unit_file | basename }}"
     mode: "0600"
   - {path: "{{ __vault_server_previous_release }}", state: link, target: "{{ vault_server_state.versions.running }}"}
-# For a stopped server, an earlier run made the backup. Without the copies in /run, none can be made.
-__vault_server_can_back_up: "{{ vault_server_state.running and vault_server_state.started_files_known }}"
+# For a stopped server, an earlier run made the backup. Without the copies in /run, or the running release, none can be made.
+__vault_server_can_back_up: >-
+  {{ vault_server_state.running and vault_server_state.started_files_known
+     and __vault_server_versions.running in __vault_server_available }}
 
 # Members of the cluster
 __vault_server_other_members: "{{ groups['vault'] | reject('eq', inventory_hostname) | sort }}"

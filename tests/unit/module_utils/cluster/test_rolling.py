@@ -54,7 +54,7 @@ def test_a_newer_release_of_the_same_major_version_is_an_upgrade(running: str | 
         ("2.10.0", "2.9.9", "which is older"),
         ("1.9.0", "2.0.0", "another major version"),
         ("2.7.2", "latest", "latest is not a version"),
-        ("/opt/mine/bao", "2.7.2", "/opt/mine/bao is not a version"),
+        ("/opt/mine/bao", "2.7.2", "/opt/mine/bao, which is not an installed release"),
     ],
 )
 def test_version_changes_that_upstream_does_not_support_are_refused(running: str, wanted: str, expected: str) -> None:

@@ -212,6 +212,15 @@ def test_new_backups_are_kept_while_the_servers_binary_does_not_run(host, conten
     assert host.results() == dict.fromkeys(names, True)
 
 
+@pytest.mark.parametrize(("members", "playbook"), [("ab", "deploy.vault"), ("b", "deploy.backup")])
+def test_the_advice_for_a_missing_binary_names_the_playbook_that_installs_it(host, members, playbook):
+    host.settings = replace(host.settings, audit_days=dict.fromkeys(members, 60))
+    host.settings.binary.unlink()
+    with mock.patch.object(verify, "_try_restore", side_effect=FileNotFoundError):
+        host.receive(1)
+    assert host.findings() == [Mentions("kept", f"Run egi.secrets.{playbook}.")]
+
+
 @pytest.mark.parametrize("end", ["good backup", "removal"])
 def test_a_good_backup_does_not_hide_the_damaged_one_of_another_member(host, end):
     def reported():
