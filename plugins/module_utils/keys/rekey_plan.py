@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import Literal
 
 from ..products import AUDIT_LOG
@@ -15,6 +15,11 @@ from .shares import Holder, KeySet, Pending
 Action = Literal["nothing", "begin", "give", "verify", "prove", "begin proof", "switch"]
 
 _STILL_VALID_NOTE = "The old shares are still valid."
+_OTHER_INVENTORY = (
+    "The rekey in progress is cancelled, because it was started with other share-holders, PGP keys or another threshold "
+    f"than your inventory has. {_STILL_VALID_NOTE} If you did not intend this, update your inventory (`git pull`), run "
+    "egi.secrets.operate.rekey again, and ask the other operators to repeat their runs."
+)
 
 
 @dataclass(frozen=True)
@@ -48,11 +53,13 @@ class Decision:
         action: what to do.
         why: reason for the operator, if the step is unusual. Otherwise empty.
         cancel: whether the server's attempt must be cancelled first.
+        abandons: whether the rekey that the bundle records is given up, because the inventory differs from it.
     """
 
     action: Action
     why: str = ""
     cancel: bool = False
+    abandons: bool = False
 
 
 def decide(bundle: Bundle, declared: DeclaredKeys, attempt: Attempt | None, numbers: tuple[int, int]) -> Decision:
@@ -70,17 +77,17 @@ def decide(bundle: Bundle, declared: DeclaredKeys, attempt: Attempt | None, numb
     recorded = attempt if attempt is not None and attempt.matches(pending.attempt) else None
     if pending.closing and not (recorded and recorded.verifying):
         return _find_valid_keys(bundle, pending, attempt, numbers)
+    if not declared.match_attempt(pending):
+        decision = _start(bundle, declared, None if recorded else attempt, _OTHER_INVENTORY)
+        return replace(decision, cancel=attempt is not None, abandons=True)
     if recorded is None:
         why = f"The server lost the attempt, because another node became active. A new one is started. {_STILL_VALID_NOTE}"
         return _start(bundle, declared, attempt, why)
-    return _decide_for_recorded_attempt(bundle, pending, recorded, declared)
+    return _decide_for_recorded_attempt(pending, recorded)
 
 
-def _decide_for_recorded_attempt(bundle: Bundle, pending: Pending, attempt: Attempt, declared: DeclaredKeys) -> Decision:
+def _decide_for_recorded_attempt(pending: Pending, attempt: Attempt) -> Decision:
     """Return the next step when the server's rekey attempt is the one that the bundle records."""
-    if not declared.match_attempt(pending):
-        why = f"The inventory changed since the rekey was started, so that rekey is cancelled. {_STILL_VALID_NOTE}"
-        return Decision("begin" if rekey_needed(bundle, declared) else "nothing", why, cancel=True)
     if pending.shares and attempt.verifying:
         return Decision("verify")
     if pending.shares or attempt.verifying:
