@@ -43,7 +43,7 @@ jobs:
         env:
           DRIFT: ${{ github.event_name != 'pull_request' }}
         run: |
-          OIDC_ACCESS_TOKEN=$(curl --fail --silent --show-error --header "Authorization: bearer $ACTIONS_ID_TOKEN_REQUEST_TOKEN" \
+          OIDC_ACCESS_TOKEN=$(echo "Authorization: bearer $ACTIONS_ID_TOKEN_REQUEST_TOKEN" | curl --fail --silent --show-error --header @- \
             "$ACTIONS_ID_TOKEN_REQUEST_URL&audience=egi-secrets-review" | python3 -c 'import json; print(json.load(open(0))["value"])')
           export OIDC_ACCESS_TOKEN
           ansible-playbook -i inventory egi.secrets.operate.plan_config -e as_job=true -e plan_file=plan.md -e fail_on_drift="$DRIFT"

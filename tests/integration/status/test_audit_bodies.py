@@ -4,12 +4,14 @@ from __future__ import annotations
 
 import json
 import re
+import subprocess
 from pathlib import Path
 
 import pytest
 
 from ansible_collections.egi.secrets.plugins.module_utils.client.transport import Transport
 from ansible_collections.egi.secrets.plugins.module_utils.common import audit_files
+from shared.manual import Page
 from tests.awkward_texts import AWKWARD_TEXTS
 from tests.integration.configured import Configured
 from tests.integration.status.test_ask_audit import ADA, FOLDER, logged, search
@@ -89,3 +91,11 @@ def test_a_number_that_is_stored_as_a_string_is_hashed(logs: dict[str, Path]) ->
     """This is the remedy in docs/audit.md."""
     data = json.loads(logs["plain"].read_text().splitlines()[0])["request"]["data"]
     assert data["text"].startswith("hmac-sha256:")
+
+
+def test_the_manuals_command_lists_the_keys_of_logged_numbers(logs: dict[str, Path]) -> None:
+    need("jq")
+    (command,) = (block for block in Page("docs/audit.md").blocks() if block.startswith("zcat --force"))
+    output = subprocess.check_output(["sh", "-c", command.replace("/var/log/openbao", str(logs["plain"].parent))], text=True)
+    expected = [["cubbyhole/job", "pin"], [f"{FOLDER}/web", "pin"]] if "48151623" in logs["plain"].read_text() else []
+    assert list(map(json.loads, output.splitlines())) == expected
