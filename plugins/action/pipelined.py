@@ -19,5 +19,6 @@ class ActionModule(ActionBase):
             {"module": {"type": "str", "required": True}, "options": {"type": "dict", "required": True}}
         )
         pipelining.require(self._connection)
-        result |= self._execute_module(args["module"], dict(args["options"]), task_vars=task_vars)
+        variables = (task_vars or {}) | pipelining.NO_JOURNAL
+        result |= self._execute_module(args["module"], dict(args["options"]), task_vars=variables)
         return result

@@ -239,7 +239,10 @@ def _debug_message(result: Mapping[str, Any]) -> str:
 def _failure_reason(result: Mapping[str, Any]) -> str:
     """Return why a task failed. For a command, that is the end of its output."""
     if "censored" in result:
-        return "The reason is hidden, because the task has secrets. To see both, add -e hide_secrets=false."
+        return (
+            "The result is hidden, because the task handles secrets. If no warning above gives the reason, see "
+            "docs/security.md#a-hidden-task-fails."
+        )
     output = result.get("stderr") or result.get("module_stderr") or (result.get("stdout") if result.get("rc") else "")
     message = _debug_message(result) if result.get("msg") else ""
     lines = [message, *str(output or "").splitlines()[-_MAX_ERROR_LINES:]]

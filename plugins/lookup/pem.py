@@ -55,6 +55,8 @@ class LookupModule(LookupBase):
         read = pem.private_key if self.get_option("key") else pem.certificates
         found = []
         for path in terms:
+            if "-----BEGIN" in str(path):  # the other messages show the path
+                raise AnsibleError(f"{self.get_option('variable')} must be the path of a file, not its content.")
             named = f"{self.get_option('variable')} ({path})"
             file = self.find_file_in_search_path(variables, "files", path, ignore_missing=True)
             if not file:

@@ -11,6 +11,7 @@ short_description: Run a module that has a secret in its options
 description:
   - Turns pipelining on for this task, so that Ansible writes the options to no file. Fails before anything is sent if that
     is not possible.
+  - The module does not log its options in the host's journal. To also hide its result, set C(no_log) for the task.
   - The result, check mode and diff are those of the module.
 options:
   module:

@@ -90,15 +90,19 @@ class Operation(ActionBase):
         self.variables = task_vars or {}
         options = self._options()
         secrets = {options["token"], options["jwt"], *self.secrets(options)} - {""}
+        refused = False
         with contextlib.redirect_stderr(_Progress()), _raising_on_interrupt():
             try:
                 result |= self.operate(options)
             except SecretsError as error:
                 result |= {"failed": True, "msg": str(error)}
+                refused = True
             except Exception as error:  # catch everything, so that secrets in the message and traceback are masked below
                 result |= {"failed": True, "msg": f"{type(error).__name__}: {error}", "exception": traceback.format_exc()}
         secrets |= options["agent"].issued if options["agent"] else set()
         masked: dict[str, Any] = _mask_secrets(_to_builtin_types(result), sorted(secrets, key=len, reverse=True))
+        if refused and self._task.no_log:
+            self.warn(masked["msg"])  # no_log hides the result, but the message of a SecretsError has no secret
         return masked
 
     def hosts(self, names: Iterable[str] | None = None) -> list[Mapping[str, Any]]:
@@ -134,7 +138,8 @@ class Operation(ActionBase):
         """
         if secret and (problem := pipelining.turn_on(self._connection)):
             raise CeremonyError(f"No secret was sent: {problem}")
-        result: dict[str, Any] = self._execute_module(module, dict(options), task_vars=self.variables)
+        variables = self.variables | (pipelining.NO_JOURNAL if secret else {})
+        result: dict[str, Any] = self._execute_module(module, dict(options), task_vars=variables)
         result.pop("exception", None)  # an internal Ansible object; `msg` has the reason
         return result
 

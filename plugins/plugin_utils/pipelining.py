@@ -13,6 +13,9 @@ from ansible.errors import AnsibleActionFail, AnsibleError
 from ansible.plugins.connection import ConnectionBase
 from ansible.utils.display import Display
 
+# With these task variables, a module does not log its arguments on the host, whether or not the task has no_log.
+NO_JOURNAL = {"ansible_no_target_syslog": True}
+
 
 def turn_on(connection: ConnectionBase) -> str:
     """Enable pipelining. Return an empty string if secrets can now be sent safely, or else the reason why not."""

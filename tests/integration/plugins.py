@@ -94,7 +94,7 @@ def _run_operation(name: str, arguments: dict[str, Any], check_mode: bool) -> di
         "vault_product": "openbao",
     }
     task = SimpleNamespace(
-        args=arguments, check_mode=check_mode, diff=True, async_val=0, action=name, delegate_to="delegate"
+        args=arguments, check_mode=check_mode, diff=True, no_log=False, async_val=0, action=name, delegate_to="delegate"
     )
     connection, loader, warnings = SimpleNamespace(_shell=SimpleNamespace(tmpdir="")), DataLoader(), list[str]()
     plugin = importlib.import_module(f"{PLUGINS}.action.{name}")

@@ -20,6 +20,7 @@ from ansible.template import trust_as_template
 from cryptography.hazmat.primitives.asymmetric import rsa
 
 from ansible_collections.egi.secrets.plugins.module_utils.client import server as requests
+from ansible_collections.egi.secrets.plugins.module_utils.client.transport import Transport
 from ansible_collections.egi.secrets.plugins.module_utils.errors import RefusedError
 from shared.matrix import read_matrix
 from tests.integration.checkin import CLIENT, PORTAL, SERVICE_SUBJECT, WITH_ENTITLEMENTS, Checkin, checkin
@@ -209,19 +210,31 @@ def test_access_matrix(service: Service, persona: str) -> None:
     assert not wrong, "\n".join(wrong)
 
 
+def test_nobody_can_rewrap_a_wrapped_response(service: Service) -> None:
+    node = service.server.cluster.servers[0].node
+    session = Transport(node, str(service.server.cluster.ca_file), 30).session
+    headers = {"X-Vault-Token": service.login("ada"), "X-Vault-Wrap-TTL": "1h"}
+    body = {"token": session.get(f"{node.url}/v1/auth/token/lookup-self", headers=headers).json()["wrap_info"]["token"]}
+    for persona in MATRIX.personas:
+        token = "none" if persona == "anonymous" else service.persona(persona)
+        with pytest.raises(RefusedError, match="HTTP 403"):
+            service.server.client(token).write("sys/wrapping/rewrap", body)
+    assert service.server.client().write("sys/wrapping/rewrap", body)["wrap_info"], "root can, so the token is valid"
+
+
 def test_configured_service_has_no_drift(service: Service) -> None:
     operator = {"jwt": service.checkin.token(OPERATOR), "login_role": "operator"}
     shown = service.server.run(service.declared, check_mode=True, **operator).succeeded()
     assert (shown["plan"], shown["foreign"]) == ([], [])
 
 
-def play(service: Service, playbook: str, *options: str) -> subprocess.CompletedProcess[str]:
+def play(service: Service, playbook: str, *options: str, **environment: str) -> subprocess.CompletedProcess[str]:
     ansible = Path(sys.executable).with_name("ansible-playbook")
     login = {"OIDC_ACCESS_TOKEN": service.checkin.token(OPERATOR), "VAULT_TOKEN": ""}
     return subprocess.run(
         [ansible, "-i", "inventories/lab", "-e", json.dumps(service.variables), *options, playbook],
         cwd=REPOSITORY,
-        env={**os.environ, "ANSIBLE_CONFIG": str(REPOSITORY / "ansible.cfg"), **login},
+        env={**os.environ, "ANSIBLE_CONFIG": str(REPOSITORY / "ansible.cfg"), **login, **environment},
         capture_output=True,
         text=True,
         check=False,
@@ -313,6 +326,16 @@ def test_operations_fail_immediately_with_an_expired_access_token(service: Servi
     nodes = [each | {"site_name": "ifca"} for each in cluster.arguments]
     result = run_plugin(operation, nodes=nodes, ca_file=str(cluster.ca_file), jwt=expired, **WAITING[operation])
     assert ("to a new access token" in result.refused(), "Waiting for" in result.output) == (True, False), result.output
+
+
+@pytest.mark.parametrize("callback", ["egi.secrets.brief", "default"])
+def test_a_hidden_task_shows_that_the_access_token_has_expired(service: Service, tmp_path: Path, callback: str) -> None:
+    expired = service.checkin.token(OPERATOR, **FORGED["expired half a minute ago"])
+    task = {"egi.secrets.service_identity": {"service": "backup", "held": {}, "complete": False}, "no_log": True}
+    (tmp_path / "play.yml").write_text(json.dumps([{"hosts": "vault[0]", "gather_facts": False, "tasks": [task]}]))
+    result = play(service, str(tmp_path / "play.yml"), OIDC_ACCESS_TOKEN=expired, ANSIBLE_STDOUT_CALLBACK=callback)
+    output = " ".join((result.stdout + result.stderr).split())
+    assert ("to a new access token" in output, "hide_secrets" in output, expired in output) == (True, False, False), output
 
 
 @pytest.mark.parametrize("role", ["operator", "configurator", "training.egi.eu", "vo.reading.egi.eu.writers"])

@@ -64,6 +64,20 @@ def test_no_secret_is_sent_with_keep_remote_files_or_debug_enabled(tmp_path: Pat
     assert [file for file in (tmp_path / "ansible").rglob("*") if file.is_file() and SECRET in file.read_text()] == []
 
 
+def test_no_secret_goes_to_the_journal_even_if_its_task_is_not_hidden(tmp_path: Path) -> None:
+    (tmp_path / "sitecustomize.py").write_text(
+        "import sys, syslog\n"
+        "sys.modules['systemd'] = None\n"
+        f"syslog.syslog = lambda *entry: print(entry, file=open('{tmp_path}/journal', 'a'), flush=True)\n"
+    )
+    tasks = [task | {"no_log": False, "environment": {"PYTHONPATH": str(tmp_path)}} for task in senders(tmp_path)]
+    output = play(tmp_path, tasks)
+
+    assert (tmp_path / "input").read_text().strip() == SECRET, output
+    journal = (tmp_path / "journal").read_text()
+    assert (f"{tmp_path}/key" in journal, SECRET in journal) == (True, False)
+
+
 def test_output_keeps_line_breaks_and_drops_control_characters(tmp_path: Path) -> None:
     tasks: list[dict[str, Any]] = [
         {"egi.secrets.show": {"msg": 'node  "a"\n  active \x1b[2J'}},

@@ -64,7 +64,7 @@ def test_a_reason_adds_only_indented_lines_to_the_status(text, monkeypatch):
 
 @each_awkward_text
 def test_a_plan_has_the_text_in_one_code_span(text):
-    plan = review.markdown(Declaration([], [], [], "", frozenset(), {}), NO_CHANGES, [text], [])
+    plan = review.markdown(Declaration([], [], [], "", frozenset(), {}), NO_CHANGES, [text], [], {})
     item = re.search(r"inventory\n\n- (`+)(.+)\1\n\Z", plan)
     assert (item[1] in item[2], unprintable(plan)) == (False, set())
 

@@ -5,7 +5,7 @@
     options:
       argv:
         [dig, +time=5, +tries=2, +onesoa, +noall, +answer, -k, /dev/stdin, "@{{ __dns_server_holders | first }}", "{{ dns_zone }}", AXFR]
-      stdin: 'key "transfer" { algorithm hmac-sha512; secret "{{ dns_server_transfer_key }}"; };'
+      stdin: 'key "transfer" { algorithm hmac-sha512; secret "{{ dns_server_transfer_key | trim }}"; };'
   register: __dns_server_transferred
   changed_when: false
   failed_when: false  # the next task fails, with a message that is not hidden

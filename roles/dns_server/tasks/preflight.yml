@@ -12,16 +12,17 @@
     quiet: true
   run_once: true
 
+# The loop has only the names of the keys, because Ansible prints a failed item.
 - name: Validate the TSIG keys
   ansible.builtin.assert:
-    that: item.value is match('^[A-Za-z0-9+/]{43}=$')
+    that: __dns_server_tsig_key is match('^[A-Za-z0-9+/]{43}=$')
     fail_msg: >-
-      The TSIG key {{ item.key }} is not 32 bytes in base64: it has {{ item.value | length }} characters. Create one with
+      The TSIG key {{ item }} is not 32 bytes in base64: it has {{ __dns_server_tsig_key | length }} characters. Create one with
       `head -c 32 /dev/urandom | base64`, and encrypt it with ansible-vault. Nothing was changed.
     quiet: true
-  loop: "{{ (dns_server_update_keys | dict2items) + [{'key': 'transfer', 'value': dns_server_transfer_key}] }}"
-  loop_control: { label: "{{ item.key }}" }
-  no_log: "{{ hide_secrets | egi.secrets.boolean and item.value is match('^[A-Za-z0-9+/]{43}=$') }}"
+  vars:
+    __dns_server_tsig_key: "{{ (dns_server_transfer_key if item == 'transfer' else dns_server_update_keys[item]) | trim }}"
+  loop: "{{ dns_server_update_keys.keys() | list + ['transfer'] }}"
   run_once: true
 
 - name: Validate the generic names
@@ -38,7 +39,7 @@
     that:
       - item.names | default([]) | length == 0
       - endpoint_names | default([]) | selectattr('name', 'search', ('.' ~ item.name) | regex_escape ~ '$') | length == 0
-      - __dns_server_secrets | select('eq', dns_server_update_keys[item.name]) | length == 1
+      - __dns_server_secrets | map('trim') | select('eq', dns_server_update_keys[item.name] | trim) | length == 1
     fail_msg: >-
       {{ item.name }} has for_users. So it must contain no generic name, and its update key must differ from all other keys. Correct
       dns_server_zones or dns_server_update_keys. Nothing was changed.

@@ -30,9 +30,9 @@ __dyndns_server_hosts_without_secret: >-
      | difference(dyndns_server_secrets | dict2items | selectattr('value') | map(attribute='key')) | sort }}
 __dyndns_server_declaration:
   domains: "{{ dyndns_server_domains }}"
-  update_keys: "{{ dyndns_server_update_keys }}"
+  update_keys: "{{ dict(dyndns_server_update_keys.keys() | zip(dyndns_server_update_keys.values() | map('trim'))) }}"
   aliases: "{{ __dyndns_server_aliases }}"
-  secrets: "{{ dyndns_server_secrets }}"
+  secrets: "{{ dict(dyndns_server_secrets.keys() | zip(dyndns_server_secrets.values() | map('trim'))) }}"
   clear_flags: "{{ dyndns_server_clear_flags | egi.secrets.boolean }}"
 __dyndns_server_manage:
   - runuser

@@ -40,7 +40,7 @@ __node_certificate_settings:
   reload: [systemctl, reload, "{{ __node_certificate_profile.unit }}"]
   state: "{{ __node_certificate_state_dir }}"
   acme:
-    directory: "{{ node_certificate_acme_directory }}"
+    directory: "{{ node_certificate_acme_directory | trim }}"
     email: "{{ node_certificate_acme_email }}"
     ca_file: "{{ __node_certificate_config_dir ~ '/acme-ca.crt' if __node_certificate_has_ca else '' }}"
     binding_file: "{{ __node_certificate_config_dir ~ '/binding.ini' if __node_certificate_has_binding else '' }}"

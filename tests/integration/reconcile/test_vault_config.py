@@ -230,6 +230,16 @@ def test_secret_settings_are_compared_and_never_shown(own: Configured) -> None:
     assert not [secret for secret in ("correct horse", "battery staple") if secret in first.output + other.output]
 
 
+def test_a_secret_among_the_settings_is_hidden_with_a_warning(own: Configured) -> None:
+    misplaced = with_secret(own, "correct horse")
+    misplaced["auth"][-1]["settings"] |= misplaced["auth"][-1].pop("secret_settings")
+    planned, applied = own.run(misplaced, check_mode=True, review=True).succeeded(), own.run(misplaced).succeeded()
+    assert '"token_reviewer_jwt": "(hidden)"' in planned["markdown"]
+    assert "correct horse" not in planned.output + applied.output
+    assert "Move it to `secret_settings`" in " ".join(applied["warnings"])
+    assert not own.run(with_secret(own, "correct horse\n")).succeeded()["changed"], "a final line break is ignored"
+
+
 def with_role_settings(service: Configured, role: str, **settings: Any) -> dict[str, Any]:
     declaration = copy.deepcopy(declared(service.provider))
     for declared_role in declaration["roles"]:

@@ -36,7 +36,7 @@ def run(operation, arguments=None, called=None, operate=None, **variables):
         "groups": {"vault": ["one"]},
         "vault_cluster_ca_file": "ca.crt",
     } | variables
-    task = SimpleNamespace(args=arguments or {}, check_mode=False, async_val=0, action=called or operation)
+    task = SimpleNamespace(args=arguments or {}, check_mode=False, no_log=False, async_val=0, action=called or operation)
     connection, loader = SimpleNamespace(_shell=SimpleNamespace(tmpdir="")), DataLoader()
     plugin = importlib.import_module(f"ansible_collections.egi.secrets.plugins.action.{operation}")
     action = plugin.ActionModule(task, connection, None, loader, Templar(loader, variables), None)
