@@ -88,6 +88,15 @@
         name: endpoint_failover
         tasks_from: preflight
 
+    # deploy/vault.yml repeats this under the lock, but by then an old inventory would have changed the DNS servers.
+    - name: Compare the members with the inventory
+      ansible.builtin.include_role:
+        name: vault_server
+        tasks_from: check-members
+      vars:
+        __vault_server_with_checksum: false
+      when: __site_deploys | default(false)
+
 - name: Check the hosts that publish metrics
   hosts: "{{ lookup('egi.secrets.hosts', 'vault', 'backup', 'user_dns') }}"
   strategy: linear

@@ -5,6 +5,7 @@ from __future__ import annotations
 from typing import Any
 
 from ansible_collections.egi.secrets.plugins.module_utils import values
+from ansible_collections.egi.secrets.plugins.module_utils.client.api import Api, in_parallel
 from ansible_collections.egi.secrets.plugins.module_utils.client.nodes import observe_nodes
 from ansible_collections.egi.secrets.plugins.module_utils.errors import CeremonyError
 from ansible_collections.egi.secrets.plugins.module_utils.keys import unseal
@@ -23,7 +24,7 @@ class ActionModule(Operation):
         apis = arguments.connection(options)
         states = self.node_states(options["members"])
         roles = {node.name: node.role for node in observe_nodes(apis)} if any(states.values()) else {}
-        if problems := recoveries.problems(states, roles):
+        if problems := self._recovery_problems(apis, states, roles):
             raise CeremonyError(" ".join([*problems, "No share was sent."]))
         outcome = unseal.run(
             apis,
@@ -50,6 +51,20 @@ class ActionModule(Operation):
             messages = "\n".join([*outcome.failures, *outcome.messages])
             return {**result, "failed": True, "msg": messages, "failures": outcome.failures}
         return result
+
+    def _recovery_problems(self, apis: list[Api], states: dict[str, Any], roles: dict[str, str]) -> list[str]:
+        known = dict(states)
+        for result in self.variables.get("__vault_cluster_excluded_records", {}).get("results", []):
+            name = self.variables["hostvars"][result["item"]]["vault_node_id"]
+            if result.get("rc") == 0 and name in roles and not states[name]:
+                has_data = roles[name] in ("active", "standby", "sealed")
+                known[name] = {"recovery": result["stdout"], "has_raft_data": has_data}
+        # A joining node also reports that it is sealed, but has no data yet.
+        unread = [api for api in apis if roles.get(api.node.name) == "sealed" and not states.get(api.node.name)]
+        for api, joining in zip(unread, in_parallel(unread, Api.is_joining), strict=True):
+            if joining is True:
+                known[api.node.name] = {"has_raft_data": False}
+        return recoveries.problems(known, roles)
 
     def _join_objections(self, options: dict[str, Any], states: dict[str, Any], roles: dict[str, str]) -> dict[str, str]:
         # The task's own variable includes those of its play, which the variables of the hosts lack.

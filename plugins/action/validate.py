@@ -180,7 +180,8 @@ class ActionModule(Operation):
 
     def _ca_problems(self) -> list[str]:
         (host,) = self.hosts([self.variable("inventory_hostname")])
-        down = [each["inventory_hostname"] for each in self.hosts() if self.is_lost(each["inventory_hostname"], each)]
+        nodes, in_run = {each["inventory_hostname"]: each for each in self.hosts()}, self.variable("ansible_play_hosts")
+        down = [name for name, each in nodes.items() if name not in in_run or self.is_lost(name, each)]
         if down and tls_rotation.removes_valid_ca(host):
             return [rotation.ca_change_refusal(down), "No CA file was changed."]
         if host["vault_server_tls_checked"]["certificate"] is None:
@@ -220,8 +221,18 @@ class ActionModule(Operation):
     def _cluster_problems(self) -> list[str]:
         reached = self.hosts(self.variable("ansible_play_hosts"))
         found = [members.Member.from_node_state(host["vault_node_id"], host.get("vault_cluster_member")) for host in reached]
-        expected = sorted(host["vault_node_id"] for host in self.hosts(self.variable("vault_cluster_hosts")))
-        return members.member_problems(found, expected)
+        hosts = self.hosts(self.variable("vault_cluster_hosts"))
+        # These tasks have asked the API of every member, including those without SSH and those that --limit excludes.
+        asked = [self.variables.get(result, {}) for result in ("vault_cluster_preflight", "vault_cluster_unseal")]
+        roles = {node["name"]: node["role"] for result in asked for node in result.get("nodes", [])}
+        unknown = members.unknown_leaders(found, [host["vault_api_address"] for host in hosts])
+        if unknown and "active" not in roles.values():
+            return [
+                f"The active node {', '.join(unknown)} is not in the inventory's group vault. Get the current inventory "
+                "(git pull), and run this playbook again."
+            ]
+        unsealed = [name for name, role in roles.items() if role in ("active", "standby")]
+        return members.member_problems(found, sorted(host["vault_node_id"] for host in hosts), unsealed)
 
 
 def _checker_problems(content: dict[str, Any]) -> list[str]:

@@ -88,7 +88,7 @@ def test_a_host_without_a_server_is_not_the_active_node() -> None:
         for name, state in states.items()
     ]
     assert raft_members(hosts[:2])["unlisted"] == ["https://c:8200"]
-    assert raft_members(hosts)["unlisted"] == [], "e was not reached and may be the active node"
+    assert raft_members(hosts)["unlisted"] == ["https://c:8200"], "e was not reached, but has another address"
 
 
 def member(running: str | None) -> dict[str, object]:

@@ -9,6 +9,7 @@ from __future__ import annotations
 from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any
+from urllib.parse import urlsplit
 
 from .settings import Devices
 from .takeover import Standby
@@ -124,20 +125,22 @@ def voter_problems(autopilot: Autopilot, expected: Sequence[str], reported: Coll
     return problems
 
 
-def member_problems(members: Sequence[Member], expected: Sequence[str]) -> list[str]:
+def member_problems(members: Sequence[Member], expected: Sequence[str], unsealed: Collection[str] = ()) -> list[str]:
     """Check that the nodes are unsealed and form one cluster of exactly the expected members. A minority may be absent.
 
     Args:
         members: reports of the nodes that were reached.
         expected: Raft node ids in the inventory.
+        unsealed: the nodes whose API reports that they are unsealed. They count for the majority even without a report.
 
     Returns:
         Messages; empty if there is no problem.
     """
     problems = []
     absent = sorted(set(expected) - {member.name for member in members})
-    if 2 * len(absent) >= len(expected):
-        problems.append(f"These hosts were not reached, and the others are not a majority: {', '.join(absent)}.")
+    down = [name for name in absent if name not in unsealed]
+    if 2 * len(down) >= len(expected):
+        problems.append(f"These hosts were not reached, and the others are not a majority: {', '.join(down)}.")
     for member in members:
         if not member.responds:
             problems.append(f"The server on {member.name} does not respond on its Unix socket. Check its journal.")
@@ -294,10 +297,27 @@ def unlisted_members(members: Sequence[Member], expected: Mapping[str, str]) -> 
     """
     nodes = {name for member in members if member.active and member.autopilot
              for name, healthy in member.autopilot.nodes.items() if healthy}  # fmt: skip
-    if nodes or not all(member.responds for member in members):
+    if nodes:
         return sorted(nodes - set(expected))
+    if not all(member.responds for member in members):
+        return unknown_leaders(members, expected.values())
     leaders = {member.leader for member in members if member.leader and not any(other.active for other in members)}
     return sorted(leaders - set(expected.values()))
+
+
+def unknown_leaders(members: Sequence[Member], addresses: Collection[str]) -> list[str]:
+    """Return the API addresses that the standbys follow, if none of them belongs to a host of the inventory.
+
+    Ports are not compared, because a node announces its old port until it is restarted.
+
+    Args:
+        members: reports of some nodes.
+        addresses: API addresses of all nodes in the inventory.
+    """
+    leaders = {member.leader for member in members if member.leader}
+    hosts = {urlsplit(address).hostname for address in addresses}
+    is_known = any(member.active for member in members) or any(urlsplit(leader).hostname in hosts for leader in leaders)
+    return [] if is_known else sorted(leaders)
 
 
 def is_settled(member: Member, expected: Sequence[str], absent: Collection[str] = ()) -> bool:

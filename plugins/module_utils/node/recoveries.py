@@ -30,13 +30,18 @@ def left_behind(states: States, roles: Mapping[str, str]) -> list[str]:
     reached = {name: state for name, state in states.items() if state}
     last = newest(state.get("recovery", "") for state in reached.values())
     with_data = [name for name, state in reached.items() if state.get("has_raft_data")]
-    if last:
-        return [name for name in with_data if reached[name].get("recovery", "") != last]
-    # No recovery record was found: its node may be unreachable, or an older release may have done the recovery. Infer it
-    # instead: if a node is active while most nodes of the inventory are sealed, those nodes cannot be in its cluster.
     members = [Member.from_node_state(name, state) for name, state in reached.items()]
     voters = {name for member in members if member.active and member.autopilot for name in member.autopilot.nodes}
-    waiting = [name for name in with_data if roles.get(name) == "sealed" and name not in voters]
+    # Shares are sent through the API, so sealed nodes count even if SSH has not read them.
+    unread = [name for name in states if name not in reached]
+    waiting = [name for name in (*with_data, *unread) if roles.get(name) == "sealed" and name not in voters]
+    if last:
+        old = [name for name in with_data if reached[name].get("recovery", "") != last]
+        waiting = [name for name in waiting if name in unread]
+        if old or voters:
+            return old + (waiting if voters else [])
+    # The record's node may be unreachable, or an older release may have done the recovery. Infer the recovery instead: if a
+    # node is active while most nodes of the inventory are sealed, those nodes cannot be in its cluster.
     return waiting if "active" in roles.values() and 2 * len(waiting) > len(states) else []
 
 

@@ -7,6 +7,10 @@
   changed_when: false  # the rollback copy is temporary
   when: (vault_cluster_member.server.health | default({}, true)).sealed | default(false)
 
+- name: Look for a quorum recovery on the members that --limit excludes
+  ansible.builtin.include_tasks: read-excluded-members.yml
+  when: __vault_cluster_excluded | length > 0 and not __vault_cluster_all_unsealed
+
 - name: Submit the operator's shares to sealed nodes
   egi.secrets.unseal:
     bundle: "{{ vault_cluster_init.bundle }}"

@@ -3,6 +3,7 @@
 __vault_cluster_member_ids: "{{ vault_cluster_hosts | map('extract', hostvars, 'vault_node_id') | sort }}"
 # Members that are down, have failed, or are left out by --limit.
 __vault_cluster_absent: "{{ vault_cluster_hosts | reject('in', ansible_play_hosts) | map('extract', hostvars, 'vault_node_id') }}"
+__vault_cluster_excluded: "{{ vault_cluster_hosts | reject('in', ansible_play_hosts_all) if ansible_limit is defined else [] }}"
 __vault_cluster_profile: "{{ vault_product | egi.secrets.product_profile }}"
 __vault_cluster_node_bundle: "{{ __vault_cluster_profile.paths.config_dir }}/unseal-bundle.json"
 __vault_cluster_root_record: "{{ __vault_cluster_profile.paths.config_dir }}/root-attempt.json"
@@ -35,7 +36,7 @@ __vault_cluster_unreachable: "{{ vault_cluster_preflight.nodes | selectattr('rol
 __vault_cluster_down: "{{ __vault_cluster_unreachable | select('in', __vault_cluster_absent) }}"
 # Waiting does not help if the server on a reachable host does not respond, or if too few hosts are left.
 __vault_cluster_voter_wait: >-
-  {{ 0 if __vault_cluster_unreachable != __vault_cluster_down or 2 * __vault_cluster_absent | length >= vault_cluster_hosts | length
+  {{ 0 if __vault_cluster_unreachable != __vault_cluster_down or 2 * __vault_cluster_down | length >= vault_cluster_hosts | length
      else vault_cluster_voter_timeout | egi.secrets.integer }}
 
 # The lock. lock.yml may have been skipped, or may not have run yet.

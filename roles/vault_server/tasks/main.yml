@@ -3,18 +3,16 @@
   ansible.builtin.include_tasks: preflight.yml
   when: not __site_checked | default(false)  # site.yml has already run this check
 
-- name: Read the state of the node
-  ansible.builtin.import_tasks: read-state.yml
-
-- name: Check that no node has data from before a quorum recovery
-  ansible.builtin.import_tasks: refuse-old-members.yml
-
-- name: Check that all live members are in the inventory
-  ansible.builtin.include_tasks: refuse-unlisted-members.yml
-  when: __vault_server_unlisted_members | length > 0 and not vault_server_members_changing | egi.secrets.boolean
+- name: Read the state of the node, and compare the members with the inventory
+  ansible.builtin.import_tasks: check-members.yml
 
 - name: Check the ports, and the changes of settings
   ansible.builtin.import_tasks: check-settings.yml
+
+# The check of the release needs the other members, and a later run does not repeat it once a release is installed.
+- name: Check that --limit excludes no member if a host is new
+  ansible.builtin.import_tasks: refuse-limit-with-empty-disk.yml
+  when: ansible_limit is defined and vault_server_state.versions.current is none
 
 # A new host starts with vault_version. The others keep their release until egi.secrets.operate.upgrade_cluster restarts them.
 - name: Check that a new host can join with this release

@@ -16,12 +16,5 @@
   any_errors_fatal: true  # the next tasks submit shares to all nodes at once
   when: not vault_server_allow_empty_disk | egi.secrets.boolean
 
-- name: Fail if a node has an empty disk and --limit is used
-  ansible.builtin.assert:
-    that: vault_server_state.has_raft_data is not false or ansible_play_hosts_all | length == groups['vault'] | length
-    fail_msg: >-
-      The disk of {{ vault_node_id }} is empty, and only the active node knows whether it is a member of Raft. Run this playbook again
-      without --limit.
-    quiet: true
-  any_errors_fatal: true
-  when: not vault_server_allow_empty_disk | egi.secrets.boolean
+- name: Check that all members are in the run if a disk is empty
+  ansible.builtin.import_tasks: refuse-limit-with-empty-disk.yml

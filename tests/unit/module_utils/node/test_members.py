@@ -147,6 +147,12 @@ def test_an_active_node_missing_in_the_inventory_is_reported() -> None:
     assert unlisted_members([replace(ACTIVE, autopilot=None), *followers], ADDRESSES) == [], "no autopilot report yet"
 
 
+@pytest.mark.parametrize(("leader", "unlisted"), [("https://new:8200", True), ("https://a:443", False)])
+def test_a_member_that_is_down_does_not_hide_an_unknown_active_node(leader: str, unlisted: bool) -> None:
+    members = [replace(STANDBY, leader=leader), Member.from_node_state("vault-iisas", None)]
+    assert unlisted_members(members, ADDRESSES) == [leader] * unlisted
+
+
 def test_waiting_ends_for_a_node_state_that_will_not_change_by_itself() -> None:
     assert is_settled(replace(STANDBY, sealed=True), EXPECTED)
     assert not is_settled(replace(STANDBY, leader=None), EXPECTED)
