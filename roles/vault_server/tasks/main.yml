@@ -14,13 +14,13 @@
   ansible.builtin.import_tasks: refuse-limit-with-empty-disk.yml
   when: ansible_limit is defined and vault_server_state.versions.current is none
 
-# A new host starts with vault_version. The others keep their release until egi.secrets.operate.upgrade_cluster restarts them.
+# A new host, or one that has lost its release, starts with vault_version. The others keep their release until upgrade_cluster.
 - name: Check that a new host can join with this release
   egi.secrets.validate:
     what: versions
     note: Nothing was changed.
   any_errors_fatal: true
-  when: vault_server_state.versions.current is none
+  when: vault_server_state.versions.current is none or __vault_server_kept_releases | length == 0
 
 - name: Install the release
   ansible.builtin.import_tasks: install.yml
