@@ -262,6 +262,7 @@ rows:
   - { what: take a snapshot, kind: api, path: sys/storage/raft/snapshot, may: { operator: r, backup: r } }
   - { what: restore a snapshot, kind: api, path: sys/storage/raft/snapshot-force, body: {}, may: {} }
   - { what: make the active node step down, kind: api, path: sys/step-down, untried: u, may: { operator: u, checker: u, backup: u } }
+  - { what: requests in progress, kind: api, path: sys/in-flight-req, only: r, may: { operator: r } }
   - { what: seal a node, kind: api, path: sys/seal, may: {} }
   - { what: metrics, kind: api, path: sys/metrics, may: { operator: r, monitoring: r } }
   - { what: rotate the barrier key through `sys/rotate`, kind: api, path: sys/rotate, may: {} }

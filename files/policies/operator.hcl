@@ -30,6 +30,11 @@ path "sys/step-down" {
   capabilities = ["update", "sudo"]
 }
 
+# A step-down must wait for snapshot downloads. This also shows the paths that users are requesting, but no values.
+path "sys/in-flight-req" {
+  capabilities = ["read"]
+}
+
 # Remove a member that is lost, moves or leaves.
 path "sys/storage/raft/remove-peer" {
   capabilities = ["update"]

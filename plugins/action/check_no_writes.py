@@ -28,7 +28,7 @@ class ActionModule(migration_step.MigrationStep):
         else:
             login = migration_step.root_login(options, bundle)
         with login as server:
-            secrets, others = records.compare_all(server, snapshot)
+            secrets, others = records.compare_all(server, snapshot, arguments.connection(options))
         if others.changes:
             self.warn(
                 f"Other secrets engines have changed since the cutover: {others.changes}. PKI and transit also write by "

@@ -11,7 +11,7 @@ from ansible_collections.egi.secrets.plugins.module_utils.migration import (
     rehearsal,
 )
 from ansible_collections.egi.secrets.plugins.module_utils.products import OPENBAO, product_named
-from ansible_collections.egi.secrets.plugins.plugin_utils import migration_step
+from ansible_collections.egi.secrets.plugins.plugin_utils import arguments, migration_step
 
 
 class ActionModule(migration_step.MigrationStep):
@@ -20,7 +20,9 @@ class ActionModule(migration_step.MigrationStep):
     def step(self, options: dict[str, Any]) -> dict[str, Any]:
         """Verify that the restored copy of the old Vault has every secret, and wait until all nodes are voters."""
         with migration_step.root_login(options, migration_step.new_bundle(options["bundle"])) as server:
-            message = records.prove(server, Path(options["snapshot"]), read_all=options["read_all"])
+            message = records.prove(
+                server, Path(options["snapshot"]), arguments.connection(options), read_all=options["read_all"]
+            )
             if options["read_all"] and product_named(options["product"]) == OPENBAO:
                 message = "\n".join([message, *rehearsal.unwritable_secrets(server, Path(options["snapshot"]))])
             new_keys.wait_for_voters(server, len(options["nodes"]))

@@ -21,16 +21,18 @@ class ActionModule(Operation):
         if self.check_mode:
             return {"changed": True}
         kept = bundle.require(options["bundle_file"])
-        leader, _ = active_node(arguments.connection(options))
+        apis = arguments.connection(options)
+        leader, _ = active_node(apis)
+        cluster_id = leader.seal_status().cluster_id
         with snapshot.draft(Path(options["directory"]), options["label"]) as draft:
             with session.as_operator(options, leader) as server:
-                draft.download(server)
+                draft.download(server, apis)
             proof = snapshot.prove(
                 Path(options["binary"]),
                 draft.path,
                 kept,
                 unseal.OperatorShares(kept.keys, options["gnupg_homes"]),
-                leader.seal_status().cluster_id,
+                cluster_id,
             )
             taken = draft.keep(max(options["keep"], 1))
         return {

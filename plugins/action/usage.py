@@ -11,6 +11,7 @@ from ansible_collections.egi.secrets.plugins.module_utils.backup_base import sna
 from ansible_collections.egi.secrets.plugins.module_utils.backup_base.errors import BackupError
 from ansible_collections.egi.secrets.plugins.module_utils.client import session
 from ansible_collections.egi.secrets.plugins.module_utils.client.nodes import active_node
+from ansible_collections.egi.secrets.plugins.module_utils.client.snapshot import download_snapshot
 from ansible_collections.egi.secrets.plugins.module_utils.errors import UserError
 from ansible_collections.egi.secrets.plugins.module_utils.users import folders
 from ansible_collections.egi.secrets.plugins.plugin_utils import arguments
@@ -24,12 +25,13 @@ class ActionModule(Operation):
         """Find the largest folders of users and VOs."""
         if options["shown"] < 1:
             raise UserError(f"The number of folders to show is {options['shown']}. Set it to 1 or more.")
-        leader, _ = active_node(arguments.connection(options))
+        apis = arguments.connection(options)
+        leader, _ = active_node(apis)
         try:
             # Use an anonymous temporary file, so that nothing is left on disk if the run is killed.
             with tempfile.TemporaryFile() as file:
                 with session.as_operator(options, leader) as server:
-                    server.download("sys/storage/raft/snapshot", file)
+                    download_snapshot(server, apis, file)
                 file.seek(0)
                 found = folders.usage(snapshots.sizes(Path(f"/dev/fd/{file.fileno()}")))
         except (BackupError, OSError) as error:

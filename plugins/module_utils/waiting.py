@@ -6,7 +6,10 @@ Progress goes to standard error, which a playbook shows immediately.
 from __future__ import annotations
 
 import sys
+import threading
 import time
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager
 
 FIRST_REPORT_DELAY, REPORT_INTERVAL = 5.0, 15.0  # seconds
 STUCK_TIMEOUT = 60.0  # seconds to wait for a node that is sealed or does not respond
@@ -43,3 +46,23 @@ class Wait:
             self._next_report = passed + REPORT_INTERVAL
             sys.stderr.write(f"Waiting for {passed:.0f} s, at most {self._seconds:.0f} s: {missing}\n")
         return False
+
+
+@contextmanager
+def reporting(progress: Callable[[], str]) -> Iterator[None]:
+    """Print a progress message periodically during a step that blocks. `progress` returns the current message."""
+    started, ended = time.monotonic(), threading.Event()
+
+    def report() -> None:
+        delay = FIRST_REPORT_DELAY
+        while not ended.wait(delay):
+            sys.stderr.write(f"Waiting for {time.monotonic() - started:.0f} s: {progress()}\n")
+            delay = REPORT_INTERVAL
+
+    reporter = threading.Thread(target=report, daemon=True)
+    reporter.start()
+    try:
+        yield
+    finally:
+        ended.set()
+        reporter.join()

@@ -1122,7 +1122,7 @@
 - fault: Each test of a snapshot leaves a copy of the cluster's data in /tmp of the controller.
   promise: A test of a snapshot leaves no data in /tmp
   file: plugins/module_utils/backup_base/trial.py
-  old: '"TMPDIR": str(self.directory)'
+  old: '"TMPDIR": str(self._storage)'
   new: '"LANG": "C"'
   test: tests/integration/cluster/test_rolling.py::test_a_snapshot_is_restored_and_unsealed_as_a_test
 

@@ -25,6 +25,9 @@ rotation:
   keys/test_rekey.py:
     - test_the_encryption_key_is_rotated
 failover:
+  cluster/test_snapshot_downloads.py:
+    - test_a_backup_gives_way_to_a_step_down
+    - test_a_playbook_does_not_step_down_into_a_download
   test_operate.py:
     - test_leadership_is_handed_over
     - test_a_standby_cannot_answer_the_checkers_ping_by_itself

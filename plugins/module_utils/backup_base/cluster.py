@@ -17,19 +17,19 @@ from pathlib import Path
 from typing import Any
 from urllib.parse import urlsplit
 
-from ..common import approle, http_client, own_server
+from ..common import approle, http_client, own_server, snapshot_download
 from . import snapshots
 from .errors import BackupError, ForbiddenError
 from .settings import Member, Settings
 
 _TIMEOUT = 10.0  # seconds to connect, and to wait for a response
-_SNAPSHOT_TIMEOUT = 120.0  # seconds: the server writes the snapshot before it sends it
+_AUTHENTICATED_TIMEOUT = 120.0  # seconds to wait for the response to a request with a token
 # The local member is added here if an older release's AppRole refuses a loopback login. Its public address is then used.
 _REFUSED_LOCALLY: set[Member] = set()
 
 
 def take(settings: Settings, target: Path) -> dict[str, int | str]:
-    """Write a snapshot of the cluster to a file.
+    """Write a snapshot of the cluster to a file. If the active node changes, start again at the new one.
 
     Returns:
         For the manifest: `taken`, the time of the active node in seconds since the epoch; `index` of the last Raft entry;
@@ -38,11 +38,25 @@ def take(settings: Settings, target: Path) -> dict[str, int | str]:
     Raises:
         BackupError: no node is active, this host has no login or it was refused, or the snapshot is incomplete or old.
     """
+    try:
+        return snapshot_download.with_retries(partial(_take_once, settings, target), partial(_has_leader, settings))
+    except snapshot_download.GaveWayError as error:
+        raise BackupError(str(error)) from None
+
+
+def _has_leader(settings: Settings) -> bool:
+    try:
+        return bool(ask(settings, active(settings)[0], "GET", "sys/leader").get("is_self"))
+    except BackupError:
+        return False
+
+
+def _take_once(settings: Settings, target: Path, patience: float) -> dict[str, int | str]:
     approle_credentials = credentials(settings)
     member, health = active(settings)
     committed = int(ask(settings, member, "GET", "sys/leader").get("raft_committed_index") or 0)
     token = approle.log_in(partial(ask, settings, member), approle_credentials)
-    with target.open("wb") as file, request(settings, member, "GET", "sys/storage/raft/snapshot", token=token) as response:
+    with target.open("wb") as file, snapshot(settings, member, token, patience) as response:
         try:
             shutil.copyfileobj(response, file)
         except (OSError, http.client.HTTPException) as error:
@@ -57,6 +71,27 @@ def take(settings: Settings, target: Path) -> dict[str, int | str]:
         "version": str(health["version"]),
         "node": member.name,
     }
+
+
+@contextmanager
+def snapshot(settings: Settings, member: Member, token: str, patience: float) -> Iterator[http.client.HTTPResponse]:
+    """Yield the stream of a member's snapshot. See `snapshot_download.Watch` for `patience`.
+
+    Raises:
+        GaveWayError: the stream was closed, so that it does not block an election.
+        BackupError: the member refused the request, or did not respond.
+    """
+
+    def ask_leader(timeout: float) -> tuple[int, bytes]:
+        with http_client.request(_connection(settings, member, timeout), "GET", "/v1/sys/leader") as leader:
+            return leader.status, leader.read()
+
+    with (
+        snapshot_download.Watch(member.name, ask_leader, patience) as watch,
+        request(settings, member, "GET", snapshot_download.PATH, token=token, timeout=snapshot_download.TIMEOUT) as response,
+    ):
+        watch.attach(response.fileno())
+        yield response
 
 
 def tree(folder: str, list_folder: Callable[[str], list[str]]) -> Iterator[str]:
@@ -152,15 +187,15 @@ def _is_local(settings: Settings, member: Member) -> bool:
     return member.host == settings.host and bool(member.listener) and member not in _REFUSED_LOCALLY
 
 
-def _connection(settings: Settings, member: Member) -> http_client.TlsConnection:
+def _connection(settings: Settings, member: Member, timeout: float) -> http_client.TlsConnection:
     url, tls_context = urlsplit(member.url), ssl.create_default_context(cafile=settings.directory / "ca.crt")
     if _is_local(settings, member):
-        return http_client.OwnServerConnection(url.hostname or "", member.listener, tls_context, _TIMEOUT)
+        return http_client.OwnServerConnection(url.hostname or "", member.listener, tls_context, timeout)
     return http_client.TlsConnection(
         url.hostname or "",
         url.port,
         tls_context,
-        _TIMEOUT,
+        timeout,
         address=member.address,
         real_address=member.peer_address,
         like=_own_address(settings),
@@ -186,8 +221,8 @@ def request(
     Raises:
         BackupError: there is no response, or its status is not in `accept`.
     """
-    connection = _connection(settings, member)
-    target, response_timeout = http_client.api_path(path), timeout or (_SNAPSHOT_TIMEOUT if token else _TIMEOUT)
+    connection = _connection(settings, member, _TIMEOUT)
+    target, response_timeout = http_client.api_path(path), timeout or (_AUTHENTICATED_TIMEOUT if token else _TIMEOUT)
     try:
         with http_client.request(connection, method, target, body, token=token, patience=response_timeout) as response:
             if response.status not in accept:

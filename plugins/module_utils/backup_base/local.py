@@ -19,6 +19,7 @@ from typing import Any
 from ..common import http_client
 from .errors import ServerError
 
+RESTORE_BYTES_PER_SECOND = 1e6  # how much of a snapshot a busy host with a slow disk restores, or loads after the unseal
 _POLL_INTERVAL = 0.05
 
 
@@ -28,7 +29,7 @@ class LocalServer:
     Args:
         socket: its Unix socket.
         data: directory with its data.
-        seconds: the timeout for a response, and for a change of the server's state.
+        seconds: the timeout for a response, and for a change of the server's state. A large snapshot raises it.
     """
 
     def __init__(self, socket: Path, data: Path, seconds: float) -> None:
@@ -42,6 +43,7 @@ class LocalServer:
         Raises:
             ServerError: it refused the snapshot.
         """
+        self.seconds = max(self.seconds, snapshot.stat().st_size / RESTORE_BYTES_PER_SECOND)
         keys = self.ask("PUT", "sys/init", {"secret_shares": 1, "secret_threshold": 1})
         self.ask("PUT", "sys/unseal", {"key": keys["keys"][0]})
         self.wait_until_active()
@@ -80,35 +82,46 @@ class LocalServer:
         Raises:
             ServerError: no response, or an error.
         """
-        status, response = self.exchange(method, path, body, token=token, content=content)
-        if not status:
-            raise ServerError(f"The server did not answer {path} within {self.seconds:.0f} s")
+        began = time.monotonic()
+        try:
+            status, text = self._send(method, path, content or body, token)
+            response = http_client.json_object(text)
+        except TimeoutError:
+            raise ServerError(f"The server did not answer {path} within {self.seconds:.0f} s") from None
+        except http_client.FAILURES as error:
+            if content and isinstance(error, BrokenPipeError | ConnectionResetError):
+                raise ServerError(
+                    f"The server ended the upload of {content.name} after {time.monotonic() - began:.0f} s. Its log has the "
+                    "reason, such as a full disk, a damaged snapshot, or the http_read_timeout of its listener"
+                ) from None
+            raise ServerError(f"The server did not answer {path}: {error}") from None
         if status not in (http.client.OK, http.client.NO_CONTENT):
             raise ServerError(f"The server refused {path}: HTTP {status}, {http_client.reasons(response)}")
         return response
 
     def exchange(
-        self, method: str, path: str, body: Mapping[str, Any] | None = None, *, token: str = "", content: Path | None = None
+        self, method: str, path: str, body: Mapping[str, Any] | None = None, *, token: str = ""
     ) -> tuple[int, dict[str, Any]]:
         """Return the status and the JSON object of the response; status 0 if there is no response."""
-        status, text = self.exchange_bytes(method, path, body, token=token, content=content)
+        status, text = self.exchange_bytes(method, path, body, token=token)
         try:
             return status, http_client.json_object(text)
         except ValueError:
             return 0, {}
 
     def exchange_bytes(
-        self, method: str, path: str, body: Mapping[str, Any] | None = None, *, token: str = "", content: Path | None = None
+        self, method: str, path: str, body: Mapping[str, Any] | None = None, *, token: str = ""
     ) -> tuple[int, bytes]:
         """Return the status and the content of the response; status 0 if there is no response."""
-        connection = http_client.UnixConnection(self.socket, self.seconds)
         try:
-            with http_client.request(
-                connection, method, http_client.api_path(path), content or body, token=token
-            ) as response:
-                return response.status, response.read()
+            return self._send(method, path, body, token)
         except http_client.FAILURES:
             return 0, b""
+
+    def _send(self, method: str, path: str, body: http_client.Body, token: str) -> tuple[int, bytes]:
+        connection = http_client.UnixConnection(self.socket, self.seconds)
+        with http_client.request(connection, method, http_client.api_path(path), body, token=token) as response:
+            return response.status, response.read()
 
     def until(self, condition: Callable[[], bool], action: str) -> None:
         """Wait for a change of the server's state.

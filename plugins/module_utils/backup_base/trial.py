@@ -13,6 +13,7 @@ from __future__ import annotations
 import ctypes
 import fcntl
 import http.client
+import json
 import os
 import shutil
 import signal
@@ -26,10 +27,9 @@ from pathlib import Path
 from ..common import commands
 from . import snapshots
 from .errors import ServerError
-from .local import LocalServer
+from .local import RESTORE_BYTES_PER_SECOND, LocalServer
 
 _START_TIMEOUT = 20.0  # seconds to start, and to restore a small snapshot
-_RESTORE_BYTES_PER_SECOND = 5e6  # the speed of a restore on a slow disk
 _OPENSSL_TIMEOUT = 300.0  # seconds
 _LOOPBACK = "127.0.0.1"
 _PREFIX = "snapshot-trial-"
@@ -38,15 +38,16 @@ _LIBC = ctypes.CDLL(None)
 
 
 class TemporaryServer(LocalServer):
-    """A server with one node in a directory of its own. See `temporary_server`."""
+    """A server with one node. `directory` has its configuration and socket, and `storage` has its large files."""
 
-    def __init__(self, binary: Path, directory: Path, seconds: float) -> None:
-        super().__init__(directory / "s", directory / "raft", seconds)
+    def __init__(self, binary: Path, directory: Path, storage: Path, seconds: float) -> None:
+        super().__init__(directory / "s", storage / "raft", seconds)
+        self._storage = storage
         self.directory = directory
         self._binary = binary
         self._log = directory / "log"
         self._process: subprocess.Popen[bytes] | None = None
-        (directory / "raft").mkdir()
+        self.data.mkdir()
         certificate, key = _certificate(directory)
         api, cluster = _free_ports()
         (directory / "server.hcl").write_text(
@@ -58,6 +59,9 @@ cluster_addr = "https://{_LOOPBACK}:{cluster}"
 listener "unix" {{
   address = "{self.socket}"
   disable_unauthed_generate_root_endpoints = false
+  # By default, the listener ends the upload of a snapshot after 30 s.
+  http_read_timeout = "24h"
+  max_request_duration = "24h"
 }}
 listener "tcp" {{
   address = "{_LOOPBACK}:{api}"
@@ -68,7 +72,7 @@ listener "tcp" {{
   tls_require_and_verify_client_cert = true
 }}
 storage "raft" {{
-  path = "{directory / "raft"}"
+  path = {json.dumps(str(self.data), ensure_ascii=False)}
   node_id = "trial"
   performance_multiplier = 1
 }}
@@ -84,7 +88,7 @@ storage "raft" {{
         unreachable_proxy = f"http://{_LOOPBACK}:9"
         environment = {
             "PATH": os.environ.get("PATH", ""),
-            "TMPDIR": str(self.directory),  # the server leaves a copy of the snapshot there
+            "TMPDIR": str(self._storage),  # the server leaves a copy of the snapshot there
             "HTTP_PROXY": unreachable_proxy,
             "HTTPS_PROXY": unreachable_proxy,
             "BAO_LOG_LEVEL": "warn",
@@ -100,7 +104,7 @@ storage "raft" {{
                     stderr=log,
                     env=environment,
                     start_new_session=True,  # so that Ctrl-C reaches only the parent process
-                    preexec_fn=_exit_with_parent(os.getpid()),  # noqa: PLW1509 - this process has no threads
+                    preexec_fn=_exit_with_parent(os.getpid()),  # noqa: PLW1509 - it takes no lock
                 )
         except OSError as error:
             raise ServerError(f"{self._binary} cannot be run on this host: {error.strerror}") from None
@@ -126,7 +130,7 @@ storage "raft" {{
         Raises:
             ServerError: the server refused the snapshot.
         """
-        copy = self.directory / "copy.snap"
+        copy = self._storage / "copy.snap"
         snapshots.copy_filtered(snapshot, copy, lambda path: keep(path) and not path.startswith(snapshots.AUDIT))
         self.replace_data(copy)
         copy.unlink()
@@ -151,16 +155,18 @@ storage "raft" {{
 
 
 @contextmanager
-def temporary_server(binary: Path, size: int) -> Iterator[TemporaryServer]:
-    """Run a temporary server in its own directory, and remove both afterwards. Also clean up after killed runs.
+def temporary_server(binary: Path, size: int, data_parent: Path | None = None) -> Iterator[TemporaryServer]:
+    """Run a temporary server, and remove its files afterwards. Also clean up after killed runs.
 
     Args:
         binary: `bao` or `vault`.
         size: the size of the snapshot to restore, in bytes.
+        data_parent: where to store the data, which needs four times that size. The default is the temporary directory.
+            The socket always stays there, because its path must be short.
     """
-    sweep(Path(tempfile.gettempdir()).glob(f"{_PREFIX}*"))
-    with _locked_directory() as directory:
-        server = TemporaryServer(binary, directory, _START_TIMEOUT + size / _RESTORE_BYTES_PER_SECOND)
+    temporary = Path(tempfile.gettempdir())
+    with _locked_directory(temporary) as directory, _locked_directory(data_parent or temporary) as storage:
+        server = TemporaryServer(binary, directory, storage, _START_TIMEOUT + size / RESTORE_BYTES_PER_SECOND)
         try:
             server.start()
             yield server
@@ -186,10 +192,11 @@ def sweep(paths: Iterable[Path]) -> None:
 
 
 @contextmanager
-def _locked_directory() -> Iterator[Path]:
+def _locked_directory(parent: Path) -> Iterator[Path]:
     """Make a directory with mode 0700, and keep it locked while it is in use."""
+    sweep(parent.glob(f"{_PREFIX}*"))
     while True:
-        directory = Path(tempfile.mkdtemp(prefix=_PREFIX))
+        directory = Path(tempfile.mkdtemp(prefix=_PREFIX, dir=parent))
         descriptor = os.open(directory, os.O_RDONLY)
         fcntl.flock(descriptor, fcntl.LOCK_EX)
         if directory.exists():  # another process may have removed it before it was locked

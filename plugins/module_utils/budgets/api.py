@@ -50,14 +50,15 @@ class Api:
         self.store("first-sizes", {"sizes": json.dumps(sizes)})
         return dict(sizes)
 
-    def secrets(self) -> Iterator[tuple[str, int]]:
-        """Yield the API path and size of each secret. They come from a snapshot, so the job never sees a decrypted value."""
+    def secrets(self, patience: float) -> Iterator[tuple[str, int]]:
+        """Yield the API path and size of each secret. They come from a snapshot, so the job never sees a decrypted value.
+
+        See `cluster.snapshot` for `patience`, and for the errors.
+        """
         if not (mount := self.ask("GET", "sys/mounts").get("secrets/")):
             return  # the mount was deleted, so there are no secrets
         prefix = f"logical/{mount['uuid']}/"
-        with cluster.request(
-            self._settings, self._member, "GET", "sys/storage/raft/snapshot", token=self._token
-        ) as response:
+        with cluster.snapshot(self._settings, self._member, self._token, patience) as response:
             for path, size in snapshots.streamed_sizes(response):
                 if path.startswith(prefix):
                     yield f"secrets/{path.removeprefix(prefix)}", size

@@ -19,6 +19,7 @@ from typing import Any
 from ..backup_base.errors import BackupError, ForbiddenError
 from ..backup_base.settings import Settings
 from ..common import json_files, metrics
+from ..common.snapshot_download import PATIENCE, GaveWayError
 from . import disks, rules
 from .api import Api
 from .rules import LIFE, Count, Sent
@@ -119,7 +120,16 @@ class _ActiveNodeRun:
             self.tally.keep("applied", {})
         count, stopping = Count(**self.tally.kept("count")), bool(before.get("stopped") or before.get("everybody"))
         if self._is_measurement_due(count, stopping=stopping):
-            count = self._measure_folders(count)
+            attempt = self.tally.kept("download").get("attempt", 0)
+            try:
+                count = self._measure_folders(count, PATIENCE[attempt])
+            except GaveWayError as error:
+                print(f"{error}. The next run measures the folders")
+                database.rollback()  # restores the growth estimates, so that the measurement is still due
+                self.tally.keep("applied", {})  # groups may have been changed during the download
+                self.tally.keep("download", {"attempt": min(attempt + 1, len(PATIENCE) - 1)})
+                return dict(before)
+            self.tally.keep("download", {})
         elif not (changed or stopping or "problem" in before or rules.decide(self.limits, count, [])):
             return dict(before)  # nothing to do, so avoid a login
         return self._enforce(count)
@@ -137,11 +147,11 @@ class _ActiveNodeRun:
         is_old = age > (_RECOUNT_INTERVAL_BLOCKED if stopping else _RECOUNT_INTERVAL)
         return not count.ended or (age >= _RECOUNT_PAUSE_FACTOR * count.took and (may_exceed or is_old))
 
-    def _measure_folders(self, last: Count) -> Count:
+    def _measure_folders(self, last: Count, patience: float) -> Count:
         began = time.monotonic()
         self.tally.start_count()
         with ThreadPoolExecutor(1) as pool:
-            counting = pool.submit(_sum_sizes, self.api.secrets())
+            counting = pool.submit(_sum_sizes, self.api.secrets(patience))
             while wait([counting], self.limits.interval).not_done:  # this can take minutes, and users keep writing
                 self.tally.follow(self.limits.audit_file)
                 self.low |= disks.is_low(self.limits, was_low=False)

@@ -9,11 +9,12 @@ from contextlib import suppress
 from dataclasses import asdict, dataclass, field
 
 from ..errors import NoLeaderError, SecretsError, UnreachableError
-from ..raft import ELECTION
+from ..raft import ELECTION, TAKEOVER
 from ..waiting import Wait
 from .api import Api, Health, SealStatus, in_parallel
 
 _PAUSE = 0.2
+NO_ACTIVE_NODE = "no node is active. An election is in progress, or the elected node is loading its data."
 RESTART = 15.0  # seconds to wait for members that may be restarting
 
 
@@ -102,12 +103,13 @@ def active_node(apis: list[Api], patience: float = RESTART) -> tuple[Api, Health
 
     Args:
         apis: APIs of all members.
-        patience: seconds to wait while fewer are unsealed.
+        patience: seconds to wait while fewer are unsealed. A caller that can continue without an active node passes 0,
+            and does not wait for a long takeover either.
 
     Raises:
         NoLeaderError: no node is active.
     """
-    wait = Wait(max(ELECTION, patience), stuck_timeout=patience)
+    wait = Wait(max(TAKEOVER, patience) if patience else ELECTION, stuck_timeout=patience)
     while True:
         standbys, responded = 0, False
         for api, health in _health_as_it_arrives(apis):
@@ -115,7 +117,7 @@ def active_node(apis: list[Api], patience: float = RESTART) -> tuple[Api, Health
                 return api, health
             standbys += health.role == "standby"
             responded = True
-        if wait.is_over("no node is active. An election is in progress.", possible=2 * standbys > len(apis)):
+        if wait.is_over(NO_ACTIVE_NODE, possible=2 * standbys > len(apis)):
             break
         time.sleep(_PAUSE)
     if not responded:

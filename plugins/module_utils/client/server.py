@@ -12,9 +12,10 @@ from http import HTTPStatus
 from types import TracebackType
 from typing import Any, BinaryIO, Self, TypeVar
 
+from ..common import snapshot_download
 from ..errors import RefusedError, UnreachableError, shortened
 from ..raft import ELECTION
-from ..waiting import Wait
+from ..waiting import Wait, reporting
 from .transport import Node, NoResponseError, Response, Secret, TimedOutError, Transport, original_error
 
 RATE_LIMIT_PATIENCE = 30.0  # seconds to keep retrying; the users' rate limits also apply to the controller
@@ -28,7 +29,9 @@ _REDIRECT_STATUSES = range(300, 400)
 _READS = ("GET", "LIST")
 _PAUSE = 0.5
 _CHUNK = 1 << 20
-_FIRST_BYTE_TIMEOUT = 60.0  # seconds; the active node writes the whole snapshot before it sends it
+# These lists have an entry for each user or token. The server builds and audits a whole list before it responds.
+_LONG_LISTS = ("identity/entity/id", "identity/entity-alias/id", "auth/token/accessors")
+_LONG_LIST_TIMEOUT = 300.0  # seconds
 
 Item = TypeVar("Item")
 Result = TypeVar("Result")
@@ -48,6 +51,7 @@ class Server:
         self.node = node
         self.concurrency = concurrency
         self._token: Secret | None = None
+        self._ca_file = ca_file
         self._timeout = timeout
         self._transport = Transport(node, ca_file, timeout, concurrency)
 
@@ -60,6 +64,11 @@ class Server:
     def act_with(self, token: Secret) -> None:
         """Use this token for all further requests."""
         self._token = token
+
+    def move_to(self, node: Node) -> None:
+        """Send all further requests to another member of the cluster, with the same token."""
+        self._transport.close()
+        self.node, self._transport = node, Transport(node, self._ca_file, self._timeout, self.concurrency)
 
     def read(self, path: str) -> dict[str, Any] | None:
         """Return the `data` of an object, or None if it does not exist (GET)."""
@@ -92,6 +101,7 @@ class Server:
         *,
         missing_ok: bool = False,
         token: Secret | None = None,
+        timeout: float = 0.0,
     ) -> dict[str, Any] | None:
         """Make one request.
 
@@ -101,6 +111,7 @@ class Server:
             body: content to send as JSON.
             missing_ok: return None instead of an error for the status 404, and for 405 after LIST.
             token: token for this request only.
+            timeout: seconds to wait for the response to a request that takes longer than others.
 
         Returns:
             The JSON object of the response, empty if there is none.
@@ -109,9 +120,13 @@ class Server:
             RefusedError: the server responded with an error, or its response to a read is empty or damaged.
             UnreachableError: it did not respond.
         """
+        if method == "LIST" and path in _LONG_LISTS and not timeout:
+            with reporting(lambda: f"{self.node.name} is listing {path}."):
+                return self.request(method, path, missing_ok=missing_ok, token=token, timeout=_LONG_LIST_TIMEOUT)
+        options = {"timeout": self._longer_timeouts(timeout)} if timeout else {}
         limit, election = Wait(RATE_LIMIT_PATIENCE), Wait(ELECTION)
         while True:
-            response = self._send(method, path, token or self._token, json=body)
+            response = self._send(method, path, token or self._token, json=body, **options)
             status, text = response.status_code, response.content
             if status == TOO_MANY:
                 finished = limit.is_over(f"{self.node.name} limits the rate of requests.")
@@ -131,6 +146,10 @@ class Server:
         if missing_ok and (status == NOT_FOUND or (method == "LIST" and status == METHOD_NOT_ALLOWED)):
             return None
         raise self._refusal(method, path, status, text)
+
+    def _longer_timeouts(self, response: float) -> tuple[float, float]:
+        """Return the seconds to wait for a connection, and for a slow response."""
+        return self._timeout, max(self._timeout, response)
 
     def _send(self, method: str, path: str, token: Secret | None, **options: object) -> Response:
         """Send a request. If the connection breaks, retry a read once. Never retry a write, which may have succeeded."""
@@ -166,24 +185,37 @@ class Server:
             "with egi.secrets.operate.show_status, then run this again.",
         )
 
-    def download(self, path: str, target: BinaryIO) -> None:
-        """Write the response for a path to a file, in chunks (GET).
+    def ask_leader(self, timeout: float) -> tuple[int, bytes]:
+        """Request `sys/leader` once, as `snapshot_download.Watch` expects it."""
+        try:
+            response = self._transport.send("GET", "sys/leader", timeout=timeout)
+        except TimedOutError:
+            raise TimeoutError from None
+        return response.status_code, response.content
+
+    def download(self, path: str, target: BinaryIO, attach: Callable[[int], None] = lambda _: None) -> None:
+        """Write the response for a path to a file, in chunks (GET). For a snapshot of our cluster, use snapshot.py.
 
         Args:
             path: below /v1/, not quoted.
             target: file that is open for writing.
+            attach: gets the file descriptor of the connection when the response begins.
 
         Raises:
             RefusedError: the server responded with an error.
             UnreachableError: it did not respond, or the response is incomplete.
         """
-        timeout = max(self._timeout, _FIRST_BYTE_TIMEOUT)
+        timeout, received = self._longer_timeouts(snapshot_download.TIMEOUT), 0
         try:
-            with self._transport.send("GET", path, self._token, timeout=timeout, stream=True) as response:
+            with (
+                reporting(lambda: f"{self.node.name} has sent {received / 1e6:.0f} MB of {path}."),
+                self._transport.send("GET", path, self._token, timeout=timeout, stream=True) as response,
+            ):
                 if response.status_code not in _OK:
                     raise self._refusal("GET", path, response.status_code, response.content)
+                attach(response.raw.fileno())
                 for chunk in response.iter_content(_CHUNK):
-                    target.write(chunk)
+                    received += target.write(chunk)
         except NoResponseError as error:
             raise self._unreachable("GET", path, error) from None
 
@@ -195,13 +227,18 @@ class Server:
         """
         if len(items) < 2:  # noqa: PLR2004 - no threads needed
             return [call(item) for item in items]
-        with ThreadPoolExecutor(self.concurrency) as pool:
+        results: list[Result] = []
+        with (
+            reporting(lambda: f"{self.node.name} has processed {len(results)} of {len(items)} entries."),
+            ThreadPoolExecutor(self.concurrency) as pool,
+        ):
             futures = [pool.submit(call, item) for item in items]
             try:
-                return [future.result() for future in futures]
+                results.extend(future.result() for future in futures)
             except BaseException:
                 pool.shutdown(cancel_futures=True)
                 raise
+        return results
 
     def try_each(
         self, items: Sequence[Item], call: Callable[[Item], Result]

@@ -10,16 +10,18 @@ from typing import Any
 
 from ..client import session
 from ..client.api import Api, in_parallel
-from ..client.nodes import observe_nodes
+from ..client.nodes import NO_ACTIVE_NODE, observe_nodes
 from ..client.server import Server
-from ..errors import LeadershipError, RefusedError, SecretsError, UnreachableError
+from ..errors import LeadershipError, NodeError, RefusedError, SecretsError, UnreachableError
 from ..node import takeover
-from ..raft import ELECTION
+from ..raft import TAKEOVER
 from ..waiting import Wait
-from . import standbys
+from . import downloads, standbys
 
 ATTEMPTS = 5  # a node that has stepped down may win the next election
 _STEP_DOWN_COOLDOWN = 10.0  # seconds for which a node cannot become active after a step-down; the API does not report this
+_DOWNLOAD_TIMEOUT = 300.0  # seconds; the snapshot of 100,000 users needs about 170 s at 20 Mbit/s
+_DOWNLOAD_POLL_INTERVAL = 1.0  # seconds; each request is written to the audit log
 _PAUSE = 0.1
 
 
@@ -48,12 +50,13 @@ def step_down(server: Server, apis: list[Api], name: str, hosts: Sequence[standb
         hosts: see `standbys.read`.
 
     Raises:
-        LeadershipError: a standby cannot take over, or no other node became active.
+        LeadershipError: a standby cannot take over, a snapshot download does not end, or no other node became active.
     """
     _require_successors(server, apis, hosts)
-    began = time.monotonic()
     for attempt in range(ATTEMPTS + 1):
-        leader = _wait_for_active_node(apis)
+        leader = _wait_until_free(server, apis, name, hosts) if attempt < ATTEMPTS else _wait_for_active_node(apis)
+        if not attempt:
+            began = time.monotonic()
         if leader != name:
             return StepDown(leader, attempt, round(time.monotonic() - began, 2))
         if attempt < ATTEMPTS:
@@ -65,6 +68,33 @@ def step_down(server: Server, apis: list[Api], name: str, hosts: Sequence[standb
         "healthy and have caught up: egi.secrets.operate.show_status. If they are, restart the server on "
         f"{name}, and unseal it."
     )
+
+
+def _wait_until_free(server: Server, apis: list[Api], name: str, hosts: Sequence[standbys.HostFacts]) -> str:
+    """Wait until the node `name` sends no snapshot, or another node is active. Return the active node."""
+    wait, has_waited = Wait(_DOWNLOAD_TIMEOUT), False
+    while (leader := _wait_for_active_node(apis)) == name:
+        try:
+            clients = ", ".join(downloads.running(server))
+        except NodeError as error:  # the node may still be carrying out the previous request to step down
+            if wait.is_over(f"{name} does not report whether it is sending a snapshot.", possible=False):
+                raise LeadershipError(
+                    f"{name} has not stepped down, because it may be sending a snapshot. {error}"
+                ) from None
+        else:
+            if not clients:
+                if has_waited:  # a standby may have failed meanwhile
+                    _require_successors(server, apis, hosts)
+                break
+            if wait.is_over(f"{name} is sending a snapshot to {clients}."):
+                raise LeadershipError(
+                    f"{name} is still sending a snapshot to {clients}. A step-down would stop the service until that "
+                    f"download ends. Stop the program that downloads, or run `sudo ss --kill --tcp dst <address>:<port>` on "
+                    f"{name}. Then run this again. See docs/failover.md#snapshots-and-elections."
+                )
+            has_waited = True
+        time.sleep(_DOWNLOAD_POLL_INTERVAL)
+    return leader
 
 
 def _require_successors(server: Server, apis: list[Api], hosts: Sequence[standbys.HostFacts]) -> None:
@@ -137,14 +167,14 @@ def _active_nodes(apis: list[Api]) -> list[str]:
 
 
 def _wait_for_active_node(apis: list[Api]) -> str:
-    wait = Wait(ELECTION)
+    wait = Wait(TAKEOVER)
     while True:
         found = _active_nodes(apis)
         if len(found) == 1:
             return found[0]
-        if wait.is_over("no node is active, or several are. An election is in progress."):
+        if wait.is_over("several nodes are active. An election is in progress." if found else NO_ACTIVE_NODE):
             raise LeadershipError(
-                f"For {ELECTION:g} s no node was active, or several were. Check the members with "
+                f"For {TAKEOVER:g} s no node was active, or several were. Check the members with "
                 "egi.secrets.operate.show_status."
             )
         time.sleep(_PAUSE)

@@ -118,11 +118,14 @@ def run(
     declared = _declared_keys(request, keys)
     leader, _ = active_node(apis)
     with session.as_operator(params, leader) as server:
-        rekey = RekeyServer(server, product)
+        rekey = RekeyServer(server, product, apis)
+        needs_repair = step == "begin" and _needs_repair(bundle, rekey)
+        if server.node != leader.node:  # another node became active while that check downloaded a snapshot
+            leader = next(api for api in apis if api.node == server.node)
         attempt = rekey.attempt()
         status = leader.seal_status()
         result = RekeyResult(bundle, bundle)
-        if step == "begin" and _needs_repair(bundle, rekey):
+        if needs_repair:
             declared = replace(declared, anew=True)
             result.messages.append("The stored threshold and share count are outdated. A new rekey corrects them.")
         decision = decide(bundle, declared, attempt, (status.threshold, status.shares))

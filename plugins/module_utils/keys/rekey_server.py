@@ -18,14 +18,16 @@ Source of the calls: https://openbao.org/api-docs/system/rotate/. HashiCorp Vaul
 from __future__ import annotations
 
 import tempfile
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import Any, BinaryIO, cast
 
 from ..backup_base import snapshots
 from ..backup_base.errors import BackupError
+from ..client.api import Api
 from ..client.server import Server
+from ..client.snapshot import download_snapshot
 from ..client.transport import Secret
 from ..errors import CeremonyError, RefusedError
 from ..products import Product
@@ -90,10 +92,12 @@ class RekeyServer:
     Args:
         server: API of the active node, logged in as an operator.
         product: the server's product.
+        members: APIs of all members.
     """
 
-    def __init__(self, server: Server, product: Product) -> None:
+    def __init__(self, server: Server, product: Product, members: Sequence[Api]) -> None:
         self.server = server
+        self._members = members
         self._api = product.api
 
     def attempt(self) -> Attempt | None:
@@ -111,7 +115,7 @@ class RekeyServer:
         """
         try:
             with tempfile.NamedTemporaryFile(suffix=".snap") as file:
-                self.server.download("sys/storage/raft/snapshot", cast("BinaryIO", file))
+                download_snapshot(self.server, self._members, cast("BinaryIO", file))
                 file.flush()
                 return snapshots.key_numbers(Path(file.name))
         except (BackupError, OSError) as error:

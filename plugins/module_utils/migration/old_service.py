@@ -134,7 +134,7 @@ def take_snapshot(server: Server, target: Path) -> None:
     """
     committed = int((server.request("GET", "sys/leader") or {}).get("raft_applied_index") or 0)
     with draft(target.parent, "migration") as unfiltered:
-        unfiltered.download(server)
+        unfiltered.download(server, members=())
         if not (server.request("GET", "sys/leader") or {}).get("is_self") or snapshots.check(unfiltered.path) < committed:
             raise MigrationError(f"{server.node.name} is no longer the active node. Run this again.")
         snapshots.copy_filtered(unfiltered.path, target, lambda path: not path.startswith(LEFT_OUT))

@@ -9,11 +9,12 @@ from __future__ import annotations
 import hashlib
 import re
 from collections import Counter
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from pathlib import Path
 
 from ..backup_base import snapshots
+from ..client.api import Api
 from ..client.server import Server
 from ..errors import MigrationError, RefusedError
 from ..programs.migration import facts
@@ -45,22 +46,23 @@ class Difference:
         return ", ".join(f"{count} {kind} in {path}/" for kind, counts in kinds for path, count in sorted(counts.items()))
 
 
-def compare(server: Server, snapshot: Path) -> Difference:
+def compare(server: Server, snapshot: Path, members: Sequence[Api] = ()) -> Difference:
     """Compare the KV mounts and lockers in a snapshot with the server's current data.
 
     The token must be able to list mounts and take a snapshot, but need not be able to read secrets.
+    Pass `members` if the server belongs to the new cluster: see `Draft.download`.
     """
     with draft(snapshot.parent, "migration") as now:
         stores, _ = _mounts(server)
-        now.download(server)
+        now.download(server, members)
         return _difference(snapshot, now.path, stores)
 
 
-def compare_all(server: Server, snapshot: Path) -> tuple[Difference, Difference]:
+def compare_all(server: Server, snapshot: Path, members: Sequence[Api] = ()) -> tuple[Difference, Difference]:
     """Like `compare`, but also return the differences in the other secrets engines, which can change without user action."""
     with draft(snapshot.parent, "migration") as now:
         stores, others = _mounts(server)
-        now.download(server)
+        now.download(server, members)
         return _difference(snapshot, now.path, stores), _difference(snapshot, now.path, others)
 
 
@@ -84,18 +86,19 @@ def _difference(earlier: Path, later: Path, stores: Mapping[str, str]) -> Differ
     )
 
 
-def prove(server: Server, snapshot: Path, *, read_all: bool = False) -> str:
+def prove(server: Server, snapshot: Path, members: Sequence[Api] = (), *, read_all: bool = False) -> str:
     """Verify that a server has every secret of a snapshot, and return a summary.
 
     Args:
         server: the API, with a root token.
         snapshot: the file that was restored.
+        members: APIs of the new cluster's members.
         read_all: read each secret of KV version 1, not only a sample.
 
     Raises:
         MigrationError: a secret is missing, differs, or cannot be read.
     """
-    difference = compare(server, snapshot)
+    difference = compare(server, snapshot, members)
     if difference.changes:
         raise MigrationError(f"The new cluster differs from the snapshot: {difference.changes}. Users must not use it.")
     mounts = facts.mounts(server)

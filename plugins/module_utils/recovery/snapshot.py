@@ -8,7 +8,7 @@ import hashlib
 import os
 import tempfile
 import time
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from contextlib import contextmanager, suppress
 from dataclasses import dataclass
 from pathlib import Path
@@ -16,10 +16,14 @@ from pathlib import Path
 from ..backup_base import snapshots
 from ..backup_base.errors import BackupError
 from ..backup_base.trial import sweep, temporary_server
+from ..client.api import Api
 from ..client.server import Server
+from ..client.snapshot import download_snapshot
+from ..common import snapshot_download
 from ..errors import WRONG_BUNDLE, SecretsError
 from ..keys.bundle import Bundle
 from ..keys.unseal import OperatorShares
+from ..waiting import reporting
 
 SUFFIX = ".snap"
 
@@ -74,17 +78,21 @@ class Draft:
         self._file = os.fdopen(descriptor, "wb")
         self.path = Path(name)
 
-    def download(self, server: Server) -> None:
+    def download(self, server: Server, members: Sequence[Api]) -> None:
         """Download a snapshot from the active node.
 
         Args:
             server: the active node's API, with an operator's login.
+            members: APIs of all members, for `download_snapshot`. Empty for a migration's old Vault, which is not watched.
 
         Raises:
             SnapshotError: it is incomplete, or cannot be written.
         """
         with _writing(self._directory):
-            server.download("sys/storage/raft/snapshot", self._file)
+            if members:
+                download_snapshot(server, members, self._file)
+            else:
+                server.download(snapshot_download.PATH, self._file)
             self._file.flush()
             os.fsync(self._file.fileno())
         try:
@@ -155,7 +163,7 @@ def prove(binary: Path, snapshot: Path, bundle: Bundle, operator: OperatorShares
 
     Args:
         binary: server binary of the release that will run from now on, to verify that it can read the data.
-        snapshot: file on the controller.
+        snapshot: file on the controller. The server's data is stored beside it, because /tmp can be in memory.
         bundle: the cluster's unseal bundle.
         operator: the shares that can be decrypted here.
         cluster_id: id of the cluster from which the snapshot was taken.
@@ -166,7 +174,10 @@ def prove(binary: Path, snapshot: Path, bundle: Bundle, operator: OperatorShares
     began = time.monotonic()
     missing = max(bundle.threshold - operator.count, 0)
     try:
-        with temporary_server(binary, snapshot.stat().st_size) as server:
+        with (
+            reporting(lambda: "the snapshot is being restored to a temporary server, as a test."),
+            temporary_server(binary, snapshot.stat().st_size, snapshot.parent) as server,
+        ):
             threshold, shares = server.restore(snapshot)
             if (threshold, shares) != (bundle.threshold, len(bundle.shares)):
                 raise SnapshotError(

@@ -168,6 +168,7 @@ def test_a_killed_run_leaves_no_server_and_the_next_run_cleans_up(
 
     kept = healthy.controller / "snapshots"
     (unproven,) = kept.glob(".test.*.new")
+    (data,) = kept.glob("snapshot-trial-*")
     partial = kept / ".test.x.new"
     partial.write_text("cut off")
     in_use = tmp_path / "snapshot-trial-of-another-run"
@@ -179,6 +180,7 @@ def test_a_killed_run_leaves_no_server_and_the_next_run_cleans_up(
     assert list(tmp_path.iterdir()) == [in_use]
     assert not partial.exists()
     assert not unproven.exists()
+    assert not data.exists()
 
 
 def test_a_snapshot_that_fails_its_test_restore_does_not_replace_an_older_one(healthy: Ceremony, tmp_path: Path) -> None:

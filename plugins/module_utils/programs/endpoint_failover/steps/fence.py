@@ -25,7 +25,10 @@ def fence(checker: Checker) -> Generator[Effect, Any, list[Alarm]]:
     memory.stalled = memory.stalled + 1 if reasons and not checker.usable_sites() else 0
     if memory.stalled < settings.rules.fence_after:
         return []
-    text = f"This node is active and cannot write ({reasons[0]}). Check whether its audit devices are full."
+    text = (
+        f"This node is active and cannot write ({reasons[0]}). Check whether its audit devices are full, or a snapshot "
+        "download blocks an election."
+    )
     alarm = Alarm("stalled", text)
     if not settings.fence_file:
         return [alarm]
