@@ -334,14 +334,14 @@
 - fault: A crash upgrades a node before its turn.
   promise: docs/runbooks/upgrade-cluster.md
   file: roles/vault_server/vars/main/internal.yml
-  old: "__vault_server_current_if_installed[0]"
+  old: "__vault_server_kept_releases[0]"
   new: "[][0]"
   test: tests/unit/test_role_variables.py::test_a_node_keeps_its_current_release_until_its_rolling_restart
 
 - fault: A server does not start after a reboot, since the link to its release leads nowhere.
   promise: A server starts again after a reboot
   file: roles/vault_server/vars/main/internal.yml
-  old: "intersect(__vault_server_versions.installed)"
+  old: "select('in', __vault_server_available)"
   new: "select"
   test: tests/unit/test_role_variables.py::test_a_node_keeps_its_current_release_until_its_rolling_restart
 
@@ -1108,8 +1108,8 @@
 - fault: The status hides a backup that cannot be restored.
   promise: show_status tells a damaged or old backup
   file: plugins/module_utils/health/checks/backups.py
-  old: if last_checked and not last_checked["verified"]
-  new: if last_checked is None
+  old: in newest.values() if not backup["verified"]
+  new: in newest.values() if False
   test: tests/unit/module_utils/status/test_backups.py::test_unrestorable_backup_is_reported_immediately
 
 - fault: A killed run leaves a temporary server, which may be unsealed.
