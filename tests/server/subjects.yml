@@ -68,6 +68,8 @@ backup:
     - test_lost_secrets_of_one_folder_are_written_back
     - test_a_backup_is_restored_to_a_bare_server
 stored-data:
+  recovery/test_lost_data.py:
+    - test_the_last_raft_entry_is_read_from_the_disk
   test_samples.py:
     - test_verifying_the_sample_backup_reproduces_its_stored_result
     - test_a_user_reads_her_secrets_and_those_of_her_vo
