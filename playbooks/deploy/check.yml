@@ -26,6 +26,11 @@
         options: { new_backup: bool }
       run_once: true
 
+    - name: Check that the checkout is up to date
+      egi.secrets.applied_inventory:
+        state: checked
+      run_once: true
+
     # The checks below need no connection to the hosts of teams.
     - name: Continue without hosts that are down
       ansible.builtin.import_role:
