@@ -4,7 +4,8 @@
 # What it does    It submits the unseal key shares that you can decrypt, and says how many each node still needs and who holds them.
 #                 When all nodes are unsealed, it verifies that every member is a healthy voter.
 # Requirements    You need your PGP key (GNUPGHOME, agent or smart card), SSH access to the nodes, and HTTPS access to their API.
-# Safety checks   The run fails if the cluster was never initialised, or if the copies of the unseal bundle differ. A node is not
+# Options         -e bundle_id=<id> selects a key set. Use it only if a message of this playbook names that id.
+# Safety checks   The run fails if the cluster was never initialised, or if an unseal bundle is of another cluster. A node is not
 #                 unsealed if it is a member with an empty disk, recover_quorum has declared it lost, its clock is more than an hour
 #                 ahead of all others, or it cannot use its data.
 # Host down       Continues on the other hosts, and names the hosts that it has not reached.
@@ -18,6 +19,7 @@
   tasks:
     - name: Check the options and the variables
       egi.secrets.check_input:
+        options: { bundle_id: str }
       run_once: true
 
     - name: Continue without hosts that are down
@@ -43,6 +45,8 @@
       ansible.builtin.import_role:
         name: vault_cluster
         tasks_from: unseal
+      vars:
+        __vault_cluster_bundle_id: "{{ bundle_id | default('') }}"
 
     - name: Report the hosts that have missed this run
       ansible.builtin.import_role:

@@ -5,7 +5,7 @@ from __future__ import annotations
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.egi.secrets.plugins.module_utils.errors import BundleNotWrittenError
+from ansible_collections.egi.secrets.plugins.module_utils.errors import BundleNotWrittenError, CeremonyError
 from ansible_collections.egi.secrets.plugins.module_utils.keys import initialise, node_holders, retired_keys, root_token
 from ansible_collections.egi.secrets.plugins.module_utils.node import retired_bundles
 from ansible_collections.egi.secrets.plugins.plugin_utils import arguments
@@ -34,9 +34,13 @@ class ActionModule(Operation):
                 check_mode=self.check_mode,
                 hosts={node: state or {} for node, state in self.node_states(options["members"]).items()},
                 for_unseal=options["for_unseal"],
+                bundle_id=options["bundle_id"],
+                accepted_by=options["accepted_by"],
             )
         except BundleNotWrittenError as error:
             return {"failed": True, "msg": str(error), "bundle": error.content}
+        if outcome.unproven and options["in_rekey"]:  # a rekey would write the controller's copy to all nodes
+            raise CeremonyError("A rekey needs the same keys in all unseal bundles. Run egi.secrets.operate.unseal first.")
         bundle = outcome.bundle
         retired = retired_keys.warnings(bundle, plan.operators, self._archived_keys(options)) if bundle else []
         differences = [] if options["in_rekey"] or retired else outcome.differences  # they advise a rekey
@@ -48,6 +52,8 @@ class ActionModule(Operation):
             "bundle_id": bundle.bundle_id if bundle else "",
             "root_token": root_token.state(bundle) if bundle else {"state": "none"},
             "initialised": outcome.initialised,
+            "unproven": outcome.unproven,
+            "keep_on_nodes": outcome.keep_on_nodes,
             "archives": outcome.archives,
             "messages": outcome.messages,
             "diff": arguments.diff(outcome.before, outcome.after, options["bundle_file"]),

@@ -57,6 +57,7 @@ class ActionModule(Operation):
             "bundles": {path.name: str(path) for path in sorted(directory.glob("unseal-bundle*.json"))},
             "taken": f"{dt.datetime.fromtimestamp(manifest['taken'], dt.UTC):%Y-%m-%d %H:%M:%S}",
             "sha256": checksum,
+            "bundle_id": bundle.bundle_id,
             "index": index,
             "approles": approles,
             "sender": str(manifest.get("sender") or ""),

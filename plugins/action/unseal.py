@@ -2,13 +2,14 @@
 
 from __future__ import annotations
 
+from pathlib import Path
 from typing import Any
 
 from ansible_collections.egi.secrets.plugins.module_utils import values
 from ansible_collections.egi.secrets.plugins.module_utils.client.api import Api, in_parallel
 from ansible_collections.egi.secrets.plugins.module_utils.client.nodes import observe_nodes
 from ansible_collections.egi.secrets.plugins.module_utils.errors import CeremonyError
-from ansible_collections.egi.secrets.plugins.module_utils.keys import unseal
+from ansible_collections.egi.secrets.plugins.module_utils.keys import other_keys, unseal
 from ansible_collections.egi.secrets.plugins.module_utils.node import members, recoveries
 from ansible_collections.egi.secrets.plugins.plugin_utils import arguments
 from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Operation
@@ -26,15 +27,18 @@ class ActionModule(Operation):
         roles = {node.name: node.role for node in observe_nodes(apis)} if any(states.values()) else {}
         if problems := self._recovery_problems(apis, states, roles):
             raise CeremonyError(" ".join([*problems, "No share was sent."]))
+        bundle = arguments.bundle(options, check_mode=self.check_mode or options["use_bundle"])
         outcome = unseal.run(
             apis,
-            arguments.bundle(options, check_mode=self.check_mode or options["use_bundle"]),
+            bundle,
             options["gnupg_homes"],
             timeouts=unseal.Timeouts(options["join_timeout"], options["unseal_timeout"], options["leader_timeout"]),
             check_mode=self.check_mode,
             ignore_clocks=options["ignore_clocks"],
             damaged={name: state["damage"] for name, state in states.items() if state and state.get("damage")},
             sealed_themselves=[name for name, state in states.items() if state and state.get("sealed_itself")],
+            other_sets=other_keys.on_controller(Path(options["bundle_file"]).expanduser(), bundle),
+            selected=options["selected"],
             must_not_join=self._join_objections(options, states, roles),
         )
         before = {node.before.name: node.before.brief() for node in outcome.nodes}
@@ -43,6 +47,7 @@ class ActionModule(Operation):
             "changed": outcome.changed,
             "nodes": [node.result() for node in outcome.nodes],
             "active": outcome.active,
+            "accepted_by": [node.state.name for node in outcome.nodes if node.has_accepted(bundle)],
             "blocked": [node.state.name for node in outcome.nodes if node.blocked],
             "messages": outcome.messages,
             "diff": arguments.diff(before, after, "seal state"),

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
-from dataclasses import asdict
 from pathlib import Path
+from secrets import token_hex
 from typing import Any
 from urllib.parse import urlsplit
 
@@ -207,12 +207,18 @@ class ActionModule(Operation):
 
     def _plan_restore(self, backup: str, first_node: str) -> list[str]:
         states = {host["inventory_hostname"]: host["vault_server_state"] for host in self.hosts()}
-        self.returned |= asdict(restore_plan.plan(states, first_node, Path(backup).expanduser()))
+        phase = restore_plan.next_phase(states, first_node, restore_plan.checksum_of(Path(backup).expanduser()))
+        begins = phase is restore_plan.Phase.LOAD
+        known_id = "" if begins else states[first_node]["restore"]["id"]
+        self.returned |= {"phase": phase.value, "restore_id": known_id or token_hex(32)}
+        self.returned |= {"restore_data": begins, "write_keys": phase is not restore_plan.Phase.FINISH}
         return []
 
     def _compare_survivors(self, *, accept_data_loss: bool, restored: float = 0) -> list[str]:
         indexes = {host["inventory_hostname"]: host["vault_server_state"]["raft_index"] for host in self.hosts()}
         reports = backup_reports(self.variables["hostvars"].values())
+        if unread := survivors.unread_warning(self.variables["groups"].get("backup", []), reports):
+            self.warned.append(unread)
         self.warned.append(
             survivors.compare_with_backups(indexes, reports, restored, accepted=values.boolean(accept_data_loss))
         )

@@ -14,6 +14,7 @@ description:
     returns.
   - If the cluster is already initialised, the task compares all copies of the bundle, and replaces a missing or older copy
     on the controller. If the copies have different keys, the nodes with data decide, and the replaced keys are archived.
+  - The controller's copy gets keys that do not follow from its own by rekeys only after a server has accepted them.
   - It refuses any action that would lose or mix up keys, and says what to do.
 options:
   cluster_name: {description: Name of the cluster in the bundle., type: str, required: true}
@@ -34,6 +35,17 @@ options:
     type: bool
     default: false
     version_added: 1.5.0
+  bundle_id:
+    description: ID of the keys to use, or its beginning. They can be in any copy, or in an archive beside O(bundle_file).
+    type: str
+    default: ""
+    version_added: 1.6.0
+  accepted_by:
+    description: The nodes that have accepted these keys, as M(egi.secrets.unseal) has returned them.
+    type: list
+    elements: str
+    default: []
+    version_added: 1.6.0
 extends_documentation_fragment:
   - egi.secrets.operation
   - egi.secrets.operation.keys
@@ -65,6 +77,12 @@ archives:
   returned: success
   type: dict
   version_added: 1.5.0
+unproven:
+  description: Whether a copy with other keys stays until a server has accepted RV(bundle).
+  returned: success
+  type: bool
+  version_added: 1.6.0
+keep_on_nodes: {description: Whether the nodes' copies must stay., returned: success, type: bool, version_added: 1.6.0}
 bundle_id: {description: SHA-256 of threshold and shares., returned: always, type: str}
 root_token:
   description: Whom the first root token is encrypted to, and whether it is C(valid), C(revoked), or C(none) yet.

@@ -52,6 +52,7 @@ snapshot: {description: File with the snapshot., returned: success, type: str}
 bundles: {description: Files with the unseal bundles by name., returned: success, type: dict}
 taken: {description: "When it was taken, in UTC.", returned: success, type: str, sample: "2026-12-18 12:00:07"}
 sha256: {description: Checksum of the file O(backup)., returned: success, type: str, version_added: 1.5.0}
+bundle_id: {description: ID of the keys that unseal the snapshot., returned: success, type: str, version_added: 1.6.0}
 index: {description: Last entry of the Raft log in it., returned: success, type: int}
 approles:
   description: >-

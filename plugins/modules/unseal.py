@@ -14,6 +14,7 @@ description:
   - The task does not fail if more shares are needed. RV(messages) says how many each node still needs and who holds them.
     The next operator's run continues from there.
   - Anyone who can reach a sealed node can submit a share of another cluster. The task restarts such an unseal attempt.
+  - If a node rejects a full set of shares, the task names the other key sets that the controller has.
   - If the clock of a node is more than an hour ahead of all other responding nodes, that node gets no shares. The other
     nodes get their shares, and the task then fails.
   - The same applies to a node without data that may still be a voter, if the role C(vault_server) has read the nodes.
@@ -23,6 +24,11 @@ options:
     type: bool
     default: false
     version_added: 1.5.0
+  selected:
+    description: Whether an operator has selected these keys. An attempt with shares of other keys is then only restarted.
+    type: bool
+    default: false
+    version_added: 1.6.0
   new_members:
     description: Raft node ids of the nodes that may join because Raft is known to have no peer with that id.
     type: list
@@ -56,6 +62,12 @@ nodes:
   sample:
     - {name: vault-infn, role: sealed, initialized: true, sealed: true, progress: 1, threshold: 2, missing: 1,
        holders: [ifca]}
+accepted_by:
+  description: The nodes that this task has unsealed with the current keys of the bundle.
+  returned: always
+  type: list
+  elements: str
+  version_added: 1.6.0
 active: {description: Name of the active node. Empty if no node is active., returned: always, type: str}
 messages:
   description: Messages that say which shares are missing and who holds them.

@@ -53,6 +53,12 @@ EXAMPLES = r"""
 
 RETURN = r"""
 warned: {description: The warnings that it has shown., type: list, elements: str, returned: success, version_added: 1.2.0}
+phase:
+  description: The first phase of the restore that is left to do, which is V(load), V(keys) or V(finish).
+  type: str
+  returned: for V(restore)
+  version_added: 1.6.0
+restore_id: {description: ID for the record of the restore., type: str, returned: for V(restore), version_added: 1.6.0}
 restore_data: {description: Whether to restore the snapshot., type: bool, returned: for V(restore), version_added: 1.5.0}
 write_keys: {description: Whether to write the unseal bundle., type: bool, returned: for V(restore), version_added: 1.5.0}
 kept_addresses:

@@ -15,8 +15,8 @@
 - fault: The marker of another backup skips the restore.
   promise: docs/runbooks/restore-cluster.md
   file: plugins/module_utils/recovery/restore_plan.py
-  old: 'marker["backup"] == checksum_of(backup)'
-  new: 'True'
+  old: 'marker["backup"] not in ("", backup)'
+  new: 'False'
   test: tests/unit/module_utils/recovery/test_restore_plan.py::test_data_that_is_not_from_this_restore_is_left_alone
 
 - fault: A quorum recovery silently loses data that a backup has.
@@ -32,3 +32,38 @@
   old: 'len(may_have_data - {name}) > 1'
   new: 'False'
   test: tests/unit/module_utils/node/test_join_objections.py::test_a_node_joins_only_if_it_cannot_be_a_voter
+
+- fault: The bundle of an abandoned restore outvotes the valid one.
+  promise: docs/runbooks/restore-cluster.md
+  file: plugins/module_utils/keys/bundle_choice.py
+  old: 'copy.bundle_id == keys.get("left_behind")'
+  new: 'False'
+  test: tests/unit/module_utils/keys/test_bundle_choice.py::test_the_keys_of_the_nodes_data_win
+
+- fault: Keys that no server has accepted replace those of a controller.
+  promise: docs/runbooks/unseal.md
+  file: plugins/module_utils/keys/initialise.py
+  old: 'changed = not keep_own and'
+  new: 'changed = True and'
+  test: tests/unit/module_utils/keys/test_bundle_choice.py::test_keys_replace_a_controllers_or_a_working_copy_only_with_proof
+
+- fault: A marker that has outlived its data makes a restore report success.
+  promise: docs/runbooks/restore-cluster.md
+  file: plugins/module_utils/recovery/restore_plan.py
+  old: 'marker["abandoned"]'
+  new: 'False'
+  test: tests/unit/module_utils/recovery/test_restore_plan.py::test_data_that_is_not_from_this_restore_is_left_alone
+
+- fault: Root follows a link that the server's user has put in place of the record.
+  promise: docs/runbooks/restore-cluster.md
+  file: plugins/module_utils/node/restore_marker.py
+  old: 'os.O_NOFOLLOW'
+  new: '0'
+  test: tests/unit/module_utils/recovery/test_restore_plan.py::test_a_link_or_a_damaged_record_counts_as_absent
+
+- fault: A repeated quorum recovery deletes the only copy from before it.
+  promise: docs/runbooks/recover-quorum.md
+  file: roles/recovery/files/copy-data
+  old: 'copy=$copy.$(date -u +%Y%m%dT%H%M%S.%NZ)'
+  new: 'rm -r "$copy"'
+  test: tests/unit/test_recovery_copies.py::test_a_repeated_recovery_keeps_the_first_copy_and_adds_only_new_data

@@ -18,7 +18,8 @@ ROOT = Path(__file__).resolve().parents[2]
 INVENTORIES = ("lab", "production")
 LAB_HOSTS = sorted(path.stem for path in (ROOT / "inventories/lab/host_vars").iterdir())
 ROLES = sorted(
-    {path.parents[1].name for path in (ROOT / "roles").glob("*/meta/argument_specs.yml")} - {"host_program", "reachability"}
+    {path.parents[1].name for path in (ROOT / "roles").glob("*/meta/argument_specs.yml")}
+    - {"host_program", "reachability", "recovery"}
 )
 # The host group of each role that does not run on the members. A role without hosts is included by other roles.
 GROUPS = {

@@ -41,12 +41,12 @@ def test_a_log_file_shows_a_conditional_task_only_if_it_ran_and_is_not_a_report(
     ],
 )
 def test_a_restore_advises_to_unseal_only_if_a_node_may_be_sealed(unseal, advised):
-    plays = DataLoader().load_from_file(str(ROOT / "playbooks/operate/restore_cluster.yml"), trusted_as_template=True)
-    (task,) = (task for task in plays[-1]["tasks"] if "ansible.builtin.debug" in task)
+    tasks = DataLoader().load_from_file(str(ROOT / "roles/recovery/tasks/restore-end.yml"), trusted_as_template=True)
+    (task,) = (task for task in tasks if "ansible.builtin.debug" in task)
     variables = {
         **task["vars"],
         "groups": {"vault": ["one", "two"]},
-        "first_node": "one",
+        "__recovery_first_node": "one",
         "endpoint_failover_declared": {"settings": {"names": ["vault.example.org"]}},
         "endpoint_failover_pointed": {"message": ""},
         "vault_cluster_preflight": {"nodes": [{"sealed": "nodes" in unseal}] * 2},

@@ -278,6 +278,8 @@ def test_the_marker_of_an_unfinished_restore_does_not_apply_to_another_backup(
     lab: Lab, restored: Run, revoked: Revoked, tmp_path: Path
 ) -> None:
     (first,) = [node for node in lab.nodes if f"The generic names point at {node}" in restored.text]
+    assert lab.ssh(first, f"ls {MARKER}", check=False) == "", "the first unseal has ended the restore"
+    lab.ssh(first, "rm /etc/openbao/restore.json /var/lib/openbao/restore.json")  # release 1.5.0 writes only the marker
     lab.ssh(first, f"printf {hashlib.sha256(revoked.backup.read_bytes()).hexdigest()} > {MARKER}")
     newest = json.loads(lab.ssh(STORAGE, "secrets-backup status"))["backups"][-1]["name"]
     lab.podman("cp", f"{lab.resource}-{STORAGE}:{BACKUPS}/{newest}", str(tmp_path / newest))
@@ -395,7 +397,7 @@ def recovered(lab: Lab, restored: Run, inventory: Path, keyrings: str) -> Run:
     checked = lab.play(RECOVER, *options, "--check")
     assert checked.recap("changed") == 0
     assert "The newest backup has no later data" in checked.text, checked.output[-3000:]
-    for task in ("Look for an interrupted recovery", "Write the list of members", "Write the TLS files", "Check the nodes"):
+    for task in ("Back up the Raft data", "Write the list of members", "Write the TLS files", "Check the nodes"):
         kill_recovery(lab, task, *options)
     with lab.brief():
         return lab.play(RECOVER, *options)

@@ -12,7 +12,7 @@ import datetime
 import signal
 from collections.abc import Collection, Iterator, Mapping
 from contextlib import contextmanager, suppress
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from pathlib import Path
 from typing import Any
 
@@ -20,7 +20,7 @@ from ..client.api import Api
 from ..client.nodes import NodeState, observe_nodes
 from ..errors import BundleError, BundleNotWrittenError, CeremonyError, NodeError, RefusedError, UnreachableError
 from . import bundle as bundles
-from . import bundle_choice, node_holders, rekey_progress, stored_numbers
+from . import bundle_choice, node_holders, other_keys, rekey_progress, stored_numbers
 from .bundle import Bundle, RootToken
 from .pgp import PublicKey, fingerprints_in
 from .preflight import Operator, check_membership, check_shares, load_key
@@ -63,6 +63,8 @@ class InitialiseResult:
         differences: what a rekey would change, because the inventory differs from the bundle.
         initialised: name of the node that this run has initialised. Empty: none.
         archives: node → name and content of the files that it must store before its copy is replaced.
+        unproven: a copy with other keys stays, until a server has accepted the keys of `bundle`.
+        keep_on_nodes: the nodes' copies stay until then.
     """
 
     changed: bool
@@ -74,6 +76,8 @@ class InitialiseResult:
     differences: list[str] = field(default_factory=list)
     initialised: str = ""
     archives: dict[str, dict[str, str]] = field(default_factory=dict)
+    unproven: bool = False
+    keep_on_nodes: bool = False
 
 
 def decide(
@@ -82,6 +86,8 @@ def decide(
     bundle_file: str,
     unread: Collection[str] = (),
     hosts: Mapping[str, Mapping[str, Any]] | None = None,
+    *,
+    bundle_id: str = "",
 ) -> Bundle | None:
     """Return the cluster's bundle, or None if the cluster must be initialised.
 
@@ -91,6 +97,7 @@ def decide(
         bundle_file: path of the controller's copy, for messages.
         unread: names of nodes whose copy could not be read.
         hosts: node → result of the module node_state, as far as this run has read it.
+        bundle_id: the keys that an operator has selected. Empty: the copies decide.
 
     Raises:
         CeremonyError: to continue would lose or mix up keys.
@@ -102,10 +109,10 @@ def decide(
     if failures:
         raise CeremonyError(" ".join(failures))
     if initialised and copies:
-        with_data = [state.name for state in states if _has_data_of_its_copy(state, (hosts or {}).get(state.name, {}))]
-        current = bundle_choice.choose(copies, with_data)
-        _check_numbers(states, current, bundle_file)
-        return current
+        ranked = bundle_choice.ranked(bundle_choice.Evidence.of(copies, states, hosts or {}))
+        if bundle_id:
+            ranked = [other_keys.select(bundle_id, ranked[0], copies, Path(bundle_file))]
+        return _first_that_fits(states, ranked, bundle_file)
     if initialised:
         if unread:
             raise CeremonyError(
@@ -135,14 +142,17 @@ def decide(
     return None
 
 
-def _has_data_of_its_copy(state: NodeState, host: Mapping[str, Any]) -> bool:
-    """Return False if the node's disk was emptied or restored after its copy of the bundle was written."""
-    if host.get("restore") and not host["restore"]["has_keys"]:
-        return False
-    if state.role in ("active", "standby"):
-        return True
-    # The disk is better evidence than the API, where a node counts as initialised as soon as it begins to join.
-    return bool(host.get("has_raft_data", state.role != "uninitialised"))
+def _first_that_fits(states: list[NodeState], ranked: list[Bundle], bundle_file: str) -> Bundle:
+    """Return the first bundle that has the threshold and the number of shares that the nodes report."""
+    errors = []
+    for bundle in ranked:
+        try:
+            _check_numbers(states, bundle, bundle_file)
+        except CeremonyError as error:
+            errors.append(error)
+        else:
+            return bundle
+    raise CeremonyError(f"{errors[0]} {other_keys.advice(other_keys.on_controller(Path(bundle_file), ranked[0]))}".strip())
 
 
 def _check_numbers(states: list[NodeState], current: Bundle, bundle_file: str) -> None:
@@ -215,6 +225,8 @@ def run(
     check_mode: bool,
     hosts: Mapping[str, Mapping[str, Any]] | None = None,
     for_unseal: bool = False,
+    bundle_id: str = "",
+    accepted_by: Collection[str] = (),
 ) -> InitialiseResult:
     """Initialise the cluster if it is new. Otherwise compare the copies of its bundle, and update the controller's.
 
@@ -226,6 +238,8 @@ def run(
         check_mode: change nothing.
         hosts: node → result of the module node_state, as far as this run has read it.
         for_unseal: if the keys of the controller's copy cannot be archived, keep that copy and only warn.
+        bundle_id: the keys that an operator has selected. Empty: the copies decide.
+        accepted_by: the nodes that this run has unsealed with these keys.
 
     Raises:
         CeremonyError: refused. BundleNotWrittenError: the bundle could not be written, and the error contains it.
@@ -248,23 +262,23 @@ def run(
         messages.append(f"The unseal bundle was restored from an interrupted write, {file}.")
     # Hosts without SSH, or excluded by --limit, are missing in `node_bundles`.
     unread = [state.name for state in states if state.name not in node_bundles] if node_bundles else []
-    current = decide(states, copies, str(path), unread, hosts)
+    current = decide(states, copies, str(path), unread, hosts, bundle_id=bundle_id)
     before = own.bundle.summary() if own else None
     if current is not None:
         current, done, warned = rekey_progress.check(current, apis)
-        text = current.render()
-        changed = own is None or own.text != text or not own.private
+        evidence = bundle_choice.Evidence.of(copies, states, hosts or {})
+        proven = bundle_choice.is_proven(current, evidence, accepted_by)
+        keep_own = not proven and own is not None and not bundle_choice.succeeds(current, own.bundle)
+        # While all nodes are sealed, their copies pass the choice on to the next operator.
+        pass_on = for_unseal and not evidence.unsealed
+        keep_on_nodes = not (proven or pass_on) and bundle_choice.overrules_nodes(current, evidence)
+        changed = not keep_own and (own is None or own.text != current.render() or not own.private)
+        if keep_own or keep_on_nodes:
+            warned.append(other_keys.unproven_warning(current, copies))
+        if not (proven or check_mode):
+            other_keys.keep(path, current, (copy for place, copy in copies.items() if place in node_bundles))
         if changed and not check_mode:
-            try:
-                _archive_replaced(path, own.bundle if own else current, current)
-            except BundleError as error:
-                if not for_unseal:
-                    raise
-                changed = False
-                warned.append(f"{error} This run keeps that file, and uses the nodes' copy.")
-            else:
-                bundles.prepare_directory(path)
-                _write(path, text)
+            changed = _replace_own(path, own.bundle if own else current, current, warned, for_unseal=for_unseal)
         reported = {
             state.name: (state.status.threshold, state.status.shares)
             for state in states
@@ -277,9 +291,8 @@ def run(
             for node, copy in copies.items()
             if node in node_bundles
         }
-        return InitialiseResult(
-            changed, current, before, current.summary(), [*messages, *done], warnings, differences, archives=archives
-        )
+        result = InitialiseResult(changed, current, before, current.summary(), [*messages, *done], warnings, differences)
+        return replace(result, archives=archives, unproven=keep_own or keep_on_nodes, keep_on_nodes=keep_on_nodes)
     keys = load_keys(plan.operators, plan.threshold)
     if plan.root_token_operator not in keys:
         raise CeremonyError(
@@ -331,6 +344,25 @@ def _write(path: Path, text: str) -> None:
             f"The unseal bundle could not be written to {path} ({error.strerror}). This task returns it as `bundle`, which "
             "may be the only copy: save that text to the file now, with mode 0600. It contains only ciphertext.",
         ) from None
+
+
+def _replace_own(path: Path, old: Bundle, new: Bundle, warnings: list[str], *, for_unseal: bool) -> bool:
+    """Replace the controller's bundle, and add to `warnings`. Return False if an unseal continues with the old file."""
+    try:
+        _archive_replaced(path, old, new)
+    except BundleError as error:
+        if not for_unseal:
+            raise
+        warnings.append(f"{error} This run keeps that file, and uses the nodes' copy.")
+        return False
+    bundles.prepare_directory(path)
+    _write(path, new.render())
+    if not bundle_choice.succeeds(new, old):
+        warnings.append(
+            f"The cluster has accepted the keys {new.bundle_id[:12]}, so {path} has them now. Its previous keys are in "
+            f"{bundles.retired_file(path, old.bundle_id)}."
+        )
+    return True
 
 
 def _archive_replaced(path: Path, old: Bundle, new: Bundle) -> None:

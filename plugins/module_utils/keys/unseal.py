@@ -35,7 +35,7 @@ from ..common import clock_guard
 from ..errors import WRONG_BUNDLE, CeremonyError, NodeError, PgpError, RefusedError, SecretsError, UnreachableError
 from ..node import damage, missing_key
 from ..waiting import Wait
-from . import stored_numbers
+from . import other_keys, stored_numbers
 from .bundle import Bundle, shares_of
 from .pgp import Keyrings
 from .shares import KeySet, Numbers, Share
@@ -121,6 +121,10 @@ class NodeResult:
             new.sealed,
             new.progress,
         )
+
+    def has_accepted(self, bundle: Bundle) -> bool:
+        """Return whether this run has unsealed it with the current keys of a bundle."""
+        return self.keys is not None and self.keys.shares == bundle.shares and self.state.role in ("active", "standby")
 
     def result(self) -> dict[str, object]:
         """Return this node's entry in the task result."""
@@ -310,6 +314,8 @@ def run(
     damaged: Mapping[str, damage.Damage] | None = None,
     sealed_themselves: Collection[str] = (),
     must_not_join: Mapping[str, str] | None = None,
+    other_sets: Mapping[str, Bundle] | None = None,
+    selected: bool = False,
 ) -> UnsealResult:
     """Unseal the members of the cluster. Then make the other nodes join, and unseal them.
 
@@ -325,6 +331,8 @@ def run(
         damaged: node → why its server cannot start or use its data. These get no share; the others do.
         sealed_themselves: nodes whose process was elected without the encryption key. These get no share either.
         must_not_join: node → why it gets no share if it turns out to have no data.
+        other_sets: file → other keys of this cluster. They are named if a node rejects a full set of shares.
+        selected: an operator has selected the keys of `bundle`, so an unseal attempt may still have shares of other keys.
 
     Raises:
         CeremonyError: no node is initialised, or none responds.
@@ -343,6 +351,8 @@ def run(
         for state in states
     }
     this_run = _Run(apis, bundle, shares, timeouts, results, must_not_join=must_not_join or {})
+    this_run.other_sets = other_keys.advice(other_sets or {})
+    this_run.in_doubt = not selected and other_keys.are_likely(other_sets or {}, bundle, states)
     for name in [state.name for state in states if state.sealed and state.name in sealed_themselves]:
         results[name].blocked = name not in refused
         refused.setdefault(
@@ -395,6 +405,8 @@ class _Run:
     active: str = ""
     shares_of_keys: dict[KeySet, OperatorShares] = field(default_factory=dict)
     must_not_join: Mapping[str, str] = field(default_factory=dict)
+    other_sets: str = ""  # sentences that name other key sets
+    in_doubt: bool = False  # wrong keys are a more likely cause of a rejection than a stranger's share
 
     def unseal(self) -> None:
         """Unseal the existing members before the new nodes, because a new node can join only through an active node."""
@@ -583,7 +595,10 @@ class _Run:
         name, numbers = api.node.name, (status.threshold, status.shares)
         if not self.bundle.keys.fits(numbers):
             _refuse_outdated_threshold(replace(self.bundle, previous=None), name, numbers)
-        raise NodeError(name, f"{name} does not accept the shares in the unseal bundle. {WRONG_BUNDLE}")
+        advice = f"Unless somebody has sent a wrong share, its data needs other keys. {self.other_sets}"
+        raise NodeError(
+            name, f"{name} does not accept the shares in the unseal bundle. {advice if self.other_sets else WRONG_BUNDLE}"
+        )
 
     def _submit_set(self, api: Api, shares: list[Secret], mark: int | None, *, only: bool) -> bool:
         """Send the shares of one key set to a node. Return True if this is the wrong key set for the node.
@@ -608,17 +623,20 @@ class _Run:
             self._wait_until_unsealed(api)
             return False
         node.attempt_reset = node.attempt_reset or result.restarted
+        incomplete = result.restarted and result.status.sealed and result.status.progress
+        if incomplete and (self.in_doubt or not only):
+            # The attempt failed although it had enough shares, so the node may need another key set. Leave it no share.
+            api.reset_unseal()
+            return True
         if result.restarted and only:
             node.messages.append(
                 f"The unseal attempt of {api.node.name} contained a share that does not belong to this cluster (anybody can "
                 "send one). The server removed all shares, and yours were sent again. Operators who ran this before must "
                 "run it again."
             )
+            if incomplete and self.other_sets:
+                node.messages.append(f"If this happens again, {api.node.name} may need other keys. {self.other_sets}")
         if result.wrong:
-            return True
-        if result.restarted and not only and result.status.sealed and result.status.progress:
-            # The attempt failed although it had enough shares, so the node may need the other key set. Try that set next.
-            api.reset_unseal()
             return True
         if result.status.sealed and result.status.progress == 0 and len(shares) + status.progress >= status.threshold:
             self._wait_until_unsealed(api)

@@ -17,6 +17,7 @@ _BACKUP_STATE_DIR = "var/lib/secrets-backup"  # with the PGP key, and decrypted 
 _ACME_ACCOUNT_DIR = "var/lib/secrets-certificate"
 # The backup directory may contain unrelated files, so delete only backups, their metadata, and partial transfers.
 _RECEIVED_FILE_RE = re.compile(r"\d{8}T\d{6}Z-.+\.(backup|json)|.+\.audit\.json|\.\w+\.partial")
+_COPY_SUFFIXES = ("-before-recovery*", ".old")  # recover_quorum and restore_cluster create these beside the data directory
 _PATH = r'^\s*"?{}"?\s*=\s*"(/[^"]*)"'
 
 
@@ -68,7 +69,7 @@ class FormerMember:
     def left(self) -> dict[str, list[str]]:
         """Return the paths that are left, by kind: `server`, `copy`, `backups`, `backup_key` and `audit`."""
         data = [self._path_on_host(path) for path in self._configured_paths("path")]
-        copies = [path.with_name(f"{path.name}-before-recovery") for path in data]  # recover_quorum creates these
+        copies = [copy for path in data for suffix in _COPY_SUFFIXES for copy in path.parent.glob(path.name + suffix)]
         data = [path for path in data if any(path.glob("**/*.db"))]
         keys = [*self._config_dir.glob("*/server.key"), *self._config_dir.glob("unseal-bundle*.json")]
         logs = {self._path_on_host(path).parent for path in self._configured_paths("file_path")} | {
@@ -76,7 +77,7 @@ class FormerMember:
         }
         found: dict[str, Iterable[Path]] = {
             "server": [*data, *keys, *self.root.glob(_ACME_ACCOUNT_DIR)],
-            "copy": [path for path in copies if path.exists()],
+            "copy": copies,
             "backups": {file.parent for file in self.backup_files() if file.suffix in (".backup", ".partial")},
             "backup_key": (self.root / _BACKUP_STATE_DIR).glob("gnupg"),
             "audit": [folder for folder in logs if any(folder.glob("*"))],
@@ -113,7 +114,7 @@ def describe(name: str, host: FormerMember, *, wiped: bool, unlisted: Collection
         advice = "Delete them there: the inventory has other paths" if wiped else "-e wipe=true deletes them"
         lines.append(f"the server's data and keys: {left['server']}. {advice}")
     if "copy" in left:
-        lines.append(f"a copy of the server's data, from a recovery of the quorum: {left['copy']}. Delete it there")
+        lines.append(f"a copy of the server's data, from a recovery: {left['copy']}. Delete it there")
     if "unlisted" in left:
         lines.append(f"backups of the cluster in {left['unlisted']}. Delete them there: the inventory has another path")
     if backups := [f"{what} {left[kind]}" for kind, what in _BACKUPS.items() if kind in left]:

@@ -56,7 +56,7 @@ def _keys(bundle_file: Path, bundle_id: str) -> bundles.Bundle:
     if current is None:
         raise BackupError(f"a snapshot has no key shares. Copy the unseal bundle to {bundle_file}. Nothing was changed.")
     ids = [*(each.bundle_id for each in current.bundle.replaces), current.bundle.bundle_id]
-    # restore_cluster keeps the bundle that it replaces as <name>.<time>~. After a restore, an id occurs more than once.
+    # Up to 1.5.0, restore_cluster has kept the replaced bundle as <name>.<time>~. After a restore, an id occurs twice.
     files = [
         *bundle_file.parent.glob(f"{bundle_file.name}.*~"),
         *(bundles.retired_file(bundle_file, each) for each in ids[:-1]),

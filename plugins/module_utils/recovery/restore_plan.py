@@ -1,10 +1,10 @@
-"""Decides whether restore_cluster begins a restore, continues one, or must leave the nodes' data alone."""
+"""Decides with which phase restore_cluster begins, or that it must leave the nodes' data alone."""
 
 from __future__ import annotations
 
 import hashlib
 from collections.abc import Mapping
-from dataclasses import dataclass
+from enum import StrEnum
 from pathlib import Path
 from typing import Any
 
@@ -13,52 +13,51 @@ from ..node.members import Member
 from ..node.restore_marker import Marker
 
 
-@dataclass(frozen=True)
-class RestorePlan:
-    """What a run has to do.
+class Phase(StrEnum):
+    """The phases of a restore, in their order. A run does one of them, and all later ones."""
 
-    Attributes:
-        restore_data: restore the snapshot on the first node.
-        write_keys: write the backup's unseal bundle. False once the restored data was unsealed, which proves its keys.
-    """
-
-    restore_data: bool
-    write_keys: bool
+    LOAD = "load"  # load the snapshot on the first node
+    KEYS = "keys"  # write the backup's unseal bundle. It can be corrected until the first unseal
+    FINISH = "finish"  # move the generic names, unseal the nodes, and update the hosts that store backups
 
 
-def plan(states: Mapping[str, Mapping[str, Any]], first: str, backup: Path) -> RestorePlan:
-    """Return what is left to do.
+def next_phase(states: Mapping[str, Mapping[str, Any]], first: str, backup: str) -> Phase:
+    """Return the first phase that is left to do. Pure function.
 
     Args:
         states: host → result of the module node_state, of all members.
         first: the host that gets the snapshot.
-        backup: its file on the controller.
+        backup: SHA-256 of the backup file.
 
     Raises:
         SecretsError: a host has data that is not from an unfinished restore of this backup.
     """
     with_data = [name for name, state in states.items() if state["has_raft_data"]]
-    joined = [name for name in with_data if name != first]
+    if not with_data:
+        return Phase.LOAD
     marker: Marker | None = states[first]["restore"] if first in with_data else None
-    sealed = Member.from_node_state(first, states[first]).sealed
     # Before it gets the snapshot, the server is unsealed with a single temporary share.
     shares = ((states[first]["server"] or {}).get("seal") or {}).get("n", 0)
-    used = bool(joined) or (not sealed and shares > 1)
-    if not with_data or (marker and not marker["has_snapshot"] and not used):
-        return RestorePlan(restore_data=True, write_keys=True)
-    advice = "If it is the cluster's newest data, do not use a backup: run egi.secrets.operate.recover_quorum."
-    if marker:
-        # A marker that names no backup applies only until all nodes have joined.
-        incomplete = not joined or len(with_data) < len(states)
-        if marker["backup"] == checksum_of(backup) if marker["backup"] else incomplete:
-            return RestorePlan(restore_data=False, write_keys=sealed and not joined)
-        advice = (
-            f"It was restored from {'another' if marker['backup'] else 'an unknown'} backup. To keep that data, finish that "
-            "restore with egi.secrets.operate.unseal and egi.secrets.site."
-        )
-    raise SecretsError(
-        f"{with_data[0]} has Raft data, which a restore would replace. {advice} Otherwise, on {', '.join(with_data)}, stop "
-        "the server and empty its data directory (vault_server_data_dir). Nothing was changed."
+    temporary = marker is not None and not marker["has_snapshot"] and shares <= 1
+    was_unsealed = with_data != [first] or not (temporary or Member.from_node_state(first, states[first]).sealed)
+    if marker is None or marker["abandoned"] or (marker["run_ended"] and was_unsealed):
+        advice = "If it is the cluster's newest data, do not use a backup: run egi.secrets.operate.recover_quorum."
+        raise _has_data_error(with_data, advice)
+    if not marker["has_snapshot"] and not was_unsealed:
+        return Phase.LOAD
+    finish = "To keep that data, finish that restore with egi.secrets.operate.unseal and egi.secrets.site."
+    if marker["backup"] not in ("", backup):
+        raise _has_data_error(with_data, f"It was restored from another backup. {finish}")
+    # Without a record, a complete cluster can just as well be the old one, whose data was put back.
+    if not marker["id"] and was_unsealed and len(with_data) == len(states):
+        raise _has_data_error(with_data, f"It may be from a restore that an older release has begun. {finish}")
+    return Phase.FINISH if was_unsealed else Phase.KEYS
+
+
+def _has_data_error(hosts: list[str], advice: str) -> SecretsError:
+    return SecretsError(
+        f"{hosts[0]} has Raft data, which a restore would replace. {advice} Otherwise move the data aside on "
+        f"{', '.join(hosts)}: see docs/runbooks/damaged-node.md#move-the-data-aside. Nothing was changed."
     )
 
 

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 
 from ..errors import SecretsError
 from ..health.checks.backups import Reports
@@ -45,4 +45,15 @@ def compare_with_backups(indexes: Mapping[str, int | None], reports: Reports, re
     raise SecretsError(
         f"{later} To keep the later writes and revocations, restore that backup: see {_RUNBOOK}. To continue without "
         "them, add -e accept_data_loss=true. Nothing was changed."
+    )
+
+
+def unread_warning(hosts: Iterable[str], reports: Reports) -> str:
+    """Return a warning that names those of the backup hosts that this run has not read; empty if it has read all."""
+    unread = [host for host in hosts if host not in reports]
+    if not unread:
+        return ""
+    return (
+        f"The backups on {', '.join(unread)} were NOT compared, and may have later data. A host is not read if it is down, "
+        "or if --limit leaves it out."
     )

@@ -1,19 +1,11 @@
 # A host that record-restore.yml has not reached would reject new backups as outdated.
 - name: Read the time of the last restore
-  ansible.builtin.command:
-    argv: [grep, --no-filename, -sxE, "[0-9]+([.][0-9]+)?", "{{ __backup_state_dir }}/restored", "{{ __backup_state_dir }}/restore-missed"]
-  register: __backup_restores
-  changed_when: false
-  failed_when: false  # usually there are no such files. The backup job reports one that it cannot read
-  check_mode: false
+  ansible.builtin.import_tasks: read-restore-time.yml
 
 - name: Copy the time of the last restore from the other hosts
   vars:
-    __backup_own_restore: "{{ (__backup_restores.stdout_lines | default([]) + [0]) | map('float') | max }}"
-    __backup_last_restore: >-
-      {{ (ansible_play_hosts | map('extract', hostvars) | map(attribute='__backup_restores.stdout_lines', default=[]) | flatten + [0])
-         | map('float') | select('le', now().timestamp()) | max }}
-  when: __backup_last_restore | float > __backup_own_restore | float + 60  # hosts record the same restore some seconds apart
+    __backup_last_restore: "{{ ansible_play_hosts | map('extract', hostvars) | map(attribute='__backup_restored', default=0) | max }}"
+  when: __backup_last_restore | float > __backup_restored | float + 60  # hosts record the same restore some seconds apart
   block:
     - name: Record the missed restore
       egi.secrets.host_files:

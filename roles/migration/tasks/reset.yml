@@ -7,10 +7,9 @@
 
 # The other nodes must not join before the snapshot is restored.
 - name: Start the first node
-  ansible.builtin.systemd_service:
-    name: "{{ __migration_profile.unit }}"
-    state: started
-    enabled: true
+  ansible.builtin.include_role:
+    name: vault_server
+    tasks_from: start-for-upload
   when: inventory_hostname == __migration_first
 
 - name: Check that the new hosts' firewall allows this controller

@@ -10,5 +10,6 @@
 - name: Submit the operator's shares to sealed nodes
   egi.secrets.unseal:
     bundle: "{{ vault_cluster_init.bundle }}"
+    use_bundle: true
   run_once: true
   register: vault_cluster_unseal

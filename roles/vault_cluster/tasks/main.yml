@@ -25,6 +25,7 @@
 - name: End a restore that was finished without restore_cluster
   when:
     - vault_server_state.restore | default(none) is not none
+    - not (vault_server_state.restore.run_ended or vault_server_state.restore.abandoned)  # see after-unseal.yml
     - __vault_cluster_shares_complete
     - not __vault_cluster_in_restore | default(false)
   block:

@@ -15,6 +15,7 @@
   egi.secrets.unseal:
     bundle: "{{ vault_cluster_init.bundle }}"
     use_bundle: true
+    selected: "{{ __vault_cluster_bundle_id | default('') | length > 0 }}"
   run_once: true
   register: vault_cluster_unseal
   when:
@@ -27,6 +28,10 @@
   vars:
     vault_cluster_blocked: "{{ vault_cluster_unseal.blocked }}"
   when: vault_cluster_unseal.blocked | default([]) | length > 0
+
+- name: Store the keys that a server has accepted, and end a restore
+  ansible.builtin.include_tasks: after-unseal.yml
+  when: vault_cluster_unseal is not skipped or vault_server_state.restore | default(none) is not none
 
 - name: Report what is left to do
   ansible.builtin.debug:

@@ -2,7 +2,9 @@
 - name: Replace the node's copy, unless its keys could not be archived
   vars:
     __vault_cluster_not_archived: "{{ __vault_cluster_archived.results | default([]) | rejectattr('changed_paths', 'defined') }}"
-  when: vault_cluster_init.bundle | length > 0  # empty in check mode on a new cluster
+  when:
+    - vault_cluster_init.bundle | length > 0  # empty in check mode on a new cluster
+    - not vault_cluster_init.keep_on_nodes | default(false)
   block:
     - name: Write the unseal bundle to the node
       egi.secrets.host_files:

@@ -33,14 +33,25 @@
   register: __vault_server_removed_records
   changed_when: __vault_server_removed_records.stdout | length > 0
   failed_when: __vault_server_removed_records is failed and 'No such file' not in __vault_server_removed_records.stderr | default('')
-  when: vault_server_wipe and not __vault_server_keep_bundles | default(false)
+  when: vault_server_wipe
 
-# Last, because the Raft log shows that the host has data: after an interruption, the next run continues. The directory itself stays;
+# Late, because the Raft log shows that the host has data: after an interruption, the next run continues. The directory itself stays;
 # it can be a mount point.
 - name: Remove the Raft log and all other data
   ansible.builtin.command:
-    argv: [find, "{{ vault_server_data_dir }}", -mindepth, "1", -print, -delete]
+    argv: [find, "{{ vault_server_data_dir }}", -mindepth, "1", "!", -path, "{{ vault_server_data_dir }}/restore.json", -print, -delete]
   register: __vault_server_removed_data
   changed_when: __vault_server_removed_data.stdout | length > 0
   failed_when: __vault_server_removed_data is failed and 'No such file' not in __vault_server_removed_data.stderr | default('')
+  when: vault_server_wipe
+
+# Last, so that the record describes the data for as long as any is left.
+- name: Remove the marker and the record of a restore
+  ansible.builtin.file:
+    path: "{{ item }}"
+    state: absent
+  loop:
+    - "{{ __vault_server_paths.config_dir }}/restore-in-progress"
+    - "{{ __vault_server_paths.config_dir }}/restore.json"
+    - "{{ vault_server_data_dir }}/restore.json"
   when: vault_server_wipe

@@ -35,8 +35,9 @@ def test_only_hosts_that_have_missed_a_restore_get_its_time(tmp_path):
 @pytest.mark.skipif(os.geteuid() != 0, reason="the role writes files as root")
 def test_all_hosts_get_the_time_of_a_restore_that_a_deployment_finishes(tmp_path):
     tasks = yaml.safe_load((Path(__file__).parents[3] / "roles/vault_cluster/tasks/main.yml").read_text())
+    marker = {"began": 1000.5, "run_ended": False, "abandoned": False}
     steps = [
-        {"set_fact": {"vault_server_state": {"restore": {"began": 1000.5}}}, "when": "report is undefined"},
+        {"set_fact": {"vault_server_state": {"restore": marker}}, "when": "report is undefined"},
         *(task for task in tasks if task["name"].startswith("End a restore")),
         {"import_role": {"name": "egi.secrets.backup", "tasks_from": "missed-restore"}},
     ]

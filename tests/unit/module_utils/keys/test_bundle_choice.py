@@ -33,7 +33,17 @@ NEWER = rekeyed(NEW, "c")
 RESTORED = bundles.restored(OLD, NEW, "")
 CORRECTED = bundles.restored(NEW, RESTORED, "")
 DATA, EMPTY = {"has_raft_data": True}, {"has_raft_data": False}
+RESTORED_DATA = DATA | {"restored_keys": {"of_data": OLD.bundle_id}}
+DATA_IS_BACK = DATA | {"restored_keys": {"left_behind": OLD.bundle_id}}
 CASES = {
+    "the old data is back": (NEW, [(RESTORED, DATA_IS_BACK)] * 3, NEW),
+    "the old data is back on one node": (NEW, [(RESTORED, DATA_IS_BACK), (RESTORED, EMPTY)], NEW),
+    "the old data is back, and one old copy": (RESTORED, [*[(RESTORED, DATA_IS_BACK)] * 2, (NEW, DATA)], NEW),
+    "the old data is back, with the same keys": (OLD, [(NEW, {"restored_keys": {"left_behind": NEW.bundle_id}})], NEW),
+    "/etc is older than the data": (NEW, [(OLD, DATA)] * 3, NEW),
+    "only the controller's threshold fits": (NEW, [(replace(RESTORED, threshold=3, replaces=()), DATA)], NEW),
+    "restored over another cluster": (replace(NEW, cluster_name="other"), [(OLD, RESTORED_DATA)], OLD),
+    "restored by 1.5.0 without a bundle": (NEW, [(OLD, DATA | {"restore": {"has_keys": True}})], OLD),
     "abandoned restore": (RESTORED, [(NEW, DATA)] * 3, NEW),
     "abandoned restore, one node is read": (RESTORED, [(NEW, {})], NEW),
     "abandoned restore that was rekeyed": (rekeyed(RESTORED, "d"), [(NEW, DATA)], NEW),
@@ -41,7 +51,7 @@ CASES = {
     "abandoned restore has left files": (RESTORED, [(RESTORED, EMPTY), (RESTORED, EMPTY), (NEW, DATA)], NEW),
     "restored": (NEW, [(RESTORED, DATA), (NEW, EMPTY), (NEW, EMPTY)], RESTORED),
     "restored by an operator who had missed a rekey": (NEWER, [(RESTORED, DATA)], RESTORED),
-    "restored by an operator without a bundle": (NEW, [(OLD, DATA)], OLD),
+    "restored by an operator without a bundle": (NEW, [(OLD, RESTORED_DATA)], OLD),
     "restored without a bundle, and rekeyed": (NEW, [(rekeyed(OLD, "d"), DATA)], rekeyed(OLD, "d")),
     "restored, but not yet the node's copy": (
         RESTORED,
@@ -91,7 +101,7 @@ def test_no_failing_read_loses_keys_or_replaces_the_valid_ones(compare, tmp_path
         return file.read_text() if file.exists() else ""
 
     def run():
-        result = compare({file.name: read(file) for file in nodes}, for_unseal=True)
+        result = compare({file.name: read(file) for file in nodes}, for_unseal=True, hosts={"n1": RESTORED_DATA})
         for file in nodes:
             file.write_text(result.bundle.render())
 
@@ -118,8 +128,43 @@ def test_keys_that_cannot_be_archived_stay_and_only_an_unseal_continues(compare,
     bundles.retired_file(file, NEW.bundle_id).mkdir()
 
     with pytest.raises(BundleError, match="could not be written"):
-        compare({"n1": RESTORED.render()})
-    result = compare({"n1": RESTORED.render()}, for_unseal=True)
+        compare({"n1": NEWER.render()})
+    result = compare({"n1": NEWER.render()}, for_unseal=True)
 
-    assert (result.bundle, bundles.require(str(file))) == (RESTORED, NEW)
+    assert (result.bundle, bundles.require(str(file))) == (NEWER, NEW)
     assert "keeps that file" in result.warnings[0]
+
+
+@pytest.mark.parametrize(
+    ("role", "copy", "host", "options", "own", "on_node"),
+    [
+        ("sealed", RESTORED, RESTORED_DATA, {}, NEW, RESTORED),
+        ("standby", RESTORED, DATA, {}, NEW, RESTORED),
+        ("active", RESTORED, DATA, {}, RESTORED, RESTORED),
+        ("active", OLD, RESTORED_DATA, {}, OLD, OLD),
+        ("active", OLD, DATA, {}, NEW, OLD),
+        ("active", RESTORED, DATA_IS_BACK, {}, NEW, RESTORED),
+        ("active", RESTORED, DATA_IS_BACK, {"accepted_by": ["n1"]}, NEW, NEW),
+        ("active", NEW, DATA, {"bundle_id": OLD.bundle_id[:12]}, NEW, NEW),
+        ("active", NEW, DATA, {"bundle_id": OLD.bundle_id[:12], "accepted_by": ["n2"]}, NEW, NEW),
+        ("sealed", NEW, DATA, {"bundle_id": OLD.bundle_id[:12]}, NEW, RESTORED),
+        ("sealed", NEWER, DATA, {}, NEWER, NEWER),
+    ],
+)
+def test_keys_replace_a_controllers_or_a_working_copy_only_with_proof(
+    compare, tmp_path, monkeypatch, *, role, copy, host, options, own, on_node
+):
+    monkeypatch.setattr(initialise, "observe_nodes", lambda _: [node("n1", role, threshold=2)])
+    file = tmp_path / "controller.json"
+    bundles.write(file, NEW.render())
+    bundles.archive(file, OLD)
+
+    result = compare({"n1": copy.render()}, hosts={"n1": host}, for_unseal=True, **options)
+
+    assert (bundles.require(str(file)), copy if result.keep_on_nodes else result.bundle) == (own, on_node)
+    assert (str(bundles.retired_file(file, NEW.bundle_id)) in " ".join(result.warnings)) == (own.keys == OLD.keys)
+
+
+def test_an_unknown_key_set_is_refused_with_the_known_ones(compare):
+    with pytest.raises(BundleError, match=f"one of these key sets: {NEW.bundle_id[:12]}"):
+        compare({"n1": NEW.render()}, bundle_id="typo")

@@ -1,0 +1,2 @@
+---
+argument_specs: {}  # the role is internal: see README.md

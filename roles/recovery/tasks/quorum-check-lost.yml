@@ -1,0 +1,63 @@
+# Changes nothing. Needs the results of quorum-search.yml.
+- name: Check that each reachable lost host was searched for data
+  ansible.builtin.assert:
+    that: unknown | length == 0
+    fail_msg: >-
+      {{ unknown | join(', ') }} could not be examined, and may have the data of a member. Run this without --limit. If the host is
+      reachable by SSH, make sudo work there, or switch it off. Nothing was changed.
+    quiet: true
+  run_once: true
+  vars:
+    unreachable: "{{ __recovery_lost_vars | selectattr('__recovery_raft_log.unreachable', 'defined') }}"
+    examined: "{{ __recovery_lost_vars | selectattr('__recovery_raft_log.stat', 'defined') }}"
+    unknown: "{{ __recovery_lost | difference((unreachable + examined) | map(attribute='inventory_hostname')) }}"
+
+# Test from this host and from the controller, because a network failure may affect one of them.
+- name: Check whether the lost servers respond
+  ansible.builtin.uri: &health
+    url: "https://{{ '[' ~ address ~ ']' if ':' in address else address }}:{{ vault_api_port }}/v1/sys/seal-status"
+    validate_certs: false  # any response counts, also one with a bad certificate. No token or share is sent
+    timeout: 10
+  vars: &address
+    address: "{{ hostvars[item].vault_connect_address or hostvars[item].vault_node_fqdn }}"
+  loop: "{{ __recovery_lost }}"
+  register: __recovery_answers
+  failed_when: false  # a lost server is expected not to respond
+  check_mode: false
+
+- name: Check whether the lost servers respond to the controller
+  ansible.builtin.uri: *health
+  vars: *address
+  loop: "{{ __recovery_lost }}"
+  register: __recovery_answers_here
+  failed_when: false  # a lost server is expected not to respond
+  check_mode: false
+  delegate_to: localhost
+  become: false
+
+- name: Check that the lost hosts have no data
+  ansible.builtin.assert:
+    that: alive | length == 0
+    fail_msg: >-
+      {{ alive | join(', ') }} can be reached and has the data of a member. A majority may still exist, and it has all writes. Start the
+      servers, put the hosts back into the group vault, and run egi.secrets.operate.unseal. If a host cannot be repaired, switch it
+      off, and run this again. Nothing was changed.
+    quiet: true
+  vars:
+    with_data: >-
+      {{ __recovery_lost_vars | selectattr('__recovery_raft_log.stat.exists', 'defined') | selectattr('__recovery_raft_log.stat.exists')
+         | map(attribute='inventory_hostname') }}
+    answering: >-
+      {{ (__recovery_answers.results + __recovery_answers_here.results) | selectattr('json', 'defined') | selectattr('json.initialized')
+         | map(attribute='item') }}
+    alive: "{{ (with_data + answering) | unique }}"
+
+- name: Require that the lost hosts are wiped or isolated, if auto-unseal is installed
+  ansible.builtin.include_role:
+    name: auto_unseal
+    tasks_from: require-fenced
+  vars:
+    auto_unseal_lost: "{{ __recovery_lost }}"
+    auto_unseal_unfenced: >-
+      {{ __recovery_lost_vars | selectattr('__recovery_raft_log.unreachable', 'defined') | map(attribute='inventory_hostname')
+         | reject('in', fenced | default('', true) | split(',') | map('trim') | list) }}

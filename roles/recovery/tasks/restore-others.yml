@@ -1,0 +1,17 @@
+- name: Install the other nodes
+  ansible.builtin.include_role:
+    name: vault_server
+  when: inventory_hostname != __recovery_first_node
+
+- name: Write the keys to the other nodes
+  ansible.builtin.import_tasks: restore-keys.yml
+  when: __recovery_plan.phase != 'finish' and inventory_hostname != __recovery_first_node
+
+- name: Write the older unseal bundles to the nodes
+  ansible.builtin.copy:
+    src: "{{ item.value }}"
+    dest: "{{ __recovery_config_dir }}/{{ item.key }}"
+    owner: root
+    group: root
+    mode: "0600"
+  loop: "{{ __recovery_opened.bundles | dict2items | rejectattr('key', 'eq', 'unseal-bundle.json') }}"

@@ -1,0 +1,155 @@
+"""A restore and a recovery of the quorum are repeated, corrected and abandoned. Two operators have one share each."""
+
+import json
+import os
+import time
+from contextlib import closing
+
+import pytest
+
+from ansible_collections.egi.secrets.plugins.module_utils.backup_base.local import LocalServer
+from ansible_collections.egi.secrets.plugins.module_utils.common.http_client import UnixConnection
+from shared.manual import Page
+from tests.integration.ceremony import Ceremony
+from tests.integration.keys.test_rekey import Rekey
+from tests.integration.recovery.hosts import Hosts
+from tests.integration.servers import Cluster
+
+pytestmark = [pytest.mark.long, pytest.mark.skipif(os.geteuid() != 0, reason="the roles write files as root")]
+
+MOVE_ASIDE = Page("docs/runbooks/damaged-node.md").block("The data is in")
+ABANDON = Page("docs/runbooks/restore-cluster.md").section("Abandon a restore")
+
+
+@pytest.fixture
+def hosts(tmp_path, authority, people):
+    """Two stopped nodes. After the snapshot `backup`, they have had a rekey and a write."""
+    cluster = Cluster(tmp_path, ["n1", "n2"], authority, patience=3)
+    cluster.start()
+    try:
+        ceremony = Ceremony(cluster, people, tmp_path / "controller")
+        ceremony.stand_up()
+        with (tmp_path / "backup").open("wb") as file:
+            ceremony.client(cluster["n1"]).download("sys/storage/raft/snapshot", file)
+        rekey = Rekey(ceremony)
+        rekey.run("alice", "bob", anew=True)
+        rekey.compare()
+        ceremony.client(cluster["n1"]).write("cubbyhole/later", {"written": "after the backup"})
+        hosts = Hosts(ceremony, tmp_path)
+    finally:
+        cluster.stop()
+    yield hosts
+    hosts.on_each_node("systemctl stop openbao")
+
+
+def key_ids(hosts):
+    return hosts.ceremony.bundle["replaces"][0]["bundle_id"], hosts.ceremony.bundle["bundle_id"]
+
+
+def restore(hosts, keys, code=0):
+    return hosts.play("alice", f"restore_cluster -e backup={hosts.root}/backup -e bundle_id={keys}", code)
+
+
+def exit_codes(hosts, commands):
+    return {result.returncode for result in hosts.on_each_node(commands)}
+
+
+def has_the_later_write(hosts):
+    return hosts.ceremony.client(hosts.servers[0]).read("cubbyhole/later") == {"written": "after the backup"}
+
+
+def test_two_operators_abandon_a_restore_as_the_runbook_says(hosts):
+    old, new = key_ids(hosts)
+    assert exit_codes(hosts, MOVE_ASIDE) == {0}
+    assert "n1 needs 1 more share" in restore(hosts, old)
+    assert exit_codes(hosts, ABANDON.block("The old data is back")) == {1}, "the restored data must be moved first"
+
+    assert hosts.on_controller("alice", ABANDON.block("rm -rf")).returncode == 0
+    assert exit_codes(hosts, MOVE_ASIDE) == exit_codes(hosts, ABANDON.block("The old data is back")) == {0}
+    assert "n1 has Raft data" in restore(hosts, old, code=2)
+    runs = [hosts.on_controller(operator, ABANDON.block("operate.unseal")) for operator in ("bob", "alice")]
+
+    assert "All nodes are unsealed" in runs[1].text, [run.output for run in runs]
+    assert has_the_later_write(hosts)
+    assert hosts.keys_of("alice") == hosts.keys_of("bob") == new
+    assert list(hosts.root.glob("n?/etc/restore*")) == []
+
+
+def test_wrong_keys_can_be_corrected_until_the_first_unseal(hosts):
+    old, new = key_ids(hosts)
+    configuration = (hosts.root / "n1/etc/server.hcl").read_bytes()
+    assert exit_codes(hosts, MOVE_ASIDE) == {0}
+    restore(hosts, new)
+    assert f"-e bundle_id={old[:12]}" in hosts.play("bob", "unseal")
+
+    restore(hosts, old)
+    assert hosts.keys_of("alice") == new
+    output = hosts.play("bob", "unseal")
+
+    assert hosts.keys_of("bob") == old
+    assert f"previous keys are in {hosts.root}/bob/.state/unseal-bundle.retired-{new[:12]}.json" in output
+    assert "All nodes are unsealed" in hosts.play("alice", "unseal")
+    assert (hosts.root / "n1/etc/server.hcl").read_bytes() == configuration
+    assert not (hosts.root / "n1/etc/restore-in-progress").exists()
+    assert "damaged-node.md#move-the-data-aside" in restore(hosts, old, code=2)
+
+
+def test_a_recovery_compares_the_backups_that_it_can_read_and_keeps_its_first_copy(hosts):
+    home, lost = hosts.root / "n1", hosts.groups["vault"].pop("n2")
+    lost |= {"vault_api_address": f"https://127.0.0.1:{lost['vault_api_port']}", "vault_server_data_dir": f"{home}/none"}
+    hosts.groups |= {"spare": {"n2": lost}, "backup": {"store": {}}}
+    report = {"host": "n1", "now": 100, "sent": {}}
+    report["backups"] = [{"name": "later", "taken": 9, "received": 9, "sender": "n2", "index": 10**6, "verified": True}]
+    (home / "bin/secrets-backup").write_text(f"#!/bin/sh\necho '{json.dumps(report)}'\n")
+    (home / "bin/secrets-backup").chmod(0o755)
+    (home / "__backup_state_dir").mkdir()
+    (home / "__backup_state_dir/restored").write_text(str(time.time() + 10**6))
+    before = (home / "raft/raft/raft.db").read_bytes()
+    recover = "recover_quorum -e lost=n2 --limit vault,spare"
+
+    assert "The verified backup later on n1 has later data" in hosts.play("alice", recover, code=2)
+    assert "The backups on store were NOT compared" in hosts.play("alice", f"{recover} -e accept_data_loss=true")
+    hosts.play("bob", "unseal")
+    assert has_the_later_write(hosts)
+    hosts.on_each_node("systemctl stop openbao")
+    hosts.play("alice", recover)
+
+    copies = [file.read_bytes() for file in sorted(home.glob("raft-before-recovery*/raft/raft.db"))]
+    assert [copy == before for copy in copies] == [True, False]
+
+
+def test_a_node_accepts_a_slow_upload_and_keeps_its_normal_configuration(hosts):
+    file, snapshot = hosts.root / "n1/etc/server.hcl", (hosts.root / "backup").read_bytes()
+    normal = file.read_bytes()
+    assert exit_codes(hosts, MOVE_ASIDE) == {0}
+    task = {"include_role": {"name": "egi.secrets.vault_server", "tasks_from": "start-for-upload"}}
+    (hosts.root / "alice/play.yml").write_text(json.dumps([{"hosts": "n1", "gather_facts": False, "tasks": [task]}]))
+    run = hosts.on_controller("alice", "ansible-playbook -i inventory play.yml")
+    assert (run.returncode, file.read_bytes()) == (0, normal), run.output
+    server = LocalServer(hosts.servers[0].socket, hosts.root / "n1/raft", 120)
+    keys = server.ask("PUT", "sys/init", {"secret_shares": 1, "secret_threshold": 1})
+    server.ask("PUT", "sys/unseal", {"key": keys["keys"][0]})
+    server.wait_until_active()
+
+    def slowly():
+        yield snapshot[:100]
+        time.sleep(35)  # by default, a listener ends the upload after 30 s
+        yield snapshot[100:]
+
+    with closing(UnixConnection(server.socket, 120)) as connection:
+        connection.request("POST", "/v1/sys/storage/raft/snapshot-force", slowly(), {"X-Vault-Token": keys["root_token"]})
+        assert connection.getresponse().status == 204
+
+
+def test_a_backup_host_that_hangs_counts_as_down(hosts):
+    shell = hosts.root / "hanging/sh"
+    shell.parent.mkdir()
+    shell.write_text("#!/bin/sh\nexec sleep 600\n")
+    shell.chmod(0o755)
+    hosts.groups["backup"] = {"store": {"ansible_shell_executable": str(shell)}}
+    assert exit_codes(hosts, MOVE_ASIDE) == {0}
+
+    output = hosts.play("alice", f"restore_cluster --check -e backup={hosts.root}/backup", code=4)
+
+    assert "The hosts are ready for a restore" in output
+    assert "The host hangs" in output
