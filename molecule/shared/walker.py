@@ -74,6 +74,7 @@ class Walk:
         remedy: a manual step that a killed run can make necessary.
         load: number of nodes that users work with during the runs.
         longest_down: longest time in seconds without an acknowledged write at a node. None: no limit.
+        refusal: a part of the message with which the playbook refuses to run when its work is done. Empty: it succeeds.
     """
 
     name: str
@@ -87,6 +88,7 @@ class Walk:
     remedy: Remedy | None = None
     load: int = 0
     longest_down: float | None = 90
+    refusal: str = ""
 
 
 class Walker:
@@ -146,7 +148,7 @@ class Walker:
                 if not event.host and len(self.walk.steps) > 1:
                     # If a response was lost, the shares of the earlier operators may be needed again.
                     todo += enumerate(self.walk.steps, 1)
-            elif run.returncode == 0:
+            elif run.returncode == 0 or (verdict.kills and self._is_refused(run)):
                 verdict.runs += bool(verdict.kills)
                 todo.pop(0)
             elif not self._apply_remedy(verdict, run):
@@ -154,11 +156,14 @@ class Walker:
                 verdict.problems.append(f"step {number} failed. Last kill: {last}\n{run.output[-3000:]}")
                 return False
         again = self._follow(step)[0] if run.recap("changed") else run
-        if again.returncode != 0:
+        if again.returncode != 0 and not self._is_refused(again):
             verdict.problems.append(f"a further run failed:\n{again.output[-3000:]}")
         elif again.recap("changed"):
             verdict.problems.append(f"a further run still changes something: {again.changes}")
         return True
+
+    def _is_refused(self, run: Run) -> bool:
+        return bool(self.walk.refusal) and self.walk.refusal in run.text
 
     def _killed(self, verdict: Verdict, kill: Kill) -> None:
         print(f"{self.walk.name}, {verdict.label}: killed {kill}", flush=True)

@@ -3,22 +3,30 @@
 from __future__ import annotations
 
 import os
+from contextlib import nullcontext
+from pathlib import Path
 
 import pytest
 
+from shared import kills
 from shared.kill_plan import verdicts
 from shared.kill_report import clear, report
-from shared.kills import WALKS
 from shared.lab import Lab
+from shared.recovery_kills import RECOVERY_WALKS
 from shared.walker import Walker
+
+WALKS = kills.WALKS | RECOVERY_WALKS
 
 
 @pytest.mark.parametrize("name", os.environ.get("KILLS", "").split() or list(WALKS))
-def test_a_killed_playbook_converges_when_run_again(lab: Lab, name: str, capsys: pytest.CaptureFixture[str]) -> None:
+def test_a_killed_playbook_converges_when_run_again(
+    lab: Lab, name: str, tmp_path: Path, capsys: pytest.CaptureFixture[str]
+) -> None:
     assert name in WALKS, f"KILLS must be some of: {' '.join(WALKS)}"
     clear(name)
     failed = []
-    with capsys.disabled():  # show progress, because each kill test takes many minutes
+    inventory = lab.own_inventory(tmp_path) if name in RECOVERY_WALKS else nullcontext()
+    with inventory, capsys.disabled():  # show progress, because each kill test takes many minutes
         for verdict in verdicts(Walker(lab, WALKS[name]), os.environ):
             report(name, verdict)
             print(f"{name}, {verdict}", flush=True)

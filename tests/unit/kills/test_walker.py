@@ -326,3 +326,13 @@ def test_the_kill_report_contains_only_results_added_since_it_was_cleared(
     kill_report.report("w", Verdict("single"))
     rows = json.loads((tmp_path / "kills-w.json").read_text())
     assert [(row["label"], [kill["task"] for kill in row["kills"]]) for row in rows] == [("chain", ["a"]), ("single", [])]
+
+
+@pytest.mark.parametrize(("message", "passes"), [("already done", True), ("broken", False)])
+def test_a_playbook_may_refuse_to_run_when_its_work_is_done(lab: Any, message: str, passes: bool) -> None:
+    refuse = f"[ ! -e c ] || {{ echo {message}; echo 'n1 : ok=1 changed=0 unreachable=0 failed=1'; exit 2; }}"
+    walk = Walk("recovery", (Step(f"{refuse}; {ABC}"),), lambda _: lab.reset(), lambda *_: [], refusal="already done")
+
+    results = [Walker(lab, walk).chain(), Walker(lab, walk).single("first", NthChange(1))]
+
+    assert [not each.problems for each in results] == [passes] * 2

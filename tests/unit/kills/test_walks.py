@@ -10,6 +10,7 @@ import pytest
 
 from shared import kills
 from shared.lab import PROJECT, Response
+from shared.recovery_kills import RECOVERY_WALKS
 
 
 @pytest.fixture
@@ -75,7 +76,7 @@ def test_a_server_with_the_old_threshold_is_found(lab: Any) -> None:
     assert problems(lab, "rekey") == ["the server needs 3 of 3 shares, and the bundle has other numbers"]
 
 
-@pytest.mark.parametrize("walk", kills.WALKS.values(), ids=list(kills.WALKS))
+@pytest.mark.parametrize("walk", (kills.WALKS | RECOVERY_WALKS).values(), ids=lambda walk: walk.name)
 def test_the_playbooks_and_modules_of_a_kill_test_exist(walk: kills.Walk) -> None:
     paths = [f"playbooks/{playbook}" for step in walk.steps for playbook in (step.playbook, *step.also)]
     paths += [f"plugins/modules/{module}.py" for module in walk.must_kill if module != "systemd_service"]
