@@ -140,7 +140,9 @@ def test_secrets_for_vm_uses_the_agent_last_and_only_for_the_service_of_fedcloud
     ):
         assert "No login found" in ada.run(f"{variable} secrets-for-vm vm").stderr
     ada.type("fedcloud secret login", OUTSIDER)
-    assert ada.run("secrets-for-vm vm").stderr.startswith(f"secrets/users/{subjects[OUTSIDER]}/vm: can be opened once")
+    message = ada.run("secrets-for-vm vm").stderr
+    assert "ignores oidc-agent" in message
+    assert f"secrets/users/{subjects[OUTSIDER]}/vm: can be opened once" in message
 
 
 def test_agent_refreshes_long_tokens_with_the_settings_for_keycloak(plain, tmp_path):

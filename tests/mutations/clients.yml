@@ -89,3 +89,33 @@
   old: ' and not self.headers'
   new: ''
   test: tests/integration/fedcloud_client/test_proxies_and_cas.py::test_nothing_is_sent_to_a_proxy_with_an_unsupported_scheme
+- fault: An import writes outside its target folder
+  promise: docs/client.md, "cannot leave the target folder"
+  file: files/client/egi_secrets_client/formats/exports.py
+  old: '    check_relative_paths(secrets)'
+  new: '    pass'
+  test: tests/integration/fedcloud_client/test_recursive.py::test_one_bad_secret_prevents_all_writes
+- fault: An import replaces a secret without --force
+  promise: docs/client.md, "writes nothing unless you add `--force`"
+  file: files/client/egi_secrets_client/store/trees.py
+  old: 'if replaced and not force:'
+  new: 'if False:'
+  test: tests/integration/fedcloud_client/test_recursive.py::test_different_secret_is_replaced_only_with_force
+- fault: An import reports a missing undo copy too late
+  promise: docs/client.md, "Before `--force` replaces anything"
+  file: files/client/egi_secrets_client/store/trees.py
+  old: 'writes if copies.is_required else replaced'
+  new: '[]'
+  test: tests/integration/fedcloud_client/test_recursive.py::test_missing_undo_copy_is_reported_before_the_first_write
+- fault: whoami consumes a use of a locker
+  promise: docs/client.md, "consumes no use"
+  file: files/client/egi_secrets_client/commands/whoami.py
+  old: 'elif not login.is_locker:'
+  new: 'else:'
+  test: tests/integration/fedcloud_client/test_whoami.py::test_no_use_of_a_locker_is_consumed
+- fault: A secret of a VO controls the terminal of its reader
+  promise: docs/client.md, "show control characters as escapes"
+  file: files/client/egi_secrets_client/formats/output.py
+  old: 'for_terminal=file.isatty()'
+  new: 'for_terminal=False'
+  test: tests/integration/fedcloud_client/test_terminal_output.py::test_secret

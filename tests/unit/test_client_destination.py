@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import errno
 import os
+import resource
 import stat
 import struct
 import tempfile
@@ -113,3 +114,15 @@ def test_an_acl_is_preserved(file):
         pytest.skip("needs a filesystem with ACLs")
     write(file)
     assert os.getxattr(file, "system.posix_acl_access") == acl
+
+
+def test_file_with_a_hard_link_is_unchanged_if_the_new_content_does_not_fit(file):
+    file.with_name("link").hardlink_to(file)
+    limits = resource.getrlimit(resource.RLIMIT_FSIZE)
+    resource.setrlimit(resource.RLIMIT_FSIZE, (1 << 24, limits[1]))
+    try:
+        with pytest.raises(ProblemError, match="too large"), destination(str(file)) as output:
+            output.write(bytes(1 << 25))
+    finally:
+        resource.setrlimit(resource.RLIMIT_FSIZE, limits)
+    assert file.read_bytes()[:100] == OLD.encode()

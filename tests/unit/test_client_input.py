@@ -127,3 +127,14 @@ def test_a_non_blocking_pipe_is_read_to_its_end(monkeypatch):
     with os.fdopen(reader) as stdin:
         monkeypatch.setattr("sys.stdin", stdin)
         assert reading.read(["k=-"], binary=False) == {"k": "first second"}
+
+
+def test_huge_yaml_is_refused_before_it_is_parsed(read, monkeypatch):
+    monkeypatch.delattr("egi_secrets_client.formats.yaml_values.load")
+    with pytest.raises(ProblemError, match="limited to 1 MiB"):
+        read("f.yaml", f"key: {'v' * 94}\n" * 100_000)
+
+
+def test_env_file_has_escapes_only_in_double_quotes(read):
+    lines = [r'A="\n\r\t\"\\\$\x"', r"B='EGI\tom'", r"C=EGI\tom"]
+    assert read(".env", "\n".join(lines)) == {"A": '\n\r\t"\\$\\x', "B": r"EGI\tom", "C": r"EGI\tom"}

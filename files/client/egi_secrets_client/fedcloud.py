@@ -9,7 +9,7 @@ from contextlib import suppress
 from pathlib import Path
 from typing import NoReturn
 
-from .base.messages import ProblemError, UsageError, exit_interrupted, inform
+from .base.messages import ProblemError, UsageError, escaped, exit_interrupted, inform
 from .base.settings import setting
 
 
@@ -42,9 +42,11 @@ def cli() -> None:
         inform(f"Error: {explain(error) if isinstance(error, click.UsageError) else error}")
         sys.exit(2)
     except ProblemError as error:
-        _fail(str(error))
+        _fail(escaped(str(error)))
     except RecursionError:
         _fail("A value is nested too deeply, or contains itself. Store it as text")
+    except MemoryError:
+        _fail("This machine has too little memory for the data. Copy, export or import one subfolder at a time")
     except OSError as error:
         os.dup2(os.open(os.devnull, os.O_WRONLY), 1)  # otherwise Python retries the failed write at exit
         if isinstance(error, BrokenPipeError):  # the reader (such as `head`) closed the pipe, so exit silently

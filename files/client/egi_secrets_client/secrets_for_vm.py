@@ -22,8 +22,10 @@ from .base.addresses import service_url
 from .base.device_login import log_in_with_code
 from .base.durations import DURATION_HELP, seconds_in
 from .base.messages import ProblemError, exit_interrupted, redacted, warn
+from .base.private_files import expand_home
 from .base.service import Service, combined_tls_context
 from .base.version import VERSION
+from .formats.destination import destination
 from .vm.keys import check_keys
 from .vm.user_data import cloud_config, combine, tokens, vm_files
 from .vm.wrapping import Secret, Wrapper, wait_until_opened
@@ -89,7 +91,7 @@ def duration(text: str) -> str:
 def read(path: str) -> bytes:
     """Return the content of a file."""
     try:
-        return Path(path).read_bytes()
+        return Path(expand_home(path)).read_bytes()
     except OSError as error:
         raise argparse.ArgumentTypeError(f"cannot read {redacted(path)}: {error.strerror}") from error
 
@@ -142,6 +144,7 @@ def arguments() -> argparse.Namespace:
     add = parser.add_argument
     place = "path as in `fedcloud secret`, or secrets/vos/VO/PATH. NAME is its name on the VM (default: last part of PATH)"
     add("secrets", nargs="*", type=named, metavar="[NAME=]PATH", help=place)
+    add("--output-file", "-o", metavar="FILE", help="write to this file, in UTF-8. A new file is readable only by you")
     add("--within", type=duration, default="1h", metavar="TIME", help="lifetime of the tokens. Default: %(default)s")
     add("--service", action="append", default=[], type=unit, help="a systemd service on the VM that gets the secrets")
     add("--cloud-config", type=content, metavar="FILE", help="include your own user data from this file")
@@ -156,6 +159,10 @@ def arguments() -> argparse.Namespace:
         parser.error("give either the PATH of a secret or --wait FILE or --login VO")
     if options.wait is not None and not TOKEN.search(options.wait):
         parser.error("the file for --wait has no tokens. Give it the user data that this program made")
+    if options.output_file is not None and (options.wait or options.output_file in ("", "-")):
+        parser.error("-o needs the name of a file, and does not work with --wait")
+    if options.cloud_config == "":
+        warn("The file for --cloud-config is empty, so the user data only delivers the secrets")
     names = [name for name, _ in options.secrets]
     if len(set(names)) < len(names):
         parser.error("two secrets have the same name. Write NAME=PATH")
@@ -165,13 +172,17 @@ def arguments() -> argparse.Namespace:
 
 
 def run(service: Service, options: argparse.Namespace) -> None:
-    """Run the selected mode: log in (--login), wait for the VM (--wait), or wrap the secrets and print the user data."""
-    if options.login:
-        print(log_in_with_code(service, options.login))
-        return
+    """Run the selected mode: log in (--login), wait for the VM (--wait), or wrap the secrets and write the user data."""
     if options.wait:
         opened = [wait_until_opened(service, *match) for match in TOKEN.findall(options.wait)]
         sys.exit(not all(opened))
+    with destination(options.output_file) as file:
+        result = log_in_with_code(service, options.login) if options.login else wrap_secrets(service, options)
+        file.write(f"{result}\n".encode())
+
+
+def wrap_secrets(service: Service, options: argparse.Namespace) -> str:
+    """Create the single-use tokens, and return the user data."""
     # Validate everything before creating the first token, because an unused token triggers an alert for the operators.
     check_size(service, options)
     wrapper = Wrapper(service)
@@ -182,7 +193,7 @@ def run(service: Service, options: argparse.Namespace) -> None:
         print(f"{secret.path}: can be opened once, until {secret.until:%Y-%m-%d %H:%M} UTC", file=sys.stderr)
     if os.environ.get("VAULT_CACERT") and not options.ca_file and not options.tokens:
         warn("The user data does not include the CA in VAULT_CACERT. If the VM does not trust that CA, add --ca-file")
-    print(user_data(service, secrets, options))
+    return user_data(service, secrets, options)
 
 
 def main() -> None:

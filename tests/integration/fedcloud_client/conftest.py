@@ -5,7 +5,10 @@ import os
 import secrets
 import signal
 import sys
+import tty
 from collections.abc import Iterator
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import suppress
 from pathlib import Path
 from unittest import mock
 
@@ -26,6 +29,14 @@ def client_service(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Service
 @pytest.fixture
 def user(client_service: Service, tmp_path: Path) -> User:
     return User(client_service, tmp_path, f"{secrets.token_hex(8)}@egi.eu")
+
+
+def read_terminal(descriptor: int) -> str:
+    shown = b""
+    with os.fdopen(descriptor, "rb", 0) as terminal, suppress(OSError):  # Linux reports the end as an error
+        while chunk := terminal.read(65536):
+            shown += chunk
+    return shown.decode()
 
 
 @pytest.fixture
@@ -67,5 +78,18 @@ def quick_user(client_service: Service, tmp_path: Path, monkeypatch, capfdbinary
                 if isinstance(code, str)
                 else CommandResult(code, out, stderr.decode())
             )
+
+        def sees(self, *arguments) -> str:
+            """Run a command with its output on a terminal, and return what the terminal receives."""
+            ours, theirs = os.openpty()
+            tty.setraw(theirs)
+            with ThreadPoolExecutor() as pool:
+                shown = pool.submit(read_terminal, ours)
+                with (
+                    os.fdopen(theirs, "w", encoding="utf-8") as screen,
+                    mock.patch.multiple(sys, stdout=screen, stderr=screen),
+                ):
+                    error = self.tries(*arguments).stderr
+            return shown.result() + error
 
     return QuickUser(client_service, tmp_path, f"{secrets.token_hex(8)}@egi.eu")

@@ -17,7 +17,7 @@ from tests.integration.plugins import REPOSITORY
 
 pytestmark = pytest.mark.long
 
-RELEASES = {"1.1.0": "44462a64", "1.2.0": "cd0d1bbc", "1.3.0": "5f40ab7a", "1.4.0": "bd18166e"}
+RELEASES = {"1.1.0": "44462a64", "1.2.0": "cd0d1bbc", "1.3.0": "5f40ab7a", "1.4.0": "bd18166e", "1.5.0": "f9cdcfe8"}
 # Release 1.1.0 was EGI's client plus our patches. This script applies them, as that release's .pth files did.
 OLD = """
 import sys
@@ -109,7 +109,7 @@ def written(**files):
 GET, REFUSED, EGI = "fedcloud secret get empty k", Result(1), "fedcloud, version 1.4.7\n"
 OK = Result()
 APOSTROPHE = """fedcloud secret put q "k=it's"; fedcloud secret get q -f env"""
-# The intended differences: a line, and its results with 1.1.0, 1.2.0, 1.3.0, and both 1.4.0 and this checkout.
+# The intended differences: a line, and its results with 1.1.0, 1.2.0, 1.3.0, and all later clients.
 DIFFERENCES = {
     # An existing output file keeps its hard links and its owner and group permissions. Permissions for others are removed.
     f"touch a; chmod 640 a; {GET} -o a": [written(a=(mode, b"own")) for mode in (0o640, 0o600, 0o640, 0o640)],
@@ -135,11 +135,11 @@ DIFFERENCES = {
         *[OK] * 2,
     ],
 }
-DIFFERENCES = {line: [*results, results[-1]] for line, results in DIFFERENCES.items()}
+DIFFERENCES = {line: [*results, results[-1], results[-1]] for line, results in DIFFERENCES.items()}
 # --version prints the version of our client on a second line.
 DIFFERENCES["fedcloud --version"] = [
     *[Result(out=EGI)] * 2,
-    *(Result(out=f"{EGI}egi-secrets-client, version {version}\n") for version in ("1.3.0", "1.4.0", VERSION)),
+    *(Result(out=f"{EGI}egi-secrets-client, version {version}\n") for version in ("1.3.0", "1.4.0", "1.5.0", VERSION)),
 ]
 
 # These lines run only with 1.3.0 and later. The user has a cached login, and an access token in $TOKEN.
@@ -155,6 +155,9 @@ fedcloud secret put $(printf %02000d 1) k=v
 https_proxy=https://$PROXY fedcloud secret get db user
 FEDCLOUD_UNDO=0 fedcloud secret patch db pw=off; fedcloud secret undo db || echo $?
 fedcloud secret copy db n || echo $?
+fedcloud secret copy db db || echo $?; fedcloud secret copy db db --force; fedcloud secret copy no no --force || echo $?
+fedcloud secret get db ''; fedcloud secret get db user -o ''; fedcloud secret get db user -o -
+printf 'a\\033[2J\\tb' | VAULT_TOKEN=other fedcloud secret put e k=-; fedcloud secret get e; fedcloud secret get e -f env
 OIDC_AGENT_ACCOUNT=work fedcloud secret get db user
 OIDC_ACCESS_TOKEN=$OTHER_USER fedcloud secret put db user=other; fedcloud secret get db user
 """
@@ -243,7 +246,7 @@ def test_scripts_give_the_same_results_except_for_the_intended_differences(clien
 def test_scripts_for_1_3_give_the_same_results_except_for_the_intended_differences(client_service, clients, tmp_path):
     same, results = SCRIPT_SINCE_1_3.strip().splitlines(), {}
     with network.proxy() as port:
-        for name in ("1.3.0", "1.4.0", "checkout"):
+        for name in ("1.3.0", "1.4.0", "1.5.0", "checkout"):
             user = User(client_service, tmp_path / name, f"cached.{name}@egi.eu")
             user.caches_login()
             for line in [*same, *DIFFERENCES_FROM_1_3]:
@@ -251,8 +254,8 @@ def test_scripts_for_1_3_give_the_same_results_except_for_the_intended_differenc
                 variables["OTHER_USER"] = client_service.checkin.token(f"other.{user.subject}")
                 results.setdefault(line, []).append(shell(user, clients[name], line, **variables))
 
-    assert {line: [old, new] for line, (old, _, new) in results.items() if old != new} == DIFFERENCES_FROM_1_3
-    assert {line: [old, new] for line, (_, old, new) in results.items() if old != new} == {}
+    assert {line: [old, new] for line, (old, *_, new) in results.items() if old != new} == DIFFERENCES_FROM_1_3
+    assert {line: later for line, (_, *later) in results.items() if later != [later[0]] * len(later)} == {}
     assert [line for line in same if results[line][-1].code] == []
 
 
@@ -269,7 +272,7 @@ def test_unlike_in_1_3_undo_skips_a_write_that_did_not_happen(user, clients, aut
 
 
 @pytest.mark.parametrize(
-    ("writer", "reader"), [pair for old in ("1.3.0", "1.4.0") for pair in ((old, "checkout"), ("checkout", old))]
+    ("writer", "reader"), [pair for old in ("1.3.0", "1.4.0", "1.5.0") for pair in ((old, "checkout"), ("checkout", old))]
 )
 def test_two_releases_undo_each_others_changes(user, clients, writer, reader):
     user.store("db", {"k": "v"})

@@ -78,3 +78,17 @@ def test_no_warning_without_another_usable_folder(ada, eve):
     ada.caches_login(VO, [MEMBER], subject=ada.subject.upper())
     assert ada.tries("list", OIDC_ACCESS_TOKEN=token).stderr == ""
     assert ada.tries("put", "--vo", VO, ada.subject, "k=v", OIDC_AGENT_ACCOUNT="work").stderr == ""
+
+
+def test_vault_token_causes_a_warning_unless_the_command_uses_it(ada):
+    ada.variables["VAULT_TOKEN"] = token = ada.service.login("ben", VO)
+    assert "ignores VAULT_TOKEN" in warning_of(ada.tries("list"))
+    assert ada.tries("list", "--vault-token=").stderr == ""
+    assert ada.tries("copy", "db", ada.subject, "--to-vo", VO).stderr == ""
+    assert ada.tries("put", ada.subject, "k=v", FEDCLOUD_VAULT_TOKEN=token, OIDC_ACCESS_TOKEN="").stderr == ""
+
+
+def test_secrets_for_vm_warns_if_it_prefers_the_cached_token_to_the_agent(ada):
+    ada.caches_login()
+    assert "ignores oidc-agent" in warning_of(ada.tries("secrets-for-vm", "db", OIDC_SOCK="socket"))
+    assert "Warning" not in ada.tries("secrets-for-vm", "db", OIDC_SOCK="socket", FEDCLOUD_OIDC_AGENT_ACCOUNT="").stderr

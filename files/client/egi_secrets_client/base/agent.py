@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import os
+import socket
 import threading
 from collections.abc import Callable
 from contextlib import suppress
@@ -20,6 +21,17 @@ NO_ACCOUNT_ERROR_PREFIXES = (
     "OIDC_SOCK env var not set",
     "did not receive any response",  # from oidc-token
 )
+# Parts of the errors, in lower case, if the agent gets no valid response from the provider.
+OUTAGE_ERRORS = (
+    "connect to url",
+    "the other party disconnected",  # oidc-agent 4 reports a refused or dropped connection in this way
+    "computer says no",  # any other error of its HTTP client
+    "could not parse json",  # an error page
+    "http status code 5",
+    "could not get token endpoint",
+    "unknown_error",  # Keycloak's HTTP 500
+)
+OUTAGE_ADVICE = "The agent gets no valid response from Check-in, which may be down. Check your network, or try again later"
 
 
 class NoAccountError(ProblemError):
@@ -37,6 +49,11 @@ def ask_with_library(account: str, timeout: float | None) -> str:
     Raises:
         ProblemError: the agent returned no token in time.
     """
+    if "OIDC_SOCK" in os.environ and not hasattr(socket, "AF_UNIX"):  # as on Windows
+        raise ProblemError(
+            "This Python cannot connect to oidc-agent, because it has no Unix sockets. Unset OIDC_SOCK, and set "
+            f"OIDC_ACCESS_TOKEN to the output of `oidc-token {account}`"
+        )
     import liboidcagent
 
     options = {"min_valid_period": _min_lifetime(), "application_hint": "fedcloudclient"}
@@ -74,10 +91,10 @@ def ask_with_program(account: str, timeout: float | None) -> str:
     return result.stdout.strip()
 
 
-def wait_for_agent(ask: Callable[[str, float | None], str], account: str) -> str:
-    """Return the access token from `ask`, and notify the user if the agent is slow."""
-    text = f"Waiting for an access token from oidc-agent. {_sign_in_advice(account)}"
-    notice = threading.Timer(AGENT_NOTICE_SECONDS, inform, [text])
+def wait_for_agent(ask: Callable[[str, float | None], str], account: str, alternative: str = "") -> str:
+    """Return the access token from `ask`, and notify the user if the agent is slow. `alternative` is further advice."""
+    text = f"Waiting for an access token from oidc-agent. Check-in may be down. {_sign_in_advice(account)}"
+    notice = threading.Timer(AGENT_NOTICE_SECONDS, inform, [f"{text}. {alternative}" if alternative else text])
     try:
         notice.start()
         return ask(account, None if is_at_terminal() else AGENT_TIMEOUT)
@@ -94,16 +111,20 @@ def _min_lifetime() -> int:
 def _sign_in_advice(account: str) -> str:
     # An agent that waits for a sign-in does not respond to oidc-gen either.
     command = f"oidc-gen {account} --reauthenticate --flow device"
-    return f"If its login has expired or was revoked, restart the agent, and run `{command}`"
+    return f"If the agent's login has expired or was revoked, restart the agent, and run `{command}`"
 
 
 def _agent_timeout(account: str) -> ProblemError:
-    return ProblemError(f"oidc-agent returned no access token for {account} in time. {_sign_in_advice(account)}")
+    return ProblemError(
+        f"oidc-agent returned no access token for {account} in time. Check-in may be down. {_sign_in_advice(account)}"
+    )
 
 
 def _agent_error(account: str, reason: str) -> ProblemError:
     text = f"oidc-agent returned no access token for {account}: {' '.join(reason.split()).rstrip('.')}"
     if reason.startswith(NO_ACCOUNT_ERROR_PREFIXES):
         return NoAccountError(text)
+    if any(part in reason.lower() for part in OUTAGE_ERRORS):
+        return ProblemError(f"{text}. {OUTAGE_ADVICE}")
     advice = f"Run `oidc-add {account}`" if "not loaded" in reason else _sign_in_advice(account)
     return ProblemError(f"{text}. {advice}")

@@ -47,6 +47,11 @@ def cached_logins() -> list[CachedLogin]:
     return logins
 
 
+def valid_logins(url: str) -> list[CachedLogin]:
+    """Return the cached logins for the service at `url` that have not expired. The newest is first."""
+    return [cached for cached in cached_logins() if cached.service == url.lower() and cached.until > time.time()]
+
+
 def cached_login(url: str, vo: str) -> CachedLogin | None:
     """Return the newest cached login for the service at `url` and this VO. If `vo` is empty, any VO matches."""
     matching = [

@@ -10,7 +10,8 @@ import re
 from collections.abc import Mapping
 from typing import NamedTuple, Optional
 
-from .agent import IGNORE_AGENT, NoAccountError, ask_with_library, has_agent_socket, wait_for_agent
+from .agent import AGENT_NOTICE_SECONDS, IGNORE_AGENT, NoAccountError, ask_with_library, has_agent_socket, wait_for_agent
+from .cached_logins import valid_logins
 from .messages import ProblemError, warn
 from .proxies import ProxyError, proxy_for
 from .service import CA_VARIABLES, tls_context
@@ -100,12 +101,17 @@ def how_to_unset(name: str, place: str) -> str:
     return f"omit {place}" if place.startswith("--") else f"unset {place}"
 
 
+def token_name(name: str, place: str) -> str:
+    """Describe the token of a setting in one of the places in `given_values`."""
+    return f"the token in {place} ({name})" if place == "config.yaml" else f"the token in {place}"
+
+
 def source_of(options: Options, name: str) -> Source:
     """Describe the token that `given_token` returns."""
     value = _option_or_setting(options, name)
     places = [place for place, there in given_values(options, name).items() if there == value]
     place = places[-1] if places else f"FEDCLOUD_{name.upper()}"
-    return Source(f"the token in {place}", how_to_unset(name, place), precedes_agent=name != "oidc_access_token")
+    return Source(token_name(name, place), how_to_unset(name, place), precedes_agent=name != "oidc_access_token")
 
 
 def agent_source(account: str, access_token: str) -> Source:
@@ -113,13 +119,25 @@ def agent_source(account: str, access_token: str) -> Source:
     return Source(f"the oidc-agent account {account}", IGNORE_AGENT, subjects_in(access_token), account)
 
 
-def find_access_token(options: Options) -> tuple[str, Source] | None:
+def available_agent(options: Options) -> Source | None:
+    """Describe the oidc-agent account that commands would use, if there is one. This waits only briefly for the agent."""
+    if not (account := _option_or_setting(options, "oidc_agent_account")) or not has_agent_socket():
+        return None
+    try:
+        return agent_source(account, ask_with_library(account, AGENT_NOTICE_SECONDS))
+    except NoAccountError:
+        return None
+    except ProblemError:  # commands do not fall back to the cached token
+        return Source(f"the oidc-agent account {account} (it returns no access token now)", account=account)
+
+
+def find_access_token(url: str, options: Options) -> tuple[str, Source] | None:
     """Return an access token from mytoken, else from oidc-agent, else from the settings. None if none of them is set."""
     failures: dict[str, str] = {}
     account = _option_or_setting(options, "oidc_agent_account")
     for name, get in (
         ("mytoken", lambda: _access_token_from_mytoken(options)),
-        ("agent", lambda: _access_token_from_agent(account, required=bool(options.get("oidc_agent_account")))),
+        ("agent", lambda: _access_token_from_agent(url, account, options)),
         ("oidc_access_token", lambda: given_token(options, "oidc_access_token")),
     ):
         try:
@@ -172,17 +190,21 @@ def _access_token_from_mytoken(options: Options) -> str:
     raise ProblemError(f"{server} did not return a valid mytoken response. Check FEDCLOUD_MYTOKEN_SERVER")
 
 
-def _access_token_from_agent(account: str, *, required: bool) -> str:
-    """Get an access token from oidc-agent. A missing agent or account is an error only if `required` is set."""
+def _access_token_from_agent(url: str, account: str, options: Options) -> str:
+    """Get an access token from oidc-agent. A missing agent or account is an error only if the option names the account."""
+    required = bool(options.get("oidc_agent_account"))
     if not account or not (required or has_agent_socket()):
         return ""
+    alternative = f"To ignore the agent, {IGNORE_AGENT}"
+    if not _option_or_setting(options, "oidc_access_token") and (cached := valid_logins(url)):
+        alternative = f"To use the cached token of {cached[0].subject}, which needs no Check-in, {IGNORE_AGENT}"
     try:
-        access_token = wait_for_agent(ask_with_library, account)
+        access_token = wait_for_agent(ask_with_library, account, alternative)
     except NoAccountError:
         if required:
             raise
         return ""
     except ProblemError as error:
-        raise ProblemError(f"{error}. To ignore the agent, {IGNORE_AGENT}") from None
+        raise ProblemError(f"{error}. {alternative}") from None
     remember_account(account)
     return clean(access_token)

@@ -6,8 +6,9 @@ The order of precedence is: locker token, OpenBao/Vault token, Check-in access t
 from __future__ import annotations
 
 import os
+from collections.abc import Mapping
 from http import HTTPStatus
-from typing import NamedTuple
+from typing import Any, NamedTuple
 
 from .addresses import is_service_of_fedcloud
 from .agent import NoAccountError, ask_with_program, has_agent_socket, wait_for_agent
@@ -28,7 +29,7 @@ from .login_errors import CAUSES, NO_SUBJECT, login_error
 from .messages import ProblemError, UsageError, warn
 from .service import SUSPENDED, RefusedError, Service
 from .settings import TOKEN_SETTINGS, from_environment, setting
-from .unused_credentials import named_accounts, warn_of_unused_credentials
+from .unused_credentials import named_accounts, warn_of_unused_agent, warn_of_unused_credentials, warn_of_unused_vault_token
 
 NO_LOGIN_MESSAGE = (
     "No login found. Run `fedcloud secret login`, or set OIDC_ACCESS_TOKEN, FEDCLOUD_VAULT_TOKEN or FEDCLOUD_LOCKER_TOKEN"
@@ -96,6 +97,7 @@ def login_for_new_locker(service: Service, options: Options) -> Login:
     if not (login := login or _login_from_cache(service, options, "")):
         raise ProblemError("No login found. Run `fedcloud secret login`, or set OIDC_ACCESS_TOKEN")
     warn_of_unused_credentials(service.url, login.source, options)
+    warn_of_unused_vault_token(login.source, options)
     return login
 
 
@@ -113,6 +115,8 @@ def login_for_vm(service: Service, vo: str) -> Login:
         is_same_service = is_service_of_fedcloud(service.url)
         login = _login_from_settings(service, {"oidc_agent_account": ""}, vo) if is_same_service else None
         login = login or _login_from_cache(service, {}, vo, VM_TOKEN_VARIABLES)
+        if login and is_same_service and not vo:
+            warn_of_unused_agent(login.source)
         if not login and is_same_service and not vo:
             login = _login_from_oidc_token(service)
     if not login:
@@ -158,8 +162,9 @@ def _login_from_vm_variable(service: Service, variable: str, vo: str) -> Login:
 def _login_from_settings(service: Service, options: Options, vo: str) -> Login | None:
     locker, token = given_token(options, "locker_token"), given_token(options, "vault_token")
     if vo:  # an access token would not work, because Check-in does not list the user's VOs in it
+        source = source_of(options, "vault_token") if token else Source("the token in VAULT_TOKEN")
         token = token or clean(os.environ.get("VAULT_TOKEN", ""))
-        return Login(service, token) if token else None
+        return Login(service, token, source=source) if token else None
     if locker or token:
         source = source_of(options, "locker_token" if locker else "vault_token")
         return Login(service, locker or token, is_locker=bool(locker), source=source)
@@ -187,7 +192,7 @@ def _warn_of_empty_variables(options: Options, vo: str, own_variables: tuple[str
 
 
 def _login_from_access_token(service: Service, options: Options) -> Login | None:
-    found = find_access_token(options)
+    found = find_access_token(service.url, options)
     return _log_in_as_user(service, *found) if found else None
 
 
@@ -212,18 +217,25 @@ def _log_in(service: Service, method: str, body: dict[str, str], causes: dict[st
     return Login(service, auth["client_token"], is_new=True)
 
 
-def subject_of(login: Login) -> str:
-    """Return the name of the user's folder."""
-    if login.subject:
-        return login.subject
+def look_up_login(login: Login) -> dict[str, Any]:
+    """Return the properties of a login's token, or explain why the service refuses it."""
     try:
-        info = login.service.look_up(login.token)
+        return login.service.look_up(login.token)
     except RefusedError as error:
         if error.status != HTTPStatus.FORBIDDEN:
             raise
         if login.service.is_suspended(login.token):
             raise ProblemError(SUSPENDED) from None
         raise ProblemError("The token is not valid, has expired or was revoked. Log in again") from None
-    if subject := str(info.get("display_name")).partition("-")[2]:  # the display name is <auth method>-<subject>
+
+
+def subject_in(info: Mapping[str, object]) -> str:
+    """Return the subject in the properties of a token. Empty if the token belongs to no user."""
+    return str(info.get("display_name")).partition("-")[2]  # the display name is <auth method>-<subject>
+
+
+def subject_of(login: Login) -> str:
+    """Return the name of the user's folder."""
+    if subject := login.subject or subject_in(look_up_login(login)):
         return subject
     raise ProblemError("The token belongs to no user, so it has no folder. For a locker, set FEDCLOUD_LOCKER_TOKEN")

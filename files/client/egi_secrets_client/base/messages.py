@@ -4,9 +4,11 @@ from __future__ import annotations
 
 import sys
 import time
+from collections.abc import Sequence
 from typing import NoReturn
 
 MAX_SHOWN_LENGTH = 300  # longer paths and keys are truncated in messages
+MAX_SHOWN_NAMES = 10
 
 
 class ProblemError(Exception):
@@ -25,7 +27,7 @@ def inform(text: str) -> None:
 
 def warn(text: str) -> None:
     """Print a warning."""
-    inform(f"Warning: {text}")
+    inform(f"Warning: {escaped(text)}")
 
 
 def is_at_terminal() -> bool:
@@ -38,10 +40,26 @@ def format_time(seconds: float) -> str:
     return time.strftime("%Y-%m-%d %H:%M UTC", time.gmtime(seconds))
 
 
+def escaped(text: str) -> str:
+    """Replace line breaks, control characters and invisible characters with backslash escapes."""
+    return text if text.isprintable() else "".join(char if char.isprintable() else ascii(char)[1:-1] for char in text)
+
+
+def shortened(name: str) -> str:
+    """Truncate a long path or key, which another member of a VO may have chosen."""
+    return f"{name[:MAX_SHOWN_LENGTH]}…" if len(name) > MAX_SHOWN_LENGTH else name
+
+
+def quoted_names(names: Sequence[str]) -> str:
+    """Return the first few paths or keys in quotes, and the number of the others."""
+    shown, others = ", ".join(repr(redacted(name)) for name in names[:MAX_SHOWN_NAMES]), len(names) - MAX_SHOWN_NAMES
+    return f"{shown} and {others} more" if others > 0 else shown
+
+
 def redacted(argument: str) -> str:
     """Make a path or key safe to print. Text after `=` is hidden, in case the user passed KEY=VALUE by mistake."""
     name, equals, _ = argument.partition("=")
-    return f"{name[:MAX_SHOWN_LENGTH]}…" if len(name) > MAX_SHOWN_LENGTH else name + "=…" * bool(equals)
+    return shortened(name + "=…" * bool(equals))
 
 
 def exit_interrupted() -> NoReturn:

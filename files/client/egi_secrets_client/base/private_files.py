@@ -1,4 +1,4 @@
-"""Writes and checks files that only their owner may read."""
+"""Finds the user's files, and writes and checks files that only their owner may read."""
 
 from __future__ import annotations
 
@@ -7,6 +7,13 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 from pathlib import Path
 from typing import IO
+
+
+def expand_home(name: str) -> str:
+    """Expand a leading ~, which shells leave alone after @ or =. An existing file or directory of that name wins."""
+    if name.startswith("~") and not os.path.lexists(Path(name).parts[0]):
+        return os.path.expanduser(name)  # noqa: PTH111 - Path would raise for an unknown user
+    return name
 
 
 @contextmanager

@@ -7,6 +7,7 @@ import json
 import os
 import ssl
 import threading
+import time
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import contextmanager, suppress
 from http import HTTPStatus
@@ -16,11 +17,18 @@ from typing import Any
 from .addresses import nodes_of
 from .messages import ProblemError, redacted, warn
 from .transport import LostResponseError, Request, Response, Route, has_unknown_ca
-from .values import as_json, from_json
+from .values import as_compact_json, from_json
 
 CA_VARIABLES = ("VAULT_CACERT", "VAULT_CAPATH", "REQUESTS_CA_BUNDLE", "CURL_CA_BUNDLE")  # in order of precedence
 MAX_REQUEST = 1 << 20  # bytes
 TOO_LARGE_MESSAGE = "The secret is too large. The limit is 1 MiB, or 750 kB for a binary file"
+MAX_STRINGS = 1000  # in one request: the default of OpenBao's max_request_json_strings
+# Substrings of the server's errors, and the limits that they stand for.
+LIMIT_HINTS = {
+    "maximum number of strings": f"A secret is limited to {MAX_STRINGS // 2} keys with text values ({MAX_STRINGS} strings, "
+    "including nested ones). Split it, or store a whole file as one value with KEY=@FILE",
+    "value being too large": TOO_LARGE_MESSAGE,
+}
 REVOCATION_TIMEOUT = 5  # seconds that a finished command waits for the revocation of its tokens
 RATE_LIMIT_HINT = "Too many requests come from your IP address. Start fewer commands at once, or try again later"
 # Only a guess, because checking the quota would consume one of the locker's uses.
@@ -44,6 +52,7 @@ class RefusedError(ProblemError):
             description = redacted(description)
         self.status, self.date, self.description = response.status, response.date, description or "no description"
         advice = f". {RATE_LIMIT_HINT}" if self.status == HTTPStatus.TOO_MANY_REQUESTS else ""
+        advice += "".join(f". {hint}" for substring, hint in LIMIT_HINTS.items() if substring in description)
         super().__init__(f"The service returned an error: {self.description} (HTTP {self.status}){advice}")
 
 
@@ -108,12 +117,14 @@ class Service:
     Attributes:
         unlimited: the tokens that are known to have no limit of uses. Only their reads may be sent twice.
         temporary: the tokens that `close` revokes.
+        interval: the minimum time between two requests, in seconds.
     """
 
     def __init__(self, url: str, context: ssl.SSLContext | None = None, ca_advice: str = "") -> None:
         self.url, self.nodes = url, nodes_of(url)
         self.unlimited: set[str] = set()
         self.temporary: set[str] = set()
+        self.interval, self._next_request = 0.0, 0.0
         self._retry = True
         self._route = Route(url, self.nodes, context or tls_context())
         self._ca_advice = ca_advice or f"Set {_first_set_variable(CA_VARIABLES) or 'SSL_CERT_FILE'} to the file of that CA"
@@ -131,9 +142,12 @@ class Service:
             ProblemError: the request was not sent.
         """
         headers = {"Content-Type": "application/json", "X-Vault-Token": token, "X-Vault-Wrap-TTL": wrap_ttl}
-        data = None if body is None else as_json(body).encode()
+        data = None if body is None else as_compact_json(body)
         request = Request(method, path, {name: value for name, value in headers.items() if value}, data)
         is_plain_read = method in ("GET", "LIST") and not wrap_ttl
+        if self.interval:
+            time.sleep(max(0, self._next_request - time.monotonic()))
+            self._next_request = time.monotonic() + self.interval
         try:
             with self.errors_explained():
                 response = self._route.send(request, repeatable=is_plain_read and token in self.unlimited, retry=self._retry)

@@ -3,14 +3,13 @@
 from __future__ import annotations
 
 import os
-import time
 from collections.abc import Iterator
 
 from .agent import IGNORE_AGENT, has_agent_socket
-from .cached_logins import cached_logins
+from .cached_logins import cached_logins, valid_logins
 from .credentials import Options, Source, clean, given_values, how_to_unset, subjects_in
 from .messages import warn
-from .settings import DEFAULT_SETTINGS
+from .settings import DEFAULT_SETTINGS, setting
 
 
 def warn_of_unused_credentials(url: str, used: Source, options: Options, *, for_vm: bool = False) -> None:
@@ -34,6 +33,26 @@ def warn_of_unused_credentials(url: str, used: Source, options: Options, *, for_
         unused.append((f"the oidc-agent account {account} in {place}", " and ".join(filter(None, [*steps, advice]))))
     for other, advice in unused:
         warn(f"This command uses {used}, and ignores {other}. To use that instead, {advice}")
+
+
+def warn_of_unused_vault_token(used: Source, options: Options) -> None:
+    """Warn that `fedcloud secret` ignores VAULT_TOKEN, unless the token is known to belong to the same user."""
+    token = clean(os.environ.get("VAULT_TOKEN", ""))
+    if token in ("", clean(setting("vault_token"))) or options.get("vault_token") is not None:
+        return
+    if not any(cached.token == token and cached.subject in used.subjects for cached in cached_logins()):
+        warn(f"This command uses {used}, and ignores VAULT_TOKEN, which applies only with --vo. See: fedcloud secret whoami")
+
+
+def warn_of_unused_agent(used: Source) -> None:
+    """Warn if secrets-for-vm ignores an agent that `fedcloud secret` prefers, so the two may use different folders."""
+    account = setting("oidc_agent_account")
+    # `warn_of_unused_credentials` reports the named accounts.
+    if account and has_agent_socket() and not used.precedes_agent and account not in named_accounts({}):
+        warn(
+            f"This command uses {used}, and ignores oidc-agent, which `fedcloud secret` tries first. To use that instead, "
+            f"set OIDC_ACCESS_TOKEN=$(oidc-token {account})"
+        )
 
 
 def named_accounts(options: Options) -> dict[str, str]:
@@ -62,7 +81,7 @@ def _of_other_users(url: str, used: Source, options: Options, *, for_vm: bool) -
             yield f"the access token of {subjects[0]} in {place}", " and ".join(steps)
         if (step := how_to_unset("oidc_access_token", place)) not in steps:
             steps.append(step)
-    valid = [cached for cached in cached_logins() if cached.service == url.lower() and cached.until > time.time()]
+    valid = valid_logins(url)
     for cached in valid:
         if cached.subject.lower() not in seen:
             seen.add(cached.subject.lower())

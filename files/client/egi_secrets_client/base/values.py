@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import json
 import math
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Iterator, Mapping
 from typing import Any
 
 Values = Mapping[str, Any]  # the keys and values of a secret
@@ -36,6 +36,26 @@ def as_json(value: object) -> str:
     if isinstance(value, dict):
         return "{" + ", ".join(f"{json.dumps(key)}: {as_json(item)}" for key, item in value.items()) + "}"
     return value.decode() if isinstance(value, bytes) else json.dumps(value)
+
+
+def as_compact_json(value: object) -> bytes:
+    """Return a value as the shortest JSON in UTF-8, so that whatever another tool has stored also fits into our request."""
+    if isinstance(value, list):
+        return b"[%b]" % b",".join(map(as_compact_json, value))
+    if isinstance(value, dict):
+        return b"{%b}" % b",".join(as_compact_json(key) + b":" + as_compact_json(item) for key, item in value.items())
+    return value if isinstance(value, bytes) else json.dumps(value, ensure_ascii=False).encode(errors="backslashreplace")
+
+
+def scalars(value: object, *, with_keys: bool = False) -> Iterator[object]:
+    """Yield each string, number, boolean and null in a value, at any depth."""
+    if isinstance(value, dict):
+        value = [*value, *value.values()] if with_keys else [*value.values()]
+    if isinstance(value, list):
+        for item in value:
+            yield from scalars(item, with_keys=with_keys)
+    else:
+        yield value
 
 
 def as_text(value: object) -> str:

@@ -9,6 +9,7 @@ import click
 # Each module of this package, with its subcommands.
 MODULES = {
     "login": ("login", "logout"),
+    "whoami": ("whoami",),
     "lockers": ("locker",),
     "read": ("get", "list"),
     "run": ("run",),

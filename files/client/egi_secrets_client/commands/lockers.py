@@ -54,7 +54,10 @@ def create(*, ttl: str | None, num_uses: int, verbose: bool, output_format: str,
             record_locker(login.cached, time.time() + seconds)
         if seconds < (seconds_in(ttl) or 0):
             warn(f"The locker lasts only {_format_duration(seconds)}, which is the limit of the service")
-        file.write((output.formatter(output_format)(created) if verbose else f"{created['client_token']}\n").encode())
+        if verbose:
+            output.write_values(file, created, output_format)
+        else:
+            output.write_lines(file, [created["client_token"]])
 
 
 def _ttl_within_login(login: Login, ttl: str | None) -> str:
@@ -92,7 +95,7 @@ def check(token: str | None, output_format: str) -> None:
     """Show a locker's remaining time and uses (costs one use)."""
     login = _locker_login(token)
     with destination() as file, _explain_permission_errors(login):
-        file.write(output.formatter(output_format)(login.service.look_up(login.token)).encode())
+        output.write_values(file, login.service.look_up(login.token), output_format)
 
 
 @locker.command()

@@ -12,9 +12,9 @@ from http import HTTPStatus
 
 import click
 
-from ..base.agent import AGENT_NOTICE_SECONDS, IGNORE_AGENT, NoAccountError, ask_with_library, has_agent_socket
+from ..base.agent import IGNORE_AGENT
 from ..base.cached_logins import LOGINS, CachedLogin, cached_logins
-from ..base.credentials import Source, agent_source
+from ..base.credentials import available_agent
 from ..base.device_login import log_in_with_code
 from ..base.logins import Login, subject_of
 from ..base.messages import ProblemError, format_time, inform, warn
@@ -63,7 +63,7 @@ def login(vo: str | None) -> None:
         has_undo = "ACCESS_TOKEN" in name.upper() or "MYTOKEN" in name.upper()
         advice = "Undo still works if both belong to the same user" if has_undo else "Unset it"
         warn(f"{name} is set, and takes precedence over the cached token. {advice}")
-    if agent := _overriding_agent():
+    if agent := available_agent({}):
         text = f"Commands without --vo still use {agent}, which takes precedence over the cached token"
         if subject.lower() in map(str.lower, agent.subjects):
             inform(text)
@@ -89,7 +89,7 @@ def logout() -> None:
         )
     for name in _overriding_credentials():
         inform(f"{name} is still set, and its token was not revoked")
-    if agent := _overriding_agent():
+    if agent := available_agent({}):
         inform(f"Commands still use {agent}. To unload it, run: oidc-add --remove {agent.account}")
 
 
@@ -111,18 +111,6 @@ def _revoke(service: Service, cached: CachedLogin) -> str:
 
 def _describe_user(subject: str, vo: str) -> str:
     return f"{subject} for {vo}" if vo else subject
-
-
-def _overriding_agent() -> Source | None:
-    """Return the oidc-agent account that takes precedence over the cached token, if there is one."""
-    if not (account := setting("oidc_agent_account")) or not has_agent_socket():
-        return None
-    try:
-        return agent_source(account, ask_with_library(account, AGENT_NOTICE_SECONDS))
-    except NoAccountError:
-        return None
-    except ProblemError:  # commands do not fall back to the cached token
-        return Source(f"the oidc-agent account {account} (it returns no access token now)", account=account)
 
 
 def _overriding_credentials() -> list[str]:

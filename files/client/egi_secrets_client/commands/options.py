@@ -11,7 +11,7 @@ import click
 from ..base.addresses import service_url
 from ..base.messages import UsageError
 from ..base.service import Service
-from ..formats.prompts import ask_hidden
+from ..store.folder import Folder
 
 Function = TypeVar("Function", bound=Callable[..., Any])
 
@@ -52,11 +52,21 @@ decrypt_options = together(
 
 def passphrase_of(given: str | None, *, ask: bool, is_new: bool = False) -> str | None:
     """Return the passphrase from the command line, or prompt for it if `ask` is set. A new passphrase is typed twice."""
-    if ask and given is not None:
+    if not ask:
+        return given
+    if given is not None:
         raise UsageError("Give either a passphrase or --ask-passphrase")
-    return ask_hidden("Passphrase", twice=is_new) if ask else given
+    from ..formats.prompts import ask_hidden
+
+    return ask_hidden("Passphrase", twice=is_new)
 
 
 def connect() -> Service:
     """Return an API client that is closed when the subcommand ends, which revokes its temporary tokens."""
     return click.get_current_context().with_resource(closing(Service(service_url())))
+
+
+def refuse_locker(folder: Folder, command: str) -> None:
+    """Refuse a command that needs several requests if the folder is a locker."""
+    if folder.login.is_locker:
+        raise UsageError(f"`{command}` does not work in a locker, because it would spend several uses. Use `get` and `put`")

@@ -6,7 +6,7 @@ Both validate their input before sending a request, so that a mistake does not w
 from __future__ import annotations
 
 import base64
-from contextlib import suppress
+from typing import IO
 
 import click
 
@@ -14,15 +14,15 @@ from ..base import values
 from ..base.messages import ProblemError, UsageError, inform, redacted, warn
 from ..formats import output
 from ..formats.destination import destination
-from ..formats.variables import assignments
 from ..store import encryption
-from ..store.folder import DeniedError, Folder, check_path
+from ..store.folder import Folder, check_path
 from .options import connect, decrypt_options, folder_options, format_option, passphrase_of
 
 
 @click.command()
-@click.argument("path")
+@click.argument("path", required=False)
 @click.argument("key", required=False)
+@click.option("--recursive", "-r", is_flag=True, help="Export the folder PATH as one JSON document. Default: all secrets")
 @format_option("env")
 @decrypt_options
 @click.option("--binary-file", "-b", is_flag=True, help="Decode the value of KEY from base64")
@@ -36,8 +36,9 @@ from .options import connect, decrypt_options, folder_options, format_option, pa
 @folder_options
 def get(
     *,
-    path: str,
+    path: str | None,
     key: str | None,
+    recursive: bool,
     output_format: str,
     decrypt_key: str | None,
     ask_passphrase: bool,
@@ -46,30 +47,55 @@ def get(
     **options: str | None,
 ) -> None:
     """Print a secret, or only the value of a key."""
+    if recursive:
+        from .recursive import export_folder
+
+        if key is not None or decrypt_key is not None or ask_passphrase or binary_file or output_format in ("yaml", "env"):
+            raise UsageError(
+                "--recursive exports whole secrets as JSON, as they are stored. Omit KEY, -f, -b and the passphrase"
+            )
+        export_folder("." if path is None else path, output_file, options)
+        return
+    if path is None:
+        raise click.MissingParameter(param_hint="'PATH'", param_type="argument")
     check_path(path)
+    if key == "":
+        warn("KEY is empty, so the result has all keys of the secret")
     if output_format == "env" and binary_file:
         raise UsageError("A variable cannot hold a binary file. Omit either -b or -f env")
     passphrase = passphrase_of(decrypt_key, ask=ask_passphrase)
     with destination(output_file) as file:
         folder = Folder(connect(), options)
         folder.warn_of_full_path(path)
-        secret: values.Values = folder.read(path)
-        if output_format == "env":
-            secret = encryption.in_clear(secret, passphrase, path)
-        elif passphrase:
-            secret = encryption.decrypted(secret, passphrase, path)
-        elif encryption.is_encrypted(secret):
-            warn(f"{redacted(path)} is encrypted, so this is its ciphertext. To decrypt it, add -d or --ask-passphrase")
+        decrypt = encryption.in_clear if output_format == "env" else _decrypted_if_possible
+        secret = decrypt(folder.read(path), passphrase, path)
         if key and key not in secret:
             raise ProblemError(f"{redacted(key)} not found in {redacted(path)}")
         if output_format == "env":
-            file.write(assignments(path, {key: secret[key]} if key else secret).encode())
+            _write_variables(file, path, {key: secret[key]} if key else secret)
         elif not key:
-            file.write(output.formatter(output_format)(secret).encode())
+            output.write_values(file, secret, output_format)
         elif binary_file:
             file.write(_decode_base64(secret[key], f"{key} in {redacted(path)}"))
         else:
             file.write(values.as_text(secret[key]).encode())
+
+
+def _decrypted_if_possible(secret: values.Values, passphrase: str | None, path: str) -> values.Values:
+    if passphrase:
+        return encryption.decrypted(secret, passphrase, path)
+    if encryption.is_encrypted(secret):
+        warn(f"{redacted(path)} is encrypted, so this is its ciphertext. To decrypt it, add -d or --ask-passphrase")
+    return secret
+
+
+def _write_variables(file: IO[bytes], path: str, secret: values.Values) -> None:
+    from ..formats.variables import assignments
+
+    lines = assignments(path, secret).split("\n")[:-1]
+    if file.isatty() and not all(line.isprintable() for line in lines):
+        warn("Control characters are shown escaped. For the exact values, use -o or a pipe")
+    output.write_lines(file, lines)
 
 
 def _decode_base64(value: object, name: str) -> bytes:
@@ -92,16 +118,9 @@ def list_(*, path: str, recursive: bool, **options: str | None) -> None:
         if not recursive:
             lines, older = folder.names(path), []
         else:
-            lines, older = list(folder.walk(path)), _list_legacy_folder(folder, path)
+            lines, older = list(folder.walk(path)), folder.older_paths(path)
         if not lines + older:
             raise ProblemError(f"No secrets found in {redacted(path)}" if path else "No secrets found")
-        file.write("".join(f"{line}\n" for line in lines + older).encode())
+        output.write_lines(file, lines + older)
     if older:
         inform("Paths that begin with ../../ are in the folder of older clients. You can pass them to `get` and `delete`")
-
-
-def _list_legacy_folder(folder: Folder, path: str) -> list[str]:
-    if folder.older and ".." not in path.split("/"):
-        with suppress(DeniedError):  # the service does not allow the legacy layout, secrets/<subject>/
-            return list(folder.walk(f"{folder.older}/{path.strip('/')}"))
-    return []

@@ -14,7 +14,8 @@ from ..base.values import Values, from_json
 from ..store import encryption
 from ..store.changes import Writer
 from ..store.folder import DeniedError, Folder, check_path, looks_like_value
-from .options import connect, folder_options, passphrase_of, together
+from ..store.limits import warn_of_unhashed_values
+from .options import connect, folder_options, passphrase_of, refuse_locker, together
 
 EMPTY_PASSPHRASE_WARNING = "The passphrase is empty, so the values are not encrypted"  # noqa: S105 - a message
 
@@ -57,13 +58,9 @@ def _dropped_keys(old: Values, new: object, prefix: str = "") -> list[str]:
     return dropped
 
 
-def _refuse_locker(folder: Folder, command: str) -> None:
-    if folder.login.is_locker:
-        raise UsageError(f"`{command}` does not work in a locker, because it would spend several uses. Use `get` and `put`")
-
-
 @click.command()
 @value_options
+@click.option("--recursive", "-r", is_flag=True, help="Import a document from `get --recursive` into the folder PATH")
 @folder_options
 def put(
     *,
@@ -74,6 +71,7 @@ def put(
     ask_passphrase: bool,
     binary_file: bool,
     force: bool,
+    recursive: bool,
     **options: str | None,
 ) -> None:
     """Store a secret, replacing all keys of an existing secret.
@@ -85,12 +83,23 @@ def put(
     @FILE        all values of a JSON, YAML or .env file
     -            all values from standard input, in the same formats
 
+    With --recursive, give one @FILE or -. Existing secrets with other values are then replaced only with --force.
+
     With FEDCLOUD_UNDO=required, the secret is changed only if `undo` can restore it.
     """
-    from ..formats import reading
+    from ..formats import exports, reading
 
+    if recursive:
+        from .recursive import import_folder
+
+        if ask or encrypt_key is not None or ask_passphrase or binary_file:
+            raise UsageError("--recursive stores the values as they are in the document. Omit --ask, -b and the passphrase")
+        import_folder(path, arguments, options, force=force)
+        return
     check_path(path)
     new = clear = reading.read(arguments, ask, binary=binary_file)
+    if exports.is_export(new):
+        warn("The input looks like an exported folder, but is stored as one secret. To import a folder, add --recursive")
     empty_input = reading.has_empty_input(arguments, new, binary=binary_file)
     if passphrase := passphrase_of(encrypt_key, ask=ask_passphrase, is_new=True):
         new = encryption.encrypted(new, passphrase)
@@ -105,6 +114,7 @@ def put(
         check_for_failed_script(folder, path, options, empty_input=empty_input)
     writer = Writer(folder, path)
     old = writer.overwrite(new) or {}
+    warn_of_unhashed_values([new])
     if dropped := _dropped_keys({key: value for key, value in old.items() if key != setting("vault_salt")}, clear):
         advice = "See `undo` and `patch`" if writer.has_copy else "`patch` keeps the other keys"
         warn(f"`put` replaces the whole secret, and has dropped {', '.join(dropped)}. {advice}")
@@ -148,7 +158,7 @@ def patch(
         raise ProblemError(f"{setting('vault_salt')} cannot be changed, because the secret could then not be decrypted")
     passphrase = passphrase_of(encrypt_key, ask=ask_passphrase)
     folder = Folder(connect(), options)
-    _refuse_locker(folder, "patch")
+    refuse_locker(folder, "patch")
     folder.warn_of_full_path(path)
     if not force:
         check_for_failed_script(
@@ -168,7 +178,9 @@ def patch(
 
     writer, old = Writer(folder, path), {key: current[key] for key in new if key in current}
     writer.update(current, patched)
-    if passphrase and old:  # encryption has turned nested values into JSON text
+    if not passphrase:
+        warn_of_unhashed_values([new])
+    elif old:  # encryption has turned nested values into JSON text
         for key, text in encryption.decrypted(current, passphrase, path).items():
             if isinstance(new.get(key), dict):
                 with suppress(ValueError, RecursionError):
@@ -206,27 +218,41 @@ def delete(*, path: str, force: bool, **options: str | None) -> None:
 @click.command()
 @click.argument("source")
 @click.argument("target")
+@click.option("--recursive", "-r", is_flag=True, help="Copy all secrets below the folder SOURCE. Write . for the top folder")
 @click.option("--from-vo", metavar="VO", help="Read SOURCE from the folder of this VO")
 @click.option("--to-vo", metavar="VO", help="Write TARGET to the folder of this VO")
 @click.option("--force", is_flag=True, help="Replace a secret that exists at TARGET")
 @folder_options
-def copy(*, source: str, target: str, from_vo: str | None, to_vo: str | None, force: bool, **options: str | None) -> None:
-    """Copy a secret to another path.
+def copy(
+    *, source: str, target: str, recursive: bool, from_vo: str | None, to_vo: str | None, force: bool, **options: str | None
+) -> None:
+    """Copy a secret or a folder to another path.
 
     An encrypted secret stays encrypted with the same passphrase.
     """
-    check_path(source)
-    check_path(target)
-    if target.endswith("/"):
+    from .recursive import SAME_PLACE_HINT, check_folder_path, copy_folder
+
+    check = check_folder_path if recursive else check_path
+    check(source)
+    check(target)
+    if target.endswith("/") and not recursive:
         raise UsageError("TARGET ends with a slash. Give the whole path of the new secret")
     from_vo, to_vo = (options["vo"] if vo is None else vo for vo in (from_vo, to_vo))
     service = connect()
-    origin = Folder(service, options | {"vo": from_vo})
-    folder = origin if to_vo == from_vo else Folder(service, options | {"vo": to_vo})
-    _refuse_locker(folder, "copy")
+    origin = Folder(service, options | {"vo": from_vo}, also_uses_vo=bool(to_vo))
+    folder = origin if to_vo == from_vo else Folder(service, options | {"vo": to_vo}, also_uses_vo=bool(from_vo))
+    refuse_locker(folder, "copy")
+    if recursive:
+        copy_folder(origin, source, folder, target, force=force)
+        return
     folder.check_target(target)
     origin.warn_of_full_path(source)
     folder.warn_of_full_path(target)
+    if origin.full_path(source) == folder.full_path(target):
+        problem = f"Nothing was copied: SOURCE and TARGET are the same secret. {SAME_PLACE_HINT}"
+        if not force:
+            raise ProblemError(problem)
+        warn(problem)
     if force:
         Writer(folder, target).overwrite(origin.read(source, may_list=True))
     elif folder.kind_of(target) == "secret":

@@ -14,6 +14,7 @@ from pathlib import Path
 from typing import IO
 
 from ..base.messages import ProblemError, warn
+from ..base.private_files import expand_home
 
 OWNER_AND_GROUP_BITS = stat.S_IRWXU | stat.S_IRWXG
 SHARED_DIR_BITS = stat.S_ISVTX | stat.S_IWOTH  # the mode of /tmp
@@ -25,6 +26,10 @@ def destination(name: str | None = None) -> Iterator[IO[bytes]]:
 
     Call this before sending a request, so that an unwritable file does not waste a locker's last use.
     """
+    if name == "":
+        warn("The file name after -o is empty, so the result goes to standard output")
+    elif name == "-":
+        warn("`-o -` writes a file with the name `-`. For standard output, omit -o")
     if not name:
         if not sys.stdout:
             raise ProblemError("Standard output is closed")
@@ -33,7 +38,7 @@ def destination(name: str | None = None) -> Iterator[IO[bytes]]:
             yield file
         return
     try:
-        with _open(name) as file:
+        with _open(expand_home(name)) as file:
             yield file
     except OSError as error:
         raise ProblemError(f"{name} cannot be written: {error.strerror}") from None
@@ -130,7 +135,20 @@ def _write_in_place(target: Path, content: bytes) -> None:
                 target.chmod(mode & OWNER_AND_GROUP_BITS)
             except OSError:
                 warn(f"Other users have access to {target}. Ask its owner to run: chmod o= {target}")
+        _reserve_space(file.fileno(), len(content))
         _write_and_sync(file, content)
+
+
+def _reserve_space(descriptor: int, size: int) -> None:
+    """Fail before the old content is overwritten if the new content does not fit on the disk."""
+    old_size = os.fstat(descriptor).st_size
+    if size > old_size and hasattr(os, "posix_fallocate"):
+        try:
+            os.posix_fallocate(descriptor, old_size, size - old_size)
+        except OSError as error:
+            os.ftruncate(descriptor, old_size)
+            if error.errno in (errno.ENOSPC, errno.EDQUOT, errno.EFBIG):  # other errors: the file system lacks the call
+                raise
 
 
 def _write_and_sync(file: IO[bytes], content: bytes) -> None:

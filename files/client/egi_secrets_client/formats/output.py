@@ -1,27 +1,42 @@
-"""Formats a secret as a table, JSON or YAML."""
+"""Formats results as a table, a list, JSON or YAML.
+
+Another member of a VO may have written the text, so control characters are escaped for a terminal. JSON and YAML always
+escape them.
+"""
 
 from __future__ import annotations
 
 import re
 import unicodedata
-from collections.abc import Callable
+from collections.abc import Iterable
+from typing import IO
 
 from ..base import values
+from ..base.messages import escaped, shortened
 from ..base.values import Values
 
 
-def formatter(name: str) -> Callable[[Values], str]:
-    """Return the function that writes values in the format of --output-format."""
-    if name == "yaml":
+def write_values(file: IO[bytes], rows: Values, output_format: str) -> None:
+    """Write keys and values in the format of --output-format."""
+    if output_format == "yaml":
         from . import yaml_values
 
-        return yaml_values.dump
-    return values.indented if name == "json" else table
+        text = yaml_values.dump(rows)
+    else:
+        text = values.indented(rows) if output_format == "json" else table(rows, for_terminal=file.isatty())
+    file.write(text.encode())
 
 
-def table(rows: Values, headers: tuple[str, str] = ("key", "value")) -> str:
+def write_lines(file: IO[bytes], lines: Iterable[str]) -> None:
+    """Write a list, with one entry on each line."""
+    file.write("".join(f"{line}\n" for line in (map(escaped, lines) if file.isatty() else lines)).encode())
+
+
+def table(rows: Values, headers: tuple[str, str] = ("key", "value"), *, for_terminal: bool = False) -> str:
     """Format a table like EGI's client does, but without the tabulate library, which alters number-like strings."""
     cells = [[_lines(key), _lines("" if value is None else str(value))] for key, value in rows.items()]
+    if for_terminal:  # a key stays on one line, because a second line would look like another key
+        cells = [[[escaped(shortened(key))], [*map(escaped, texts)]] for key, (_, texts) in zip(rows, cells)]
     columns = [[line for row in cells for line in row[side]] for side in (0, 1)]
     widths = [max([len(header) + 2, *map(_display_width, column)]) for header, column in zip(headers, columns)]
     numbers = [any(column) and all(re.fullmatch(r"(-?[0-9]+(\.[0-9]+)?)?", line) for line in column) for column in columns]

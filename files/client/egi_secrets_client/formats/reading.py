@@ -14,10 +14,13 @@ from typing import IO, Any
 
 from ..base import values
 from ..base.messages import ProblemError, UsageError, inform, is_at_terminal, warn
+from ..base.private_files import expand_home
+from ..base.service import MAX_REQUEST
 from ..base.settings import setting
 from .prompts import MAX_LINE, ask_hidden
 
 MAX_FILE_SIZE = 16 << 20  # bytes; far more than the service accepts, but it stops an endless file such as /dev/zero
+FILE_TOO_LARGE = "It is too large. A secret is limited to 1 MiB"
 LEADING_AT_HINT = (
     "To store a value that begins with @, give it on standard input: printf %s '@…' | fedcloud secret put PATH KEY=-"
 )
@@ -79,9 +82,9 @@ def read(arguments: Sequence[str], asked: Sequence[str] = (), *, binary: bool) -
         raise ProblemError("The input has no values, and the service cannot store an empty secret")
     # Reject lone surrogates, which the server would replace with U+FFFD. Python also uses them to represent bytes that are
     # not valid UTF-8.
-    if not all(map(_is_unicode, secret)):
+    if not all(map(is_unicode, secret)):
         raise ProblemError("A key is not valid UTF-8. Rename it")
-    if wrong := [key for key, value in secret.items() if not _is_unicode(value)]:
+    if wrong := [key for key, value in secret.items() if not is_unicode(value)]:
         raise ProblemError(f"The value of {wrong[0]!r} is not valid UTF-8. Store it from a file, with -b")
     return secret
 
@@ -93,28 +96,34 @@ def has_empty_input(arguments: Sequence[str], secret: values.Values, *, binary: 
     return any(secret[key] in empty and re.fullmatch(PIPE, source) for key, source in sources.items())
 
 
-def _is_unicode(value: object) -> bool:
-    if isinstance(value, (dict, list)):
-        return all(map(_is_unicode, [*value, *value.values()] if isinstance(value, dict) else value))
-    return not (isinstance(value, str) and re.search("[\ud800-\udfff]", value))
+def is_unicode(value: object) -> bool:
+    """Return whether all strings in a value can be encoded as UTF-8."""
+    return not any(
+        isinstance(item, str) and re.search("[\ud800-\udfff]", item) for item in values.scalars(value, with_keys=True)
+    )
 
 
-def _read_file_or_stdin(name: str) -> bytes:
-    """Return the content of a file, or of standard input if the name is empty. Raises OSError."""
+def read_file_or_stdin(name: str, limit: int = MAX_FILE_SIZE, too_large: str = FILE_TOO_LARGE) -> bytearray:
+    """Return the content of a file, or of standard input if the name is empty.
+
+    Raises OSError, with the message `too_large` if there are more than `limit` bytes.
+    """
     if name:
-        with Path(name).open("rb") as file:
-            data = _read_all(file)
+        with Path(expand_home(name)).open("rb") as file:
+            if os.fstat(file.fileno()).st_size > limit:
+                raise OSError(0, too_large)
+            data = _read_all(file, limit)
     else:
-        data = _read_all(sys.stdin.buffer) if sys.stdin else b""
-    if len(data) > MAX_FILE_SIZE:
-        raise OSError(0, "It is too large. A secret is limited to 1 MiB")
+        data = _read_all(sys.stdin.buffer, limit) if sys.stdin else bytearray()
+    if len(data) > limit:
+        raise OSError(0, too_large)
     return data
 
 
-def _read_all(file: IO[bytes]) -> bytes:
-    """Read to the end of a file, or until it exceeds MAX_FILE_SIZE."""
-    data = b""
-    while len(data) <= MAX_FILE_SIZE:
+def _read_all(file: IO[bytes], limit: int) -> bytearray:
+    """Read to the end of a file, or until it exceeds `limit` bytes."""
+    data = bytearray()
+    while len(data) <= limit:
         chunk: bytes | None = file.read(MAX_FILE_SIZE + 1)
         if chunk is None:  # a non-blocking pipe whose writer has not finished
             select.select([file], [], [])
@@ -130,7 +139,7 @@ def _read_all(file: IO[bytes]) -> bytes:
 
 def _read_file_as_value(key: str, value: str, *, binary: bool) -> str:
     try:
-        data = _read_file_or_stdin(value[1:])
+        data = read_file_or_stdin(value[1:])
     except OSError as error:  # do not print the file name: it may be a password that begins with @
         raise ProblemError(f"The file for the key {key!r} cannot be read: {error.strerror}. {LEADING_AT_HINT}") from None
     if value == "@" and not data:
@@ -148,7 +157,7 @@ def _read_file_as_value(key: str, value: str, *, binary: bool) -> str:
 def _parse_values_file(name: str, number: int) -> dict[str, Any]:
     is_env = bool(re.search(r"\.env(\.[^/]*)?$", name, re.IGNORECASE))
     try:
-        data = _read_file_or_stdin(name)
+        data = read_file_or_stdin(name)
     except OSError as error:
         # Print the argument only if it looks like a file name, because it could be a password.
         is_name = is_env or name.endswith((".json", ".yaml", ".yml"))
@@ -210,6 +219,9 @@ def _parse_json(text: str) -> dict[str, Any]:
 def _parse_yaml(text: str) -> dict[str, Any]:
     from . import yaml_values
 
+    # Parsing takes several seconds for each MB. The factor leaves room for quotes and escapes.
+    if sum(len(line) for line in map(str.strip, text.split("\n")) if not line.startswith("#")) > 2 * MAX_REQUEST:
+        raise ProblemError("The input is too large. A secret is limited to 1 MiB. Nothing was stored")
     try:
         secret = _require_mapping(yaml_values.load(text))
     except yaml_values.YamlError as error:

@@ -7,7 +7,7 @@ from collections.abc import Mapping
 from typing import NamedTuple
 
 from ..base import values
-from ..base.messages import ProblemError, redacted
+from ..base.messages import ProblemError, redacted, shortened
 
 PREFIX = "SECRET_"  # so that whoever can write a secret cannot set PATH or BASH_ENV
 
@@ -23,16 +23,17 @@ class Wanted(NamedTuple):
 def variables(wanted: list[Wanted], secrets: Mapping[str, Mapping[str, object]]) -> dict[str, str]:
     """Return the environment variables that `wanted` selects. `secrets` maps each path to the secret's values."""
     environment: dict[str, str] = {}
-    sources: dict[str, str] = {}
+    sources: dict[str, tuple[str, str]] = {}
     for path, own_name, only in wanted:
         if own_name and only not in secrets[path]:
             raise ProblemError(f"{redacted(only)} not found in {redacted(path)}")
         for key in [only] if own_name else secrets[path]:
             name = own_name or PREFIX + re.sub("[^A-Za-z0-9]", "_", key).upper()
-            source, value = f"{key!r} of {redacted(path)}", values.as_text(secrets[path][key])
-            if sources.setdefault(name, source) != source:
+            source, value = _describe(path, key), values.as_text(secrets[path][key])
+            if sources.setdefault(name, (path, key)) != (path, key):
                 raise ProblemError(
-                    f"{sources[name]} and {source} would both be {name}. Rename one, or use: run NAME=PATH:KEY"
+                    f"{_describe(*sources[name])} and {source} would both be {shortened(name)}. "
+                    "Rename one, or use: run NAME=PATH:KEY"
                 )
             if "\0" in value:
                 raise ProblemError(
@@ -41,6 +42,10 @@ def variables(wanted: list[Wanted], secrets: Mapping[str, Mapping[str, object]])
                 )
             environment[name] = value
     return environment
+
+
+def _describe(path: str, key: str) -> str:
+    return f"{shortened(key)!r} of {redacted(path)}"
 
 
 def assignments(path: str, secret: Mapping[str, object]) -> str:

@@ -9,6 +9,7 @@ import random
 import time
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager, suppress
+from typing import NamedTuple
 
 from ..base.messages import ProblemError, format_time, redacted, warn
 from ..base.service import UncertainError, UnreachableError
@@ -25,18 +26,36 @@ class ChangedError(ProblemError):
     """Somebody has changed the secret since this command read it."""
 
 
+class _SavedCopy(NamedTuple):
+    """The journal and the name of an undo copy, or why there is none."""
+
+    journal: Journal | None = None
+    name: str = ""
+    problem: str = ""
+
+
 class Writer:
     """Changes one secret. Before each write, it stores a copy for undo, or tells the user that it cannot.
 
     Attributes:
-        copies: the user's undo copies.
+        copies: the user's undo copies. The writers of one command share them.
         has_copy: whether the last write can be undone.
     """
 
-    def __init__(self, folder: Folder, path: str) -> None:
+    def __init__(self, folder: Folder, path: str, copies: UndoCopies | None = None) -> None:
         self._folder, self._path, self._full_path = folder, path, folder.full_path(path)
-        self._warnings: set[str] = set()
-        self.copies, self.has_copy = UndoCopies(folder.login), False
+        self._prepared: _SavedCopy | None = None
+        self.copies, self.has_copy = copies or UndoCopies(folder.login), False
+
+    def prepare(self, before: Values | None, after: Values) -> str:
+        """Save the undo copy for a later `exchange` of the same values. Return why there is no copy, or an empty string.
+
+        The caller must report that reason. With FEDCLOUD_UNDO=required, it is raised as ProblemError.
+        """
+        self._prepared = saved = self._save_copy(before, after, self.copies.why_off)
+        self.copies.reported.add(saved.problem)
+        self._report_undo_problems(saved.problem, saved.journal)
+        return saved.problem
 
     def overwrite(self, after: Values | None) -> Values | None:
         """Write the secret unconditionally, or delete it if `after` is None. If undo is enabled, return the old values."""
@@ -93,18 +112,16 @@ class Writer:
         if not problem and before == after:  # nothing changes, so keep the previous undo copy as the latest
             yield
             return
-        if not problem and looks_like_value(self._path):  # the path may contain a secret, so do not journal it
-            problem = "the path looks like KEY=VALUE. If it is a path, write ./ in front of it"
+        journal, name, problem = self._prepared or self._save_copy(before, after, problem)
+        self._prepared = None
         history = self.copies.history(self._full_path)
         # Keep the timestamps increasing, even if the clock was set back.
         now = max(time.time(), history[0][1].time + 0.001 if history else 0)
         entry = {"time": now, "path": self._full_path, "pending": True, "undo": is_undo}
-        journal = None
-        if not problem:
+        if journal:
             try:
-                journal, name = self.copies.save(before, after)
                 journal.append(**entry, copy=name)
-            except (ProblemError, OSError, RecursionError) as error:
+            except OSError as error:
                 problem = _reason(error)
         self.has_copy = not problem
         self._report_undo_problems(problem, journal)
@@ -119,6 +136,16 @@ class Writer:
             raise
         record(journal, confirm=now)
 
+    def _save_copy(self, before: Values | None, after: Values | None, problem: str) -> _SavedCopy:
+        if problem:
+            return _SavedCopy(problem=problem)
+        if looks_like_value(self._path):  # the path may contain a secret, so do not journal it
+            return _SavedCopy(problem="the path looks like KEY=VALUE. If it is a path, write ./ in front of it")
+        try:
+            return _SavedCopy(*self.copies.save(before, after))
+        except (ProblemError, OSError, RecursionError) as error:
+            return _SavedCopy(problem=_reason(error))
+
     def _report_undo_problems(self, problem: str, journal: Journal | None) -> None:
         """Warn if the undo copy is missing or expires soon. With FEDCLOUD_UNDO=required, a missing copy is an error."""
         if problem and self.copies.is_required:
@@ -132,8 +159,8 @@ class Writer:
             )
         else:
             return
-        if warning not in self._warnings:  # warn only once, even if `patch` retries
-            self._warnings.add(warning)
+        if (cause := problem or warning) not in self.copies.reported:
+            self.copies.reported.add(cause)
             warn(warning)
 
 

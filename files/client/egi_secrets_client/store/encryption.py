@@ -14,7 +14,7 @@ from functools import lru_cache
 from typing import TYPE_CHECKING
 
 from ..base import values
-from ..base.messages import ProblemError, redacted
+from ..base.messages import ProblemError, redacted, shortened
 from ..base.settings import setting
 
 if TYPE_CHECKING:
@@ -90,14 +90,18 @@ def encrypted_like(
     }
 
 
+def unencrypted_keys(secret: Mapping[str, object]) -> list[str]:
+    """Return the keys that have plaintext values although the secret has an encryption salt."""
+    name = setting("vault_salt")
+    if not re.fullmatch("[A-Za-z0-9+/]{22}==", str(secret.get(name))):
+        return []
+    return [key for key, value in secret.items() if key != name and not re.fullmatch(r"gAAAAA[\w-]{90,}=*", str(value))]
+
+
 def check_not_mixed(new: Mapping[str, object]) -> None:
     """Refuse a secret that has both an encryption salt and plaintext values, because no client could decrypt it."""
-    name = setting("vault_salt")
-    if not re.fullmatch("[A-Za-z0-9+/]{22}==", str(new.get(name))):
-        return
-    for key, value in new.items():
-        if key != name and not re.fullmatch(r"gAAAAA[\w-]{90,}=*", str(value)):
-            raise ProblemError(
-                f"The secret is encrypted, but the value of {key!r} is not, so it could not be decrypted. Nothing was "
-                "stored. Use: fedcloud secret patch PATH KEY=VALUE --ask-passphrase"
-            )
+    if keys := unencrypted_keys(new):
+        raise ProblemError(
+            f"The secret is encrypted, but the value of {shortened(keys[0])!r} is not, so it could not be decrypted. "
+            "Nothing was stored. Use: fedcloud secret patch PATH KEY=VALUE --ask-passphrase"
+        )

@@ -14,9 +14,8 @@ from ..base.logins import login_for_folder, subject_of, writers_advice
 from ..base.messages import ProblemError, UsageError, redacted, warn
 from ..base.service import RefusedError, Service
 from ..base.settings import setting
-from ..base.unused_credentials import warn_of_unused_credentials
+from ..base.unused_credentials import warn_of_unused_credentials, warn_of_unused_vault_token
 from ..base.values import Values
-from . import refusals
 
 MAX_PATH_BYTES = 32768 - 45  # bytes: the maximum key size in Raft storage, minus the mount's prefix logical/<UUID>/
 LONG_PATH = 1024  # characters; a longer path causes a warning
@@ -51,9 +50,10 @@ class Folder:
     Args:
         service: the service that stores the folder.
         options: the command-line options.
+        also_uses_vo: the command also works in a VO's folder, so it does not ignore VAULT_TOKEN.
     """
 
-    def __init__(self, service: Service, options: Options) -> None:
+    def __init__(self, service: Service, options: Options, *, also_uses_vo: bool = False) -> None:
         check_vo(options.get("vo"))
         self.vo, self.login = options.get("vo") or "", login_for_folder(service, options)
         self.older = ""  # the path of the user's folder in the older layout, secrets/<subject>/
@@ -65,8 +65,10 @@ class Folder:
             self._mount, self._home = setting("vault_mount_point").strip("/"), f"vos/{self.vo}"
         else:
             subject = subject_of(self.login)
-            source = self.login.source
-            warn_of_unused_credentials(service.url, source._replace(subjects=source.subjects or (subject,)), options)
+            source = self.login.source._replace(subjects=self.login.source.subjects or (subject,))
+            warn_of_unused_credentials(service.url, source, options)
+            if not also_uses_vo:
+                warn_of_unused_vault_token(source, options)
             self._mount, self._home = setting("vault_mount_point").strip("/"), f"users/{subject}"
             self.older = f"../../{subject}"
 
@@ -92,14 +94,21 @@ class Folder:
     def check_target(self, path: str) -> None:
         """Refuse a path that the service cannot store, and warn of a new path that is very long."""
         self.full_path(path)
-        if len(path) > LONG_PATH and not (self._has_unlimited_uses() and self._is_listed_as(path, "secret")):
+        if len(path) > LONG_PATH and not (self._has_unlimited_uses() and self.is_listed_as(path, "secret")):
             warn(f"The path has {len(path)} characters. Use at most {LONG_PATH}, because other tools may fail to read it")
+
+    def expect_many_requests(self) -> None:
+        """Find out whether the token has unlimited uses. If so, reads skip the ping before each request."""
+        if self.vo and not self.login.cached:
+            with suppress(RefusedError):
+                self.login.service.look_up(self.login.token)
 
     def _has_unlimited_uses(self) -> bool:
         return self.login.token in self.login.service.unlimited
 
-    def _is_listed_as(self, path: str, kind: str) -> bool:
-        with suppress(ProblemError):  # this only improves a message
+    def is_listed_as(self, path: str, kind: str) -> bool:
+        """Return whether `kind_of` gives this result. Errors are ignored, so use this only to improve a message."""
+        with suppress(ProblemError):
             return self.kind_of(path) == kind
         return False
 
@@ -112,6 +121,8 @@ class Folder:
             if error.status == HTTPStatus.NOT_FOUND and reads:
                 return None
             if error.status == HTTPStatus.FORBIDDEN:
+                from . import refusals
+
                 reason = refusals.explain_write(login, self.vo) if method == "POST" else refusals.explain_other(login)
                 raise DeniedError(
                     f"{redacted(path) or 'The folder'}: permission denied. {writers_advice(self.vo) or reason}"
@@ -130,8 +141,11 @@ class Folder:
         secret = self.find(path)
         if secret is not None:
             return secret
-        if (may_list or self._has_unlimited_uses()) and self._is_listed_as(path, "folder"):
-            raise ProblemError(f"{redacted(path)} is a folder. Give one of its secrets, which `list --recursive` shows")
+        if (may_list or self._has_unlimited_uses()) and self.is_listed_as(path, "folder"):
+            raise ProblemError(
+                f"{redacted(path)} is a folder. Give one of its secrets, which `list --recursive` shows. "
+                "For all of them, use `get --recursive` or `copy --recursive`"
+            )
         raise ProblemError(f"{redacted(path)}: there is no such secret{advice}")
 
     def store(self, path: str, values: Values | None) -> None:
@@ -162,3 +176,10 @@ class Folder:
                 stack += [entry.lstrip("/") + name for name in reversed(names) if name]
             else:
                 yield entry
+
+    def older_paths(self, path: str) -> list[str]:
+        """Return the paths of the secrets below the same folder in the older layout."""
+        if self.older and ".." not in path.split("/"):
+            with suppress(DeniedError):  # the service does not allow that layout
+                return list(self.walk(f"{self.older}/{path.strip('/')}"))
+        return []

@@ -20,6 +20,7 @@ from ..base.private_files import is_private
 from ..base.service import MAX_REQUEST, RefusedError, UncertainError, UnreachableError
 from ..base.settings import from_environment, setting
 from ..base.values import Values, as_json
+from .limits import has_too_many_strings
 from .lockers import DAY, new_locker
 from .undo_journal import Change, Journal, record
 
@@ -75,6 +76,7 @@ class UndoCopies:
     Attributes:
         is_required: nothing may change without a copy.
         why_off: why undo is off for this command. Empty if it is on.
+        reported: the problems that the user has been warned of. Each is reported once, even if there are many writes.
     """
 
     def __init__(self, login: Login) -> None:
@@ -86,6 +88,7 @@ class UndoCopies:
         # The command's own token needs no check, because it has already been used to read the secret.
         self._accepted = {login.token: True}
         self._retry_until = 0.0
+        self.reported: set[str] = set()
         self.is_required, self.why_off = mode == "required", ""
         if mode == "off":
             self.why_off = "FEDCLOUD_UNDO (or undo in config.yaml) turns it off"
@@ -125,7 +128,10 @@ class UndoCopies:
             except ProblemError as error:
                 if not isinstance(error, UncertainError):
                     journal.append(size=-size)
+                if getattr(error, "status", 0) == HTTPStatus.BAD_REQUEST and has_too_many_strings(body):
+                    raise ProblemError("the secret has too many keys for a copy") from None
                 raise
+        self._retry_until = 0.0  # the next copy gets its own time for retries
         return journal, name
 
     def _journal_for_new_copy(self) -> Journal:
@@ -183,7 +189,7 @@ class UndoCopies:
 
     def history(self, path: str) -> list[tuple[Journal, Change]]:
         """Return the recorded changes of a full path, the newest first."""
-        changes = [(journal, change) for journal in self._journals for change in journal.changes if change.path == path]
+        changes = [(journal, change) for journal in self._journals for change in journal.changes_of(path)]
         return sorted(changes, key=lambda entry: -entry[1].time)
 
     def existing(self, path: str, prefix: str = "") -> Iterator[Copy]:

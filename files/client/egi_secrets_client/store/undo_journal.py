@@ -44,25 +44,34 @@ class Journal:
         locker: the token of its undo locker. Empty if it has none yet.
         size: the bytes that were sent to the locker.
         stopped: why the locker accepts no more copies, or an empty string.
-        changes: the recorded changes, oldest first.
     """
 
     def __init__(self, login: CachedLogin) -> None:
         self.login, self.file = login, JOURNALS / login.file.name
+        self._reset()
         self._load()
 
-    def _load(self) -> None:
+    def _reset(self) -> None:
         self.locker, self.size, self.stopped, self._until = "", 0, "", self.login.until
-        self.changes: list[Change] = []
-        self._is_cut = False
+        self._changes: dict[str, list[Change]] = {}
+        self._cancelled: set[float | None] = set()
+        self._confirmed: set[float | None] = set()
+        self._position, self._is_cut = 0, False
+
+    def _load(self) -> None:
+        """Read only the lines that are new since the last call, because an import appends thousands."""
+        if self._is_cut:  # another command may have completed the last line
+            self._reset()
         try:
             if not is_private(self.file):
                 self.stopped, self._until = f"another user can read {self.file}. Run: fedcloud secret logout", 0
-            content = self.file.read_bytes()
+            with self.file.open("rb") as file:
+                file.seek(self._position)
+                content = file.read()
         except OSError:
             return
+        self._position += len(content)
         self._is_cut = content[-1:] not in (b"", b"\n")
-        changes, cancelled, confirmed = [], set(), set()
         for line in content.splitlines():
             with suppress(ValueError, KeyError, TypeError):  # skip a line that was truncated, for example by a full disk
                 event = dict(json.loads(line))
@@ -72,13 +81,17 @@ class Journal:
                 self._until = min(self._until, float(event.get("until", self._until)))
                 if "path" in event:
                     flags = bool(event.get("pending")), bool(event.get("undo"))
-                    changes.append(Change(float(event["time"]), str(event["path"]), str(event["copy"]), *flags))
-                cancelled.add(event.get("cancel"))
-                confirmed.add(event.get("confirm"))
-        self.changes = [
-            change._replace(pending=False) if change.time in confirmed else change
-            for change in changes
-            if change.time not in cancelled
+                    change = Change(float(event["time"]), str(event["path"]), str(event["copy"]), *flags)
+                    self._changes.setdefault(change.path, []).append(change)
+                self._cancelled.add(event.get("cancel"))
+                self._confirmed.add(event.get("confirm"))
+
+    def changes_of(self, path: str) -> list[Change]:
+        """Return the recorded changes of a full path, oldest first."""
+        return [
+            change._replace(pending=False) if change.time in self._confirmed else change
+            for change in self._changes.get(path, ())
+            if change.time not in self._cancelled
         ]
 
     @property

@@ -4,11 +4,12 @@ from __future__ import annotations
 
 import re
 import time
-from datetime import datetime, timedelta, timezone
+from datetime import datetime, timedelta
 from email.utils import parsedate_to_datetime
 from http import HTTPStatus
 from typing import NamedTuple
 
+from ..base.durations import server_time
 from ..base.logins import Login, login_for_vm, subject_of
 from ..base.messages import ProblemError, inform, redacted
 from ..base.service import LOCKER_QUOTA, SUSPENDED, RefusedError, Service
@@ -41,13 +42,13 @@ class Wrapper:
         login = self._logins[vo]
         if login.is_locker:
             return f"cubbyhole/{path.removeprefix('cubbyhole/')}", login
-        shortened = re.match(r"secrets/users/([0-9a-f]+)(?:…|\.\.\.)[^/]*/(.*)", path)
-        if path.startswith("secrets/") and not shortened:
+        abbreviated = re.match(r"secrets/users/([0-9a-f]+)(?:…|\.\.\.)[^/]*/(.*)", path)
+        if path.startswith("secrets/") and not abbreviated:
             return path, login
         login = self._logins[vo] = login._replace(subject=subject_of(login))
-        if shortened and not login.subject.startswith(shortened[1]):
+        if abbreviated and not login.subject.startswith(abbreviated[1]):
             return path, login
-        return f"secrets/users/{login.subject}/{shortened[2] if shortened else path}", login
+        return f"secrets/users/{login.subject}/{abbreviated[2] if abbreviated else path}", login
 
     def sizes(self, name: str, path: str) -> dict[str, int]:
         """Return the size in bytes of each value of a secret. Empty if the login may wrap the secret but not read it."""
@@ -77,9 +78,7 @@ class Wrapper:
             if error.status == HTTPStatus.FORBIDDEN and self._service.is_suspended(login.token):
                 raise ProblemError(f"{label}: {SUSPENDED}") from None
             raise _read_error(label, error) from None
-        # The timestamp is in the server's time zone. Strip its nanoseconds, which strptime cannot parse.
-        local = datetime.strptime(re.sub(r"\.\d+", "", created["creation_time"]), "%Y-%m-%dT%H:%M:%S%z")
-        start = local.astimezone(timezone.utc)
+        start = server_time(created["creation_time"])
         return Secret(name, created["creation_path"], created["token"], start + timedelta(seconds=int(created["ttl"])))
 
 

@@ -1,0 +1,151 @@
+"""The subcommand `whoami`, which shows the credential and the folder that the other subcommands use."""
+
+from __future__ import annotations
+
+import os
+import time
+from collections.abc import Iterator
+from http import HTTPStatus
+from typing import TypedDict
+
+import click
+
+from ..base.cached_logins import valid_logins
+from ..base.credentials import Options, Source, available_agent, claims_in, clean, given_values, subjects_in, token_name
+from ..base.durations import server_time
+from ..base.logins import Login, look_up_login, subject_in
+from ..base.service import RefusedError
+from ..base.settings import TOKEN_SETTINGS
+from ..base.unused_credentials import named_accounts
+from ..formats import output
+from ..formats.destination import destination
+from ..store.folder import Folder
+from .options import connect, folder_options, format_option
+
+
+class Ignored(TypedDict):
+    """A credential that the command does not use, and its user if that is known."""
+
+    credential: str
+    subject: str | None
+
+
+class Identity(TypedDict):
+    """The result of `whoami`. docs/client.md describes the fields."""
+
+    service: str
+    subject: str | None
+    credential: str
+    ignored: list[Ignored]
+    expires: str | None
+    folder: str
+    access: dict[str, bool] | None
+
+
+@click.command()
+@format_option()
+@folder_options
+def whoami(*, output_format: str, **options: str | None) -> None:
+    """Show which service, credential and folder your commands use.
+
+    With --vo, also show whether you may read and write the VO's folder. This consumes no use of a locker.
+    """
+    with destination() as file:
+        folder = Folder(connect(), options)
+        identity = _identity(folder, options)
+        if output_format == "text":
+            output.write_lines(file, (f"{label + ':':12}{text}" for label, text in _rows(identity, folder.login)))
+        else:
+            output.write_values(file, identity, output_format)
+
+
+def _identity(folder: Folder, options: Options) -> Identity:
+    login, tokens = folder.login, _given_tokens(options)
+    subject, access = login.subject, None
+    end: object = None
+    if login.is_new:  # each command logs in again, for as long as the access token is valid
+        end = claims_in(tokens.get(login.source.name, "")).get("exp")
+    elif not login.is_locker:
+        info = look_up_login(login)
+        subject = subject or subject_in(info)
+        end = server_time(info["expire_time"]).timestamp() if info.get("expire_time") else None
+        if folder.vo:
+            access = _access(folder, {*(info.get("policies") or ()), *(info.get("identity_policies") or ())})
+    return Identity(
+        service=login.service.url,
+        subject=subject or None,
+        credential=login.source.name,
+        ignored=[
+            Ignored(credential=source.name, subject=next(iter(source.subjects), None))
+            for source in dict.fromkeys(_ignored(login, tokens, options))
+        ],
+        expires=time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(end)) if isinstance(end, (int, float)) else None,
+        folder=f"{folder.full_path('').rstrip('/')}/",
+        access=access,
+    )
+
+
+def _given_tokens(options: Options) -> dict[str, str]:
+    """Return the tokens in options, variables and config.yaml, by the name of their source."""
+    tokens = {
+        token_name(name, place): token for name in TOKEN_SETTINGS for place, token in given_values(options, name).items()
+    }
+    tokens[token_name("vault_token", "VAULT_TOKEN")] = os.environ.get("VAULT_TOKEN", "")
+    return {name: clean(token) for name, token in tokens.items() if token}
+
+
+def _ignored(login: Login, tokens: dict[str, str], options: Options) -> Iterator[Source]:
+    """Yield the other credentials. None is sent to the service, because it may be a locker or belong to another service."""
+    for name, token in tokens.items():
+        if token not in (login.token, tokens.get(login.source.name)):
+            # The subject of a mytoken is not the user's subject at Check-in.
+            yield Source(name, subjects=() if "mytoken" in name.lower() else subjects_in(token))
+    accounts = named_accounts(options)
+    if login.is_new and login.source.name not in tokens:  # the login is from the agent
+        accounts.pop(login.source.account, None)
+    elif agent := available_agent(options):
+        accounts.pop(agent.account, None)
+        yield agent
+    for account, place in accounts.items():
+        yield Source(f"the oidc-agent account {account} in {place}")
+    for cached in valid_logins(login.service.url):
+        if cached.token != login.token:
+            yield Source(f"a cached token for {cached.vo}" if cached.vo else "a cached token", subjects=(cached.subject,))
+
+
+def _access(folder: Folder, policies: set[str]) -> dict[str, bool]:
+    """Return the permissions in a VO's folder. Tokens from the command line may not ask for their capabilities."""
+    may_write = f"vo-{folder.vo}-write" in policies
+    if may_write or f"vo-{folder.vo}-read" in policies:
+        return {"read": True, "write": may_write}
+    # Service accounts and jobs have other policies. The server checks the permission before it rejects an empty secret.
+    return {"read": _is_allowed(folder, "GET", None), "write": _is_allowed(folder, "POST", {})}
+
+
+def _is_allowed(folder: Folder, method: str, body: object) -> bool:
+    try:
+        folder.login.service.request(method, folder.full_path("egi-secrets-probe"), folder.login.token, body)
+    except RefusedError as error:
+        if error.status == HTTPStatus.FORBIDDEN:
+            return False
+        if error.status not in (HTTPStatus.NOT_FOUND, HTTPStatus.BAD_REQUEST):
+            raise
+    return True
+
+
+def _rows(identity: Identity, login: Login) -> Iterator[tuple[str, str]]:
+    yield "Service", identity["service"]
+    yield "Subject", identity["subject"] or ("none (a locker)" if login.is_locker else "none")
+    yield "Credential", identity["credential"]
+    for other in identity["ignored"]:
+        yield "Ignored", other["credential"] + (f" (user {other['subject']})" if other["subject"] else "")
+    if identity["expires"]:
+        yield "Expires", identity["expires"].replace("T", " ").replace("Z", " UTC")
+    elif login.is_locker:
+        yield "Expires", "not checked. `locker check` shows it, and consumes one use"
+    else:
+        yield "Expires", "unknown. Each command gets a new access token" if login.is_new else "never"
+    yield "Folder", identity["folder"]
+    if access := identity["access"]:
+        allowed = " and ".join(name for name in access if access[name])
+        yield "Access", allowed if all(access.values()) else f"{allowed} only" if allowed else "none"

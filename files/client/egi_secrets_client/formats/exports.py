@@ -1,0 +1,86 @@
+"""The JSON document that `get --recursive` writes and `put --recursive` reads."""
+
+from __future__ import annotations
+
+import json
+from collections import Counter
+from collections.abc import Iterable, Mapping
+from typing import IO, Any
+
+from ..base.messages import ProblemError, redacted, warn
+from ..base.values import Values, as_json, from_json
+from .reading import is_unicode, read_file_or_stdin
+
+FORMAT = 1
+# Bytes. A VO's default quota is 500 MB, and JSON escapes make non-ASCII text up to three times as long.
+MAX_SIZE = 2_000_000_000
+TOO_LARGE = "A document is limited to 2 GB. Export each subfolder separately"
+
+
+def write(file: IO[bytes], secrets: Mapping[str, Values]) -> None:
+    """Write one secret on each line. The document is ASCII, so neither a terminal nor a code page can misread it."""
+    size = file.write(f'{{"format": {FORMAT}, "secrets": {{'.encode())
+    for number, path in enumerate(sorted(secrets)):
+        size += file.write(f"{',' * bool(number)}\n  {as_json(path)}: {as_json(secrets[path])}".encode())
+    if size + file.write(b"\n}}\n") > MAX_SIZE:
+        warn(f"This export cannot be imported. {TOO_LARGE}")
+
+
+def is_export(content: Values) -> bool:
+    """Return whether a JSON object has exactly the fields of a document."""
+    return content.keys() == {"format", "secrets"} and isinstance(content["secrets"], dict)
+
+
+def read(name: str) -> dict[str, Values]:
+    """Return the secrets in a file, or on standard input if the name is empty, by their relative paths."""
+    try:
+        data = read_file_or_stdin(name, MAX_SIZE, TOO_LARGE)
+        if not data:
+            raise ProblemError("It is empty")
+        return _secrets_in(from_json(data.decode(json.detect_encoding(data)), _without_duplicates))
+    except OSError as error:
+        problem = error.strerror
+    except UnicodeError:
+        problem = "It is not valid UTF-8 or UTF-16. Save it as UTF-8"
+    except json.JSONDecodeError as error:
+        problem = f"Line {error.lineno}, column {error.colno} is not valid JSON"
+    except ProblemError as error:
+        problem = str(error)
+    raise ProblemError(f"{redacted(name) or 'Standard input'} cannot be imported: {problem}. Nothing was written")
+
+
+def check_relative_paths(paths: Iterable[str]) -> None:
+    """Refuse a path that could leave its folder, or be another spelling of a second path."""
+    for path in paths:
+        if {"", ".", ".."} & set(path.split("/")) or not path.isprintable():
+            raise ProblemError(
+                f"The path {redacted(path)!r} is not valid. It must have the form app/db, without `.`, `..`, "
+                "extra slashes or invisible characters"
+            )
+
+
+def _without_duplicates(pairs: list[tuple[str, Any]]) -> dict[str, Any]:
+    content = dict(pairs)
+    if len(content) < len(pairs):
+        [(name, _)] = Counter(name for name, _ in pairs).most_common(1)
+        raise ProblemError(f"The path or key {redacted(name)!r} appears twice. Remove one")
+    return content
+
+
+def _secrets_in(content: object) -> dict[str, Values]:
+    if isinstance(content, dict) and (version := as_json(content.get("format"))).isdecimal() and float(version) > FORMAT:
+        raise ProblemError("It has a newer format. Upgrade this client")
+    if not isinstance(content, dict) or not is_export(content) or str(content["format"]) != str(FORMAT):
+        raise ProblemError(
+            'It must have the form {"format": 1, "secrets": {"PATH": {"KEY": "VALUE"}}}. For one secret, omit --recursive'
+        )
+    secrets: dict[str, Any] = content["secrets"]
+    if not secrets:
+        raise ProblemError("It has no secrets")
+    check_relative_paths(secrets)
+    for path, secret in secrets.items():
+        if not isinstance(secret, dict) or not secret:
+            raise ProblemError(f"The secret {redacted(path)!r} must be a JSON object with at least one key")
+        if not is_unicode(secret):
+            raise ProblemError(f"The secret {redacted(path)!r} has text that is not valid Unicode")
+    return secrets

@@ -1,0 +1,70 @@
+"""How `put --recursive` reads a document."""
+
+from __future__ import annotations
+
+import json
+import os
+
+import pytest
+from egi_secrets_client.base.messages import ProblemError
+from egi_secrets_client.formats import exports
+
+from tests.awkward_texts import each_awkward_text, unprintable
+
+DOCUMENT = '{"format": 1,\r\n"secrets": %s}'
+
+
+@pytest.fixture
+def read(tmp_path):
+    def read(text, encoding="utf-8"):
+        (tmp_path / "file").write_text(text, encoding)
+        return exports.read(str(tmp_path / "file"))
+
+    return read
+
+
+@pytest.mark.parametrize("encoding", ["utf-8", "utf-8-sig", "utf-16", "utf-16-be"])
+def test_encodings(read, encoding):
+    assert read(DOCUMENT % '{"é": {"k": "é"}}', encoding) == {"é": {"k": "é"}}
+
+
+@pytest.mark.parametrize("path", ["", ".", "..", "../a", "a/../../b", "/a", "a/", "a//b", "./a", "a\n", "\ud800"])
+def test_path_that_is_not_plain_is_refused(read, path):
+    with pytest.raises(ProblemError, match="must have the form app/db"):
+        read(DOCUMENT % json.dumps({path: {"k": "v"}}))
+
+
+@pytest.mark.parametrize(
+    ("text", "expected"),
+    [
+        ("", "is empty"),
+        ('["horse"]', "must have the form"),
+        ('{"db": {"k": "horse"}}', "must have the form"),
+        ('{"format": 2, "other": []}', "newer format"),
+        (DOCUMENT % "{}", "no secrets"),
+        (DOCUMENT % '{"a": {"k": "horse"}', "Line 2"),
+        (DOCUMENT % '{"a": null}', "at least one key"),
+        (DOCUMENT % '{"a": {}}', "at least one key"),
+        (DOCUMENT % '{"a": {"k": "horse"}, "a": {"k": 2}}', "'a' appears twice"),
+        (DOCUMENT % r'{"a": {"k": "horse\ud800"}}', "not valid Unicode"),
+    ],
+)
+def test_wrong_document_is_refused_without_showing_a_value(read, text, expected):
+    with pytest.raises(ProblemError, match=expected) as error:
+        read(text)
+    assert "horse" not in str(error.value).partition("cannot be imported")[2]
+
+
+@each_awkward_text
+def test_paths_in_errors_are_escaped_and_shortened(read, text):
+    with pytest.raises(ProblemError) as error:
+        read(DOCUMENT % json.dumps({text: None}))
+    message = str(error.value)
+    assert (unprintable(message), "\n" in message, len(message) < 1000) == (set(), False, True)
+
+
+def test_document_above_the_limit_is_refused(tmp_path):
+    (tmp_path / "file").touch()
+    os.truncate(tmp_path / "file", exports.MAX_SIZE + 1)
+    with pytest.raises(ProblemError, match="limited to 2 GB"):
+        exports.read(str(tmp_path / "file"))
