@@ -20,7 +20,7 @@ class ActionModule(ActionBase):
         """Run a test command on the host."""
         result: dict[str, Any] = super().run(tmp, task_vars) | {"changed": False}
         try:
-            result |= broken_hosts.probe(self._connection, self._low_level_execute_command)
+            result |= broken_hosts.with_retry(lambda: broken_hosts.probe(self._connection, self._low_level_execute_command))
         except AnsibleConnectionFailure as error:
             if isinstance(error, broken_hosts.BrokenHostError):
                 result["broken"] = f"{self._task.delegate_to or (task_vars or {})['inventory_hostname']}: {error}."

@@ -4,8 +4,10 @@ from __future__ import annotations
 
 import contextvars
 import os
+import re
 import signal
 import threading
+import time
 from collections.abc import Callable
 from concurrent.futures import Future
 from contextlib import suppress
@@ -18,6 +20,9 @@ from ansible.plugins.connection import ConnectionBase
 Result = dict[str, Any]
 
 _PROBE_SECONDS = 30
+_RETRY_PAUSE = 0.5  # seconds
+# After these errors, another attempt would delay the run for a host that is down, or count as another failed login.
+_NO_RETRY_RE = re.compile("timeout|timed out|no route|unreachable|denied|authentication|password|host key", re.IGNORECASE)
 _CANNOT_WRITE = 73  # EX_CANTCREAT
 # A module unpacks itself into the first of these directories that accepts a small file (Python's tempfile.gettempdir).
 # If the login user cannot write, but 32 MB are free, they are reserved for root, and tasks with sudo still work.
@@ -52,6 +57,20 @@ def probe(connection: ConnectionBase, execute: Callable[[str], Result]) -> Resul
         raise BrokenHostError(f"The login works, but Ansible cannot write its temporary files to /tmp: {reason}")
     # A login shell such as csh, or `sudo -i`, cannot pass on a script with several lines, but can run modules.
     return within(_PROBE_SECONDS, connection, lambda: execute("true")) if result["rc"] else result
+
+
+def with_retry(work: Callable[[], Result]) -> Result:
+    """Return the result of work that only reads a host. Repeat it once if the connection fails quickly.
+
+    Ansible's own retries are no alternative, because they also repeat the wait for a host that is down.
+    """
+    try:
+        return work()
+    except AnsibleConnectionFailure as error:
+        if isinstance(error, BrokenHostError) or _NO_RETRY_RE.search(str(error)):
+            raise
+    time.sleep(_RETRY_PAUSE)
+    return work()
 
 
 def within(seconds: int, connection: ConnectionBase, work: Callable[[], Result]) -> Result:

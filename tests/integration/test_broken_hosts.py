@@ -67,6 +67,14 @@ def test_the_run_continues_without_a_host_that_hangs(play, tmp_path):
     assert not Path("/proc", (tmp_path / "slow.pid").read_text().strip(), "cwd").exists(), "the SSH client still runs"
 
 
+def test_a_dropped_connection_is_retried_but_a_timeout_is_not(play):
+    once = 'mkdir "$0.failed" 2> /dev/null || exec sh -c "$command"; echo "Connection {}" >&2; exit 255'
+
+    _, output = play(steps("find", "report"), dropped=once.format("reset by peer"), silent=once.format("timed out"))
+
+    assert "NOT REACHED: silent." in output, output
+
+
 def test_a_login_shell_that_removes_line_breaks_is_accepted(play):
     code, output = play(steps("main"), other="""exec sh -c "$(printf %s "$command" | tr -d '\\n')\"""")
 

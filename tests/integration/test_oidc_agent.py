@@ -108,6 +108,16 @@ def test_run_waits_only_once_for_an_agent_that_hangs(service, agent, monkeypatch
     assert operate(service.cluster, state="read").refused() == first
 
 
+@pytest.mark.parametrize("failures", [2, 3])
+def test_quick_failure_of_the_agent_is_retried_twice(service, agent, monkeypatch, tmp_path, failures):
+    monkeypatch.setattr(oidc_agent, "PAUSES", (0, 0))
+    agent.does(f"[ $(wc -l < {tmp_path}/calls) -gt {failures} ] && echo {service.operator_token}")
+
+    result = operate(service.cluster, state="read")
+
+    assert (result.failed, agent.calls) == (failures == 3, 3), result.output
+
+
 def test_agent_that_fails_during_a_run_stops_it_only_if_the_lock_is_required(service, agent):
     version = operate(service.cluster).succeeded()["version"]
     agent.does(FAILS)

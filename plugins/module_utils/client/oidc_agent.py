@@ -3,11 +3,13 @@
 from __future__ import annotations
 
 import fcntl
+import time
 from pathlib import Path
 
 from ..common import commands, files
 
 TIME_LIMIT = 20.0  # seconds. With a revoked refresh token, the agent waits for a new login for several minutes
+PAUSES = (1.0, 3.0)  # seconds before each further attempt
 _VALID_FOR = 60  # seconds. A token is used at once, for one login
 
 
@@ -60,7 +62,16 @@ class Agent:
         files.write(self._refusal, refusal, durable=False)
 
     def _request(self) -> str:
-        done = commands.run(["oidc-token", f"--time={_VALID_FOR}", "--name=egi.secrets", "--", self.account], TIME_LIMIT)
+        """Run `oidc-token`. Repeat it after a quick failure, because Check-in may have dropped one refresh."""
+        command = ["oidc-token", f"--time={_VALID_FOR}", "--name=egi.secrets", "--", self.account]
+        deadline = time.monotonic() + TIME_LIMIT
+        done = commands.run(command, TIME_LIMIT)
+        for pause in PAUSES:
+            # Only the operator can load an account, and each attempt may ask for its password.
+            if not done.returncode or "not loaded" in done.stderr or time.monotonic() + pause >= deadline:
+                break
+            time.sleep(pause)
+            done = commands.run(command, TIME_LIMIT)
         if done.returncode or len(done.stdout.split()) != 1:
             raise OSError(" ".join(done.stderr.split()) or f"unexpected output, exit code {done.returncode}")
         return done.stdout.strip()

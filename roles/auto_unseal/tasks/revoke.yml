@@ -3,6 +3,7 @@
   ansible.builtin.command:
     argv: ["{{ __auto_unseal_command }}", revoke, "{{ auto_unseal_node }}"]
     removes: "{{ __auto_unseal_config_dir }}/settings.json"
+  vars: { ansible_ssh_retries: 2 }  # the command can be repeated safely
   register: auto_unseal_revoked
   changed_when:
     - auto_unseal_revoked.start | default(none) is not none  # the command has run
