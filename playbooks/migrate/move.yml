@@ -22,6 +22,12 @@
       vars:
         __reachability_why: The migration needs every new host.
 
+    - name: Fail if --limit excludes a new host
+      ansible.builtin.include_role:
+        name: vault_cluster
+        tasks_from: require-all-members
+      when: ansible_limit is defined
+
 - name: Prepare the old hosts
   hosts: "{{ lookup('egi.secrets.hosts', 'old_vault') }}"
   strategy: linear

@@ -51,6 +51,12 @@
       vars:
         __reachability_why: The migration needs every new host.
 
+    - name: Fail if --limit excludes a new host
+      ansible.builtin.include_role:
+        name: vault_cluster
+        tasks_from: require-all-members
+      when: ansible_limit is defined
+
     - name: Read the state of the migration
       ansible.builtin.import_role:
         name: migration

@@ -19,7 +19,7 @@
   tasks:
     - name: Check the options and the variables
       egi.secrets.check_input:
-        options: { part: [heartbeat, monitoring, monitoring_server, team_host, user_dns], host: str, wipe: bool }
+        options: &options { part: [heartbeat, monitoring, monitoring_server, team_host, user_dns], host: str, wipe: bool }
 
     - name: Require a host of the inventory
       ansible.builtin.assert:
@@ -42,6 +42,12 @@
       team_host: [team_hosts]
       user_dns: [user_dns, dyndns]
   tasks:
+    - name: Check the options, because --limit skips the first play
+      egi.secrets.check_input:
+        options: *options
+      run_once: true
+      when: ansible_limit is defined
+
     - name: Fail if the component is still enabled in the inventory
       ansible.builtin.assert:
         that: __part_groups[part | default('')] | intersect(group_names) | length == 0

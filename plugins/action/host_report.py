@@ -18,6 +18,7 @@ from ansible_collections.egi.secrets.plugins.module_utils.errors import SecretsE
 from ansible_collections.egi.secrets.plugins.module_utils.keys.preflight import measure_clock
 from ansible_collections.egi.secrets.plugins.module_utils.status import ports
 from ansible_collections.egi.secrets.plugins.plugin_utils import broken_hosts, login_options, part_reports
+from ansible_collections.egi.secrets.plugins.plugin_utils.status_parts import spare
 
 _TIMEOUT = 2.0  # seconds per API request
 _REPORT_SECONDS = 90  # the module allows 30 s for each of its commands
@@ -35,12 +36,13 @@ class ActionModule(ActionBase):
         self.variables = task_vars or {}
         options: dict[str, Any] = {"groups": self.variables["group_names"]}
         options["commands"] = part_reports.commands(lambda name: self._variable(name) if name in self.variables else None)
-        api_query, reachable = None, {}
+        api_query, spares, reachable = None, None, {}
         with ThreadPoolExecutor() as pool:
             if "vault" in options["groups"]:
                 login = login_options.of_task(self.variables, self._templar.template) | {"login_role": "operator"}
                 node, url, address, ca_file = (str(self._variable(name)) for name in _API_VARIABLES)
                 api_query = pool.submit(_query_api, login, node, url, address, ca_file)
+                spares = spare.Probe(self.variables, ca_file)
                 options["node"] = dict(self._variable("__vault_server_state_options"))
                 reachable = {
                     port: pool.submit(ports.is_reachable, urlsplit(url).hostname or "", address, port, ca_file, _TIMEOUT)
@@ -59,6 +61,7 @@ class ActionModule(ActionBase):
         if "role" in api and found.get("unreachable") and _TIMED_OUT_RE.search(found["msg"]):
             self._connection.set_option("timeout", max(_SLOW_SSH, self._connection.get_option("timeout")))
             found = self._read(options)
+        api["active_spares"] = spares.active() if spares else []
         return result | found | ({"api": api} if api_query else {})
 
     def _read(self, options: dict[str, Any]) -> dict[str, Any]:
@@ -66,7 +69,7 @@ class ActionModule(ActionBase):
             found = broken_hosts.within(
                 _REPORT_SECONDS,
                 self._connection,
-                lambda: self._execute_module(module_args=options, task_vars=self.variables),
+                lambda: broken_hosts.with_retry(lambda: self._execute_module(module_args=options, task_vars=self.variables)),
             )
             if found.get("failed"):
                 broken_hosts.probe(self._connection, self._low_level_execute_command)

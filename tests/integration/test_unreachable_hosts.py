@@ -105,3 +105,17 @@ def test_an_audit_search_says_why_a_node_was_not_searched(play):
     _, output = play("egi.secrets.operate.ask_audit", "-e", "policy=default", "--limit", "one")
 
     assert "Connection refused" in output.partition("TASK [Combine the results")[2], output
+
+
+@pytest.mark.long
+@pytest.mark.parametrize(
+    ("command", "message"),
+    [
+        ("migrate.move", "these are missing: one"),
+        ("operate.remove_part -e part=heartbeats -e host=two", "part is 'heartbeats'"),
+    ],
+)
+def test_a_limit_does_not_skip_the_first_checks(play, command, message):
+    code, output = play(*f"egi.secrets.{command} --check --limit two,three".split())
+
+    assert (code, message in output.rpartition("TASK [")[2]) == (2, True), output

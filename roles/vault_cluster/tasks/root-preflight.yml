@@ -28,5 +28,6 @@
     that: __vault_cluster_leader | length > 0
     fail_msg: >-
       None of the nodes that SSH can reach is active. Unseal a majority of the members first (egi.secrets.operate.unseal).
+      {{ 'If --limit excludes the active node, run this without --limit.' if __vault_cluster_excluded else '' }}
     quiet: true
   run_once: true

@@ -116,3 +116,4 @@ def test_a_run_on_one_standby_unseals_it_and_a_member_without_ssh(ceremony, unse
         code, output = unseal(selected.name, without_ssh=[other.name])
 
         assert (code, ceremony.api(sealed).seal_status().sealed) == (0, False), output
+        assert other.name in output.partition("EXCLUDED by --limit")[2]
