@@ -34,7 +34,7 @@ class ActionModule(Operation):
             raise UserError(f"why has more than {_MAX_REASON_BYTES} bytes. Write a shorter reason. Nothing was changed.")
         leader, health = active_node(arguments.connection(options))
         with session.as_operator(options, leader) as server:
-            self.subject = blocks.subject_of(server, user, options["subjects"])
+            self.subject = blocks.subject_of(server, user, options["subjects"], urgent=state == "blocked")
             operator = str((server.read("auth/token/lookup-self") or {}).get("display_name")).removeprefix("jwt-")
             expected = self._predict_result(server, state, all_wrapped=options["all_wrapped"]) if self.check_mode else {}
         if state == "removed" and self.subject != user:

@@ -41,7 +41,7 @@ class ActionModule(Operation):
         if not self.check_mode:
             leader = Api(leader.node, leader.ca_file, max(leader.timeout, _KEY_CREATION_TIMEOUT))
         with _login(options, leader) as server:
-            former = upkeep.former_members(server, teams)
+            former = upkeep.former_members(server, teams) if options["former_members"] else {}
             for entity in () if self.check_mode else former:
                 server.delete(f"identity/entity/id/{entity}")  # this permanently invalidates its tokens
             created = [] if self.check_mode else upkeep.create_keys(server, teams)

@@ -21,6 +21,11 @@ options:
     default: [""]
   teams: {description: The variable C(team_secrets_teams)., type: raw, required: true}
   version: {description: The variable C(vault_version). Empty for the default., type: str, default: ""}
+  former_members:
+    description: Look for people who have left all teams. This lists all entities, which is slow on a large cluster.
+    type: bool
+    default: true
+    version_added: 1.6.0
   validate_only:
     description: Only validate O(teams), O(policies) and O(roles). This needs no server and no login.
     type: bool

@@ -1,14 +1,38 @@
-"""Deletes folders of secrets. One secret or subfolder that fails does not stop the others."""
+"""Deletes mounts, and folders of secrets. One secret or subfolder that fails does not stop the others."""
 
 from __future__ import annotations
 
 from collections.abc import Iterable
 
-from ..errors import UnreachableError, shortened
+from ..errors import NodeError, ReconcileError, UnreachableError, shortened
+from ..waiting import reporting
 from .server import Server
 
 # Paths with more characters are processed last. The server needs seconds for a very long path, which delays other requests.
 _LONG_PATH_LENGTH = 1024
+_UNMOUNT_TIMEOUT = 900.0  # seconds; less than the default lifetime of a configurator's token
+
+
+def unmount(server: Server, path: str) -> None:
+    """Remove `sys/mounts/<name>` or `sys/auth/<name>`. The server deletes each secret or token in it before it responds.
+
+    Raises:
+        SecretsError: the mount still exists.
+    """
+    _, table, name = path.split("/", 2)
+    try:
+        with reporting(lambda: f"{server.node.name} is deleting the content of {path}."):
+            server.request("DELETE", path, missing_ok=True, timeout=_UNMOUNT_TIMEOUT)
+    except NodeError as error:
+        # The request fails if that of an interrupted run has completed the removal meanwhile.
+        if (mounts := server.read(f"sys/{table}")) and f"{name}/" not in mounts:
+            return
+        if isinstance(error, UnreachableError):
+            raise ReconcileError(
+                f"{server.node.name} has not finished removing {path}. It deletes the entries one by one, which can take "
+                "hours for a large mount. Run this again later."
+            ) from None
+        raise
 
 
 def erase(server: Server, folders: Iterable[str]) -> tuple[int, str]:

@@ -28,7 +28,7 @@ SUBMIT = "egi.secrets.migrate.submit_shares"
 _POLL = 0.5
 _RESUBMIT_INTERVAL = 8.0  # seconds. Another operator's run can reset a node's unseal attempt, so shares are sent again
 _MAX_WAIT, _SSH_POLL = 3600.0, 10.0  # seconds: the timeout of submit_shares, and the interval between its checks over SSH
-_TIMEOUTS = unseal.Timeouts(join=300.0, unseal=120.0, leader=120.0)
+_TIMEOUTS = unseal.Timeouts(join=900.0, unseal=120.0, leader=300.0)
 
 
 def request(plan: Plan, product: Product, homes: list[str]) -> dict[str, Any]:

@@ -6,13 +6,14 @@ import time
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, replace
+from functools import partial
 from typing import Any
 
-from ..client.erasure import erase
+from ..client.erasure import erase, unmount
 from ..client.server import Server
 from ..client.transport import Secret
 from ..errors import DeclarationError, ReconcileError, RefusedError, SecretsError
-from . import access, budgets, guards, policies
+from . import access, budgets, guards, policies, users_path
 from . import ledger as ledgers
 from . import live as lives
 from . import plan as plans
@@ -300,10 +301,10 @@ class Run:
     # --- removals ------------------------------------------------------------------------------------------------------
 
     def _remove(self, idents: Sequence[Ident], vos: Iterable[str]) -> None:
+        users_path.stop_expecting(self.server, [ident for ident in idents if ident.kind in MOUNTED])
         for kind in reversed(KINDS):
-            self.server.each(
-                [ident for ident in idents if ident.kind == kind], lambda ident: self.server.delete(api_path(ident))
-            )
+            delete = partial(unmount, self.server) if kind in MOUNTED else self.server.delete
+            self.server.each([api_path(ident) for ident in idents if ident.kind == kind], delete)
         _, problem = erase(self.server, [f"{self.declaration.vo_folder}/{name}/" for name in vos])
         if problem:
             raise ReconcileError(f"The folder of a removed VO is not empty yet. Run this again. {problem}")

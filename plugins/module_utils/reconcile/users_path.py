@@ -6,7 +6,7 @@ mount was deleted and created again. The record is stored in the cluster, so it 
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Collection, Iterator, Mapping
 
 from ..backup_base.api import packed, unpacked
 from ..client.server import Server
@@ -64,6 +64,15 @@ def record(
         if stored != expected:
             server.write(EXPECTED, packed(expected))
     return lost, sorted(changed.keys() - lost.keys())
+
+
+def stop_expecting(server: Server, removed: Collection[Ident]) -> None:
+    """Call this before mounts or auth methods are removed on purpose, so that an interrupted run raises no alarm."""
+    if not (removed and (expected := _stored(server))):
+        return
+    expected["mounts"] = {path: each for path, each in expected["mounts"].items() if Ident("mount", path) not in removed}
+    expected["logins"] = [login for login in expected["logins"] if Ident("auth", login["path"]) not in removed]
+    server.write(EXPECTED, packed(expected))
 
 
 def use_declared_name(server: Server, ident: Ident) -> None:

@@ -18,7 +18,7 @@ from typing import Any
 
 from .. import values
 from ..client.server import Server
-from ..errors import UserError
+from ..errors import NodeError, UserError
 
 PLAYBOOK = "egi.secrets.operate.block_user"
 PREFIX = "blocked-"  # the disabled entity is named PREFIX + subject
@@ -66,13 +66,14 @@ def logins(server: Server) -> dict[str, str]:
     }
 
 
-def subject_of(server: Server, user: str, patterns: Sequence[str]) -> str:
+def subject_of(server: Server, user: str, patterns: Sequence[str], *, urgent: bool = False) -> str:
     """Return the full subject of a user.
 
     Args:
         server: the API.
         user: a subject, one that a table has shortened, or the id of an entity.
         patterns: the subjects that can log in.
+        urgent: accept an unknown subject even if the search for other spellings fails.
 
     Raises:
         UserError: `user` does not identify exactly one user.
@@ -92,7 +93,7 @@ def subject_of(server: Server, user: str, patterns: Sequence[str]) -> str:
     subject = matches.pop()
     # Use the capitalisation that the server has stored: aliases can be case-insensitive, but folder names are not.
     spellings = _spellings(subject, entities_of(server, subject).values(), logins(server))
-    if not spellings and (others := _spellings(subject, all_entities(server).values(), logins(server))):
+    if not spellings and (others := _other_spellings(server, subject, urgent=urgent)):
         raise UserError(
             f"Nobody has logged in as {subject!r}, and the server distinguishes upper and lower case. If you mean the user "
             f"with another spelling, use {' or '.join(f'-e person={each}' for each in others)}. Nothing was changed."
@@ -104,6 +105,15 @@ def subject_of(server: Server, user: str, patterns: Sequence[str]) -> str:
             "egi.secrets.operate.ask_audit or egi.secrets.operate.show_usage. Nothing was changed."
         )
     return subject
+
+
+def _other_spellings(server: Server, subject: str, *, urgent: bool) -> list[str]:
+    try:
+        return _spellings(subject, all_entities(server).values(), logins(server))
+    except NodeError:
+        if not urgent:
+            raise
+        return []  # the report of a block warns that nobody has logged in with this subject
 
 
 def _spellings(subject: str, entities: Iterable[Entity], accessors: Mapping[str, str]) -> list[str]:

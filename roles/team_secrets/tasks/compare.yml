@@ -2,6 +2,7 @@
 - name: Find policies that bypass an approval
   egi.secrets.teams:
     teams: "{{ team_secrets_teams }}"
+    former_members: false
   run_once: true
   check_mode: true
   register: team_secrets_compared
