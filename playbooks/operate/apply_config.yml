@@ -5,6 +5,7 @@
 #                 that have a secret. SSH and sudo are needed only for the backups before the deletion of secrets and after the removal
 #                 of a login. Without them, the playbook prints a warning.
 # Options         -e new_backup=false skips these backups.
+#                 -e egi_secrets_require_current_inventory=false applies a checkout that is behind (docs/runbooks/checkouts.md).
 # Safety checks   The playbook rejects an invalid inventory, and any change that would lock the operators out. It does not run during
 #                 the migration from an old Vault.
 # Host down       Reports in its result what is missing because of that host.

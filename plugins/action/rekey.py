@@ -50,6 +50,8 @@ class ActionModule(Operation):
             moved = _move_leadership(options, product, apis)
             outcome = rekey.run(options, product, apis, request, "begin", check_mode=False)
             outcome.changed, outcome.messages = True, [moved, *outcome.messages]
+        if outcome.cancelled:
+            self.warn(outcome.cancelled)
         if keys_missing:
             outcome.changed, outcome.messages = (
                 True,

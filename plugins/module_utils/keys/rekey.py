@@ -82,6 +82,7 @@ class RekeyResult:
         retired: a bundle with the replaced keys.
         replaces_keys: whether this run may replace the keys, which no earlier run can have replaced already.
         problem: why the rekey has failed although the keys were replaced. The nodes must still get the bundle.
+        cancelled: why this step has cancelled a rekey; empty if it has not. It is also in `messages`.
     """
 
     bundle: Bundle
@@ -91,6 +92,7 @@ class RekeyResult:
     retired: Bundle | None = None
     replaces_keys: bool = False
     problem: str = ""
+    cancelled: str = ""
 
 
 def run(
@@ -220,7 +222,7 @@ class _Run:
     def describe(self, decision: Decision) -> None:
         """Say what a run without check mode would do."""
         description = {
-            "nothing": _KEYS_MATCH_MESSAGE,
+            "nothing": "" if decision.abandons else _KEYS_MATCH_MESSAGE,
             "begin": f"New shares would be made: {self.declared.threshold} of {len(self.declared.holders)}.",
             "give": "Your old shares would be submitted to the rekey in progress.",
             "verify": "Your new shares would be submitted to verify them.",
@@ -228,7 +230,7 @@ class _Run:
             "prove": "Your shares would be submitted to find out which shares are valid.",
             "switch": "The new shares are valid. The unseal bundle would record this.",
         }
-        self.result.changed = decision.action != "nothing" or decision.cancel
+        self.result.changed = decision.action != "nothing" or decision.cancel or decision.abandons
         self.result.messages += [each for each in (decision.why, description[decision.action]) if each]
 
     def run(self, step: Step, decision: Decision, attempt: Attempt | None) -> None:
@@ -280,6 +282,8 @@ class _Run:
     def _begin(self, decision: Decision) -> None:
         if decision.why:
             self.result.messages.append(decision.why)
+        if decision.cancel or decision.abandons:
+            self.result.cancelled = decision.why
         if decision.cancel:
             self.server.cancel()
             self.result.changed = True
@@ -298,7 +302,8 @@ class _Run:
         elif decision.action == "nothing":
             if self.bundle.pending is not None:
                 self._write(pending=None)
-            self.result.messages.append(_KEYS_MATCH_MESSAGE)
+            if not decision.abandons:
+                self.result.messages.append(_KEYS_MATCH_MESSAGE)
 
     def _start_attempt(self) -> Attempt:
         encoded = {key.fingerprint: base64.b64encode(key.binary).decode() for key in self.keys.values()}
