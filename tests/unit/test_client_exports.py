@@ -4,10 +4,13 @@ from __future__ import annotations
 
 import json
 import os
+from pathlib import Path
 
 import pytest
 from egi_secrets_client.base.messages import ProblemError
+from egi_secrets_client.base.values import as_json
 from egi_secrets_client.formats import exports
+from egi_secrets_client.store.encryption import decrypted
 
 from tests.awkward_texts import each_awkward_text, unprintable
 
@@ -68,3 +71,13 @@ def test_document_above_the_limit_is_refused(tmp_path):
     os.truncate(tmp_path / "file", exports.MAX_SIZE + 1)
     with pytest.raises(ProblemError, match="limited to 2 GB"):
         exports.read(str(tmp_path / "file"))
+
+
+def test_version_that_another_tool_has_saved_as_a_float(read):
+    assert read('{"format": 1.0, "secrets": {"a": {"k": "v"}}}') == {"a": {"k": "v"}}
+
+
+def test_sample_of_format_1():
+    secrets = exports.read(str(Path(__file__).parents[1] / "samples/6efdb710/export.json"))
+    assert decrypted(secrets.pop("web/sealed"), "phrase", "") == {"k": "horse"}
+    assert as_json(secrets) == r'{"db": {"more": [true, null], "password": "p\u00e9\r\n", "ratio": 1.10}}'

@@ -8,7 +8,7 @@ from collections.abc import Iterable, Mapping
 from typing import IO, Any
 
 from ..base.messages import ProblemError, redacted, warn
-from ..base.values import Values, as_json, from_json
+from ..base.values import Number, Values, as_json, from_json
 from .reading import is_unicode, read_file_or_stdin
 
 FORMAT = 1
@@ -68,9 +68,11 @@ def _without_duplicates(pairs: list[tuple[str, Any]]) -> dict[str, Any]:
 
 
 def _secrets_in(content: object) -> dict[str, Values]:
-    if isinstance(content, dict) and (version := as_json(content.get("format"))).isdecimal() and float(version) > FORMAT:
+    field = content.get("format") if isinstance(content, dict) else None
+    version = float(field) if isinstance(field, Number) else 0
+    if version > FORMAT:
         raise ProblemError("It has a newer format. Upgrade this client")
-    if not isinstance(content, dict) or not is_export(content) or str(content["format"]) != str(FORMAT):
+    if not isinstance(content, dict) or not is_export(content) or version != FORMAT:
         raise ProblemError(
             'It must have the form {"format": 1, "secrets": {"PATH": {"KEY": "VALUE"}}}. For one secret, omit --recursive'
         )
