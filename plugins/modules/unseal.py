@@ -39,9 +39,9 @@ options:
     description: Whether to unseal a node even if its clock is ahead. The default is C(vault_cluster_ignore_clocks).
     type: bool
     default: false
-  join_timeout: {description: Seconds to wait for a node to join., type: float, default: 300.0}
+  join_timeout: {description: Seconds to wait for a node to join and to receive the data., type: float, default: 900.0}
   unseal_timeout: {description: Seconds to wait for a node that has all its shares., type: float, default: 120.0}
-  leader_timeout: {description: Seconds to wait for an active node once a majority is unsealed., type: float, default: 120.0}
+  leader_timeout: {description: Seconds to wait for an active node once a majority is unsealed., type: float, default: 300.0}
 extends_documentation_fragment: [egi.secrets.operation, egi.secrets.operation.keys, egi.secrets.operation.bundle]
 attributes:
   check_mode: {description: Runs with C(--check)., support: full}

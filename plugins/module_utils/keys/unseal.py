@@ -48,6 +48,8 @@ _POLL = 0.15  # seconds between requests
 _SUBMIT_TIMEOUT = 15.0
 # A joining node that does not respond for this many seconds has received a wrong key.
 _BLOCKED_AFTER = 30.0
+# Seconds between two checks whether a joining node has its data. The server logs each check as a failed join.
+_TRANSFER_CHECK_INTERVAL = 10.0
 # Maximum number of tries to get a nonce whose last bit identifies the key set (see `mark_of`). Half of all tries succeed.
 _NONCE_ATTEMPTS = 40
 # Errors that the final share causes if the node looks sealed, but is already joining with the shares of an earlier run. The
@@ -667,7 +669,29 @@ class _Run:
                 raise self._hung_node_error(api)
             time.sleep(_POLL)
 
+    def _wait_for_data(self, api: Api) -> None:
+        """Wait while a joining node, which has all its shares, receives the cluster's data."""
+        name, seconds = api.node.name, max(self.timeouts.join, self.timeouts.unseal)
+        wait, checked = Wait(seconds), time.monotonic()
+        while self._ask(api, api.seal_status).sealed:
+            is_over = wait.is_over(f"{name} is waiting for the transfer of the cluster's data.")
+            if is_over or time.monotonic() - checked >= _TRANSFER_CHECK_INTERVAL:
+                if not self._ask(api, api.is_joining):
+                    return
+                checked = time.monotonic()
+            if is_over:
+                raise NodeError(
+                    name,
+                    f"{name} has all its shares, but is still sealed, because the transfer of the cluster's data has not "
+                    f"finished within {seconds:g} s. If its data directory is growing, run this again later, or raise "
+                    "vault_cluster_join_timeout. If not, read its journal, and check that the nodes reach each other on "
+                    "the cluster port (8201).",
+                )
+            time.sleep(_POLL)
+
     def _wait_until_unsealed(self, api: Api) -> None:
+        if self.results[api.node.name].joining:
+            self._wait_for_data(api)
         wait = Wait(self.timeouts.unseal, stuck_timeout=_BLOCKED_AFTER)
         name = api.node.name
         while True:
@@ -684,8 +708,7 @@ class _Run:
             raise self._hung_node_error(api)
         raise _StillSealedError(
             name,
-            f"{name} has all its shares, but is still sealed after {self.timeouts.unseal:g} s. Read its journal. A node "
-            "that joins must reach the active node on the cluster port (8201).",
+            f"{name} has all its shares, but is still sealed after {self.timeouts.unseal:g} s. Read its journal.",
         )
 
     def _hung_node_error(self, api: Api) -> NodeError:

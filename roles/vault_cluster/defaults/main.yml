@@ -27,8 +27,8 @@ vault_cluster_max_clock_offset: 1.0
 vault_cluster_ignore_clocks: false
 # Seconds to wait for a node to respond to a request.
 vault_cluster_request_timeout: 5.0
-# Seconds to wait for a node to join the cluster.
-vault_cluster_join_timeout: 300
+# Seconds to wait for a node to join the cluster, and then for the transfer of the data.
+vault_cluster_join_timeout: 900
 # Seconds to wait until every member is a voter.
 vault_cluster_voter_timeout: 300
 # Failure tolerance that is required before a node is restarted: the number of members that the cluster must be able to lose. If 0, a

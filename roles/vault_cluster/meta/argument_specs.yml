@@ -78,8 +78,10 @@ argument_specs:
         description: Seconds to wait for a node to respond to a request.
       vault_cluster_join_timeout:
         type: int
-        default: 300
-        description: Seconds to wait for a node to join the cluster. A busy host can need all of this time.
+        default: 900
+        description: >-
+          Seconds to wait for a node to join the cluster, and then for the transfer of the data.
+          The default fits 100,000 users at 20 Mbit/s.
       vault_cluster_voter_timeout:
         type: int
         default: 300

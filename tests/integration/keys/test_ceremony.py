@@ -158,8 +158,9 @@ def test_node_waiting_for_its_data_is_not_reported_as_a_wrong_bundle(ceremony: C
     ceremony.init().succeeded()
 
     for _ in range(2):  # the second run sends its shares to a node that has joined
-        refused = ceremony.unseal("alice", "bob", unseal_timeout=3.0).refused()
+        refused = ceremony.unseal("alice", "bob", unseal_timeout=3.0, join_timeout=20.0).refused()
         assert "n2 has all its shares, but is still sealed" in refused
+        assert "transfer of the cluster's data has not finished within 20 s" in refused
         assert "another cluster" not in refused
 
 
