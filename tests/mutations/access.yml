@@ -170,8 +170,8 @@
 - fault: secrets-for-vm reads the server's local time as UTC
   promise: docs/vm-secrets.md
   file: files/delivery/secrets-for-vm
-  old: local.astimezone(timezone.utc)
-  new: local
+  old: .astimezone(timezone.utc)
+  new: ""
   test: tests/integration/test_delivery.py::test_the_expiry_time_of_a_token_is_in_utc
 - fault: Everybody can log in for a VO with a device code
   promise: docs/access.md
