@@ -20,7 +20,10 @@ from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Opera
 
 _TIMEOUT = 5.0  # seconds; the default of vault_cluster_request_timeout
 _NOT_RECORDED = "The commit of your inventory was not recorded, so other operators get no warning if they lack it."
-_SHORT_REASONS = {NoLeaderError: "No active node was found.", NoLoginYetError: "The operators' login is not configured."}
+_SHORT_REASONS: dict[type, str] = {
+    NoLeaderError: "No active node was found.",
+    NoLoginYetError: "The operators' login is not configured.",
+}
 
 
 class ActionModule(Operation):

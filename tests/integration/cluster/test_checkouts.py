@@ -1,0 +1,284 @@
+"""Two operators run the playbooks from their own clones of the example, with their own state directories.
+
+The servers are real. No module can run on a host, so the tests call the steps of a rekey directly.
+"""
+
+import copy
+import json
+import re
+import shutil
+
+import pytest
+
+from ansible_collections.egi.secrets.plugins.module_utils.cluster import lock
+from ansible_collections.egi.secrets.plugins.module_utils.cluster.applied_inventory import PATH, SKIPPED, VARIABLE
+from tests.clones import commit, git
+from tests.integration.ceremony import Ceremony
+from tests.integration.keys.test_rekey import INIT, Rekey
+from tests.integration.plugins import run_plugin
+from tests.integration.reconcile.test_pull_request import Repository
+from tests.integration.servers import LOOPBACK, Cluster
+from tests.integration.test_access import OPERATOR, running
+from tests.messages import Mentions
+from tests.pgp_homes import PgpHome
+
+pytestmark = pytest.mark.long
+
+APPLY = "operate.apply_config -e new_backup=false"
+BEHIND = "Your checkout of the inventory is behind"
+STOPPED = Mentions(BEHIND, "git pull", f"-e {VARIABLE}=false", "This run stops")
+NO_HOSTS = {
+    "ansible_connection": "local",
+    "ansible_become": False,
+    "ansible_python_interpreter": "/bin/false",
+    "vault_newest_release_url": "",
+}
+
+
+class Clone(Repository):
+    """An operator's clone. `login` returns the environment variables of their login."""
+
+    login = dict
+
+    def play(self, playbook, code=0):
+        return self.run(f"ansible-playbook -i inventory egi.secrets.{playbook}", code, **self.login())
+
+    def remove_carol(self):
+        self.set(vault_config_operators=self.variables["vault_config_operators"][:2])
+
+    def pull(self):
+        git(self.folder, "pull", "--ff-only")
+
+
+def two_clones(folder, people, variables):
+    alice = Clone(folder / "alice", people)
+    alice.set(**NO_HOSTS, **variables)
+    git(alice.folder, "init")
+    commit(alice.folder)
+    git(folder, "clone", "alice", "bob")
+    bob = copy.deepcopy(alice)
+    bob.folder, bob.file = folder / "bob", folder / "bob/inventory/group_vars/all.yml"
+    return alice, bob
+
+
+@pytest.fixture(scope="module")
+def service(tmp_path_factory):
+    with running(tmp_path_factory.mktemp("checkouts")) as service:
+        yield service
+
+
+@pytest.fixture
+def clones(service, tmp_path, people):
+    """Alice and Bob at the same commit. Both are operators, as is Carol, and there is no record."""
+    variables = {name: value for name, value in service.variables.items() if name != "vault_config_operators"}
+    variables["vault_config_vos"] = json.loads(json.dumps(service.declared["vos"]))
+    alice, bob = two_clones(tmp_path, people, variables)
+    alice.login = lambda: {"OIDC_ACCESS_TOKEN": service.checkin.token(OPERATOR)}
+    bob.login = lambda: {"OIDC_ACCESS_TOKEN": service.checkin.token("bob@egi.eu")}
+    root = service.server.client()
+    for path in ("auth/jwt/role/operator", "auth/jwt/role/configurator"):
+        claims = root.read(path)["bound_claims"] | {"sub": [OPERATOR, "bob@egi.eu", "carol@egi.eu"]}
+        root.write(path, {"role_type": "jwt", "bound_claims": claims})
+    for name in ("inventory", "run"):
+        root.delete(f"operations/metadata/lock/{name}")
+    return alice, bob
+
+
+def record(service):
+    return (service.server.client().read(PATH) or {}).get("data")
+
+
+def carol_is_an_operator(service):
+    return "carol@egi.eu" in service.server.client().read("auth/jwt/role/operator")["bound_claims"]["sub"]
+
+
+def test_an_old_checkout_does_not_bring_back_a_removed_operator_but_a_revert_does(service, clones):
+    alice, bob = clones
+    alice.remove_carol()
+    removal = commit(alice.folder)
+    assert "carol@egi.eu is no longer an operator" in alice.play(APPLY)
+    recorded = record(service)
+    assert (recorded["commit"], recorded["operator"], recorded["uncommitted"]) == (removal, "alice", False)
+
+    assert bob.play(APPLY, 2) == STOPPED
+    drift, plan = bob.play("operate.show_drift", 2), bob.play("operate.plan_config")
+    status = bob.play("operate.show_status -e '{vault_cluster_can_ask: true}'", 2)  # no host can report the active node
+
+    assert (carol_is_an_operator(service), record(service), lock.read(service.server.client()).lease) == (
+        False,
+        recorded,
+        None,
+    )
+    for output in (drift, plan, status):
+        assert output == Mentions(BEHIND, f"alice applied commit {removal[:12]}", "git pull")
+        assert not re.search("To correct these|deploy.config corrects it", output)
+    assert "changes ### Operators - `carol becomes an operator`" in plan
+    assert status == Mentions("before you follow the advice", "role:jwt/operator", "Inventory: alice applied commit")
+
+    bob.pull()
+    assert bob.play(APPLY) == Mentions("no changes", "changed=0")
+    assert record(service)["operator"] == "bob"
+    git(bob.folder, "revert", "--no-edit", "HEAD")
+    assert "Your checkout" not in bob.play(APPLY)
+    assert (carol_is_an_operator(service), record(service)["commit"]) == (True, git(bob.folder, "rev-parse", "HEAD"))
+
+
+def test_without_the_variable_an_old_checkout_only_warns_and_keeps_the_record(service, clones):
+    alice, bob = clones
+    alice.remove_carol()
+    removal = commit(alice.folder)
+    alice.play(APPLY)
+    del bob.variables[VARIABLE]
+    bob.set()
+
+    output = bob.play(APPLY)
+
+    assert output.index(BEHIND) < output.index("carol becomes an operator")
+    assert (carol_is_an_operator(service), record(service)["commit"]) == (True, removal)
+
+
+def test_an_uncommitted_change_warns_the_other_operator_and_check_mode_records_nothing(service, clones):
+    alice, bob = clones
+    alice.remove_carol()
+    alice.play(APPLY)
+    recorded = record(service)
+
+    assert bob.play(f"{APPLY} --check") == Mentions("[WARNING]", "with uncommitted changes", "Ask alice to commit and push")
+    assert record(service) == recorded
+
+
+def test_after_a_squashed_merge_one_run_replaces_the_record(service, clones):
+    alice, bob = clones
+    git(alice.folder, "switch", "--create", "topic")
+    alice.remove_carol()
+    commit(alice.folder)
+    alice.play(APPLY)
+    git(alice.folder, "switch", "main")
+    git(alice.folder, "merge", "--squash", "topic")
+    squashed = commit(alice.folder, "squashed")
+    bob.pull()
+
+    assert bob.play(APPLY, 2) == STOPPED
+    bob.play(f"{APPLY} -e {VARIABLE}=false")
+
+    assert record(service)["commit"] == squashed
+    assert "Your checkout" not in alice.play(APPLY)
+
+
+def test_a_deployment_of_dns_records_under_the_lock_and_an_old_site_stops_before_dns(service, clones):
+    alice, bob = clones
+    for clone in clones:
+        (clone.folder / "inventory/dns.yml").write_text("dns: {hosts: {ns1: }}")
+    head, root = commit(alice.folder), service.server.client()
+    root.write(lock.PATH, {"data": {"held by": "another release"}})
+    assert "was not recorded" in alice.play("deploy.dns", 2)  # the role fails, because there is no such host
+    assert record(service) is None
+    root.write(lock.PATH, {"data": {}})
+    alice.play("deploy.dns", 2)
+    assert (record(service)["commit"], root.read(lock.PATH)["data"]) == (head, {})
+
+    for playbook in ("site", "deploy.dns"):
+        output = bob.run(f"ansible-playbook egi.secrets.{playbook}", 2, ANSIBLE_STDOUT_CALLBACK="default", **bob.login())
+        assert output == STOPPED
+        assert re.findall(r"TASK \[(.*?)\]", output)[-1].startswith("Check that the checkout is up to date")
+
+
+def test_a_run_says_that_it_cannot_check_unless_the_inventory_is_not_in_git(service, clones):
+    alice, _ = clones
+    play = {"hosts": "vault[0]", "gather_facts": False, "tasks": [{"egi.secrets.applied_inventory": {}}]}
+    (alice.folder / "play.yml").write_text(json.dumps([play]))
+    command = "ansible-playbook play.yml"
+
+    assert alice.run(command) == Mentions(SKIPPED, "login")
+    stopped = "-e '{vault_cluster_hosts: [vault-infn]}'"  # only the server of the first member runs
+    assert alice.run(f"{command} {stopped}", **alice.login()) == Mentions(SKIPPED, "No active node")
+    shutil.rmtree(alice.folder / ".git")
+    assert "WARNING" not in alice.run(command, **alice.login())
+    assert record(service) is None
+
+
+@pytest.fixture
+def new_key():
+    home = PgpHome.create()
+    try:
+        home.make_key("carol", algorithm="ed25519", encryption="cv25519")
+        yield home
+    finally:
+        home.destroy()
+
+
+@pytest.fixture
+def theft(tmp_path, authority, people, new_key):
+    """The clone and the rekey steps of Alice and of Bob. Only Alice's clone has the successor of Carol's stolen key."""
+    cluster = Cluster(tmp_path / "servers", ["n1"], authority)
+    server = cluster.servers[0]
+    variables = {
+        "vault_cluster_hosts": ["vault-iisas"],
+        "vault_api_address": server.url,
+        "vault_connect_address": LOOPBACK,
+        "vault_cluster_ca_file": str(cluster.ca_file),
+    }
+    clones = two_clones(tmp_path, people, variables)
+    cluster.start()
+    try:
+        first, second = (Ceremony(cluster, people, clone.folder / ".state") for clone in clones)
+        first.stand_up()
+        first.client(server).write("sys/mounts/operations", {"type": "kv", "options": {"version": "2"}})
+        second.init(node_bundles={"n1": first.bundle_file.read_text()}).succeeded()
+        steps = Rekey(first), Rekey(second)
+        for clone, rekey in zip(clones, steps, strict=True):
+            clone.login = {"VAULT_TOKEN": rekey.token.reveal()}.copy
+            rekey.operators = [{"name": name, "pgp_key_file": str(clone.folder / f"pgp/{name}.asc")} for name in people]
+        new_key.export(clones[0].folder / "pgp/carol.asc")
+        git(clones[0].folder, "commit", "--message", "new key", "pgp")
+        yield *clones, *steps
+    finally:
+        cluster.stop()
+
+
+def test_an_old_checkout_does_not_cancel_the_rekey_after_a_theft(theft):
+    alice, bob, alices, bobs = theft
+    alice.play("operate.rekey", 2)  # it records the commit, and fails at its first task on a host
+    alices.run("alice")
+
+    assert bob.play("operate.rekey", 2) == STOPPED
+
+    assert bobs.client("n1").read(INIT)["progress"] == 1
+    bob.pull()
+    assert BEHIND not in bob.play("operate.rekey", 2)
+    assert bobs.client("n1").read(PATH)["metadata"]["version"] == 2
+    bobs.copies = alices.copies
+    bobs.run("bob")
+    alices.copies = bobs.copies
+    assert "The new shares are valid" in alices.run("alice")
+
+
+@pytest.mark.parametrize("lost", [False, True], ids=["the server has the attempt", "the server has lost it"])
+def test_without_git_a_cancellation_is_a_warning(theft, lost):
+    *_, alices, bobs = theft
+    alices.run("alice")
+    if lost:
+        alices.client("n1").delete(INIT)
+    bobs.copies = alices.copies
+    bobs.compare()
+
+    result = bobs.step("begin", "bob").succeeded()
+
+    assert result.warnings == Mentions("is cancelled", "git pull")
+    assert not re.search("The keys match|A new one is started", result.output)
+
+
+def test_without_git_a_retired_key_is_called_retired(theft):
+    *_, alices, bobs = theft
+    alices.run("alice", "bob")
+    bobs.copies = alices.copies
+    found = [bobs.compare(), bobs.compare(in_rekey=True)]
+    # A new controller learns the retired keys from the nodes, which have the same files as Alice's state directory.
+    shutil.rmtree(bobs.ceremony.controller)
+    bundle = alices.ceremony.bundle_file
+    member = run_plugin("member_state", socket=f"{bundle}.sock", bundle=str(bundle), expected=["n1"], timeout=0).values
+    found.append(bobs.compare(nodes=[node | {"vault_cluster_member": member} for node in bobs.cluster.arguments]))
+
+    for result in found:
+        assert result["warnings"] == [Mentions("of carol has the retired key", "Do not rekey")]
+    assert alices.compare()["warnings"] == []
