@@ -10,7 +10,7 @@ from ansible_collections.egi.secrets.plugins.module_utils.client import session
 from ansible_collections.egi.secrets.plugins.module_utils.client.nodes import active_node
 from ansible_collections.egi.secrets.plugins.module_utils.client.server import Server
 from ansible_collections.egi.secrets.plugins.module_utils.errors import UserError, shortened
-from ansible_collections.egi.secrets.plugins.module_utils.users import blocks, folders, tokens
+from ansible_collections.egi.secrets.plugins.module_utils.users import blocks, folders, permissions, tokens
 from ansible_collections.egi.secrets.plugins.plugin_utils import arguments
 from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Operation
 
@@ -52,8 +52,7 @@ class ActionModule(Operation):
             "why": " ".join(options["why"].split()) or "no reason given",
         }
         policy = blocks.POLICY + tokens.POLICY + (folders.removal_policy(self.subject) if state == "removed" else "")
-        with session.with_temporary_policy(options, leader, "change-person", policy) as server:
-            result: Result = getattr(self, state)(server)
+        result: Result = permissions.run_with(options, leader, self.subject, policy, getattr(self, state))
         return {"subject": self.subject, "state": state} | result
 
     def _predict_result(self, server: Server, state: str, *, all_wrapped: bool) -> Result:

@@ -54,7 +54,7 @@ def with_temporary_policy(params: Mapping[str, Any], api: Api, name: str, policy
     Args:
         params: the operation's options, with the login of a configurator.
         api: API of the active node.
-        name: name of the temporary AppRole and its policy. If a run is killed, the next run removes them.
+        name: name of the temporary AppRole and its policy. They remain if the run is killed.
         policy: text of the policy.
     """
     rules = f'{policy}\npath "auth/token/revoke-self" {{ capabilities = ["update"] }}\n'

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 import secrets
+import time
 
 import pytest
 
@@ -14,7 +15,7 @@ from ansible_collections.egi.secrets.plugins.module_utils.errors import RefusedE
 from ansible_collections.egi.secrets.plugins.module_utils.users import blocks, folders
 from tests.integration import test_access
 from tests.integration.configured import OPERATOR
-from tests.integration.plugins import run_plugin
+from tests.integration.plugins import run_plugin, start_plugin
 from tests.integration.servers import server_binary
 from tests.integration.test_access import MEMBER, VO, Service, play, service
 from tests.server.versions import CASE_INSENSITIVE_ALIASES, version_of
@@ -183,6 +184,42 @@ def test_an_interrupted_block_grants_no_access_and_the_next_run_completes_it(ser
             break
     assert 6 < allowed < 39
     assert drift_check(service)["foreign"] == []
+
+
+@pytest.mark.parametrize("same_user", [False, True])
+@pytest.mark.parametrize("during", ["auth/approle/login", "identity/entity-alias", "auth/token/revoke-accessor"])
+def test_two_blocks_at_the_same_time_both_succeed(person, service, monkeypatch, during, same_user):
+    other = person if same_user else User(service, monkeypatch)
+    tokens, request, pending = [*person.use("jwt"), *other.use("jwt")], Server.request, [other]
+
+    def overtaken(self, method, path, *arguments, **options):
+        if path == during and pending:
+            with start_plugin("person", **second_run, person=pending.pop().subject) as process:
+                results.append(json.loads(process.communicate()[0]))
+        return request(self, method, path, *arguments, **options)
+
+    cluster, results = service.server.cluster, []
+    second_run = {"nodes": cluster.arguments, "ca_file": str(cluster.ca_file), "jwt": service.checkin.token(OPERATOR)}
+    second_run |= {"state": "blocked", "subjects": ["*@egi.eu"], "people": []}
+    monkeypatch.setattr(Server, "request", overtaken)
+    person.change("blocked").succeeded()
+
+    assert [result.get("state") for result in results] == ["blocked"], results
+    assert (person.open_logins(), other.open_logins(), list(filter(person.works, tokens))) == ([], [], [])
+    other.change("unblocked").succeeded()
+
+
+def test_a_block_removes_old_permissions_but_not_those_of_a_run_for_another_user(person, service):
+    root, in_use = service.server.client(), f"change-person-0a-{int(time.time())}-0b"
+    for name in ("change-person", "change-person-0a-1000-0b", in_use):
+        root.write(f"sys/policies/acl/{name}", {"policy": blocks.POLICY})
+        root.write(f"auth/approle/role/{name}", {"token_policies": [name]})
+
+    person.change("blocked").succeeded()
+
+    for folder in ("sys/policies/acl", "auth/approle/role"):
+        assert [name for name in root.names(folder) if name.startswith("change-person")] == [in_use]
+        root.delete(f"{folder}/{in_use}")
 
 
 def test_a_user_is_found_by_what_ask_audit_prints(person, service):
