@@ -38,10 +38,6 @@ personas:
   orchestrator: a service that starts VMs or containers
 
 groups:
-  anyone:
-    [anonymous, ada, ben, ada-vo, ben-reader, ada-writer, ada-web, dan-web, locker, locker-vo, locker-once, operator, configurator,
-     ada-device, ben-device, locker-device, ada-portal, alice-portal, account, locker-portal, locker-account, stopped, locker-stopped,
-     ada-login, locker-login, backup, monitoring, checker, orchestrator]
   everyone:
     [ada, ben, ada-vo, ben-reader, ada-writer, ada-web, dan-web, locker, locker-vo, locker-once, operator, configurator,
      ada-device, ben-device, locker-device, ada-portal, alice-portal, account, locker-portal, locker-account, stopped, locker-stopped,
@@ -155,13 +151,12 @@ rows:
 
   # --- wrapping
   - { what: wrap arbitrary data, kind: api, path: sys/wrapping/wrap, body: { matrix: "1" }, may: {} }
-  - what: rewrap a wrapped response, which requires its wrapping token
+  - what: rewrap a wrapped response
     kind: api
     path: sys/wrapping/rewrap
-    body: { token: none }
     only: u
-    unauthenticated: true
-    may: { anyone*: u }
+    needs_wrapping_token: true  # tests/integration/test_access.py sends the requests
+    may: {}
 
   # --- configuration
   - { what: policies, kind: api, path: sys/policies/acl/matrix, body: { policy: "" }, may: { operator: rl, configurator: rudl } }

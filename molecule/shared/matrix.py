@@ -29,7 +29,7 @@ class Row:
         untried: capabilities that tests must not use, because they do damage.
         only: capabilities that the path supports. Empty: all.
         refused_body: whether the body is refused, not the path.
-        unauthenticated: whether requests need no token, so that a token's capabilities say nothing.
+        needs_wrapping_token: whether the server checks the permission only if the body has a valid wrapping token.
         version: version of the KV mount.
         stopped: persona → capabilities that it has, but cannot use because a storage quota is exceeded.
     """
@@ -42,7 +42,7 @@ class Row:
     untried: str = ""
     only: str = ""
     refused_body: bool = False
-    unauthenticated: bool = False
+    needs_wrapping_token: bool = False
     version: int = 1
     stopped: Mapping[str, str] = field(default_factory=dict)
 

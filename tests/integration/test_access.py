@@ -195,7 +195,7 @@ def running(directory: Path, product: str = "openbao", **more: Any) -> Iterator[
 
 @pytest.mark.parametrize("persona", [name for name in MATRIX.personas if name != "anonymous"])
 def test_access_matrix(service: Service, persona: str) -> None:
-    rows = [row for row in MATRIX.rows if not (row.refused_body or row.unauthenticated)]
+    rows = [row for row in MATRIX.rows if not row.refused_body]
     places = [place for row in rows for place in (row.place(SUBJECTS), row.list_place(SUBJECTS))]
     asker = service.server.client(service.login("alice", "configurator"))
     capabilities = asker.write("sys/capabilities", {"token": service.persona(persona), "paths": places})["data"]

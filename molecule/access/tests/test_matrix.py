@@ -60,7 +60,7 @@ def test_the_access_matrix_lists_exactly_the_test_personas(personas: Personas) -
 def test_real_requests_match_the_access_matrix(lab: Lab, personas: Personas, seeder: str, every: bool) -> None:
     """Unless `every` is set, try only the cells that sys/capabilities cannot show. The next test checks the others."""
     subjects = personas.checkin.people | {"account": SERVICE_SUBJECT}
-    rows = [row for row in MATRIX.rows if every or row.refused_body or row.unauthenticated or row.stopped]
+    rows = [row for row in MATRIX.rows if (every or row.refused_body or row.stopped) and not row.needs_wrapping_token]
     chains, cells = [], []
     for persona in MATRIX.personas:
         for row in rows:
@@ -88,7 +88,7 @@ def test_reported_capabilities_match_the_access_matrix(lab: Lab, personas: Perso
         if persona == "anonymous":
             continue  # sys/capabilities needs a token to examine
         token = personas.fresh(persona) if persona == "locker-once" else personas.token(persona)
-        rows = [row for row in MATRIX.rows if not (row.refused_body or row.unauthenticated)]
+        rows = [row for row in MATRIX.rows if not row.refused_body]
         places = [place for row in rows for place in (row.place(subjects), row.list_place(subjects))]
         response = lab.api(NODE, "POST", "sys/capabilities", {"token": token, "paths": places}, token=configurator)
         assert response.status == 200, response

@@ -24,7 +24,7 @@ def token_of(teams, persona):
 
 
 def differences(teams, token, rows, persona):
-    rows = [row for row in rows if not (row.refused_body or row.unauthenticated)]
+    rows = [row for row in rows if not row.refused_body]
     places = [place for row in rows for place in (row.place(SUBJECTS), row.list_place(SUBJECTS))]
     capabilities = teams.root.write("sys/capabilities", {"token": token, "paths": places})["data"]
     wrong = []
