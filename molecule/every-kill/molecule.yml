@@ -1,7 +1,8 @@
 ---
 # Kills operators' playbooks (make test-full). The next runs must complete the work, and leave no secret on a disk.
-# Each playbook has a walk in shared/kills.py. First comes its chain: each run is killed after its first change in a task
-# that was not killed before. Then come single kills, each from an untouched state. Results: artefacts/kills-<walk>.json.
+# Each playbook has a walk in shared/kills.py or shared/recovery_kills.py. First comes its chain: each run is killed after
+# its first change in a task that was not killed before. Then come single kills, each from an untouched state.
+# Results: artefacts/kills-<walk>.json.
 #
 #   KILLS='site rekey'   selects walks
 #   KILLS_SINGLE=5       number of single kills, by default 2. `all`: after each change, and in the middle of its task

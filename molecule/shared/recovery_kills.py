@@ -49,7 +49,7 @@ def data_moved_aside(lab: Lab) -> Sequence[str]:
     connection.close()
     assert secret(lab, "PUT", {"value": "written after the snapshot"}).status == 204
     for node in lab.nodes:
-        lab.ssh(node, f"{STOP_AND_RECORD} && sha256sum /etc/openbao/openbao.hcl >> {CHECKSUMS}")
+        lab.ssh(node, STOP_AND_RECORD)
         lab.ssh(node, "bash -e", stdin=Page("docs/runbooks/damaged-node.md").block("The data is in"))
     return (*NO_NAMES, "-e", f"backup={snapshot}", "-e", f"bundle_id={lab.bundle()['bundle_id']}")
 
@@ -73,7 +73,7 @@ def wrong_data(lab: Lab) -> list[str]:
 
 
 def changed_files(lab: Lab, node: str, copy: str) -> list[str]:
-    """Return a problem unless the files in CHECKSUMS are unchanged. The data files must be in the directory `copy`."""
+    """Return a problem unless the directory `copy` has the data from before the first run."""
     output = lab.ssh(node, f"(cd {copy} && sha256sum --check --quiet {CHECKSUMS}) 2>&1 || echo failed")
     return [f"{node} has lost a file from before the first run: {output}"] if output else []
 
@@ -86,6 +86,8 @@ def restored(lab: Lab, _: Sequence[str]) -> list[str]:
         problems += changed_files(lab, node, f"$(ls -d {DATA}.old/*/data | head -1)")
         left = lab.ssh(node, "find /etc/openbao -name restore.snap -o -name restore-in-progress")
         problems += [f"{node} still has {file}" for file in left.split()]
+        raised = lab.ssh(node, "grep -rl http_read_timeout /etc/openbao/openbao.hcl /run/openbao-started", check=False)
+        problems += [f"{node} still has the limits of the upload in {file}" for file in raised.split()]
     if (lab.state / "restore").exists():
         problems.append("the decrypted backup is still on the controller")
     return problems + wrong_data(lab) + voters(lab) + other_bundles(lab) or shares_unseal(lab)

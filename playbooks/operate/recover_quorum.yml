@@ -52,6 +52,9 @@
   gather_facts: false
   become: true
   any_errors_fatal: true
+  vars:
+    __recovery_lost: "{{ lost | default('', true) | split(',') | map('trim') | select | list }}"
+    __recovery_fenced: "{{ fenced | default('', true) | split(',') | map('trim') | list }}"
   tasks:
     - name: Check the options and the variables
       egi.secrets.check_input:

@@ -61,6 +61,8 @@
           ansible.builtin.import_role:
             name: recovery
             tasks_from: restore-open
+          vars:
+            __recovery_bundle_id: "{{ bundle_id | default('') }}"
 
         - name: Stop all servers (phase load)
           ansible.builtin.import_role:

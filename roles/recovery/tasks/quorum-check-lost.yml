@@ -60,4 +60,4 @@
     auto_unseal_lost: "{{ __recovery_lost }}"
     auto_unseal_unfenced: >-
       {{ __recovery_lost_vars | selectattr('__recovery_raft_log.unreachable', 'defined') | map(attribute='inventory_hostname')
-         | reject('in', fenced | default('', true) | split(',') | map('trim') | list) }}
+         | reject('in', __recovery_fenced) }}

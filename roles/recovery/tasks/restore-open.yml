@@ -1,7 +1,7 @@
 - name: Decrypt the backup
   egi.secrets.open_backup:
     backup: "{{ backup }}"
-    bundle_id: "{{ bundle_id | default('') }}"
+    bundle_id: "{{ __recovery_bundle_id }}"
     directory: "{{ __recovery_opened_dir }}"
   run_once: true
   register: __recovery_opened
