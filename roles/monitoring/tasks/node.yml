@@ -19,6 +19,9 @@
         content: "{{ lookup('ansible.builtin.file', 'audit.mtail', rstrip=false) }}"
       - path: /etc/default/mtail
         content: "{{ lookup('ansible.builtin.template', 'mtail.default.j2') }}"
+      - { path: /etc/systemd/system/mtail.service.d, state: directory }
+      - path: /etc/systemd/system/mtail.service.d/secrets-sandbox.conf
+        content: "{{ lookup('ansible.builtin.template', 'mtail-sandbox.conf.j2') }}"
       - path: /etc/default/secrets-metrics
         content: "{{ lookup('ansible.builtin.template', 'secrets-metrics.default.j2') }}"
       - path: /usr/local/sbin/secrets-metrics

@@ -18,6 +18,7 @@ __monitoring_program:  # for the role host_program
     - /usr/local/sbin/secrets-metrics
     - /etc/default/secrets-metrics
     - /etc/mtail/audit.mtail
+    - /etc/systemd/system/mtail.service.d/secrets-sandbox.conf
     - /var/lib/secrets-metrics/server
     - /var/lib/secrets-metrics/node
     - /etc/metrics-connections.nft
@@ -43,7 +44,7 @@ __monitoring_service_files: "{{ __monitoring_exporter_files | combine(__monitori
 __monitoring_exporter_files:
   prometheus-node-exporter.service: [/etc/default/prometheus-node-exporter]
 __monitoring_node_files:
-  mtail.service: [/etc/default/mtail, /etc/mtail/audit.mtail]
+  mtail.service: [/etc/default/mtail, /etc/mtail/audit.mtail, /etc/systemd/system/mtail.service.d/secrets-sandbox.conf]
   secrets-metrics.service: [/usr/local/sbin/secrets-metrics, /etc/default/secrets-metrics, /etc/systemd/system/secrets-metrics.service]
   secrets-node-check.service:
     - /usr/local/sbin/secrets-node-check
