@@ -118,7 +118,7 @@ mutations: $(CACHE)/openbao/bao  ## insert known faults into the code, and check
 	python tests/mutations/play.py
 
 # The parts of test-full, the longest first. The scheduled workflow runs each in a job of its own.
-FULL_STORIES := membership upgrade+failover site-down access auto-unseal keys tls acme cluster monitoring+on-call heartbeat recovery migration keep-hosts installed new-release user-dns teams budgets downtime dns product delivery lab-itself
+FULL_STORIES := membership upgrade+failover site-down access auto-unseal keys tls acme site cluster monitoring+on-call heartbeat recovery migration keep-hosts installed new-release user-dns teams budgets downtime dns product delivery lab-itself
 SEQUENCES := tests/integration/cluster/test_sequences.py
 FULL_KILLS := site upgrade-cluster rekey replace-site restore-cluster recover-quorum
 FULL_PARTS := $(addprefix kill-,$(FULL_KILLS)) $(FULL_STORIES) integration sequences test minimal-debian keycloak simulation

@@ -10,7 +10,7 @@ from shared.checkin import Checkin
 from shared.lab import Lab
 
 # The order in which scenarios and test files run when they share hosts, as in the scenario `short`.
-ORDER = {"cluster": 1, "test_00_hand_over.py": 2, "test_00_deploy.py": 3, "access": 4, "failover": 5, "short": 6}
+ORDER = {"cluster": 1, "test_00_hand_over.py": 2, "test_00_deploy.py": 3, "access": 4, "failover": 5, "short": 6, "site": 7}
 # WITHOUT_SHORT=1 deselects the short tests in these files: the scenario `short` runs them, and no other test depends on
 # them.
 INDEPENDENT = {

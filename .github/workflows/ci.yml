@@ -1,6 +1,6 @@
-# Runs .ci/run as a user with sudo. The Molecule scenario needs Debian's podman and mmdebstrap, so the job runs in a privileged
-# Debian container. /var/lib/containers is a volume, because on the container's own overlay filesystem podman would fall back to
-# the storage driver vfs, which copies the whole image for each host.
+# Runs two jobs as a user with sudo: .ci/run, and the Molecule scenario `site`. The scenarios need Debian's podman and mmdebstrap, so
+# the jobs run in a privileged Debian container. /var/lib/containers is a volume, because on the container's own overlay filesystem
+# podman would fall back to the storage driver vfs, which copies the whole image for each host.
 name: CI
 on:
   push:
@@ -13,6 +13,15 @@ concurrency:
   cancel-in-progress: true
 jobs:
   test:
+    name: ${{ matrix.name }}
+    strategy:
+      fail-fast: false
+      matrix:
+        include:
+          - name: test
+            command: .ci/run
+          - name: site
+            command: make tools test-image && . .venv/bin/activate && molecule test --scenario-name site
     runs-on: ubuntu-24.04
     container:
       image: debian:12
@@ -34,4 +43,4 @@ jobs:
           cp --recursive --no-dereference "$GITHUB_WORKSPACE" ~developer/checkout
           chown --recursive --no-dereference developer: ~developer/checkout
       # A login shell has the PATH of a user, without /usr/sbin.
-      - run: runuser --login developer --command 'cd checkout && .ci/run'
+      - run: runuser --login developer --command 'cd checkout && ${{ matrix.command }}'

@@ -1,6 +1,7 @@
 ---
 # For `make test-on-hosts`: runs the short tests of three other scenarios on one service. The cluster is installed and
 # configured. Then users work with it, sites fail, and the rest of site.yml adds backups and monitoring.
+# The host tests of the scenario `site` run last.
 ansible:
   env:
     LAB_HOSTS: vault,identity_provider,clients,dns,dyndns,monitor
@@ -14,7 +15,7 @@ ansible:
 verifier:
   directory: ../cluster/tests
   # ../conftest.py has their order.
-  additional_files_or_dirs: [../../access/tests, ../../failover/tests, ../../short/tests]
+  additional_files_or_dirs: [../../access/tests, ../../failover/tests, ../../short/tests, ../../site/tests]
   options:
     m: not long
     k: not test_client.py and not test_web.py  # they need EGI's client and a browser: see the scenario `access`

@@ -82,3 +82,11 @@
   old: 'any(backup["verified"] for backup in received)'
   new: 'bool(received)'
   test: tests/unit/module_utils/health/test_backups_stopped.py::test_stopped_backups_raise_a_new_alarm_despite_an_existing_warning
+
+- fault: mtail parses what users send without the sandbox.
+  promise: docs/security.md, systemd units
+  file: roles/monitoring/templates/mtail-sandbox.conf.j2
+  old: "{% include 'sandbox.j2' %}"
+  new: ""
+  test: molecule/site/tests/test_monitoring.py::test_the_sandboxes
+  playbook: egi.secrets.deploy.monitoring

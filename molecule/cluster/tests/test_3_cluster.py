@@ -78,32 +78,6 @@ def test_check_mode_on_a_running_cluster_changes_nothing_and_fails_nothing(lab: 
 
 
 @pytest.mark.parametrize("node", Lab.nodes)
-def test_the_unit_is_hardened(lab: Lab, node: str) -> None:
-    text = lab.ssh(node, "systemd-analyze security openbao.service --no-pager | tail -n 1")
-    exposure = float(text.split(":")[1].split()[0])
-    assert exposure <= 3.0
-
-
-@pytest.mark.parametrize("node", Lab.nodes)
-def test_the_server_has_no_privileges_and_writes_no_core_dump(lab: Lab, node: str) -> None:
-    pid = lab.ssh(node, "systemctl show -p MainPID --value openbao").strip()
-    assert lab.ssh(node, f"ps -o user= -p {pid}").strip() == "openbao"
-    limits = lab.ssh(node, f"grep -E 'Max core' /proc/{pid}/limits")
-    assert limits.split()[4:6] == ["0", "0"]
-    as_the_server = "setpriv --reuid=openbao --regid=openbao --clear-groups"
-    writable = lab.ssh(
-        node, f"{as_the_server} find /etc /opt /usr /srv /home -writable -not -type l 2>/dev/null", check=False
-    )
-    assert writable == ""
-
-
-@pytest.mark.parametrize("node", Lab.nodes)
-def test_only_root_and_the_server_can_use_the_socket(lab: Lab, node: str) -> None:
-    folder, server_socket = lab.ssh(node, "stat -c '%a %U' /run/openbao /run/openbao/openbao.sock").splitlines()
-    assert (folder, server_socket) == ("700 openbao", "700 openbao")
-
-
-@pytest.mark.parametrize("node", Lab.nodes)
 def test_only_members_reach_the_cluster_port(lab: Lab, node: str) -> None:
     assert lab.api(node, "GET", "sys/health").status in (200, 429)
     with pytest.raises(OSError), socket.create_connection((lab.addresses[node], 8201), timeout=2):

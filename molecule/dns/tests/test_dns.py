@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import json
-import re
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from secrets import token_hex
@@ -345,12 +344,6 @@ def test_updates_work_without_the_secondary(lab: Lab, unlocked: Callable[[], Non
         lab.ssh(SECONDARY, "systemctl start named")
     wait_for(lambda: agreed(lab, "192.0.2.55"), 30, "the secondary to follow")
     unlocked()
-
-
-def test_the_resolver_timeout_is_shorter_than_the_checkers_timeout(lab: Lab) -> None:
-    environment = lab.ssh(DYNDNS, "systemctl show --property=Environment --value dyndns")
-    (seconds,) = re.findall(r"DNS_RESOLVER_TIMEOUT=(\S+)", environment)
-    assert float(seconds) < 5  # the checkers' timeout is 6 seconds
 
 
 def test_flagged_hosts_are_reported_and_cleared(lab: Lab) -> None:

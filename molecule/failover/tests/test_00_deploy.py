@@ -80,24 +80,6 @@ def test_a_repeated_run_changes_nothing_and_shows_no_secret(lab: Lab, jwt: str) 
 
 
 @on_deployed
-def test_credentials_are_only_readable_for_the_checker(lab: Lab) -> None:
-    for node in lab.nodes:
-        modes = lab.ssh(
-            node,
-            "cd /etc/endpoint-failover && stat -c '%a %U %n' role-id secret-id secret-id.accessor dyndns/* "
-            "/var/lib/endpoint-failover /var/lib/endpoint-failover/token.json",
-        ).splitlines()
-        assert {line.split()[1] for line in modes} == {"endpoint-failover"}
-        assert {line.split()[0] for line in modes if "lib/endpoint-failover" not in line} == {"400", "600"}
-        assert {line.split()[0] for line in modes if line.endswith(("/endpoint-failover", "token.json"))} == {
-            "700",
-            "600",
-        }
-        other = "runuser -u nobody -- sh -c 'cat /etc/endpoint-failover/secret-id /var/lib/endpoint-failover/memory.json'"
-        assert lab.ssh(node, other, check=False) == ""
-
-
-@on_deployed
 @pytest.mark.long
 def test_a_removed_secret_id_is_replaced_and_revoked(lab: Lab, jwt: str) -> None:
     before = lab.ssh("vault-ifca", "cat /etc/endpoint-failover/secret-id.accessor").strip()
@@ -135,10 +117,3 @@ def test_status_reports_ok_in_text_and_nagios_formats(lab: Lab) -> None:
 def test_the_dyndns_server_accepts_a_test_update(lab: Lab) -> None:
     output = lab.ssh("vault-infn", "endpoint-failover try-dyndns --update")
     assert [name for name in NAMES if f"has accepted an update of {name}" in output] == list(NAMES)
-
-
-@on_deployed
-def test_units_are_hardened(lab: Lab) -> None:
-    for host, unit in (("ns-iisas", "named"), ("ns-ifca", "named"), ("dyndns-iisas", "dyndns")):
-        exposure = lab.ssh(host, f"systemd-analyze security --no-pager {unit} | tail -n 1")
-        assert float(exposure.split(": ")[1].split()[0]) < 2.0, exposure

@@ -53,6 +53,20 @@ def test_a_node_publishes_its_metrics(lab: Lab) -> None:
     wait_for(lambda: all(map(published, lab.nodes)), 60, "the metrics of the server and of its audit log")
 
 
+def test_mtail_counts_failed_logins_after_the_audit_log_is_rotated(lab: Lab) -> None:
+    node = lab.active()
+
+    def count_after_a_failed_login() -> int:
+        lab.api(node, "POST", "auth/jwt/login", {"jwt": "invalid"})
+        return int(lab.ssh(node, "curl --silent 127.0.0.1:3903/metrics | grep ^secrets_logins_failed_total").split()[1])
+
+    lab.ssh(node, "logrotate --force /etc/logrotate.d/openbao")
+    wait_for(lambda: lab.ssh(node, "find /var/log/openbao/audit.log -size +0") != "", 60, "the server to use the new file")
+    before = count_after_a_failed_login()
+
+    wait_for(lambda: count_after_a_failed_login() > before, 60, "mtail to count a failed login")
+
+
 def test_only_prometheus_can_read_the_metrics(lab: Lab) -> None:
     node, other = lab.nodes[:2]
     connect = f"timeout 5 bash -c '< /dev/tcp/{lab.addresses[node]}/9100' && echo connected"
