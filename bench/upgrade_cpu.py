@@ -61,7 +61,7 @@ def measure(checkout: Path, *, names: bool) -> dict[str, float]:
     """Restart all nodes with the playbook of a checkout, and return its CPU seconds."""
     lab = Lab()
     lab.inventory, lab.callback = checkout / "inventories/lab", "egi.secrets.brief"
-    options = {
+    options: dict[str, object] = {
         "vault_cluster_gnupg_homes": [str(lab.state / "gpg" / name) for name in ("alice", "bob")],
         "vault_server_log_level": "info" if "debug" in log_level(lab) else "debug",
         "egi_secrets_allow_older": True,

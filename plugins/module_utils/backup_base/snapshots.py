@@ -58,7 +58,7 @@ def check(path: Path) -> int:
                 if content is None:
                     continue
                 if member.name == _STATE:
-                    sums[_STATE] = hashlib.file_digest(content, "sha256").hexdigest()  # type: ignore[arg-type]
+                    sums[_STATE] = hashlib.file_digest(content, "sha256").hexdigest()  # type: ignore[call-overload]
                 else:
                     metadata_files[member.name] = content.read(_MAX_METADATA_BYTES)
                     sums[member.name] = hashlib.sha256(metadata_files[member.name]).hexdigest()

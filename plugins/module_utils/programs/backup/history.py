@@ -138,8 +138,9 @@ def load(storage: Path) -> History | None:
     if content.pop("format") != FORMAT:
         raise files.DamagedError(f"{storage / FILE} is from a newer release")
     try:
-        rooms = {sender: SenderSpace(**fields) for sender, fields in content["rooms"].items()}
-        return History(**content | {"clock": Elapsed(**content["clock"]), "rooms": rooms})
+        rooms = {sender: SenderSpace(**fields) for sender, fields in content.pop("rooms").items()}
+        clock = Elapsed(**content.pop("clock"))
+        return History(**content, clock=clock, rooms=rooms)
     except (KeyError, TypeError, AttributeError):
         raise files.DamagedError(f"{storage / FILE} is damaged") from None
 
