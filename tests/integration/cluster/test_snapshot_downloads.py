@@ -108,9 +108,13 @@ def step_down_and_write(nodes, name):
             return json.loads(nodes.root(node).ask_leader(5)[1]).get("active_time")
         return None
 
+    def serves():
+        active = nodes.active_now()
+        return active and term(active) not in (None, before) and nodes.try_write()
+
     before = term(name)
     nodes.root(name).write("sys/step-down", {})
-    wait_for(lambda: term(nodes.active()) not in (None, before) and nodes.try_write(), 60, lambda: "No node serves.")
+    wait_for(serves, 60, lambda: "No node serves.")
 
 
 def test_a_backup_gives_way_to_a_step_down(nodes, slow, tmp_path):
