@@ -3,6 +3,9 @@
 from __future__ import annotations
 
 import os
+import socketserver
+import ssl
+import sys
 from pathlib import Path
 
 from ansible.plugins.loader import init_plugin_loader
@@ -23,3 +26,12 @@ settings.register_profile(
     "project", derandomize=True, deadline=None, database=None, max_examples=50, suppress_health_check=[HealthCheck.too_slow]
 )
 settings.load_profile("project")
+
+
+def _report_unless_disconnected(server, request, address, report=socketserver.BaseServer.handle_error):
+    """Clients may drop their connections to a mock. Its thread would print that between two tests, uncaptured."""
+    if not isinstance(sys.exception(), ConnectionError | ssl.SSLEOFError):
+        report(server, request, address)
+
+
+socketserver.BaseServer.handle_error = _report_unless_disconnected
