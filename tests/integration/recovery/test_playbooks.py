@@ -153,3 +153,17 @@ def test_a_backup_host_that_hangs_counts_as_down(hosts):
 
     assert "The hosts are ready for a restore" in output
     assert "The host hangs" in output
+
+
+def test_a_restore_that_has_stopped_before_its_restart_moves_that_data_aside_and_begins_again(hosts):
+    old, obstacle = key_ids(hosts)[0], hosts.root / "n1/__vault_cluster_drop_ins"
+    assert exit_codes(hosts, MOVE_ASIDE) == {0}
+    obstacle.touch()
+    assert "must be a directory" in restore(hosts, old, code=2)
+    obstacle.unlink()
+
+    output = restore(hosts, old)
+
+    _, moved = sorted(hosts.root.glob("n1/raft.old/*/data/vault.db"))
+    assert f"is now in {moved.parents[1]}" in output
+    assert "n1 needs 1 more share" in output
