@@ -124,10 +124,15 @@ def test_no_role_is_empty():
     assert [file for file in files if not (file.is_file() and yaml.safe_load(file.read_text()))] == []
 
 
+# Only a playbook knows its options, and only our own playbooks record the checkout or stop because of it.
+ONLY_IN_PLAYBOOKS = ("egi.secrets.check_input", "egi.secrets.applied_inventory")
+
+
 def as_in_role(value, role):
     """Convert playbook tasks to the form used inside the role: import_role of that role becomes import_tasks, and so on."""
     if isinstance(value, list):
-        return [as_in_role(each, role) for each in value]
+        shared = [each for each in value if not (isinstance(each, dict) and each.keys() & ONLY_IN_PLAYBOOKS)]
+        return [as_in_role(each, role) for each in shared]
     if not isinstance(value, dict):
         return value
     task = {key: as_in_role(each, role) for key, each in value.items()}
@@ -150,7 +155,6 @@ def as_in_role(value, role):
 def test_a_role_runs_the_same_steps_as_its_playbook(playbook, number, role, entry_point):
     """The Molecule scenarios run only the playbooks."""
     steps = as_in_role(yaml.safe_load((ROOT / f"playbooks/operate/{playbook}.yml").read_text())[number]["tasks"], role)
-    steps = [step for step in steps if "egi.secrets.check_input" not in step]  # only a playbook knows its options
     tasks = yaml.safe_load((ROOT / f"roles/{role}/tasks/{entry_point}.yml").read_text())
 
     assert (tasks[-1]["block"] if entry_point == "main" else tasks[-len(steps) :]) == steps
