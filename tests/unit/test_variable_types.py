@@ -86,5 +86,6 @@ def test_each_playbook_checks_its_input_and_knows_its_options():
     for file in (file for file in ROOT.glob("playbooks/[dom]*/*.yml") if not file.is_symlink()):
         plays = yaml.load(file.read_text(), yaml.CSafeLoader)
         firsts = [(play.get("pre_tasks") or play.get("tasks") or [{}])[0] for play in plays]
-        (check,) = (task["egi.secrets.check_input"] or {} for task in firsts if "egi.secrets.check_input" in task)
+        check, *repeated = (task["egi.secrets.check_input"] or {} for task in firsts if "egi.secrets.check_input" in task)
+        assert all(each == check for each in repeated), file.name  # --limit can skip the first play
         assert {option for name, option in public if name == file.stem} <= set(check.get("options", {})), file.name
