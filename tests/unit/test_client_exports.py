@@ -78,6 +78,6 @@ def test_version_that_another_tool_has_saved_as_a_float(read):
 
 
 def test_sample_of_format_1():
-    secrets = exports.read(str(Path(__file__).parents[1] / "samples/6efdb710/export.json"))
+    secrets = exports.read(str(Path(__file__).parents[1] / "samples/9b729da3/export.json"))
     assert decrypted(secrets.pop("web/sealed"), "phrase", "") == {"k": "horse"}
     assert as_json(secrets) == r'{"db": {"more": [true, null], "password": "p\u00e9\r\n", "ratio": 1.10}}'
