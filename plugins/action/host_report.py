@@ -17,8 +17,7 @@ from ansible_collections.egi.secrets.plugins.module_utils.cluster import lock
 from ansible_collections.egi.secrets.plugins.module_utils.errors import SecretsError
 from ansible_collections.egi.secrets.plugins.module_utils.keys.preflight import measure_clock
 from ansible_collections.egi.secrets.plugins.module_utils.status import ports
-from ansible_collections.egi.secrets.plugins.plugin_utils import broken_hosts, login_options, part_reports
-from ansible_collections.egi.secrets.plugins.plugin_utils.status_parts import spare
+from ansible_collections.egi.secrets.plugins.plugin_utils import broken_hosts, login_options, part_reports, spare_hosts
 
 _TIMEOUT = 2.0  # seconds per API request
 _REPORT_SECONDS = 90  # the module allows 30 s for each of its commands
@@ -42,7 +41,7 @@ class ActionModule(ActionBase):
                 login = login_options.of_task(self.variables, self._templar.template) | {"login_role": "operator"}
                 node, url, address, ca_file = (str(self._variable(name)) for name in _API_VARIABLES)
                 api_query = pool.submit(_query_api, login, node, url, address, ca_file)
-                spares = spare.Probe(self.variables, ca_file)
+                spares = spare_hosts.Probe(self.variables, ca_file)
                 options["node"] = dict(self._variable("__vault_server_state_options"))
                 reachable = {
                     port: pool.submit(ports.is_reachable, urlsplit(url).hostname or "", address, port, ca_file, _TIMEOUT)

@@ -9,18 +9,20 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.egi.secrets.plugins.plugin_utils.status_parts import spare
+from ansible_collections.egi.secrets.plugins.plugin_utils import spare_hosts
 from tests.integration.ceremony import Ceremony
 from tests.integration.plugins import REPOSITORY
 from tests.integration.servers import LOOPBACK, Cluster
 
 
 def test_a_silent_spare_host_is_not_waited_for(authority, monkeypatch):
-    monkeypatch.setattr(spare, "TIMEOUT", 600.0)
+    monkeypatch.setattr(spare_hosts, "TIMEOUT", 600.0)
     with socket.create_server((LOOPBACK, 0)) as silent:
         silent.settimeout(60)
         host = {"vault_api_address": f"https://old.test:{silent.getsockname()[1]}", "vault_connect_address": LOOPBACK}
-        probe = spare.Probe({"groups": {"vault": [], "spare": ["old"]}, "hostvars": {"old": host}}, str(authority.ca_file))
+        probe = spare_hosts.Probe(
+            {"groups": {"vault": [], "spare": ["old"]}, "hostvars": {"old": host}}, str(authority.ca_file)
+        )
         with silent.accept()[0] as connection:
             connection.recv(65536)
 
