@@ -92,8 +92,8 @@
 - fault: An import writes outside its target folder
   promise: docs/client.md, "cannot leave the target folder"
   file: files/client/egi_secrets_client/formats/exports.py
-  old: '    check_relative_paths(secrets)'
-  new: '    pass'
+  old: "check_relative_paths(secrets)\n    for path"
+  new: "for path"
   test: tests/integration/fedcloud_client/test_recursive.py::test_one_bad_secret_prevents_all_writes
 - fault: An import replaces a secret without --force
   promise: docs/client.md, "writes nothing unless you add `--force`"

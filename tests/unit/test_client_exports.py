@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import io
 import json
 import os
 from pathlib import Path
@@ -71,6 +72,13 @@ def test_document_above_the_limit_is_refused(tmp_path):
     os.truncate(tmp_path / "file", exports.MAX_SIZE + 1)
     with pytest.raises(ProblemError, match="limited to 2 GB"):
         exports.read(str(tmp_path / "file"))
+
+
+def test_export_with_a_path_that_the_import_refuses_is_complete_and_warns(capsys):
+    file, secrets = io.BytesIO(), {"a\U000e0fff": {"k": "v"}}
+    exports.write(file, secrets)
+    assert json.loads(file.getvalue())["secrets"] == secrets
+    assert "cannot be imported until you rename" in capsys.readouterr().err
 
 
 def test_version_that_another_tool_has_saved_as_a_float(read):

@@ -99,6 +99,12 @@ def test_no_use_of_a_locker_is_consumed(ada):
     assert ada.look_up(token)["num_uses"] == 1
 
 
+def test_access_is_not_probed_with_a_token_that_has_limited_uses(ada):
+    (token,) = ada.locker("--num-uses", "5").values()
+    assert whoami(ada, "--vo", VO, VAULT_TOKEN=token)["access"] is None
+    assert ada.look_up(token)["num_uses"] == 4  # only a lookup shows that the token is limited
+
+
 @pytest.mark.parametrize(  # the errors of oidc-agent 4.2.6 for a closed port, an error page, and an empty response
     "error", ["the other party disconnected", "could not parse json", "Received Http Status Code 502"]
 )

@@ -48,7 +48,8 @@ class Identity(TypedDict):
 def whoami(*, output_format: str, **options: str | None) -> None:
     """Show which service, credential and folder your commands use.
 
-    With --vo, also show whether you may read and write the VO's folder. This consumes no use of a locker.
+    With --vo, also show whether you may read and write the VO's folder.
+    This consumes no use of the locker in FEDCLOUD_LOCKER_TOKEN.
     """
     with destination() as file:
         folder = Folder(connect(), options)
@@ -113,11 +114,13 @@ def _ignored(login: Login, tokens: dict[str, str], options: Options) -> Iterator
             yield Source(f"a cached token for {cached.vo}" if cached.vo else "a cached token", subjects=(cached.subject,))
 
 
-def _access(folder: Folder, policies: set[str]) -> dict[str, bool]:
+def _access(folder: Folder, policies: set[str]) -> dict[str, bool] | None:
     """Return the permissions in a VO's folder. Tokens from the command line may not ask for their capabilities."""
     may_write = f"vo-{folder.vo}-write" in policies
     if may_write or f"vo-{folder.vo}-read" in policies:
         return {"read": True, "write": may_write}
+    if folder.login.token not in folder.login.service.unlimited:  # each probe would consume one of its uses
+        return None
     # Service accounts and jobs have other policies. The server checks the permission before it rejects an empty secret.
     return {"read": _is_allowed(folder, "GET", None), "write": _is_allowed(folder, "POST", {})}
 

@@ -24,6 +24,10 @@ def write(file: IO[bytes], secrets: Mapping[str, Values]) -> None:
         size += file.write(f"{',' * bool(number)}\n  {as_json(path)}: {as_json(secrets[path])}".encode())
     if size + file.write(b"\n}}\n") > MAX_SIZE:
         warn(f"This export cannot be imported. {TOO_LARGE}")
+    try:
+        check_relative_paths(secrets)
+    except ProblemError as error:  # other clients can write characters that this Python does not know
+        warn(f"This export cannot be imported until you rename a secret in it. {error}")
 
 
 def is_export(content: Values) -> bool:
