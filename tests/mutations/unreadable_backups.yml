@@ -18,7 +18,7 @@
 - fault: Good backups are deleted because the host has lost the secret part of its PGP key.
   promise: docs/backup.md, unreadable files
   file: plugins/module_utils/programs/backup/verify.py
-  old: 'return host_keys.decryption_problem(self.state / package.HOME)'
+  old: 'return host_keys.decryption_problem(self.state / package.HOME, self.settings.storage / backup.name)'
   new: 'return ""'
   test: tests/integration/programs/test_backup_host_key.py::test_a_host_that_cannot_decrypt_keeps_backups_and_gets_a_new_key
 

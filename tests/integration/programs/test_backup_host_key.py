@@ -60,6 +60,18 @@ def test_a_host_that_cannot_decrypt_keeps_backups_and_gets_a_new_key(host, files
     assert [each.verified for each in host.receive(b"garbage")] == [None, None, None, False]
 
 
+def test_backups_of_a_sender_that_has_missed_the_new_key_are_kept(host):
+    backup = host.encrypted(host.deploy()["pgp_key"])
+    for file in host.pgp.path.glob("private-keys-v1.d/*"):
+        file.unlink()
+    assert host.deploy()["created"]
+
+    for _ in range(3):
+        kept = host.receive(backup)
+
+    assert [(each.verified, each.problem) for each in kept] == [(None, Mentions("its own PGP key"))] * 3
+
+
 def test_a_replaced_key_still_decrypts_when_its_files_are_back(host):
     backup = host.encrypted(host.deploy()["pgp_key"])
     secrets = {file: file.read_bytes() for file in host.pgp.path.glob("private-keys-v1.d/*")}

@@ -45,10 +45,14 @@ def public_keys(ssh_key: Path, gnupg_home: Path, host: str, *, create: bool) -> 
     }
 
 
-def decryption_problem(gnupg_home: Path) -> str:
-    """Return why this host cannot decrypt a test message with the PGP key that senders get; empty if it can."""
+def decryption_problem(gnupg_home: Path, backup: Path | None = None) -> str:
+    """Return why this host cannot decrypt a test message with the PGP key that senders get; empty if it can.
+
+    If `backup` is encrypted to an earlier key of this host, that key is tested. A sender that was down still uses it.
+    """
     try:
-        encrypt = _gpg(gnupg_home, "--recipient", _newest_key(gnupg_home), "--armor", "--encrypt")
+        key = (backup and _own_recipient(gnupg_home, backup)) or _newest_key(gnupg_home)
+        encrypt = _gpg(gnupg_home, "--recipient", key, "--armor", "--encrypt")
         _run(_gpg(gnupg_home, "--decrypt"), stdin=_run(encrypt, stdin="test"))
     except (BackupError, OSError) as error:
         return f"This host cannot decrypt with its own PGP key ({error})"
@@ -57,10 +61,22 @@ def decryption_problem(gnupg_home: Path) -> str:
 
 def _newest_key(gnupg_home: Path) -> str:
     """Return the ID of the key that was added last."""
+    return _key_ids(gnupg_home, "pub")[-1]
+
+
+def _own_recipient(gnupg_home: Path, backup: Path) -> str:
+    """Return the ID of this host's newest subkey that a backup is encrypted to; empty if there is none."""
+    subkeys = _key_ids(gnupg_home, "sub")
+    status = commands.run(_gpg(gnupg_home, "--status-fd", "1", "--list-only", "--decrypt", str(backup)), _COMMAND_TIMEOUT)
+    return next((key for key in reversed(subkeys) if f"[GNUPG:] ENC_TO {key} " in status.stdout), "")
+
+
+def _key_ids(gnupg_home: Path, kind: str) -> list[str]:
+    """Return the IDs of the keyring's primary keys (`pub`) or subkeys (`sub`), oldest first."""
     keyring = gnupg_home / "pubring.kbx"
     listing = _run(_gpg(gnupg_home, "--with-colons", "--list-keys")) if keyring.exists() else ""  # gpg would create it
-    if keys := [line.split(":")[4] for line in listing.splitlines() if line.startswith("pub:")]:
-        return keys[-1]
+    if keys := [line.split(":")[4] for line in listing.splitlines() if line.startswith(f"{kind}:")]:
+        return keys
     raise BackupError(f"{keyring} has no key")
 
 

@@ -197,7 +197,7 @@ class _Verifier:
                 return f"{self.settings.binary} does not run (exit code {code})"
         except OSError as error:
             return str(error)
-        return host_keys.decryption_problem(self.state / package.HOME)
+        return host_keys.decryption_problem(self.state / package.HOME, self.settings.storage / backup.name)
 
 
 def _try_restore(binary: Path, directory: Path) -> None:
