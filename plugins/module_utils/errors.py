@@ -17,13 +17,13 @@ WRONG_BUNDLE = (
 _MAX_PATH_SHOWN = 300  # characters; the folder of a user alone has about 90
 
 
-def shortened(path: str) -> str:
+def shortened(path: str, *, cut: bool = True) -> str:
     """Return a path or a name that a user chose, in a form that cannot add lines to a message or a table.
 
-    A very long one is cut, and followed by its length. Control characters become `?`. Many spaces in a row are replaced
-    by their number, because they would move the rest to the next line of a terminal.
+    With `cut`, a very long one is cut, and followed by its length. Control characters become `?`. Many spaces in a row are
+    replaced by their number, because they would move the rest to the next line of a terminal.
     """
-    text = path if len(path) <= _MAX_PATH_SHOWN else f"{path[: _MAX_PATH_SHOWN // 2]}... ({len(path)} characters)"
+    text = f"{path[: _MAX_PATH_SHOWN // 2]}... ({len(path)} characters)" if cut and len(path) > _MAX_PATH_SHOWN else path
     printable = "".join(char if char.isprintable() else "?" for char in text)
     return re.sub(" {4,}", lambda spaces: f"<{len(spaces[0])} spaces>", printable)
 
@@ -118,6 +118,10 @@ class NoLoginYetError(ReconcileError):
 
 class NoLeaderError(SecretsError):
     """No node that responds is active, so the cluster cannot be changed."""
+
+
+class UnknownLeaderError(NoLeaderError):
+    """The standbys follow an active node that is not in the inventory."""
 
 
 class HoldError(SecretsError):

@@ -136,7 +136,7 @@ def screen(
                 request.operation,
                 request.address or "the node",
                 request.outcome,
-                shortened(request.path),
+                shortened(request.path, cut=not search.get("rotate")),
             )
             for request in requests[page]
         ]

@@ -45,6 +45,12 @@ def search_output(*lines: bytes, **options: Any) -> str:
     return audit_answer.screen({"a": result, "b": {"msg": "timed out"}}, search, OPERATORS, options.get("lines", 200))
 
 
+def test_only_the_list_of_secrets_to_rotate_shows_a_long_path_in_full() -> None:
+    path = f"secrets/vos/vo/{'a' * 400}/db"
+    assert path in search_output(line(path), person=JO, rotate=True)
+    assert path not in search_output(line(path), person=JO)
+
+
 def test_rotated_files_of_the_period_are_searched_once_each(tmp_path: Path) -> None:
     current = tmp_path / "audit.log"
     for name, modified in (("-1.gz", 100), ("-2.gz", 200), ("-3", 300), ("-3.gz", 301), ("", 400)):
