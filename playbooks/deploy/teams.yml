@@ -5,11 +5,11 @@
 #
 # Host down       Continues on the other hosts, and names the hosts that it has not reached.
 ---
-- name: Deploy the monitoring of team secrets
-  hosts: "{{ 'vault' if groups['team_hosts'] | default([]) else lookup('egi.secrets.hosts', 'vault') }}"  # a team needs no members
+# This play includes both groups, so that it also runs with --limit. A team needs no members.
+- name: Check the input and the checkout
+  hosts: "{{ 'vault:team_hosts' if groups['team_hosts'] | default([]) else lookup('egi.secrets.hosts', 'vault') }}"
   strategy: linear
   gather_facts: false
-  become: true
   tasks:
     - name: Check the options and the variables
       egi.secrets.check_input:
@@ -20,6 +20,12 @@
       egi.secrets.applied_inventory:
       run_once: true
 
+- name: Deploy the monitoring of team secrets
+  hosts: vault
+  strategy: linear
+  gather_facts: false
+  become: true
+  tasks:
     - name: Continue without hosts that are down
       ansible.builtin.import_role:
         name: reachability

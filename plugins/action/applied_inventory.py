@@ -14,12 +14,18 @@ from ansible_collections.egi.secrets.plugins.module_utils.client.nodes import ac
 from ansible_collections.egi.secrets.plugins.module_utils.client.server import Server
 from ansible_collections.egi.secrets.plugins.module_utils.cluster import applied_inventory, checkout, lock
 from ansible_collections.egi.secrets.plugins.module_utils.cluster.applied_inventory import SKIPPED, Decision, Record
-from ansible_collections.egi.secrets.plugins.module_utils.errors import NoLeaderError, NoLoginYetError, SecretsError
+from ansible_collections.egi.secrets.plugins.module_utils.errors import (
+    NoLeaderError,
+    NoLoginYetError,
+    SecretsError,
+    UnknownLeaderError,
+)
 from ansible_collections.egi.secrets.plugins.plugin_utils import arguments
 from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Operation
 
 _TIMEOUT = 5.0  # seconds; the default of vault_cluster_request_timeout
 _NOT_RECORDED = "The commit of your inventory was not recorded, so other operators get no warning if they lack it."
+_NO_LOGIN = "It needs an operator's login: see docs/operator-shell.md."
 _SHORT_REASONS: dict[type, str] = {
     NoLeaderError: "No active node was found.",
     NoLoginYetError: "The operators' login is not configured.",
@@ -37,6 +43,10 @@ class ActionModule(Operation):
         try:
             if self.variables["groups"].get("vault"):  # an inventory of users' VMs or DNS servers needs no members
                 self._run(options)
+        except (
+            UnknownLeaderError
+        ) as error:  # the record is out of reach, but the checkout is from before a change of members
+            self.decision = self.decision or Decision(str(error), outdated=True, stop=bool(self._required()))
         except (SecretsError, AnsibleError) as error:
             self.decision = self.decision or Decision(f"{SKIPPED} {_SHORT_REASONS.get(type(error), error)}")
         decision = self.decision or Decision()
@@ -54,9 +64,12 @@ class ActionModule(Operation):
             self.decision = Decision()
             if options["state"] != "read":
                 return
-        if not (options["token"] or options["jwt"] or options["agent"]):
-            raise SecretsError("It needs an operator's login: see docs/operator-shell.md.")
-        leader, health = active_node(self._connection_to_members(), patience=0.0)
+        has_login = options["token"] or options["jwt"] or options["agent"]
+        if not (has_login or self._required()):
+            raise SecretsError(_NO_LOGIN)
+        leader, health = active_node(self._connection_to_members(), patience=0.0)  # this can stop a run without a login too
+        if not has_login:
+            raise SecretsError(_NO_LOGIN)
         with session.as_operator(options, leader) as server:
             content = applied_inventory.read(server)
             self.summary = applied_inventory.describe(content)

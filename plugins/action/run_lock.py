@@ -21,6 +21,8 @@ from ansible_collections.egi.secrets.plugins.module_utils.reconcile import ledge
 from ansible_collections.egi.secrets.plugins.plugin_utils import arguments, older_controller
 from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Operation
 
+_BRIEFLY = 1.0  # seconds to wait for a sealed cluster. Any patience above 0 also waits for a long takeover
+
 
 class ActionModule(Operation):
     """See plugins/modules/run_lock.py."""
@@ -49,9 +51,9 @@ class ActionModule(Operation):
 
     def _take(self, options: dict[str, Any]) -> lock.LockResult:
         try:
-            # Wait for an active node only when renewing. The first key ceremony and unsealing have no active node, and
-            # should continue immediately without the lock.
-            leader, health = active_node(arguments.connection(options), ELECTION if options["kept"] else 0.0)
+            # The first key ceremony and unsealing have no active node, and should continue immediately without the lock.
+            patience = ELECTION if options["kept"] else _BRIEFLY if options["required"] else 0.0
+            leader, health = active_node(arguments.connection(options), patience)
             with session.as_operator(options, leader) as server:
                 deployed = "" if options["kept"] else ledger.configured_by(server)
                 if refusal := older_controller.refusal(deployed, self.variables, self._templar.template):
@@ -85,7 +87,7 @@ class ActionModule(Operation):
                 raise LockedError(
                     f"The lock cannot be taken, so nothing was changed: {error}{_error_hint(error, options)}"
                 ) from None
-            why = "No node is active." if isinstance(error, NoLeaderError) else error
+            why = "No node is active." if type(error) is NoLeaderError else error
             return lock.LockResult(messages=(f"This run works without a lock, so do not start another one. {why}",))
 
     def _read(self, options: dict[str, Any]) -> lock.LockResult:

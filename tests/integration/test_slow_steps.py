@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import io
 import time
 
 import pytest
@@ -58,6 +59,12 @@ def test_the_drift_check_waits_for_the_list_of_entities(service, takes):
     takes("LIST identity/entity/id", 100)
     found = service.run(check_mode=True, find_grants=True).succeeded()
     assert "first@egi.eu" in [each["subject"] for each in found["blocked"]]
+
+
+def test_a_snapshot_may_need_two_minutes_for_its_first_byte(service, takes):
+    takes(f"GET {snapshot_download.PATH}", 120)
+    service.client().download(snapshot_download.PATH, file := io.BytesIO())
+    assert file.getvalue().startswith(b"\x1f\x8b")
 
 
 @pytest.mark.parametrize(("path", "seconds"), [("identity/entity/id", FOREVER), ("auth/token/accessors", 100)])

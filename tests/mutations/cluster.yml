@@ -781,7 +781,7 @@
 - fault: During an election, a run fails with "no active node".
   promise: Playbooks wait for the end of an election
   file: plugins/module_utils/client/nodes.py
-  old: possible=2 * standbys > len(apis)
+  old: possible=has_majority
   new: possible=False
   test: tests/unit/module_utils/client/test_nodes.py::test_the_end_of_an_election_is_awaited
 
@@ -960,8 +960,8 @@
 - fault: Without an active node, playbooks for repairs refuse to run without the lock.
   promise: docs/runbooks/two-operators.md, which playbooks take the lock
   file: plugins/action/run_lock.py
-  old: if options["required"]
-  new: if options["lease"]
+  old: 'if options["required"]:'
+  new: 'if options["lease"]:'
   test: tests/integration/cluster/test_lock.py::test_without_an_active_node_recovery_works_without_the_lock
 
 - fault: A run that cannot renew its lock continues without it.

@@ -126,6 +126,10 @@ class Api:
         response = self._request_json(self._sys.read_leader_status, "return its Raft index")
         return int(response.get("raft_applied_index") or 0)
 
+    def leader_address(self) -> str:
+        """Return the API address of the active node that this node follows (GET sys/leader); empty if it knows none."""
+        return str(self._request_json(self._sys.read_leader_status, "name the active node").get("leader_address") or "")
+
     def initialise(self, share_keys: list[str], threshold: int, root_token_key: str) -> InitResponse:
         """Initialise the cluster on this node (PUT sys/init). The server returns the shares only once.
 

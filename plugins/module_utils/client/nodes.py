@@ -7,14 +7,14 @@ from collections.abc import Iterator, Sequence
 from concurrent.futures import ThreadPoolExecutor, as_completed
 from contextlib import suppress
 from dataclasses import asdict, dataclass, field
+from urllib.parse import urlsplit
 
-from ..errors import NoLeaderError, SecretsError, UnreachableError
-from ..raft import ELECTION, TAKEOVER
+from ..errors import NoLeaderError, SecretsError, UnknownLeaderError, UnreachableError
+from ..raft import ELECTION, NO_ACTIVE_NODE, TAKEOVER
 from ..waiting import Wait
 from .api import Api, Health, SealStatus, in_parallel
 
 _PAUSE = 0.2
-NO_ACTIVE_NODE = "no node is active. An election is in progress, or the elected node is loading its data."
 RESTART = 15.0  # seconds to wait for members that may be restarting
 
 
@@ -107,17 +107,22 @@ def active_node(apis: list[Api], patience: float = RESTART) -> tuple[Api, Health
             and does not wait for a long takeover either.
 
     Raises:
-        NoLeaderError: no node is active.
+        NoLeaderError: no node is active. UnknownLeaderError: the active node is not one of `apis`.
     """
     wait = Wait(max(TAKEOVER, patience) if patience else ELECTION, stuck_timeout=patience)
+    election_ends = time.monotonic() + ELECTION  # until then, standbys can still name an earlier active node
     while True:
-        standbys, responded = 0, False
+        standbys, responded = [], False
         for api, health in _health_as_it_arrives(apis):
             if health.role == "active":
                 return api, health
-            standbys += health.role == "standby"
+            standbys += [api] if health.role == "standby" else []
             responded = True
-        if wait.is_over(NO_ACTIVE_NODE, possible=2 * standbys > len(apis)):
+        has_majority = 2 * len(standbys) > len(apis)
+        is_over = wait.is_over(NO_ACTIVE_NODE, possible=has_majority)
+        if is_over or time.monotonic() >= election_ends:
+            _refuse_unknown_leader(standbys, apis)
+        if is_over:
             break
         time.sleep(_PAUSE)
     if not responded:
@@ -125,8 +130,33 @@ def active_node(apis: list[Api], patience: float = RESTART) -> tuple[Api, Health
             "The cluster has no active node that this controller can reach: no node responds. Check DNS, the network and "
             "the certificates. If the servers are stopped, start them and run egi.secrets.operate.unseal."
         )
+    if has_majority:
+        raise NoLeaderError(
+            "The cluster has no active node that this controller can reach, although a majority is unsealed. The elected "
+            "node may still be loading its data, or the network is cut. Run egi.secrets.operate.show_status."
+        )
     raise NoLeaderError(
         "The cluster has no active node. Unseal a majority of its members first: egi.secrets.operate.unseal."
+    )
+
+
+def _refuse_unknown_leader(standbys: list[Api], apis: list[Api]) -> None:
+    """Raise UnknownLeaderError if the standbys follow only a host that is not one of `apis`.
+
+    Ports are not compared, because a node announces its old port until it is restarted.
+    """
+    answers = in_parallel(standbys, lambda api: api.leader_address())
+    leaders = sorted({answer for answer in answers if answer and isinstance(answer, str)})
+    hosts = {urlsplit(api.node.url).hostname for api in apis}
+    if leaders and not any(urlsplit(leader).hostname in hosts for leader in leaders):
+        raise UnknownLeaderError(unknown_leader_message(leaders))
+
+
+def unknown_leader_message(addresses: Sequence[str]) -> str:
+    """Return the message about an active node that the inventory does not have."""
+    return (
+        f"The active node {', '.join(addresses)} is not in the inventory's group vault. Get the current inventory "
+        "(git pull), and run this playbook again."
     )
 
 

@@ -14,7 +14,7 @@ from typing import Any, BinaryIO, Self, TypeVar
 
 from ..common import snapshot_download
 from ..errors import RefusedError, UnreachableError, shortened
-from ..raft import ELECTION
+from ..raft import NO_ACTIVE_NODE, TAKEOVER
 from ..waiting import Wait, reporting
 from .transport import Node, NoResponseError, Response, Secret, TimedOutError, Transport, original_error
 
@@ -124,16 +124,14 @@ class Server:
             with reporting(lambda: f"{self.node.name} is listing {path}."):
                 return self.request(method, path, missing_ok=missing_ok, token=token, timeout=_LONG_LIST_TIMEOUT)
         options = {"timeout": self._longer_timeouts(timeout)} if timeout else {}
-        limit, election = Wait(RATE_LIMIT_PATIENCE), Wait(ELECTION)
+        limit, election = Wait(RATE_LIMIT_PATIENCE), Wait(TAKEOVER)
         while True:
             response = self._send(method, path, token or self._token, json=body, **options)
             status, text = response.status_code, response.content
             if status == TOO_MANY:
                 finished = limit.is_over(f"{self.node.name} limits the rate of requests.")
             else:
-                finished = not _is_no_leader_response(status, text) or election.is_over(
-                    "no node is active. An election is in progress."
-                )
+                finished = not _is_no_leader_response(status, text) or election.is_over(NO_ACTIVE_NODE)
             if finished:
                 break
             time.sleep(_PAUSE)

@@ -10,11 +10,11 @@ from typing import Any
 
 from ..client import session
 from ..client.api import Api, in_parallel
-from ..client.nodes import NO_ACTIVE_NODE, observe_nodes
+from ..client.nodes import observe_nodes
 from ..client.server import Server
 from ..errors import LeadershipError, NodeError, RefusedError, SecretsError, UnreachableError
 from ..node import takeover
-from ..raft import TAKEOVER
+from ..raft import NO_ACTIVE_NODE, TAKEOVER
 from ..waiting import Wait
 from . import downloads, standbys
 

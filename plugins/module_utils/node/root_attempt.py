@@ -20,7 +20,7 @@ from typing import Any, TypeVar
 from ..common import http_client
 from ..errors import WRONG_BUNDLE, NodeError, RefusedError, UnreachableError
 from ..products import AUDIT_LOG
-from ..raft import ELECTION
+from ..raft import TAKEOVER
 
 MAX_ATTEMPTS = 5  # how often one run starts a new attempt if somebody else keeps replacing it
 _NO_LEADER_STATUS = 500  # status of a standby that knows no active node
@@ -250,8 +250,8 @@ class SocketApi:
         self._path, self._attempt, self._update, self._timeout = path, attempt, update, timeout
 
     def status(self) -> Attempt:
-        """Return the current attempt. Waits for the end of an election."""
-        deadline = time.monotonic() + ELECTION
+        """Return the current attempt. Waits until an elected node has taken over."""
+        deadline = time.monotonic() + TAKEOVER
         while True:
             try:
                 return Attempt.parse(self._request("GET", self._attempt))

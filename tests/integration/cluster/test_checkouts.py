@@ -10,6 +10,7 @@ import shutil
 
 import pytest
 
+from ansible_collections.egi.secrets.plugins.module_utils.client import nodes
 from ansible_collections.egi.secrets.plugins.module_utils.cluster import lock
 from ansible_collections.egi.secrets.plugins.module_utils.cluster.applied_inventory import PATH, SKIPPED, VARIABLE
 from tests.clones import commit, git
@@ -181,6 +182,33 @@ def test_a_deployment_of_dns_records_under_the_lock_and_an_old_site_stops_before
         output = bob.run(f"ansible-playbook egi.secrets.{playbook}", 2, ANSIBLE_STDOUT_CALLBACK="default", **bob.login())
         assert output == STOPPED
         assert re.findall(r"TASK \[(.*?)\]", output)[-1].startswith("Check that the checkout is up to date")
+
+
+def test_a_limit_to_the_host_of_a_team_does_not_skip_the_check(service, clones):
+    alice, bob = clones
+    alice.remove_carol()
+    commit(alice.folder)
+    alice.play(APPLY)
+    (bob.folder / "inventory/team.yml").write_text("team_hosts: {hosts: {team1: }}")
+
+    assert bob.play("deploy.teams --limit team1", 2) == STOPPED
+
+
+@pytest.mark.parametrize("required", [True, None])
+def test_a_checkout_without_the_active_node_is_behind_even_without_a_login(ceremony, tmp_path, monkeypatch, required):
+    ceremony.stand_up()
+    monkeypatch.setattr(nodes, "ELECTION", 0.0)
+    git(tmp_path, "init", "checkout")
+    (tmp_path / "checkout/hosts.yml").touch()
+    commit(tmp_path / "checkout")
+    variables = {"inventory_dir": str(tmp_path / "checkout"), "vault_cluster_ca_file": str(ceremony.cluster.ca_file)}
+    servers = [server for server in ceremony.cluster.servers if ceremony.api(server).health().role == "standby"]
+    standbys = [server.argument | variables | {VARIABLE: required} for server in servers]
+
+    result = run_plugin("applied_inventory", nodes=standbys, token="" if required else "any")
+
+    assert result.failed == bool(required)
+    assert result["message"] == Mentions("is not in the inventory", "git pull")
 
 
 def test_a_run_says_that_it_cannot_check_unless_the_inventory_is_not_in_git(service, clones):

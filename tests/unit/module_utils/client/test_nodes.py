@@ -8,10 +8,11 @@ from typing import Any, ClassVar
 
 import pytest
 
+from ansible_collections.egi.secrets.plugins.module_utils import waiting
 from ansible_collections.egi.secrets.plugins.module_utils.client import nodes
 from ansible_collections.egi.secrets.plugins.module_utils.client.nodes import NodeState, active_node, applied_indexes
 from ansible_collections.egi.secrets.plugins.module_utils.client.transport import Node
-from ansible_collections.egi.secrets.plugins.module_utils.errors import NoLeaderError, UnreachableError
+from ansible_collections.egi.secrets.plugins.module_utils.errors import NoLeaderError, UnknownLeaderError, UnreachableError
 
 
 @dataclass
@@ -39,7 +40,9 @@ def test_active_node_is_read_first_and_unreachable_nodes_are_skipped() -> None:
 class Member:
     """The API of a member that becomes active at the n-th request for its health."""
 
-    def __init__(self, active_from: int, before: str = "standby") -> None:
+    def __init__(self, active_from: int, before: str = "standby", follows: str = "") -> None:
+        self.node = Node("a", "https://a:8200")
+        self.leader_address = lambda: follows
         self.asked = 0
         self._active_from = active_from
         self._before = before
@@ -61,3 +64,32 @@ def test_a_sealed_majority_fails_without_waiting_for_an_election() -> None:
     with pytest.raises(NoLeaderError, match="no active node"):
         active_node(members, patience=0.0)
     assert [member.asked for member in members] == [1, 1, 1]
+
+
+@pytest.fixture
+def clock(monkeypatch):
+    """Each pause of `active_node` takes ten seconds."""
+    clock = SimpleNamespace(now=0)
+    clock.monotonic = lambda: clock.now
+    clock.sleep = lambda _: setattr(clock, "now", clock.now + 10)
+    for module in (nodes, waiting):
+        monkeypatch.setattr(module, "time", clock)
+    return clock
+
+
+def test_a_takeover_of_four_minutes_is_awaited(clock):
+    members: Any = [Member(99, follows="https://a:8300"), Member(25, follows="https://a:8300")]
+    assert (active_node(members)[0], clock.now) == (members[1], 240)
+
+
+def test_an_unsealed_majority_is_not_told_to_unseal(clock):
+    members: Any = [Member(99), Member(99)]
+    with pytest.raises(NoLeaderError, match="although a majority is unsealed"):
+        active_node(members)
+
+
+def test_an_active_node_that_is_not_in_the_inventory_is_named_after_the_time_of_an_election(clock):
+    members: Any = [Member(99, follows="https://new:8200"), Member(99)]
+    with pytest.raises(UnknownLeaderError, match=r"https://new:8200 is not in the inventory.*git pull"):
+        active_node(members)
+    assert clock.now == 60

@@ -131,7 +131,7 @@ def test_key_ceremony_errors_do_not_reveal_an_invalid_token(server_and_responses
 
 @pytest.mark.parametrize("status", [500, 307, 0])
 def test_an_error_shortens_a_very_long_path(server_and_responses, status, monkeypatch):
-    monkeypatch.setattr(subject, "ELECTION", 0.0)
+    monkeypatch.setattr(subject, "TAKEOVER", 0.0)
     (server, responses), name = server_and_responses, "x" * 30_000
     responses += [(status, {"errors": [f"cannot delete {name}"]})] * 3
 
