@@ -35,7 +35,7 @@ class ActionModule(Operation):
             response = self.run_on_host("egi.secrets.root_attempt", server | attempt, secret=bool(attempt["shares"]))
             return {name: response[name] for name in _RESULT_KEYS if name in response}
 
-        bundle = arguments.bundle(options, check_mode=self.check_mode)
+        bundle = arguments.bundle(options, self.variables, check_mode=self.check_mode)
         return root_shares.continue_attempt(
             options, bundle, arguments.operators(options), run_on_node, check_mode=self.check_mode
         )

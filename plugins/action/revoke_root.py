@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
+from ansible_collections.egi.secrets.plugins.module_utils.errors import CeremonyError
 from ansible_collections.egi.secrets.plugins.module_utils.keys import root_token
 from ansible_collections.egi.secrets.plugins.plugin_utils import arguments
 from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Operation
@@ -14,12 +15,15 @@ class ActionModule(Operation):
 
     def operate(self, options: dict[str, Any]) -> dict[str, Any]:
         """Revoke the first root token, and verify that it is gone."""
+        bundle = arguments.bundle(options, self.variables, check_mode=self.check_mode)
+        unproven = bool(arguments.unproven_bundle(self.variables))
+        if unproven and not bundle.root_token.revoked_at:  # the revocation would replace the keys in the controller's file
+            raise CeremonyError(
+                "The first root token is not revoked yet, because the unseal bundles have different keys. "
+                "See docs/runbooks/unseal.md#if-there-are-several-key-sets."
+            )
         outcome = root_token.revoke(
-            arguments.connection(options),
-            arguments.bundle(options, check_mode=self.check_mode),
-            options["bundle_file"],
-            options["gnupg_homes"],
-            check_mode=self.check_mode,
+            arguments.connection(options), bundle, options["bundle_file"], options["gnupg_homes"], check_mode=self.check_mode
         )
         before = {"root_token": "valid" if outcome.changed else "revoked"}
         return {
@@ -27,6 +31,7 @@ class ActionModule(Operation):
             "bundle": outcome.bundle.render(),
             "bundle_id": outcome.bundle.bundle_id,
             "root_token": root_token.state(outcome.bundle),
+            "unproven": unproven,
             "messages": outcome.messages,
             "diff": arguments.diff(before, {"root_token": "revoked"}, options["bundle_file"]),
         }

@@ -6,7 +6,7 @@ from pathlib import Path
 from typing import Any
 
 from ansible_collections.egi.secrets.plugins.module_utils.errors import CeremonyError
-from ansible_collections.egi.secrets.plugins.module_utils.keys import bundle, root_grant, root_shares
+from ansible_collections.egi.secrets.plugins.module_utils.keys import root_grant, root_shares
 from ansible_collections.egi.secrets.plugins.module_utils.node import root_record
 from ansible_collections.egi.secrets.plugins.plugin_utils import arguments
 from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Operation
@@ -32,6 +32,6 @@ class ActionModule(Operation):
         if record is None or not record.message:
             raise CeremonyError("The server has not generated the root token yet, because it needs more shares.")
         key = root_shares.recipient_key(
-            record.operator, arguments.operators(options), bundle.require(options["bundle_file"])
+            record.operator, arguments.operators(options), arguments.bundle(options, self.variables, check_mode=False)
         )
         return root_grant.grant(apis, record, key, options["gnupg_homes"], path=path, ttl=options["ttl"])

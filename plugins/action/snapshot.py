@@ -7,7 +7,7 @@ from typing import Any
 
 from ansible_collections.egi.secrets.plugins.module_utils.client import session
 from ansible_collections.egi.secrets.plugins.module_utils.client.nodes import active_node
-from ansible_collections.egi.secrets.plugins.module_utils.keys import bundle, unseal
+from ansible_collections.egi.secrets.plugins.module_utils.keys import unseal
 from ansible_collections.egi.secrets.plugins.module_utils.recovery import snapshot
 from ansible_collections.egi.secrets.plugins.plugin_utils import arguments
 from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Operation
@@ -20,7 +20,7 @@ class ActionModule(Operation):
         """Take a snapshot of the cluster, and verify it by restoring it."""
         if self.check_mode:
             return {"changed": True}
-        kept = bundle.require(options["bundle_file"])
+        kept = arguments.bundle(options, self.variables, check_mode=False)
         apis = arguments.connection(options)
         leader, _ = active_node(apis)
         cluster_id = leader.seal_status().cluster_id

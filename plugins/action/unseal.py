@@ -27,7 +27,7 @@ class ActionModule(Operation):
         roles = {node.name: node.role for node in observe_nodes(apis)} if any(states.values()) else {}
         if problems := self._recovery_problems(apis, states, roles):
             raise CeremonyError(" ".join([*problems, "No share was sent."]))
-        bundle = arguments.bundle(options, check_mode=self.check_mode or options["use_bundle"])
+        bundle = arguments.bundle(options, self.variables, check_mode=self.check_mode or options["use_bundle"])
         outcome = unseal.run(
             apis,
             bundle,

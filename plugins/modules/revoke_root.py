@@ -28,5 +28,6 @@ RETURN = r"""
 bundle: {description: "The unseal bundle as JSON, to be kept on every node.", returned: always, type: str}
 bundle_id: {description: SHA-256 of threshold and shares., returned: always, type: str}
 root_token: {description: As M(egi.secrets.initialise) returns it., returned: always, type: dict}
+unproven: {description: As M(egi.secrets.initialise) returns it., returned: success, type: bool, version_added: 1.6.0}
 messages: {description: What was done., returned: always, type: list, elements: str}
 """

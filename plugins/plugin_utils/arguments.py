@@ -28,13 +28,22 @@ def operators(params: Mapping[str, Any]) -> list[Operator]:
     return [Operator(operator["name"], operator["pgp_key_file"], operator["shares"]) for operator in params["operators"]]
 
 
-def bundle(params: Mapping[str, Any], *, check_mode: bool) -> Bundle:
-    """Return the unseal bundle in the controller's file, or in check mode the copy that the nodes have.
+def unproven_bundle(variables: Mapping[str, Any]) -> str:
+    """Return the text of the bundle that this run has selected, if no server has accepted its keys yet; otherwise nothing.
+
+    The controller's file may then have other keys.
+    """
+    compared = variables.get("vault_cluster_init", {})
+    return str(compared["bundle"]) if compared.get("unproven") else ""
+
+
+def bundle(params: Mapping[str, Any], variables: Mapping[str, Any], *, check_mode: bool) -> Bundle:
+    """Return the bundle that a run uses: in check mode the option `bundle`, or an unproven one, or the controller's file.
 
     Raises:
         BundleError: there is none, or it is damaged.
     """
-    text = str(params.get("bundle") or "") if check_mode else ""
+    text = (str(params.get("bundle") or "") if check_mode else "") or unproven_bundle(variables)
     return bundles.parse(text, "on the nodes") if text else bundles.require(params["bundle_file"])
 
 

@@ -71,7 +71,7 @@ def run_plugin(name: str, *, check_mode: bool = False, token: str = "", jwt: str
         token: for VAULT_TOKEN.
         jwt: for OIDC_ACCESS_TOKEN.
         arguments: as in a task. For an operation also `nodes`, the members as the inventory describes them (name, url,
-            connect_address, and further variables).
+            connect_address, and further variables), and `task_vars`, the results of earlier tasks.
     """
     run = _run_operation if (REPOSITORY / f"plugins/action/{name}.py").exists() else _run_module
     printed = io.StringIO()
@@ -92,6 +92,7 @@ def _run_operation(name: str, arguments: dict[str, Any], check_mode: bool) -> di
         "groups": {"vault": list(hosts)},
         "ansible_play_hosts": list(hosts),
         "vault_product": "openbao",
+        **arguments.pop("task_vars", {}),
     }
     task = SimpleNamespace(
         args=arguments, check_mode=check_mode, diff=True, no_log=False, async_val=0, action=name, delegate_to="delegate"

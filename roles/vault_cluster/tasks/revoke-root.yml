@@ -25,6 +25,7 @@
 
 - name: Write the unseal bundle to each node
   ansible.builtin.import_tasks: write-bundle.yml
+  when: not vault_cluster_init.unproven
 
 - name: Report the result
   egi.secrets.show:

@@ -45,7 +45,7 @@ ATTEMPT, UPDATE = OPENBAO.api["generate_root_attempt"], OPENBAO.api["generate_ro
 
 
 def continue_attempt(given, run_on_node, *, check_mode):
-    bundle = arguments.bundle(given, check_mode=check_mode)
+    bundle = arguments.bundle(given, {}, check_mode=check_mode)
     return root_shares.continue_attempt(given, bundle, arguments.operators(given), run_on_node, check_mode=check_mode)
 
 

@@ -1,10 +1,12 @@
 """A real server whose copy of the unseal bundle does not belong to its data. Two operators have one share each."""
 
 import re
+from dataclasses import replace
 
 import pytest
 
 from ansible_collections.egi.secrets.plugins.module_utils.keys import bundle as bundles
+from ansible_collections.egi.secrets.plugins.module_utils.keys.shares import Retired
 from tests.integration.keys.test_rekey import Rekey
 from tests.integration.recovery.test_lost_data import single  # noqa: F401
 
@@ -65,3 +67,20 @@ def test_after_an_abandoned_restore_of_release_1_5_0_the_rejection_names_the_key
 
     assert operators.keys_of("bob") == operators.new.keys
     assert [operators.unseal(name, bundle_id=named)["active"] for name in order] == ["", "n1"]
+
+
+def test_while_a_controller_keeps_its_keys_the_other_operations_use_the_selected_ones(single):  # noqa: F811
+    """A restore has undone a rekey that only this controller knows."""
+    valid = single.revoke_root("alice").succeeded()["bundle"]
+    on_node = bundles.parse(valid, "")
+    undone = replace(on_node, shares=on_node.shares[:2], replaces=(Retired(on_node.bundle_id, 2, 3),))
+    bundles.write(single.bundle_file, undone.render())
+    compared = single.init(node_bundles={"n1": valid}).succeeded().values
+    assert (compared["unproven"], compared["bundle"]) == (True, valid)
+    earlier = {"task_vars": {"vault_cluster_init": compared}}
+
+    revoked = single.revoke_root("alice", **earlier).succeeded()
+    assert (revoked["bundle"], revoked["unproven"]) == (valid, True)
+    single.cluster["n1"].restart()
+    assert single.unseal("alice", "carol", **earlier)["active"] == "n1"
+    assert bundles.require(str(single.bundle_file)) == undone

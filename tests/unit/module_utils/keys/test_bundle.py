@@ -103,9 +103,9 @@ def test_copies_of_different_bundles_are_refused_and_named(seeds: list[str]) -> 
 
 def test_check_mode_uses_the_nodes_bundle_if_the_controller_has_none(tmp_path: Path) -> None:
     params = {"bundle_file": str(tmp_path / "bundle.json"), "bundle": make().render()}
-    assert arguments.bundle(params, check_mode=True) == make()
+    assert arguments.bundle(params, {}, check_mode=True) == make()
     with pytest.raises(BundleError, match=r"There is no unseal bundle .* egi\.secrets\.operate\.unseal .* from the nodes"):
-        arguments.bundle(params, check_mode=False)
+        arguments.bundle(params, {}, check_mode=False)
 
 
 def test_a_bundle_is_replaced_with_mode_0600(tmp_path: Path) -> None:
