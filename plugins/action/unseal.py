@@ -59,11 +59,9 @@ class ActionModule(Operation):
 
     def _recovery_problems(self, apis: list[Api], states: dict[str, Any], roles: dict[str, str]) -> list[str]:
         known = dict(states)
-        for result in self.variables.get("__vault_cluster_excluded_records", {}).get("results", []):
-            name = self.variables["hostvars"][result["item"]]["vault_node_id"]
-            if result.get("rc") == 0 and name in roles and not states[name]:
-                has_data = roles[name] in ("active", "standby", "sealed")
-                known[name] = {"recovery": result["stdout"], "has_raft_data": has_data}
+        for name, record in self.excluded_recoveries().items():
+            if name in roles and not states[name]:
+                known[name] = {"recovery": record, "has_raft_data": roles[name] in ("active", "standby", "sealed")}
         # A joining node also reports that it is sealed, but has no data yet.
         unread = [api for api in apis if roles.get(api.node.name) == "sealed" and not states.get(api.node.name)]
         for api, joining in zip(unread, in_parallel(unread, Api.is_joining), strict=True):

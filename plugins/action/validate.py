@@ -12,6 +12,7 @@ from urllib.parse import urlsplit
 from ansible.errors import AnsibleError
 
 from ansible_collections.egi.secrets.plugins.module_utils import values
+from ansible_collections.egi.secrets.plugins.module_utils.client.nodes import unknown_leader_message
 from ansible_collections.egi.secrets.plugins.module_utils.cluster import inventory, rolling
 from ansible_collections.egi.secrets.plugins.module_utils.cluster import settings as server_settings
 from ansible_collections.egi.secrets.plugins.module_utils.failover import generic_names
@@ -203,7 +204,8 @@ class ActionModule(Operation):
         return self._version_problems() + rolling.disk_problems(rolling_nodes(self.hosts()), min_free)
 
     def _recovery_problems(self) -> list[str]:
-        return recoveries.problems({host["vault_node_id"]: host.get("vault_server_state") for host in self.hosts()}, {})
+        excluded = {name: {"recovery": record} for name, record in self.excluded_recoveries().items()}
+        return recoveries.problems({name: state or excluded.get(name) for name, state in self.node_states(None).items()}, {})
 
     def _plan_restore(self, backup: str, first_node: str) -> list[str]:
         states = {host["inventory_hostname"]: host["vault_server_state"] for host in self.hosts()}
@@ -233,10 +235,7 @@ class ActionModule(Operation):
         roles = {node["name"]: node["role"] for result in asked for node in result.get("nodes", [])}
         unknown = members.unknown_leaders(found, [host["vault_api_address"] for host in hosts])
         if unknown and "active" not in roles.values():
-            return [
-                f"The active node {', '.join(unknown)} is not in the inventory's group vault. Get the current inventory "
-                "(git pull), and run this playbook again."
-            ]
+            return [unknown_leader_message(unknown)]
         unsealed = [name for name, role in roles.items() if role in ("active", "standby")]
         return members.member_problems(found, sorted(host["vault_node_id"] for host in hosts), unsealed)
 

@@ -117,6 +117,12 @@ class Operation(ActionBase):
         hosts = self.hosts(members) if members or "vault" in self.variables["groups"] else []
         return {host["vault_node_id"]: host.get("vault_server_state") for host in hosts if "vault_node_id" in host}
 
+    def excluded_recoveries(self) -> dict[str, str]:
+        """Return the text of the recovery record by node id, of the members that --limit excludes and SSH has reached."""
+        results = self.variables.get("__vault_cluster_excluded_records", {}).get("results", [])
+        hostvars = self.variables["hostvars"]
+        return {hostvars[each["item"]]["vault_node_id"]: each["stdout"] for each in results if each.get("rc") == 0}
+
     def variable(self, name: str) -> Any:  # noqa: ANN401
         """Return the value of a variable of the task. Unlike `hosts`, this includes the variables of its role."""
         return self._templar.template(self.variables[name])

@@ -1,5 +1,6 @@
 ---
-# Shares go to every sealed member, so --limit must not hide a quorum recovery. Changes nothing. The module unseal reads the result.
+# --limit must not hide a quorum recovery, or a run would start and unseal the lost members. Changes nothing.
+# The modules validate and unseal read the result.
 - name: Resolve the addresses of the excluded members
   ansible.builtin.import_role:
     name: delegation

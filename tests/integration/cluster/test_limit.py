@@ -57,7 +57,7 @@ def unseal(ceremony, tmp_path):
     environment = {name: value for name, value in os.environ.items() if not name.startswith("ANSIBLE_")}
     environment |= {"ANSIBLE_COLLECTIONS_PATH": str(REPOSITORY / "collections"), "HOME": str(tmp_path)}
 
-    def run(limit, without_ssh=()):
+    def run(limit, without_ssh=(), playbook="egi.secrets.operate.unseal"):
         hosts = {
             server.name: {
                 "vault_api_port": server.port,
@@ -68,7 +68,7 @@ def unseal(ceremony, tmp_path):
         }
         (tmp_path / "inventory/hosts.yml").write_text(json.dumps({"vault": {"hosts": hosts, "vars": variables}}))
         result = subprocess.run(
-            [Path(sys.executable).with_name("ansible-playbook"), "-i", "inventory", "egi.secrets.operate.unseal",
+            [Path(sys.executable).with_name("ansible-playbook"), "-i", "inventory", playbook,
              "--limit", limit, "-e", json.dumps({"__vault_server_profile": profile, "__vault_cluster_profile": profile})],
             cwd=tmp_path, env=environment, capture_output=True, text=True, check=False,
         )  # fmt: skip
@@ -106,6 +106,18 @@ def test_lost_members_get_no_share_while_the_survivor_is_sealed(ceremony, unseal
 
     for limit in ("n2", "n1"):
         assert_refused(ceremony, *unseal(limit))
+
+
+def test_a_deployment_does_not_start_a_lost_member(ceremony, unseal, tmp_path):
+    guard = {"ansible.builtin.import_role": {"name": "egi.secrets.vault_server", "tasks_from": "check-members"}}
+    (tmp_path / "guard.yml").write_text(json.dumps([{"hosts": "vault", "gather_facts": False, "tasks": [guard]}]))
+    code, output = unseal("n2", without_ssh=["n3"], playbook="guard.yml")
+    assert code == 0, output
+    recover_on_n1(ceremony)
+
+    code, output = unseal("n2", without_ssh=["n3"], playbook="guard.yml")
+
+    assert (code, "without n2, according to n1" in output) == (2, True), output
 
 
 def test_a_run_on_one_standby_unseals_it_and_a_member_without_ssh(ceremony, unseal):
