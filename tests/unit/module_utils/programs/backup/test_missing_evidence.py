@@ -69,7 +69,7 @@ class Receiver:
         self.manifest = json.loads(backup.read_text())
         return self.manifest
 
-    def _decryption_problem(self, home):
+    def _decryption_problem(self, home, _backup):
         try:
             (home / "private-keys-v1.d/a.key").read_bytes()
         except OSError as error:
