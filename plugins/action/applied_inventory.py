@@ -43,9 +43,8 @@ class ActionModule(Operation):
         try:
             if self.variables["groups"].get("vault"):  # an inventory of users' VMs or DNS servers needs no members
                 self._run(options)
-        except (
-            UnknownLeaderError
-        ) as error:  # the record is out of reach, but the checkout is from before a change of members
+        except UnknownLeaderError as error:
+            # The record is out of reach, but the checkout is from before a change of the members.
             self.decision = self.decision or Decision(str(error), outdated=True, stop=bool(self._required()))
         except (SecretsError, AnsibleError) as error:
             self.decision = self.decision or Decision(f"{SKIPPED} {_SHORT_REASONS.get(type(error), error)}")
