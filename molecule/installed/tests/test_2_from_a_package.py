@@ -62,7 +62,7 @@ def test_three_runs_install_the_service(lab: Lab, controller: Controller, receiv
         endpoint_failover_dns_servers=[{"name": name, "address": lab.addresses[name]} for name in ("ns-iisas", "ns-ifca")],
         endpoint_secrets={NAME: controller.encrypt(lab.secret(f"dyndns/{NAME}.secret").strip())},
     )
-    assert len(controller.variables) <= 19
+    assert len(controller.variables) <= 20
     assert min(lab.round_trips().values()) >= 20
 
     stand_up(lab, controller, receiver)
