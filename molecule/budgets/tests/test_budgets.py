@@ -171,6 +171,8 @@ def test_disks_filled_by_many_accounts_block_only_user_writes(lab: Lab, people: 
         statuses = [lab.api(node, "PUT", f"secrets/users/{subject}/{name}", LARGE, token=token).status for name in range(9)]
         if statuses[0] == 403:
             break
+    for each in lab.nodes:  # a standby can still be just above its reserve, and may then allow writes as the active node
+        lab.ssh(each, f"fallocate --length {max(MB, free(lab, each) - (LIMITS['reserve'] - 20) * MB)} /srv/disk/rest")
 
     step_down(lab, people)
     assert write(people, "ben") == 403
@@ -178,7 +180,7 @@ def test_disks_filled_by_many_accounts_block_only_user_writes(lab: Lab, people: 
     assert lab.play("deploy/config.yml", jwt=jwt).changes == []
 
     for each in lab.nodes:
-        lab.ssh(each, "rm /srv/disk/ballast")
+        lab.ssh(each, "rm /srv/disk/ballast /srv/disk/rest")
     wait_for(lambda: write(people, "ben") == 204, 180, "writes to be allowed")
 
 
