@@ -272,8 +272,12 @@ def test_the_users_own_user_data_is_included(service: Configured, tmp_path: Path
 
 @pytest.fixture(scope="module")
 def orchestrator(service: Configured) -> dict[str, str]:
-    """The environment with the login of an orchestrator."""
-    root, role = service.client(), "auth/approle/role/im"
+    return orchestrator_login(service, "im")
+
+
+def orchestrator_login(service: Configured, name: str) -> dict[str, str]:
+    """Return the environment with the login of an orchestrator."""
+    root, role = service.client(), f"auth/approle/role/{name}"
     return {
         "VAULT_ROLE_ID": (root.read(f"{role}/role-id") or {})["role_id"],
         "VAULT_SECRET_ID": root.write(f"{role}/secret-id", {})["data"]["secret_id"],
@@ -286,6 +290,18 @@ def test_an_orchestrator_gives_a_vm_its_secrets(service: Configured, orchestrato
 
     assert vm.start()[0] == 0
     assert vm.secrets == {"app/key": PASSWORD, "other/key": PASSWORD}
+
+
+def test_a_removed_orchestrator_gets_nothing_new_but_its_wrapped_response_still_opens(service, tmp_path):
+    path, declaration = "app=secrets/vos/vo.two/app", declared(service.provider)
+    service.run(declaration | {"services": [*ORCHESTRATORS, ORCHESTRATORS[0] | {"name": "former"}]}).succeeded()
+    login = orchestrator_login(service, "former")
+    vm = Vm(tmp_path, user_data(service, path, **login))
+
+    service.run(declaration | {"services": ORCHESTRATORS}).succeeded()
+
+    assert run(service, path, **login).returncode != 0
+    assert (vm.start()[0], vm.secrets) == (0, {"app/key": PASSWORD})
 
 
 @pytest.mark.parametrize(

@@ -117,6 +117,17 @@ def test_an_approved_read_causes_no_alert(teams, tmp_path):
     assert watch.problems(PERMISSIONS_ALERT) == []
 
 
+def test_the_drift_check_lists_the_entities_only_once(teams):
+    teams.token("ada")
+    logged = teams.audit_file.stat().st_size
+
+    drift = play(teams.service, "egi.secrets.operate.show_drift")
+
+    entries = map(json.loads, teams.audit_file.read_bytes()[logged:].splitlines())
+    paths = [entry["request"]["path"] for entry in entries if entry["type"] == "request"]
+    assert paths.count("identity/entity/id/") == 1, drift.stdout + drift.stderr
+
+
 def test_a_policy_that_bypasses_an_approval_is_found_and_its_use_reported(teams, tmp_path):
     watch, configurator = Watch(teams, tmp_path), teams.service.server.client(teams.service.persona("configurator"))
     personal = configurator.read("sys/policies/acl/personal")["policy"]

@@ -8,7 +8,6 @@ from typing import Any, ClassVar
 
 import pytest
 
-from ansible_collections.egi.secrets.plugins.module_utils import waiting
 from ansible_collections.egi.secrets.plugins.module_utils.client import nodes
 from ansible_collections.egi.secrets.plugins.module_utils.client.nodes import NodeState, active_node, applied_indexes
 from ansible_collections.egi.secrets.plugins.module_utils.client.transport import Node
@@ -64,17 +63,6 @@ def test_a_sealed_majority_fails_without_waiting_for_an_election() -> None:
     with pytest.raises(NoLeaderError, match="no active node"):
         active_node(members, patience=0.0)
     assert [member.asked for member in members] == [1, 1, 1]
-
-
-@pytest.fixture
-def clock(monkeypatch):
-    """Each pause of `active_node` takes ten seconds."""
-    clock = SimpleNamespace(now=0)
-    clock.monotonic = lambda: clock.now
-    clock.sleep = lambda _: setattr(clock, "now", clock.now + 10)
-    for module in (nodes, waiting):
-        monkeypatch.setattr(module, "time", clock)
-    return clock
 
 
 def test_a_takeover_of_four_minutes_is_awaited(clock):

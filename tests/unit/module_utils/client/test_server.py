@@ -76,6 +76,12 @@ def test_requests_wait_for_an_election(server_and_responses: tuple[subject.Serve
     assert server.read("x") == {"a": 1}
 
 
+def test_requests_wait_for_a_takeover_of_four_minutes(server_and_responses, clock):
+    server, queued = server_and_responses
+    queued += [NO_LEADER] * 24 + [DONE]
+    assert (server.read("x"), clock.now) == ({"a": 1}, 240)
+
+
 def test_requests_wait_for_the_rate_limit(server_and_responses: tuple[subject.Server, list[object]]) -> None:
     server, queued = server_and_responses
     queued += [TOO_MANY, TOO_MANY, DONE]
