@@ -7,10 +7,12 @@ tests the unpatched client.
 from __future__ import annotations
 
 import base64
+import io
 import json
 import os
 import sys
 import tempfile
+from contextlib import redirect_stderr
 from importlib import import_module  # import fedcloudclient lazily, so that `main` can change its settings first
 from importlib.metadata import version
 from pathlib import Path
@@ -54,7 +56,8 @@ def saves_tokens() -> bool:
     auth, conf = import_module("fedcloudclient.auth"), import_module("fedcloudclient.conf")
     if not hasattr(auth, "save_config"):
         return False
-    with tempfile.TemporaryDirectory() as directory:
+    # The patched function tells the user that it has saved the account, which is not true of this temporary file.
+    with tempfile.TemporaryDirectory() as directory, redirect_stderr(io.StringIO()):
         file = Path(directory, "config.yaml")
         auth.save_config(str(file), {**conf.DEFAULT_SETTINGS, "locker_token": "token", "oidc_agent_account": "account"})
         return bool(conf.load_config(str(file)) != {"oidc_agent_account": "account"})

@@ -35,10 +35,11 @@ def python(user):
         "REQUESTS_CA_BUNDLE": user.variables["SSL_CERT_FILE"],
     }
 
-    def run(*arguments, code=0, **more):
+    def run(*arguments, code=0, quiet=False, **more):
         command = [sys.executable, *arguments]
         result = subprocess.run(command, cwd=user.home, env=variables | more, capture_output=True, text=True, check=False)
         assert result.returncode == code, result.stderr
+        assert not (quiet and result.stderr)
         return result.stdout
 
     return run
@@ -54,7 +55,7 @@ def test_a_program_stores_an_encrypted_secret_with_a_mytoken_and_no_token_is_sav
 
 
 def test_the_self_test_fails_only_without_our_patches(python):
-    assert json.loads(python("-m", "fedcloudclient_mend")) == {"version": "1.4.7", "faults": []}
+    assert json.loads(python("-m", "fedcloudclient_mend", quiet=True)) == {"version": "1.4.7", "faults": []}
     assert len(json.loads(python("-m", "fedcloudclient_mend", "--without-mends", code=1))["faults"]) == 4
 
 
