@@ -197,7 +197,7 @@ def simulated(stack):
         def ask(self, method, path, body=None):
             return world.answer(method, path, body)
 
-        def secrets(self, patience):
+        def secrets(self, patience=None):  # the job of release 1.2 passes no argument
             return ((f"secrets/{folder}/{name}", size) for (folder, name), size in world.secrets.items())
 
         def log_sizes(self):
