@@ -5,7 +5,7 @@
   gather_facts: false
   become: true
   tasks:
-    - name: Write the unit
+    - name: Write the unit  # it includes templates/sandbox.j2
       ansible.builtin.template:
         src: "{{ ansible_config_file | dirname }}/roles/endpoint_failover/templates/endpoint-failover-fence.service.j2"
         dest: /etc/systemd/system/endpoint-failover-fence.service
