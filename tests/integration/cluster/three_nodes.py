@@ -176,18 +176,18 @@ class ThreeNodes:
         nodes = [self.cluster[name].argument | {"vault_server_state": self.state(name) if ssh else None} for name in names]
         return self.ceremony.run(operation, nodes=nodes, timeout=15.0, jwt=self._provider.token(OPERATOR), **options)
 
-    def submit_shares(self) -> Result:
+    def submit_shares(self, **options) -> Result:
         names = [name for name in NAMES if name not in self.kept_sealed]
-        return self.run("unseal", names=names, unseal_timeout=40, **self._keys())
+        return self.run("unseal", names=names, unseal_timeout=40, **self._keys(), **options)
 
-    def unseal(self) -> None:
-        result = self.submit_shares()
+    def unseal(self, **options) -> None:
+        result = self.submit_shares(**options)
         # A node that is elected without the current encryption key seals itself, which can also happen during this run.
         # Restart it and unseal again, as an operator would.
         while blocked := [name for name in NAMES if self.has_sealed_itself(name)]:
             for name in blocked:
                 self.restart(name)
-            result = self.submit_shares()
+            result = self.submit_shares(**options)
         result.succeeded()
 
     def configure(self, **login) -> None:
@@ -217,7 +217,7 @@ class ThreeNodes:
         self.restart(name)
         self.wait(lambda: "dead" in self._membership(remove=[name])["plan"][0], f"autopilot to miss {name}")
         self._membership(remove=[name], act=name)
-        self.unseal()
+        self.unseal(new_members=[name])  # the active node's metrics list a removed member for up to a minute
         self.run("takeover", joined=name).succeeded()
         assert self._membership()["next"]["kind"] == "done"
 
