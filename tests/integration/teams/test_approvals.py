@@ -273,7 +273,7 @@ def test_a_blocked_member_is_blocked_in_the_team_and_stays_so(teams):
         ),
         (
             {"vault_config_roles": [JOB | {"settings": {"token_policies": ["team.infra.master.read"]}}]},
-            "approve with their own",
+            "approle/job has the policy team.infra.master.read",
         ),
         (
             {"vault_config_policies": [{"name": "own", "file": "team-read.hcl", "variables": {"folder": "infra/master/x"}}]},
