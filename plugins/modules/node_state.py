@@ -80,6 +80,8 @@ state:
     - C(restore_ids) has the ids of these restores, under the same names. C(left_behind) becomes C(abandoned) when the other
       data is unsealed. Added in 1.7.0.
     - C(daemon_reload_pending) says whether any unit file may have changed since systemd has loaded it. Added in 1.7.0.
+    - C(account) has comment, home, shell, group and password (V(!) if it is locked) of the user that is named like the unit.
+      It is empty if there is no such user. Added in 1.7.0.
     - C(raft_key_written) is the date of the last TLS key of Raft that this server has written in the last days.
     - C(tls.renewal) has source, interval, and time and error of the last run, if the role C(node_certificate) is installed.
     - Unknown values are null, such as C(autopilot) on a standby.

@@ -26,6 +26,7 @@ from ..common import commands, http_client
 from ..common.polling import poll
 from ..errors import PemError
 from . import (
+    accounts,
     certificates,
     damage,
     listeners,
@@ -127,6 +128,7 @@ def read_state(node: Node, *, with_binary: bool = True) -> Json:
         "running": process is not None,
         "starts_at_boot": unit["enabled"] == "enabled",
         "daemon_reload_pending": units.needs_daemon_reload(),
+        "account": accounts.read(node.unit.removesuffix(".service")),
         "process": process,
         "versions": versions,
         "binary": binary_of(node.install_dir / node.version / node.binary) if with_binary else None,

@@ -3,7 +3,7 @@
     units: [{ name: named.service, files: [/etc/systemd/system/named.service.d/hardening.conf] }]
   throttle: 1  # one server at a time, so that the others answer
 
-# This always runs, because an interrupted run may have written the configuration without loading it.
+# This always runs, because the times of the files do not show whether BIND has accepted them. It also waits until BIND responds.
 - name: Load the configuration
   ansible.builtin.command:
     argv: [rndc, reconfig]

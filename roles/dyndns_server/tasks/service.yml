@@ -1,4 +1,5 @@
-# nginx is reloaded in each run, because an interrupted one may have written its files only. That does not interrupt requests.
+# nginx is reloaded in each run, which does not interrupt requests. It reports success even if it keeps its old configuration, as when
+# a port is in use, so the host does not show whether a reload is needed.
 - name: Start the services and the database dump timer, and restart changed units
   egi.secrets.units:
     units:

@@ -3,17 +3,9 @@
   vars:
     __host_program_present: "{{ __host_program_spec.login.hosts | select('in', ansible_play_hosts) }}"
     __host_program_held: >-
-      {{ dict(__host_program_present | zip(__host_program_present | map('extract', hostvars, ['__host_program_accessor', 'stdout']))) }}
+      {{ dict(__host_program_present | zip(__host_program_present | map('extract', hostvars, ['__host_program_state', 'accessor']))) }}
     __host_program_answer: "{{ hostvars[__host_program_present | first].__host_program_issued }}"
   block:
-    - name: Read the accessor of the host's secret id
-      ansible.builtin.command:
-        argv: [sh, -ec, 'cd "$0"; test -s role-id; test -s secret-id; cat secret-id.accessor', "{{ __host_program_spec.login.directory }}"]
-      register: __host_program_accessor
-      changed_when: false
-      failed_when: false  # a new host has no credentials yet
-      check_mode: false
-
     # The first host sends the request for all hosts. run_once would be wrong, because the hosts of a play can have different AppRoles.
     - name: Create missing secret ids, and revoke those that no host has
       egi.secrets.service_identity:

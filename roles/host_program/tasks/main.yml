@@ -3,34 +3,42 @@
     names: "{{ __host_program_spec.packages }}"
   when: __host_program_spec.packages is defined
 
+# Each call of a module costs more than this one read, so the tasks below run only if it shows something to repair.
+- name: Read the account, the code and the credentials of {{ __host_program_spec.command | basename }}
+  egi.secrets.program_state:
+    library: "{{ __host_program_library }}"
+    user: "{{ __host_program_owner }}"
+    owned: "{{ __host_program_spec.owned | default([]) }}"
+    credentials: "{{ __host_program_spec.login.directory | default(omit) }}"
+  register: __host_program_state
+
 # useradd creates no group if login.defs has USERGROUPS_ENAB no.
 - name: Create the group of {{ __host_program_spec.command | basename }}
   ansible.builtin.group:
     name: "{{ __host_program_spec.user.name }}"
     system: true
   register: __host_program_group
-  when: __host_program_spec.user is defined
+  when: __host_program_spec.user is defined and __host_program_state.account != __host_program_user
 
 - name: Create the user of {{ __host_program_spec.command | basename }}
   ansible.builtin.user:
     name: "{{ __host_program_spec.user.name }}"
     group: "{{ omit if ansible_check_mode and __host_program_group is changed else __host_program_spec.user.name }}"
-    comment: "{{ __host_program_spec.user.comment }}"
+    comment: "{{ __host_program_user.comment }}"
     system: true
-    home: "{{ __host_program_spec.user.home | default('/nonexistent') }}"
+    home: "{{ __host_program_user.home }}"
     create_home: false
-    shell: "{{ __host_program_spec.user.shell | default('/usr/sbin/nologin') }}"
+    shell: "{{ __host_program_user.shell }}"
     password: "{{ __host_program_spec.user.password | default(omit) }}"
     password_lock: "{{ omit if __host_program_spec.user.password is defined else true }}"
   register: __host_program_account
-  when: __host_program_spec.user is defined
+  when: __host_program_group is not skipped
 
 # A timer or cron may start the program at any time, so its files change together.
 - name: Write the code, the files and the units of {{ __host_program_spec.command | basename }}
   egi.secrets.host_files:
     files: >-
-      {{ __host_program_spec.package | egi.secrets.program_files(__host_program_library)
-         + __host_program_files | default([]) + __host_program_command
+      {{ __host_program_package + __host_program_files | default([]) + __host_program_command
          + dict(__host_program_unit_files | zip(__host_program_unit_texts)) | dict2items(key_name='path', value_name='content') }}
   vars:
     __host_program_command:
@@ -44,15 +52,17 @@
 
 - name: Compile the code, and delete that of other releases
   ansible.builtin.command:
-    argv: >-
-      {{ ['sh', '-s', ansible_facts.egi_secrets_python, __host_program_library]
-         + __host_program_spec.package | egi.secrets.program_files(__host_program_library) | map(attribute='path') }}
+    argv: "{{ ['sh', '-s', ansible_facts.egi_secrets_python, __host_program_library] + __host_program_python_files }}"
     stdin: "{{ lookup('ansible.builtin.file', 'compile') }}"
     chdir: /
+  vars:
+    __host_program_python_files: "{{ __host_program_package | selectattr('content', 'defined') | map(attribute='path') }}"
   register: __host_program_compiled
   changed_when: __host_program_compiled.stdout | length > 0
-  when: not ansible_check_mode
+  when:
+    - not ansible_check_mode
+    - __host_program_written is changed or __host_program_state.compiled | symmetric_difference(__host_program_python_files) != []
 
 - name: Repair the owner of the user's files
   ansible.builtin.import_tasks: repair-owner.yml
-  when: __host_program_spec.owned is defined
+  when: not __host_program_state.owns_all

@@ -2,7 +2,7 @@
 # lists them. Otherwise that list is empty. A named host that SSH can reach takes part.
 - name: Check that only a minority of the new hosts is named as down
   ansible.builtin.assert:
-    that: 2 * migration_new_hosts_down | intersect(groups['vault']) | length < groups['vault'] | length
+    that: groups['vault'] | difference(migration_new_hosts_down) | length | egi.secrets.is_majority(groups['vault'] | length)
     fail_msg: >-
       migration_new_hosts_down may name only a minority of the group vault, because a majority could return and serve users beside the old
       service. Repair one of {{ migration_new_hosts_down | join(', ') }}, and remove it from the list. Nothing was changed.

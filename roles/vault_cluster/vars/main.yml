@@ -36,8 +36,10 @@ __vault_cluster_unreachable: "{{ vault_cluster_preflight.nodes | selectattr('rol
 __vault_cluster_down: "{{ __vault_cluster_unreachable | select('in', __vault_cluster_absent) }}"
 # Waiting does not help if the server on a reachable host does not respond, or if too few hosts are left.
 __vault_cluster_voter_wait: >-
-  {{ 0 if __vault_cluster_unreachable != __vault_cluster_down or 2 * __vault_cluster_down | length >= vault_cluster_hosts | length
-     else vault_cluster_voter_timeout | egi.secrets.integer }}
+  {{ vault_cluster_voter_timeout | egi.secrets.integer
+     if __vault_cluster_unreachable == __vault_cluster_down
+        and (vault_cluster_hosts | length - __vault_cluster_down | length) | egi.secrets.is_majority(vault_cluster_hosts | length)
+     else 0 }}
 
 # See plugins/module_utils/node/restore_marker.py.
 __vault_cluster_restore_ids: "{{ vault_server_state.restore_ids | default({}, true) }}"

@@ -23,18 +23,20 @@
     name: "{{ __vault_server_user }}"
     system: true
   register: __vault_server_group
+  when: vault_server_state.account != __vault_server_wanted_account
 
 - name: Create the server's user
   ansible.builtin.user:
     name: "{{ __vault_server_user }}"
     group: "{{ omit if ansible_check_mode and __vault_server_group is changed else __vault_server_user }}"
-    comment: "{{ __vault_server_profile.title }} server"
+    comment: "{{ __vault_server_wanted_account.comment }}"
     system: true
-    shell: /usr/sbin/nologin
-    home: /nonexistent
+    shell: "{{ __vault_server_wanted_account.shell }}"
+    home: "{{ __vault_server_wanted_account.home }}"
     create_home: false
     password_lock: true
   register: __vault_server_account
+  when: __vault_server_group is not skipped
 
 # The state has the checksum already. `copy` would read 180 MB again, on the host and on the controller.
 - name: Copy the binary

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
+from ...common.quorum import is_majority
 from .bookings import WARN_AHEAD, Booking, shown
 from .decide import BOOKED, is_held
 from .memory import Memory
@@ -72,7 +73,7 @@ def _outage(booking: Booking, settings: Settings, memory: Memory, now: float) ->
 
     others = [site for site in settings.sites if site != booking.site]
     lost = [site for site in others if not any(will_serve(site, name.name) for name in settings.names)]
-    if 2 * (len(others) - len(lost)) <= len(settings.sites):
+    if not is_majority(len(others) - len(lost), len(settings.sites)):
         return "the other sites do not form a quorum" + (f" (down or held: {', '.join(lost)})" if lost else "")
     for name in settings.names:
         aliases = [

@@ -15,7 +15,8 @@ __vault_config_has_leader: >-
   {{ __vault_config_members | selectattr('leader.is_self', 'defined') | selectattr('leader.is_self') | length > 0 }}
 __vault_config_unsealed: >-
   {{ __vault_config_members | selectattr('health.sealed', 'defined') | rejectattr('health.sealed') | length }}
-__vault_config_seen_available: "{{ __vault_config_has_leader or 2 * __vault_config_unsealed | int > groups['vault'] | length }}"
+__vault_config_seen_available: >-
+  {{ __vault_config_has_leader or __vault_config_unsealed | int | egi.secrets.is_majority(groups['vault'] | length) }}
 __vault_config_available: "{{ __vault_config_seen_available or __vault_config_asked.active | default('') | length > 0 }}"
 
 # Matches the ids of the objects whose removal deletes secrets.

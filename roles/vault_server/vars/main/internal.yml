@@ -92,6 +92,13 @@ __vault_server_log_end: >-
 # Comparisons of the node's state, as read before the changes, with the inventory.
 __vault_server_process: "{{ vault_server_state.process or {'exe': '', 'exe_deleted': false} }}"
 __vault_server_runs_binary: "{{ __vault_server_process.exe == __vault_server_binary and not __vault_server_process.exe_deleted }}"
+__vault_server_wanted_account:  # as the module node_state reports it
+  comment: "{{ __vault_server_profile.title }} server"
+  home: /nonexistent
+  shell: /usr/sbin/nologin
+  group: "{{ __vault_server_user }}"
+  password: "!"
+
 # Whether the state shows a server that needs no start and no reload of systemd, and this run has changed nothing since it read that
 # state. The results of tasks alone are not enough, because an interrupted run may have written the files.
 __vault_server_in_order: >-
