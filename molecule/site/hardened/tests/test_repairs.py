@@ -10,7 +10,7 @@ BYTECODE = f"find {LIBRARY} -name '__main__.*.pyc'"
 DAMAGE = {
     "vault-iisas": (f"{BYTECODE} -delete", f"{BYTECODE} | grep -q ."),
     "vault-infn": (
-        f"touch -d yesterday {LIBRARY}/old.py; python3 -m compileall -q {LIBRARY}/old.py; usermod --gid users secrets-backup",
+        f"touch -d yesterday {LIBRARY}/old.py; python3 -m py_compile {LIBRARY}/old.py; usermod --gid users secrets-backup",
         f"test ! -e {LIBRARY}/old.py -a $(id --group --name secrets-backup) = secrets-backup",
     ),
     "vault-ifca": (
