@@ -44,7 +44,7 @@ account:
   type: dict
 compiled: {description: "The Python files in O(library), if all are compiled.", returned: success, type: list, elements: str}
 owns_all: {description: Whether the user owns everything in O(owned)., returned: success, type: bool}
-accessor: {description: The accessor of the secret id. Empty if the credentials are incomplete., returned: success, type: str}
+accessor: {description: The accessor of the secret id. Empty without complete credentials., returned: success, type: str}
 """
 
 
