@@ -3,7 +3,7 @@
     names: "{{ __host_program_spec.packages }}"
   when: __host_program_spec.packages is defined
 
-# Each call of a module costs more than this one read, so the tasks below run only if it shows something to repair.
+# Each call of a module is costly, so the tasks for the account, the bytecode and the owners run only if this read shows a need.
 - name: Read the account, the code and the credentials of {{ __host_program_spec.command | basename }}
   egi.secrets.program_state:
     library: "{{ __host_program_library }}"
