@@ -69,7 +69,12 @@ def step_down(lab: Lab, people: Personas) -> None:
             return False
         return True
 
+    def is_served_by(node: str) -> bool:
+        return lab.api(node, "GET", "auth/token/lookup-self", token=people.token("operator")).status == 200
+
     wait_for(moved, 120, "another active node")
+    # Until a standby has connected to the new active node, it responds with HTTP 307 (docs/runbooks/drain-site.md).
+    wait_for(lambda: all(map(is_served_by, lab.nodes)), 30, "the standbys to forward requests")
     wait_for(lambda: "stopped" in report(lab, lab.active(), "budgets"), 120, "its first count")
 
 
