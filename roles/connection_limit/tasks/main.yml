@@ -11,7 +11,7 @@
       - path: "/etc/systemd/system/{{ connection_limit_service }}-connections.service"
         content: "{{ lookup('ansible.builtin.template', 'limit.service.j2') }}"
 
-# Reloads in each run, which costs less than comparing the table in the kernel with the file.
+# Reloads in each run, because somebody may have flushed the table, or an interrupted run may have written the files only.
 - name: Enable and load the firewall table
   egi.secrets.units:
     units: [{ name: "{{ connection_limit_service }}-connections.service", state: reloaded }]
