@@ -47,10 +47,9 @@
   vars:
     __host_program_spec: { user: { name: dyndns }, owned: [/var/lib/dyndns, /var/lib/secrets-metrics/user-dns] }
 
-# The times of the files decide, because an interrupted run may have written the CA without updating the list.
+# This always runs, because an interrupted run may have written the file without updating the list.
 - name: Update the host's list of CAs
-  ansible.builtin.command:
-    argv: [sh, -c, '[ /etc/ssl/certs/ca-certificates.crt -nt "$0" ] || update-ca-certificates', "{{ __user_dns_trusted | dirname }}"]
+  ansible.builtin.command: update-ca-certificates
   changed_when: false  # the task before shows the change
 
 - name: Write the units of the jobs
