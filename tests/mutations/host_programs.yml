@@ -104,3 +104,24 @@
   old: "user, GUESSED, guessed"
   new: "user, WRAPPED, guessed"
   test: tests/integration/budgets/test_limits.py::test_wrapped_response_flood_suspends_only_lockers_if_its_size_is_an_estimate
+
+- fault: A program's user makes root print another file, through a link in place of the accessor.
+  promise: No secret is printed
+  file: plugins/module_utils/node/program_state.py
+  old: " | os.O_NOFOLLOW"
+  new: ""
+  test: tests/unit/module_utils/node/test_program_state.py::test_a_link_in_place_of_the_accessor_is_not_followed
+
+- fault: A run does not replace a secret id whose file is empty.
+  promise: A killed run is completed by the next one
+  file: plugins/module_utils/node/program_state.py
+  old: ".stat().st_size for name"
+  new: ".stat() for name"
+  test: tests/unit/module_utils/node/test_program_state.py::test_incomplete_credentials_have_no_accessor
+
+- fault: A run does not compile the code that a killed run has written.
+  promise: A killed run is completed by the next one
+  file: plugins/module_utils/node/program_state.py
+  old: "if is_compiled else []"
+  new: ""
+  test: tests/unit/module_utils/node/test_program_state.py::test_code_that_a_killed_run_has_written_is_not_compiled
