@@ -66,7 +66,8 @@ def test_an_unchanged_copy_of_an_earlier_release_is_distinguished_from_a_changed
     messages = {name: each for name, text in copies.items() for each in override_warnings(tmp_path, {name: text})}
     changed = override_warnings(tmp_path, {name: f'{text}path "x" {{}}' for name, text in copies.items()})
 
-    assert messages
+    assert len(changed) == len(copies) > 0
+    assert set(messages) == {name for name, text in copies.items() if digest(text) != digest((BUILT_IN / name).read_text())}
     missing = [f"{digest(copies[name])} {name}" for name, each in messages.items() if "unchanged copy" not in each]
     assert missing == [], "add these lines to files/policies/earlier.txt"
     assert [each for each in changed if "Compare it" not in each] == []
