@@ -624,7 +624,7 @@
   file: files/delivery/secrets-for-vm
   old: '%Y-%m-%dT%H:%M:%SZ}" < until'
   new: '%Y-%m-%dT%H:%M:%SZ}" != until'
-  test: tests/integration/test_delivery.py::test_the_user_learns_whether_the_secrets_were_opened
+  test: tests/integration/test_delivery.py::test_the_user_learns_that_a_token_has_expired_while_they_waited
 - fault: A VM that restarts reports that its secrets were stolen
   promise: docs/vm-secrets.md, "also after a restart"
   file: files/delivery/secrets-for-vm
