@@ -57,5 +57,7 @@ def _copy(settings: Settings, backup: Stored, seconds: float) -> str:
         result = commands.run([*command, "copyto", settings.storage / backup.name, target], seconds)
     except TimeoutError:
         return f"The upload to {settings.copy_to} did not finish within {seconds:.0f} s"
+    except OSError as error:
+        return f"rclone cannot be started: {error.strerror}"
     # Return only the last error, because rclone prints one for each retry.
     return " ".join(re.split(r"Failed to [^:]+: ", result.stderr)[-1].split()) if result.returncode else ""

@@ -223,6 +223,8 @@ def _ssh_request(
         result = commands.run([*command, f"{USER}@{receiver.address}", request], seconds, stdin=stream)
     except TimeoutError:
         raise BackupError(f"{receiver.name} did not answer within {seconds:.0f} s") from None
+    except OSError as error:
+        raise _ReceiverError(receiver.name, f"ssh cannot be started: {error.strerror}", refused=False) from None
     if result.returncode:
         printed = " ".join(f"{result.stderr} {result.stdout}".split())  # the shell nologin prints to standard output
         refused = result.returncode != _SSH_FAILED or bool(_REFUSAL_RE.search(printed))

@@ -63,6 +63,7 @@ class Receiver:
         monkeypatch.setattr(snapshots, "check", lambda _: self.manifest["index"])
         monkeypatch.setattr(snapshots, "read_values", lambda *_: {})
         monkeypatch.setattr(verify, "_try_restore", lambda *_: None)
+        monkeypatch.setenv("PATH", str(home))  # a receiver must work without ssh and rclone
 
     def _unpack(self, backup, _, home):
         (home / "private-keys-v1.d/a.key").read_bytes()
@@ -257,6 +258,13 @@ def test_a_damaged_state_file_is_reported_and_new_backups_are_still_verified(hos
     assert main.work(replace(host.settings, turns=0), host.home) == 1
     assert (host.results(), host.findings()) == ({new: True}, [Mentions(f"{name} is damaged")])
     assert "secrets_backup_unreadable_files 1" in (host.home / "metrics").read_text()
+
+
+def test_a_missing_rclone_is_reported_and_the_metrics_are_still_written(host, capsys):
+    new = host.store(1)
+    assert main.work(replace(host.settings, turns=0, copy_to="remote:bucket"), host.home) == 1
+    assert f"{new}: rclone cannot be started: No such file or directory" in capsys.readouterr().out
+    assert (host.results(), (host.home / "metrics").exists()) == ({new: True}, True)
 
 
 def test_a_host_that_cannot_list_its_backups_still_sends_one(host):

@@ -72,6 +72,13 @@ def test_an_ssh_error_is_stored_with_and_without_the_name_of_the_receiver(monkey
     assert send.reach(settings, tmp_path) == {"b": "Connection refused"}
 
 
+def test_a_missing_ssh_is_stored_as_the_reason(monkeypatch, tmp_path):
+    monkeypatch.setenv("PATH", str(tmp_path))
+    settings, reason = settings_of("a", "ab"), "ssh cannot be started: No such file or directory"
+    assert send.run(settings, tmp_path, settings.receivers) == {"b": send.Sent(problem=f"b: {reason}", reason=reason)}
+    assert send.reach(settings, tmp_path) == {"b": reason}
+
+
 def test_the_sample_of_a_failed_transfer_is_read():
     expected = send.Sent(problem="ifca: Connection refused", reason="Connection refused")
     assert send.read_sent(ROOT / "tests/samples/af47d25d") == {"ifca": expected}
