@@ -206,10 +206,6 @@ docs: $(VENV)/ready  ## write the generated pages and the alert rules, and build
 	python docs/make_health.py
 	sphinx-build --quiet --fresh-env --fail-on-warning --conf-dir docs . .cache/site
 
-.PHONY: interface
-interface: $(VENV)/ready  ## add new public names to meta/interface.txt, so that `make check` fails if one is removed
-	python .ci/interface.py --add
-
 .PHONY: clean
 clean:  ## remove the venv and the cache (host images, snapshots, binaries), but not a running lab
 	[[ ! -d $(CACHE)/snapshots ]] || molecule/shared/snapshot remove

@@ -23,7 +23,7 @@ from pathlib import Path
 
 CHECKOUT = Path(__file__).resolve().parents[1]
 # Scenarios read nothing below these paths, except the files in READ_BY_SCENARIOS.
-NOT_FOR_SCENARIOS = ("docs/", "tests/", ".github/", "README.md", "CHANGELOG.md", "CONTRIBUTING.md", "meta/interface.txt")
+NOT_FOR_SCENARIOS = ("docs/", "tests/", ".github/", "README.md", "CHANGELOG.md", "CONTRIBUTING.md")
 READ_BY_SCENARIOS = (
     "docs/audit.md",
     "docs/migration.md",

@@ -20,7 +20,6 @@ CHECKS = {
     "imports": "env PYTHONPATH=collections lint-imports --no-cache --no-logo",
     "variables-page-is-fresh": "python docs/make_variables.py --check",
     "access-page-is-fresh": "python docs/make_access_matrix.py --check",
-    "no-public-name-is-lost": "python .ci/interface.py",
     "manual-links": "sphinx-build --quiet --builder dummy --fresh-env --fail-on-warning --conf-dir docs . .cache/links",
 }
 

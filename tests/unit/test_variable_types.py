@@ -77,15 +77,16 @@ def test_each_duration_variable_is_validated_as_a_duration():
 
 
 def test_input_validation_recognises_each_public_variable():
-    public = re.findall(r"^variable (\w+)", (ROOT / "meta/interface.txt").read_text(), re.MULTILINE)
+    public = re.findall(r"^\| `(\w+)`", (ROOT / "docs/variables.md").read_text(), re.MULTILINE)
+    assert len(public) > 100
     assert set(public) - KNOWN.words == set()
 
 
 def test_each_playbook_checks_its_input_and_knows_its_options():
-    public = re.findall(r"^option (\w+) (\w+)", (ROOT / "meta/interface.txt").read_text(), re.MULTILINE)
     for file in (file for file in ROOT.glob("playbooks/[dom]*/*.yml") if not file.is_symlink()):
         plays = yaml.load(file.read_text(), yaml.CSafeLoader)
         firsts = [(play.get("pre_tasks") or play.get("tasks") or [{}])[0] for play in plays]
         check, *repeated = (task["egi.secrets.check_input"] or {} for task in firsts if "egi.secrets.check_input" in task)
         assert all(each == check for each in repeated), file.name  # --limit can skip the first play
-        assert {option for name, option in public if name == file.stem} <= set(check.get("options", {})), file.name
+        header = re.findall(r"(?m)^#(?: Options)? +-e (\w+)=", file.read_text())
+        assert set(header) - KNOWN.specs.keys() <= set(check.get("options", {})), file.name

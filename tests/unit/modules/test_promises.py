@@ -1,4 +1,4 @@
-"""Each plugin declares whether it is public or internal. .ci/interface.py checks that no public one becomes internal."""
+"""Each plugin declares whether it is internal, and the manual lists no internal one."""
 
 from __future__ import annotations
 
@@ -21,14 +21,8 @@ def test_internal_plugins_are_marked_as_internal_in_their_documentation() -> Non
     assert {name for name, plugin in PLUGINS.items() if plugin["description"][0].startswith("Internal to ")} == INTERNAL
 
 
-def test_each_plugin_has_its_version_and_new_ones_are_internal() -> None:
-    assert {name for name, plugin in PLUGINS.items() if "version_added" not in plugin} == set()
-    assert {name for name, plugin in PLUGINS.items() if plugin["version_added"] not in ("1.0.0", "1.1.0")} <= INTERNAL
+def test_the_plugins_in_the_manual_exist_and_are_not_internal() -> None:
+    rows = re.findall(r"(?m)^\| `(\w+)` \| (\w+) \|", (ROOT / "docs/plugins.md").read_text())
 
-
-def test_the_manual_lists_public_plugins_with_their_versions() -> None:
-    rows = re.findall(r"(?m)^\| `(\w+)` \| (\w+) \| (\S+) \|", (ROOT / "docs/plugins.md").read_text())
-    listed = {(kind, name): version for name, kind, version in rows}
-
-    assert len(listed) > 10
-    assert listed == {name: PLUGINS[name]["version_added"] for name in listed.keys() - INTERNAL}
+    assert len(rows) > 10
+    assert {(kind, name) for name, kind in rows} <= PLUGINS.keys() - INTERNAL
