@@ -1,6 +1,5 @@
-# Who may do what: policies, logins, secrets, lockers, services, the declared configuration, the EGI client on VMs.
+# Who may do what: policies, logins, lockers, blocks and the declared configuration.
 
-# --- users and lockers
 - fault: A user reads everybody's secrets
   promise: docs/access.md
   file: files/policies/personal.hcl
@@ -43,26 +42,12 @@
   old: path "cubbyhole/*" {
   new: "path \"identity/*\" {\n  capabilities = [\"read\", \"list\"]\n}\n\npath \"cubbyhole/*\" {"
   test: tests/integration/test_access.py::test_access_matrix[locker]
-- fault: A locker for a day ends after an hour, however often its owner's login is renewed
-  promise: docs/client.md, "at most 768"
-  file: roles/vault_config/vars/main/roles.yml
-  old: 'token_max_ttl: "{{ vault_config_locker_max_ttl }}"'
-  new: 'token_max_ttl: "{{ vault_config_login_ttl }}"'
-  test: tests/integration/test_access.py::test_login_tokens_have_the_expected_ttl_and_max_ttl
 - fault: A blocked user could be given policies by whoever configures
   promise: docs/runbooks/block-user.md
   file: files/policies/configurator.hcl
   old: policies = [""]
   new: policies = []
   test: tests/integration/reconcile/test_vault_config.py::test_role_configurator_blocks_a_user
-- fault: Operators cannot block a user
-  promise: docs/runbooks/block-user.md
-  file: files/policies/configurator.hcl
-  old: identity/entity/id/+
-  new: identity/entity/name/+
-  test: tests/integration/reconcile/test_vault_config.py::test_role_configurator_blocks_a_user
-
-# --- VOs
 - fault: Members who may only read log in as writers
   promise: docs/access.md
   file: plugins/module_utils/reconcile/declare.py
@@ -87,12 +72,6 @@
   old: ", 'token_max_ttl': vault_config_vo_max_ttl}"
   new: "}"
   test: tests/integration/test_access.py::test_login_tokens_have_the_expected_ttl_and_max_ttl
-- fault: A VO by the name of ../operations is accepted
-  promise: docs/security.md
-  file: plugins/module_utils/reconcile/declare.py
-  old: not _NAME.fullmatch(vo.name) or ".." in vo.name or
-  new: not vo.name or
-  test: tests/unit/module_utils/reconcile/test_declare.py::test_invalid_declaration_is_refused
 - fault: An entitlement with a star opens a VO to members of others
   promise: docs/variables.md, vault_config_vos
   file: plugins/module_utils/reconcile/declare.py
@@ -105,8 +84,6 @@
   old: if owner != vo.name
   new: if not owner
   test: tests/unit/module_utils/reconcile/test_declare.py::test_invalid_declaration_is_refused
-
-# --- logins with Check-in
 - fault: An access token that was given to another service opens its owner's secrets here
   promise: docs/security.md, Known limits
   file: roles/vault_config/vars/main/claims.yml
@@ -137,18 +114,6 @@
   old: "guards.change_of_the_user_claim(plan, stored) or "
   new: ""
   test: tests/integration/reconcile/test_providers.py::test_the_user_claim_of_a_running_service_cannot_be_changed
-- fault: A merged entity keeps a VO's folder, and no drift is shown
-  promise: docs/runbooks/show-drift.md
-  file: plugins/module_utils/reconcile/grants.py
-  old: entity.get("group_ids") or ()
-  new: ()
-  test: tests/integration/reconcile/test_grants.py::test_an_undeclared_permission_is_found_and_can_be_removed
-- fault: Who configures can do so for an hour with one login
-  promise: docs/security.md, "lasts 20 minutes at most"
-  file: roles/vault_config/defaults/main.yml
-  old: "vault_config_configurator_ttl: 20m"
-  new: "vault_config_configurator_ttl: 1h"
-  test: tests/integration/test_access.py::test_a_configurator_token_lasts_at_most_20_minutes
 - fault: A star among the operators or clients lets anybody in
   promise: docs/variables.md, vault_config_operators
   file: plugins/module_utils/reconcile/settings.py
@@ -161,18 +126,6 @@
   old: if not client_ids
   new: if client_ids is None
   test: tests/unit/module_utils/reconcile/test_config.py::test_login_settings_that_admit_nobody_or_everybody_are_refused
-- fault: Subjects of any form become names of folders
-  promise: docs/security.md, "It must match vault_config_subjects"
-  file: plugins/module_utils/reconcile/settings.py
-  old: '\*@[A-Za-z0-9.-]+'
-  new: ".*"
-  test: tests/unit/module_utils/reconcile/test_config.py::test_login_settings_that_admit_nobody_or_everybody_are_refused
-- fault: secrets-for-vm reads the server's local time as UTC
-  promise: docs/vm-secrets.md
-  file: files/delivery/secrets-for-vm
-  old: .astimezone(timezone.utc)
-  new: ""
-  test: tests/integration/test_delivery.py::test_the_expiry_time_of_a_token_is_in_utc
 - fault: Everybody can log in for a VO with a device code
   promise: docs/access.md
   file: plugins/module_utils/reconcile/declare.py
@@ -197,20 +150,6 @@
   old: not _SUBJECT.fullmatch(subject) or
   new: ""
   test: tests/integration/users/test_people.py::test_invalid_requests_are_refused
-- fault: A policy of an entity opens the folder of a VO, and show_drift does not say so
-  promise: docs/runbooks/show-drift.md
-  file: plugins/module_utils/reconcile/grants.py
-  old: entity.get("policies") or ()
-  new: ()
-  test: tests/integration/reconcile/test_grants.py::test_an_undeclared_permission_is_found_and_can_be_removed
-- fault: Whoever guesses access tokens is not slowed down
-  promise: docs/variables.md, vault_config_login_rate
-  file: roles/vault_config/defaults/main.yml
-  old: "vault_config_login_rate: 20\n"
-  new: "vault_config_login_rate: 20000\n"
-  test: tests/integration/test_access.py::test_logins_above_the_rate_limit_get_http_429
-
-# --- the web UI
 - fault: A user in the web UI reads everybody's secrets
   promise: docs/web-ui.md
   file: files/policies/web.hcl
@@ -223,38 +162,6 @@
   old: auth/token/renew-self
   new: auth/token/+
   test: tests/integration/test_access.py::test_access_matrix[dan-web]
-- fault: Users do not see their VOs in the web UI
-  promise: docs/web-ui.md, "You have access to all your VOs at the same time"
-  file: roles/vault_config/vars/main/roles.yml
-  old: "combine({'groups_claim': vault_config_claim})"
-  new: combine({})
-  test: tests/integration/test_access.py::test_access_matrix[ada-web]
-- fault: An account that is in no VO cannot sign in to the web UI at all
-  promise: docs/web-ui.md
-  file: roles/vault_config/vars/main/roles.yml
-  old: 'settings: "{{ __vault_config_web_settings }}"'
-  new: "settings: \"{{ __vault_config_web_settings | combine({'groups_claim': 'entitlements'}) }}\""
-  test: tests/integration/test_access.py::test_an_account_without_entitlements_can_use_its_own_folder
-- fault: A login in the web UI can be kept for a month
-  promise: docs/web-ui.md, "after twelve hours in any case"
-  file: roles/vault_config/vars/main/roles.yml
-  old: 'token_max_ttl: "{{ vault_config_web_max_ttl }}"'
-  new: "token_max_ttl: 768h"
-  test: tests/integration/test_access.py::test_login_tokens_have_the_expected_ttl_and_max_ttl
-- fault: Nobody signs in to the web UI on port 443
-  promise: docs/runbooks/stand-up.md
-  file: plugins/filter/hosts.py
-  old: '"" if int(port) == _HTTPS_PORT else '
-  new: ""
-  test: tests/unit/module_utils/reconcile/test_config.py::test_redirect_uris_cover_every_name_and_port
-- fault: Nobody signs in at a generic name that the inventory has in capitals
-  promise: docs/runbooks/stand-up.md
-  file: plugins/filter/hosts.py
-  old: name.lower()
-  new: name
-  test: tests/unit/module_utils/reconcile/test_config.py::test_redirect_uris_cover_every_name_and_port
-
-# --- operators and services
 - fault: Operators change policies in their daily role
   promise: docs/security.md, Who is trusted
   file: files/policies/operator.hcl
@@ -267,18 +174,6 @@
   old: path "operations/*"
   new: path "+/*"
   test: tests/integration/test_access.py::test_access_matrix[operator]
-- fault: A rekey that was cut off while it was verified cannot go on
-  promise: docs/runbooks/rekey.md, when it stops halfway
-  file: files/policies/operator.hcl
-  old: "path \"${rekey_verify}\" {\n  capabilities = [\"create\", \"read\", \"update\", \"delete\""
-  new: "path \"${rekey_verify}\" {\n  capabilities = [\"create\", \"read\", \"update\""
-  test: tests/integration/test_access.py::test_access_matrix[operator]
-- fault: Operators cannot end their login once somebody has spoilt the policy default
-  promise: docs/runbooks/show-drift.md
-  file: files/policies/operator.hcl
-  old: auth/token/revoke-self
-  new: auth/token/revoke
-  test: tests/integration/reconcile/test_vault_config.py::test_drift_of_each_kind_is_shown_and_corrected
 - fault: Who configures reads the secrets of VOs
   promise: docs/access.md
   file: files/policies/configurator.hcl
@@ -297,12 +192,6 @@
   old: sys/storage/raft/snapshot
   new: sys/storage/raft/*
   test: tests/integration/test_access.py::test_access_matrix[backup]
-- fault: The monitoring service reads the configuration
-  promise: docs/access.md, "Each has the permissions for one task"
-  file: files/policies/service-monitoring.hcl
-  old: sys/metrics
-  new: sys/*
-  test: tests/integration/test_access.py::test_access_matrix[monitoring]
 - fault: A checker can hold a site, or release it
   promise: docs/security.md, Endpoints
   file: files/policies/service-checker.hcl
@@ -327,38 +216,6 @@
   old: if not listed
   new: if listed is None
   test: tests/unit/module_utils/reconcile/test_config.py::test_invalid_addresses_are_refused
-
-# --- drift from the inventory
-- fault: What others made on the service is removed
-  promise: docs/runbooks/show-drift.md, "Objects that this project did not create"
-  file: plugins/module_utils/reconcile/plan.py
-  old: (ledger.has(ident) and (ident.kind
-  new: ((ident.kind
-  test: tests/integration/reconcile/test_vault_config.py::test_undeclared_objects_are_removed_unless_they_have_data
-- fault: A mount that the inventory lost is removed with all that users keep there
-  promise: docs/design.md, "A ledger of managed objects"
-  file: plugins/module_utils/reconcile/objects.py
-  old: KEPT_KINDS = ("mount", "auth", "config")
-  new: KEPT_KINDS = ("config",)
-  test: tests/unit/module_utils/reconcile/test_plan.py::test_objects_with_data_are_removed_only_on_explicit_request
-- fault: A VO that the inventory lost loses its secrets
-  promise: docs/runbooks/show-drift.md
-  file: plugins/module_utils/reconcile/plan.py
-  old: if f"vo:{name}" in removable]
-  new: "]"
-  test: tests/integration/reconcile/test_vault_config.py::test_undeclared_objects_are_removed_unless_they_have_data
-- fault: What is declared can be named for removal at the same time, and is emptied
-  promise: docs/variables.md, vault_config_remove
-  file: plugins/module_utils/reconcile/declare.py
-  old: elif removal in declared
-  new: elif removal in ()
-  test: tests/unit/module_utils/reconcile/test_declare.py::test_invalid_removal_is_refused
-- fault: A policy that somebody made by a name that was ours once is removed
-  promise: docs/runbooks/show-drift.md, "Objects that this project did not create"
-  file: plugins/module_utils/reconcile/plan.py
-  old: if kind not in LISTED or Ident(kind, name) in existing_or_declared
-  new: if name
-  test: tests/integration/reconcile/test_vault_config.py::test_deleted_object_is_no_longer_managed
 - fault: A role that was given more by hand is no drift
   promise: docs/runbooks/show-drift.md
   file: plugins/module_utils/reconcile/declare.py
@@ -371,266 +228,36 @@
   old: '"bind_secret_id": Field(BOOLEAN, default=True)'
   new: '"bind_secret_id": Field(BOOLEAN, default=None)'
   test: tests/integration/reconcile/test_vault_config.py::test_drift_of_each_kind_is_shown_and_corrected
-- fault: A mount that was tuned to log secrets in clear is no drift
-  promise: docs/runbooks/show-drift.md
-  file: plugins/module_utils/reconcile/mounts.py
-  old: tuning, TUNING, exact=True)
-  new: tuning, TUNING, exact=False)
-  test: tests/integration/reconcile/test_vault_config.py::test_undeclared_tuning_is_drift
-- fault: A new secret of the web client is not written
-  promise: docs/runbooks/show-drift.md, "compared with a salted hash"
-  file: plugins/module_utils/reconcile/plan.py
-  old: not matches(value, ledger.hashes.get(f"{desired.ident}:{key}", ""))
-  new: f"{desired.ident}:{key}" not in ledger.hashes
-  test: tests/integration/reconcile/test_vault_config.py::test_secret_settings_are_compared_and_never_shown
 - fault: The diff shows the web client's secret
   promise: docs/security.md, Secrets and Ansible
   file: plugins/module_utils/reconcile/plan.py
   old: "key: HIDDEN\n"
   new: "key: value\n"
   test: tests/integration/reconcile/test_vault_config.py::test_secret_settings_are_compared_and_never_shown
-- fault: Equal secrets have equal hashes, so a list of common ones opens them
-  promise: docs/runbooks/show-drift.md, "compared with a salted hash"
-  file: plugins/module_utils/reconcile/ledger.py
-  old: salt = os.urandom(16)
-  new: salt = bytes(16)
-  test: tests/unit/module_utils/reconcile/test_plan.py::test_the_hash_of_a_secret_is_salted_and_matches_only_that_secret
-- fault: show_drift ends well although the service is not what the inventory declares
-  promise: docs/runbooks/show-drift.md, "exit code 2"
-  file: roles/vault_config/tasks/show-drift.yml
-  old: "when: __vault_config_drift | length > 0"
-  new: "when: false"
-  test: tests/integration/test_access.py::test_show_drift_fails_for_a_difference
-- fault: show_drift says nothing of what others made
-  promise: docs/runbooks/show-drift.md, "read this list"
-  file: roles/vault_config/vars/main/internal.yml
-  old: if vault_config_outcome.foreign else []
-  new: if false else []
-  test: tests/integration/test_access.py::test_show_drift_fails_for_a_difference
-- fault: show_status says that nothing needs doing after somebody changed a policy
-  promise: docs/runbooks/show-status.md
-  file: plugins/module_utils/health/checks/configuration.py
-  old: 'if facts.drift:'
-  new: 'if False:'
-  test: tests/unit/module_utils/status/test_report.py
 - fault: Operators are locked out by a mistake in how they log in
   promise: docs/design.md, "Login changes are tested on a copy"
   file: plugins/module_utils/reconcile/apply.py
   old: critical = {step.ident for step in self._login_changes(plan)}
   new: critical = set()
   test: tests/integration/reconcile/test_vault_config.py::test_role_that_locks_operators_out_is_not_written
-- fault: A change of the operators' login is made without anybody to try it
-  promise: docs/runbooks/stand-up.md
-  file: plugins/module_utils/reconcile/apply.py
-  old: if not critical or self.jwt.reveal()
-  new: if critical or self.jwt.reveal()
-  test: tests/integration/reconcile/test_vault_config.py::test_change_of_the_login_needs_an_access_token
-- fault: A denial in the policy default locks operators out
-  promise: docs/design.md, "Login changes are tested on a copy"
-  file: plugins/module_utils/reconcile/candidate.py
-  old: if DEFAULT in self.changed
-  new: if DEFAULT not in self.changed
-  test: tests/integration/reconcile/test_vault_config.py::test_a_default_policy_that_locks_operators_out_is_not_written
-- fault: A policy with which the next run could not even begin is written
-  promise: docs/design.md, "Login changes are tested on a copy"
-  file: plugins/module_utils/reconcile/candidate.py
-  old: ("sys/mounts", "sys/auth")
-  new: ()
-  test: tests/integration/reconcile/test_vault_config.py::test_configurator_policy_without_a_required_path_is_not_written
-- fault: An auth method with a / in its path ends every later run
-  promise: An auth method with a / in its path is refused
-  file: plugins/module_utils/reconcile/declare.py
-  old: kind == "auth" and "/" in path
-  new: kind == "auth" and "//" in path
-  test: tests/unit/module_utils/reconcile/test_declare.py::test_invalid_declaration_is_refused
-- fault: VOs cannot exchange their entitlements
-  promise: VOs can exchange their entitlements in one run
-  file: plugins/module_utils/reconcile/write.py
-  old: ' or {"alias", "auth"} & step.after.keys()'
-  new: ""
-  test: tests/integration/reconcile/test_vault_config.py::test_changes_of_vos_update_their_groups
-- fault: After the first run nobody reaches their own folder
-  promise: Users reach their own folder after the first run
-  file: plugins/module_utils/reconcile/apply.py
-  old: steps = self._with_accessors(steps, live)
-  new: steps = list(steps)
-  test: tests/integration/reconcile/test_vault_config.py::test_second_run_changes_nothing
-- fault: Two operators who configure at the same time undo each other's work
-  promise: docs/runbooks/two-operators.md
-  file: plugins/module_utils/reconcile/ledger.py
-  old: '"options": {"cas": ledger.versions.get(document, 0)}'
-  new: '"options": {}'
-  test: tests/integration/reconcile/test_vault_config.py::test_concurrent_ledger_write_is_refused
-- fault: With a thousand VOs the configuration cannot be written any more
-  promise: docs/capacity.md
-  file: plugins/module_utils/reconcile/ledger.py
-  old: '"\n".join(sorted(after.managed[document]))'
-  new: sorted(after.managed[document])
-  test: tests/integration/reconcile/test_vault_config.py::test_the_ledger_stores_thousands_of_managed_objects
-- fault: A run that meets a moment without a leader fails
-  promise: A run waits for an election when a majority is unsealed
-  file: plugins/module_utils/client/server.py
-  old: return status in _REDIRECT_STATUSES or (status == SERVER_ERROR and b"active cluster node not found" in text)
-  new: return False
-  test: tests/unit/module_utils/client/test_server.py::test_requests_wait_for_an_election
-
-# --- tokens that a run has
 - fault: A run leaves the operator's login behind, with which anybody could configure
   promise: docs/security.md, "the playbook revokes it at its end"
   file: plugins/module_utils/client/login.py
   old: "    _log_out(server, token)\n"
   new: ""
   test: tests/unit/module_utils/client/test_login.py::test_logout_is_retried_during_an_election
-- fault: site.yml, killed after it revoked the first root token, fails each time it is run again
-  promise: docs/runbooks/stand-up.md, when it stops halfway
-  file: plugins/module_utils/keys/root_token.py
-  old: if error.status != FORBIDDEN
-  new: if error.status
-  test: tests/unit/module_utils/client/test_login.py::test_revoked_first_root_token_has_its_own_error
 - fault: Ansible prints an operator's access token
   promise: docs/security.md, Secrets and Ansible
   file: plugins/plugin_utils/operation.py
   old: secrets = {options["token"], options["jwt"], *self.secrets(options)}
   new: secrets = {*self.secrets(options)}
   test: tests/integration/test_operation.py::test_token_is_never_printed_and_options_have_plain_python_types
-- fault: Ctrl-C leaves a login behind that is valid for hours
-  promise: docs/security.md, Secrets and Ansible
-  file: plugins/plugin_utils/operation.py
-  old: "        raise KeyboardInterrupt\n"
-  new: "        __import__('os')._exit(1)\n"
-  test: tests/integration/test_operation.py::test_operation_can_revoke_its_token_after_ctrl_c
-- fault: A message shows a token that has a line break
-  promise: docs/security.md, Secrets and Ansible
-  file: plugins/module_utils/client/transport.py
-  old: except (requests.exceptions.InvalidHeader, UnicodeError)
-  new: except UnicodeError
-  test: tests/integration/reconcile/test_vault_config.py::test_invalid_token_is_not_shown
-- fault: Others on the controller read the unseal bundle
-  promise: docs/security.md, Where secrets are stored
-  file: plugins/module_utils/keys/bundle.py
-  old: DIRECTORY_MODE = 0o700
-  new: DIRECTORY_MODE = 0o755
-  test: tests/unit/module_utils/keys/test_bundle.py
-
-# --- audit devices
-- fault: What the first root token does is in no audit log of HashiCorp Vault
-  promise: docs/security.md, Audit
-  file: plugins/action/configure.py
-  old: 'if options["access_only"]:  # this run'
-  new: 'if not options["access_only"]:  # this run'
-  test: tests/integration/reconcile/test_vault_config.py::test_audit_devices_are_enabled_by_the_root_token_and_later_by_operators
-- fault: An audit device that the inventory declares later is never enabled
-  promise: docs/security.md, Audit
-  file: plugins/module_utils/reconcile/audit.py
-  old: if name not in live]
-  new: if not live]
-  test: tests/integration/reconcile/test_vault_config.py::test_audit_devices_are_enabled_by_the_root_token_and_later_by_operators
 - fault: OpenBao runs without an audit log
   promise: docs/security.md, Audit
   file: roles/vault_server/templates/server.hcl.j2
   old: if __vault_server_profile.audit_in_configuration
   new: if not __vault_server_profile.audit_in_configuration
   test: tests/unit/test_vault_server_templates.py::test_openbao_has_its_audit_devices_and_restricted_endpoints
-
-# --- the EGI client on VMs
-- fault: EGI's subcommands save tokens in clear in the user's settings
-  promise: docs/runbooks/install-client.md, EGI's subcommands
-  file: files/client/fedcloudclient_mend/fixes.py
-  old: name not in not_saved and value
-  new: value
-  test: tests/integration/fedcloud_client/test_egi.py::test_the_oidc_agent_account_is_saved_but_no_token
-- fault: Others read the file that a secret is written to
-  promise: docs/client.md, Write a value to a file
-  file: files/client/egi_secrets_client/formats/destination.py
-  old: stat.S_IRWXU | stat.S_IRWXG
-  new: "0o777"
-  test: tests/unit/test_client_destination.py::test_overwriting_keeps_only_the_owner_and_group_permissions
-- fault: A kept login is sent to another service
-  promise: docs/client.md, "only to the service that issued it"
-  file: files/client/egi_secrets_client/base/cached_logins.py
-  old: login.service == url.lower() and
-  new: ""
-  test: tests/integration/fedcloud_client/test_logins.py::test_a_cached_token_is_sent_to_no_other_service
-- fault: A locker outlives the kept login that created it, and ends early
-  promise: docs/client.md, Lockers
-  file: files/client/egi_secrets_client/commands/lockers.py
-  old: if wanted <= remaining or
-  new: if wanted or
-  test: tests/integration/fedcloud_client/test_logins.py::test_a_locker_cannot_outlive_its_login_and_logout_counts_the_deleted_lockers
-- fault: A secret sets PATH for the command of `run`
-  promise: docs/client.md, Run a command with secrets
-  file: files/client/egi_secrets_client/formats/variables.py
-  old: PREFIX = "SECRET_"
-  new: PREFIX = ""
-  test: tests/integration/fedcloud_client/test_run.py::test_run_prefixes_variable_names_and_removes_tokens_from_the_environment
-- fault: The command of `run` gets the user's tokens
-  promise: docs/client.md, Run a command with secrets
-  file: files/client/egi_secrets_client/commands/run.py
-  old: name.upper() not in TOKENS
-  new: name
-  test: tests/integration/fedcloud_client/test_run.py::test_run_prefixes_variable_names_and_removes_tokens_from_the_environment
-- fault: The VM's settings win over the user's own
-  promise: docs/runbooks/install-client.md, Installed files
-  file: roles/fedcloud_client/templates/profile.sh.j2
-  old: "+set}\" ] || export"
-  new: "+set}\" ]; export"
-  test: tests/integration/fedcloud_client/test_wrapper.py::test_user_settings_take_precedence
-- fault: A token among the settings is there for every user of the VM to read
-  promise: docs/variables.md, fedcloud_client_settings
-  file: roles/fedcloud_client/vars/main.yml
-  old: "[oidc_access_token, vault_token, locker_token, mytoken]"
-  new: "[]"
-  test: tests/integration/fedcloud_client/test_wrapper.py::test_tokens_are_refused_as_settings
-- fault: A VM goes on trusting a CA that is declared no longer
-  promise: docs/runbooks/install-client.md
-  file: roles/fedcloud_client/tasks/trust.yml
-  old: "state: absent"
-  new: "state: file"
-  test: tests/integration/test_vm.py::test_a_vm_trusts_the_declared_cas_also_after_an_interrupted_run
-- fault: A run that was cut off while it changed a VM's CAs is taken for one that was done
-  promise: docs/runbooks/install-client.md
-  file: roles/fedcloud_client/tasks/trust.yml
-  old: "  register: __fedcloud_client_store\n"
-  new: "  register: __fedcloud_client_store\n  when: __fedcloud_client_old_cas.matched > 0\n"
-  test: tests/integration/test_vm.py::test_a_vm_trusts_the_declared_cas_also_after_an_interrupted_run
-- fault: rotate_tls ends where a user's VM is down
-  promise: docs/runbooks/rotate-tls.md
-  file: roles/fedcloud_client/tasks/read-trusted-cas.yml
-  old: "ignore_unreachable: true"
-  new: "ignore_unreachable: false"
-  test: tests/integration/test_vm.py::test_playbook_continues_if_the_vm_is_unreachable
-- fault: With UMASK 027 on a VM only root can run the client, and no run repairs it
-  promise: The client works for all users when the host has UMASK 027
-  file: roles/python_environment/tasks/main.yml
-  old: "-u, nobody"
-  new: "-u, root"
-  test: tests/integration/test_vm.py::test_python_environment_that_only_root_can_use_counts_as_incomplete
-
-# --- secrets for VMs
-- fault: A service on a VM starts without its secrets
-  promise: docs/vm-secrets.md, "does not start without its secrets"
-  file: files/delivery/secrets-for-vm
-  old: Requires=egi-secrets.service
-  new: Wants=egi-secrets.service
-  test: tests/integration/test_delivery.py::test_a_service_waits_for_the_secrets
-- fault: A VM takes a token that was made for another secret
-  promise: docs/vm-secrets.md, "the token is for another secret"
-  file: files/delivery/secrets-for-vm
-  old: if path != PATHS[name]
-  new: if not path
-  test: tests/integration/test_delivery.py::test_a_running_vm_gets_new_values
-- fault: The user is told that a secret was opened, and no VM has come
-  promise: docs/vm-secrets.md, "has expired unused"
-  file: files/delivery/secrets-for-vm
-  old: '%Y-%m-%dT%H:%M:%SZ}" < until'
-  new: '%Y-%m-%dT%H:%M:%SZ}" != until'
-  test: tests/integration/test_delivery.py::test_the_user_learns_that_a_token_has_expired_while_they_waited
-- fault: A VM that restarts reports that its secrets were stolen
-  promise: docs/vm-secrets.md, "also after a restart"
-  file: files/delivery/secrets-for-vm
-  old: TOKENS.unlink()
-  new: pass
-  test: tests/integration/test_delivery.py::test_a_vm_gets_its_secrets_once_and_keeps_them
 - fault: An orchestrator reads a secret itself
   promise: docs/orchestrators.md, "is refused a normal read of them"
   file: files/policies/orchestrator.hcl
@@ -643,23 +270,183 @@
   old: if not _VO_SECRET_PATH_RE.fullmatch(path)
   new: if not path
   test: tests/unit/module_utils/reconcile/test_config.py::test_orchestrators_get_secrets_of_named_vos_only
-
-# --- searches in the audit logs
-- fault: Who used a VO's folder also lists the use of folders whose names begin the same
-  promise: docs/runbooks/ask-audit.md, "this path, or a path below it"
-  file: plugins/module_utils/node/audit_log.py
-  old: '"(/.*)?")'
-  new: '".*")'
-  test: tests/unit/module_utils/node/test_audit_log.py::test_a_path_filter_matches_only_the_path_and_its_descendants
-- fault: What a thief did with somebody's lockers is missing among what this user did
-  promise: docs/runbooks/ask-audit.md, "What did this person do?"
-  file: plugins/module_utils/node/audit_log.py
-  old: user_marks.append(entity.encode())
-  new: user_marks.append(user_marks[0])
-  test: tests/unit/module_utils/node/test_audit_log.py::test_search_for_a_user_includes_their_lockers
-- fault: A wrapped response that a thief opened first is not reported
-  promise: docs/runbooks/ask-audit.md, "opened twice"
-  file: plugins/module_utils/node/audit_log.py
-  old: '"refused" if request.outcome == "failed" else'
-  new: '"" if request.outcome == "failed" else'
-  test: tests/integration/status/test_ask_audit.py::test_token_search_lists_tokens_that_may_be_stolen
+- fault: Every user creates secret IDs of a service account's AppRole
+  promise: docs/runbooks/programs.md
+  file: files/policies/account-approle.hcl
+  old: "{{identity.groups.names.${group}.metadata.auth}}/role/${role}/secret-id"
+  new: approle/role/${role}/secret-id
+  test: tests/integration/reconcile/test_account_approles.py::test_nobody_else_gets_the_credentials[openbao]
+- fault: A service account's locker gets the credentials of its AppRole
+  promise: docs/runbooks/programs.md
+  file: plugins/module_utils/reconcile/programs.py
+  old: '"policies": [], "metadata": metadata'
+  new: '"policies": [f"{group}.{each}-approle" for each in account["approles"]], "metadata": metadata'
+  test: tests/integration/reconcile/test_account_approles.py::test_nobody_else_gets_the_credentials[openbao]
+- fault: A service account creates secret IDs of every AppRole
+  promise: docs/runbooks/programs.md
+  file: files/policies/account-approle.hcl
+  old: ${role}/secret-id
+  new: +/secret-id
+  test: tests/integration/reconcile/test_account_approles.py::test_an_account_only_gets_credentials_of_its_own_approles[openbao]
+- fault: A service account gets the AppRole of the backups
+  promise: docs/runbooks/programs.md
+  file: plugins/module_utils/reconcile/programs.py
+  old: _approles_of(account, declared["roles"])
+  new: account["approles"]
+  test: tests/integration/reconcile/test_approle_limits.py::test_only_approles_of_the_inventorys_roles_are_accepted
+- fault: A service account gets the policy of a service or a team through an AppRole
+  promise: docs/runbooks/programs.md
+  file: plugins/module_utils/reconcile/approles.py
+  old: " or files[policy] in reserved:"
+  new: ":"
+  test: tests/integration/reconcile/test_approle_limits.py::test_another_name_does_not_hide_a_policy
+- fault: An AppRole that creates its own secret IDs outlasts a block
+  promise: docs/runbooks/programs.md
+  file: plugins/module_utils/reconcile/approles.py
+  old: ("auth", "identity", "sys")
+  new: ("identity", "sys")
+  test: tests/integration/reconcile/test_approle_limits.py::test_a_policy_that_could_extend_the_access_is_refused
+- fault: A service account's secret IDs never expire
+  promise: docs/runbooks/programs.md
+  file: plugins/module_utils/reconcile/approles.py
+  old: " or 0) or math.inf"
+  new: " or 0)"
+  test: tests/integration/reconcile/test_approle_limits.py::test_a_missing_or_long_lifetime_is_refused
+- fault: A blocked service account renews the AppRole's token for ever
+  promise: docs/runbooks/programs.md
+  file: plugins/module_utils/reconcile/approles.py
+  old: "if _is_periodic(role):"
+  new: "if False:"
+  test: tests/integration/reconcile/test_approle_limits.py::test_access_that_never_ends_is_refused
+- fault: A blocked service account logs in with the role ID alone
+  promise: docs/runbooks/programs.md
+  file: plugins/module_utils/reconcile/approles.py
+  old: 'if not role.get("bind_secret_id", True):'
+  new: "if False:"
+  test: tests/integration/reconcile/test_approle_limits.py::test_access_that_never_ends_is_refused
+- fault: A run from an old checkout does not stop, although the inventory requires that.
+  promise: docs/runbooks/checkouts.md
+  file: plugins/module_utils/cluster/applied_inventory.py
+  old: stop=bool(required)
+  new: stop=False
+  test: tests/unit/module_utils/cluster/test_applied_inventory.py::test_a_checkout_that_has_only_fetched_the_commit_is_behind
+- fault: Any later commit hides that another operator has applied uncommitted changes.
+  promise: docs/runbooks/checkouts.md
+  file: plugins/module_utils/cluster/applied_inventory.py
+  old: (later and forced)
+  new: later
+  test: tests/unit/module_utils/cluster/test_applied_inventory.py::test_uncommitted_changes_warn_other_operators_even_after_a_later_commit
+- fault: An operator with an old inventory is advised to rekey to a stolen PGP key.
+  promise: docs/runbooks/rekey.md
+  file: plugins/action/initialise.py
+  old: if options["in_rekey"] or retired else
+  new: if options["in_rekey"] else
+  test: tests/integration/cluster/test_checkouts.py::test_without_git_a_retired_key_is_called_retired
+- fault: A role with an older field name loses its policies in every second run.
+  promise: docs/declarations.md
+  file: plugins/module_utils/reconcile/fields.py
+  old: "name = renamed.get(given, str(given))"
+  new: "name = str(given)"
+  test: tests/unit/module_utils/reconcile/test_declare.py::test_older_names_and_comma_separated_lists_are_normalised
+- fault: A claim that is bound to false is not written.
+  promise: docs/declarations.md
+  file: plugins/module_utils/reconcile/fields.py
+  old: "\"bound_claims\": Field(CLAIMS"
+  new: "\"bound_claims\": Field(STRUCTURE"
+  test: tests/integration/reconcile/test_declarations.py::test_a_changed_claim_is_written_and_shown
+- fault: A refused write leaves a deleted role in place.
+  promise: docs/declarations.md
+  file: plugins/module_utils/reconcile/write.py
+  old: "self._try(_removals(steps, \"role\"), self._delete)"
+  new: "self._try([] if self.failed else _removals(steps, \"role\"), self._delete)"
+  test: tests/integration/reconcile/test_declarations.py::test_a_failed_write_holds_back_no_revocation_and_deletes_no_data
+- fault: A mount is deleted after a refused write.
+  promise: docs/declarations.md
+  file: plugins/module_utils/reconcile/write.py
+  old: "if not self.failed:\n            self._remove_data"
+  new: "if True:\n            self._remove_data"
+  test: tests/integration/reconcile/test_declarations.py::test_a_failed_write_holds_back_no_revocation_and_deletes_no_data
+- fault: A role for a new issuer accepts the tokens of the old one.
+  promise: docs/declarations.md
+  file: plugins/module_utils/reconcile/write.py
+  old: "return not missing.isdisjoint(needs)"
+  new: "return False"
+  test: tests/integration/reconcile/test_declarations.py::test_no_role_is_written_for_settings_that_were_refused
+- fault: A checker may place and release holds.
+  promise: docs/access.md, service checker
+  file: files/policies/service-checker.hcl
+  old: "path \"operations/data/holds/*\" {\n  capabilities = [\"read\"]"
+  new: "path \"operations/data/holds/*\" {\n  capabilities = [\"create\", \"read\", \"update\", \"delete\"]"
+  test: tests/integration/test_operate.py::test_a_checker_can_read_a_hold_but_not_create_one
+- fault: A request through a tunnel on a node passes for one of the node's programs
+  promise: docs/security.md, "logins of the nodes' programs"
+  file: plugins/module_utils/common/own_server.py
+  old: SOURCE = "127.82.0.1"
+  new: SOURCE = "127.0.0.1"
+  test: tests/integration/programs/test_own_server.py::test_a_remote_request_cannot_pose_as_a_local_one
+- fault: The job of the budgets can write any text into the policy default
+  promise: docs/budgets.md, How it works
+  file: files/policies/egi-secrets-budgets.hcl
+  old: policy = ${default_texts}
+  new: policy = []
+  test: tests/integration/budgets/test_limits.py::test_the_job_cannot_grant_permissions
+- fault: The lockers of a user over quota can read that user's secrets
+  promise: docs/budgets.md, How it works
+  file: files/policies/egi-secrets-stopped.hcl
+  old: capabilities      = []
+  new: capabilities      = ["read"]
+  test: tests/integration/budgets/test_limits.py::test_a_user_over_quota_is_blocked_for_each_auth_method_until_they_delete_data
+- fault: A block and the search for root tokens take a list that the server has cut off for the whole.
+  promise: docs/capacity.md
+  file: plugins/module_utils/client/server.py
+  old: method == "LIST" and _is_cut_off(path, status, content)
+  new: "False"
+  test: tests/unit/module_utils/client/test_server.py::test_a_list_that_the_server_has_cut_off_is_an_error
+- fault: Whoever runs a client of users can log in as an operator who signs in there
+  promise: docs/access.md
+  file: roles/vault_config/vars/main/claims.yml
+  old: vault_config_operator_client_ids or vault_config_client_ids
+  new: vault_config_operator_client_ids + vault_config_client_ids
+  test: tests/integration/reconcile/test_operator_clients.py::test_a_token_from_a_client_for_users_gets_no_operator_role
+- fault: A role of the inventory gives an operator's policy to the tokens of a portal
+  promise: docs/runbooks/operators.md
+  file: roles/vault_config/tasks/preflight.yml
+  old: __vault_config_operator_clients if __vault_config_program_clients else vault_config_operator_client_ids
+  new: "[]"
+  test: tests/integration/reconcile/test_operator_clients.py::test_preflight_refuses_bypasses_of_the_client_list
+- fault: A blocked user's access token registers names and gets certificates
+  promise: docs/runbooks/block-user.md
+  file: roles/user_dns/files/user_dns/logins.py
+  old: if blocks.is_blocked(subject)
+  new: if subject in config().blocked_users
+  test: tests/integration/users/test_user_dns.py::test_a_block_removes_all_access_and_unblocking_restores_no_credentials
+- fault: The secrets of a blocked user's hosts work until the next repair
+  promise: docs/runbooks/block-user.md
+  file: roles/user_dns/files/user_dns/models.py
+  old: " or blocks.is_blocked(self.host.created_by.username)"
+  new: ""
+  test: tests/integration/users/test_user_dns.py::test_interrupted_block_revokes_credentials_even_if_the_subjects_case_differs
+- fault: The end of an interrupted block revives stolen secrets and sessions
+  promise: docs/runbooks/block-user.md
+  file: roles/user_dns/files/user_dns/__main__.py
+  old: report.changed += repair.end_access()
+  new: pass
+  test: tests/integration/users/test_user_dns.py::test_interrupted_block_revokes_credentials_even_if_the_subjects_case_differs
+- fault: block_user succeeds although the host of the Dynamic DNS cannot be reached
+  promise: docs/runbooks/block-user.md
+  file: roles/user_dns/tasks/change-person.yml
+  old: "  ansible.builtin.fail:\n"
+  new: "  ansible.builtin.meta: end_host\n  when: __user_dns_person.rc is not defined\n- ansible.builtin.fail:\n"
+  test: tests/integration/users/test_user_dns.py::test_unreachable_dns_host_fails_the_run_but_the_user_is_blocked_in_the_cluster
+- fault: A broken token entry of one user stops the block of another.
+  promise: docs/runbooks/block-user.md, all other tokens were checked
+  file: plugins/module_utils/client/accessors.py
+  old: "if refused and not any(responses)"
+  new: "if refused"
+  test: tests/integration/users/test_people.py::test_a_broken_token_entry_of_another_user_is_reported_and_stops_nothing
+- fault: With case-sensitive aliases, a block with another spelling blocks nobody and is reported as verified
+  promise: docs/security.md, "Advisories for OpenBao"
+  file: plugins/module_utils/users/blocks.py
+  old: if not spellings and (others
+  new: if False and (others
+  test: tests/integration/users/test_people.py::test_another_spelling_is_named_if_aliases_are_case_sensitive

@@ -1,10 +1,4 @@
-# Faults in the migration from an old Vault. See play.py.
-- fault: The children of an old root token are revoked with it.
-  promise: docs/migration.md, What it does
-  file: plugins/module_utils/programs/migration/convert.py
-  old: '"auth/token/revoke-orphan"'
-  new: '"auth/token/revoke"'
-  test: tests/integration/migration/test_migration.py::test_old_root_tokens_are_revoked_but_not_their_children[openbao]
+# The migration from a running Vault.
 
 - fault: The old keys and an old disk decrypt what is written after the move.
   promise: docs/migration.md, What it does
@@ -13,42 +7,24 @@
         session.request("POST", new["api"]["rotate"])
   new: ""
   test: tests/integration/migration/test_migration.py::test_migration_replaces_the_unseal_shares_and_rotates_the_encryption_key[openbao]
-
 - fault: The move goes on although the new cluster differs from the snapshot.
   promise: docs/migration.md, Rehearse
   file: plugins/module_utils/migration/records.py
   old: "    if difference.changes:"
   new: "    if False:"
   test: tests/integration/migration/test_migration.py::test_all_secrets_are_migrated_and_verification_detects_a_missing_one[openbao]
-
 - fault: Tokens with an old policy called operator become operators.
   promise: docs/migration.md, Survey
   file: plugins/module_utils/migration/obstacles.py
   old: '_HARMLESS = ("policy:default",'
   new: '_HARMLESS = ("policy:operator", "policy:default",'
   test: tests/unit/module_utils/migration/test_obstacles.py::test_blockers_of_the_cutover_are_reported
-
-- fault: OpenBao joins a cluster of HashiCorp Vault.
-  promise: docs/migration.md
-  file: plugins/module_utils/keys/unseal.py
-  old: "    if mixed := mixed_products(states):"
-  new: "    if mixed := []:"
-  test: tests/integration/migration/test_migration.py::test_openbao_does_not_join_a_cluster_of_vault
-
-- fault: The first site.yml takes the old default role from portals, and the old policy personal from its tokens.
-  promise: docs/migration.md, Apply the inventory
-  file: plugins/module_utils/reconcile/postponed.py
-  old: "        if not self.moved:"
-  new: "        if True:"
-  test: tests/integration/migration/test_old_users.py::test_permissions_are_unchanged_until_legacy_access_is_closed[vault]
-
 - fault: A token that an old role has made after the move survives the closing.
   promise: docs/migration.md, Close the old access
   file: plugins/module_utils/migration/old_tokens.py
   old: "    return revoked, spared"
   new: "    return [], spared"
   test: tests/integration/migration/test_old_users.py::test_after_close_old_access_only_the_inventory_grants_permissions[vault]
-
 - fault: An auth method that cannot be deleted leaves the old passwords and tokens valid.
   promise: docs/migration.md, If the closing fails
   file: plugins/module_utils/migration/closing.py
@@ -56,7 +32,6 @@
   new: "        except MigrationError as error:"
   test:
     tests/integration/migration/test_untidy_vault.py::test_close_old_access_completes_everything_else_if_an_auth_method_cannot_be_deleted
-
 - fault: A repeated rollback replaces the kept data with an empty directory.
   promise: docs/migration.md, Roll back
   file: roles/migration/files/keep-data

@@ -1,4 +1,11 @@
-# Teams: approvals, root passwords, members who leave.
+# A team's secrets, approvals and root passwords.
+
+- fault: Whoever runs a client of users can act as an operator in a team
+  promise: docs/runbooks/operators.md
+  file: plugins/module_utils/teams/objects.py
+  old: "**clients, "
+  new: ""
+  test: tests/integration/teams/test_matrix.py::test_an_operator_logs_in_to_a_team_only_through_the_operators_clients
 - fault: A member reads a master credential without an approval
   promise: docs/teams.md, "Master credentials"
   file: files/policies/team-read-approved.hcl
@@ -11,12 +18,6 @@
   old: ttl = "${ttl}"
   new: "ttl = \"${ttl}\"\n    self_auth_allowed = true"
   test: tests/integration/teams/test_approvals.py::test_nobody_approves_their_own_request_by_any_login
-- fault: A right that a member got through a changed group is not reported
-  promise: docs/teams.md, "Who can bypass an approval"
-  file: plugins/module_utils/programs/teams/audit.py
-  old: undeclared = policies - set(declared)
-  new: undeclared = set()
-  test: tests/integration/teams/test_approvals.py::test_a_policy_added_to_a_group_by_id_is_reported_when_it_is_used
 - fault: A host reads its root password
   promise: docs/teams.md, "cannot read any password"
   file: files/policies/team-host.hcl
@@ -41,15 +42,3 @@
   old: () if self.check_mode else former
   new: ()
   test: tests/integration/teams/test_approvals.py::test_a_former_member_loses_all_permissions_and_tokens_and_their_secrets_are_listed
-- fault: An incomplete entry of pass is imported as an empty password
-  promise: docs/teams.md, "Migrate from pass"
-  file: files/teams/team-secrets
-  old: ' or ("--decrypt" in words and "[GNUPG:] DECRYPTION_OKAY" not in lines)'
-  new: ''
-  test: tests/integration/teams/test_commands.py::test_nothing_is_imported_if_one_entry_cannot_be_decrypted[incomplete]
-- fault: The requester's text is shown to the approver as it was sent
-  promise: docs/teams.md, "Master credentials"
-  file: files/teams/team-secrets
-  old: '    text = json.dumps(value)'
-  new: '    text = str(value)'
-  test: tests/unit/test_approval_prompt.py

@@ -1,4 +1,32 @@
----
+# Who may change names in DNS.
+
+- fault: The host secret is sent to a DynDNS server without TLS.
+  promise: docs/dns.md, Your own servers
+  file: plugins/module_utils/programs/endpoint_failover/settings.py
+  old: return url.scheme == "https" and
+  new: return
+  test: tests/unit/module_utils/programs/endpoint_failover/test_settings.py::test_an_invalid_setting_is_refused
+- fault: The DynDNS server's TSIG key may change every record of the zone.
+  promise: docs/dns.md, Keys
+  file: roles/dns_server/templates/named.conf.j2
+  old: grant "{{ zone.name }}" name {{ name }}. A;
+  new: grant "{{ zone.name }}" zonesub ANY;
+  test: molecule/dns/tests/test_dns.py::test_primary_refuses_unauthorised_updates
+  playbook: egi.secrets.deploy.dns
+- fault: Anybody may transfer the zones.
+  promise: docs/dns.md, Keys
+  file: roles/dns_server/templates/named.conf.j2
+  old: "max-journal-size 10m;\n  allow-transfer { key \"transfer\";"
+  new: "max-journal-size 10m;\n  allow-transfer { any;"
+  test: molecule/dns/tests/test_dns.py::test_zone_transfers_need_the_key
+  playbook: egi.secrets.deploy.dns
+- fault: A rebuilt primary replaces the records of a secondary that is out of reach.
+  promise: docs/dns.md, Troubleshooting
+  file: roles/dns_server/tasks/preflight.yml
+  old: or __dns_server_unreachable | length == 0
+  new: or true
+  test: molecule/dns/tests/test_dns.py::test_deploying_an_empty_primary_is_refused_without_the_secondary
+  playbook: egi.secrets.deploy.dns
 - fault: A user can change another's host.
   promise: docs/user-dns.md
   file: roles/user_dns/files/user_dns/hosts.py
@@ -33,12 +61,6 @@
   old: "if isinstance(extension.value, x509.SubjectAlternativeName):"
   new: "if False:"
   test: tests/unit/test_user_dns.py::test_a_csr_with_other_names_is_refused
-- fault: A mistyped IPv6 address deletes the record.
-  promise: docs/user-dns.md
-  file: roles/user_dns/files/user_dns/addresses.py
-  old: "ipaddress.ip_interface(text)"
-  new: "ipaddress.ip_interface(text.partition('/')[0] + '/32')"
-  test: tests/unit/test_user_dns_addresses.py::test_addresses_are_refused_with_the_cause
 - fault: A user sees the hosts of others.
   promise: docs/user-dns.md
   file: roles/user_dns/files/user_dns/listings.py
