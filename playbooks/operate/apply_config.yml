@@ -74,3 +74,8 @@
       when:
         - not ansible_check_mode
         - new_backup | default(vault_config_outcome.revokes | default(false)) | egi.secrets.boolean
+
+    - name: Fail if a step has recorded a problem
+      ansible.builtin.import_role:
+        name: reachability
+        tasks_from: fail-at-end

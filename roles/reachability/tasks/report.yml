@@ -4,3 +4,6 @@
     msg: "{{ __reachability_report }}"
   run_once: true
   when: __reachability_report | length > 0
+
+- name: Fail if a step has recorded a problem
+  ansible.builtin.import_tasks: fail-at-end.yml

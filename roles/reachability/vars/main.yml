@@ -25,3 +25,7 @@ __reachability_report: >-
   {{ (__reachability_causes + [__reachability_not_reached] if __reachability_down else [])
      + ([__reachability_not_included] if __reachability_excluded else [])
      + ([__reachability_not_finished] if __reachability_stopped and not ansible_check_mode else []) }}
+
+# What fail-later.yml has recorded, also on hosts of other plays, and on hosts that have left the run.
+__reachability_failures: >-
+  {{ groups['all'] | map('extract', hostvars) | map(attribute='__reachability_recorded', default=[]) | flatten | unique(true) }}
