@@ -22,7 +22,6 @@ build_ignore:
   - docs/_build
   - inventories
   - Makefile
-  - meta/short_names
   - molecule
   - playbooks/lab
   - pyproject.toml

@@ -117,7 +117,7 @@ def section(role: Role, told: set[str]) -> str:
     from_plugin = _read(PLUGIN_DEFAULTS)
     for name in sorted(role.options.keys() - told):
         option, default = role.options[name], role.defaults.get(name)
-        if _is_template(default):  # show the spec's default instead of a template, such as a fallback to an old name
+        if _is_template(default):  # show the spec's default instead of a template
             default = option.get("default", default)
         if name in from_plugin:
             required = "set by the inventory plugin"

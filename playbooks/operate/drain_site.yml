@@ -20,7 +20,7 @@
   become: true
   vars:
     endpoint_failover_site: "{{ site | default('') }}"
-    endpoint_failover_duration: "{{ lookup('ansible.builtin.vars', 'for', default=endpoint_failover_lasts | default('')) }}"
+    endpoint_failover_duration: "{{ lookup('ansible.builtin.vars', 'for', default='') }}"
     endpoint_failover_why: "{{ why | default('maintenance') }}"
     endpoint_failover_by: "{{ by | default(lookup('ansible.builtin.env', 'USER')) }}"
     endpoint_failover_start: "{{ start | default('') }}"

@@ -50,12 +50,7 @@ class ActionModule(ActionBase):
         declared = known_variables.load()
         options = args["options"] | _COMMON_OPTIONS
         found = dict.fromkeys(
-            [
-                *self._unread_files(),
-                *self._name_findings(options, declared),
-                *self._repeated_keys(declared),
-                *self._ignored_mutes(),
-            ]
+            [*self._unread_files(), *self._name_findings(options, declared), *self._repeated_keys(declared)]
         )
         warned = [finding.message for finding in found if not finding.fatal]
         for message in warned:
@@ -63,15 +58,6 @@ class ActionModule(ActionBase):
         if problems := [finding.message for finding in found if finding.fatal]:
             return result | {"failed": True, "msg": "\n".join([*problems, "Nothing was changed."])}
         return result | {"changed": False, "warned": warned}
-
-    def _ignored_mutes(self) -> list[Finding]:
-        with suppress(AnsibleError):  # the role monitoring reports template errors
-            if entries := self._templar.template(self.variables.get("monitoring_muted_warnings", [])):
-                # Imported here, because it loads the health checks, which most runs do not need.
-                from ansible_collections.egi.secrets.plugins.module_utils.health import mutes  # noqa: PLC0415
-
-                return [Finding(message, fatal=False) for message in mutes.warnings(entries)]
-        return []
 
     def _unread_files(self) -> list[Finding]:
         """Find inventory files that Ansible ignores. These are only warnings, because the files may not be needed."""

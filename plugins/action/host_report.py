@@ -40,7 +40,7 @@ class ActionModule(ActionBase):
         api_query, spares, reachable = None, None, {}
         with ThreadPoolExecutor() as pool:
             if "vault" in options["groups"]:
-                login = login_options.of_task(self.variables, self._templar.template) | {"login_role": "operator"}
+                login = login_options.from_environment() | {"login_role": "operator"}
                 node, url, address, ca_file = (str(self._variable(name)) for name in _API_VARIABLES)
                 api_query = pool.submit(_query_api, login, node, url, address, ca_file)
                 spares = spare_hosts.Probe(self.variables, ca_file)

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import time
 from pathlib import Path
 from typing import Any
 
@@ -11,13 +12,7 @@ from ansible_collections.egi.secrets.plugins.module_utils.health import mutes
 from ansible_collections.egi.secrets.plugins.module_utils.status import access
 from ansible_collections.egi.secrets.plugins.module_utils.status.report import with_reports
 from ansible_collections.egi.secrets.plugins.module_utils.status.screen import screen
-from ansible_collections.egi.secrets.plugins.plugin_utils import (
-    muted_warnings,
-    notifications,
-    old_names,
-    part_reports,
-    units_status,
-)
+from ansible_collections.egi.secrets.plugins.plugin_utils import muted_warnings, notifications, part_reports, units_status
 from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Operation
 from ansible_collections.egi.secrets.plugins.plugin_utils.service_status import service_status
 
@@ -47,7 +42,7 @@ class ActionModule(Operation):
         )
         snapshot = None
         if "vault_cluster_snapshot_dir" in self.variables:
-            snapshot = old_names.newest_snapshot(Path(self.variable("vault_cluster_snapshot_dir")))
+            snapshot = _newest_snapshot(Path(self.variable("vault_cluster_snapshot_dir")))
         operators = self.variable("vault_config_operators") if "vault_config_operators" in self.variables else []
         return {
             "changed": False,
@@ -55,3 +50,12 @@ class ActionModule(Operation):
             "json": json.dumps(status.as_json() | {"snapshot": snapshot}),
             "todo": [str(todo) for todo in status.todo],
         }
+
+
+def _newest_snapshot(directory: Path) -> tuple[str, float] | None:
+    """Return the name and age in seconds of a directory's newest snapshot, or None."""
+    try:  # skip hidden files: these snapshots have not been verified yet
+        ages = {file.name: time.time() - file.stat().st_mtime for file in directory.glob("[!.]*.snap")}
+    except OSError:
+        return None
+    return min(ages.items(), key=lambda item: item[1], default=None)

@@ -15,8 +15,7 @@ author: EGI Cloud secret management
 version_added: 1.0.0
 short_description: Check whether a token is set for operations on the cluster
 description:
-  - Returns true if C(VAULT_TOKEN), C(OIDC_ACCESS_TOKEN) or one of the older variables for them is set. The lookup does not
-    test whether the token is valid.
+  - Returns true if C(VAULT_TOKEN) or C(OIDC_ACCESS_TOKEN) is set. The lookup does not test whether the token is valid.
   - Otherwise, if C(OIDC_AGENT_ACCOUNT) is set, returns whether oidc-agent gives a token. If the agent fails, or if the
     latest login of this run with its token has failed, the lookup shows a warning and returns false.
 """
@@ -38,8 +37,8 @@ class LookupModule(LookupBase):
 
     def run(self, terms: Sequence[str], variables: Mapping[str, object] | None = None, **kwargs: object) -> list[bool]:
         """Return a one-element list that says whether credentials are available."""
-        del terms, kwargs
-        login = login_options.of_task(variables or {}, self._templar.template)  # type: ignore[union-attr]
+        del terms, variables, kwargs
+        login = login_options.from_environment()
         given, agent = bool(login["token"] or login["jwt"]), login["agent"]
         if given or not agent:
             return [given]

@@ -11,7 +11,6 @@ from typing import Any
 from ansible.module_utils.common.yaml import yaml_load
 
 from ansible_collections.egi.secrets.plugins.module_utils import values
-from ansible_collections.egi.secrets.plugins.plugin_utils import old_names
 
 ROOT = Path(__file__).resolve().parents[2]
 OWN = "egi_secrets_own_variables"
@@ -47,7 +46,7 @@ class KnownVariables:
     Attributes:
         specs: the argument spec of each documented variable.
         defaults: what the inventory plugin sets.
-        words: all words in roles and playbooks, such as old names and the names of results.
+        words: all words in roles and playbooks, such as the names of results.
         prefixes: the prefixes of our variable names.
     """
 
@@ -69,7 +68,7 @@ def load() -> KnownVariables:
     code = "\n".join(file.read_text() for pattern in patterns for file in ROOT.glob(pattern))
     prefixes = ("vault_", "endpoint_", "egi_secrets_", *(f"{role.name}_" for role in ROOT.glob("roles/*")))
     words = {word for word in re.findall(r"\w+", code) if word.startswith(prefixes)}
-    return KnownVariables(specs, defaults, frozenset({*words, *specs, *old_names.VARIABLES}), prefixes)
+    return KnownVariables(specs, defaults, frozenset({*words, *specs}), prefixes)
 
 
 def kind(name: str, spec: Mapping[str, Any]) -> str:

@@ -24,7 +24,7 @@ from ansible.plugins.action import ActionBase
 from ansible.utils.display import Display
 
 from ansible_collections.egi.secrets.plugins.module_utils.errors import CeremonyError, SecretsError
-from ansible_collections.egi.secrets.plugins.plugin_utils import lock_renewal, login_options, old_names, pipelining, terminal
+from ansible_collections.egi.secrets.plugins.plugin_utils import lock_renewal, login_options, pipelining, terminal
 
 # Option → the inventory variable that provides its default.
 VARIABLES = {
@@ -113,11 +113,8 @@ class Operation(ActionBase):
         return [self.variables["hostvars"][name] for name in names or self.variables["groups"]["vault"]]
 
     def node_states(self, members: Iterable[str] | None) -> dict[str, Any]:
-        """Return each member's result of the module node_state by node id, or None if this run has not read it.
-
-        A task that passes the old option `nodes` needs no members in its inventory.
-        """
-        hosts = self.hosts(members) if members or "vault" in self.variables["groups"] else []
+        """Return each member's result of the module node_state by node id, or None if this run has not read it."""
+        hosts = self.hosts(members)
         return {host["vault_node_id"]: host.get("vault_server_state") for host in hosts if "vault_node_id" in host}
 
     def excluded_recoveries(self) -> dict[str, str]:
@@ -159,35 +156,20 @@ class Operation(ActionBase):
         return result
 
     def _options(self) -> dict[str, Any]:
-        name = type(self).__module__.rpartition(".")[2]
-        arguments, direct = self._arguments(name)
         documentation = importlib.import_module(type(self).__module__.replace(".action.", ".modules.")).DOCUMENTATION
         specification = _to_argument_spec(_documented_options(documentation))
         from_inventory = {
             option: self.variable(variable)
-            for option, variable in [*VARIABLES.items(), *old_names.option_variables(name).items()]
+            for option, variable in VARIABLES.items()
             if option in specification and variable in self.variables
         }
-        validated = ArgumentSpecValidator(specification).validate(_to_builtin_types(from_inventory | arguments))
+        validated = ArgumentSpecValidator(specification).validate(_to_builtin_types(from_inventory | self._task.args))
         if validated.error_messages:
             raise AnsibleActionFail(f"{self._task.action}: {' '.join(validated.error_messages)}")
         options: dict[str, Any] = validated.validated_parameters
-        if "members" in specification and "nodes" not in direct:
+        if "members" in specification:
             options["nodes"] = self.nodes(options["members"])
-        return options | login_options.of_task(self.variables, self._templar.template) | direct
-
-    def _arguments(self, name: str) -> tuple[dict[str, Any], dict[str, Any]]:
-        """Warn about old variable and module names, and return the task's arguments translated to the current names.
-
-        The second return value has `nodes`, `token` and `jwt`, which a task can pass only under an old module name.
-        """
-        for message in old_names.variable_warnings(self.variables):
-            self.warn(message)
-        called = self._task.action.rpartition(".")[2]
-        if called == name:
-            return self._task.args, {}
-        self.warn(old_names.warning(f"the module {called}", f"egi.secrets.{name}"))
-        return old_names.translated(called, _to_builtin_types(self._task.args))
+        return options | login_options.from_environment()
 
     def nodes(self, members: list[str] | None) -> list[dict[str, Any]]:
         """Return the value of the option `nodes` for these hosts, by default those of the group vault."""

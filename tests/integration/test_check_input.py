@@ -81,12 +81,6 @@ def test_invalid_duration_stops_a_playbook(tmp_path):
     assert "'an hour', which is not a duration" in output
 
 
-def test_a_mute_that_has_no_effect_causes_a_warning(tmp_path):
-    code, output = play(tmp_path, "monitoring_muted_warnings: [{check: CheckFailed, until: 2027-01-16, reason: known}]")
-
-    assert (code, "CheckFailed cannot be muted" in output) == (0, True), output
-
-
 def test_custom_variables_cause_at_most_a_warning(tmp_path):
     variables = """
 egi_secrets_own_variables: [backup_dailyy, "monitoring_my_*"]
@@ -109,10 +103,11 @@ vault_server_afresh: "no"
     code, output = play(tmp_path, variables, *(word for each in options for word in ("-e", each)))
 
     assert code == 0, output
+    assert "No role knows the variable vault_server_afresh" in output
     assert "backup_hour. Did you mean backup_hourly?" in output
     assert "vault_config_vos2. The nearest name is vault_config_vos." in output
     assert ("variable vault_db_password" in output, "-e ticket=" in output, "server appears twice" in output) == (True,) * 3
-    assert [name for name in ("backup_dailyy", "monitoring_my", "vault_versions", "afresh") if name in output] == []
+    assert [name for name in ("backup_dailyy", "monitoring_my", "vault_versions") if name in output] == []
 
 
 @pytest.mark.parametrize(
@@ -121,14 +116,14 @@ vault_server_afresh: "no"
         "example/inventory",
         *(
             pytest.param(str(each.relative_to(REPOSITORY)), marks=pytest.mark.long)
-            for each in (*REPOSITORY.glob("inventories/*"), *REPOSITORY.glob("tests/unit/interface/inventories/*.yml"))
+            for each in (*REPOSITORY.glob("inventories/*"), REPOSITORY / "tests/unit/inventory-without-plugin.yml")
         ),
     ],
 )
 def test_our_inventories_pass_the_input_check(tmp_path, inventory):
     code, output = play(tmp_path, "{}", "-i", str(REPOSITORY / inventory), "-e", "lab_state_dir=lab")
     assert code == 0, output
-    assert "No role knows" not in output or inventory.startswith("tests/"), "only those of earlier releases may warn"
+    assert "No role knows" not in output
 
 
 def test_first_remote_play_of_each_playbook_uses_the_hosts_lookup():

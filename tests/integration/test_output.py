@@ -25,7 +25,7 @@ TASKS = [
     {"name": "Tell some", "ansible.builtin.debug": {"msg": "{{ item }}"}, "loop": ["third", ""], "when": "item != ''"},
     {"name": "Hide each", "ansible.builtin.debug": {"msg": "{{ item }}"}, "loop": ["the secret"], "no_log": True},
     {"name": "Hide", "ansible.builtin.debug": {"msg": "the secret"}, "no_log": True},
-    {"name": "Warn", "egi.secrets.renamed": {"old": "the name old", "new": "new"}},
+    {"name": "Warn", "ansible.builtin.set_fact": {"a": "{{ lookup('file', 'missing-file', errors='warn') }}"}},
     {"name": "Expect", "ansible.builtin.fail": {"msg": "expected"}, "loop": [1], "ignore_errors": True},
     {"name": "Fail", "ansible.builtin.raw": "echo the reason; exit {{ item }}", "loop": [0, 3]},
 ]
@@ -47,7 +47,7 @@ def test_only_changes_messages_and_problems_are_printed(tmp_path):
     lines = [line for line in text.splitlines() if not line.startswith(("... ", "censored: "))]
     failure = ["FAILED: Fail [one, two]", "non-zero return code", "the reason"]
     assert lines == ["changed: Change something [one, two]", "first", "second", "third", *failure]
-    assert "the name old" in result.stderr
+    assert "missing-file" in result.stderr
     assert (result.returncode, recap.count("failed=1")) == (2, 2)
 
 

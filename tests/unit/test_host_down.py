@@ -20,10 +20,7 @@ IMPORTS = [f"ansible.builtin.{name}" for name in ("import_playbook", "import_tas
 INPUT_CHECKS = {
     "egi.secrets.applied_inventory",
     *(f"ansible.builtin.{name}" for name in ("assert", "fail", "set_fact")),
-    *(
-        f"egi.secrets.{name}"
-        for name in ("check_input", "person", "renamed", "requirements", "show", "tls_files", "validate")
-    ),
+    *(f"egi.secrets.{name}" for name in ("check_input", "person", "requirements", "show", "tls_files", "validate")),
 }
 
 

@@ -17,7 +17,7 @@ _SUGGESTED_DAYS = 14
 _DAY = 86_400
 _REQUIRED_FIELDS = ("check", "until", "reason")
 _ENDED_DAYS = 14  # for how long a warning says that its mute has ended
-# These warnings mean that critical checks did not run. Release 1.4.0 accepted entries for them, so those are not refused.
+# These warnings mean that critical checks did not run.
 _NEVER_MUTED = (monitoring.FAILED.name, users_path.OLD.name)
 
 
@@ -55,7 +55,7 @@ def read(entries: object, hosts: Mapping[str, str], now: float) -> tuple[list[Mu
     mutes, problems = [], []
     for number, entry in enumerate(entries or (), 1):
         try:
-            if (mute := _parse(entry, hosts, now)) and mute.check not in _NEVER_MUTED:
+            if mute := _parse(entry, hosts, now):
                 mutes.append(mute)
         except ValueError as error:
             problems.append(f"Entry {number} of {VARIABLE} is invalid: {error}")
@@ -65,16 +65,6 @@ def read(entries: object, hosts: Mapping[str, str], now: float) -> tuple[list[Mu
 def ended(entries: object, hosts: Mapping[str, str], now: float) -> list[Mute]:
     """Return the mutes that have expired recently. See `read` for the arguments."""
     return [mute for mute in read(entries, hosts, now - _ENDED_DAYS * _DAY)[0] if mute.until <= now]
-
-
-def warnings(entries: object) -> list[str]:
-    """Return a message for each entry whose check is a warning that cannot be muted."""
-    return [
-        f"Entry {number} of {VARIABLE} has no effect: {entry['check']} cannot be muted, because it means that critical "
-        "checks may not have run. Remove the entry."
-        for number, entry in enumerate(entries if isinstance(entries, list) else (), 1)
-        if isinstance(entry, Mapping) and entry.get("check") in _NEVER_MUTED
-    ]
 
 
 def _parse(entry: object, hosts: Mapping[str, str], now: float) -> Mute | None:
@@ -102,6 +92,8 @@ def _find_non_critical_check(name: str) -> Check:
         raise ValueError(f"there is no health check {name}.{_spelling_hint(name, checks)}")
     if checks[name].severity == CRITICAL:
         raise ValueError(f"{name} is critical, and only warnings can be muted.")
+    if name in _NEVER_MUTED:
+        raise ValueError(f"{name} cannot be muted, because it means that critical checks may not have run.")
     return checks[name]
 
 

@@ -31,7 +31,7 @@ endpoint_failover_verify: true
 # Generic names to move. If empty, all names that have the target site among their candidates are moved.
 endpoint_failover_only: []
 # Duration of the hold, such as 30m, 2h or 1d. If empty, the site is held until you release it.
-endpoint_failover_duration: "{{ endpoint_failover_lasts | default('') }}"
+endpoint_failover_duration: ""
 # Reason for the hold, which is shown to other operators.
 endpoint_failover_why: ""
 # Name of the operator who holds the site. If empty, the display name of the operator's token is used.

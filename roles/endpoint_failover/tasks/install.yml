@@ -5,7 +5,7 @@
   vars:
     __host_program_spec: "{{ __endpoint_failover_program }}"
     __host_program_files: >-
-      {{ __host_program_settings + __endpoint_failover_ca_files + __endpoint_failover_old_metrics_link
+      {{ __host_program_settings + __endpoint_failover_ca_files
          + endpoint_failover_secrets | dict2items | selectattr('key', 'in', __host_program_generic_names) | items2dict
          | egi.secrets.failover_secret_files('/etc/endpoint-failover/dyndns') + __host_program_start_files }}
     __host_program_generic_names: "{{ __endpoint_failover_movable | map(attribute='name') }}"

@@ -22,11 +22,6 @@ __endpoint_failover_ca_files:
       {{ lookup('egi.secrets.pem', endpoint_failover_dyndns_ca_file, variable='endpoint_failover_dyndns_ca_file')
          if endpoint_failover_dyndns_ca_file else '' }}
 
-# For the old variable endpoint_failover_textfile: docs/upgrading.md.
-__endpoint_failover_old_metrics_link: >-
-  {{ [{'path': endpoint_failover_textfile, 'state': 'link', 'target': __endpoint_failover_settings.textfile}]
-     if endpoint_failover_textfile | default('', true) not in ['', __endpoint_failover_settings.textfile] else [] }}
-
 __endpoint_failover_program:  # for the role host_program
   command: /usr/local/bin/endpoint-failover  # so its code is in /usr/local/lib/endpoint-failover
   package: endpoint_failover

@@ -60,7 +60,7 @@ vault_server_leaving_addresses: []
 # Whether a Raft member is being removed or has just been removed.
 vault_server_members_changing: false
 # Whether the server may start with an empty disk, because the Raft peer with its name was removed.
-vault_server_allow_empty_disk: "{{ vault_server_afresh | default(false) | egi.secrets.boolean }}"
+vault_server_allow_empty_disk: false
 
 # --- Server
 

@@ -1,4 +1,4 @@
-"""A migration with the operations that the playbooks call, and with their deprecated form `egi.secrets.migration`."""
+"""A migration with the operations that the playbooks call."""
 
 from __future__ import annotations
 
@@ -15,20 +15,6 @@ from tests.integration.plugins import run_plugin
 pytestmark = pytest.mark.long
 
 
-def by_its_name(name, _step, **options):
-    return run_plugin(name, **options)
-
-
-def as_in_b4b323e9(name, step, **options):
-    paths = {
-        key.removeprefix("node_"): options.pop(key) for key in options.keys() & {"node_snapshot", "node_bundle", "socket"}
-    }
-    options = {key.replace("unchanged_since", "snapshot"): value for key, value in options.items()}
-    result = run_plugin("migration", step=step, **options, **({"on_node": paths} if paths else {}))
-    assert f"Use egi.secrets.{name}." in result.warnings
-    return result
-
-
 def token_without_policies(cluster, root, provider):
     """Return the accessor of a token that could have permissions only through groups."""
     role = {"role_type": "jwt", "user_claim": "sub", "bound_subject": "ada@egi.eu", "token_no_default_policy": True}
@@ -37,8 +23,7 @@ def token_without_policies(cluster, root, provider):
     return client(cluster, "none").write("auth/jwt/login", login)["auth"]["accessor"]
 
 
-@pytest.mark.parametrize("run", [by_its_name, as_in_b4b323e9])
-def test_all_migration_modules_work_in_sequence(run, people, authority, tmp_path, monkeypatch):
+def test_all_migration_modules_work_in_sequence(people, authority, tmp_path, monkeypatch):
     provider, snapshot = Provider(), tmp_path / "old.snap"
     listed = run_plugin(
         "configure", validate_only=True, declared=declared(provider), policy_dir=str(POLICIES), ca_file="none"
@@ -48,7 +33,7 @@ def test_all_migration_modules_work_in_sequence(run, people, authority, tmp_path
         token_without_policies(old.cluster, old.tokens["root"], provider)
         holder = opened(old, tmp_path / "first.snap")
         monkeypatch.setattr(Operation, "run_on_host", first_node(holder))
-        read_the_old_service(run, old, target, snapshot, monkeypatch)
+        read_the_old_service(old, target, snapshot, monkeypatch)
 
     with restored(snapshot, OPENBAO, tmp_path / "new", authority) as cluster:
         ceremony = Ceremony(cluster, people, tmp_path / "controller")
@@ -60,31 +45,29 @@ def test_all_migration_modules_work_in_sequence(run, people, authority, tmp_path
         keys = {"cluster_name": "test", "root_token_operator": "alice", **holders}
         options = {"node_snapshot": str(snapshot), "socket": str(cluster.servers[0].socket), "target": target, **keys, **new}
 
-        assert not run("check_old_keys", "check_keys", **keys, **(new if run is as_in_b4b323e9 else {})).succeeded()[
-            "changed"
-        ]
-        run("replace_old_keys", "convert", check_mode=True, **options).succeeded()
+        assert not run_plugin("check_old_keys", **keys).succeeded()["changed"]
+        run_plugin("replace_old_keys", check_mode=True, **options).succeeded()
         assert ceremony.api(cluster.servers[0]).seal_status().sealed
-        converted = run("replace_old_keys", "convert", **options).succeeded()
+        converted = run_plugin("replace_old_keys", **options).succeeded()
         assert converted["message"].startswith("1 old root tokens are revoked.")
 
         copy = {"bundle": converted["bundle"], **new, **homes}
-        run("unseal_copy", "unseal", **copy).succeeded()
-        run("submit_new_shares", "submit_shares", node_bundle="bundle.json", **new, **holders).succeeded()
-        assert "Every secret is there" in run("prove_copy", "prove", snapshot=str(snapshot), **copy)["message"]
-        run("check_no_writes", "check_no_writes", snapshot=str(snapshot), **copy).succeeded()
+        run_plugin("unseal_copy", **copy).succeeded()
+        run_plugin("submit_new_shares", node_bundle="bundle.json", **new, **holders).succeeded()
+        assert "Every secret is there" in run_plugin("prove_copy", snapshot=str(snapshot), **copy)["message"]
+        run_plugin("check_no_writes", snapshot=str(snapshot), **copy).succeeded()
         root = root_token.decrypt(bundle.parse(converted["bundle"], "new"), ceremony.homes("alice")).reveal()
         client(cluster, root).write("secrets/new", {"a": "b"})
-        assert "1 written" in run("check_no_writes", "check_no_writes", snapshot=str(snapshot), **copy).refused()
-        names = run("read_names", "read_names", names={"settings": {}}, **(new if run is as_in_b4b323e9 else {}))
+        assert "1 written" in run_plugin("check_no_writes", snapshot=str(snapshot), **copy).refused()
+        names = run_plugin("read_names", names={"settings": {}})
         assert names["addresses"] == {}
 
         Configured(cluster, provider, POLICIES, root).run().succeeded()
         later = token_without_policies(cluster, root, provider)
-        assert run("read_old_access", "read_old_access", until="2020-01-01", token=root, **new)["todo"]
-        assert run("close_old_access", "close_old_access", shut_out=True, token=root, **new)["changed"]
+        assert run_plugin("read_old_access", until="2020-01-01", token=root, **new)["todo"]
+        assert run_plugin("close_old_access", shut_out=True, token=root, **new)["changed"]
         assert later not in client(cluster, root).names("auth/token/accessors")
-        assert "No legacy" in run("read_old_access", "read_old_access", until="2020-01-01", token=root, **new)["notes"][0]
+        assert "No legacy" in run_plugin("read_old_access", until="2020-01-01", token=root, **new)["notes"][0]
 
 
 def first_node(holder):
@@ -100,24 +83,22 @@ def first_node(holder):
     return run_on_host
 
 
-def read_the_old_service(run, old, target, snapshot, monkeypatch):
+def read_the_old_service(old, target, snapshot, monkeypatch):
     where = {"nodes": old.cluster.arguments, "members": ["old"], "ca_file": str(old.cluster.ca_file)}
     monkeypatch.delenv("OLD_VAULT_TOKEN", raising=False)
-    run("check_old_service", "check_old_active", **where).succeeded()
-    assert "Set OLD_VAULT_TOKEN" in run("check_old_service", "check_old", target=target, **where).refused()
+    run_plugin("check_old_service", **where).succeeded()
+    assert "Set OLD_VAULT_TOKEN" in run_plugin("check_old_service", target=target, **where).refused()
     monkeypatch.setenv("OLD_VAULT_TOKEN", old.tokens["root"])
 
     for from_snapshot in (False, True):
-        found = run("survey_old_service", "survey", target=target, from_snapshot=from_snapshot, **where)
+        found = run_plugin("survey_old_service", target=target, from_snapshot=from_snapshot, **where)
         assert (found["blockers"], "3 of 5 keys" in found["report"]) == ([], True)
-    run("check_old_service", "check_old", target=target, **where).succeeded()
-    assert "has passed" in run("check_old_service", "check_old", target=target, until="2020-01-01", **where).refused()
+    run_plugin("check_old_service", target=target, **where).succeeded()
+    assert "has passed" in run_plugin("check_old_service", target=target, until="2020-01-01", **where).refused()
 
     for check_mode in (True, False):
-        assert run("snapshot_old_service", "take_snapshot", snapshot=str(snapshot), check_mode=check_mode, **where)[
-            "changed"
-        ]
+        assert run_plugin("snapshot_old_service", snapshot=str(snapshot), check_mode=check_mode, **where)["changed"]
         assert snapshot.exists() != check_mode
-    run("check_old_service", "check_old_unchanged", unchanged_since=str(snapshot), **where).succeeded()
+    run_plugin("check_old_service", unchanged_since=str(snapshot), **where).succeeded()
     client(old.cluster, old.tokens["root"]).write("secrets/late", {"a": "b"})
-    assert "1 written" in run("check_old_service", "check_old_unchanged", unchanged_since=str(snapshot), **where).refused()
+    assert "1 written" in run_plugin("check_old_service", unchanged_since=str(snapshot), **where).refused()

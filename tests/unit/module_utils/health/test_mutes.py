@@ -73,11 +73,12 @@ def test_the_status_applies_a_mute_to_the_node_whose_heartbeat_has_the_warning(n
 def test_a_mute_cannot_hide_that_critical_checks_did_not_run(nodes, name):
     nodes.everywhere, nodes.mutes = CASES[name], [ENTRY | {"check": name}]
 
-    found = status(dict.fromkeys(NODES, CASES[name]), mutes=valid(*nodes.mutes))
+    accepted, (problem,) = mutes.read(nodes.mutes, HOSTS, NOW)
+    found = status(dict.fromkeys(NODES, CASES[name]), mutes=accepted)
 
     assert (found.verdict, nodes.silent(2)) == ("warning", {url_of("warning", nodes)})
     assert mutes.VARIABLE not in screen(found)
-    assert ["Entry 2" in warning for warning in mutes.warnings([ENTRY, *nodes.mutes])] == [True]
+    assert f"{name} cannot be muted" in problem
 
 
 @pytest.mark.parametrize(("until", "says_so"), [("2027-01-15", True), ("2026-12-01", False)])

@@ -1,4 +1,5 @@
-# inventories/production of the release fc409a7, in one file and without its comments. Never change it.
+# An inventory that sets all shared variables itself, instead of using the plugin egi.secrets.defaults.
+---
 all:
   children:
     vault:
@@ -66,21 +67,6 @@ all:
         vault_server_tls_certificate_file: "{{ inventory_dir }}/files/tls/{{ inventory_hostname }}.crt"
         vault_server_tls_key_file: "{{ inventory_dir }}/files/tls/{{ inventory_hostname }}.key"
         vault_server_tls_ca_file: "{{ inventory_dir }}/files/tls/ca.crt"
-    spare:
-      vars:
-        ansible_host: "{{ inventory_hostname }}.{{ service_zone }}"
-        vault_node_id: "{{ inventory_hostname }}"
-        vault_node_fqdn: "{{ inventory_hostname }}.{{ service_zone }}"
-        vault_api_port: 8200
-        vault_cluster_port: 8201
-        vault_api_address: https://{{ vault_node_fqdn }}:{{ vault_api_port }}
-        vault_cluster_address: https://{{ vault_node_fqdn }}:{{ vault_cluster_port }}
-        vault_connect_address: ""
-        vault_generic_names: "{{ endpoint_names | map(attribute='name') }}"
-        vault_peer_addresses: "{{ vault_node_ipv4 + vault_node_ipv6 }}"
-        vault_node_ipv4: "{{ query('community.general.dig', vault_node_fqdn, qtype='A', fail_on_error=true)\
-          \ }}"
-        vault_node_ipv6: []
     backup: {}
     monitoring: {}
   vars:
@@ -97,7 +83,6 @@ all:
         candidates:
           - infn
           - ifca
-    endpoint_zones: "{{ endpoint_names | map(attribute='zone') | unique }}"
     endpoint_secrets: {}
     hide_secrets: true
     service_zone: services.fedcloud.eu
