@@ -6,6 +6,7 @@ from typing import Any
 
 from ansible_collections.egi.secrets.plugins.module_utils.client import session
 from ansible_collections.egi.secrets.plugins.module_utils.client.nodes import active_node
+from ansible_collections.egi.secrets.plugins.module_utils.errors import SecretsError
 from ansible_collections.egi.secrets.plugins.module_utils.users import blocks
 from ansible_collections.egi.secrets.plugins.plugin_utils import arguments
 from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Operation
@@ -17,5 +18,8 @@ class ActionModule(Operation):
     def operate(self, options: dict[str, Any]) -> dict[str, Any]:
         """List the blocked users."""
         leader, _ = active_node(arguments.connection(options), patience=0)
-        with session.as_operator(options, leader) as server:
-            return {"changed": False, "subjects": blocks.blocked_subjects(server)}
+        try:
+            with session.as_operator(options, leader) as server:
+                return {"changed": False, "subjects": blocks.blocked_subjects(server)}
+        except SecretsError as error:
+            return {"failed": True, "msg": str(error), "active": True}

@@ -26,4 +26,5 @@ EXAMPLES = r"""
 
 RETURN = r"""
 subjects: {description: Check-in subjects of the blocked users., returned: success, type: list, elements: str}
+active: {description: Always true., returned: if the module fails although a node is active, type: bool}
 """

@@ -1,10 +1,23 @@
 # Blocks the users who are blocked in the cluster. It unblocks nobody, because a restore of the cluster may have lost a block.
+- name: Check whether the list of blocked users was ever copied to this host
+  ansible.builtin.stat:
+    path: "{{ __user_dns_state }}/blocks-copied"
+  register: __user_dns_ever_copied
+
 - name: Read who is blocked in the cluster
   egi.secrets.blocked_people:
     ca_file: "{{ hostvars[groups['vault'][0]].vault_cluster_ca_file | default('') }}"
   register: __user_dns_cluster
-  failed_when: false  # this service must be repairable while the cluster is down. The last task warns
-  when: __user_dns_has_cluster and lookup('egi.secrets.has_login')
+  failed_when: false  # this service must be repairable while the cluster is down
+  when: __user_dns_has_cluster and (lookup('egi.secrets.has_login') or not __user_dns_ever_copied.stat.exists)
+
+- name: Fail if a new host would serve blocked users
+  ansible.builtin.fail:
+    msg: >-
+      {{ inventory_hostname }} has never received the list of blocked users, so they could use the Dynamic DNS.
+      {{ __user_dns_cluster.msg }} Log in as an operator (docs/operator-shell.md), and run this playbook again. If Check-in is down, see
+      docs/runbooks/user-dns.md#restore.
+  when: __user_dns_cluster.active | default(false) and not __user_dns_ever_copied.stat.exists and not ansible_check_mode
 
 - name: Block the same users on this host
   ansible.builtin.command:
@@ -21,19 +34,10 @@
     __user_dns_lines: "{{ (__user_dns_copied.stdout | from_json).changed + (__user_dns_copied.stdout | from_json).notes }}"
   when: __user_dns_copied.rc | default(1) == 0 and __user_dns_lines | length > 0
 
-- name: Check whether the list of blocked users was ever copied to this host
-  ansible.builtin.stat:
-    path: "{{ __user_dns_state }}/blocks-copied"
-  register: __user_dns_ever_copied
-
-- name: Warn that blocked users may still have access
+- name: Warn that the cluster has not sent its blocks
   egi.secrets.show:
     msg: >-
       WARNING: the blocks of the cluster were not copied to {{ inventory_hostname }}, so blocked users may be able to use the Dynamic DNS.
       {{ __user_dns_cluster.msg | default('') }}
       Run egi.secrets.deploy.user_dns with an operator's access token from OIDC_AGENT_ACCOUNT or OIDC_ACCESS_TOKEN.
-  vars:
-    __user_dns_read: "{{ __user_dns_cluster.subjects is defined }}"
-  when:
-    - __user_dns_has_cluster and not (ansible_check_mode and __user_dns_read)
-    - not __user_dns_ever_copied.stat.exists or (__user_dns_cluster is not skipped and not __user_dns_read)
+  when: __user_dns_cluster is not skipped and __user_dns_cluster.subjects is undefined

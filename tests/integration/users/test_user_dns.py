@@ -250,7 +250,7 @@ def test_restoring_an_older_database_dump_does_not_unblock_a_user(dns, user):
     assert user.working_access_methods() == []
 
 
-def test_a_new_or_upgraded_host_gets_the_blocks_of_the_cluster_or_a_warning(dns, user):
+def test_a_new_host_gets_the_blocks_of_the_cluster_or_the_run_stops(dns, user):
     by_hand, root = User(dns), dns.service.server.client()
     token = dns.service.login_with(dns.service.checkin.token(by_hand.subject))
     entity = dns.service.server.client(token).read("auth/token/lookup-self")["entity_id"]
@@ -259,12 +259,21 @@ def test_a_new_or_upgraded_host_gets_the_blocks_of_the_cluster_or_a_warning(dns,
     shutil.rmtree(dns.state)
     dns.state.mkdir()
 
-    assert "WARNING: the blocks of the cluster were not copied" in dns.copy_blocks(login=False)
+    assert "has never received the list of blocked users" in dns.copy_blocks(login=False, code=2)
     assert dns.ask("/status").json()["blocks_copied"] is False
     assert "WARNING" not in dns.copy_blocks()
     assert (user.working_access_methods(), by_hand.working_access_methods()) == ([], [])
     assert "WARNING" not in dns.copy_blocks(login=False)
     by_hand.change_in_cluster("unblocked")
+
+
+def test_a_new_host_is_deployed_while_the_cluster_is_down(dns):
+    (dns.state / "blocks-copied").unlink(missing_ok=True)
+    stopped = json.dumps({"vault_api_address": f"https://127.0.0.1:{dns.port}"})  # no node responds there
+
+    output = dns.play([tasks_of("user_dns", "user_dns", "copy-blocks")], "-e", stopped, login=False)
+
+    assert "WARNING: the blocks of the cluster were not copied" in output
 
 
 def test_a_dns_block_that_is_missing_in_the_cluster_is_kept_and_reported(dns, user):
