@@ -25,6 +25,7 @@ class Source(NamedTuple):
 PRESENT = {"git", "make", "setsid", "sha256sum", "unshare", "update-ca-certificates"}
 SOURCES = {
     "actionlint": Source("actionlint", folder="actionlint/bin"),
+    "chromedriver": Source("chromium-driver", "test-full"),
     "clevis": Source("clevis", "test-full"),
     "curl": Source("curl"),
     "gpg": Source("gnupg"),
