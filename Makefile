@@ -77,13 +77,12 @@ lab-down: $(VENV)/ready  ## remove the lab: hosts, network, images, keys
 WORKERS ?= 4
 PYTEST := pytest --quiet --numprocesses $(WORKERS) --dist loadfile --no-loadscope-reorder -m 'not long'
 
-.PHONY: test test-without-hosts check ansible-lint
+.PHONY: test check ansible-lint
 test: export VAULT_TEST_BINARY := $(CACHE)/openbao/bao
 test: $(CACHE)/openbao/bao  ## run the linters, the type checker, and the unit and integration tests; needs no root
 	@unset MAKEFLAGS  # some tests run make
 	echo "Running the linters, the type checker, the integration tests, and then the unit tests"
 	$(PYTEST) -p tests.summary -r fE tests/test_lint.py tests/integration tests/unit
-test-without-hosts: test
 check: $(VENV)/ready  ## run all linters, type checks and unit tests
 	@MAKEFLAGS= $(PYTEST) tests/test_lint.py tests/integration/test_monitoring.py::test_alerts_fire_when_they_should tests/unit
 	$(MAKE) ansible-lint
@@ -125,9 +124,7 @@ FULL_KILLS := site upgrade-cluster rekey replace-site restore-cluster recover-qu
 FULL_PARTS := $(addprefix kill-,$(FULL_KILLS)) $(FULL_STORIES) integration mutations sequences test minimal-debian keycloak simulation
 FULL_NEEDS := $(HOSTS_NEED) test-programs $(CACHE)/openbao/bao $(CACHE)/acme $(CACHE)/browser-packages $(CACHE)/tang-packages $(CACHE)/python-3.13 $(CACHE)/python-3.9 $(CACHE)/postgresql
 PARTS ?= $(FULL_PARTS)
-# The scenario new-release keeps its earlier name.
-override PARTS := $(PARTS:takeover=new-release)
-override export PART := $(PART:takeover=new-release)
+export PART
 LANES ?= 2
 
 .PHONY: test-full test-results test-part test-parts

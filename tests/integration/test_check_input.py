@@ -14,7 +14,7 @@ import yaml
 from tests.integration.plugins import REPOSITORY
 from tests.messages import Mentions
 
-PLAYBOOKS = [file for file in REPOSITORY.glob("playbooks/[dom]*/*.yml") if not file.is_symlink()]
+PLAYBOOKS = list(REPOSITORY.glob("playbooks/[dom]*/*.yml"))
 HOSTS = "vault: {hosts: {one: {ansible_host: 127.0.0.1, ansible_port: 1}}}\n"
 HOSTS += "databases: {hosts: {other: {backup_interval: daily}}}\n"
 PLAY = """

@@ -18,7 +18,6 @@ ROOT = Path(__file__).resolve().parents[2]
 PROGRAMS = Path(sys.executable).parent
 COLLECTION = "ansible_collections/egi/secrets"
 PLAYBOOKS = [ROOT / "playbooks/site.yml", *ROOT.glob("playbooks/deploy/*.yml"), *ROOT.glob("playbooks/operate/*.yml")]
-HYPHENATED = [f"playbooks/operate/{file.name.replace('_', '-')}" for file in PLAYBOOKS if file.is_symlink()]
 INVENTORY = ROOT / "inventories/production/hosts.yml"
 
 
@@ -53,24 +52,11 @@ def test_another_repository_uses_its_playbooks_roles_and_operations(installed: P
 
 @pytest.mark.long
 def test_every_playbook_is_found_by_its_name(installed: Path) -> None:
-    files = [file.relative_to(ROOT / "playbooks").with_suffix("") for file in PLAYBOOKS if not file.is_symlink()]
+    files = [file.relative_to(ROOT / "playbooks").with_suffix("") for file in PLAYBOOKS]
     names = [".".join(["egi.secrets", *file.parts]) for file in files]
 
     assert "egi.secrets.operate.show_status" in names
     run("ansible-playbook", "--syntax-check", "-i", INVENTORY, *names, place=installed)
-
-
-@pytest.mark.long
-def test_paths_with_hyphens_work_when_installed(installed: Path) -> None:
-    paths = [installed / COLLECTION / path for path in HYPHENATED]
-
-    assert len(paths) >= 18
-    run("ansible-playbook", "--syntax-check", "-i", INVENTORY, *paths, place=installed)
-
-
-@pytest.mark.long
-def test_paths_with_hyphens_work_in_a_clone() -> None:
-    subprocess.run([PROGRAMS / "ansible-playbook", "--syntax-check", *HYPHENATED], cwd=ROOT, capture_output=True, check=True)
 
 
 def test_ansible_doc_shows_each_plugin(installed: Path) -> None:

@@ -33,9 +33,7 @@ def test_brief_callback_works_with_the_newest_ansible(tmp_path):
 
 
 def test_the_playbooks_of_operations_have_no_deprecated_syntax():
-    result = test_output.run(
-        "--syntax-check", *(path for path in REPOSITORY.glob("playbooks/[om]*/*.yml") if not path.is_symlink())
-    )
+    result = test_output.run("--syntax-check", *REPOSITORY.glob("playbooks/[om]*/*.yml"))
 
     assert (result.returncode, DEPRECATED in result.stderr) == (0, False), result.stderr
 

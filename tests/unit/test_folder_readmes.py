@@ -16,8 +16,8 @@ def listed(folder, column):
     return sorted(name for row in rows for name in re.findall(r"`(.+?)`", row[column]))
 
 
-def test_each_playbook_is_listed_by_its_current_name():
-    playbooks = [file.stem for file in ROOT.glob("playbooks/operate/*.yml") if not file.is_symlink()]
+def test_each_playbook_is_listed():
+    playbooks = [file.stem for file in ROOT.glob("playbooks/operate/*.yml")]
 
     assert listed("playbooks/operate", 1) == sorted(playbooks)
 
@@ -39,3 +39,8 @@ def test_the_links_lead_to_files(folder):
 
     assert links
     assert [link for link in links if not (ROOT / folder / link).exists()] == []
+
+
+def test_each_role_has_main_tasks():
+    """Ansible runs a role without tasks/main.yml, and reports success."""
+    assert [role.name for role in (ROOT / "roles").iterdir() if not (role / "tasks/main.yml").is_file()] == []

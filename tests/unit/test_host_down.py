@@ -11,7 +11,7 @@ FILES = [ROOT / "playbooks/site.yml", *ROOT.glob("playbooks/*/*.yml")]
 PLAYBOOKS = {
     f"{file.parent.name}.{file.stem}".removeprefix("operate.").removeprefix("playbooks."): file
     for file in FILES
-    if not file.is_symlink() and file.parent.name != "lab"
+    if file.parent.name != "lab"
 }
 # Behaviour → the task file of the role reachability that implements it.
 STEPS = {"Continues": "report", "Refuses": "require", "Reports": None, "Not affected": None}

@@ -83,7 +83,7 @@ def test_input_validation_recognises_each_public_variable():
 
 
 def test_each_playbook_checks_its_input_and_knows_its_options():
-    for file in (file for file in ROOT.glob("playbooks/[dom]*/*.yml") if not file.is_symlink()):
+    for file in ROOT.glob("playbooks/[dom]*/*.yml"):
         plays = yaml.load(file.read_text(), yaml.CSafeLoader)
         firsts = [(play.get("pre_tasks") or play.get("tasks") or [{}])[0] for play in plays]
         check, *repeated = (task["egi.secrets.check_input"] or {} for task in firsts if "egi.secrets.check_input" in task)

@@ -101,7 +101,7 @@ def playbook_of(arguments: Sequence[str]) -> str:
     playbooks = [each for each in files if re.search(r"playbooks/(site\.yml|operate/|deploy/)", each)]
     if playbooks:
         path = Path(playbooks[0].rpartition("playbooks/")[2]).with_suffix("")
-        return ".".join(["egi.secrets", *path.parts]).replace("-", "_")
+        return ".".join(["egi.secrets", *path.parts])
     return Path(files[-1]).name if files else "an unknown playbook"
 
 

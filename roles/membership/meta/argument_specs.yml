@@ -3,9 +3,7 @@ argument_specs:
   main:
     short_description: Makes the Raft members match the inventory, one change at a time
     description:
-      - The role does the same as C(egi.secrets.operate.replace_site). Run it on the group C(vault) with C(become). It needs the
-        variables of the roles C(vault_server) and C(vault_cluster).
-      - If a host may be unreachable, run the entry point C(look) in an earlier play, and then run this role on C(vault:&reached).
+      - The role has the steps of C(egi.secrets.operate.replace_site), and cannot run on its own. Import that playbook.
       - The role first removes dead members, then adds missing hosts one at a time, and finally removes running members. Each change
         preserves the quorum. Before the next change, the role waits until all members are healthy voters that have caught up.
     options: &options
@@ -33,8 +31,6 @@ argument_specs:
         default: 180
         description: >-
           Seconds to wait for a temporary condition to end. For example, a new member needs at least ten seconds to become a voter.
-  look:
-    short_description: Reads the state of all hosts, and adds the reachable hosts to the group C(reached)
   preflight:
     short_description: Compares the Raft members with the inventory, and prints the plan
     options: *options

@@ -3,9 +3,8 @@ argument_specs:
   main:
     short_description: Restarts the nodes one at a time, until all run the version and configuration in the inventory
     description:
-      - The role does the same as C(egi.secrets.operate.upgrade_cluster), which applies a new version, configuration or systemd unit.
-        Run it on the group C(vault) with C(become). It needs the variables of the roles C(vault_server) and C(vault_cluster), and those
-        of C(endpoint_failover) if there are generic names.
+      - The role has the steps of C(egi.secrets.operate.upgrade_cluster), which applies a new version, configuration or systemd unit.
+        It cannot run on its own. Import that playbook.
       - The standbys are restarted first, beginning with those that no generic name points to. The active node is restarted last.
     options: &options
       rolling_restart_hold:

@@ -100,6 +100,11 @@ argument_specs:
         description: >-
           Failure tolerance that is required before a node is restarted: the number of members that the cluster must be able to lose. If
           0, a restart can cause an outage.
+      vault_cluster_status_file:
+        type: path
+        description: >-
+          File on the controller that C(show_status) writes with C(-e output=json). The default is the value of C(-e output_file=…), or
+          else C(status.json) in the directory of the unseal bundle.
   preflight:
     short_description: Checks the operators, their PGP keys, the threshold and the files on the controller
     description: It changes nothing, and does not need a running node.
@@ -161,14 +166,6 @@ argument_specs:
   require-all-members:
     short_description: Fails if a member is missing, and validates the variables of the following steps
     options: *cluster_options
-  status:
-    short_description: Reads the clocks and the lock, and combines them with the other results of C(show_status)
-    options:
-      vault_cluster_status_file:
-        type: path
-        description: >-
-          File on the controller that C(show_status) writes with C(-e output=json). The default is the value of C(-e output_file=…), or
-          else C(status.json) in the directory of the unseal bundle.
   rekey-step:
     short_description: Runs one step of a rekey with the operator's shares
     description: Used by C(egi.secrets.operate.rekey). The options of C(main) apply here too.

@@ -238,7 +238,7 @@ def test_without_ansible_playbook_the_parent_is_found() -> None:
         (PLAY, "egi.secrets.operate.drain_site"),
         (("ansible-playbook", "-i", "hosts.yml", "/srv/x/playbooks/site.yml", "-e", "@secret.yml"), "egi.secrets.site"),
         (("ansible-playbook", "-i", "hosts.yml", "/srv/mine.yml", "-e", "password=x"), "mine.yml"),
-        (("ansible-playbook", "-i", "hosts.yml", "playbooks/operate/drain-site.yml"), "egi.secrets.operate.drain_site"),
+        (("ansible-playbook", "-i", "hosts.yml", "playbooks/operate/drain_site.yml"), "egi.secrets.operate.drain_site"),
         (("ansible-console",), "an unknown playbook"),
     ],
 )

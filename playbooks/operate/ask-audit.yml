@@ -1,1 +1,0 @@
-ask_audit.yml

@@ -1,1 +1,0 @@
-discard_root.yml

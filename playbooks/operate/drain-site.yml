@@ -1,1 +1,0 @@
-drain_site.yml

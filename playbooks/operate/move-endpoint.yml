@@ -1,1 +1,0 @@
-move_endpoint.yml

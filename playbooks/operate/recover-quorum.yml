@@ -1,1 +1,0 @@
-recover_quorum.yml

@@ -1,1 +1,0 @@
-rehearse_restore.yml

@@ -1,1 +1,0 @@
-restore_cluster.yml

@@ -1,1 +1,0 @@
-restore_secrets.yml

@@ -1,1 +1,0 @@
-revoke_root.yml

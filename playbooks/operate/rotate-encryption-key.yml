@@ -1,1 +1,0 @@
-rotate_encryption_key.yml

@@ -1,1 +1,0 @@
-rotate_tls.yml

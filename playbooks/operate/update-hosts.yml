@@ -1,1 +1,0 @@
-update_hosts.yml
