@@ -54,6 +54,34 @@
         tasks_from: require-cluster
       when: __reachability_down | intersect(groups['vault']) | length > 0
 
+# This reads the hosts, not the cluster's data: a restored backup has the version of its time, and needs a deployment.
+- name: Check that this release can upgrade the service
+  hosts: "{{ lookup('egi.secrets.hosts', 'vault', 'dns', 'dyndns') }}"
+  strategy: linear
+  gather_facts: false
+  become: true
+  max_fail_percentage: 0
+  tasks:
+    - name: Read which version has deployed the host
+      egi.secrets.deployed_version:
+      register: __deployed_version
+      failed_when: false  # the next plays explain what an unsupported host lacks
+
+    # Once a host has this release, a host that returns after a long time must be able to catch up.
+    - name: Refuse an upgrade from a release before 1.7.0
+      ansible.builtin.fail:
+        msg: >-
+          A release before 1.7.0 has deployed {{ too_old | map('join', ' (') | join('), ') }}).
+          Upgrade to 1.7.0 first: install the commit e3b25105, and run its egi.secrets.site with a login until the status does not
+          report ProgramsDiffer. See docs/upgrading.md.
+          {{ 'If another host has this release already, add it to --limit.' if ansible_limit is defined else '' }}
+          Nothing was changed.
+      vars:
+        versions: "{{ ansible_play_hosts | map('extract', hostvars, '__deployed_version') | map(attribute='version', default='') }}"
+        too_old: "{{ ansible_play_hosts | zip(versions) | selectattr(1) | selectattr(1, 'version', '1.7.0', '<') }}"
+      run_once: true
+      when: too_old | length > 0 and lookup('egi.secrets.version') not in versions
+
 - name: Check the nodes and the settings of the service
   hosts: vault
   strategy: linear

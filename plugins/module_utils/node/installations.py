@@ -1,4 +1,4 @@
-"""Finds servers on this host that no release of this collection installed. Needs only the standard library.
+"""Tells our server from other servers on this host. Needs only the standard library.
 
 Our own server is recognised by its configuration file, which a deployment writes first and never removes. So the unit and
 data of an interrupted deployment, or of a retired host, are not mistaken for another server's.
@@ -12,9 +12,10 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from ..products import PRODUCTS, Product
+from . import version
 
-# Phrases that identify our server.hcl, from its second line in each release. The first line depends on Ansible's settings.
-_OUR_CONFIGURATION_MARKERS = ("It restarts the servers one after the other.", "which only the gated rolling restart makes.")
+# Identifies our server.hcl, from its second line. The first line depends on Ansible's settings.
+_OUR_CONFIGURATION_MARKER = "It restarts the servers one after the other."
 
 _NAMES = ("vault", "openbao", "bao")
 _CONFIG_DIRS = ("etc/{}", "etc/{}.d", "usr/local/etc/{}", "usr/local/etc/{}.d", "opt/{}", "opt/{}/config")
@@ -74,6 +75,15 @@ def find(product: Product, data_dir: str, *, data_is_ours: bool = False, root: P
     return Found(_unique_paths(others | overwritten), [])
 
 
+def deployed_version(root: Path = Path("/")) -> str:
+    """Return the version of this collection that has deployed the host, or an empty string for a new host.
+
+    The version is recorded together with our configuration. Only release 1.0.0 wrote the configuration alone.
+    """
+    installed = any(_our_files(product, root) for product in PRODUCTS.values())
+    return version.deployed(root) or ("1.0.0" if installed else "")
+
+
 def _files(product: Product, root: Path) -> tuple[Path, Path]:
     """Return the paths of the configuration and the unit."""
     return root / product.paths["config_dir"].lstrip("/") / product.config_file, root / _UNIT_DIRS[0] / product.unit
@@ -82,8 +92,8 @@ def _files(product: Product, root: Path) -> tuple[Path, Path]:
 def _our_files(product: Product, root: Path) -> list[Path]:
     """Return the configuration file and the unit file if this collection wrote them, even if they were edited since."""
     configuration, unit = _files(product, root)
-    marks = {configuration: _OUR_CONFIGURATION_MARKERS, unit: (f" -t {product.paths['started_dir']} ",)}
-    return [file for file, words in marks.items() if any(marker in _text(file) for marker in words)]
+    marks = {configuration: _OUR_CONFIGURATION_MARKER, unit: f" -t {product.paths['started_dir']} "}
+    return [file for file, marker in marks.items() if marker in _text(file)]
 
 
 def _candidate_dirs(root: Path, patterns: Iterable[str]) -> list[Path]:

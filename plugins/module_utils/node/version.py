@@ -6,7 +6,7 @@ import re
 from pathlib import Path
 
 VERSION = "1.7.0"  # must match galaxy.yml, which is not part of an installed collection
-FILE = Path("/etc/egi-secrets-version")
+FILE = Path("etc/egi-secrets-version")
 
 
 def numbers(version: str) -> tuple[int, ...]:
@@ -15,10 +15,10 @@ def numbers(version: str) -> tuple[int, ...]:
     return tuple(map(int, match.groups())) if match else ()
 
 
-def deployed() -> str:
-    """Return the version that has deployed this host; empty if that was before 1.1.0."""
+def deployed(root: Path = Path("/")) -> str:
+    """Return the version that has deployed this host; empty if none is recorded."""
     try:
-        return ".".join(map(str, numbers(FILE.read_text(encoding="ascii", errors="replace"))))
+        return ".".join(map(str, numbers((root / FILE).read_text(encoding="ascii", errors="replace"))))
     except OSError:
         return ""
 

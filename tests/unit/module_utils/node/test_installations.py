@@ -6,7 +6,7 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.egi.secrets.plugins.module_utils.node.installations import Found, find
+from ansible_collections.egi.secrets.plugins.module_utils.node.installations import Found, deployed_version, find
 from ansible_collections.egi.secrets.plugins.module_utils.products import OPENBAO, VAULT, Product
 
 TEMPLATES = Path(__file__).resolve().parents[4] / "roles/vault_server/templates"
@@ -19,9 +19,6 @@ OURS = {
     .replace("{{ __vault_server_paths.started_dir }}", "/run/openbao-started"),
     DATA: "",
 }
-FIRST_RELEASE = (
-    "# Ansible managed\n# A change here counts from the next restart on, which only the gated rolling restart makes.\n"
-)
 PACKAGE = {
     "etc/vault.d/vault.hcl": STORAGE,
     "lib/systemd/system/vault.service": "[Service]\nExecStart=/usr/bin/vault server -config=/etc/vault.d/vault.hcl\n",
@@ -69,7 +66,6 @@ def test_one_file_is_enough_to_detect_another_server(tmp_path: Path, file: str, 
         pytest.param({"opt/openbao/2.7.2/bao": "", "etc/openbao/.openbao.hcl.0123456789ab": STORAGE}, id="killed early"),
         pytest.param({CONFIG: OURS[CONFIG]}, id="killed between two renames"),
         pytest.param(OURS, id="deployed"),
-        pytest.param(OURS | {CONFIG: FIRST_RELEASE + STORAGE}, id="first release"),
         pytest.param(OURS | {CONFIG: OURS[CONFIG] + "# by hand\n"}, id="edited"),
         pytest.param({UNIT: OURS[UNIT], DATA: ""}, id="configuration removed"),
         pytest.param(OURS | {"var/lib/openbao-before-recovery/vault.db": ""}, id="recovered"),
@@ -100,3 +96,19 @@ def test_switching_from_openbao_to_vault_is_refused_until_the_data_is_wiped(tmp_
 
 def test_the_operator_can_override_only_the_check_of_the_data_directory(tmp_path: Path) -> None:
     assert found(tmp_path, {DATA: "", "opt/vault/data/vault.db": ""}, data_is_ours=True).refused == ["opt/vault/data"]
+
+
+@pytest.mark.parametrize(
+    ("files", "expected"),
+    [
+        ({}, ""),
+        (PACKAGE, ""),
+        (OURS, "1.0.0"),
+        (OURS | {"etc/egi-secrets-version": "1.6.0\n"}, "1.6.0"),
+        ({"etc/egi-secrets-version": "1.7.0\n"}, "1.7.0"),
+    ],
+    ids=["new host", "another server", "no record", "node", "DNS server"],
+)
+def test_the_deployed_version_tells_a_new_host_from_the_first_release(tmp_path: Path, files, expected: str) -> None:
+    found(tmp_path, files)
+    assert deployed_version(tmp_path) == expected
