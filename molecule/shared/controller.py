@@ -16,6 +16,7 @@ import yaml
 
 from shared import mirror
 from shared.lab import ANSI, PROJECT, Lab, Run
+from tests.clones import git
 from tests.server.versions import TESTED
 
 DEPRECATED = "[DEPRECATION WARNING]"
@@ -108,6 +109,7 @@ class Controller:
     def _copy_example(self) -> None:
         shutil.copytree(self.collection / "example", self.service)
         (self.service / "ansible.cfg").unlink()
+        git(self.service, "init")
         for file in (*self.lab.state.glob("tls/vault-*"), self.lab.state / "ca/ca.crt"):
             shutil.copy(file, self.service / "tls")
         shutil.copytree(self.lab.state / "pgp", self.service / "pgp", dirs_exist_ok=True)
@@ -153,7 +155,9 @@ class Controller:
         return self.execute(command, operator, {"OIDC_ACCESS_TOKEN": jwt})
 
     def execute(self, command: list[str], operator: str, variables: dict[str, str], typed: str = "") -> Run:
-        """Run a command in the copy of the example. Only this run sees the lab's names in /etc/hosts."""
+        """Commit the copy of the example, and run a command in it. Only this run sees the lab's names in /etc/hosts."""
+        git(self.service, "add", ".gitignore", "inventory", "pgp", "tls")
+        git(self.service, "commit", "--allow-empty", "--message", "Edit the inventory")
         private = ["unshare", "--mount", *(["--map-current-user", "--keep-caps"] if os.geteuid() else [])]
         names = ["sh", "-c", 'mount --bind "$0" /etc/hosts && exec "$@"', str(self.home / "hosts")]
         done = subprocess.run(

@@ -55,6 +55,7 @@ def stand_up(lab: Lab, controller: Controller, receiver: Receiver) -> None:
     assert [run.text.count("without a lock") for run in (first, second, last)] == [1, 0, 0]
     unwanted = ("new access token", "cannot connect", "cannot send", "Nobody is notified", "No notifications are configured")
     assert [words for words in unwanted if words in last.text] == []
+    assert [words for words in ("uncommitted", "not committed") if words in first.text + last.text] == []
     assert receiver.called_since(0) == set(lab.nodes)
     assert sorted(lab.api(node, "GET", "sys/health").status for node in lab.nodes) == [200, 429, 429]
     assert json.loads((controller.service / ".state/unseal-bundle.json").read_text())["root_token"]["revoked_at"]

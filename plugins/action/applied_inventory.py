@@ -23,8 +23,9 @@ from ansible_collections.egi.secrets.plugins.module_utils.errors import (
 from ansible_collections.egi.secrets.plugins.plugin_utils import arguments, inventory_sources
 from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Operation
 
+_ATTEMPTS = 5
 _TIMEOUT = 5.0  # seconds; the default of vault_cluster_request_timeout
-_NOT_RECORDED = "The commit of your inventory was not recorded, so other operators get no warning if they lack it."
+_NOT_RECORDED = "The commit of your inventory was not recorded. Ask the other operators to run `git pull`."
 _NO_LOGIN = "It needs an operator's login: see docs/operator-shell.md."
 _SHORT_REASONS: dict[type, str] = {
     NoLeaderError: "No active node was found.",
@@ -37,78 +38,95 @@ class ActionModule(Operation):
 
     def operate(self, options: dict[str, Any]) -> dict[str, Any]:
         """Compare the checkout with the record, and warn, stop or record as `state` says."""
+        self.records = options["state"] == "recorded" and not self.check_mode
         # These are attributes, so that an error after the comparison, such as a failed logout, cannot cancel a stop.
         self.decision: Decision | None = None
         self.summary = ""
         self.own: checkout.Checkout | None = None
-        self.required: bool | None = None
+        self.required = True
+        self.logs_in = False  # whether this run has logged in, or is about to create the operators' login
         try:
             if self.variables["groups"].get("vault"):  # an inventory of users' VMs or DNS servers needs no members
                 self._run(options)
         except UnknownLeaderError as error:
             # The record is out of reach, but the checkout is from before a change of the members.
-            self.decision = self.decision or Decision(str(error), outdated=True, stop=bool(self.required))
+            self.decision = self.decision or Decision(str(error), outdated=True, stop=self.required)
         except (SecretsError, AnsibleError) as error:
+            self.logs_in |= isinstance(error, NoLoginYetError)  # otherwise a first site.yml would stop halfway
             why = _SHORT_REASONS.get(type(error), str(error))
             self.decision = self.decision or applied_inventory.skipped(why, required=self.required)
-        self._warn_of_own_changes()
-        decision = self.decision or Decision()
+        decision, uncommitted = self.decision or Decision(), self._uncommitted()
         result = {"changed": False, "summary": self.summary, "outdated": decision.outdated, "message": decision.message}
-        if decision.stop and options["state"] != "read":
-            return result | {"failed": True, "msg": f"{decision.message} This run stops before it applies your checkout."}
-        if decision.message:
-            self.warn(decision.message)  # Ansible prints a warning only once, although each part of site.yml runs this task
+        stop = decision.message if decision.stop and options["state"] != "read" else ""
+        if stop := stop or (uncommitted if self.records and self.logs_in else ""):
+            return result | {"failed": True, "msg": f"{stop} This run stops before it applies your checkout."}
+        for message in filter(None, [decision.message, uncommitted]):
+            self.warn(message)  # Ansible prints a warning only once, although each part of site.yml runs this task
         return result
 
     def _run(self, options: dict[str, Any]) -> None:
         required = self._member_variable(applied_inventory.VARIABLE)
-        self.required = None if required is None else values.boolean(required)
+        self.required = required is None or values.boolean(required)
         has_login = options["token"] or options["jwt"] or options["agent"]
-        if checkouts := self._checkouts():
+        checkouts, damage = self._checkouts()
+        if checkouts:
             self.own = checkouts[0]
-        else:
-            self.decision = Decision()  # no error is reported, because only a record shows that the operators use git
-            if not has_login or (self.required is False and options["state"] != "read"):
+        elif not damage:
+            # Only a record shows that the operators use git, so a skipped check is not reported.
+            self.decision = Decision(self._not_in_git(options))
+            if not has_login:
                 return
         if not (has_login or self.required):
-            raise SecretsError(_NO_LOGIN)
+            return
         leader, health = active_node(self._connection_to_members(), patience=0.0)  # this can stop a run without a login too
         if not has_login:
             raise SecretsError(_NO_LOGIN)
         with session.as_operator(options, leader) as server:
-            content = applied_inventory.read(server)
+            operators = self._member_variable("vault_config_operators") or []
+            people = {each.get("subject"): each.get("name") for each in operators if isinstance(each, dict)}
+            operator = lock.this_run(server, people).operator  # this fails for an expired token
+            self.logs_in = True
+            try:
+                self._compare_and_record(server, checkouts, operator, health.second)
+            except SecretsError as error:
+                damage = damage or str(error)
+            if damage:
+                self.decision = applied_inventory.in_doubt(f"{damage.rstrip('.')}.", required=self.required)
+            elif self.decision == Decision() and not checkouts:
+                self.decision = Decision(self._not_in_git(options))
+
+    def _compare_and_record(self, server: Server, checkouts: list[checkout.Checkout], operator: str, now: int) -> None:
+        for _ in range(_ATTEMPTS):  # compare again if another run has written the record meanwhile
+            content, version = applied_inventory.read(server)
             self.summary = applied_inventory.describe(content)
             own = self.own = applied_inventory.choose(checkouts, content)
-            operators = self._member_variable("vault_config_operators") or []
-            run = lock.this_run(
-                server, {each.get("subject"): each.get("name") for each in operators if isinstance(each, dict)}
-            )
-            self.decision = applied_inventory.decide(content, own, run.operator, required=self.required)
-            if own and self.decision.replace and options["state"] == "recorded" and not self.check_mode:
-                self._record(server, own, run, health.second)
+            self.decision = applied_inventory.decide(content, own, operator, required=self.required)
+            if not (own and self.decision.replace and self.records) or self._uncommitted():
+                return
+            try:
+                if applied_inventory.write(server, Record(own.commit, own.uncommitted, operator, now), version):
+                    return
+            except SecretsError as error:  # this run may be the one that frees a full disk
+                self.warn(f"{_NOT_RECORDED} {error}")
+                return
+        raise SecretsError("Other runs keep replacing the record. Run this again")
 
-    def _record(self, server: Server, own: checkout.Checkout, run: lock.Run, now: int) -> None:
-        try:
-            with lock.held(server, run, now):
-                # Another run may have written the record before this one got the lock.
-                content = applied_inventory.read(server)
-                self.decision = applied_inventory.decide(content, own, run.operator, required=self.required)
-                if self.decision.replace:
-                    applied_inventory.write(server, Record(own.commit, own.uncommitted, run.operator, now))
-        except SecretsError as error:
-            self.warn(f"{_NOT_RECORDED} {error}")
+    def _uncommitted(self) -> str:
+        return applied_inventory.uncommitted_message(self.own) if self.own and self.required else ""
 
-    def _warn_of_own_changes(self) -> None:
-        if self.own:
-            for warning in applied_inventory.own_warnings(self.own):
-                self.warn(warning)
+    def _not_in_git(self, options: dict[str, Any]) -> str:
+        return applied_inventory.NOT_IN_GIT if self.required and options["state"] != "read" else ""
 
-    def _checkouts(self) -> list[checkout.Checkout]:
+    def _checkouts(self) -> tuple[list[checkout.Checkout], str]:
+        """Return the checkouts of the inventory, or else why git cannot read its repository."""
         first = self._member_variable("inventory_file")
         names = [*filter(None, [first]), *(self.variables.get("ansible_inventory_sources") or ())]
         sources = [Path(name) for name in names]
         files = inventory_sources.files(sources, self.variables["groups"], self._loader)
-        return checkout.find_all(inventory_sources.directories(sources), files)
+        try:
+            return checkout.find_all(inventory_sources.directories(sources), files), ""
+        except checkout.GitError as error:
+            return [], str(error)
 
     def _connection_to_members(self) -> list[Api]:
         try:

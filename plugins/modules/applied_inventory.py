@@ -10,19 +10,17 @@ version_added: 1.6.0
 short_description: Internal. Compare the checkout with the inventory that was applied last, and record it
 description:
   - Internal to the playbooks of this collection. A release may change it.
-  - The cluster stores the git commit of the inventory that was applied last. The task warns if the HEAD of your checkout
-    does not contain that commit. See C(docs/runbooks/checkouts.md).
-  - If it cannot tell, as without a login or an active node, it warns that the check was skipped, unless
-    C(egi_secrets_require_current_inventory) is false. If the inventory is not in git, it records nothing, and warns only if
-    it finds a record.
+  - The cluster stores the git commit of the inventory that was applied last. The task checks that the HEAD of your checkout
+    contains that commit. See C(docs/runbooks/checkouts.md).
+  - Without a login or an active node, it warns that the check was skipped. If C(egi_secrets_require_current_inventory) is
+    false, it never fails.
   - Runs on the controller, with the variables of the group C(vault). Set C(run_once). It never reports a change.
 options:
   state:
     description:
       - V(read) only warns.
-      - V(checked) fails instead, if the checkout is behind and C(egi_secrets_require_current_inventory) is true.
-      - V(recorded) does the same, and then records the checkout. A checkout that is behind is recorded only if that variable
-        is false. If the run does not hold the lock, the task takes it for this write.
+      - V(checked) fails instead, if the checkout is behind, or may lack the changes that were applied last.
+      - V(recorded) also fails if the checkout has uncommitted changes, except in check mode. It then records the checkout.
     type: str
     choices: [read, checked, recorded]
     default: recorded
@@ -41,7 +39,7 @@ EXAMPLES = r"""
 RETURN = r"""
 summary: {description: Who applied which commit before this task. Empty if that was not read., returned: always, type: str}
 outdated:
-  description: Whether the checkout is behind, or may lack the uncommitted changes of another operator.
+  description: Whether the checkout is behind, or may lack the changes that were applied last.
   returned: always
   type: bool
 message: {description: The warning. Empty if there is none., returned: always, type: str}

@@ -324,18 +324,18 @@
   old: 'if not role.get("bind_secret_id", True):'
   new: "if False:"
   test: tests/integration/reconcile/test_approle_limits.py::test_access_that_never_ends_is_refused
-- fault: A run from an old checkout does not stop, although the inventory requires that.
+- fault: A run from an old checkout does not stop.
   promise: docs/runbooks/checkouts.md
   file: plugins/module_utils/cluster/applied_inventory.py
-  old: stop=bool(required)
+  old: stop=required
   new: stop=False
   test: tests/unit/module_utils/cluster/test_applied_inventory.py::test_a_checkout_that_has_only_fetched_the_commit_is_behind
-- fault: Any later commit hides that another operator has applied uncommitted changes.
+- fault: A run undoes the uncommitted changes that another operator has applied.
   promise: docs/runbooks/checkouts.md
   file: plugins/module_utils/cluster/applied_inventory.py
-  old: (later and forced)
-  new: later
-  test: tests/unit/module_utils/cluster/test_applied_inventory.py::test_uncommitted_changes_warn_other_operators_even_after_a_later_commit
+  old: record.uncommitted and record.operator != operator
+  new: "False"
+  test: tests/unit/module_utils/cluster/test_applied_inventory.py::test_uncommitted_changes_stop_other_operators_even_after_a_later_commit
 - fault: An operator with an old inventory is advised to rekey to a stolen PGP key.
   promise: docs/runbooks/rekey.md
   file: plugins/action/initialise.py

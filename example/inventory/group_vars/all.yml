@@ -5,9 +5,6 @@ vault_version: 2.7.3  # version of OpenBao
 vault_server_source: upstream  # OpenBao's official release, whose signature is verified
 vault_newest_release_url: https://api.github.com/repos/openbao/openbao/releases/latest  # enables the alert about new releases
 
-# Stops a run from a git checkout that lacks the commit that was applied last. See docs/runbooks/checkouts.md.
-egi_secrets_require_current_inventory: true
-
 # The generic names, which are the DNS names that users connect to.
 endpoint_names:
   - name: vault.example.org

@@ -7,12 +7,13 @@ of its inventory. docs/runbooks/checkouts.md explains the rule.
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import asdict, dataclass
 from typing import Any
 
 from ..client.server import Server
 from ..node.root_record import format_time
+from . import lock
 from .checkout import Checkout
 
 PATH = "operations/data/lock/inventory"
@@ -20,6 +21,12 @@ FORMAT = 1
 VARIABLE = "egi_secrets_require_current_inventory"
 SKIPPED = "The check whether your checkout of the inventory is up to date was skipped."
 _RUNBOOK = "docs/runbooks/checkouts.md"
+_OVERRIDE = f"To apply your inventory anyway, add -e {VARIABLE}=false. See {_RUNBOOK}."
+NOT_IN_GIT = (
+    "The inventory is not committed to git, so nothing keeps another operator's older copy from undoing your changes. "
+    "Run `git init && git add . && git commit` in its repository, and let the other operators clone it. "
+    f"If you do not use git, set {VARIABLE} to false. See {_RUNBOOK}."
+)
 _COMMIT_RE = re.compile("[0-9a-f]{40}|[0-9a-f]{64}")  # SHA-1 or SHA-256
 _MAX_TIME = 2**33
 
@@ -84,56 +91,74 @@ def choose(checkouts: Sequence[Checkout], content: Mapping[str, Any]) -> Checkou
     return checkouts[0] if checkouts else None
 
 
-def decide(content: Mapping[str, Any], checkout: Checkout | None, operator: str, *, required: bool | None) -> Decision:
+def decide(content: Mapping[str, Any], checkout: Checkout | None, operator: str, *, required: bool) -> Decision:
     """Compare a checkout with the record.
 
     Args:
         content: the stored record; empty if there is none.
         checkout: the checkout of this run; None if the inventory is not in git.
         operator: the operator of this run.
-        required: the value of `VARIABLE`; None if it is not set.
+        required: the value of `VARIABLE`.
 
     Raises:
         GitError: the history cannot be read.
     """
     if not content:
         return Decision(replace=checkout is not None)
-    record, forced = Record.parse(content), required is False
+    record = Record.parse(content)
     if checkout is None:
         why = (
             f"{record or 'Another run has recorded a commit'}, but git is not installed or finds no checkout of your "
-            f"inventory. Make sure that your inventory has that commit. To hide this warning, set {VARIABLE} to false."
+            "inventory. Run the playbook from a clone."
         )
-        return skipped(why, required=required)
+        return in_doubt(why, required=required)
     if record is None:
-        why = f"This release cannot read {PATH}. To replace that record, apply your inventory with -e {VARIABLE}=false."
-        return skipped(why, required=required, replace=forced)
+        why = f"This release cannot read {PATH}. Install the release of the collection that the other operators use."
+        return in_doubt(why, required=required, replace=True)
+    return _compare(record, checkout, operator, required=required)
+
+
+def _compare(record: Record, checkout: Checkout, operator: str, *, required: bool) -> Decision:
     contained = checkout.contains(record.commit)
     if contained is None:
         why = f"{record}, and your shallow clone does not show whether it contains that commit. Run `git pull --unshallow`."
-        # A commit that was made after the recorded run cannot be an ancestor of the recorded commit.
-        return skipped(why, required=required, replace=forced or checkout.committed_at > record.at)
+        return in_doubt(why, required=required, replace=True)
     if not contained:
-        message = _behind_message(record, operator, forced=forced)
-        return Decision(message, outdated=True, stop=bool(required), replace=forced)
-    message = _uncommitted_message(record, checkout, forced=forced) if record.operator != operator else ""
-    return Decision(message, outdated=bool(message), replace=True)
+        message = _behind_message(record, operator, required=required)
+        return Decision(message, outdated=True, stop=required, replace=not required)
+    if record.uncommitted and record.operator != operator:  # the record does not show whether a later commit has the changes
+        why = f"{record}. Ask {record.operator} to commit, push and apply them, and then run `git pull`."
+        return in_doubt(why, required=required, replace=True)
+    return Decision(replace=True)
 
 
-def skipped(why: str, *, required: bool | None, replace: bool = False) -> Decision:
-    """Return the decision of a run that cannot tell whether its checkout is behind. It warns unless `required` is False."""
-    return Decision("" if required is False else f"{SKIPPED} {why}", replace=replace)
+def in_doubt(why: str, *, required: bool, replace: bool = False) -> Decision:
+    """Return the decision of a run that has logged in, but cannot show that its inventory has the changes applied last.
+
+    Args:
+        why: the reason, and its remedy.
+        required: the value of `VARIABLE`.
+        replace: whether the run replaces the record if `required` is false.
+    """
+    if not required:
+        return Decision(replace=replace)
+    return Decision(f"Your checkout of the inventory may lack changes: {why} {_OVERRIDE}", outdated=True, stop=True)
 
 
-def _behind_message(record: Record, operator: str, *, forced: bool) -> str:
+def skipped(why: str, *, required: bool) -> Decision:
+    """Return the decision of a run without a login or an active node. It continues, because it may be the repair."""
+    return Decision(f"{SKIPPED} {why}" if required else "")
+
+
+def _behind_message(record: Record, operator: str, *, required: bool) -> str:
     if record.operator == operator:
         advice = "If you applied it from another checkout, push it from there, and run `git pull` here."
     else:
         advice = f"Run `git pull`. If the commit is still missing, ask {record.operator} to push it."
     override = (
-        f"{VARIABLE} is false, so a run that applies your checkout records it in place of that commit."
-        if forced
-        else f"If it was rebased, amended or squashed, or for a rollback, apply your checkout with -e {VARIABLE}=false."
+        f"If it was rebased, amended or squashed, or for a rollback, apply your checkout with -e {VARIABLE}=false."
+        if required
+        else f"{VARIABLE} is false, so a run that applies your checkout records it in place of that commit."
     )
     return (
         f"Your checkout of the inventory is behind: {record}, and your HEAD does not contain that commit. Applying your "
@@ -141,30 +166,24 @@ def _behind_message(record: Record, operator: str, *, forced: bool) -> str:
     )
 
 
-def _uncommitted_message(record: Record, checkout: Checkout, *, forced: bool) -> str:
-    """Return the warning about another operator's uncommitted changes. A later commit may or may not have them."""
-    later = checkout.commit != record.commit
-    if not record.uncommitted or (later and forced):
+def uncommitted_message(checkout: Checkout) -> str:
+    """Return what the operator must commit before the checkout can be recorded; empty if there is nothing."""
+    if not checkout.uncommitted:
         return ""
-    unless = ", unless your later commits have them" if later else ""
-    return (
-        f"Your checkout of the inventory may lack changes: {record}. Applying your checkout can undo them{unless}. Ask "
-        f"{record.operator} to commit and push them, and then run `git pull`. See {_RUNBOOK}."
-    )
-
-
-def own_warnings(checkout: Checkout) -> Iterator[str]:
-    """Yield a warning for each kind of uncommitted change that an operator can easily overlook."""
+    sentences = ["Your inventory has uncommitted changes, which the next run of another operator would undo."]
+    if checkout.modified:
+        sentences.append("Commit and push the files that `git status` lists, before you apply them.")
     if checkout.untracked:
-        yield (
-            f"Ansible reads files that git does not track: {', '.join(checkout.untracked)}. They count as uncommitted "
-            f"changes. Commit them, delete them, or list them in .gitignore. See {_RUNBOOK}."
+        sentences.append(
+            f"Ansible reads files that git does not track: {', '.join(checkout.untracked)}. "
+            "Commit them, delete them, or list them in .gitignore."
         )
     if checkout.stale_submodules:
-        yield (
-            f"Submodules of the inventory differ from your commit: {', '.join(checkout.stale_submodules)}. They count as "
-            f"uncommitted changes. Run `git submodule update --init`, or commit your change of them. See {_RUNBOOK}."
+        sentences.append(
+            f"Submodules of the inventory differ from your commit: {', '.join(checkout.stale_submodules)}. "
+            "Run `git submodule update --init`, or commit your change of them."
         )
+    return " ".join([*sentences, _OVERRIDE])
 
 
 def describe(content: Mapping[str, Any]) -> str:
@@ -174,11 +193,11 @@ def describe(content: Mapping[str, Any]) -> str:
     return f"{Record.parse(content) or 'this release cannot read the record of the last applied commit'}."
 
 
-def read(server: Server) -> Mapping[str, Any]:
-    """Return the content of the record; empty if there is none."""
-    return (server.read(PATH) or {}).get("data") or {}
+def read(server: Server) -> tuple[Mapping[str, Any], int]:
+    """Return the content of the record, which is empty if there is none, and the version that `write` needs."""
+    return lock.read_entry(server, PATH)
 
 
-def write(server: Server, record: Record) -> None:
-    """Replace the record. The caller must hold the lock, and must have called `decide` under it."""
-    server.write(PATH, {"data": {"format": FORMAT, **asdict(record)}})
+def write(server: Server, record: Record, replaces: int) -> bool:
+    """Replace a version of the record. Return False if another run has replaced it first."""
+    return bool(lock.write_entry(server, PATH, {"format": FORMAT, **asdict(record)}, replaces))

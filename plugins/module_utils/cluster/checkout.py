@@ -27,7 +27,6 @@ class Checkout:
     Attributes:
         directory: the directory of the inventory.
         commit: its HEAD.
-        committed_at: the time of that commit in seconds since the epoch, by the committer's clock.
         modified: whether tracked files have uncommitted changes.
         untracked: the files that Ansible reads, and that git neither tracks nor ignores.
         stale_submodules: the submodules in `directory` that are empty, or at another commit than the checkout specifies.
@@ -35,7 +34,6 @@ class Checkout:
 
     directory: str
     commit: str
-    committed_at: int
     modified: bool
     untracked: list[str]
     stale_submodules: list[str]
@@ -90,17 +88,15 @@ def find(directory: str, files: Collection[Path] = ()) -> Checkout | None:
         if "not a git repository" in str(error):
             return None
         raise
-    head = tracked and _git(directory, "rev-list", "--timestamp", "--max-count=1", "--ignore-missing", "HEAD", "--")
-    if not head:
+    commit = tracked and _git(directory, "rev-list", "--max-count=1", "--ignore-missing", "HEAD", "--")
+    if not commit:
         return None
-    committed_at, commit = head.split()
     submodules = _submodules(Path(directory).resolve(), tracked)
     heads = {path: _git(str(path), "rev-parse", "HEAD") for path in submodules if (path / ".git").exists()}
     repositories = [Path(_git(directory, "rev-parse", "--show-toplevel")), *heads]
     return Checkout(
         directory,
         commit,
-        int(committed_at),
         modified=bool(_git(directory, "status", "--porcelain", "--untracked-files=no", "--ignore-submodules=untracked")),
         untracked=sorted(file for repository in repositories for file in _untracked(repository, files)),
         stale_submodules=[str(path) for path, wanted in submodules.items() if heads.get(path) != wanted],

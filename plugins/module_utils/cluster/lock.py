@@ -15,8 +15,7 @@ from __future__ import annotations
 
 import hashlib
 import time
-from collections.abc import Callable, Iterator, Mapping
-from contextlib import contextmanager
+from collections.abc import Callable, Mapping
 from dataclasses import asdict, dataclass
 from typing import Any, Literal
 
@@ -25,9 +24,7 @@ from ..errors import LockedError, RefusedError
 from .lock_owner import Process, current
 
 PATH = "operations/data/lock/run"
-_METADATA_PATH = PATH.replace("/data/", "/metadata/")
 _ATTEMPTS = 5
-_SHORT_LEASE = 60  # seconds
 
 State = Literal["free", "own", "lost", "held", "unreadable", "expired", "ended", "abandoned"]
 
@@ -200,7 +197,7 @@ def take(
         new = Lease(run, since, now + lease)
         if check_mode:
             return LockResult(before=stored.lease, after=new)
-        version = _write(server, asdict(new), stored.version)
+        version = write_entry(server, PATH, asdict(new), stored.version)
         if version:
             messages = () if state in ("free", "own") else (taken_over(state, stored, now),)
             return LockResult(version, new.until, stored.lease, new, messages)
@@ -213,28 +210,8 @@ def release(server: Server, run: Run, *, check_mode: bool = False) -> LockResult
     own = stored.lease is not None and stored.lease.run.process.identity == run.process.identity
     if not own or check_mode:
         return LockResult(before=stored.lease, after=None if own else stored.lease)
-    _write(server, {}, stored.version)  # a version conflict is harmless: it means that this run has already lost the lock
+    write_entry(server, PATH, {}, stored.version)  # a version conflict only means that this run has already lost the lock
     return LockResult(before=stored.lease)
-
-
-@contextmanager
-def held(server: Server, run: Run, now: int) -> Iterator[None]:
-    """Hold the lock for a few requests. If the run already holds it, it keeps its lease.
-
-    Raises:
-        LockedError: the lock is not free. The lock of a dead run stays, because it shows that work may be unfinished.
-    """
-    stored = read(server)
-    state = decide(stored, run, now, kept=0, take_over="", ended=lambda _: False)
-    if state == "own":
-        yield
-        return
-    if state != "free" or not _write(server, asdict(Lease(run, now, now + _SHORT_LEASE)), stored.version):
-        raise LockedError("Another run has the lock: see docs/runbooks/two-operators.md.")
-    try:
-        yield
-    finally:
-        release(server, run)
 
 
 def this_run(server: Server, people: Mapping[Any, Any]) -> Run:
@@ -246,16 +223,21 @@ def this_run(server: Server, people: Mapping[Any, Any]) -> Run:
 
 def read(server: Server) -> StoredLock:
     """Return the lock in the cluster."""
-    version = int((server.read(_METADATA_PATH) or {}).get("current_version") or 0)
-    content = (server.read(PATH) or {}).get("data") or {}
+    content, version = read_entry(server, PATH)
     lease = Lease.parse(content)
     return StoredLock(lease, version, unreadable=bool(content) and lease is None)
 
 
-def _write(server: Server, content: Mapping[str, Any], replaces: int) -> int:
-    """Write the lock with check-and-set. Return the new version, or 0 if the stored version is no longer `replaces`."""
+def read_entry(server: Server, path: str) -> tuple[Mapping[str, Any], int]:
+    """Return the content of a KV entry, and its version for `write_entry`. A deleted entry is empty, but has a version."""
+    version = int((server.read(path.replace("/data/", "/metadata/")) or {}).get("current_version") or 0)
+    return (server.read(path) or {}).get("data") or {}, version
+
+
+def write_entry(server: Server, path: str, content: Mapping[str, Any], replaces: int) -> int:
+    """Write a KV entry with check-and-set. Return the new version, or 0 if the stored version is no longer `replaces`."""
     try:
-        response = server.write(PATH, {"options": {"cas": replaces}, "data": content})
+        response = server.write(path, {"options": {"cas": replaces}, "data": content})
     except RefusedError as error:
         if error.outdated:
             return 0

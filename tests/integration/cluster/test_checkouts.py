@@ -12,8 +12,8 @@ from unittest.mock import ANY
 import pytest
 
 from ansible_collections.egi.secrets.plugins.module_utils.client import nodes
-from ansible_collections.egi.secrets.plugins.module_utils.cluster import lock
-from ansible_collections.egi.secrets.plugins.module_utils.cluster.applied_inventory import PATH, SKIPPED, VARIABLE
+from ansible_collections.egi.secrets.plugins.module_utils.cluster import applied_inventory, lock
+from ansible_collections.egi.secrets.plugins.module_utils.cluster.applied_inventory import PATH, SKIPPED, VARIABLE, Record
 from tests.clones import commit, git
 from tests.integration.ceremony import Ceremony
 from tests.integration.keys.test_rekey import INIT, Rekey
@@ -29,6 +29,7 @@ pytestmark = pytest.mark.long
 APPLY = "operate.apply_config -e new_backup=false"
 BEHIND = "Your checkout of the inventory is behind"
 STOPPED = Mentions(BEHIND, "git pull", f"-e {VARIABLE}=false", "This run stops")
+OVERRIDE = f"-e {VARIABLE}=false"
 NO_HOSTS = {
     "ansible_connection": "local",
     "ansible_become": False,
@@ -48,8 +49,9 @@ class Clone(Repository):
     def check(self, options="", code=0, *, login=True):
         """Run only the check, twice, as the parts of site.yml do."""
         tasks = [{"egi.secrets.applied_inventory": {"state": state}} for state in ("checked", "recorded")]
-        (self.folder / "play.yml").write_text(json.dumps([{"hosts": "vault[0]", "gather_facts": False, "tasks": tasks}]))
-        return self.run(f"ansible-playbook play.yml {options}", code, **(self.login() if login else {}))
+        play = {"hosts": "vault[0]", "gather_facts": False, "tasks": tasks}
+        (self.folder.parent / "play.yml").write_text(json.dumps([play]))
+        return self.run(f"ansible-playbook ../play.yml {options}", code, **(self.login() if login else {}))
 
     def remove_carol(self):
         self.set(vault_config_operators=self.variables["vault_config_operators"][:2])
@@ -61,6 +63,7 @@ class Clone(Repository):
 def two_clones(folder, people, variables):
     alice = Clone(folder / "alice", people)
     alice.set(**NO_HOSTS, **variables)
+    assert VARIABLE not in alice.variables, "these tests are about the default"
     git(alice.folder, "init")
     commit(alice.folder)
     git(folder, "clone", "alice", "bob")
@@ -131,51 +134,66 @@ def test_an_old_checkout_does_not_bring_back_a_removed_operator_but_a_revert_doe
     assert (carol_is_an_operator(service), record(service)["commit"]) == (True, git(bob.folder, "rev-parse", "HEAD"))
 
 
-def test_without_the_variable_an_old_checkout_only_warns_and_keeps_the_record(service, clones):
+def test_uncommitted_changes_stop_a_run_but_not_a_preview(service, clones):
+    alice, _ = clones
+    alice.remove_carol()
+
+    assert alice.play(APPLY, 2) == Mentions("uncommitted changes", "Commit and push", OVERRIDE, "This run stops")
+    assert alice.play(f"{APPLY} --check") == Mentions("uncommitted changes", "no longer an operator")
+    assert alice.check(login=False) == Mentions(SKIPPED, "uncommitted changes")
+
+    assert (carol_is_an_operator(service), record(service)) == (True, None)
+
+
+def test_uncommitted_changes_that_were_forced_stop_the_other_operator(service, clones):
     alice, bob = clones
     alice.remove_carol()
-    removal = commit(alice.folder)
-    alice.play(APPLY)
-    del bob.variables[VARIABLE]
-    bob.set()
+    alice.check(OVERRIDE)
+    assert record(service) == {"format": 1, "commit": ANY, "uncommitted": True, "operator": "alice", "at": ANY}
 
-    output = bob.play(APPLY)
+    assert bob.check(code=2) == Mentions("with uncommitted changes", "Ask alice to commit", OVERRIDE)
 
-    assert output.index(BEHIND) < output.index("carol becomes an operator")
-    assert (carol_is_an_operator(service), record(service)["commit"]) == (True, removal)
-
-
-def test_an_uncommitted_change_warns_the_other_operator_and_check_mode_records_nothing(service, clones):
-    alice, bob = clones
-    alice.remove_carol()
-    alice.play(APPLY)
-    recorded = record(service)
-    commit(bob.folder, "something else")
-
-    assert bob.play(f"{APPLY} --check") == Mentions("[WARNING]", "with uncommitted changes", "Ask alice to commit and push")
-    assert record(service) == recorded
+    commit(alice.folder)
+    alice.check()
+    bob.pull()
+    assert "WARNING" not in bob.check()
 
 
-def test_an_untracked_file_of_variables_is_named_and_recorded_as_uncommitted(service, clones):
+def test_an_untracked_file_of_variables_stops_a_run(clones):
     alice, _ = clones
     (alice.folder / "inventory/group_vars/vault").mkdir()
     (leftover := alice.folder / "inventory/group_vars/vault/main_BACKUP_1234.yml").write_text("vault_server_ui: false")
 
-    assert alice.check().count(f"does not track: {leftover}.") == 1
-    assert record(service) == {"format": 1, "commit": ANY, "uncommitted": True, "operator": "alice", "at": ANY}
+    assert alice.check(code=2) == Mentions(f"does not track: {leftover}.", "This run stops")
 
 
-def test_the_commit_of_a_shallow_clone_is_recorded(service, clones):
-    alice, bob = clones
-    earlier = {"format": 1, "commit": git(bob.folder, "rev-parse", "HEAD"), "uncommitted": False, "operator": "bob", "at": 1}
-    service.server.client().write(PATH, {"data": earlier})
-    alice.remove_carol()
-    commit(alice.folder)
-    git(alice.folder, "clone", "--depth=1", alice.folder.as_uri(), shallow := alice.folder.with_name("shallow"))
-    alice.folder = shallow
+def test_a_repository_that_git_cannot_read_stops_a_run_that_has_a_login(clones):
+    alice, _ = clones
+    (alice.folder / ".git/index").write_text("damaged")
 
-    assert alice.check().count(SKIPPED) == 1
-    assert bob.check(code=2) == STOPPED
+    assert alice.check(code=2) == Mentions("git ls-files failed", OVERRIDE)
+    assert SKIPPED in alice.check(login=False)
+
+
+def test_a_record_is_replaced_only_in_the_version_that_was_compared(service, clones):
+    root, (first, second) = service.server.client(), (Record(digit * 40, False, "alice", 1) for digit in "12")
+    _, version = applied_inventory.read(root)
+
+    assert [applied_inventory.write(root, each, version) for each in (first, second)] == [True, False]
+    assert record(service)["commit"] == first.commit
+
+
+def test_the_run_that_creates_the_operators_login_stops_at_once_for_uncommitted_changes(service, clones):
+    alice, _ = clones
+    root, path = service.server.client(), "auth/jwt/role/operator"
+    role = root.read(path)
+    root.delete(path)
+    try:
+        assert alice.check() == Mentions(SKIPPED, "login is not configured")
+        alice.remove_carol()
+        assert alice.check(code=2) == Mentions("uncommitted changes", "This run stops")
+    finally:
+        root.write(path, role)
 
 
 def test_the_checkout_is_found_behind_another_source_or_a_link(clones, tmp_path):
@@ -191,7 +209,7 @@ def test_the_checkout_is_found_behind_another_source_or_a_link(clones, tmp_path)
     assert bob.check("-i ../linked", 2) == STOPPED
 
 
-def test_a_run_without_a_checkout_warns_once_if_there_is_a_record(service, clones):
+def test_a_run_without_a_checkout_stops_if_there_is_a_record(service, clones):
     alice, bob = clones
     alice.check()
     recorded = record(service)
@@ -201,7 +219,7 @@ def test_a_run_without_a_checkout_warns_once_if_there_is_a_record(service, clone
     shutil.rmtree(alice.folder / ".git")
 
     for clone in clones:
-        assert clone.check().count("finds no checkout") == 1
+        assert clone.check(code=2) == Mentions("finds no checkout", OVERRIDE, "This run stops")
     assert "WARNING" not in alice.check(f"-e {VARIABLE}=false")
     assert record(service) == recorded
 
@@ -224,17 +242,16 @@ def test_after_a_squashed_merge_one_run_replaces_the_record(service, clones):
     assert "Your checkout" not in alice.play(APPLY)
 
 
-def test_a_deployment_of_dns_records_under_the_lock_and_an_old_site_stops_before_dns(service, clones):
+def test_a_deployment_of_dns_records_while_another_run_has_the_lock_and_an_old_site_stops_before_dns(service, clones):
     alice, bob = clones
     for clone in clones:
         (clone.folder / "inventory/dns.yml").write_text("dns: {hosts: {ns1: }}")
     head, root = commit(alice.folder), service.server.client()
     root.write(lock.PATH, {"data": {"held by": "another release"}})
-    assert "was not recorded" in alice.play("deploy.dns", 2)  # the role fails, because there is no such host
-    assert record(service) is None
+    alice.play("deploy.dns", 2)  # the role fails, because there is no such host
+    assert record(service)["commit"] == head
     root.write(lock.PATH, {"data": {}})
-    alice.play("deploy.dns", 2)
-    assert (record(service)["commit"], root.read(lock.PATH)["data"]) == (head, {})
+    commit(bob.folder)
 
     for playbook in ("site", "deploy.dns"):
         output = bob.run(f"ansible-playbook egi.secrets.{playbook}", 2, ANSIBLE_STDOUT_CALLBACK="default", **bob.login())
@@ -248,11 +265,12 @@ def test_a_limit_to_the_host_of_a_team_does_not_skip_the_check(service, clones):
     commit(alice.folder)
     alice.play(APPLY)
     (bob.folder / "inventory/team.yml").write_text("team_hosts: {hosts: {team1: }}")
+    commit(bob.folder)
 
     assert bob.play("deploy.teams --limit team1", 2) == STOPPED
 
 
-@pytest.mark.parametrize("required", [True, None])
+@pytest.mark.parametrize("required", [True, False])
 def test_a_checkout_without_the_active_node_is_behind_even_without_a_login(ceremony, tmp_path, monkeypatch, required):
     ceremony.stand_up()
     monkeypatch.setattr(nodes, "ELECTION", 0.0)
@@ -268,11 +286,11 @@ def test_a_checkout_without_the_active_node_is_behind_even_without_a_login(cerem
 
     result = run_plugin("applied_inventory", nodes=standbys, token="" if required else "any")
 
-    assert result.failed == bool(required)
+    assert result.failed == required
     assert result["message"] == Mentions("is not in the inventory", "git pull")
 
 
-def test_a_run_says_that_it_cannot_check_unless_the_inventory_is_not_in_git(service, clones):
+def test_a_run_says_that_it_cannot_check_or_that_the_inventory_is_not_in_git(service, clones):
     alice, _ = clones
 
     assert alice.check(login=False) == Mentions(SKIPPED, "login")
@@ -280,7 +298,8 @@ def test_a_run_says_that_it_cannot_check_unless_the_inventory_is_not_in_git(serv
     stopped = "-e '{vault_cluster_hosts: [vault-infn]}'"  # only the server of the first member runs
     assert alice.check(stopped) == Mentions(SKIPPED, "No active node")
     shutil.rmtree(alice.folder / ".git")
-    assert "WARNING" not in alice.check()
+    for login in (True, False):
+        assert alice.check(login=login) == Mentions("not committed to git", "git init")
     assert record(service) is None
 
 

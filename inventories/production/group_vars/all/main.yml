@@ -1,9 +1,6 @@
 service_zone: services.fedcloud.eu  # the DNS name of a node is <host>.<service_zone>
 vault_files_dir: "{{ inventory_dir }}/files"  # contains tls/ and pgp/
 vault_cluster_bundle_file: "{{ inventory_dir }}/.state/unseal-bundle.json"  # ignored by git; every node keeps a copy
-# Recommended: stop a run from a checkout that lacks the commit that was applied last. Without this, the run only warns.
-# See docs/runbooks/checkouts.md.
-# egi_secrets_require_current_inventory: true
 # To be notified of problems, give each node its own heartbeat URL, encrypted with ansible-vault, or add a monitoring host.
 # See docs/monitoring.md.
 # monitoring_heartbeat_urls: {vault-iisas: …, vault-infn: …, vault-ifca: …}

@@ -9,13 +9,12 @@ import pytest
 
 from ansible_collections.egi.secrets.plugins.module_utils.cluster import checkout
 from ansible_collections.egi.secrets.plugins.module_utils.cluster.applied_inventory import (
-    SKIPPED,
     VARIABLE,
     Decision,
     Record,
     choose,
     decide,
-    own_warnings,
+    uncommitted_message,
 )
 from tests.clones import commit, git
 from tests.messages import Mentions
@@ -23,6 +22,10 @@ from tests.messages import Mentions
 ROOT = Path(__file__).resolve().parents[4]
 SAMPLE = json.loads((ROOT / "tests/samples/applied-inventory/1.json").read_text())
 CURRENT = Decision(replace=True)
+
+
+def stopped(*words):
+    return Decision(Mentions(*words, f"-e {VARIABLE}=false"), outdated=True, stop=True)
 
 
 @pytest.fixture
@@ -43,7 +46,7 @@ def test_all_fields_of_the_sample_are_read():
     assert asdict(Record.parse(SAMPLE)) | {"format": 1} == SAMPLE
 
 
-@pytest.mark.parametrize(("required", "stop", "replace"), [(True, True, False), (None, False, False), (False, False, True)])
+@pytest.mark.parametrize(("required", "stop", "replace"), [(True, True, False), (False, False, True)])
 def test_a_checkout_that_has_only_fetched_the_commit_is_behind(folder, required, stop, replace):
     newer = commit(folder)
     git(folder, "checkout", "--detach", "HEAD~")
@@ -62,12 +65,12 @@ def test_an_operator_who_has_rewritten_their_own_commit_is_not_told_to_ask_thems
     assert "ask alice" not in decision.message
 
 
-def test_uncommitted_changes_warn_other_operators_even_after_a_later_commit(folder):
-    head, warning = commit(folder), Decision(Mentions("Ask alice to commit"), outdated=True, replace=True)
-    assert compare(folder, head, uncommitted=True, required=False) == warning
+def test_uncommitted_changes_stop_other_operators_even_after_a_later_commit(folder):
+    head = commit(folder)
+    assert compare(folder, head, uncommitted=True) == stopped("Ask alice to commit")
     assert compare(folder, head, uncommitted=True, own="alice") == CURRENT
     commit(folder)
-    assert compare(folder, head, uncommitted=True) == warning
+    assert compare(folder, head, uncommitted=True) == stopped("Ask alice to commit")
     assert compare(folder, head, uncommitted=True, required=False) == CURRENT
 
 
@@ -84,7 +87,7 @@ def test_untracked_files_count_as_uncommitted_unless_git_ignores_them(folder, na
 
     assert not checkout.find(str(folder), [files[0], folder / "hosts.yml", folder.parent / "ssh.yml"]).uncommitted
     found = checkout.find(str(folder), files)
-    assert (found.uncommitted, list(own_warnings(found))) == (True, [Mentions(f"does not track: {files[1]}.")])
+    assert (found.uncommitted, uncommitted_message(found)) == (True, Mentions(f"does not track: {files[1]}."))
 
 
 def add_submodule(folder):
@@ -109,7 +112,7 @@ def test_a_submodule_that_was_not_updated_counts_as_uncommitted(folder, empty):
     found = checkout.find(str(folder))
 
     assert found.uncommitted
-    assert list(own_warnings(found)) == [Mentions(f"{folder}/group_vars", "git submodule update --init")]
+    assert uncommitted_message(found) == Mentions(f"{folder}/group_vars", "git submodule update --init")
 
 
 def test_other_files_count_as_uncommitted_only_if_they_are_tracked(folder):
@@ -119,32 +122,22 @@ def test_other_files_count_as_uncommitted_only_if_they_are_tracked(folder):
     assert checkout.find(str(folder)).uncommitted
 
 
-def test_a_shallow_clone_skips_the_check_only_if_it_cannot_tell(folder, tmp_path):
+def test_a_shallow_clone_stops_if_it_cannot_tell(folder, tmp_path):
     older, head, shallow = commit(folder), commit(folder), tmp_path / "shallow"
     git(tmp_path, "clone", "--depth=1", folder.as_uri(), shallow)
     newer = commit(folder)
 
     assert compare(shallow, head) == CURRENT
     for unknown in (older, newer):
-        assert compare(shallow, unknown).message == Mentions(SKIPPED, "--unshallow")
+        assert compare(shallow, unknown) == stopped("--unshallow")
         assert compare(shallow, unknown, required=False) == CURRENT
     git(shallow, "fetch")
-    assert compare(shallow, newer).stop
+    assert compare(shallow, newer) == stopped("is behind")
 
 
-@pytest.mark.parametrize(("seconds", "replace"), [(-1, True), (0, False), (1, False)])
-def test_a_shallow_clone_that_cannot_tell_records_only_a_commit_that_is_later_than_the_record(folder, seconds, replace):
-    older, _, shallow = commit(folder), commit(folder), folder.parent / "shallow"
-    git(folder, "clone", "--depth=1", folder.as_uri(), shallow)
-    recorded_at = int(git(shallow, "log", "--format=%ct")) + seconds
-
-    assert compare(shallow, older, at=recorded_at) == Decision(Mentions(SKIPPED), replace=replace)
-
-
-@pytest.mark.parametrize("required", [True, None])
-def test_a_run_without_a_checkout_warns_only_if_there_is_a_record(required):
-    assert decide({}, None, "bob", required=required) == Decision()
-    assert decide(SAMPLE, None, "bob", required=required) == Decision(Mentions(SKIPPED, "alice applied", "no checkout"))
+def test_a_run_without_a_checkout_stops_only_if_there_is_a_record():
+    assert decide({}, None, "bob", required=True) == Decision()
+    assert decide(SAMPLE, None, "bob", required=True) == stopped("alice applied", "no checkout")
     assert decide(SAMPLE, None, "bob", required=False) == Decision()
 
 
@@ -171,7 +164,7 @@ def test_of_several_checkouts_the_one_with_the_recorded_commit_is_compared(folde
 )
 def test_an_unreadable_record_is_replaced_only_on_request(folder, damage):
     head = commit(folder)
-    assert compare(folder, head, **damage) == Decision(Mentions(SKIPPED, "cannot read"))
+    assert compare(folder, head, **damage) == stopped("cannot read")
     assert compare(folder, head, required=False, **damage).replace
 
 
