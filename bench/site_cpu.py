@@ -10,9 +10,9 @@ import argparse
 from pathlib import Path
 
 from bench import playbook_cpu
+from shared.history import LAST_RELEASE
 from shared.lab import Lab
 
-RELEASE_1_6_0 = "532ea756"
 HOSTS = (*Lab.nodes, "ns-iisas", "ns-ifca", "dyndns-iisas")
 
 
@@ -28,7 +28,7 @@ def measure(checkout: Path) -> dict[str, float]:
 def main() -> None:
     """Measure, print, and write the figures."""
     parser = argparse.ArgumentParser(description=__doc__.splitlines()[0] if __doc__ else None)
-    parser.add_argument("--other", default=RELEASE_1_6_0, help="the commit to compare with (default: that of 1.6.0)")
+    parser.add_argument("--other", default=LAST_RELEASE, help="the commit to compare with (default: %(default)s)")
     parser.add_argument("--rounds", type=int, default=2, help="runs of each (default: %(default)s)")
     options = parser.parse_args()
     playbook_cpu.compare(measure, options.other, options.rounds, "site-cpu.json")

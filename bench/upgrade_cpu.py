@@ -11,10 +11,9 @@ from functools import partial
 from pathlib import Path
 
 from bench import playbook_cpu
+from shared.history import LAST_RELEASE
 from shared.lab import Lab
 from shared.upgrades import log_level
-
-RELEASE_1_2_0 = "cd0d1bbc"
 
 
 def measure(checkout: Path, *, names: bool) -> dict[str, float]:
@@ -32,7 +31,7 @@ def measure(checkout: Path, *, names: bool) -> dict[str, float]:
 def main() -> None:
     """Measure, print, and write the figures."""
     parser = argparse.ArgumentParser(description=__doc__.splitlines()[0] if __doc__ else None)
-    parser.add_argument("--other", default=RELEASE_1_2_0, help="the commit to compare with (default: that of 1.2.0)")
+    parser.add_argument("--other", default=LAST_RELEASE, help="the commit to compare with (default: %(default)s)")
     parser.add_argument("--rounds", type=int, default=2, help="runs of each (default: %(default)s)")
     parser.add_argument("--names", action="store_true", help="also move the generic names; the number of moves varies")
     options = parser.parse_args()

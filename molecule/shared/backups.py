@@ -10,7 +10,7 @@ from shared.lab import Lab, wait_for
 
 SETTINGS = "/etc/secrets-backup/settings.json"
 REQUEST = "runuser -u secrets-backup -- touch /var/lib/secrets-backup/requested && systemctl start secrets-backup"
-# Forces a backup in a way that earlier releases support too: it temporarily schedules this host for every interval.
+# Forces a backup: it temporarily schedules this host for every interval.
 TAKE = f"""
 cp -p {SETTINGS} /run/backup-settings.json
 sed -i -E 's/"turn": [0-9]+/"turn": 0/; s/"turns": [0-9]+/"turns": 1/' {SETTINGS}

@@ -7,6 +7,8 @@ from pathlib import Path
 
 from shared.lab import PROJECT
 
+LAST_RELEASE = "e3b25105"  # 1.7.0
+
 
 def unpack(commit: str, directory: Path) -> Path:
     """Write the files of a commit to a new directory, and return that."""

@@ -116,13 +116,6 @@ def test_pages_and_anchors_in_messages_exist() -> None:
     assert {link for link in links if not exists(link)} == set()
 
 
-def test_pages_and_anchors_in_released_messages_still_exist() -> None:
-    """Hosts run programs of earlier releases, and operators keep copies of the alert rules."""
-    links = (ROOT / "tests/samples/released-links.txt").read_text().split()
-
-    assert [link for link in links if not exists(link)] == []
-
-
 def test_the_map_of_the_code_names_files_and_functions_that_exist():
     section = (ROOT / "docs/code-map.md").read_text()
     named = re.findall(r"`([\w/-]+/[\w.-]*)`(?: \(`(\w+)`\))?", section)

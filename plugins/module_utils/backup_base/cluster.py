@@ -17,15 +17,13 @@ from pathlib import Path
 from typing import Any
 from urllib.parse import urlsplit
 
-from ..common import approle, http_client, own_server, snapshot_download
+from ..common import approle, http_client, snapshot_download
 from . import snapshots
 from .errors import BackupError, ForbiddenError
 from .settings import Member, Settings
 
 _TIMEOUT = 10.0  # seconds to connect, and to wait for a response
 _AUTHENTICATED_TIMEOUT = 120.0  # seconds to wait for the response to a request with a token
-# The local member is added here if an older release's AppRole refuses a loopback login. Its public address is then used.
-_REFUSED_LOCALLY: set[Member] = set()
 
 
 def take(settings: Settings, target: Path) -> dict[str, int | str]:
@@ -153,22 +151,10 @@ def _unknown_leader(settings: Settings, standbys: list[Member]) -> str:
 
 
 def ask(settings: Settings, member: Member, method: str, path: str, body: Mapping[str, str] | None = None) -> dict[str, Any]:
-    """Send a request, and return the JSON response. If a loopback login is refused, retry at the public address."""
-    try:
-        with request(settings, member, method, path, body) as response:
-            content: dict[str, Any] = json.loads(response.read())
-            return content
-    except BackupError as error:
-        if not (_is_local(settings, member) and own_server.refuses_source(str(error))):
-            raise
-        refusal = error
-    _REFUSED_LOCALLY.add(member)
-    try:
-        return ask(settings, member, method, path, body)
-    except BackupError as error:
-        raise BackupError(
-            f"{refusal}. Run egi.secrets.deploy.config. The request to its public address also failed: {error}"
-        ) from None
+    """Send a request, and return the JSON response."""
+    with request(settings, member, method, path, body) as response:
+        content: dict[str, Any] = json.loads(response.read())
+        return content
 
 
 def ssh_family(settings: Settings, name: str) -> str:
@@ -183,13 +169,9 @@ def _own_address(settings: Settings) -> str:
     return next((member.peer_address for member in settings.members if member.host == settings.host), "")
 
 
-def _is_local(settings: Settings, member: Member) -> bool:
-    return member.host == settings.host and bool(member.listener) and member not in _REFUSED_LOCALLY
-
-
 def _connection(settings: Settings, member: Member, timeout: float) -> http_client.TlsConnection:
     url, tls_context = urlsplit(member.url), ssl.create_default_context(cafile=settings.directory / "ca.crt")
-    if _is_local(settings, member):
+    if member.host == settings.host and member.listener:
         return http_client.OwnServerConnection(url.hostname or "", member.listener, tls_context, timeout)
     return http_client.TlsConnection(
         url.hostname or "",

@@ -68,7 +68,7 @@ def _absent(api: QuotaApi) -> set[str]:
     """Return the standbys that autopilot has reported as unhealthy for several minutes."""
     try:
         peers = api.ask("GET", _AUTOPILOT).get("servers", {})
-    except ForbiddenError:  # the job still has the policy of an earlier release
+    except ForbiddenError:  # the job's policy may come from an old backup
         return set()
     return {
         name
@@ -115,7 +115,7 @@ def _step_down_obstacle(api: QuotaApi) -> str:  # noqa: PLR0911 - one for each r
 def _standbys(api: QuotaApi, indexes: Mapping[str, int]) -> list[takeover.Standby]:
     try:
         record = takeover_record.Record.from_response(api.ask("GET", takeover_record.PATH))
-    except ForbiddenError:  # the job still has the policy of an earlier release
+    except ForbiddenError:  # the job's policy may come from an old backup
         record = takeover_record.Record()
     return [
         replace(record.standby(name, time.time()), behind=indexes.get(api.node, 0) - indexes[name]) for name in api.others

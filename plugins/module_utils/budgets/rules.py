@@ -31,7 +31,7 @@ class Sent(NamedTuple):
 
     @property
     def is_guess(self) -> bool:
-        """Whether this counter has only estimated sizes. Such counters are stored separately: 1.2.0 fails on them."""
+        """Whether this counter has only estimated sizes. Such counters are stored separately."""
         return self.place == GUESSED or (self.period == LIFE and self.place not in (LOCKERS, WRAPPED))
 
 

@@ -16,7 +16,7 @@ def running(server: Server) -> list[str]:
     """Return the client address and the age of each download, for a message.
 
     Nothing else may leave this function, because the server also lists the paths that users are requesting. The result is
-    empty if the login lacks the permission, as with the policy of an earlier release.
+    empty if the login lacks the permission, as with a policy from an old backup.
 
     Raises:
         NodeError: the node's requests could not be read.

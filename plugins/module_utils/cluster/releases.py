@@ -103,9 +103,9 @@ def obtain(release: Release, cache: Path) -> CachedBinary:
     directory = cache / release.product / release.version / f"{release.sha256[:16]}-{kind}"
     binary, checksum_file = directory / release.binary, directory / f"{release.binary}.sha256"
     signers_file = directory / "signers"
-    with contextlib.suppress(OSError):
+    with contextlib.suppress(OSError):  # an incomplete cache is downloaded again
         cached_digest = checksum_file.read_text(encoding="ascii").strip()
-        if cached_digest == digest_of(binary):
+        if cached_digest == digest_of(binary) and (signers_file.exists() or not release.signature):
             return CachedBinary(
                 binary, cached_digest, fetched=False, warning=_check_signers(release.signature, signers_file)
             )
@@ -230,9 +230,9 @@ def _check_signers(signature: Signature | None, signers_file: Path) -> str:
     """Raise ReleaseError if a signing key is revoked. Return a warning if one has expired, or is not in the key file.
 
     `gpg --verify` succeeds for revoked and expired keys, and reports only the expiry if both apply. So this reads the key
-    file, which also works for a cached release. Caches of release 1.3.0 and earlier do not list the signers.
+    file, which also works for a cached release.
     """
-    if not (signature and signature.key_file.is_file() and signers_file.exists()):
+    if not (signature and signature.key_file.is_file()):
         return ""
     signers = signers_file.read_text(encoding="ascii").split()
     with keyring(signature.key_file.read_bytes(), str(signature.key_file)) as publisher:

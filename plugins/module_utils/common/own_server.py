@@ -43,12 +43,3 @@ def route(listener: str) -> Route:
         address = "127.0.0.1"
     # SOURCE is IPv4. For a listener on a specific IPv6 address, let the kernel choose the source: the same IPv6 address.
     return Route(address, int(port), "" if ":" in address else SOURCE)
-
-
-def refuses_source(reasons: str) -> bool:
-    """Return whether a login was refused because of its source address. The AppRoles of release 1.1.0 reject `SOURCE`.
-
-    Args:
-        reasons: the errors in the server's response, which has no other field for this.
-    """
-    return "CIDR restrictions" in reasons

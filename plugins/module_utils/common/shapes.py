@@ -20,8 +20,8 @@ class ShapeError(ValueError):
 def parse(shape: type[T], value: object) -> T:
     """Return the value unchanged, if it matches a type.
 
-    A TypedDict accepts unknown keys, because a later release may add some. Mark a key as `NotRequired` if an earlier release
-    does not write it. For `SomeTypedDict | None`, an empty object also means none, so test such a field by its truth value.
+    A TypedDict accepts unknown keys, because a later release may add some. Mark a key as `NotRequired` if it can be missing,
+    such as a new one. For `SomeTypedDict | None`, an empty object also means none, so test such a field by its truth value.
 
     Args:
         shape: a TypedDict, dict, Mapping, list, Sequence, str, bool, int, float or object. Fields can also be `X | None`.

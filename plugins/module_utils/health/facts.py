@@ -55,7 +55,7 @@ class ServiceFacts:
         names: generic names in the inventory that checkers move.
         aliases: alias → its generic name, according to the inventory.
         drift: changes that would make the configuration match the inventory; None if it was not compared.
-        configured_by: the release of this collection that last configured the service; empty if that was before 1.1.0;
+        configured_by: the release of this collection that last configured the service; empty if none is recorded;
             None if that was not read.
         drift_error: why it was not compared although there is a login.
         not_compared: a message for each part that the comparison left out.

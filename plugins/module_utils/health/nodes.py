@@ -33,7 +33,7 @@ class NodeStatus:
         audit_age: seconds since the last entry in the audit file.
         restart_pending: reasons for a pending restart.
         api_role: the role that its API reports: active, standby, sealed or uninitialised; empty without a response.
-        deployed_with: version of this collection that deployed it; empty if that was before 1.1.0.
+        deployed_with: version of this collection that deployed it; empty if none is recorded.
     """
 
     node: str

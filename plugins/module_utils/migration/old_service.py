@@ -114,7 +114,7 @@ def survey(server: Server, *, content: bool) -> dict[str, Any]:
 
 
 def _if_readable(server: Server, read: Callable[[Server], list[str]]) -> list[str] | None:
-    """Return `read(server)`, or None if it is refused. A token with an earlier release's policy may lack the permission."""
+    """Return `read(server)`, or None if it is refused. The token's policy may lack the permission."""
     try:
         return read(server)
     except RefusedError:

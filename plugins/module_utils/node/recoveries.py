@@ -41,8 +41,8 @@ def left_behind(states: States, roles: Mapping[str, str]) -> list[str]:
         waiting = [name for name in waiting if name in unread]
         if old or voters:
             return old + (waiting if voters else [])
-    # The record's node may be unreachable, or an older release may have done the recovery. Infer the recovery instead: if a
-    # node is active while most nodes of the inventory are sealed, those nodes cannot be in its cluster.
+    # The record's node may be unreachable. Infer the recovery instead: if a node is active while most nodes of the
+    # inventory are sealed, those nodes cannot be in its cluster.
     return waiting if "active" in roles.values() and is_majority(len(waiting), len(states)) else []
 
 

@@ -141,7 +141,7 @@ def reason(run: str, result: str) -> str:
 
 
 def _fault(name: str, unit: Properties) -> dict[str, Any] | None:
-    if unit["LoadState"] == "not-found":  # an older release has removed the unit without unregistering it
+    if unit["LoadState"] == "not-found":  # the unit was removed, but is still registered
         return None
     running_for = time.monotonic() - int(unit.get("ExecMainStartTimestampMonotonic") or 0) / 1e6
     crashes = unit["SubState"].startswith("auto-restart") or (int(unit.get("NRestarts") or 0) and running_for < _MIN_UPTIME)

@@ -51,8 +51,8 @@ def added_to(declaration: Declaration) -> Declaration:
     }
     groups = [DeclaredObject(Ident("group", name), {"type": "internal", "policies": [name]}) for name in texts]
     default = next(declaration.templates[each.file] for each in declaration.policies if each.name == "default").strip()
-    # The quota job may set the policy `default` only to one of these texts. The second is for the job of release 1.1.0.
-    allowed = [default, joined(default, texts[STOPPED]), joined(default, *(texts[name] for name in DENY_POLICIES))]
+    # The quota job may set the policy `default` only to one of these texts.
+    allowed = [default, joined(default, *(texts[name] for name in DENY_POLICIES))]
     texts[JOB] = _template(JOB).replace("${default_texts}", json.dumps(allowed, ensure_ascii=False))
     objects = [
         replace(each, content={**each.content, "token_policies": [*each.content["token_policies"], JOB]})

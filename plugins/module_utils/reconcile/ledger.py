@@ -105,7 +105,7 @@ def write(server: Server, ledger: Ledger, managed: Mapping[str, Iterable[str]], 
 
 
 def configured_by(server: Server) -> str:
-    """Return the version of this collection that last configured the service; empty if that was before 1.1.0."""
+    """Return the version of this collection that last configured the service; empty if none is recorded."""
     return str(((server.read(_VERSION) or {}).get("data") or {}).get("version") or "")
 
 

@@ -19,7 +19,7 @@ from ..client.api import Api
 from ..client.server import Server
 from ..errors import RefusedError, SecretsError, UserError
 
-_PREFIX = "change-person"  # releases before 1.6.0 use this as the whole name
+_PREFIX = "change-person"
 _NAME_RE = re.compile(rf"{_PREFIX}-(?P<user>[0-9a-f]+)-(?P<started>\d+)-[0-9a-f]+")
 _EXPIRED = 3600  # seconds; longer than the token of a temporary AppRole is valid
 _PAUSES = (1.0, 2.0)  # seconds before each further attempt
@@ -62,6 +62,6 @@ def _remove_leftovers(operator: Server, user: str, now: int) -> None:
     """Remove the AppRoles and policies of other runs, except those that a run for another user may still need."""
     for name in operator.names("sys/policies/acl"):
         parts = _NAME_RE.fullmatch(name)
-        if name == _PREFIX or (parts and (parts["user"] == user or int(parts["started"]) + _EXPIRED < now)):
+        if parts and (parts["user"] == user or int(parts["started"]) + _EXPIRED < now):
             operator.delete(f"auth/approle/role/{name}")
             operator.delete(f"sys/policies/acl/{name}")

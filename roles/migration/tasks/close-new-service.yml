@@ -31,4 +31,4 @@
 - name: Record that the rollback has begun
   ansible.builtin.import_tasks: write-state.yml
   vars:
-    migration_next: {state: returning, keep_data: true}  # without keep_data, a controller of 1.3.0 would delete the data
+    migration_next: {state: returning}

@@ -24,7 +24,6 @@
     argv: "{{ [__user_dns_command, 'block', '--json', '--all-of-cluster', '--'] + __user_dns_cluster.subjects }}"
   register: __user_dns_copied
   changed_when: __user_dns_copied.rc == 0 and (__user_dns_copied.stdout | from_json).changed | length > 0
-  failed_when: __user_dns_copied.rc != 0 and not __user_dns_copied.stderr is search('invalid choice')  # a restore before the upgrade
   when: __user_dns_cluster.subjects is defined and not ansible_check_mode
 
 - name: Show newly blocked users, and users who are blocked only on this host

@@ -331,17 +331,6 @@ def test_job_lifts_an_unreported_write_block_left_by_a_killed_run(node):
     assert node.writes(owner, f"secrets/{folder}/a")
 
 
-def test_job_lifts_a_global_write_block_set_by_the_previous_release(node):
-    (folder, owner), job = node.person(), node.service.persona("backup")
-    texts = [
-        node.client(job).read(f"sys/policies/acl/{name}")["policy"].strip() for name in ("default", "egi-secrets-stopped")
-    ]
-    assert node.writes(job, "sys/policies/acl/default", {"policy": "\n\n".join(texts)})
-    assert not node.writes(owner, f"secrets/{folder}/a")
-    node.check()
-    assert node.writes(owner, f"secrets/{folder}/a")
-
-
 def test_the_job_cannot_grant_permissions(node):
     job, right = node.service.persona("backup"), 'path "secrets/*" { capabilities = ["read"] }'
     default = node.client().read("sys/policies/acl/default")["policy"].strip()

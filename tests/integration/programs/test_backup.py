@@ -53,7 +53,6 @@ from ansible_collections.egi.secrets.plugins.module_utils.programs.backup import
 from ansible_collections.egi.secrets.plugins.module_utils.recovery import lost_secrets
 from ansible_collections.egi.secrets.plugins.module_utils.status.backups import to_open
 from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Operation
-from shared.history import unpack
 from tests.integration import secrets
 from tests.integration.configured import OPERATOR, Configured
 from tests.integration.plugins import Result, run_plugin
@@ -71,8 +70,8 @@ export SSH_ORIGINAL_COMMAND="$request" PYTHONPATH={PROGRAM}
 exec {sys.executable} -c '
 import sys
 from pathlib import Path
+from module_utils.backup_base import settings
 from module_utils.programs.backup import main
-settings = main.settings  # its module differs between releases
 known = settings.load(Path(sys.argv.pop().partition("@")[2]))
 settings.load = lambda: known
 sys.exit(main.main())' receive infn "$before"
@@ -98,13 +97,6 @@ from module_utils.programs.backup import opened
 directory, state, name, folder, place = sys.argv[1:]
 with opened.opened(settings.load(Path(directory)), Path(state), name, folder) as copy:
     opened.serve(copy, Path(state), Path(place))
-"""
-# A script that verifies received backups with the code of commit fc409a7. Arguments: settings, state.
-VERIFY = """
-import sys
-from pathlib import Path
-from backup import settings, verify
-verify.run(settings.load(Path(sys.argv[1])), Path(sys.argv[2]))
 """
 
 
@@ -200,22 +192,6 @@ def test_a_backup_is_taken_stored_elsewhere_and_verified(sites: Sites, service: 
     with pytest.raises(BackupError, match="gpg failed"):  # the host that took it cannot read it
         package.unpack(sites.file(backup), tmp_path, sites.infn.pgp.path)
     assert not list(sites.infn.state.glob("tmp*"))
-
-
-@pytest.mark.long
-def test_a_host_with_the_program_of_fc409a7_stores_and_verifies_a_backup(sites: Sites, tmp_path: Path) -> None:
-    """The hosts are not updated at the same moment."""
-    program = unpack("fc409a7", tmp_path / "fc409a7") / "plugins/module_utils"
-    (tmp_path / "bin/ssh").write_text(
-        SSH.replace(f"PYTHONPATH={PROGRAM}", f"PYTHONPATH={program}").replace(
-            "module_utils.programs.backup import main", "backup import __main__ as main"
-        )
-    )
-    assert sites.send() == ""
-    command = [sys.executable, "-c", VERIFY, sites.ifca.settings.directory, sites.ifca.state]
-    subprocess.run(command, env=os.environ | {"PYTHONPATH": str(program)}, check=True)
-    (backup,) = storage.stored(sites.ifca.settings.storage)
-    assert (backup.verified, backup.problem) == (True, "")
 
 
 def test_a_backup_of_a_newer_format_is_refused_with_its_version(sites: Sites, monkeypatch: pytest.MonkeyPatch) -> None:

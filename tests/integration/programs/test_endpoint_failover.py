@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import json
 import shutil
 import signal
 import socket
@@ -51,7 +50,6 @@ from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_fail
     Site,
 )
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.state import StateFile
-from shared import history
 from tests.integration.configured import Configured, declared
 from tests.integration.plugins import Result, run_plugin
 from tests.integration.servers import Authority, Cluster
@@ -747,32 +745,7 @@ def test_holds_and_bookings_of_two_sites_cannot_overlap(service):
     assert "ifca is held by alice" in book(service, duration="5m").refused()
 
 
-OLD_CHECKER = """
-import json, sys
-from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover import cluster, https, settings
-given = settings.parse(json.load(sys.stdin))
-client = cluster.ClusterClient(given, https.tls_context(given.ca_file), "")
-client.log_in(["infn"])
-shared = client.read_shared([], ["infn"])
-print(hasattr(shared, "bookings"), shared.holds, all(view for view, _ in shared.views.values()))
-"""
-
-
-def test_a_checker_of_the_previous_release_ignores_bookings_and_reads_new_reports(service, tmp_path):
-    history.unpack("b4b323e9", tmp_path / "ansible_collections/egi/secrets")
-    report(service)
-    book(service).succeeded()
-    content = asdict(service.settings()) | {"sites": {site: {"address": address} for site, address in SITES.items()}}
-    content["check"] = content.pop("rules")
-
-    output = subprocess.check_output(
-        [sys.executable, "-c", OLD_CHECKER], input=json.dumps(content, default=str), cwd=tmp_path, text=True
-    )
-
-    assert output == "False {} True\n"
-
-
-def test_with_the_policy_of_the_last_release_a_checker_still_reads_holds(service):
+def test_with_a_policy_that_lacks_the_bookings_a_checker_still_reads_holds(service):
     root, path = service.configured.client(), "sys/policies/acl/service-checker"
     text = root.read(path)["policy"]
     hold(service, "ifca")

@@ -125,7 +125,6 @@ def nodes(started: Nodes) -> Iterator[Nodes]:
     root = started.configured.client()
     before = {role: root.read(f"auth/approle/role/{role}") or {} for role in ROLES}
     yield started
-    backup._REFUSED_LOCALLY.clear()
     for role, found in before.items():
         root.write(f"auth/approle/role/{role}", {key: found[key] for key in ("token_bound_cidrs", "secret_id_bound_cidrs")})
 
@@ -184,19 +183,6 @@ def test_the_token_of_a_local_login_is_not_valid_from_elsewhere(nodes: Nodes, no
         for source in (own_server.SOURCE, PUBLIC, LOOPBACK)
     }
     assert found == {own_server.SOURCE: 200, PUBLIC: 200, LOOPBACK: 403}
-
-
-def test_with_the_approles_of_the_last_release_the_public_address_is_used(nodes: Nodes, tmp_path: Path) -> None:
-    for role in ROLES:
-        nodes.bind(role, LOOPBACK)
-    assert backup.take(nodes.backup("active", LOOPBACK), tmp_path / "snapshot")["node"] == "active"
-    assert own_probe(nodes, "standby", tmp_path, LOOPBACK) is ProbeStatus.OK
-
-
-def test_the_error_names_the_playbook_if_the_public_address_fails_too(nodes: Nodes, tmp_path: Path) -> None:
-    nodes.bind("backup", PUBLIC)
-    with pytest.raises(BackupError, match=r"CIDR restrictions.* Run egi\.secrets\.deploy\.config\. .* did not answer"):
-        backup.take(nodes.backup("active"), tmp_path / "snapshot")
 
 
 @pytest.mark.skipif(not has_ipv6(), reason="this machine has no ::1")

@@ -252,15 +252,6 @@ def test_a_private_key_in_the_certificate_field_is_not_installed_with_the_certif
     assert host.installed() == [chain * form.count("{chain}"), key]
 
 
-def test_private_key_is_stripped_from_an_installed_certificate_even_without_a_login(teams, host):
-    store(teams, *(old := pair(teams)))
-    host.run("certificates")
-    (host.directory / "tls/web/certificate.pem").write_text("".join(old))
-    (host.directory / "secret-id").unlink()
-    host.run("run")
-    assert (host.installed(), "Store a new key" in host.printed) == (old, True)
-
-
 @pytest.mark.parametrize(
     "fault", ["another key", "expired", "no PEM", "no key", "cut chain", "key as a certificate", "reload"]
 )

@@ -213,7 +213,7 @@ def test_two_blocks_at_the_same_time_both_succeed(person, service, monkeypatch, 
 
 def test_a_block_removes_old_permissions_but_not_those_of_a_run_for_another_user(person, service):
     root, in_use = service.server.client(), f"change-person-0a-{int(time.time())}-0b"
-    for name in ("change-person", "change-person-0a-1000-0b", in_use):
+    for name in ("change-person-0a-1000-0b", in_use):
         root.write(f"sys/policies/acl/{name}", {"policy": blocks.POLICY})
         root.write(f"auth/approle/role/{name}", {"token_policies": [name]})
 

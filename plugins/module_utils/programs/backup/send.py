@@ -67,7 +67,7 @@ def read_sent(state: Path) -> dict[str, Sent]:
     """Return the last attempts by receiver."""
     try:
         sent = {name: Sent(**attempt) for name, attempt in json_files.read(state / "sent.json").items()}
-    except TypeError:  # another release has written the file
+    except TypeError:  # the file has unknown fields
         return {}
     now = time.time()  # times in the future are discarded below, because they came from a wrong clock
     return {name: replace(attempt, time=attempt.time if attempt.time <= now else 0.0) for name, attempt in sent.items()}

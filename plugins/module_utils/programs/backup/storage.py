@@ -107,7 +107,7 @@ def _with_result(storage: Path, backup: Stored) -> Stored:
     """Return a backup with its verification result. Raise OSError if either cannot be opened."""
     try:
         backup = replace(backup, **files.read_json(_record_file(storage, backup)))
-    except (files.DamagedError, TypeError):  # TypeError: another release has written the record
+    except (files.DamagedError, TypeError):  # TypeError: the record has unknown fields
         backup = replace(backup, problem="Its verification result is damaged")
     with (storage / backup.name).open("rb"):
         return backup

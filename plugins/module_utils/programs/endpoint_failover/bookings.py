@@ -1,7 +1,7 @@
 """Booked downtimes of sites, and their stored form. Times are seconds since the epoch, by the cluster's clock.
 
 All bookings share one KV entry, so that check-and-set can prevent overlapping bookings. The entry is not under holds/, where
-a checker of an earlier release would mistake a booking for a hold.
+every entry counts as a hold.
 """
 
 from __future__ import annotations

@@ -18,7 +18,7 @@ from ssl import SSLContext
 from typing import Any, TypeVar
 from urllib.parse import quote
 
-from ...common import files, own_server
+from ...common import files
 from ...node import takeover, takeover_record
 from . import bookings
 from .effects import SharedState
@@ -26,7 +26,7 @@ from .errors import IdentityError, UnreachableError
 from .https import Connection, Response, printable
 from .model import Hold, Lease, Phase, SiteStatus, Trial, View
 from .probe import FORBIDDEN, OK, ProbeRequest
-from .settings import Settings, Site
+from .settings import Settings
 
 T = TypeVar("T")
 
@@ -77,8 +77,6 @@ class ClusterClient:
         self._token = self._stored_token()
         self._refusals = 0
         self._next_login_at = float("-inf")
-        self.sites = dict(settings.sites)
-        """How each site is reached, so that it accepts this checker's token."""
         self.login_error = ""
         """Why this checker cannot renew its token or log in; empty if it can."""
         self.reads_bookings = False
@@ -112,10 +110,6 @@ class ClusterClient:
         cluster = self._settings.cluster
         body = {"role_id": _read_secret(cluster.role_id_file), "secret_id": _read_secret(cluster.secret_id_file)}
         response = self._request_any(via, "PUT", f"auth/{cluster.login}/login", body, token="")
-        own = self.sites[self._settings.observer]
-        if response is not None and own.listeners and own_server.refuses_source(response.errors):
-            self.sites[self._settings.observer] = Site(own.address)  # use the public address until the next run
-            response = self._request_any(via, "PUT", f"auth/{cluster.login}/login", body, token="")
         if response is None:
             return
         if refused or response.status not in OK:
@@ -236,7 +230,7 @@ class ClusterClient:
 
     def _read_bookings(self, site: str) -> tuple[bookings.Booking, ...] | None:
         response = self._request(site, "GET", f"{self._settings.cluster.mount}/data/{bookings.KEY}")
-        # An earlier release's policy does not allow reading bookings. That must not prevent a failover.
+        # A policy from an old backup, or an operator's own, may not allow this read. That must not prevent a failover.
         if response.status == FORBIDDEN:
             return None
         if response.status not in (*OK, 404):
@@ -251,7 +245,7 @@ class ClusterClient:
             )
         except UnreachableError:
             return None
-        if response.status == FORBIDDEN:  # an earlier release's policy does not allow this read
+        if response.status == FORBIDDEN:  # as for the bookings
             return takeover_record.Record()
         return takeover_record.Record.from_response(response.part("data")) if response.status in (*OK, 404) else None
 
@@ -281,7 +275,7 @@ class ClusterClient:
         last_error = UnreachableError("connect", "no name")
         deadline = time.monotonic() + self._settings.rules.timeout
         for name in self._settings.probed:
-            target, seconds_left = self.sites[site], deadline - time.monotonic()
+            target, seconds_left = self._settings.sites[site], deadline - time.monotonic()
             try:
                 return Connection(
                     target.address, name.port, name.name, self._context, seconds_left, listeners=target.listeners

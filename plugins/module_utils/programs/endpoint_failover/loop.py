@@ -237,7 +237,7 @@ class Run:
         settings, rules = self.settings, self.settings.rules
         write = PING if effect.view is None else self.cluster.heartbeat(effect.view)
         probes = {
-            site: self._pool.submit(probe, self.cluster.sites[site], settings.probed, write, self._site_tls, rules.timeout)
+            site: self._pool.submit(probe, self.settings.sites[site], settings.probed, write, self._site_tls, rules.timeout)
             for site in effect.sites
         }
         lookups = {

@@ -191,7 +191,7 @@ class Lease:
         why: the reason of the move, or of its failure.
         lock: seconds during which no checker may send an update, counted from when each checker first reads this version.
         at: when it was written, in seconds since the epoch by the cluster's clock; not used for the lease's expiry.
-        trial: the result of the last DynDNS update, unless that was this move. Checkers of release 1.1.0 drop it.
+        trial: the result of the last DynDNS update, unless that was this move.
     """
 
     holder: str

@@ -15,7 +15,7 @@ from .errors import FailoverError
 from .lock import Lock
 from .state import boot_id
 
-FILE = "wishes.json"  # keep this name: a checker of an earlier release may read the file
+FILE = "wishes.json"
 
 
 @dataclass(frozen=True, slots=True)

@@ -27,7 +27,7 @@ class HeartbeatReport(TypedDict):
 
 
 def read(file: Path) -> HeartbeatReport:
-    """Read the report. Use defaults for fields that an earlier release did not write, or for all if it is damaged."""
+    """Read the report. Use defaults for missing fields, or for all if it is damaged."""
     defaults = HeartbeatReport(
         time=0,
         called=None,

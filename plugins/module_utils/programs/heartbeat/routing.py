@@ -59,7 +59,6 @@ def record_of(node: str, findings: Iterable[Finding], before: Record | None, now
     """Build a node's health record. Alarms give only the check and node names, because full messages can identify users."""
     alarms, previous = {}, before["alarms"] if before else {}
     for check in (finding.check for finding in findings):
-        # Keep the check name first, because nodes of release 1.3.0 parse it from the first word.
         reason = f"{check.name} {'on' if check.scope == HOST else 'seen by'} {node}"
         since = now + (int(check.delay[:-1]) * _UNITS[check.delay[-1]] if check.routine else 0)
         if reason in previous:
@@ -71,7 +70,7 @@ def record_of(node: str, findings: Iterable[Finding], before: Record | None, now
 def checks_by_reason(*records: Record) -> dict[str, str]:
     """Map each alarm reason in these health records to the name of the health check that raised it."""
     return {
-        reason: alarm.get("check") or reason.partition(" ")[0]  # nodes before 1.4.0 write no `check`
+        reason: alarm.get("check") or reason.partition(" ")[0]  # a record from an old backup has no `check`
         for record in records
         for reason, alarm in record["alarms"].items()
     }

@@ -19,20 +19,6 @@ _RELOAD_TIMEOUT = 600.0  # seconds; the same as the unit's timeout
 _LOADED_MARKER_FILE = "loaded"  # a marker file: the service has loaded the certificate in this folder
 
 
-def remove_exposed_keys(directory: Path, outcome: Outcome) -> None:
-    """Strip private keys from the world-readable certificate files, including certificates no longer in the inventory."""
-    for file in directory.glob(".*@*/certificate.pem"):
-        if "PRIVATE KEY" in (text := file.read_text(errors="replace")):
-            files.write(file, "".join(pairs.certificates(text)), 0o644)
-            name = file.parent.name[1:].rpartition("@")[0]
-            outcome.report(
-                f"Removed a private key from {directory / name}/certificate.pem, which all users of this host could read. "
-                "Store a new key and certificate with `bao kv put`, and revoke the old certificate.",
-                change=True,
-                warning=True,
-            )
-
-
 def install_if_new(api: Api, folder: str, directory: Path, wanted: Mapping[str, str], outcome: Outcome) -> None:
     """Install one certificate with its key, unless the service has loaded them already.
 

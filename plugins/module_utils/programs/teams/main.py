@@ -44,9 +44,6 @@ def jobs(options: argparse.Namespace, settings: Mapping[str, Any], outcome: Outc
     team, host, rotation = settings["team"], settings["host"], settings["root_password"]
     if options.command == "root-password" and not rotation:
         raise TeamError("team_host_root_password is false for this host, so the password was not changed.")
-    if options.command != "root-password":
-        # Do this first, so that it happens even if the login fails.
-        yield partial(certificates.remove_exposed_keys, Path(settings["tls"]), outcome)
     if options.command != "certificates" and rotation:
         schedule = root_password.Schedule(timedelta(days=rotation["days"]), timedelta(minutes=rotation["read_minutes"]))
         record = state / "root-password.json"

@@ -14,10 +14,8 @@ _LAST_RUN_FILE, _LAST_JUMP_FILE = STATE / "clock-read", STATE / "clock-jumped"
 
 def steady_for() -> float:
     """Record that `user-dns repair` runs now. Return the seconds since the last clock jump, or infinity."""
-    for last in (_LAST_RUN_FILE, STATE / "repaired"):  # fall back to `repaired`, the only marker file up to release 1.1.0
-        with suppress(FileNotFoundError):
-            if abs(time.time() - last.stat().st_mtime) > JUMP:
-                _LAST_JUMP_FILE.touch()
-            break
+    with suppress(FileNotFoundError):
+        if abs(time.time() - _LAST_RUN_FILE.stat().st_mtime) > JUMP:
+            _LAST_JUMP_FILE.touch()
     _LAST_RUN_FILE.touch()
     return max(0, time.time() - _LAST_JUMP_FILE.stat().st_mtime) if _LAST_JUMP_FILE.exists() else float("inf")

@@ -9,7 +9,6 @@ import tempfile
 from collections import defaultdict
 from contextlib import ExitStack
 from datetime import UTC, datetime
-from importlib import import_module
 from pathlib import Path
 from typing import NamedTuple
 
@@ -21,7 +20,6 @@ from ansible_collections.egi.secrets.plugins.module_utils.backup_base.settings i
 from ansible_collections.egi.secrets.plugins.module_utils.budgets import budgets, disks, stops, tally
 from ansible_collections.egi.secrets.plugins.module_utils.budgets.api import QuotaApi
 from ansible_collections.egi.secrets.plugins.module_utils.budgets.settings import MB, Limits
-from shared import history
 
 HOUR, DAY = 3600, 86400
 YEAR = 365 * DAY
@@ -376,28 +374,6 @@ def test_the_next_active_node_counts_estimated_sizes_until_their_ttls_expire(wor
         world.check()
         seen.append(refused(world))
     assert seen == [LASTING, []]
-
-
-@pytest.mark.long
-@pytest.mark.parametrize("other_node", [False, True], ids=["rollback", "partial upgrade"])
-def test_the_quota_job_of_release_1_2_enforces_the_stored_counts_that_it_understands(
-    world, other_node, tmp_path, monkeypatch
-):
-    exceed_limits_with_long_ttls(world)
-    world.wait(2 * HOUR)
-    monkeypatch.syspath_prepend(history.unpack("cd0d1bbc", tmp_path / "old") / "plugins")
-    old = {name: import_module(f"module_utils.programs.backup.limits.{name}") for name in ("budgets", "disks", "tally")}
-    for module in old.values():
-        monkeypatch.setattr(module, "time", world)
-    monkeypatch.setattr(old["budgets"], "Api", budgets.QuotaApi)
-    monkeypatch.setattr(budgets, "run", old["budgets"].run)
-    if other_node:
-        world.change_active_node("two")
-
-    world.check()
-
-    stopped = json.loads((world.home / world.active / "budgets/report.json").read_text())["stopped"]
-    assert ("users/cleo" in stopped, "users/ben" in stopped) == (True, False)
 
 
 @pytest.mark.parametrize("source", ["database", "cluster"])

@@ -278,11 +278,11 @@ def test_an_expired_signing_key_gives_a_warning_also_from_the_cache(tmp_path: Pa
     assert [(run.fetched, "has expired" in run.warning) for run in runs] == [(True, True), (False, True)]
 
 
-def test_a_cache_that_lists_no_signers_is_still_used(tmp_path: Path, keyring: PgpHome) -> None:
+def test_a_cache_that_lists_no_signers_is_downloaded_and_verified_again(tmp_path: Path, keyring: PgpHome) -> None:
     release = signed_in_2020(tmp_path, keyring, "never")
     obtain(release, tmp_path / "cache").path.with_name("signers").unlink()
 
-    assert not obtain(release, tmp_path / "cache").fetched
+    assert [obtain(release, tmp_path / "cache").fetched for _ in range(2)] == [True, False]
 
 
 def test_a_cached_binary_does_not_bypass_signature_verification(tmp_path: Path) -> None:
