@@ -24,11 +24,13 @@ def test_valid_host_names_are_accepted(name):
 @pytest.mark.parametrize(
     ("name", "expected"),
     [
-        *[
-            (each, "1 to 63")
-            for each in ("", "-a", "a-", "a.b", "a_b", "*", "x" * 64, "web\n", " web", "w\u0435b", "\u212a")
-        ],
+        *[(each, "1 to 63") for each in ("", "-a", "a-", "a_b", "*", "web\n", " web", "w\u0435b", "\u212a")],
         ("Web", "Write web."),
+        ("x" * 64, "at most 63 characters, but this one has 64"),
+        ("myvm.vm.example.net", "no dots.* Write myvm.$"),
+        *[(each, "Write my-vm.$") for each in ("my vm", "My_VM", "my-vm-")],
+        *[(each, "^The name www is reserved. Choose another one.$") for each in ("WWW", "www.vm.example.net")],
+        *[(each, "at its ends.$") for each in ("a*", "\u212a")],
         ("xn--wb-mlc", "internationalised names"),
         ("wpad", "is reserved"),
         ("portal", "is reserved"),
@@ -62,6 +64,19 @@ def test_an_address_is_normalised(typed, stored):
 )
 def test_invalid_ip_addresses_are_refused(typed):
     with pytest.raises(RefusedError, match="Invalid IP address"):
+        rules.address(typed)
+
+
+@pytest.mark.parametrize(
+    ("typed", "remedy"),
+    [
+        *[(each, "four numbers from 0 to 255") for each in ("192.0.2.999", "192.0.2.999:22")],
+        ("192.0.2.7:22", "Write 192.0.2.7, without the port"),
+        ("[2001:db8::7]:22", "Write 2001:db8::7, without the port"),
+    ],
+)
+def test_the_error_for_an_invalid_address_says_what_to_write(typed, remedy):
+    with pytest.raises(RefusedError, match=remedy):
         rules.address(typed)
 
 

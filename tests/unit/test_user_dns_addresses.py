@@ -70,3 +70,16 @@ def test_an_ipv6_prefix_is_accepted_for_an_update_but_not_for_a_registration():
 def test_the_address_of_a_host_is_not_taken_for_a_prefix(query):
     with pytest.raises(RefusedError, match="in the web UI"):
         read(query, caller="2001:db8::")
+
+
+@pytest.mark.parametrize(
+    ("typed", "meant"), [("", ""), (f"{FOUR}/24", FOUR), (f"{SIX}/64", SIX), ("2001:db8::/64", "2001:db8::")]
+)
+def test_a_form_ignores_the_prefix_length(typed, meant):
+    assert addresses.from_form(typed) == meant
+
+
+@pytest.mark.parametrize("typed", ["/24", f"{FOUR}/33", "0.0.0.0/0", "::"])
+def test_a_form_takes_no_invalid_address_for_an_empty_field(typed):
+    with pytest.raises(RefusedError, match="address"):
+        addresses.from_form(typed)

@@ -24,6 +24,7 @@ hosts/<str:fqdn>:
   GET /hosts/{host}: [302, 302, 404, 302, 302]
   POST /hosts/{host} ipv4=192.0.2.66: [403, 403, 404, 403, 403]
 hosts/<str:fqdn>/secret:
+  GET /hosts/{host}/secret: [302, 302, 404, 302, 302]
   POST /hosts/{host}/secret: [403, 403, 404, 403, 403]
 hosts/<str:fqdn>/delete:
   GET /hosts/{host}/delete: [302, 302, 404, 302, 302]

@@ -143,12 +143,13 @@ def test_a_registration_accepts_the_parameters_of_an_update(user):
 
 def test_the_cause_of_a_refusal_is_in_the_response_and_on_the_page_until_the_next_update(dns, user):
     response, cause = update(user, params={"myip": "<ipaddr>"}), "Invalid IP address: <ipaddr>"
-    assert (response.status_code, response.text, response.headers["X-Reason"]) == (200, "dnserr", cause)
+    assert (response.status_code, response.text) == (200, "dnserr")
+    assert response.headers["X-Reason"].startswith(cause)
     assert cause in page(user, f"/hosts/{user.fqdn}")
     assert user.ask(f"/nic/update?hostname={user.fqdn}&myip=none").status_code == 400
     update(user)
     assert dns.ask("/nic/update?myip=none", auth=(user.fqdn, "wrong")).status_code == 401
-    assert "refused" not in page(user, f"/hosts/{user.fqdn}")
+    assert "has failed" not in page(user, f"/hosts/{user.fqdn}")
 
 
 @pytest.mark.parametrize("method", ["GET", "POST", "PUT", "DELETE", "OPTIONS"])

@@ -1,19 +1,21 @@
 """Runs the Dynamic DNS for users in its own Python environment: `serve PORT`, `migrate`, or the arguments of `user-dns`.
 
-The app is that of the role. Its files are in $USER_DNS_HOME, the database is SQLite, and the zones are a file.
+The app is that of the role, and its files are in $USER_DNS_HOME. The database is SQLite and the zones are a file, unless
+servers.json names PostgreSQL and a primary DNS server.
 """
 
 import json
 import os
 import runpy
 import sys
+from functools import partial
 from importlib import import_module
 from pathlib import Path
 from unittest import mock
 from wsgiref.simple_server import make_server
 
 HOME = Path(os.environ["USER_DNS_HOME"])
-ZONES = HOME / "zones.json"
+ZONES, SERVERS = HOME / "zones.json", HOME / "servers.json"
 
 
 def transfer(_zone):
@@ -35,8 +37,13 @@ def set_up():
     import_module("nsupdate.settings.base")
     with mock.patch.object(Path, "read_text", return_value="the key of this test"):
         settings = import_module("dyndns_settings")
-    settings.DATABASES["default"] = {"ENGINE": "django.db.backends.sqlite3", "NAME": HOME / "database"}
     os.environ.update(DJANGO_SETTINGS_MODULE="dyndns_settings", REQUESTS_CA_BUNDLE=str(HOME / "ca.crt"))
+    if SERVERS.exists():
+        servers, query = json.loads(SERVERS.read_text()), import_module("dns.query")
+        settings.DATABASES["default"] |= {"HOST": servers["postgresql"], "USER": "dyndns"}
+        query.tcp = partial(query.tcp, port=servers["primary"])
+        return
+    settings.DATABASES["default"] = {"ENGINE": "django.db.backends.sqlite3", "NAME": HOME / "database"}
     stand_ins = {"transfer": transfer, "replace": replace, "lookup": lookup, "behind": lambda _: []}
     vars(import_module("user_dns.zone")).update(stand_ins, is_in_use=lambda zone, label: label in transfer(zone))
 

@@ -1,4 +1,4 @@
-"""Parses the IP addresses in a /nic/ request. An invalid address is an error, with no fallback to the client's own IP."""
+"""Parses the IP addresses of requests and forms. An invalid address is an error, with no fallback to the client's IP."""
 
 from __future__ import annotations
 
@@ -46,13 +46,23 @@ def read(parameters: Parameters, action: str, caller: str, agent: str = "") -> l
     return [caller]
 
 
-def _address(parameter: str, text: str, action: str) -> str:
-    """Return an address without the prefix length that routers add."""
+def from_form(text: str) -> str:
+    """Return the address in a field of the web UI, without its prefix length; empty if the field is."""
+    return text and rules.host_address(_split(text)[0])
+
+
+def _split(text: str) -> tuple[str, ipaddress.IPv4Network | ipaddress.IPv6Network]:
+    """Return an address without the prefix length that routers and `ip address` add, and its network."""
     try:
         network = ipaddress.ip_interface(text).network
     except ValueError:
-        raise RefusedError(f"Invalid IP address: {text}") from None
-    address = rules.address(text.partition("/")[0])
+        raise rules.invalid_address(text) from None
+    return rules.address(text.partition("/")[0]), network
+
+
+def _address(parameter: str, text: str, action: str) -> str:
+    """Return the address in a parameter of a /nic/ request."""
+    address, network = _split(text)
     if rules.family(address) not in _ADDRESS_PARAMETERS[parameter]:
         raise RefusedError(f"{parameter} has {text}, which is not an IPv6 address.")
     if action == "delete":  # only the address family matters

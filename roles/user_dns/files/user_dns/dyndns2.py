@@ -9,7 +9,7 @@ from django.utils import timezone
 from nsupdate.api import views
 from nsupdate.main import dnstools
 
-from . import addresses, answers, hosts, logins, rules
+from . import addresses, answers, hosts, logins, rules, zone
 from .errors import DnsError, RefusedError
 from .models import REFUSED, Entry
 
@@ -29,9 +29,9 @@ def change(request: HttpRequest, action: str) -> HttpResponse:
         request.method = "GET"  # nsupdate.info's views accept only GET
         response = _with_token(request, action) if has_token else _handle_with_secret(request, action)
     except RefusedError as error:
-        if error.code == "badauth":
-            return views.basic_challenge("authenticate to update DNS", "badauth")
         response = answers.refusal(request, error)
+        if error.code == "badauth":
+            response.headers["WWW-Authenticate"] = 'Basic realm="authenticate to update DNS"'
     if not has_token and response.content in _HTTP_STATUS_BY_ERROR:
         response.status_code = 200
     return response
@@ -52,20 +52,31 @@ def _merged_parameters(request: HttpRequest) -> QueryDict:
 
 
 def _call(view: answers.View, request: HttpRequest, action: str, entry: Entry) -> HttpResponse:
-    """Validate the IP addresses, then call an nsupdate.info view.
+    """Validate the IP addresses and `hostname`, then call an nsupdate.info view.
 
-    On its own, the view would replace an invalid address with the client's IP.
+    On its own, the view would replace an invalid address with the client's IP, and give no reason for a failure.
     """
     caller, agent = request.META["REMOTE_ADDR"], request.headers.get("User-Agent", "")
     try:
         request.GET["myip"] = ",".join(addresses.read(dict(request.GET.lists()), action, caller, agent))
+        _check_hostname(request.GET.get("hostname", entry.fqdn), entry)
+        response = view(request)
     except RefusedError as error:
         # Save the reason for the web UI, because routers do not show it. Raising would roll back the transaction.
-        entry.host.register_client_result(REFUSED + answers.one_line(error), fault=True)
+        reason, is_our_fault = answers.one_line(error), isinstance(error, DnsError)
+        entry.host.refresh_from_db()  # the view saves its own copy of the row
+        entry.host.register_client_result(REFUSED + reason, fault=not is_our_fault)
+        if is_our_fault:
+            entry.host.register_server_result(reason, fault=True)
         return answers.refusal(request, error)
-    response = view(request)
     response.status_code = _HTTP_STATUS_BY_ERROR.get(response.content, response.status_code)
     return response
+
+
+def _check_hostname(name: str, entry: Entry) -> None:
+    if name != entry.fqdn:
+        text = f"The request is for another host than its login. Write hostname={entry.fqdn} instead of {name}."
+        raise RefusedError(text, 404, "nohost") if "." in name else RefusedError(text, code="notfqdn")
 
 
 def _handle_with_secret(request: HttpRequest, action: str) -> HttpResponse:
@@ -89,25 +100,20 @@ def _with_token(request: HttpRequest, action: str) -> HttpResponse:
 
 def set_record(fqdn: dnstools.FQDN, address: str) -> None:
     """Set a host's address. This replaces nsupdate.main.dnstools.update."""
-    entry = _get_entry(fqdn)
-    if getattr(entry, rules.family(address)) == address:
+    entry, family = _get_entry(fqdn), rules.family(address)
+    kind = "A" if family == "ipv4" else "AAAA"
+    # Ask the primary too, because it may have applied an update whose answer was lost.
+    if getattr(entry, family) == address and zone.lookup(entry.zone, entry.host.name, kind) == address:
         Entry.objects.filter(pk=entry.pk).update(used=timezone.now())
         raise dnstools.SameIpError
-    _set_address(entry, rules.family(address), address)
+    hosts.set_addresses(entry, **{family: address})
 
 
 def delete_record(fqdn: dnstools.FQDN, kind: str) -> None:
     """Delete a host's address. This replaces nsupdate.main.dnstools.delete."""
-    _set_address(_get_entry(fqdn), "ipv4" if kind == "A" else "ipv6", "")
+    hosts.set_addresses(_get_entry(fqdn), **{"ipv4" if kind == "A" else "ipv6": ""})
 
 
 def _get_entry(fqdn: dnstools.FQDN) -> Entry:
     entry: Entry = hosts.entries().get(host__name=fqdn.host, host__domain__name=fqdn.domain)
     return entry
-
-
-def _set_address(entry: Entry, family: str, address: str) -> None:
-    try:
-        hosts.set_addresses(entry, **{family: address})
-    except DnsError as error:
-        raise dnstools.DnsUpdateError(str(error)) from None

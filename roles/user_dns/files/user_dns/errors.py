@@ -22,3 +22,11 @@ class DnsError(RefusedError):
 
     def __init__(self, text: str) -> None:
         super().__init__(text, 502, "dnserr")
+
+
+class OwnHostError(RefusedError):
+    """A registration has not succeeded, but the user has the host `fqdn`."""
+
+    def __init__(self, fqdn: str, text: str, status: int, code: str) -> None:
+        super().__init__(text, status, code)
+        self.fqdn = fqdn

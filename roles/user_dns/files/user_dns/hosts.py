@@ -17,7 +17,7 @@ from nsupdate.main.models import Domain, Host, make_random_password
 
 from . import rules, turns, zone
 from .config import Zone, config
-from .errors import DnsError, RefusedError
+from .errors import DnsError, OwnHostError, RefusedError
 from .logins import Account
 from .models import Entry
 
@@ -59,6 +59,8 @@ def locked(fqdn: str) -> Iterator[Entry | None]:
 def owned(fqdn: str, account: Account, missing: RefusedError | None = None) -> AbstractContextManager[Entry]:
     """Lock a user's host for a change. Another user's host is treated as missing."""
     refusal = missing or RefusedError("You have no host with this name.", 404, "nohost")
+    if "." not in rules.canonical(fqdn):  # with the code of a missing host, because programs compare it
+        refusal = RefusedError("Write the host's full name, with its domain.", refusal.status, refusal.code or str(refusal))
     return _authorise_and_lock(fqdn, lambda entry: entry.host.created_by_id == account.user.pk, refusal)
 
 
@@ -102,9 +104,7 @@ def register(
     account: Account, name: str, domain: str, *, addresses: Sequence[str], wildcard: bool, comment: str
 ) -> tuple[Entry, str]:
     """Register a name, and return the host and its secret. `addresses` may contain one IPv4 and one IPv6 address."""
-    dns_zone = config().zones.get(rules.canonical(domain))
-    if dns_zone is None or not dns_zone.is_open_to(account.entitlements):
-        raise RefusedError(f"The domain {domain} does not exist, or is only for the members of a VO.", code="nxdomain")
+    dns_zone = _usable_zone(account, name, domain)
     rules.check_name(name, dns_zone.name, config().reserved_names)
     rules.check_comment(comment)
     by_family = {rules.family(address): address for address in map(rules.host_address, addresses)}
@@ -128,9 +128,22 @@ def register(
                 for family in by_family:
                     entry.host.poke(family, True)
         except RefusedError as error:
-            text = f"{error} {name}.{dns_zone.name} is registered without an address. Set it, and create a new secret."
-            raise RefusedError(text, error.status, error.code) from None
+            text = f"{error} {entry.fqdn} is registered without an address. Set it, and create a new secret."
+            raise OwnHostError(entry.fqdn, text, error.status, error.code) from None
     return entry, secret
+
+
+def _usable_zone(account: Account, name: str, domain: str) -> Zone:
+    usable = {key: dns_zone for key, dns_zone in config().zones.items() if dns_zone.is_open_to(account.entitlements)}
+    if rules.canonical(domain) in usable:
+        return usable[rules.canonical(domain)]
+    if not usable:
+        text = "All domains are for the members of VOs, and you are in none of them."
+    elif not domain:
+        text = f"The name has no domain. Write the full name, such as {name}.{next(iter(usable))}."
+    else:
+        text = f"The domain {domain} does not exist, or is only for the members of a VO. You can use {', '.join(usable)}."
+    raise RefusedError(text, code="nxdomain")
 
 
 def locked_domain(dns_zone: Zone) -> Domain:
@@ -144,7 +157,8 @@ def _check_can_register(account: Account, name: str, dns_zone: Zone, *, in_dns: 
     fqdn, limit = f"{name}.{dns_zone.name}", config().hosts_per_user
     existing = find(fqdn)
     if existing and existing.host.created_by_id == account.user.pk:
-        raise RefusedError(f"{fqdn} is already yours.", code="formerr")
+        text = f"{fqdn} is already yours, so this request has changed nothing. If you lack its secret, create a new secret."
+        raise OwnHostError(fqdn, text, 400, "formerr")
     if in_dns or existing or fqdn in config().blocked_hosts:
         raise RefusedError(f"{fqdn} is taken. Choose another name.", code="formerr")
     lookalikes = entries().filter(shape=rules.shape(name), host__domain__name=dns_zone.name)

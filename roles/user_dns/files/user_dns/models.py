@@ -48,7 +48,7 @@ class Entry(models.Model):
 
     @property
     def refusal(self) -> str:
-        """Why the address of the last DynDNS2 request was refused; empty if it was not."""
+        """Why the last DynDNS2 request has failed; empty if it has not, or if the host was saved in the web UI since."""
         return str(self.host.client_result_msg or "").partition(REFUSED)[2]
 
     @property

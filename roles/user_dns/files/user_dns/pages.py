@@ -4,22 +4,27 @@ from __future__ import annotations
 
 import datetime
 import hashlib
-from collections.abc import Callable
+from collections.abc import Callable, Mapping
 from functools import wraps
+from typing import Any
 
 from django.contrib import auth, messages
+from django.contrib.auth.views import redirect_to_login
 from django.http import HttpRequest, HttpResponse
 from django.shortcuts import redirect, render
+from django.urls import reverse
 from django.views.decorators.http import require_http_methods, require_POST
 
-from . import hosts, logins, rules
+from . import forms, hosts, logins
 from .answers import View
 from .config import config
-from .errors import RefusedError
+from .errors import DnsError, OwnHostError, RefusedError
 from .logins import Account
 from .models import Entry
 
 _get_or_post = require_http_methods(["GET", "POST"])
+# If only the primary's answer was lost, DNS has the change until the next run of repair.py.
+_NOT_SAVED = "The change is not saved, although DNS may serve it for ten minutes. Try again."
 
 
 def _require_host_owner(page: Callable[[HttpRequest, Entry], HttpResponse]) -> View:
@@ -28,7 +33,7 @@ def _require_host_owner(page: Callable[[HttpRequest, Entry], HttpResponse]) -> V
     @wraps(page)
     def view(request: HttpRequest, fqdn: str) -> HttpResponse:
         if (account := logins.by_session(request)) is None:
-            return redirect("/")
+            return _ask_to_sign_in(request, reverse("host", args=[fqdn]))
         try:
             with hosts.owned(fqdn, account) as entry:
                 return page(request, entry)
@@ -41,24 +46,32 @@ def _require_host_owner(page: Callable[[HttpRequest, Entry], HttpResponse]) -> V
 @_get_or_post
 def home(request: HttpRequest) -> HttpResponse:
     """Show the user's hosts, and register a name."""
-    if (account := logins.by_session(request)) is None:
-        return render(request, "user_dns/sign_in.html", status=403 if request.method == "POST" else 200)
+    account = logins.by_session(request)
     if request.method == "GET":
-        return _render_list(request, account)
-    form = request.POST
+        return _render_list(request, account, forms.Registration()) if account else render(request, "user_dns/sign_in.html")
+    if account is None:
+        return _ask_to_sign_in(request, "/")
+    form = forms.Registration(request.POST)
+    if not form.is_valid():
+        return _render_list(request, account, form, 400)
+    typed = form.cleaned_data
     try:
         entry, secret = hosts.register(
             account,
-            form.get("name", "").strip(),
-            form.get("domain", ""),
-            addresses=[address] if (address := form.get("address", "").strip()) else [],
-            wildcard="wildcard" in form,
-            comment=form.get("comment", ""),
+            typed["name"],
+            typed["domain"],
+            addresses=[typed["address"]] if typed["address"] else [],
+            wildcard=typed["wildcard"],
+            comment=typed["comment"],
         )
+    except OwnHostError as error:
+        messages.warning(request, str(error))
+        return redirect("host", error.fqdn)
     except RefusedError as error:
-        return _render_list(request, account, error)
+        form.add_error(None, str(error))
+        return _render_list(request, account, form, error.status)
     messages.success(request, f"{entry.fqdn} is registered.")
-    return _render_host(request, entry, secret=secret)
+    return _render_host(request, entry, forms.Changes(entry), secret=secret)
 
 
 @_get_or_post
@@ -66,34 +79,37 @@ def home(request: HttpRequest) -> HttpResponse:
 def host(request: HttpRequest, entry: Entry) -> HttpResponse:
     """Show a host, and change its addresses, its wildcard and its comment."""
     if request.method == "GET":
-        return _render_host(request, entry)
+        return _render_host(request, entry, forms.Changes(entry))
+    form = forms.Changes(entry, request.POST)
+    if not form.is_valid():
+        return _render_host(request, entry, form, 400)
     try:
-        # Save only the addresses that the user edited, because the VM may have updated one since the page was loaded.
-        typed = {family: request.POST.get(family, "").strip() for family in ("ipv4", "ipv6")}
-        addresses = {key: _address(text, key) for key, text in typed.items() if text != request.POST.get(f"old_{key}", "")}
-        rules.check_comment(request.POST.get("comment", ""))
-        entry.wildcard = "wildcard" in request.POST
-        hosts.set_addresses(entry, **addresses)
-    except RefusedError as error:
+        _save(entry, {name: form.cleaned_data[name] for name in form.changed_data})
+    except DnsError as error:
         entry.refresh_from_db()
-        return _render_host(request, entry, error=error)
-    entry.host.comment = request.POST.get("comment", "")
-    entry.host.save()
-    for family in addresses:
-        entry.host.poke(family, True)
-    messages.success(request, "The changes are saved.")
+        form.add_error(None, f"{error} {_NOT_SAVED}")
+        return _render_host(request, entry, form, error.status)
+    if form.has_changed():
+        messages.success(request, "The changes are saved.")
+    else:
+        messages.info(request, "The form had no changes.")
+    if kept := ", ".join(form.changed_elsewhere()):
+        messages.warning(request, f"The host was changed after you opened the page. These newer values are kept: {kept}.")
     return redirect("host", entry.fqdn)
 
 
-@require_POST
+@_get_or_post
 @_require_host_owner
 def secret(request: HttpRequest, entry: Entry) -> HttpResponse:
     """Replace the secret of a host, and show it once."""
+    if request.method == "GET":
+        return redirect("host", entry.fqdn)
     if request.POST.get("old") != _secret_fingerprint(entry):  # the browser has sent the form again
-        messages.error(request, "The secret was already replaced. The new secret stays valid, but cannot be shown again.")
+        text = "The secret was already replaced, and cannot be shown again. If you have not copied it, create another one."
+        messages.warning(request, text)
         return redirect("host", entry.fqdn)
     messages.success(request, "The host has a new secret. The old one no longer works.")
-    return _render_host(request, entry, secret=hosts.new_secret(entry))
+    return _render_host(request, entry, forms.Changes(entry), secret=hosts.new_secret(entry))
 
 
 @_get_or_post
@@ -102,7 +118,11 @@ def delete(request: HttpRequest, entry: Entry) -> HttpResponse:
     """Ask for confirmation, and delete a host."""
     if request.method == "GET":
         return render(request, "user_dns/delete.html", {"entry": entry})
-    hosts.delete(entry)
+    try:
+        hosts.delete(entry)
+    except DnsError as error:
+        messages.error(request, f"{error} {_NOT_SAVED}")
+        return redirect("host", entry.fqdn)
     messages.success(request, f"{entry.fqdn} is deleted.")
     return redirect("/")
 
@@ -116,33 +136,45 @@ def sign_out(request: HttpRequest) -> HttpResponse:
 
 def old_form(request: HttpRequest, reason: str = "") -> HttpResponse:
     """Respond to a form without a valid CSRF token."""
-    return _render_error(request, "The form has expired, or comes from another website. Open the page again.", 403)
+    text = "The form has expired, or comes from another website. Nothing was changed. Open the page again."
+    return _render_error(request, text, 403)
+
+
+def _ask_to_sign_in(request: HttpRequest, destination: str) -> HttpResponse:
+    if request.method == "POST":
+        messages.error(request, "Your session has ended, so nothing was changed. Sign in, and try again.")
+    return redirect_to_login(destination)
+
+
+def _save(entry: Entry, edited: Mapping[str, Any]) -> None:
+    """Write the edited fields of a locked host."""
+    addresses = {family: edited[family] for family in ("ipv4", "ipv6") if family in edited}
+    entry.wildcard = edited.get("wildcard", entry.wildcard)
+    hosts.set_addresses(entry, **addresses)
+    entry.host.comment = edited.get("comment", entry.host.comment)
+    entry.host.client_result_msg = ""  # the last update is this one, so an earlier failure is not shown
+    entry.host.save()
+    for family in addresses:
+        entry.host.poke(family, True)
 
 
 def _secret_fingerprint(entry: Entry) -> str:
     return hashlib.sha256(entry.host.update_secret.encode()).hexdigest()
 
 
-def _address(text: str, family: str) -> str:
-    if text and rules.family(rules.address(text)) != family:
-        raise RefusedError(f"{text} is not an {family.replace('ip', 'IP')} address.")
-    return text and rules.host_address(text)
-
-
-def _render_list(request: HttpRequest, account: Account, error: RefusedError | None = None) -> HttpResponse:
+def _render_list(request: HttpRequest, account: Account, form: forms.Registration, status: int = 200) -> HttpResponse:
     context = {
         "entries": hosts.entries().filter(host__created_by=account.user),
         "zones": [zone for zone in config().zones.values() if zone.is_open_to(account.entitlements)],
         "most": config().hosts_per_user,
-        "form": request.POST,
-        "error": error,
+        "form": form,
     }
-    return render(request, "user_dns/home.html", context, status=error.status if error else 200)
+    return render(request, "user_dns/home.html", context, status=status)
 
 
-def _render_host(request: HttpRequest, entry: Entry, *, secret: str = "", error: RefusedError | None = None) -> HttpResponse:
-    stored = {"ipv4": entry.ipv4, "ipv6": entry.ipv6, "wildcard": entry.wildcard, "comment": entry.host.comment}
-    stored |= {"old_ipv4": entry.ipv4, "old_ipv6": entry.ipv6}
+def _render_host(
+    request: HttpRequest, entry: Entry, form: forms.Changes, status: int = 200, *, secret: str = ""
+) -> HttpResponse:
     context = {
         "entry": entry,
         "secret": secret,
@@ -151,10 +183,9 @@ def _render_host(request: HttpRequest, entry: Entry, *, secret: str = "", error:
         "server": config().url.removeprefix("https://"),
         "orders": bool(config().acme_directory),
         "expires": entry.zone.expire_days and entry.used + datetime.timedelta(days=entry.zone.expire_days),
-        "form": request.POST if error else stored,
-        "error": error,
+        "form": form,
     }
-    return render(request, "user_dns/host.html", context, status=error.status if error else 200)
+    return render(request, "user_dns/host.html", context, status=status)
 
 
 def _render_error(request: HttpRequest, text: str, status: int) -> HttpResponse:

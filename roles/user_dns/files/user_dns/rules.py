@@ -6,6 +6,7 @@ import ipaddress
 import re
 import unicodedata
 from collections.abc import Iterable
+from contextlib import suppress
 
 from .errors import RefusedError
 
@@ -16,6 +17,7 @@ RESERVED = (
     *("security", "support", "login", "aai", "checkin", "egi", "nsupdate", "vault", "secrets"),
 )
 LABEL = re.compile(r"[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?")
+_MAX_LABEL_LENGTH = 63
 _MAX_NAME_LENGTH = 253 - len("_acme-challenge.")
 _MAX_COMMENT_LENGTH = 255
 _LOOKALIKES = (("-", ""), ("rn", "m"), ("vv", "w"), ("0", "o"), ("1", "l"), ("i", "l"))
@@ -36,9 +38,11 @@ def shape(name: str) -> str:
 def check_name(name: str, domain: str, reserved: Iterable[str]) -> None:
     """Refuse a host name (without its domain) that is invalid or reserved."""
     if not LABEL.fullmatch(name):
-        if name.isascii() and LABEL.fullmatch(name.lower()):
-            raise RefusedError(f"Names are in lower case. Write {name.lower()}.", code="formerr")
-        raise RefusedError("A name has 1 to 63 of the characters a-z, 0-9 and -, and no - at its ends.", code="formerr")
+        problem, proposal = _correction(name)
+        if name.isascii() and LABEL.fullmatch(proposal):
+            check_name(proposal, domain, reserved)  # never propose a name that would be refused
+            problem += f" Write {proposal}."
+        raise RefusedError(problem, code="formerr")
     if len(f"{name}.{domain}") > _MAX_NAME_LENGTH:
         raise RefusedError(f"With its domain, a name has at most {_MAX_NAME_LENGTH} characters.", code="formerr")
     if name[2:4] == "--":
@@ -49,6 +53,19 @@ def check_name(name: str, domain: str, reserved: Iterable[str]) -> None:
             raise RefusedError(f"The name {name} {problem}. Choose another one.", code="formerr")
 
 
+def _correction(name: str) -> tuple[str, str]:
+    """Return the rule that an invalid name breaks, and the name that the user has probably meant."""
+    label = name.partition(".")[0]
+    proposal = re.sub(r"[\s_]+", "-", label.lower()).strip("-")
+    if len(label) > _MAX_LABEL_LENGTH:
+        return f"A name has at most {_MAX_LABEL_LENGTH} characters, but this one has {len(label)}. Shorten it.", ""
+    if label != name:
+        return "A name has no dots, because the domain is added to it.", proposal
+    if name.isascii() and LABEL.fullmatch(name.lower()):
+        return "Names are in lower case.", proposal
+    return "A name has 1 to 63 of the characters a-z, 0-9 and -, and no - at its ends.", proposal
+
+
 def address(text: str) -> str:
     """Validate an IP address, and return its canonical form."""
     try:
@@ -56,8 +73,17 @@ def address(text: str) -> str:
     except ValueError:
         parsed = None
     if parsed is None or "%" in text:
-        raise RefusedError(f"Invalid IP address: {text}")
+        raise invalid_address(text)
     return str(getattr(parsed, "ipv4_mapped", None) or parsed)
+
+
+def invalid_address(text: str) -> RefusedError:
+    """Return the error for a text that is not an IP address. It says what to write."""
+    remedy = "Write four numbers from 0 to 255, such as 192.0.2.7, or an IPv6 address, such as 2001:db8::7."
+    if with_port := re.fullmatch(r"([\d.]+|\[.+\]):\d+", text):
+        with suppress(ValueError):
+            remedy = f"Write {ipaddress.ip_address(with_port[1].strip('[]'))}, without the port."
+    return RefusedError(f"Invalid IP address: {text}. {remedy}")
 
 
 def host_address(text: str) -> str:
