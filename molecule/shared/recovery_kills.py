@@ -51,7 +51,8 @@ def data_moved_aside(lab: Lab) -> Sequence[str]:
     for node in lab.nodes:
         lab.ssh(node, STOP_AND_RECORD)
         lab.ssh(node, "bash -e", stdin=Page("docs/runbooks/damaged-node.md").block("The data is in"))
-    return (*NO_NAMES, "-e", f"backup={snapshot}", "-e", f"bundle_id={lab.bundle()['bundle_id']}")
+    options = f"backup={snapshot} bundle_id={lab.bundle()['bundle_id']} accept_data_loss=true"
+    return (*NO_NAMES, "-e", options)
 
 
 def two_disks_lost(lab: Lab) -> Sequence[str]:

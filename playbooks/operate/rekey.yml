@@ -12,8 +12,9 @@
 #                 then with new ones.
 # Options         -e vault_cluster_rekey_anew=true generates new shares for the same operators.
 #                 -e vault_cluster_rekey_backup=false does not require the backup.
-# Safety checks   The run fails if a PGP key cannot encrypt or expires soon, a host is unreachable by SSH, or the backup fails. It
-#                 also fails while a node may still need the shares from before the previous rekey. If no suitable node becomes
+#                 -e allow_retired_key=<fingerprint>[,<fingerprint>] gives shares to a key that an earlier rekey has retired.
+# Safety checks   The run fails if a PGP key is retired, cannot encrypt or expires soon, a host is unreachable by SSH, or the backup fails.
+#                 It also fails while a node may still need the shares from before the previous rekey. If no suitable node becomes
 #                 active, it names the node that you must restart. A rekey that was not started by a playbook is cancelled and
 #                 reported.
 # Host down       Refuses to run, and changes nothing.
@@ -28,6 +29,7 @@
   tasks:
     - name: Check the options and the variables
       egi.secrets.check_input:
+        options: { allow_retired_key: str }
       run_once: true
 
     - name: Check that the run includes all members

@@ -4,11 +4,12 @@
 # What it does    It decrypts the backup on this controller, and prints the date of its data. It restores the backup on one node,
 #                 points the generic names at that node, installs the other nodes, and submits the shares that you held when the
 #                 backup was taken. It revokes all tokens, because tokens that were revoked after the backup would be valid again.
-#                 It warns if a host has a newer verified backup. Finally, it says which revocations you must repeat.
+#                 Finally, it says which revocations you must repeat.
 # Requirements    You need your PGP key, and new hosts in the group vault.
 # Options         -e backup=<file> selects a backup or a plain snapshot on this controller (required).
+#                 -e accept_data_loss=true continues although a host has a newer verified backup.
 # Safety checks   The run fails if a host has Raft data or another server, if the backup is from a newer version than
-#                 vault_version, or if --limit leaves out a member.
+#                 vault_version, if a host has a newer verified backup, or if --limit leaves out a member.
 # Host down       Refuses to run, and changes nothing.
 # If interrupted  Run the playbook again with the same backup. If more shares are needed, the next operator runs
 #                 egi.secrets.operate.unseal. To return to the old data, follow "Abandon a restore" in the runbook.
@@ -23,7 +24,7 @@
   tasks:
     - name: Check the options and the variables
       egi.secrets.check_input:
-        options: { backup: str, bundle_id: str }
+        options: { backup: str, bundle_id: str, accept_data_loss: bool }
       run_once: true
 
     - name: Check that a backup is given

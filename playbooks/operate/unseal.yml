@@ -8,6 +8,7 @@
 # Safety checks   The run fails if the cluster was never initialised, or if an unseal bundle is of another cluster and no restore
 #                 explains that. A node is not unsealed if it is a member with an empty disk, recover_quorum has declared it lost, its
 #                 clock is more than an hour ahead of all others, it cannot use its data, or it has the data of an abandoned restore.
+#                 No share is sent while a node with such data is unsealed and no node is active.
 # Host down       Continues on the other hosts, and names the hosts that it has not reached.
 # If interrupted  Run the playbook again. A share that you submit twice counts only once.
 ---

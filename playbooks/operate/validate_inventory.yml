@@ -26,6 +26,8 @@
       ansible.builtin.import_role:
         name: vault_cluster
         tasks_from: preflight
+      vars:
+        __vault_cluster_offline: true
 
     - name: Validate the generic names
       ansible.builtin.import_role:

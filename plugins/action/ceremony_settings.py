@@ -42,6 +42,9 @@ class ActionModule(Operation):
                 f"vault_cluster_root_token_operator is {options['root_token_operator']!r}, who is not in "
                 "vault_cluster_operators. Set it to one of the share-holders."
             )
+        # The variables of a host lack the role's defaults.
+        if not (options["offline"] or "vault_cluster_threshold" in self.hosts(options["members"])[0]):
+            only_if_new += preflight.check_spare_share(operators, options["threshold"])
         # These problems are fatal only for a new cluster. An expired PGP key must not block maintenance of an existing one,
         # and the preflight action already warns about it.
         if only_if_new and not has_bundle and not any(n.initialized for n in observe_nodes(arguments.connection(options))):

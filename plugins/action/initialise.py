@@ -42,9 +42,12 @@ class ActionModule(Operation):
         if outcome.unproven and options["in_rekey"]:  # a rekey would write the controller's copy to all nodes
             raise CeremonyError("A rekey needs the same keys in all unseal bundles. Run egi.secrets.operate.unseal first.")
         bundle = outcome.bundle
-        retired = retired_keys.warnings(bundle, plan.operators, self._archived_keys(options)) if bundle else []
-        differences = [] if options["in_rekey"] or retired else outcome.differences  # they advise a rekey
-        for warning in (*retired, *differences, *outcome.warnings):
+        retired = retired_keys.declared(bundle, plan.operators, self._archived_keys(options)) if bundle else {}
+        if options["in_rekey"]:
+            retired_keys.refuse_rekey(retired, options["allowed_retired_keys"])
+        # The differences advise a rekey, which is wrong for an outdated inventory.
+        advice = [] if options["in_rekey"] else list(retired.values()) or outcome.differences
+        for warning in (*advice, *outcome.warnings):
             self.warn(warning)
         return {
             "changed": outcome.changed,

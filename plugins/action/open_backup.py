@@ -10,8 +10,7 @@ from ansible_collections.egi.secrets.plugins.module_utils.backup_base import sna
 from ansible_collections.egi.secrets.plugins.module_utils.backup_base.errors import BackupError
 from ansible_collections.egi.secrets.plugins.module_utils.keys import bundle as bundles
 from ansible_collections.egi.secrets.plugins.module_utils.programs.backup import package
-from ansible_collections.egi.secrets.plugins.module_utils.recovery import plain_snapshot, restore_plan
-from ansible_collections.egi.secrets.plugins.module_utils.status.backups import newer_backup_warning
+from ansible_collections.egi.secrets.plugins.module_utils.recovery import plain_snapshot, restore_plan, survivors
 from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Operation
 from ansible_collections.egi.secrets.plugins.plugin_utils.service_status import backup_reports
 
@@ -49,7 +48,8 @@ class ActionModule(Operation):
             approles = snapshots.approles(snapshot)
         except (BackupError, OSError) as error:
             return {"failed": True, "msg": f"{options['backup']} cannot be restored: {error}"}
-        if warning := newer_backup_warning(backup_reports(self.variables["hostvars"].values()), manifest["taken"]):
+        reports = backup_reports(self.variables["hostvars"].values())
+        if warning := survivors.check_selected_backup(manifest["taken"], reports, accepted=options["accept_data_loss"]):
             self.warn(warning)
         return {
             "changed": True,

@@ -5,6 +5,7 @@ from __future__ import annotations
 from typing import Any
 
 from ansible_collections.egi.secrets.plugins.module_utils.keys import preflight
+from ansible_collections.egi.secrets.plugins.module_utils.node import damage
 from ansible_collections.egi.secrets.plugins.plugin_utils import arguments
 from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Operation
 
@@ -20,6 +21,7 @@ class ActionModule(Operation):
             options["threshold"],
             key_min_days=options["key_min_days"],
             max_clock_offset=options["max_clock_offset"],
+            damaged=damage.by_node(self.node_states(options["members"])),
         )
         for warning in report.warnings:
             self.warn(warning)

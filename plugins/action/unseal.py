@@ -10,7 +10,8 @@ from ansible_collections.egi.secrets.plugins.module_utils.client.nodes import ob
 from ansible_collections.egi.secrets.plugins.module_utils.errors import CeremonyError
 from ansible_collections.egi.secrets.plugins.module_utils.keys import abandoned_data, other_keys, unseal
 from ansible_collections.egi.secrets.plugins.module_utils.keys.unseal_waits import Timeouts
-from ansible_collections.egi.secrets.plugins.module_utils.node import members
+from ansible_collections.egi.secrets.plugins.module_utils.node import damage, members
+from ansible_collections.egi.secrets.plugins.module_utils.products import product_named
 from ansible_collections.egi.secrets.plugins.plugin_utils import arguments, recovery_guard
 from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Operation
 
@@ -27,9 +28,9 @@ class ActionModule(Operation):
         roles = {node.name: node.role for node in observe_nodes(apis)} if any(states.values()) else {}
         if problems := recovery_guard.problems(apis, states, roles, self.excluded_recoveries()):
             raise CeremonyError(" ".join([*problems, "No share was sent."]))
+        if not options["allow_abandoned_data"]:
+            abandoned_data.refuse_election(states, roles, product_named(options["product"]).unit)
         bundle = arguments.bundle(options, self.variables, check_mode=self.check_mode or options["use_bundle"])
-        for warning in abandoned_data.warnings(states, roles):
-            self.warn(warning)
         outcome = unseal.run(
             apis,
             bundle,
@@ -37,7 +38,7 @@ class ActionModule(Operation):
             timeouts=Timeouts(options["join_timeout"], options["unseal_timeout"], options["leader_timeout"]),
             check_mode=self.check_mode,
             ignore_clocks=options["ignore_clocks"],
-            damaged={name: state["damage"] for name, state in states.items() if state and state.get("damage")},
+            damaged=damage.by_node(states),
             sealed_themselves=[name for name, state in states.items() if state and state.get("sealed_itself")],
             withheld={} if options["allow_abandoned_data"] else abandoned_data.objections(states, roles),
             other_sets=other_keys.OtherSets.find(bundle, Path(options["bundle_file"]).expanduser(), self._node_bundles()),

@@ -13,6 +13,7 @@ description:
     nothing.
   - A key that expires soon is accepted if the cluster already exists, which means that the controller has its unseal bundle
     or a node is initialised.
+  - A new cluster must survive the loss of one operator's PGP key, unless the inventory sets C(vault_cluster_threshold).
 options:
   cluster_name: {description: Name of the cluster., type: str, required: true}
   root_token_operator: {description: The operator who gets the first root token., type: str, required: true}
@@ -20,6 +21,10 @@ options:
     description: Path of the unseal bundle. The default is C(vault_cluster_bundle_file).
     type: path
     required: true
+  offline:
+    description: Whether the cluster may exist although no node responds, as in the review of a pull request.
+    type: bool
+    default: false
   key_min_days:
     description: Days that an operator's key must stay valid. C(vault_cluster_key_min_days) changes the default.
     type: float

@@ -25,10 +25,15 @@ options:
     type: dict
     default: {}
   in_rekey:
-    description: This run does a rekey, so do not warn that the inventory requires one.
+    description: This run does a rekey, so refuse a retired PGP key, and do not warn that the inventory requires a rekey.
     type: bool
     default: false
     version_added: 1.4.0
+  allowed_retired_keys:
+    description: Fingerprints of the retired PGP keys that the rekey may give shares to.
+    type: list
+    elements: str
+    default: []
   for_unseal:
     description:
       - If the keys in O(bundle_file) cannot be archived, keep that file and only warn. You must then pass RV(bundle) to

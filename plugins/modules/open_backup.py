@@ -11,7 +11,7 @@ short_description: Decrypt a backup on the controller
 description:
   - Decrypts a backup with an operator's PGP key, and verifies it. Writes the snapshot without tokens and audit devices,
     since revoked tokens would be valid again, and every unseal bundle of the backup.
-  - Warns if a host that the role C(backup) has read in this run has a newer verified backup.
+  - Fails if a host that the role C(backup) has read in this run has a newer verified backup.
 options:
   backup:
     description: The encrypted backup on the controller, or a plain snapshot, for which O(bundle_file) has the keys.
@@ -25,6 +25,7 @@ options:
     type: path
     required: true
   bundle_id: {description: ID of an unseal bundle whose keys an operator has compared., type: str, default: ""}
+  accept_data_loss: {description: Only warn if a host has a newer verified backup., type: bool, default: false}
   gnupg_homes:
     description: GnuPG homes to decrypt with. C(vault_cluster_gnupg_homes) changes the default.
     type: list

@@ -18,7 +18,8 @@ description:
   - If the clock of a node is more than an hour ahead of all other responding nodes, that node gets no shares. The other
     nodes get their shares, and the task then fails.
   - The same applies to a node without data that may still be a voter, if the role C(vault_server) has read the nodes.
-    It also applies to a node with the data of a restore that other members have abandoned.
+    It also applies to a node with the data of a restore that other members have abandoned. If such a node is unsealed
+    already, and no node is active, the task sends no share at all.
 options:
   use_bundle:
     description: Whether to use O(bundle) instead of O(bundle_file) outside check mode too.
@@ -42,7 +43,7 @@ options:
     default: false
   allow_abandoned_data:
     description: >-
-      Whether to unseal a node even if it has the data of an abandoned restore. The default is
+      Whether to send shares even if a node has the data of an abandoned restore. The default is
       C(vault_cluster_allow_abandoned_data).
     type: bool
     default: false
@@ -50,7 +51,11 @@ options:
   join_timeout: {description: Seconds to wait for a node to join and to receive the data., type: float, default: 900.0}
   unseal_timeout: {description: Seconds to wait for a node that has all its shares., type: float, default: 120.0}
   leader_timeout: {description: Seconds to wait for an active node once a majority is unsealed., type: float, default: 300.0}
-extends_documentation_fragment: [egi.secrets.operation, egi.secrets.operation.keys, egi.secrets.operation.bundle]
+extends_documentation_fragment:
+  - egi.secrets.operation
+  - egi.secrets.operation.keys
+  - egi.secrets.operation.bundle
+  - egi.secrets.operation.product
 attributes:
   check_mode: {description: Runs with C(--check)., support: full}
 """

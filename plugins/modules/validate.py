@@ -61,8 +61,6 @@ phase:
   returned: for V(restore)
   version_added: 1.6.0
 restore_id: {description: ID for the record of the restore., type: str, returned: for V(restore), version_added: 1.6.0}
-restore_data: {description: Whether to restore the snapshot., type: bool, returned: for V(restore), version_added: 1.5.0}
-write_keys: {description: Whether to write the unseal bundle., type: bool, returned: for V(restore), version_added: 1.5.0}
 hcl:
   description: Internal. The text of each variable with server options, for the configuration file.
   type: dict

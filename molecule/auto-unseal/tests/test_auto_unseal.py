@@ -273,7 +273,7 @@ def test_operators_restore_a_backup_with_or_without_shares_of_nodes(scenario: Sc
     for node in lab.nodes:
         lab.ssh(node, "systemctl stop openbao && find /var/lib/openbao -mindepth 1 -delete")
 
-    scenario.play("operate/restore_cluster.yml", "-e", f"backup={lab.state / backup}.backup")
+    scenario.play("operate/restore_cluster.yml", "-e", f"backup={lab.state / backup}.backup", "-e", "accept_data_loss=true")
 
     assert scenario.serves(lab.active(), scenario.login())
     scenario.play(REKEY, *NO_BACKUP)

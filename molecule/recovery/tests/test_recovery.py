@@ -202,6 +202,9 @@ def first_unsealed(lab: Lab, revoked: Revoked) -> Run:
     options = ["-e", f"backup={revoked.backup}"]
     assert f"run this again with -e bundle_id={bundle_id}" in lab.run(RESTORE, *options).text
     options += ["-e", f"bundle_id={bundle_id}"]
+    refused = lab.run(RESTORE, *options)
+    assert (refused.returncode != 0, "add -e accept_data_loss=true" in refused.text) == (True, True), refused.output[-3000:]
+    options += ["-e", "accept_data_loss=true"]
     killed = lab.kill_at(RESTORE, lambda header, _: "Install the other nodes" in header, *options)
     assert killed.returncode < 0, killed.output[-3000:]
     with lab.brief():
@@ -274,20 +277,16 @@ def test_a_backup_is_taken_and_verified_right_after_the_restore(lab: Lab, person
     assert [each for each in backups if each["verified"] and each["taken"] > began] != []
 
 
-def test_the_marker_of_an_unfinished_restore_does_not_apply_to_another_backup(
-    lab: Lab, restored: Run, revoked: Revoked, tmp_path: Path
-) -> None:
+def test_a_marker_without_a_record_continues_no_restore(lab: Lab, restored: Run, revoked: Revoked) -> None:
     (first,) = [node for node in lab.nodes if f"The generic names point at {node}" in restored.text]
     assert lab.ssh(first, f"ls {MARKER}", check=False) == "", "the first unseal has ended the restore"
-    lab.ssh(first, "rm /etc/openbao/restore.json /var/lib/openbao/restore.json")  # release 1.5.0 writes only the marker
+    lab.ssh(first, "rm /etc/openbao/restore.json /var/lib/openbao/restore.json")
     lab.ssh(first, f"printf {hashlib.sha256(revoked.backup.read_bytes()).hexdigest()} > {MARKER}")
-    newest = json.loads(lab.ssh(STORAGE, "secrets-backup status"))["backups"][-1]["name"]
-    lab.podman("cp", f"{lab.resource}-{STORAGE}:{BACKUPS}/{newest}", str(tmp_path / newest))
 
-    run = lab.run(RESTORE, "-e", f"backup={tmp_path / newest}")
+    run = lab.run(RESTORE, "-e", f"backup={revoked.backup}")
 
     assert (run.returncode != 0, run.changes) == (True, []), run.output[-3000:]
-    assert "It was restored from another backup" in run.text
+    assert "a restore whose record is missing or damaged" in run.text
     lab.play("deploy/vault.yml", jwt=Checkin(lab).token("alice"))
     assert lab.ssh(first, f"ls {MARKER}", check=False) == ""
     assert "restore-missed" in lab.ssh(first, "ls /var/lib/secrets-backup").split()

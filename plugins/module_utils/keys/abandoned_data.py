@@ -9,10 +9,13 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any
 
+from ..errors import CeremonyError
+
 # Raft node id → result of the module node_state; None or empty if this run has not read the node.
 States = Mapping[str, Mapping[str, Any] | None]
 
 _RUNBOOK = "docs/runbooks/restore-cluster.md#if-a-member-is-down"
+_OVERRIDE = "If you know that all members have the same data, add -e vault_cluster_allow_abandoned_data=true."
 
 
 def objections(states: States, roles: Mapping[str, str]) -> dict[str, str]:
@@ -22,27 +25,43 @@ def objections(states: States, roles: Mapping[str, str]) -> dict[str, str]:
         keepers = _keepers(states, restore)
         if any(roles.get(name) in ("active", "standby") for name in keepers):
             continue  # that data is in use already
-        # A restore includes every member, so a node has its data unless SSH shows otherwise.
-        unread = [name for name, state in states.items() if not state]
-        for name in (name for name in (*keepers, *unread) if roles.get(name) == "sealed"):
-            has = "It still has" if name in keepers else "This run has not read it over SSH, so it may still have"
-            found[name] = (
-                f"{has} the data of the restore that was abandoned on {', '.join(returned)}, and could overwrite the data "
-                f"there. Put its old data back too: see {_RUNBOOK}. If you know that all members have the same data, add "
-                "-e vault_cluster_allow_abandoned_data=true."
-            )
+        for name, why in _suspects(states, restore, returned).items():
+            if roles.get(name) == "sealed":
+                found[name] = f"{why} Put its old data back too: see {_RUNBOOK}. {_OVERRIDE}"
     return found
 
 
-def warnings(states: States, roles: Mapping[str, str]) -> list[str]:
-    """Return a warning for each such node that is unsealed already, and waits for an election. Arguments: `objections`."""
-    return [
-        f"{name} is unsealed, and still has the data of the restore that was abandoned on {', '.join(returned)}. Stop its "
-        f"server before the last share is submitted, or it can overwrite the data there. See {_RUNBOOK}."
+def refuse_election(states: States, roles: Mapping[str, str], unit: str) -> None:
+    """Refuse to unseal any node while such a node is unsealed and waits for an election, which it could win.
+
+    Args:
+        states: what this run has read over SSH.
+        roles: node → the role that its API reports.
+        unit: the systemd unit of the server.
+
+    Raises:
+        CeremonyError: that node must be stopped first.
+    """
+    if "active" in roles.values():
+        return
+    problems = [
+        f"{name} is unsealed. {why} Run `systemctl stop {unit}` on {name}, and then this playbook again."
         for restore, returned in _abandoned(states).items()
-        for name in _keepers(states, restore)
-        if roles.get(name) == "standby" and "active" not in roles.values()
+        for name, why in _suspects(states, restore, returned).items()
+        if roles.get(name) == "standby"
     ]
+    if problems:
+        raise CeremonyError(" ".join(["No share was sent.", *problems, f"See {_RUNBOOK}.", _OVERRIDE]))
+
+
+def _suspects(states: States, restore: str, returned: list[str]) -> dict[str, str]:
+    """Return each node that may have the data of an abandoned restore, with the reason."""
+    data = f"the data of the restore that was abandoned on {', '.join(returned)}, and could overwrite the data there."
+    # A restore includes every member, so a node has its data unless SSH shows otherwise.
+    unread = [name for name, state in states.items() if not state]
+    return dict.fromkeys(_keepers(states, restore), f"It still has {data}") | dict.fromkeys(
+        unread, f"This run has not read it over SSH, so it may still have {data}"
+    )
 
 
 def _abandoned(states: States) -> dict[str, list[str]]:

@@ -51,8 +51,6 @@ class Evidence:
                 found.restored.add(keys["of_data"])
             if copy is None:
                 continue
-            if marker and marker["has_keys"] and not marker.get("id"):  # releases up to 1.5.0 write no record
-                found.restored.add(copy.bundle_id)
             awaits_keys = marker and not (marker["has_keys"] or marker.get("abandoned"))
             if copy.bundle_id == keys.get("left_behind"):
                 found.left_behind[name] = copy

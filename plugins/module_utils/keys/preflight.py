@@ -8,12 +8,13 @@ from __future__ import annotations
 
 import datetime
 import time
-from collections.abc import Callable
-from dataclasses import dataclass, field
+from collections.abc import Callable, Mapping
+from dataclasses import dataclass, field, replace
 
 from ..client.api import Api, Health, in_parallel
 from ..client.nodes import NodeState, mixed_products, observe_nodes
 from ..errors import PgpError, SecretKeyError, SecretsError
+from ..node import damage
 from .clock import Judgement, Offset, judge, narrow, observe
 from .pgp import EXTEND_KEY, VERSION_5_PROBLEM, PublicKey, load_public_key
 from .shares import NODE_PREFIX
@@ -100,6 +101,18 @@ def check_shares(operators: list[Operator], threshold: int) -> list[str]:
             if operator.shares >= threshold
         ]
     return failures
+
+
+def check_spare_share(operators: list[Operator], threshold: int) -> list[str]:
+    """Return a problem if the cluster could not be unsealed without one of the operators. Arguments: `check_shares`."""
+    shares = [operator.shares for operator in operators]
+    if not sum(shares) - max(shares, default=0) < threshold <= sum(shares):
+        return []
+    return [
+        f"With the default threshold, a node needs {threshold} of {sum(shares)} shares, so one lost PGP key would make all "
+        f"data unreadable. Add another operator. To accept this risk, put `vault_cluster_threshold: {threshold}` into the "
+        "inventory."
+    ]
 
 
 def check_membership(states: list[NodeState]) -> tuple[list[str], list[str]]:
@@ -267,6 +280,7 @@ def run(
     *,
     key_min_days: float,
     max_clock_offset: float,
+    damaged: Mapping[str, damage.Damage] | None = None,
 ) -> Report:
     """Check nodes, clocks, shares and keys. Changes nothing.
 
@@ -276,13 +290,16 @@ def run(
         threshold: number of shares that unseal a node.
         key_min_days: days that a key must stay valid.
         max_clock_offset: largest accepted difference between two members' clocks, in seconds.
+        damaged: node → why its server cannot start or use its data.
     """
     states = observe_nodes(apis)
+    damages = damage.messages(damaged or {}, {state.name: state.role for state in states})
     initialised = any(state.initialized for state in states)
     report = Report(initialized=initialised, states=states)
     report.failures += check_shares(operators, threshold)
-    failures, warnings = check_membership(states)
-    report.failures += failures
+    # The usual advice for a node that does not respond is to start its server, which would not repair these.
+    failures, warnings = check_membership([replace(each, problem=damages.get(each.name, each.problem)) for each in states])
+    report.failures += list(damages.values()) if damages and not initialised else failures
     report.warnings += warnings
     tolerable = report.warnings if initialised else report.failures  # problems that must not keep other nodes sealed
     up = [api for api, state in zip(apis, states, strict=True) if state.role != "unreachable"]

@@ -82,11 +82,7 @@ def run(
         PgpError: there are secret keys for shares, but none of the shares could be decrypted.
     """
     states = observe_nodes(apis)
-    refused = {
-        state.name: damage.damage_message(state.name, found)
-        for state in states
-        if (found := (damaged or {}).get(state.name)) and damage.still_applies(found, state.role)
-    }
+    refused = damage.messages(damaged or {}, {state.name: state.role for state in states})
     _check_states(states, list(refused.values()))
     shares = OperatorShares(bundle.keys, homes)
     results = {

@@ -16,12 +16,14 @@ import struct
 from collections.abc import Callable, Mapping, Sequence
 from contextlib import suppress
 from pathlib import Path
+from typing import Any
 
 from .pages import DAMAGED_NODE
 
 DAMAGED, CRASHED = "damaged", "crashed"
 Damage = Mapping[str, str]  # `kind` is DAMAGED or CRASHED. `why` continues the text "The server on <node> "
 
+_ABANDON = "docs/runbooks/restore-cluster.md#abandon-a-restore"
 _TERM, _KEYRING = b"CurrentTerm", b"core/keyring"
 _WRITE_ERRORS = (errno.EROFS, errno.EIO, errno.EPERM)  # a read-only or failed filesystem, or an immutable file
 _BLOCK = 1 << 20
@@ -43,9 +45,21 @@ def of_server(data: str, crash: str) -> Damage | None:
     return {"kind": CRASHED, "why": f"crashes, or fails to start: {crash}"} if crash else None
 
 
+def by_node(states: Mapping[str, Mapping[str, Any] | None]) -> dict[str, Damage]:
+    """Return the damaged nodes, from each node's result of the module node_state."""
+    return {name: state["damage"] for name, state in states.items() if state and state.get("damage")}
+
+
 def damage_message(name: str, damage: Damage) -> str:
     """Return the message about the damage of a node."""
     return f"The server on {name} {damage['why']}. Follow {DAMAGED_NODE}."
+
+
+def messages(damaged: Mapping[str, Damage], roles: Mapping[str, str]) -> dict[str, str]:
+    """Return node → the message about its damage, if that still applies. `roles` has the role that each API reports."""
+    return {
+        name: damage_message(name, damaged[name]) for name, role in roles.items() if still_applies(damaged.get(name), role)
+    }
 
 
 def still_applies(damage: Damage | None, role: str) -> bool:
@@ -91,6 +105,9 @@ def data_problem(log: Path) -> str:
         return ""
     except OSError as error:
         return f"the files in {database.parent} cannot be read ({error.strerror})"
+    # That step copies the old data into this directory, and then moves it into place.
+    if not has_keyring and (database.parent / "copy").is_dir():
+        return f"step 3 of {_ABANDON} has not finished, and must be repeated"
     if has_keyring == has_term:
         return ""
     lost, kept = (database, log) if has_term else (log, database)

@@ -3,7 +3,7 @@
 The record `restore.json` is in the data directory, so it moves with the data. Its copy in the configuration directory stays
 with the unseal bundle. If the two have different ids, somebody has exchanged the data since the restore. When that other
 data is unsealed, the copy becomes `restore-abandoned.json`, which stays until all members are healthy voters. The marker
-`restore-in-progress` exists only on the first node, until the restore is finished. Releases up to 1.5.0 write no record.
+`restore-in-progress` exists only on the first node, until the restore is finished.
 """
 
 from __future__ import annotations
@@ -24,8 +24,8 @@ _MAX_RECORD_BYTES = 1024
 class Marker(TypedDict):
     """An unfinished restore."""
 
-    id: str  # empty if the restore has written no record
-    backup: str  # SHA-256 of the backup file. Releases up to 1.4.0 leave it empty
+    id: str  # empty if the record is missing or damaged
+    backup: str  # SHA-256 of the backup file
     began: float  # in seconds since the epoch
     abandoned: bool  # the data directory no longer has the data of this restore
     has_snapshot: bool  # the server has loaded the snapshot
@@ -67,12 +67,12 @@ def read(config_dir: Path, data_dir: Path) -> Marker | None:
         return None
     backup, began = marker.read_text(errors="replace").strip(), marker.stat().st_mtime
     record = _record_in(config_dir)
-    if backup not in ("", record.backup):  # an older release has begun another restore
+    if backup != record.backup:  # the record describes another restore
         record = _Record()
     has_keys = bundle.exists() and bundle.stat().st_mtime > began
     return {
         "id": record.id,
-        "backup": backup or record.backup,
+        "backup": backup,
         "began": began,
         "abandoned": record.id not in ("", _record_in(data_dir).id),
         # The copy of the snapshot remains if the run was killed just before its removal, and operators then ran unseal.

@@ -10,7 +10,7 @@ from pathlib import Path
 def fingerprints(bundle: Path) -> dict[str, list[str]]:
     """Return bundle id → the PGP keys of its shares, for each retired bundle beside the unseal bundle.
 
-    A damaged file is skipped, because the result only leads to a warning, and must not prevent an unseal.
+    A damaged file is skipped, because it must not prevent an unseal. A rekey reads the copies of all nodes.
     """
     found = {}
     for file in bundle.parent.glob(f"{bundle.stem}.retired-*{bundle.suffix}"):

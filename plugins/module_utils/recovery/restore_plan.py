@@ -43,14 +43,14 @@ def next_phase(states: Mapping[str, Mapping[str, Any]], first: str, backup: str)
     if marker is None or marker["abandoned"] or (marker["run_ended"] and was_unsealed):
         advice = "If it is the cluster's newest data, do not use a backup: run egi.secrets.operate.recover_quorum."
         raise _has_data_error(with_data, advice)
+    finish = "To keep that data, finish that restore with egi.secrets.operate.unseal and egi.secrets.site."
+    # Without a record, the data can just as well be the old data that operators have put back.
+    if not marker["id"]:
+        raise _has_data_error(with_data, f"It may be from a restore whose record is missing or damaged. {finish}")
     if not marker["has_snapshot"] and not was_unsealed:
         return Phase.LOAD
-    finish = "To keep that data, finish that restore with egi.secrets.operate.unseal and egi.secrets.site."
-    if marker["backup"] not in ("", backup):
+    if marker["backup"] != backup:
         raise _has_data_error(with_data, f"It was restored from another backup. {finish}")
-    # Without a record, a complete cluster can just as well be the old one, whose data was put back.
-    if not marker["id"] and was_unsealed and len(with_data) == len(states):
-        raise _has_data_error(with_data, f"It may be from a restore that an older release has begun. {finish}")
     return Phase.FINISH if was_unsealed else Phase.KEYS
 
 

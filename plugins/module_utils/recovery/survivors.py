@@ -1,4 +1,4 @@
-"""Compares the data of the surviving members with the backups, before a recovery of the quorum."""
+"""Compares the data that a recovery would keep with the backups: that of the surviving members, or of a selected backup."""
 
 from __future__ import annotations
 
@@ -8,6 +8,7 @@ from ..errors import SecretsError
 from ..health.checks.backups import Reports
 
 _RUNBOOK = "docs/runbooks/recover-quorum.md#if-a-backup-has-later-data"
+_NEWER_BACKUP = "docs/runbooks/restore-cluster.md#if-a-newer-backup-exists"
 
 
 def compare_with_backups(indexes: Mapping[str, int | None], reports: Reports, restored: float = 0, *, accepted: bool) -> str:
@@ -22,13 +23,7 @@ def compare_with_backups(indexes: Mapping[str, int | None], reports: Reports, re
     Raises:
         SecretsError: the newest verified backup has later data than every survivor, and the loss is not accepted.
     """
-    verified = [
-        (backup.get("taken", 0), backup.get("index", 0), backup["name"], host)
-        for host, report in reports.items()
-        if report
-        for backup in report["backups"]
-        if backup["verified"] and restored < backup.get("taken", 0) <= report["now"]
-    ]
+    verified = _verified_after(restored, reports)
     survivors = " and ".join(indexes)
     warning = f"Writes and revocations that {survivors} did not receive are lost."
     if not verified:
@@ -46,6 +41,40 @@ def compare_with_backups(indexes: Mapping[str, int | None], reports: Reports, re
         f"{later} To keep the later writes and revocations, restore that backup: see {_RUNBOOK}. To continue without "
         "them, add -e accept_data_loss=true. Nothing was changed."
     )
+
+
+def check_selected_backup(taken: float, reports: Reports, *, accepted: bool) -> str:
+    """Return a warning if a host has a verified backup that is newer than the one to restore; otherwise an empty string.
+
+    Args:
+        taken: time of the selected backup, in seconds since the epoch.
+        reports: host → what `secrets-backup status` prints there.
+        accepted: the operator accepts the loss of data that a newer backup has.
+
+    Raises:
+        SecretsError: there is a newer backup, and the loss is not accepted.
+    """
+    if not (verified := _verified_after(taken, reports)):
+        return ""
+    _, _, name, host = max(verified)
+    newer = f"{host} has the newer verified backup {name}."
+    if accepted:
+        return f"{newer} This run continues with the backup that you selected."
+    raise SecretsError(
+        f"{newer} To keep the later writes and revocations, restore that one: see {_NEWER_BACKUP}. To continue without "
+        "them, add -e accept_data_loss=true. Nothing was changed."
+    )
+
+
+def _verified_after(time: float, reports: Reports) -> list[tuple[float, int, str, str]]:
+    """Return time, Raft index, name and host of the verified backups after this time. Ignore dates in the future."""
+    return [
+        (backup.get("taken", 0), backup.get("index", 0), backup["name"], host)
+        for host, report in reports.items()
+        if report
+        for backup in report["backups"]
+        if backup["verified"] and time < backup.get("taken", 0) <= report["now"]
+    ]
 
 
 def unread_warning(hosts: Iterable[str], reports: Reports) -> str:

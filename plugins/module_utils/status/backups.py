@@ -52,24 +52,6 @@ def _snapshot_time(backup: Backup) -> float:
     return backup.get("taken") or backup["received"]
 
 
-def newer_backup_warning(reports: Reports, taken: float) -> str:
-    """Return a warning if a host has a verified backup that was taken after this time. Ignore dates in the future."""
-    newer = [
-        (backup["taken"], backup["name"], host)
-        for host, report in reports.items()
-        if report
-        for backup in report["backups"]
-        if backup["verified"] and taken < backup.get("taken", 0) <= report["now"]
-    ]
-    if not newer:
-        return ""
-    _, name, host = max(newer)
-    return (
-        f"{host} has the newer verified backup {name}. This run continues with the backup that you selected. To use the "
-        "newer one, see docs/runbooks/restore-cluster.md#if-a-newer-backup-exists."
-    )
-
-
 def to_open(reports: Reports, folder: str, before: str) -> dict[str, Any]:
     """Choose the backup that operators will unseal on a temporary server, to restore secrets or rehearse a restore.
 

@@ -34,10 +34,8 @@ def plan_restore(task: Operation, backup: str, first_node: str) -> Findings:
     """Return the phase with which a restore begins. Raise SecretsError if a node has other data."""
     states = {host["inventory_hostname"]: host["vault_server_state"] for host in task.hosts()}
     phase = restore_plan.next_phase(states, first_node, restore_plan.checksum_of(Path(backup).expanduser()))
-    begins = phase is restore_plan.Phase.LOAD
-    known_id = "" if begins else states[first_node]["restore"]["id"]
-    returned = {"phase": phase.value, "restore_id": known_id or token_hex(32)}
-    return Findings(returned={**returned, "restore_data": begins, "write_keys": phase is not restore_plan.Phase.FINISH})
+    restore_id = token_hex(32) if phase is restore_plan.Phase.LOAD else states[first_node]["restore"]["id"]
+    return Findings(returned={"phase": phase.value, "restore_id": restore_id})
 
 
 def compare_survivors(task: Operation, *, accept_data_loss: bool, restored: float = 0) -> Findings:

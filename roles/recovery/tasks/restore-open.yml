@@ -3,6 +3,8 @@
     backup: "{{ backup }}"
     bundle_id: "{{ __recovery_bundle_id }}"
     directory: "{{ __recovery_opened_dir }}"
+    # In the last phase, users already work with the restored data.
+    accept_data_loss: "{{ accept_data_loss | default(false) | egi.secrets.boolean or __recovery_plan.phase == 'finish' }}"
   run_once: true
   register: __recovery_opened
 
@@ -14,28 +16,6 @@
       Set vault_version to {{ __recovery_opened.version }} or newer, and run this again. Nothing was changed.
     quiet: true
   run_once: true
-
-- name: Continue a restore without a record, which a release up to 1.5.0 has begun
-  when: __recovery_plan.phase != 'load' and __recovery_unfinished.id == ''
-  run_once: true
-  vars:
-    __recovery_began: "{{ '%Y-%m-%d %H:%M:%S' | strftime(__recovery_unfinished.began, utc=true) }}"
-  block:
-    - name: Check that the backup existed when that restore began
-      ansible.builtin.assert:
-        that: __recovery_opened.taken <= __recovery_began
-        fail_msg: >-
-          {{ __recovery_first_node }} has Raft data, which a restore would replace. It was restored from another backup on
-          {{ __recovery_began }} UTC. To use this backup, move the data aside on each node: see
-          docs/runbooks/damaged-node.md#move-the-data-aside. Nothing was changed.
-        quiet: true
-      when: __recovery_unfinished.backup == ''
-
-    - name: Warn that the origin of the data is not known
-      ansible.builtin.debug:
-        msg: >-
-          WARNING: this run finishes the restore of {{ __recovery_began }} UTC, and keeps the data on {{ __recovery_first_node }}. If that
-          restore used another backup, or you have exchanged the data since, see docs/runbooks/restore-cluster.md#if-a-newer-backup-exists.
 
 - name: Print the age of the data
   ansible.builtin.debug:

@@ -4,6 +4,7 @@
     cluster_name: "{{ vault_cluster_name }}"
     root_token_operator: "{{ vault_cluster_root_token_operator }}"
     in_rekey: "{{ __vault_cluster_in_rekey | default(false) }}"
+    allowed_retired_keys: "{{ allow_retired_key | default('') | string | split(',') }}"
     for_unseal: "{{ __vault_cluster_for_unseal | default(false) }}"
     bundle_id: "{{ vault_cluster_init.bundle_id if __vault_cluster_accepted_by is defined else __vault_cluster_bundle_id | default('') }}"
     accepted_by: "{{ __vault_cluster_accepted_by | default([]) }}"

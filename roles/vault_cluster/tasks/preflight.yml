@@ -4,4 +4,5 @@
   egi.secrets.ceremony_settings:
     cluster_name: "{{ vault_cluster_name }}"
     root_token_operator: "{{ vault_cluster_root_token_operator }}"
+    offline: "{{ __vault_cluster_offline | default(false) }}"
   run_once: true

@@ -24,7 +24,7 @@ from tests.integration.programs.test_backup import sites  # noqa: F401
 from tests.integration.programs.test_backup_on_request import run as run_playbook
 from tests.integration.recovery.hosts import Hosts
 from tests.integration.recovery.test_playbooks import ABANDON, MOVE_ASIDE
-from tests.integration.servers import LOOPBACK, Cluster
+from tests.integration.servers import LOOPBACK, Cluster, wait_for
 from tests.unit.module_utils.keys.test_bundle_choice import RESTORED
 
 pytestmark = [pytest.mark.long, pytest.mark.skipif(os.geteuid() != 0, reason="the roles write files as root")]
@@ -179,6 +179,20 @@ def test_a_forgotten_node_gets_no_share_and_backups_of_the_old_data_are_accepted
     assert (backup.verified, backup.index < abandoned.index) == (True, True)
     reports = {"store": {"now": time.time(), "backups": [asdict(abandoned)]}}
     assert "later data" not in survivors.compare_with_backups({"n1": backup.index}, reports, reset, accepted=False)
+
+
+def test_no_share_is_sent_while_a_forgotten_node_is_unsealed(service):
+    service.restore()
+    unseal = service.abandon(ABANDON, "n1", "n2")
+    wait_for(lambda: service.ceremony.api(service.cluster["n3"]).health().role == "standby", 60)
+
+    assert "`systemctl stop openbao.service` on n3" in service.run("alice", unseal, code=2)
+    assert service.seals() == [0, 0, "unsealed"]
+
+    service.on_nodes("systemctl stop openbao", "n3")
+    for operator in ("alice", "bob"):
+        service.hosts.on_controller(operator, unseal)
+    assert service.data() == "old"
 
 
 def test_the_nodes_remember_the_restore_while_a_member_is_down(service):

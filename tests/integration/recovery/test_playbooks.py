@@ -2,6 +2,7 @@
 
 import json
 import os
+import re
 import shutil
 import time
 from contextlib import closing
@@ -19,6 +20,7 @@ pytestmark = [pytest.mark.long, pytest.mark.skipif(os.geteuid() != 0, reason="th
 
 MOVE_ASIDE = Page("docs/runbooks/damaged-node.md").block("The data is in")
 ABANDON = Page("docs/runbooks/restore-cluster.md").section("Abandon a restore")
+PUT_BACK = ABANDON.block("The old data is back")
 
 
 def back_up_and_rekey(ceremony):
@@ -64,10 +66,11 @@ def test_two_operators_abandon_a_restore_as_the_runbook_says(hosts):
     old, new = key_ids(hosts)
     assert exit_codes(hosts, MOVE_ASIDE) == {0}
     assert "n1 needs 1 more share" in restore(hosts, old)
-    assert exit_codes(hosts, ABANDON.block("The old data is back")) == {1}, "the restored data must be moved first"
+    refused = {(each.returncode, "Do step 2" in each.stdout) for each in hosts.on_each_node(PUT_BACK)}
+    assert refused == {(1, True)}
 
     assert hosts.on_controller("alice", ABANDON.block("rm -rf .state")).returncode == 0
-    assert exit_codes(hosts, MOVE_ASIDE) == exit_codes(hosts, ABANDON.block("The old data is back")) == {0}
+    assert exit_codes(hosts, MOVE_ASIDE) == exit_codes(hosts, PUT_BACK) == {0}
     assert "n1 has Raft data" in restore(hosts, old, code=2)
     runs = [hosts.on_controller(operator, ABANDON.block("operate.unseal", {"ID": new})) for operator in ("bob", "alice")]
 
@@ -75,6 +78,34 @@ def test_two_operators_abandon_a_restore_as_the_runbook_says(hosts):
     assert has_the_later_write(hosts)
     assert hosts.keys_of("alice") == hosts.keys_of("bob") == new
     assert list(hosts.root.glob("n?/etc/restore*")) == []
+
+
+@pytest.mark.parametrize("full", [["n2"], ["n1", "n2"]], ids=["one node", "all nodes"])
+def test_unseal_names_the_step_that_a_full_disk_has_stopped(hosts, full):
+    assert exit_codes(hosts, MOVE_ASIDE) == {0}
+    for name in ("n1", "n2"):
+        failing_copy = 'cp() { mkdir "$3" && touch "$3/vault.db" && false; }\n' * (name in full)
+        hosts.on_each_node(failing_copy + PUT_BACK, name)
+
+    output = hosts.play("alice", "unseal", code=2)
+
+    assert "n2 cannot use its data: step 3 of docs/runbooks/restore-cluster.md#abandon-a-restore" in output
+    assert not re.search("[Ss]tart (it|the server|n2)|egi.secrets.site|replace_site", output), output
+    assert {each.returncode for each in hosts.on_each_node(PUT_BACK, *full)} == {0}
+
+
+def test_a_restore_stops_before_its_first_change_if_a_host_has_a_newer_backup(hosts):
+    home, now = hosts.root / "n2", time.time()
+    report = {"host": "n2", "now": now, "sent": {}}
+    report["backups"] = [{"name": "later", "taken": now, "received": now, "sender": "n1", "index": 1, "verified": True}]
+    assert exit_codes(hosts, MOVE_ASIDE) == {0}
+    (home / "bin/secrets-backup").write_text(f"#!/bin/sh\necho '{json.dumps(report)}'\n")
+    (home / "bin/secrets-backup").chmod(0o755)
+    old = key_ids(hosts)[0]
+
+    assert "n2 has the newer verified backup later" in restore(hosts, old, code=2)
+    assert [*hosts.root.glob("n?/raft/*"), *hosts.root.glob("n?/etc/restore*"), *hosts.root.glob("*/.state/restore")] == []
+    assert "n1 needs 1 more share" in restore(hosts, f"{old} -e accept_data_loss=true")
 
 
 def test_wrong_keys_can_be_corrected_until_the_first_unseal(hosts):

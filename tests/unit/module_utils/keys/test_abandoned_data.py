@@ -4,6 +4,7 @@ import json
 
 import pytest
 
+from ansible_collections.egi.secrets.plugins.module_utils.errors import CeremonyError
 from ansible_collections.egi.secrets.plugins.module_utils.keys import abandoned_data
 from ansible_collections.egi.secrets.plugins.module_utils.node import restore_marker
 
@@ -37,13 +38,26 @@ def test_only_nodes_that_may_have_abandoned_data_get_no_share(states, roles, wit
     assert list(abandoned_data.objections(by_node(states), by_node(roles))) == withheld
 
 
-@pytest.mark.parametrize(
-    ("roles", "warned"), [(("sealed", "sealed", "standby"), ["n2"]), (("sealed", "standby", "active"), [])]
-)
-def test_a_node_with_abandoned_data_that_waits_for_an_election_is_named(roles, warned):
-    warnings = abandoned_data.warnings(by_node([BACK, BACK, RESTORED]), by_node(roles))
+@pytest.mark.parametrize("third", [RESTORED, None], ids=["read", "only its API responds"])
+def test_no_share_is_sent_while_a_node_with_abandoned_data_waits_for_an_election(third):
+    states, roles = by_node([BACK, BACK, third]), by_node(["sealed", "sealed", "standby"])
 
-    assert [warning.split()[0] for warning in warnings] == warned
+    with pytest.raises(CeremonyError, match=r"`systemctl stop bao` on n2.* vault_cluster_allow_abandoned_data=true"):
+        abandoned_data.refuse_election(states, roles, "bao")
+
+
+@pytest.mark.parametrize(
+    ("states", "roles"),
+    [
+        ([BACK, BACK, RESTORED], ("sealed", "standby", "active")),
+        ([BACK, BACK, RESTORED], ("standby", "sealed", "unreachable")),
+        ([BACK, BACK, None], ("standby", "sealed", "unreachable")),
+        ([RESTORED, RESTORED, None], ("standby", "sealed", "standby")),
+        ([REMEMBERS, REMEMBERS, None], ("active", "sealed", "standby")),
+    ],
+)
+def test_other_elections_are_not_refused(states, roles):
+    assert abandoned_data.refuse_election(by_node(states), by_node(roles), "bao") is None
 
 
 @pytest.mark.parametrize(("name", "key"), [("restore.json", "left_behind"), ("restore-abandoned.json", "abandoned")])

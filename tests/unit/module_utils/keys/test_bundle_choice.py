@@ -44,7 +44,7 @@ CASES = {
     "/etc is older than the data": (NEW, [(OLD, DATA)] * 3, NEW),
     "only the controller's threshold fits": (NEW, [(replace(RESTORED, threshold=3, replaces=()), DATA)], NEW),
     "restored over another cluster": (replace(NEW, cluster_name="other"), [(OLD, RESTORED_DATA)], OLD),
-    "restored by 1.5.0 without a bundle": (NEW, [(OLD, DATA | {"restore": {"has_keys": True}})], OLD),
+    "a marker without a record proves no keys": (NEW, [(OLD, DATA | {"restore": {"has_keys": True}})], NEW),
     "abandoned restore": (RESTORED, [(NEW, DATA)] * 3, NEW),
     "abandoned restore, one node is read": (RESTORED, [(NEW, {})], NEW),
     "abandoned restore that was rekeyed": (rekeyed(RESTORED, "d"), [(NEW, DATA)], NEW),

@@ -13,9 +13,10 @@ SAMPLE = Path(__file__).parents[3] / "samples/restore"
 RECORD = json.loads((SAMPLE / "data/restore.json").read_text())
 SAME, OTHER = RECORD["backup"], "0" * 64
 MARKER, SNAPSHOT, BUNDLE = "restore-in-progress", "restore.snap", "unseal-bundle.json"
-# The records in the configuration directory and in the data directory. Releases up to 1.5.0 write none.
+# The records in the configuration directory and in the data directory.
 RUNNING, ENDED = {"etc": RECORD, "data": RECORD}, {"etc": RECORD | {"run_ended": True}, "data": RECORD}
 OLD_DATA, RESTORED_EARLIER = {"etc": RECORD}, {"etc": RECORD, "data": RECORD | {"id": OTHER}}
+ANOTHER, DAMAGED = dict.fromkeys(RUNNING, RECORD | {"backup": OTHER}), RUNNING | {"etc": {}}
 
 
 @pytest.fixture
@@ -42,12 +43,8 @@ def planned(tmp_path):
     ("state", "expected"),
     [
         (({}, "", [], 0), Phase.LOAD),
-        (({}, OTHER, [BUNDLE, SNAPSHOT, MARKER], 1, 1), Phase.LOAD),
-        (({}, "", [SNAPSHOT, MARKER], 1), Phase.LOAD),
-        (({}, SAME, [MARKER, BUNDLE], 1), Phase.KEYS),
-        (({}, "", [MARKER], 1), Phase.KEYS),
-        (({}, "", [MARKER, BUNDLE], 2), Phase.FINISH),
-        (({}, SAME, [MARKER, BUNDLE], 1, 3), Phase.FINISH),
+        (({}, SAME, [MARKER], 0), Phase.LOAD),
+        ((ANOTHER, OTHER, [BUNDLE, SNAPSHOT, MARKER], 1, 1), Phase.LOAD),
         ((ENDED, SAME, [MARKER], 0), Phase.LOAD),
         ((RUNNING, SAME, [SNAPSHOT, MARKER], 1, 1), Phase.LOAD),
         ((ENDED, SAME, [MARKER, BUNDLE], 1), Phase.KEYS),
@@ -63,11 +60,15 @@ def test_a_restore_is_begun_or_continued(planned, state, expected):
     "state",
     [
         ({}, "", [], 1),
-        ({}, OTHER, [MARKER, BUNDLE], 1),
-        ({}, OTHER, [MARKER, BUNDLE], 3),
-        ({}, OTHER, [SNAPSHOT, MARKER, BUNDLE], 1),
-        ({}, OTHER, [BUNDLE, SNAPSHOT, MARKER], 1, 3),
-        ({}, "", [MARKER, BUNDLE], 3),
+        (ANOTHER, OTHER, [MARKER, BUNDLE], 1),
+        (ANOTHER, OTHER, [MARKER, BUNDLE], 3),
+        (ANOTHER, OTHER, [SNAPSHOT, MARKER, BUNDLE], 1),
+        (ANOTHER, OTHER, [BUNDLE, SNAPSHOT, MARKER], 1, 3),
+        (ANOTHER, SAME, [SNAPSHOT, MARKER], 1),
+        (DAMAGED, SAME, [SNAPSHOT, MARKER], 1),
+        (DAMAGED, SAME, [MARKER, BUNDLE], 1),
+        ({}, "", [SNAPSHOT, MARKER], 1),
+        ({}, SAME, [MARKER, BUNDLE], 1),
         ({}, SAME, [MARKER, BUNDLE], 3),
         (RUNNING, SAME, [SNAPSHOT], 1),
         (OLD_DATA, SAME, [SNAPSHOT, MARKER], 1),
