@@ -378,7 +378,7 @@ def test_without_git_a_retired_key_is_called_retired(theft):
     *_, alices, bobs = theft
     alices.run("alice", "bob")
     bobs.copies = alices.copies
-    found = [bobs.compare(), bobs.compare(in_rekey=True)]
+    found = [bobs.compare()]
     # A new controller learns the retired keys from the nodes, which have the same files as Alice's state directory.
     shutil.rmtree(bobs.ceremony.controller)
     bundle = alices.ceremony.bundle_file
@@ -386,5 +386,16 @@ def test_without_git_a_retired_key_is_called_retired(theft):
     found.append(bobs.compare(nodes=[node | {"vault_cluster_member": member} for node in bobs.cluster.arguments]))
 
     for result in found:
-        assert result["warnings"] == [Mentions("of carol has the retired key", "Do not rekey")]
+        assert result["warnings"] == [Mentions("of carol has the retired key", "git pull")]
     assert alices.compare()["warnings"] == []
+
+
+def test_a_rekey_refuses_a_retired_key_unless_it_is_allowed(theft):
+    *_, alices, bobs = theft
+    alices.run("alice", "bob")
+    bobs.copies = alices.copies
+
+    refusal = bobs.ceremony.init(node_bundles=bobs.copies, operators=bobs.operators, in_rekey=True).refused()
+
+    (key,) = re.findall(r"of carol has the retired key .* -e allow_retired_key=(\w+)", refusal)
+    assert bobs.compare(in_rekey=True, allowed_retired_keys=[key])["warnings"] == []
