@@ -5,7 +5,9 @@
 #                 verifies that all secrets were copied. It then opens the new service, and points the generic names at it.
 # Requirements    You need everything that egi.secrets.migrate.rehearse needs, and SSH access with sudo to the old hosts. Set
 #                 migration_until, and put a new host secret for each generic name into endpoint_secrets.
-# Safety checks   The run fails if an old host cannot be closed to users, or if a script on an old host has a valid host secret.
+# Options         -e accept_data_loss=true continues without a passed rehearsal.
+# Safety checks   The run fails if the last rehearsal has not passed, if an old host cannot be closed to users, or if a script on an old
+#                 host has a valid host secret.
 # Rollback        If the run fails before the new service is open, it opens the old service again.
 # Host down       Refuses to run, and changes nothing.
 # If interrupted  Users may be locked out. Run the playbook again, or run egi.secrets.migrate.roll_back.
@@ -75,6 +77,7 @@
   tasks:
     - name: Check the options and the variables
       egi.secrets.check_input:
+        options: { accept_data_loss: bool }
       run_once: true
 
     - name: Check the groups of old and new hosts
@@ -87,13 +90,11 @@
         name: migration
         tasks_from: read-state
 
-    - name: Warn if the last rehearsal has not passed
-      egi.secrets.show:
-        msg: >-
-          WARNING: The last rehearsal failed or was interrupted, so the cutover or a later step may fail too. To rehearse first, press
-          Ctrl-C now, and run egi.secrets.migrate.rehearse.
-      run_once: true
-      when: migration_record.state == 'copy' and not migration_record.rehearsal_passed | default(true)
+    - name: Require a passed rehearsal
+      ansible.builtin.include_role:
+        name: migration
+        tasks_from: require-rehearsal
+      when: migration_record.state == 'copy'
 
     - name: Check the inventory, the old service and the keys
       ansible.builtin.import_role:
@@ -144,6 +145,7 @@
           egi.secrets.prove_copy:
             bundle: "{{ migration_converted.bundle }}"
             snapshot: "{{ migration_snapshot_file }}"
+            rehearsed: "{{ migration_record.rehearsal_passed | default(false) }}"
           run_once: true
           register: migration_proof
 

@@ -6,7 +6,6 @@
 # Requirements    The old servers must still be running. Use the controller that ran the cutover. You need your PGP key or, if
 #                 egi.secrets.site has run since the cutover, an operator's login (docs/operator-shell.md).
 # Safety checks   The run fails if users have written to the new service. To accept the loss of these writes, add -e lose_writes=true.
-#                 Changes in secrets engines other than KV only cause a warning.
 # Host down       Refuses to run, and changes nothing, unless the host is in migration_new_hosts_down or migration_old_hosts_down.
 # If interrupted  Run the playbook again.
 ---

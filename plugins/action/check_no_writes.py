@@ -28,16 +28,11 @@ class ActionModule(migration_step.MigrationStep):
         else:
             login = migration_step.root_login(options, bundle)
         with login as server:
-            secrets, others = records.compare_all(server, snapshot, arguments.connection(options))
-        if others.changes:
-            self.warn(
-                f"Other secrets engines have changed since the cutover: {others.changes}. PKI and transit also write by "
-                "themselves, so this does not stop the rollback. If users have created keys or certificates there, the old "
-                "service does not have them: see docs/migration.md#open-the-kept-data."
-            )
-        if changes := secrets.changes:
+            changes = records.compare(server, snapshot, arguments.connection(options), all_engines=True).changes
+        if changes:
             raise MigrationError(
-                f"Users have written to the new service: {changes}. The old service does not have these changes. To lose "
-                "them, run egi.secrets.migrate.roll_back -e lose_writes=true."
+                f"Users have written to the new service: {changes}. The old service does not have these changes. Engines "
+                "such as PKI also write by themselves. To lose the changes, run egi.secrets.migrate.roll_back -e "
+                "lose_writes=true."
             )
         return {"changed": False}

@@ -20,10 +20,9 @@ class ActionModule(migration_step.MigrationStep):
     def step(self, options: dict[str, Any]) -> dict[str, Any]:
         """Verify that the restored copy of the old Vault has every secret, and wait until all nodes are voters."""
         with migration_step.root_login(options, migration_step.new_bundle(options["bundle"])) as server:
-            message = records.prove(
-                server, Path(options["snapshot"]), arguments.connection(options), read_all=options["read_all"]
-            )
+            snapshot, members = Path(options["snapshot"]), arguments.connection(options)
+            message = records.prove(server, snapshot, members, read_all=options["read_all"], rehearsed=options["rehearsed"])
             if options["read_all"] and product_named(options["product"]) == OPENBAO:
-                message = "\n".join([message, *rehearsal.unwritable_secrets(server, Path(options["snapshot"]))])
+                message = "\n".join([message, *rehearsal.unwritable_secrets(server, snapshot)])
             new_keys.wait_for_voters(server, len(options["nodes"]))
         return {"changed": False, "message": message}

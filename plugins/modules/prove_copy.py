@@ -15,6 +15,7 @@ options:
   bundle: {description: Content of the new unseal bundle., type: str, required: true}
   snapshot: {description: The old service's snapshot on the controller., type: path, required: true}
   read_all: {description: "Read each secret, and report those that cannot be written again.", type: bool, default: false}
+  rehearsed: {description: A rehearsal has read each secret., type: bool, default: false}
 attributes:
   check_mode: {description: Runs with C(--check)., support: full}
   diff_mode: {description: Shows changes with C(--diff)., support: none}

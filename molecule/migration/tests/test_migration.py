@@ -5,6 +5,7 @@ from __future__ import annotations
 import base64
 import itertools
 import json
+import re
 
 import pytest
 import yaml
@@ -87,7 +88,7 @@ def test_the_rehearsal_fails_until_ldap_auth_is_removed_and_always_cleans_up(sce
     with scenario.bob_submits_shares():
         assert "Delete auth:ldap: " in scenario.run("migrate/rehearse.yml", fails=True).text
         assert has_data(scenario) == [False] * 3
-        assert "The last rehearsal failed" in scenario.run("migrate/move.yml", "--check").text
+        assert "The rehearsal is missing or has failed" in scenario.run("migrate/move.yml", "--check", fails=True).text
         scenario.client("old-infn", scenario.tokens["root"]).delete("sys/auth/ldap")
         with scenario.writer() as written:
             run = scenario.run("migrate/rehearse.yml")
@@ -155,7 +156,6 @@ def test_a_cutover_with_too_few_shares_restores_access_to_the_old_service(scenar
     run = scenario.run("migrate/move.yml", "-e", "migration_wait=1", fails=True)
 
     assert "need 2 shares. Other operators run egi.secrets.migrate.submit_shares" in run.text
-    assert "The last rehearsal failed" not in run.text
     assert scenario.reaches("vm-job", "old-infn")
     assert has_data(scenario) == [False] * 3
 
@@ -174,7 +174,7 @@ def test_a_cutover_that_is_killed_during_the_downtime_is_finished_by_the_next_ru
     assert "and is in use" in scenario.run("migrate/prepare.yml", fails=True).text
 
 
-def test_a_rollback_works_until_a_user_writes_even_if_the_first_new_host_is_down(scenario, tmp_path):
+def test_a_rollback_with_lose_writes_gives_up_a_transit_key_even_if_the_first_new_host_is_down(scenario, tmp_path):
     assert scenario.client("vault-infn", scenario.tokens["ada"]).read(f"secrets/vos/{VO}/shared")
     root = scenario.client(scenario.lab.active(), scenario.lab.root_token())
     root.write("sys/mounts/transit", {"type": "transit"})
@@ -183,10 +183,12 @@ def test_a_rollback_works_until_a_user_writes_even_if_the_first_new_host_is_down
     down = {"hosts": {"vault-iisas": {"ansible_port": 2}}, "vars": {"migration_new_hosts_down": ["vault-iisas"]}}
     (tmp_path / "down.yml").write_text(json.dumps({"all": down}))
 
-    killed = scenario.run("migrate/roll_back.yml", "-i", str(tmp_path / "down.yml"), kill_at="Update the generic names")
-    run = scenario.run("migrate/roll_back.yml", "-i", str(tmp_path / "down.yml"))
+    roll_back = ("migrate/roll_back.yml", "-i", str(tmp_path / "down.yml"))
+    refused = scenario.run(*roll_back, fails=True)
+    scenario.run(*roll_back, "-e", "lose_writes=true", kill_at="Update the generic names")
+    run = scenario.run(*roll_back)
 
-    assert "written in transit/" in killed.text
+    assert re.search(r"to the new service: \d+ written in transit/\. ", refused.text)
     assert "are kept in /var/lib/openbao.rolled-back-" in run.text
     assert "NOT RETIRED: vault-iisas. Keep such a host off" in run.text
     assert has_data(scenario) == [node == "vault-iisas" for node in scenario.lab.nodes]
@@ -211,12 +213,13 @@ def test_the_cutover_loses_no_acknowledged_write(scenario, capsys):
     scenario.give_keys(3, 4, 0)
     new = scenario.lab.addresses["vault-infn"]
     with scenario.writer() as written, scenario.bob_submits_shares():
-        run = scenario.run("migrate/move.yml")
+        run = scenario.run("migrate/move.yml", "-e", "accept_data_loss=true")  # the rollback has removed the record
         wait_for(lambda: written()[-1]["at"] == new, 60, "a write on the new service")
     writes, ada = written(), scenario.client(scenario.lab.active(), scenario.tokens["ada"])
 
     assert ada.each(writes, lambda each: (ada.read(each["path"]) or {}).get("n")) == [each["n"] for each in writes]
     assert "1 old root tokens are revoked" in run.text
+    assert ("No rehearsal has passed" in run.text, "Every secret is there" in run.text) == (True, False)
     assert scenario.lab.api("vault-infn", "GET", "auth/token/lookup-self", token=scenario.tokens["root"]).status == 403
     root = scenario.client(scenario.lab.active(), scenario.lab.root_token())
     sample = list(scenario.secrets)[::100]
@@ -331,7 +334,7 @@ def test_the_documented_downgrade_procedure_restores_a_raw_snapshot(scenario):
         lab.ssh(node, "bash -e", stdin=Page("docs/runbooks/damaged-node.md").block("The data is in"))
         lab.ssh(node, Page("docs/runbooks/upgrade-cluster.md").block("rm /opt/openbao/current"))
 
-    scenario.run("operate/restore_cluster.yml", "-e", f"backup={lab.state / 'before.snap'}")
+    scenario.run("operate/restore_cluster.yml", "-e", f"backup={lab.state / 'before.snap'}", "-e", "accept_data_loss=true")
     lab.play("operate/unseal.yml", operator="bob")
 
     active = lab.active()

@@ -46,35 +46,26 @@ class Difference:
         return ", ".join(f"{count} {kind} in {path}/" for kind, counts in kinds for path, count in sorted(counts.items()))
 
 
-def compare(server: Server, snapshot: Path, members: Sequence[Api] = ()) -> Difference:
+def compare(server: Server, snapshot: Path, members: Sequence[Api] = (), *, all_engines: bool = False) -> Difference:
     """Compare the KV mounts and lockers in a snapshot with the server's current data.
 
-    The token must be able to list mounts and take a snapshot, but need not be able to read secrets.
-    Pass `members` if the server belongs to the new cluster: see `Draft.download`.
+    Args:
+        server: the API. Its token must be able to list mounts and take a snapshot, but need not be able to read secrets.
+        snapshot: the earlier data.
+        members: APIs of the members, if the server belongs to the new cluster: see `Draft.download`.
+        all_engines: compare the other secrets engines too. Some of them, such as PKI, also write by themselves.
     """
-    with draft(snapshot.parent, "migration") as now:
-        stores, _ = _mounts(server)
-        now.download(server, members)
-        return _difference(snapshot, now.path, stores)
-
-
-def compare_all(server: Server, snapshot: Path, members: Sequence[Api] = ()) -> tuple[Difference, Difference]:
-    """Like `compare`, but also return the differences in the other secrets engines, which can change without user action."""
-    with draft(snapshot.parent, "migration") as now:
-        stores, others = _mounts(server)
-        now.download(server, members)
-        return _difference(snapshot, now.path, stores), _difference(snapshot, now.path, others)
-
-
-def _mounts(server: Server) -> tuple[dict[str, str], dict[str, str]]:
-    """Return two maps of mount UUID → path: one for KV mounts and lockers, and one for the other secrets engines."""
     mounts = {path: mount for path, mount in facts.mounts(server).items() if path != MOUNT}
     if not mounts:  # every server has built-in ones
         raise MigrationError(f"{server.node.name} did not list its mounts, so no secret was compared. Run this again.")
-    return (
-        {mount["uuid"]: path for path, mount in mounts.items() if mount["type"] in ("kv", "cubbyhole")},
-        {mount["uuid"]: path for path, mount in mounts.items() if mount["type"] not in ("kv", *facts.BUILT_IN)},
-    )
+    stores = {
+        mount["uuid"]: path
+        for path, mount in mounts.items()
+        if mount["type"] in ("kv", "cubbyhole") or (all_engines and mount["type"] not in facts.BUILT_IN)
+    }
+    with draft(snapshot.parent, "migration") as now:
+        now.download(server, members)
+        return _difference(snapshot, now.path, stores)
 
 
 def _difference(earlier: Path, later: Path, stores: Mapping[str, str]) -> Difference:
@@ -86,7 +77,9 @@ def _difference(earlier: Path, later: Path, stores: Mapping[str, str]) -> Differ
     )
 
 
-def prove(server: Server, snapshot: Path, members: Sequence[Api] = (), *, read_all: bool = False) -> str:
+def prove(
+    server: Server, snapshot: Path, members: Sequence[Api] = (), *, read_all: bool = False, rehearsed: bool = False
+) -> str:
     """Verify that a server has every secret of a snapshot, and return a summary.
 
     Args:
@@ -94,6 +87,7 @@ def prove(server: Server, snapshot: Path, members: Sequence[Api] = (), *, read_a
         snapshot: the file that was restored.
         members: APIs of the new cluster's members.
         read_all: read each secret of KV version 1, not only a sample.
+        rehearsed: a rehearsal has read each of them.
 
     Raises:
         MigrationError: a secret is missing, differs, or cannot be read.
@@ -118,10 +112,13 @@ def prove(server: Server, snapshot: Path, members: Sequence[Api] = (), *, read_a
         f"{count} {'secrets' if mount in kv1_mounts.values() else 'records'} in {mount}/"
         for mount, count in sorted(difference.same.items())
     ]
-    return (
-        f"Every secret is there: {', '.join(counts) or 'the old service has none'}. All have the same ciphertext. Of the "
-        f"{len(stored)} secrets in KV version 1, {len(sample)} were also read."
+    summary = (
+        f"{', '.join(counts) or 'the old service has none'}. All have the same ciphertext. Of the {len(stored)} secrets in "
+        f"KV version 1, {len(sample)} were also read."
     )
+    if read_all or rehearsed:
+        return f"Every secret is there: {summary}"
+    return f"Copied: {summary} No rehearsal has passed, so it is not known whether the new service can return the others."
 
 
 def _failure(server: Server, path: str) -> str:

@@ -5,7 +5,7 @@
       ansible.builtin.import_tasks: fence.yml
       vars: {migration_side: new, migration_closed: true}
 
-    - name: Compare the secrets and lockers with the last snapshot
+    - name: Compare all secrets engines with the last snapshot
       when: not migration_lose_writes
       block:
         - name: Read the unseal bundle

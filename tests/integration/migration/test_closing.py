@@ -135,7 +135,7 @@ def test_a_missing_list_of_mounts_does_not_prove_that_nobody_has_written(service
     monkeypatch.setattr(server, "read", lambda _: None)
 
     with pytest.raises(MigrationError, match="did not list its mounts"):
-        records.compare_all(server, tmp_path / "cutover.snap")
+        records.compare(server, tmp_path / "cutover.snap", all_engines=True)
 
 
 # No read is exempt. The quick variant skips the faults for which the client raises an error, as it does for HTTP 500.

@@ -231,7 +231,8 @@ def test_a_secret_that_openbao_cannot_return_is_named_without_its_value(people, 
         holder = opened(old, tmp_path / "old.snap")
 
     with moved(old, holder, target_of(old), tmp_path / "new", people=people, authority=authority) as new:
-        assert "Of the 30 secrets in KV version 1, 15 were also read" in records.prove(new.root, holder.snapshot)
+        summary = records.prove(new.root, holder.snapshot)
+        assert ("version 1, 15 were also read" in summary, "Every secret is there" in summary) == (True, False)
         with pytest.raises(MigrationError, match=f"{path}: HTTP 500") as error:
             records.prove(new.root, holder.snapshot, read_all=True)
 

@@ -54,7 +54,7 @@ def test_all_migration_modules_work_in_sequence(people, authority, tmp_path, mon
         copy = {"bundle": converted["bundle"], **new, **homes}
         run_plugin("unseal_copy", **copy).succeeded()
         run_plugin("submit_new_shares", node_bundle="bundle.json", **new, **holders).succeeded()
-        assert "Every secret is there" in run_plugin("prove_copy", snapshot=str(snapshot), **copy)["message"]
+        assert "Every secret is there" in run_plugin("prove_copy", snapshot=str(snapshot), rehearsed=True, **copy)["message"]
         run_plugin("check_no_writes", snapshot=str(snapshot), **copy).succeeded()
         root = root_token.decrypt(bundle.parse(converted["bundle"], "new"), ceremony.homes("alice")).reveal()
         client(cluster, root).write("secrets/new", {"a": "b"})

@@ -247,15 +247,15 @@ def test_a_failure_in_close_old_access_skips_no_later_step(untidy, new, denied):
     assert refused(client(new.cluster, untidy.old.tokens["year"]), "GET", "auth/token/lookup-self")
 
 
-def test_rollback_warns_about_a_new_transit_key_and_preserves_it_in_the_saved_data(untidy, new, tmp_path_factory):
+def test_rollback_is_refused_for_a_new_transit_key_and_preserves_it_in_the_saved_data(untidy, new, tmp_path_factory):
     node, kept = new.cluster.servers[0], tmp_path_factory.mktemp("k") / "kept"
     options = {"bundle": new.bundle, "snapshot": str(untidy.holder.snapshot), **new.with_keys}
     apply_to_copy(new, untidy.declared)
-    assert "Other secrets engines" not in run_plugin("check_no_writes", **options).succeeded().warnings
+    run_plugin("check_no_writes", **options).succeeded()
     new.root.write("sys/mounts/transit", {"type": "transit"})
     encrypted = new.root.write("transit/encrypt/key", {"plaintext": "a2VwdA=="})["data"]["ciphertext"]
 
-    assert "written in transit/" in run_plugin("check_no_writes", **options).succeeded().warnings
+    assert "written in transit/" in run_plugin("check_no_writes", **options).refused()
 
     node.kill()
     data = node.directory / "raft"
