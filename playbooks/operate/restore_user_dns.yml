@@ -5,7 +5,8 @@
 #                 records are recreated. The service is down for a few seconds, but the names still resolve.
 # Requirements    egi.secrets.deploy.user_dns must have run on the host.
 # Options         -e dump=<name of a dump, or a file on the controller> selects the dump. Without it, the playbook lists the dumps.
-# Safety checks   An incomplete dump is rejected.
+#                 -e accept_data_loss=true replaces a database that can be neither dumped nor copied.
+# Safety checks   The run fails if the dump is incomplete, or if the current database cannot be saved.
 # Host down       Refuses to run, and changes nothing.
 # If interrupted  Run the playbook again.
 ---
@@ -17,7 +18,7 @@
   tasks:
     - name: Check the options and the variables
       egi.secrets.check_input:
-        options: { dump: str }
+        options: { dump: str, accept_data_loss: bool }
       run_once: true
 
     - name: Require SSH to the Dynamic DNS host

@@ -58,10 +58,14 @@ def test_a_database_that_cannot_be_dumped_is_kept_under_another_name(shell):
     assert shell(f"{CONTENT} dyndns; {CONTENT} {kept}").split() == ["dumped", "current"]
 
 
-def test_the_restore_continues_if_the_database_cannot_be_kept(shell):
-    output = shell(f"createdb() {{ false; }}\n{RESTORE}")
+def test_a_database_that_cannot_be_kept_is_replaced_only_if_the_loss_is_accepted(shell):
+    restore = f"createdb() {{ false; }}\n{RESTORE}"
 
-    assert "WARNING" in output
+    with pytest.raises(subprocess.CalledProcessError) as refused:
+        shell(f"exec 2>&1; {restore}")
+    assert ("-e accept_data_loss=true" in refused.value.output, shell(CONTENT).split()) == (True, ["current"])
+
+    shell(restore.replace("good.dump", "good.dump --accept-data-loss"))
     assert shell(CONTENT).split() == ["dumped"]
 
 

@@ -35,7 +35,9 @@
 
 - name: Replace the database
   ansible.builtin.command:
-    argv: [/usr/local/sbin/user-dns-restore, "{{ user_dns_dump | basename }}"]
+    argv: >-
+      {{ ['/usr/local/sbin/user-dns-restore', user_dns_dump | basename]
+         + (['--accept-data-loss'] if accept_data_loss | default(false) | egi.secrets.boolean else []) }}
   register: __user_dns_restored
   changed_when: true
 
