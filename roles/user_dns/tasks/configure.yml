@@ -34,7 +34,10 @@
         mode: "0755"
     __user_dns_configuration:
       - { path: /etc/dyndns/settings.json, secret_content: "{{ __user_dns_settings | to_nice_json }}", group: dyndns, mode: "0640" }
-      - { path: /etc/dyndns/rclone.conf, secret_content: "{{ user_dns_rclone_config }}", group: dyndns, mode: "0640" }
+      - path: /etc/dyndns/rclone.conf
+        secret_content: "{{ (user_dns_rclone_config | egi.secrets.rclone_config).text }}"
+        group: dyndns
+        mode: "0640"
       - >-
         {{ {'path': __user_dns_trusted, 'content': lookup('egi.secrets.pem', user_dns_ca_file, variable='user_dns_ca_file')}
            if user_dns_ca_file else {'path': __user_dns_trusted, 'state': 'absent'} }}

@@ -63,10 +63,20 @@
 - name: Apply the user blocks, and write missing records to DNS
   ansible.builtin.import_tasks: repair.yml
 
-# This always runs, so that a wrong user_dns_copy_to is noticed immediately.
+- name: Check the host keys of SFTP servers
+  ansible.builtin.include_role:
+    name: backup
+    tasks_from: check-host-keys
+  vars:
+    __backup_rclone:  # noqa: var-naming[no-role-prefix] - for the role that this task includes
+      user: dyndns
+      file: /etc/dyndns/rclone.conf
+      sftp: "{{ (user_dns_rclone_config | egi.secrets.rclone_config).sftp }}"
+
+# This runs each time, so that a wrong user_dns_copy_to is noticed immediately.
 - name: Copy a dump off the host, and run the other jobs
   egi.secrets.units:
     units:
-      - { name: dyndns-dump.timer, run: always }
+      - { name: dyndns-dump.timer, run: "{{ 'never' if __backup_unknown_keys else 'always' }}" }
       - { name: user-dns-repair.timer, run: "{{ 'never' if __user_dns_outage else 'once' }}" }
       - { name: user-dns-status.timer, run: always }

@@ -49,7 +49,8 @@ def run(settings: Settings, backups: Iterable[Stored]) -> list[Stored]:
 def _copy(settings: Settings, backup: Stored, seconds: float) -> str:
     """Copy a backup within a time limit. Return the error message; empty on success."""
     # A folder for each host, since two hosts may receive backups of the same name, encrypted with different keys.
-    target = f"{settings.copy_to.rstrip('/')}/{settings.host}/{backup.name}"
+    separator = "" if settings.copy_to.endswith((":", "/")) else "/"  # `sftp:` is the account's home, and `sftp:/` the root
+    target = f"{settings.copy_to}{separator}{settings.host}/{backup.name}"
     command = ["rclone", "--config", str(settings.directory / RCLONE_CONFIG), "--log-level", "ERROR"]
     # Support write-only credentials: by default, rclone creates the bucket, and reads the object before and after.
     command += ["--s3-no-check-bucket", "--no-check-dest", "--s3-no-head"]
