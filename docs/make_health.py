@@ -37,8 +37,8 @@ Each entry ends with these properties:
   the *service* URL or the *warning* URL. A *routine* problem can last for days in a healthy service, so it stops only the
   warning URL, and never the URL of a node. *none* means that no heartbeat reports the problem, and is followed by the reason
   why a node cannot evaluate the check.
-- **Alert** gives the name of the Prometheus alert, and how long the problem must last before the alert fires. The label
-  `check_severity` always has the severity of the check. If the label `severity` differs, its value follows the word "as".
+- **Alert** gives the name of the Prometheus alert, and how long the problem must last before the alert fires. The labels
+  `check_severity` and `severity` both have the severity of the check.
   "Through another check" means that the check has no rule of its own, so the delay and the labels of another check with the
   same alert apply. If a check has no alert, only the status reports it.
 
@@ -58,10 +58,10 @@ def alert(check: model.Check) -> str:
     """Return the text for the "Alert" field in a check's documentation."""
     if not check.alert:
         return "none"
-    delay, label = "" if check.delay == "0m" else f" after {check.delay}", alerts.severity_label(check)
+    delay = "" if check.delay == "0m" else f" after {check.delay}"
     if not check.expression:
         delay = ", through another check"
-    return f"`{check.alert}`{delay}" + ("" if label == check.severity else f", as `{label}`")
+    return f"`{check.alert}`{delay}"
 
 
 def title(page: str) -> str:

@@ -9,7 +9,7 @@ from ansible_collections.egi.secrets.plugins.module_utils.health.facts import Se
 from ansible_collections.egi.secrets.plugins.module_utils.health.model import Report
 from ansible_collections.egi.secrets.plugins.module_utils.status.report import Status, with_reports
 from ansible_collections.egi.secrets.plugins.plugin_utils import part_reports
-from tests.unit.module_utils.status.test_report import SEALED, state
+from tests.unit.module_utils.status.test_report import NO_BACKUPS, SEALED, state
 
 
 def evaluated(subject, states, **service):
@@ -21,15 +21,14 @@ def evaluated(subject, states, **service):
 
 
 def backup_findings(reports, *, has_leader, subject="backups"):
-    """Return the problems in the output of `secrets-backup status` on each host."""
-    return evaluated(subject, {"node": state() | ({} if has_leader else {"server": SEALED})}, backups=reports).findings
+    """Return the problems in the output of `secrets-backup status` on each host. Missing fields are filled in."""
+    complete = {host: report and NO_BACKUPS | report for host, report in reports.items()}
+    return evaluated(subject, {"node": state() | ({} if has_leader else {"server": SEALED})}, backups=complete).findings
 
 
 def limit_findings(reports, *, has_leader):
-    """Return the problems in reports that have only `now` and `limits`."""
-    rest = {"installed": 0, "interval": 3600, "backups": [], "sent": {}}
-    complete = {host: report and rest | report for host, report in reports.items()}
-    return backup_findings(complete, has_leader=has_leader, subject="limits")
+    """Return the problems in the field `limits` of the reports."""
+    return backup_findings(reports, has_leader=has_leader, subject="limits")
 
 
 def status_with(part, group, printed, *, now=0, found=(), blocked=None, **variables):

@@ -194,7 +194,7 @@ groups:
           unless on (seal) secrets_backup_rehearsed_keys{job="secrets"}) and max(secrets_backup_ever_rehearsed{job="secrets"})
           == 1
         labels:
-          severity: info
+          severity: warning
           check: RestoreNotRehearsed
           check_severity: warning
         annotations:
@@ -205,7 +205,7 @@ groups:
         expr: max by (operator) (secrets_health_check{job="secrets", check="OperatorKeyExpires"})
           == 1
         labels:
-          severity: info
+          severity: warning
           check: OperatorKeyExpires
           check_severity: warning
         annotations:
@@ -241,7 +241,7 @@ groups:
         expr: max by () (secrets_health_check{job="secrets", check="RaftKeyNotReplaced"})
           == 1
         labels:
-          severity: critical
+          severity: warning
           check: RaftKeyNotReplaced
           check_severity: warning
         annotations:
@@ -267,7 +267,7 @@ groups:
           check="CertificateUntrusted"}) == 1
         for: 5m
         labels:
-          severity: warning
+          severity: critical
           check: CertificateUntrusted
           check_severity: critical
         annotations:
@@ -279,7 +279,7 @@ groups:
           check="ListenerSilent"}) == 1
         for: 5m
         labels:
-          severity: warning
+          severity: critical
           check: ListenerSilent
           check_severity: critical
         annotations:
@@ -373,7 +373,7 @@ groups:
         expr: count(vault_core_active{job="secrets"} == 1) > 1
         for: 5m
         labels:
-          severity: warning
+          severity: critical
           check: TwoClusters
           check_severity: critical
         annotations:
@@ -384,7 +384,7 @@ groups:
         expr: up{job="secrets"} == 0
         for: 2m
         labels:
-          severity: warning
+          severity: critical
           check: HostUnreachable
           check_severity: critical
         annotations:
@@ -395,7 +395,7 @@ groups:
         expr: up{job="secrets"} == 1 unless on (instance) vault_core_unsealed{job="secrets"}
         for: 1m
         labels:
-          severity: warning
+          severity: critical
           check: ServerStopped
           check_severity: critical
         annotations:
@@ -407,7 +407,7 @@ groups:
           0
         for: 1m
         labels:
-          severity: warning
+          severity: critical
           check: NodeSealed
           check_severity: critical
         annotations:
@@ -419,7 +419,7 @@ groups:
           check="ServerCrashed"}) == 1
         for: 5m
         labels:
-          severity: warning
+          severity: critical
           check: ServerCrashed
           check_severity: critical
         annotations:
@@ -431,7 +431,7 @@ groups:
           check="DataDamaged"}) == 1
         for: 5m
         labels:
-          severity: warning
+          severity: critical
           check: DataDamaged
           check_severity: critical
         annotations:
@@ -443,7 +443,7 @@ groups:
           check="NodeCutOff"}) == 1
         for: 5m
         labels:
-          severity: warning
+          severity: critical
           check: NodeCutOff
           check_severity: critical
         annotations:
@@ -524,7 +524,7 @@ groups:
         expr: max by () (secrets_health_check{job="secrets", check="RootTokenValid"})
           == 1
         labels:
-          severity: critical
+          severity: warning
           check: RootTokenValid
           check_severity: warning
         annotations:
@@ -645,7 +645,7 @@ groups:
         expr: max without (check, severity, scope) (secrets_health_check{job="secrets",
           check="AuditDeleted"}) == 1
         labels:
-          severity: critical
+          severity: warning
           check: AuditDeleted
           check_severity: warning
         annotations:
@@ -758,7 +758,7 @@ groups:
           == 1
         for: 3m
         labels:
-          severity: warning
+          severity: critical
           check: FailoverStuck
           check_severity: critical
         annotations:
@@ -847,7 +847,7 @@ groups:
           >= 0.5
         for: 1m
         labels:
-          severity: critical
+          severity: warning
           check: DowntimeIsOutage
           check_severity: warning
         annotations:
@@ -875,7 +875,7 @@ groups:
           check="DiskUnreadable"}) == 1
         for: 5m
         labels:
-          severity: warning
+          severity: critical
           check: DiskUnreadable
           check_severity: critical
         annotations:
@@ -887,7 +887,7 @@ groups:
           check="PortClosed"}) == 1
         for: 5m
         labels:
-          severity: warning
+          severity: critical
           check: PortClosed
           check_severity: critical
         annotations:
@@ -935,7 +935,7 @@ groups:
           check="RestartPending"}) == 1
         for: 7d
         labels:
-          severity: info
+          severity: warning
           check: RestartPending
           check_severity: warning
         annotations:
@@ -985,7 +985,7 @@ groups:
         expr: max by (what) (secrets_health_check{job="secrets", check="TeamSecretDue"})
           == 1
         labels:
-          severity: info
+          severity: warning
           check: TeamSecretDue
           check_severity: warning
         annotations:
@@ -1046,7 +1046,7 @@ groups:
         expr: max without (check, severity, scope) (secrets_health_check{job="secrets",
           check="TestAlarm"}) == 1
         labels:
-          severity: warning
+          severity: critical
           check: TestAlarm
           check_severity: critical
         annotations:
@@ -1083,7 +1083,7 @@ groups:
         expr: probe_http_status_code{job="secrets-release"} != 200
         for: 1d
         labels:
-          severity: info
+          severity: warning
           check: ReleaseUnknown
           check_severity: warning
         annotations:

@@ -6,7 +6,6 @@ import json
 import re
 
 import pytest
-import yaml
 
 from ansible_collections.egi.secrets.plugins.module_utils.health import catalogue
 from ansible_collections.egi.secrets.plugins.module_utils.programs.node_check.main import metrics
@@ -16,7 +15,7 @@ from tests.unit.module_utils.health import service
 from tests.unit.module_utils.health.cases import CASES, on_node
 from tests.unit.module_utils.health.service import FIRST, NODES
 
-RULES, RELEASED = ROOT / "files/alerts/secrets.yml", ROOT / "tests/samples/cd0d1bbc/alerts.yml"
+RULES = ROOT / "files/alerts/secrets.yml"
 ACTIVE = {'vault_core_active{job="secrets"}': "1x5"}
 BUNDLE = {"member": {"bundle": '{"root_token": {"revoked_at": "today"}}'}}
 
@@ -32,7 +31,7 @@ def series_of(name):
     return found | CASES[name].get("series", {})
 
 
-def expect(tmp_path, rules, cases):
+def expect(tmp_path, cases):
     """Each case has the series, a selector of ALERTS, and the names of the alerts that it must find."""
     tests = [
         {
@@ -48,26 +47,26 @@ def expect(tmp_path, rules, cases):
         }
         for series, selector, alerts in cases
     ]
-    (tmp_path / "test.yml").write_text(json.dumps({"rule_files": [str(rules)], "evaluation_interval": "2m", "tests": tests}))
+    (tmp_path / "test.yml").write_text(json.dumps({"rule_files": [str(RULES)], "evaluation_interval": "2m", "tests": tests}))
     run("promtool", "test", "rules", tmp_path / "test.yml")
 
 
 @pytest.mark.long
 def test_each_check_raises_its_alert(tmp_path):
     checks = [each for each in catalogue.checks().values() if each.expression]
-    expect(tmp_path, RULES, [(series_of(check.name), f'check="{check.name}"', [check.alert]) for check in checks])
+    expect(tmp_path, [(series_of(check.name), f'check="{check.name}"', [check.alert]) for check in checks])
 
 
 def test_a_problem_of_the_service_is_one_alert_although_all_nodes_report_it(tmp_path):
     series = {key: each for node in NODES for key, each in scraped(node, CASES["OperatorKeyExpires"]).items()}
-    expect(tmp_path, RULES, [(series, 'operator="alice"', ["SecretsOperatorKeyExpires"])])
+    expect(tmp_path, [(series, 'operator="alice"', ["SecretsOperatorKeyExpires"])])
 
 
 def test_backups_stopped_fires_only_if_all_unsealed_nodes_report_it(tmp_path):
     two = {key: values for node in NODES[1:] for key, values in scraped(node, CASES["BackupsStopped"]).items()}
     sealed, selector = {f'vault_core_unsealed{{job="secrets",instance="{FIRST}"}}': "0x5"}, 'check="BackupsStopped"'
     three = two | scraped(FIRST, {}) | dict.fromkeys(sealed, "1x5")
-    expect(tmp_path, RULES, [(three, selector, []), (three | sealed, selector, ["SecretsBackupsStopped"])])
+    expect(tmp_path, [(three, selector, []), (three | sealed, selector, ["SecretsBackupsStopped"])])
 
 
 def test_metrics_of_other_services_do_not_affect_our_alerts(tmp_path):
@@ -78,21 +77,4 @@ def test_metrics_of_other_services_do_not_affect_our_alerts(tmp_path):
     }
     foreign |= {'node_filesystem_avail_bytes{job="node"}': "1x5", 'node_filesystem_size_bytes{job="node"}': "100x5"}
     ours = scraped(FIRST, {})
-    expect(tmp_path, RULES, [(ours | ACTIVE | foreign, "", []), (ours | foreign, "", ["SecretsNoActiveNode"])])
-
-
-def test_previously_released_alert_rules_work_with_current_node_metrics(tmp_path):
-    alerts = ("NodeProblem", "UnitFailed", "TestAlarm", "UpdatesOverdue", "CertificateNotRenewed", "CeremonyOpen")
-    checks = [each for each in catalogue.checks().values() if each.alert.removeprefix("Secrets") in alerts]
-    cases = [(series_of(check.name), f'alertname="{check.alert}"', [check.alert]) for check in checks]
-    installing = scraped(FIRST, {"member": {"bundle": '{"root_token": {"revoked_at": null}}'}})
-    cases += [(scraped(FIRST, {}) | ACTIVE, "", []), (installing | ACTIVE, "", ["SecretsCeremonyOpen"])]
-    expect(tmp_path, RELEASED, cases)
-
-
-def test_released_alerts_keep_their_names_and_severities():
-    old, new = (
-        {(rule["alert"], rule["labels"]["severity"]) for rule in yaml.safe_load(file.read_text())["groups"][0]["rules"]}
-        for file in (RELEASED, RULES)
-    )
-    assert {each for each in new if each[0] in dict(old)} == old
+    expect(tmp_path, [(ours | ACTIVE | foreign, "", []), (ours | foreign, "", ["SecretsNoActiveNode"])])

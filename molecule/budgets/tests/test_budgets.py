@@ -29,7 +29,7 @@ def people(lab: Lab) -> Personas:
     )
     for playbook in ("config", "backup"):
         lab.play(f"deploy/{playbook}.yml", *SETTINGS, jwt=Checkin(lab).token("alice"))
-    wait_for(lambda: "stopped" in report(lab, lab.active(), "budgets"), 60, "the first count")
+    wait_for(lambda: "stops" in report(lab, lab.active(), "budgets"), 60, "the first count")
     return Personas(lab)
 
 
@@ -75,7 +75,7 @@ def step_down(lab: Lab, people: Personas) -> None:
     wait_for(moved, 120, "another active node")
     # Until a standby has connected to the new active node, it responds with HTTP 307 (docs/runbooks/drain-site.md).
     wait_for(lambda: all(map(is_served_by, lab.nodes)), 30, "the standbys to forward requests")
-    wait_for(lambda: "stopped" in report(lab, lab.active(), "budgets"), 120, "its first count")
+    wait_for(lambda: "stops" in report(lab, lab.active(), "budgets"), 120, "its first count")
 
 
 def test_a_user_is_served_while_two_others_flood_storage_and_the_audit_log(lab: Lab, people: Personas) -> None:
@@ -199,7 +199,7 @@ def test_an_active_node_low_on_disk_space_steps_down_without_blocking_writes(lab
 
     def another_has_decided() -> bool:
         statuses.add(write(people, "ben"))
-        return (new := lab.active()) != old and "stopped" in report(lab, new, "budgets")
+        return (new := lab.active()) != old and "stops" in report(lab, new, "budgets")
 
     wait_for(others_are_ready, 120, "two healthy standbys with room")
     lab.ssh(old, f"fallocate --length {free(lab, old) - (LIMITS['reserve'] - 100) * MB} /srv/disk/ballast")

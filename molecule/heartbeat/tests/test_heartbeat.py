@@ -171,7 +171,7 @@ def test_failed_backups_and_a_test_alarm_stop_heartbeats(lab: Lab, service: Serv
 
 
 def test_an_outdated_program_on_a_node_is_reported_and_replaced(lab: Lab, service: Service, undo: ExitStack) -> None:
-    """Before 1.1.0, secrets-backup had no subcommand limit-audit."""
+    """The program lacks a subcommand that a unit calls."""
     node, older = "vault-ifca", "#!/bin/sh\necho \"invalid choice: '$1'\" >&2\nexit 2\n"
     undo.callback(service.play, "deploy.verify")
     undo.callback(service.play, "deploy.backup")
@@ -212,7 +212,7 @@ def test_quotas_and_backups_work_on_an_active_node_that_cannot_reach_its_own_add
     )
     backups.take(lab, node)
 
-    assert json.loads(lab.ssh(node, "cat /var/lib/secrets-limits/budgets/report.json"))["stopped"] == {}
+    assert json.loads(lab.ssh(node, "cat /var/lib/secrets-limits/budgets/report.json"))["stops"] == []
     wait_for(lambda: node in service.receiver.called_since(began + 2 * GRACE), 240, "a heartbeat of that node")
     assert lab.active() == node
 

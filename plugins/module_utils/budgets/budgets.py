@@ -118,7 +118,7 @@ class _ActiveNodeRun:
         database.commit()
         if "problem" in before:  # the last run failed, and may have changed only some of the groups
             self.tally.keep("applied", {})
-        count, stopping = Count(**self.tally.kept("count")), bool(before.get("stopped") or before.get("everybody"))
+        count, stopping = Count(**self.tally.kept("count")), bool(before.get("stops") or before.get("everybody"))
         if self._is_measurement_due(count, stopping=stopping):
             attempt = self.tally.kept("download").get("attempt", 0)
             try:
@@ -183,7 +183,7 @@ class _ActiveNodeRun:
         vos = list(dict.fromkeys([*(vo for vo, _ in writers), *full_vos]))[:VO_SLOTS]
         self.stops.block_vos(vos, [entity for vo, entity in writers if vo in vos])
         self._save_long_lived_counters(sent)
-        return report | {"stops": records, "stopped": {record["folder"]: record for record in records}}
+        return report | {"stops": records}
 
     def _save_long_lived_counters(self, sent: Iterable[Sent]) -> None:
         """Save the long-lived usage counters in the cluster, so that a change of the active node does not reset them."""
@@ -234,7 +234,7 @@ def _publish(limits: Limits, before: Mapping[str, Any], report: Mapping[str, Any
     for folder, reason, place in stops.keys() - earlier.keys():
         used, budget = (stops[folder, reason, place][name] / MB for name in ("used", "budget"))
         print(f"Blocked {folder!a} at {place!a}: {used:.0f} MB {reason}, {budget:.0f} MB allowed")
-    if "stopped" in report:  # this is the active node
+    if "stops" in report:  # this is the active node
         for folder, reason, place in earlier.keys() - stops.keys():
             print(f"Unblocked {folder!a} at {place!a}: the {reason} data is within the limit again")
         if report["everybody"] != before.get("everybody", False):

@@ -10,13 +10,6 @@ from . import catalogue
 from .checks.names import OLD_HOLD
 from .model import FOUND, HOST, METRIC, Check
 
-# Operators route alerts by the label `severity`, so these alerts keep the value that they were released with.
-# The label `check_severity` has the severity of the check.
-_RELEASED_SEVERITIES = {
-    "critical": "AuditDeleted DowntimeIsOutage RaftKeyNotReplaced RootTokenUsed",
-    "warning": "FailoverProblem HostUnreachable MembersWrong NodeProblem NodeSealed ServerStopped TestAlarm",
-    "info": "OperatorKeyExpires ReleaseUnknown RestartPending RestoreNotRehearsed TeamSecretDue",
-}
 _METRIC_SELECTOR_RE = re.compile(r"\b((?:vault|secrets|endpoint_failover|mtail|node)_\w+)(?:\{([^}]*)\})?")
 # SecretsSiteHeld suppresses alerts during maintenance. It ends two minutes after the hold, because the metrics of a
 # restarted server can arrive late. It ignores overdue holds, and stale metrics of a failover checker that has stopped.
@@ -36,12 +29,6 @@ def rules() -> list[dict[str, Any]]:
     return [*(_alert_rule(check) for check in catalogue.checks().values() if check.expression), held]
 
 
-def severity_label(check: Check) -> str:
-    """Return the label `severity` of a check's alert."""
-    name = check.alert.removeprefix("Secrets")
-    return next((label for label, names in _RELEASED_SEVERITIES.items() if name in names.split()), check.severity)
-
-
 def _alert_rule(check: Check) -> dict[str, Any]:
     # Several nodes can report the same problem of the service. Merge their results into one alert.
     grouping = "without (check, severity, scope)" if check.scope == HOST else f"by ({', '.join(check.labels)})"
@@ -52,7 +39,7 @@ def _alert_rule(check: Check) -> dict[str, Any]:
         "alert": check.alert,
         "expr": _with_job_label(check.expression.replace(FOUND, node_results)),
         **({} if check.delay == "0m" else {"for": check.delay}),
-        "labels": {"severity": severity_label(check), "check": check.name, "check_severity": check.severity},
+        "labels": {"severity": check.severity, "check": check.name, "check_severity": check.severity},
         "annotations": {"summary": "{{ with $labels.instance }}{{ . }}: {{ end }}" + summary, "runbook": check.link},
     }
 

@@ -191,7 +191,7 @@ class Facts(ServiceFacts):
             return {}
         holds = {name: site["hold"] for name, site in self.checker["sites"].items() if site["hold"]}
         alarms = self.checker["alarms"]
-        current = {site for site in holds if not any(alarm.get("key") == f"hold {site}" for alarm in alarms)}
+        current = {site for site in holds if not any(alarm["key"] == f"hold {site}" for alarm in alarms)}
         return {node.node: holds[node.site] for node in self.nodes if node.site in current}
 
     def printed(self, source: Source[T]) -> dict[str, T | None]:

@@ -95,7 +95,7 @@ def _all_clear_message(status: Status) -> str:
 def _fact_lines(status: Status) -> Iterator[str]:
     yield f"Inventory: {status.inventory or 'the check of the last applied commit was skipped.'}"
     if deployed := {node.deployed_with for node in status.nodes if node.deployed_with is not None}:
-        versions = " and ".join(version or "before 1.1.0" for version in sorted(deployed))
+        versions = " and ".join(version or "(unknown)" for version in sorted(deployed))
         advice = "" if deployed == {VERSION} else " See docs/upgrading.md."
         yield f"The nodes were deployed with egi.secrets {versions}. This controller has {VERSION}.{advice}"
     if status.served is False:

@@ -50,7 +50,7 @@ class Node:
     def check(self, **changes):
         """Run the job, and return the reason for each blocked folder."""
         assert budgets.run(self.known, replace(self.limits, **changes)) == 0, self.report("budgets")
-        return {folder: stop["reason"] for folder, stop in self.report("budgets")["stopped"].items()}
+        return {stop["folder"]: stop["reason"] for stop in self.report("budgets")["stops"]}
 
     def report(self, job):
         return json.loads(self.limits.report_file(job).read_text())

@@ -16,6 +16,7 @@ from typing import Any
 import pytest
 
 from ansible_collections.egi.secrets.plugins.module_utils.health import local
+from ansible_collections.egi.secrets.plugins.module_utils.health.checks.certificates import NOT_RENEWED
 from ansible_collections.egi.secrets.plugins.module_utils.node import renewal_record
 from ansible_collections.egi.secrets.plugins.module_utils.programs.node_check import main as node_check
 from tests.integration.renewal.sites import GENERIC, Pebble, Site
@@ -199,7 +200,7 @@ def test_the_old_certificate_stays_while_the_ca_is_down_and_the_next_run_renews(
     assert last_error(site) == ""
 
 
-def test_node_metrics_include_the_certificate_lifetime_and_renewal_failures(site: Site) -> None:
+def test_node_metrics_include_renewal_failures(site: Site) -> None:
     missing = str(site.home / "missing")
     paths = ("unit", "install_dir", "binary", "version", "started_dir", "socket", "raft_log", "bundle", "root_record")
     options: dict[str, Any] = dict.fromkeys((*paths, "attempt_path"), missing)
@@ -207,16 +208,15 @@ def test_node_metrics_include_the_certificate_lifetime_and_renewal_failures(site
     options |= {key: site.settings[key] for key in ("ports", "listen_address", "certificate")}
     options |= {"name": site.server.fqdn, "ca": site.trust, "cluster_port": site.server.cluster_port}
 
-    def metrics() -> dict[str, str]:
+    def not_renewed() -> list[str]:
         settings = {"node": "n0", "options": options, "member": options, "firewall_file": missing}
         lines = node_check.metrics(local.read(settings | {"members": [{"node": "n0", "site": "a"}]}, site.home / "apt"))
-        return {name: value for name, _, value in (line.rpartition(" ") for line in lines)}
+        return [line.rpartition(" ")[2] for line in lines if f'check="{NOT_RENEWED.name}"' in line]
 
     site.renew()
-    assert int(metrics()["secrets_certificate_lifetime_seconds"]) == pytest.approx(45 * 86_400, abs=1)
-    assert metrics()["secrets_certificate_renewal_failed"] == "0"
+    assert not_renewed() == ["0"]
     site.run("renew", **own((site.home / "missing", site.key)))
-    assert metrics()["secrets_certificate_renewal_failed"] == "1"
+    assert not_renewed() == ["1"]
 
 
 def test_a_name_that_points_elsewhere_and_a_missing_certificate_are_reported(site: Site, ca: Pebble) -> None:

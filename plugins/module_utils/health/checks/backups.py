@@ -133,7 +133,7 @@ def operator_keys(facts: Facts) -> list[Finding]:
     reports = facts.backups
     findings = []
     for report in filter(None, reports.values()):
-        for key in report.get("operator_keys", []):  # older releases do not report them
+        for key in report["operator_keys"]:
             name = key["operator"]
             if key["problem"]:
                 state = f"{key['problem']}, so {name} cannot decrypt new backups"
@@ -227,9 +227,7 @@ def _checked_backups(report: BackupReport) -> list[Backup]:
 
 def _damaged_backups(report: BackupReport) -> list[Backup]:
     """Return the newest backup of each member, if it has failed its verification."""
-    checked = _checked_backups(report)
-    members = report.get("members") or [backup["sender"] for backup in checked[-1:]]  # older releases do not report them
-    newest = {backup["sender"]: backup for backup in checked if backup["sender"] in members}
+    newest = {backup["sender"]: backup for backup in _checked_backups(report) if backup["sender"] in report["members"]}
     return [backup for backup in newest.values() if not backup["verified"]]
 
 
@@ -263,7 +261,7 @@ def _storage_problem(host: str, report: BackupReport, reports: Reports, *, has_l
     if since < MISSED * report["interval"] + GRACE or not has_leader:
         return ""
     reasons = {
-        sent.get("reason") or sent["problem"].removeprefix(f"{host}: ")  # nodes before 1.4.0 report no reason
+        sent.get("reason") or sent["problem"].removeprefix(f"{host}: ")  # a stored attempt may have no reason
         for other in reports.values()
         if other and (sent := other["sent"].get(host)) and sent["problem"]
     }
@@ -278,7 +276,7 @@ def _read_problem(report: BackupReport) -> str:
     if unknown:
         problem = f"Backups at {{}} are kept, but cannot be verified: {len(unknown)}, such as {unknown[0]['name']}"
         reason = unknown[0]["problem"]
-    elif errors := report.get("unreadable"):  # older releases do not report it
+    elif errors := report["unreadable"]:
         problem, reason = "The backup job at {} cannot read its state", "; ".join(errors)
     else:
         return ""
@@ -306,7 +304,7 @@ def _future_date_problem(report: BackupReport) -> str:
 
 
 def _disk_space_problem(report: BackupReport) -> str:
-    spaces = report.get("low_room", {}).values()  # older releases do not report it
+    spaces = report["low_room"].values()
     if not spaces:
         return ""
     needed, size = max(space["needed"] for space in spaces) / 1e9, min(space["size"] for space in spaces) / 1e9

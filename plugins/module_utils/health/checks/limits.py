@@ -16,7 +16,7 @@ from ..model import (
     Check,
     Finding,
 )
-from ..reports.backups import ExceededQuota, LimitsJob
+from ..reports.backups import LimitsJob
 
 _MAX_JOB_AGE = 900  # seconds
 _AUDIT_WARNING_FRACTION = 0.7
@@ -72,9 +72,9 @@ _PERIOD_PHRASES = {"hour": "in the last hour", "day": "in the last day", "life":
 
 @rule(JOB_FAILS)
 def jobs(facts: Facts) -> Iterator[Finding]:
-    """Yield a finding for each quota or audit size job without a recent successful run. Older releases report no jobs."""
+    """Yield a finding for each quota or audit size job without a recent successful run."""
     for host, report in facts.limits.items():
-        for job, last_run in report.get("limits", {}).items():
+        for job, last_run in report["limits"].items():
             if facts.has_leader and report["now"] - last_run["checked"] > _MAX_JOB_AGE:
                 why = f" {last_run['problem'].rstrip('.')}." if "problem" in last_run else ""
                 text = f"The job secrets-{job} on {host} does not work, so a user could fill its disk.{why}"
@@ -85,7 +85,7 @@ def jobs(facts: Facts) -> Iterator[Finding]:
 def quotas(facts: Facts) -> Iterator[Finding]:
     """Yield findings for writes that are blocked by a storage quota or by low disk space."""
     for host, report in facts.limits.items():
-        if report.get("limits"):
+        if report["limits"]:
             yield from _blocked_write_findings(host, report["limits"]["budgets"])
 
 
@@ -93,7 +93,7 @@ def quotas(facts: Facts) -> Iterator[Finding]:
 def audit_logs(facts: Facts) -> Iterator[Finding]:
     """Yield the audit logs that are near their size limit, or have reached it."""
     for host, report in facts.limits.items():
-        if report.get("limits"):
+        if report["limits"]:
             yield from _audit_size_findings(host, report["limits"]["audit-limit"], report["now"])
 
 
@@ -102,14 +102,12 @@ def _blocked_write_findings(host: str, budgets: LimitsJob) -> Iterator[Finding]:
         message = "The writes of all users are refused, because disks of nodes are nearly full. Free disk space."
         step_down_note = f" {host} does not step down: {budgets['stays_active']}." if budgets.get("stays_active") else ""
         yield WRITES_STOPPED.found(message + step_down_note)
-    # Release 1.1.0 reports one exceeded quota for each folder, without the fields `place` and `period`.
-    by_folder: list[ExceededQuota] = [{"folder": folder, **stop} for folder, stop in budgets.get("stopped", {}).items()]
-    exceeded = sorted(budgets.get("stops", by_folder), key=lambda quota: -quota["used"])
+    exceeded = sorted(budgets.get("stops", []), key=lambda quota: -quota["used"])
     for stop in exceeded[:_MAX_SHOWN]:
         fields = {"used": size_text(stop["used"]), "budget": size_text(stop["budget"])}
-        fields["place"] = "their own folder" if stop.get("place") in (None, stop["folder"]) else stop["place"]
-        fields["period"] = _PERIOD_PHRASES.get(stop.get("period", ""), "lately")
-        template = _ESTIMATED_WRAP_LIMIT_MESSAGE if stop.get("place") == "guessed" else _REASONS[stop["reason"]]
+        fields["place"] = "their own folder" if stop["place"] == stop["folder"] else stop["place"]
+        fields["period"] = _PERIOD_PHRASES.get(stop["period"], "lately")
+        template = _ESTIMATED_WRAP_LIMIT_MESSAGE if stop["place"] == "guessed" else _REASONS[stop["reason"]]
         message = template.format(folder=stop["folder"], **fields)
         yield OVER_BUDGET.found(message, folder=stop["folder"], reason=stop["reason"])
     if exceeded[_MAX_SHOWN:]:

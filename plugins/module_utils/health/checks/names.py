@@ -129,7 +129,7 @@ def checker_findings(
         expected = (names or any(reports)) and (sites or not down)
         silent = SILENT.found(problem + _REINSTALL_ADVICE.format(nodes="nodes", them="the checkers"))
         return [replace(silent, seen_by=tuple(sites))] if expected else []
-    raised = {str(alarm.get("key")) for report in current for alarm in _lasting_alarms(report)}
+    raised = {alarm["key"] for report in current for alarm in _lasting_alarms(report)}
     # Keys of alarms that are consequences of other problems. Without an active node, no site serves and no checker can read
     # the reports of the others.
     suppressed = {f"observer {site}" for site in ({*sites, *down} if has_leader else best["sites"])}
@@ -213,8 +213,7 @@ def _unknown_names(current: Sequence[CheckerReport], names: Collection[str]) -> 
 
 def _lasting_alarms(report: CheckerReport) -> list[Alarm]:
     """Return the alarms that have lasted long enough to be reported by the checker itself (`told`)."""
-    # Checkers of older releases have no `told` and no `key`.
-    return [alarm for alarm in report["alarms"] if alarm.get("told", True)]
+    return [alarm for alarm in report["alarms"] if alarm["told"]]
 
 
 def _alarms(current: Sequence[CheckerReport], suppressed: Collection[str]) -> list[Finding]:
@@ -226,7 +225,7 @@ def _alarms(current: Sequence[CheckerReport], suppressed: Collection[str]) -> li
     for report in current:
         dns_alarms = _dns_alarms(report)
         for alarm in _lasting_alarms(report):
-            key = str(alarm.get("key"))
+            key = alarm["key"]
             if key in suppressed:
                 continue
             name = next((name for name in report["names"] if key.startswith(("site ", "dns ")) and name in key.split()), "")

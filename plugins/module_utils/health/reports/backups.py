@@ -66,29 +66,29 @@ class BackupReport(TypedDict):
     interval: float
     backups: list[Backup]
     sent: dict[str, Sent]
-    members: NotRequired[list[str]]
+    members: list[str]
     server_missing: NotRequired[bool]
     copy_to: NotRequired[str]
-    unreadable: NotRequired[list[str]]
+    unreadable: list[str]
     unreached: NotRequired[dict[str, str]]
     shell: NotRequired[str]  # of the account secrets-backup
-    low_room: NotRequired[dict[str, DiskSpace]]
+    low_room: dict[str, DiskSpace]
     raft_key_unchanged: NotRequired[float]
     open: NotRequired[OpenBackup | None]
     rehearsed: NotRequired[Rehearsal | None]
-    operator_keys: NotRequired[list[OperatorKey]]
+    operator_keys: list[OperatorKey]
     audit: NotRequired[dict[str, dict[str, list[str]]]]
 
 
 class ExceededQuota(TypedDict):
-    """A storage quota that blocks writes. Release 1.1.0 reports only the first three fields."""
+    """A storage quota that blocks writes."""
 
     reason: str
     used: float
     budget: float
-    folder: NotRequired[str]
-    place: NotRequired[str]
-    period: NotRequired[str]
+    folder: str
+    place: str
+    period: str
 
 
 class LimitsJob(TypedDict):
@@ -96,10 +96,9 @@ class LimitsJob(TypedDict):
 
     checked: float
     problem: NotRequired[str]
-    everybody: NotRequired[bool]  # only secrets-budgets on the active node reports this and the next three fields
+    everybody: NotRequired[bool]  # only secrets-budgets on the active node reports this and the next two fields
     stays_active: NotRequired[str]
     stops: NotRequired[list[ExceededQuota]]
-    stopped: NotRequired[dict[str, ExceededQuota]]
     used: NotRequired[float]  # only secrets-audit-limit reports this and the next two fields
     room: NotRequired[float]
     deleted: NotRequired[float]
@@ -109,4 +108,4 @@ class LimitsReport(TypedDict):
     """The jobs that limit disk usage. They are parsed separately, so that their errors do not hide the backups."""
 
     now: float
-    limits: NotRequired[dict[str, LimitsJob]]
+    limits: dict[str, LimitsJob]

@@ -59,8 +59,8 @@ class Alarm(TypedDict):
     """A problem that the checker has found."""
 
     text: str
-    key: NotRequired[str]
-    told: NotRequired[bool]  # it has lasted long enough to be reported
+    key: str
+    told: bool  # it has lasted long enough to be reported
 
 
 class Observer(TypedDict):

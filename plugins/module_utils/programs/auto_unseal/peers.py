@@ -116,10 +116,9 @@ def _parse_response(status: int, body: bytes) -> PeerResponse | None:
     try:
         content = json.loads(body)
         recovered = " ".join(str(content["recovered"]).split())[:40]
-        listed = bool(content.get("listed"))  # earlier releases do not send this field
         return PeerResponse(
             recovered=recovered,
-            listed=listed,
+            listed=bool(content["listed"]),
             ids=tuple(content["ids"]),
             removed=bool(content["removed"]),
             held=bool(content["held"]),

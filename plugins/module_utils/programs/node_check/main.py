@@ -13,12 +13,10 @@ from pathlib import Path
 
 from ...common.metrics import line
 from ...health import catalogue, local
-from ...health.checks import certificates, keys, monitoring, units, updates
+from ...health.checks import keys, monitoring
 from ...health.facts import Facts
 from ...health.model import METRIC, Finding
-from ...health.nodes import first_to_expire, served_by
 from ...health.reports.state import NodeState
-from ...node import renewal_record
 
 _APT_CACHE = Path("/var/lib/secrets-metrics/node/updates")
 
@@ -47,20 +45,8 @@ def metrics(facts: Facts) -> Iterator[str]:
 
 
 def _additional_metrics(findings: list[Finding], state: NodeState, bundle: str) -> Iterator[str]:
-    """Yield the metrics that Prometheus compares between nodes, and those that the alert rules of release 1.2.0 need."""
+    """Yield the metrics that Prometheus compares between nodes or over time."""
     failing = {finding.check for finding in findings}
-    for finding in findings:
-        if finding.alert == "SecretsNodeProblem":
-            yield line("secrets_node_problem", 1, **dict(finding.labels), runbook=finding.runbook)
-    yield from (
-        line("secrets_unit_failed", 1, **dict(finding.labels)) for finding in findings if finding.check == units.FAILED
-    )
-    yield line("secrets_test_alarm", int(units.TEST in failing))
-    yield line("secrets_updates_overdue", int(updates.OVERDUE in failing))
-    if certificate := first_to_expire(served_by(state)) or state["tls"]["file"]:
-        yield line("secrets_certificate_lifetime_seconds", round(certificate["lifetime_seconds"]))
-    if renewal_record.renews(state):
-        yield line("secrets_certificate_renewal_failed", int(certificates.NOT_RENEWED in failing))
     yield line("secrets_unseal_bundle", 1, digest=hashlib.sha256(bundle.encode()).hexdigest()[:12] if bundle else "none")
     first_token = keys.bundle_in(bundle).get("root_token")
     yield line(

@@ -52,9 +52,7 @@ def test_each_alert_has_the_severity_and_the_link_of_its_check():
     for rule in rules:
         check = CHECKS[rule["labels"]["check"]]
         assert (rule["labels"]["check_severity"], rule["annotations"]["runbook"]) == (check.severity, check.link)
-    assert {"check": "TwoClusters", "severity": "warning", "check_severity": "critical"} in [
-        rule["labels"] for rule in rules
-    ]
+        assert rule["labels"]["severity"] == check.severity
     assert held["labels"]["check_severity"] == "none"
 
 

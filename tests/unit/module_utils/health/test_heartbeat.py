@@ -19,7 +19,10 @@ from tests.unit.module_utils.health.service import FIRST, LAST, NODES, NOW, SECO
 
 SAMPLES = Path(__file__).parents[3] / "samples"
 WARNING, SERVICE_PROBLEM, STOPPED = CASES["UpdatesOverdue"], CASES["WritesStopped"], on_node("ServerStopped")[1]
-MISSED = [{"key": "site ifca vault.example", "text": "ifca does not serve."}, {"key": "observer ifca", "text": "Silent."}]
+MISSED = [
+    {"key": "site ifca vault.example", "text": "ifca does not serve.", "told": True},
+    {"key": "observer ifca", "text": "Silent.", "told": True},
+]
 
 
 @pytest.mark.parametrize("seer", NODES)
@@ -69,7 +72,7 @@ def test_a_slow_rolling_restart_raises_no_alarm(nodes, standing):
 
 @pytest.mark.parametrize("forgotten", [False, True])
 def test_hold_without_an_end_suppresses_alarms_until_it_is_too_old(nodes, forgotten):
-    alarms = MISSED + [{"key": "hold ifca", "text": "Too long."}] * forgotten
+    alarms = MISSED + [{"key": "hold ifca", "text": "Too long.", "told": True}] * forgotten
     nodes.everywhere, nodes.dead = {"hold": {LAST: 0}, "checker": {"alarms": alarms}}, {LAST}
     status = service.status(dict.fromkeys(NODES, nodes.everywhere) | {LAST: nodes.everywhere | STOPPED})
     silent = nodes.silent()

@@ -83,8 +83,6 @@ def evaluate(node, reports):
 
 @pytest.mark.parametrize("examples", [40, pytest.param(1000, marks=pytest.mark.long)])
 def test_no_missing_or_wrong_field_crashes_the_evaluation_or_hides_another_report(examples):
-    """A report of an earlier release is one with missing fields."""
-
     @settings(max_examples=examples, deadline=None, derandomize=True, database=None)
     @given(st.sampled_from(EXAMPLES), st.data())
     def check(example, data):
@@ -107,7 +105,7 @@ def test_a_field_of_the_wrong_type_never_hides_a_problem(step):
         assert evaluate(node, replaced(reports, path, wrong)) & {example, "CheckFailed"}, (example, path)
 
 
-def test_the_samples_of_earlier_releases_match_their_types():
+def test_the_stored_reports_match_their_types():
     def sample(name):
         return json.loads((ROOT / f"tests/samples/{name}/report.json").read_text())
 

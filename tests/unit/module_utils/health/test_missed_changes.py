@@ -104,7 +104,7 @@ def test_only_the_outdated_node_raises_the_alarm():
     assert (alarms(outdated(), {FIRST: deploy()}), alarms(deploy(), {FIRST: outdated()})) == (BOTH, [])
 
 
-def test_nodes_of_an_older_release_share_nothing_and_raise_no_alarm():
+def test_nodes_that_have_shared_nothing_raise_no_alarm():
     assert alarms(deploy(), {}) == []
 
 

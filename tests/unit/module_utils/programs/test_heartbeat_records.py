@@ -1,4 +1,4 @@
-"""Nodes of 1.3.0 and of this release understand each other's heartbeat records."""
+"""The heartbeat records that nodes share in the cluster."""
 
 import json
 
@@ -11,7 +11,7 @@ from ansible_collections.egi.secrets.plugins.module_utils.programs.heartbeat imp
 from tests.inventories import ROOT
 
 
-def test_an_alarm_names_its_check_in_a_field_and_in_the_key_that_older_nodes_read():
+def test_an_alarm_names_its_check_and_its_node():
     record = routing.record_of("a", [OVERDUE.found("Updates are pending.")], None, 5.0)
     assert record["alarms"] == {"UpdatesOverdue on a": {"channel": "warning", "since": 5.0, "check": "UpdatesOverdue"}}
 
@@ -19,7 +19,7 @@ def test_an_alarm_names_its_check_in_a_field_and_in_the_key_that_older_nodes_rea
 @pytest.mark.parametrize(
     ("reason", "fields"),
     [("UpdatesOverdue on a", {}), ("any wording", {"check": "UpdatesOverdue"})],
-    ids=["older node", "current node"],
+    ids=["from an old backup", "current"],
 )
 def test_a_mute_removes_only_the_alarm_of_its_check(reason, fields):
     alarm = {"channel": "warning", "since": 1.0}

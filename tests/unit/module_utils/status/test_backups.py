@@ -24,7 +24,14 @@ def report(*ages: float, installed: float = 100, failed: str = "", **problems: s
     if failed:
         backups.append({"name": "bad", "verified": False, "received": NOW, "sender": "infn", "problem": failed})
     sent = {host: {"time": 0.0, "problem": problem} for host, problem in problems.items()}
-    return {"now": NOW, "interval": HOUR, "installed": NOW - installed * HOUR, "backups": backups, "sent": sent}
+    return {
+        "now": NOW,
+        "interval": HOUR,
+        "installed": NOW - installed * HOUR,
+        "backups": backups,
+        "sent": sent,
+        "members": ["infn"],
+    }
 
 
 def problem_messages(*, has_leader: bool = True, **reports: dict[str, Any] | None) -> list[str]:

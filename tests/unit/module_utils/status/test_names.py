@@ -27,7 +27,7 @@ def test_dyndns_and_old_hold_alarms_are_reported_once_even_during_maintenance(ke
 
 
 def test_the_status_has_the_newest_date_of_an_accepted_update() -> None:
-    reports = copy.deepcopy(REPORTS)  # the third report is from an earlier release
+    reports = copy.deepcopy(REPORTS)  # the third report has no date
     name = next(iter(reports[0]["names"]))
     reports[0]["names"][name]["last_accepted"] = 1_700_000_000.0
     reports[1]["names"][name]["last_accepted"] = 1_800_000_000.0

@@ -275,7 +275,9 @@ CLOCKS = {"vault-iisas": (0.0, 0.01), "vault-infn": (0.1, 0.01), "vault-ifca": (
 NAMES = ("vault.example",)
 REPORTS = [REPORT | {"observer": site} for site in ("infn", "iisas", "ifca")]
 STORED = {"name": "a", "verified": True, "received": NOW - 1500, "sender": "vault-infn", "problem": ""}
-BACKUPS = {"vault-ifca": {"now": NOW, "interval": 3600, "installed": NOW - 1e6, "backups": [STORED], "sent": {}}}
+NO_BACKUPS = {"now": NOW, "interval": 3600, "installed": 0, "backups": [], "sent": {}, "members": ["vault-infn"]}
+NO_BACKUPS |= {"unreadable": [], "low_room": {}, "operator_keys": [], "limits": {}}
+BACKUPS = {"vault-ifca": NO_BACKUPS | {"installed": NOW - 1e6, "backups": [STORED]}}
 HEALTHY = ServiceFacts(CLOCKS, checkers=REPORTS, backups=BACKUPS, lock="", names=NAMES)
 
 
@@ -523,8 +525,13 @@ def test_misdirected_generic_names_are_reported(change: dict[str, Any], expected
 
 def test_equal_alarms_are_shown_once_with_their_checkers() -> None:
     mute = {"key": "dns vault.example 192.0.2.2", "text": "192.0.2.2 does not answer.", "told": True}
-    deaf = REPORTS[1] | {"names": placed("infn", ("infn", ""), ("", "no answer")), "alarms": [mute, {"text": "No login."}]}
-    full = [each | {"alarms": [{"text": "Its disk is full.", "for": 3}]} for each in (REPORTS[0], REPORTS[2])]
+    deaf = REPORTS[1] | {
+        "names": placed("infn", ("infn", ""), ("", "no answer")),
+        "alarms": [mute, {"key": "other", "text": "No login.", "told": True}],
+    }
+    full = [
+        each | {"alarms": [{"key": "disk", "text": "Its disk is full.", "told": True}]} for each in (REPORTS[0], REPORTS[2])
+    ]
     status = status_with_facts(checkers=[full[0], deaf, full[1]])
     assert [finding.what for finding in status.todo] == [
         "The checkers at infn, ifca report: Its disk is full.",
@@ -547,7 +554,7 @@ def test_an_alarm_seen_in_only_one_check_is_ignored() -> None:
     [
         (None, "iisas gives no report. Check `journalctl -t endpoint-failover`"),
         (
-            REPORTS[1] | {"age": 90.0, "alarms": [{"text": "old news"}]},
+            REPORTS[1] | {"age": 90.0, "alarms": [{"key": "other", "text": "old news", "told": True}]},
             "The checker at iisas has made no check for 90 s. Check",
         ),
         (REPORTS[1] | {"age": None, "memory": "No disk."}, "The checker at iisas has made no check yet (No disk.). Check"),
@@ -703,15 +710,17 @@ def inventory(**found: Any) -> list[dict[str, Any]]:
 # --- one problem for each cause
 
 NOT_SERVED = [
-    {"key": f"site infn {name}", "text": f"infn does not serve {name}: sealed."} for name in ("one.example", "two.example")
+    {"key": f"site infn {name}", "text": f"infn does not serve {name}: sealed.", "told": True}
+    for name in ("one.example", "two.example")
 ]
-SILENT = {"key": "observer infn", "text": "The checker at infn is silent."}
+SILENT = {"key": "observer infn", "text": "The checker at infn is silent.", "told": True}
 STALLED = [
-    {"key": "cluster", "text": "No site takes a write (sealed); nothing is moved."},
-    {"key": "login", "text": "The cluster does not take this checker's login: sealed."},
+    {"key": "cluster", "text": "No site takes a write (sealed); nothing is moved.", "told": True},
+    {"key": "login", "text": "The cluster does not take this checker's login: sealed.", "told": True},
     {
         "key": "nowhere one.example",
         "text": "one.example has nowhere to go: infn is down: sealed, and no other candidate serves unheld.",
+        "told": True,
     },
 ]
 

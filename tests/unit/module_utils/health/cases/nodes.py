@@ -11,7 +11,7 @@ CHECKING = {'endpoint_failover_last_check_timestamp_seconds{job="secrets"}': "0+
 
 
 def alarm(key):
-    return {"checker": {"alarms": [{"key": key, "text": "It fails."}]}}
+    return {"checker": {"alarms": [{"key": key, "text": "It fails.", "told": True}]}}
 
 
 def name(**changes):
@@ -79,7 +79,9 @@ CASES = {
     "RekeyOpen": {"member": {"bundle": json.dumps({"pending": {"started": "today"}})}},
     "BundleDamaged": {"member": {"bundle": '{"format": 1, "sha'}},
     "WritesStopped": limits({"everybody": True}),
-    "OverBudget": limits({"stopped": {USER: {"reason": "stored", "used": 2e8, "budget": 1e8}}}),
+    "OverBudget": limits(
+        {"stops": [{"folder": USER, "place": USER, "period": "", "reason": "stored", "used": 2e8, "budget": 1e8}]}
+    ),
     "LimitsFail": limits({"checked": NOW - 1000}),
     "AuditLarge": limits(audit={"used": 71, "room": 100}),
     "AuditDeleted": limits(audit={"deleted": NOW - DAY}),

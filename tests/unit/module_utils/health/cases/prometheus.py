@@ -30,7 +30,7 @@ SERIES = {
     "BundlesDiffer": series(labels=',digest="none"', secrets_unseal_bundle="1x5"),
     "DataGrows": series(secrets_data_bytes="0+2e8x5"),
     "DataLarge": series(secrets_data_bytes="6e8x5", secrets_data_free_bytes="1e9x5"),
-    "MetricsMissing": series(up="1x5", secrets_logins_failed_total="0x5"),  # a node that still has release 1.2.0
+    "MetricsMissing": series(up="1x5", secrets_logins_failed_total="0x5"),  # a node without the metrics of the health checks
     "AlertsNotSent": series("secrets-alertmanager", alertmanager_notifications_failed_total=RISING),
     "ReleaseBehind": series("secrets-release", probe_failed_due_to_regex="1x5", probe_http_status_code="200x5"),
     "ReleaseUnknown": series("secrets-release", probe_http_status_code="403x5"),

@@ -96,6 +96,7 @@ class Host:
         """Return what `secrets-backup status` prints, with a rehearsal of today."""
         return {
             **{"now": self.clock, "installed": BEGIN, "interval": self.settings.interval, "sent": {}},
+            "members": list(MEMBERS),
             "rehearsed": {"time": self.clock, "seal": ""},
             "backups": [vars(backup) for backup in self.backups],
             "low_room": {name: vars(each) for name, each in history.senders_low_on_space(self.history, MEMBERS).items()},
