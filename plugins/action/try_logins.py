@@ -2,13 +2,11 @@
 
 from __future__ import annotations
 
-import multiprocessing
 from dataclasses import asdict
 from functools import partial
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.egi.secrets.plugins.module_utils.backup_base.trial import exit_with_parent
 from ansible_collections.egi.secrets.plugins.module_utils.client.login import access_token
 from ansible_collections.egi.secrets.plugins.module_utils.reconcile import secret_settings
 from ansible_collections.egi.secrets.plugins.module_utils.try_services.claims import Settings
@@ -26,9 +24,6 @@ class ActionModule(Operation):
 
     def operate(self, options: dict[str, Any]) -> dict[str, Any]:
         """Try the inventory's logins on a temporary server on the controller."""
-        # The server ends with this worker, but a worker would outlive a killed ansible-playbook while it waits for a login.
-        if (playbook := multiprocessing.parent_process()) and playbook.pid:
-            exit_with_parent(playbook.pid)()
         trial = Trial(
             binary=options["binary"],
             declared=_declared(options),

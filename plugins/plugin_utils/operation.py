@@ -10,6 +10,7 @@ import contextlib
 import importlib
 import io
 import json
+import multiprocessing
 import signal
 import traceback
 from abc import abstractmethod
@@ -23,6 +24,7 @@ from ansible.module_utils.common.yaml import yaml_load
 from ansible.plugins.action import ActionBase
 from ansible.utils.display import Display
 
+from ansible_collections.egi.secrets.plugins.module_utils.common import processes
 from ansible_collections.egi.secrets.plugins.module_utils.errors import CeremonyError, SecretsError
 from ansible_collections.egi.secrets.plugins.plugin_utils import lock_renewal, login_options, pipelining, terminal
 
@@ -88,6 +90,7 @@ class Operation(ActionBase):
 
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         """Validate the options, call `operate`, and return its result with secrets masked."""
+        _end_with_playbook()
         result: dict[str, Any] = super().run(tmp, task_vars)
         self.variables = task_vars or {}
         options = self._options()
@@ -241,6 +244,16 @@ class _Progress(io.StringIO):
         if text.strip():
             terminal.say(text.rstrip())
         return len(text)
+
+
+def _end_with_playbook() -> None:
+    """End this worker when ansible-playbook ends, because the next run then takes over the lock.
+
+    A worker has its own session, so it would survive a closed terminal or SIGKILL. With SIGTERM, it ends its children too,
+    but first finishes the cleanup after Ctrl-C, or a step that blocks signals, such as saving new unseal shares.
+    """
+    if (playbook := multiprocessing.parent_process()) and playbook.pid:
+        processes.end_with_parent(playbook.pid, signal.SIGTERM)
 
 
 @contextlib.contextmanager

@@ -7,11 +7,14 @@ import os
 import signal
 import subprocess
 import sys
+from collections.abc import Iterator
+from contextlib import contextmanager
 from pathlib import Path
 from typing import Any
 
 import pytest
 
+from ansible_collections.egi.secrets.plugins.module_utils.cluster.lock_owner import read_proc
 from tests.integration.servers import Authority, wait_for
 
 ROOT = Path(__file__).resolve().parents[2]
@@ -19,7 +22,7 @@ TOKEN = "s.this-is-a-token-that-nobody-may-see"
 NODE = {"vault_node_id": "one", "vault_api_address": "https://one.test:9", "vault_connect_address": "127.0.0.1"}
 DOCUMENTATION = 'DOCUMENTATION = "options: {does: {type: str}, place: {type: path}}"\n'
 OPERATION = """
-import sys, time
+import os, sys, time
 from pathlib import Path
 from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Operation
 class ActionModule(Operation):
@@ -35,22 +38,29 @@ class ActionModule(Operation):
             finally:
                 time.sleep(1)
                 Path(given["place"], "revoked").touch()
+        if given["does"] == "work":  # until the test lets it finish
+            Path(given["place"], f"worker-{os.getpid()}").touch()
+            while not Path(given["place"], "finish").exists():
+                time.sleep(0.05)
+            Path(given["place"], f"written-{os.getpid()}").touch()
         return {"told": [given["token"]], "kind": type(given["does"]).__name__, "checked": self.check_mode}
 """
 
 
-def start(place: Path, *tasks: dict[str, Any]) -> subprocess.Popen[str]:
-    """Start a playbook for a host that never responds. The tasks may use an operation of this test, `test.own.own`."""
+def start(place: Path, *tasks: dict[str, Any], hosts: int = 1, launcher: tuple[str, ...] = ()) -> subprocess.Popen[str]:
+    """Start a playbook for hosts without SSH. The tasks may use an operation of this test, `test.own.own`."""
     plugins = place / "ansible_collections/test/own/plugins"
     for folder, text in (("action", OPERATION), ("modules", DOCUMENTATION)):
         (plugins / folder).mkdir(parents=True)
         (plugins / folder / "own.py").write_text(text)
     ca_file = str(Authority(place).ca_file)
-    hosts = {"one": {"ansible_host": "192.0.2.1", "vault_cluster_ca_file": ca_file, **NODE}}
-    (place / "hosts.yml").write_text(json.dumps({"all": {"children": {"vault": {"hosts": hosts}}}}))
+    variables = {"ansible_ssh_executable": "false", "vault_cluster_ca_file": ca_file, **NODE}
+    members = dict.fromkeys(("one", "two", "three")[:hosts], variables)
+    program = Path(sys.executable).with_name("ansible-playbook")
+    (place / "hosts.yml").write_text(json.dumps({"all": {"children": {"vault": {"hosts": members}}}}))
     (place / "playbook.yml").write_text(json.dumps([{"hosts": "vault", "tasks": tasks}]))
     return subprocess.Popen(
-        [Path(sys.executable).with_name("ansible-playbook"), "-vvv", "-i", place / "hosts.yml", place / "playbook.yml"],
+        [*launcher, program, "-vvv", "--forks=2", "-i", place / "hosts.yml", place / "playbook.yml"],
         env={
             **os.environ,
             "ANSIBLE_CONFIG": str(ROOT / "ansible.cfg"),
@@ -126,3 +136,41 @@ def test_operation_can_revoke_its_token_after_ctrl_c(tmp_path: Path) -> None:
             assert playbook.wait(20) != 0
         finally:
             playbook.kill()
+
+
+@contextmanager
+def working(place: Path, *before: dict[str, Any], launcher: tuple[str, ...] = ()) -> Iterator[subprocess.Popen[str]]:
+    """Yield a playbook for three hosts, when both of its forks run an operation."""
+    task = {"test.own.own": {"does": "work", "place": str(place)}}
+    with start(place, *before, task, hosts=3, launcher=launcher) as playbook:
+        try:
+            wait_for(lambda: len(list(place.glob("worker-*"))) == 2, 60)
+            yield playbook
+        finally:
+            (place / "finish").touch()
+            playbook.kill()
+
+
+@pytest.mark.parametrize("ending", [signal.SIGHUP, signal.SIGKILL])
+def test_operations_end_with_their_playbook(tmp_path: Path, ending: signal.Signals) -> None:
+    with working(tmp_path) as playbook:
+        workers = [int(file.name.removeprefix("worker-")) for file in tmp_path.glob("worker-*")]
+
+        playbook.send_signal(ending)
+
+        wait_for(lambda: all(entry is None or entry.zombie for entry in map(read_proc, workers)), 60)
+    assert list(tmp_path.glob("written-*")) == []
+
+
+def test_operations_finish_under_nohup_with_several_forks_and_beside_an_async_task(tmp_path: Path) -> None:
+    script = f"until [ -e {tmp_path}/finish ]; do sleep 0.1; done; touch {tmp_path}/async"
+    background = {"shell": script, "async": 600, "poll": 0, "run_once": True, "delegate_to": "localhost"}
+    background["vars"] = {"ansible_async_dir": str(tmp_path / "jobs")}
+    with working(tmp_path, background, launcher=("nohup",)) as playbook:
+        playbook.send_signal(signal.SIGHUP)
+        (tmp_path / "finish").touch()
+
+        printed, _ = playbook.communicate()
+
+    assert (playbook.returncode, len(list(tmp_path.glob("written-*")))) == (0, 3), printed
+    wait_for((tmp_path / "async").exists, 60)

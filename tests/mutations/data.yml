@@ -84,8 +84,8 @@
   test: tests/integration/cluster/test_rolling.py::test_a_snapshot_that_fails_its_test_restore_does_not_replace_an_older_one
 - fault: A killed run leaves a temporary server, which may be unsealed.
   promise: An interrupted test of a snapshot leaves no server running
-  file: plugins/module_utils/backup_base/trial.py
-  old: _LIBC.prctl(_PR_SET_PDEATHSIG, signal.SIGKILL)
+  file: plugins/module_utils/common/processes.py
+  old: _LIBC.prctl(_PR_SET_PDEATHSIG, ending)
   new: _LIBC.prctl(_PR_SET_PDEATHSIG, 0)
   test: tests/integration/cluster/test_rolling.py::test_a_killed_run_leaves_no_server_and_the_next_run_cleans_up
 - fault: Each test of a snapshot leaves a copy of the cluster's data in /tmp of the controller.

@@ -10,7 +10,6 @@ exits with this process. try_services/server.py has an empty variant, without Ra
 
 from __future__ import annotations
 
-import ctypes
 import fcntl
 import http.client
 import json
@@ -22,9 +21,10 @@ import subprocess
 import tempfile
 from collections.abc import Callable, Iterable, Iterator
 from contextlib import contextmanager, suppress
+from functools import partial
 from pathlib import Path
 
-from ..common import commands
+from ..common import commands, processes
 from . import snapshots
 from .errors import ServerError
 from .local import RESTORE_BYTES_PER_SECOND, LocalServer
@@ -33,8 +33,6 @@ _START_TIMEOUT = 20.0  # seconds to start, and to restore a small snapshot
 _OPENSSL_TIMEOUT = 300.0  # seconds
 _LOOPBACK = "127.0.0.1"
 _PREFIX = "snapshot-trial-"
-_PR_SET_PDEATHSIG = 1  # linux/prctl.h
-_LIBC = ctypes.CDLL(None)
 
 
 class TemporaryServer(LocalServer):
@@ -108,7 +106,7 @@ storage "raft" {{
                     stderr=log,
                     env=environment,
                     start_new_session=True,  # so that Ctrl-C reaches only the parent process
-                    preexec_fn=exit_with_parent(os.getpid()),  # noqa: PLW1509 - it takes no lock
+                    preexec_fn=partial(processes.end_with_parent, os.getpid(), signal.SIGKILL),  # noqa: PLW1509 - no locks
                 )
         except OSError as error:
             raise ServerError(f"{self._binary} cannot be run on this host: {error.strerror}") from None
@@ -214,17 +212,6 @@ def _locked_directory(parent: Path) -> Iterator[Path]:
     finally:
         shutil.rmtree(directory)
         os.close(descriptor)
-
-
-def exit_with_parent(parent: int) -> Callable[[], None]:
-    """Return a `preexec_fn` that makes the kernel kill the child when its parent exits."""
-
-    def prepare() -> None:
-        _LIBC.prctl(_PR_SET_PDEATHSIG, signal.SIGKILL)
-        if os.getppid() != parent:  # the parent has already exited
-            os.kill(os.getpid(), signal.SIGKILL)
-
-    return prepare
 
 
 def _free_ports() -> tuple[int, int]:
