@@ -11,6 +11,7 @@
   pre_tasks:
     - name: Check the options and the variables
       egi.secrets.check_input:
+        applies_inventory: true
       run_once: true
 
     - name: Check that the checkout is up to date, and record its commit

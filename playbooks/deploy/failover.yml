@@ -16,6 +16,7 @@
   tasks:
     - name: Check the options and the variables
       egi.secrets.check_input:
+        applies_inventory: true
       run_once: true
       when: not __site_checked | default(false)  # site.yml has already run this check
 

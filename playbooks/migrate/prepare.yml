@@ -21,6 +21,7 @@
   tasks:
     - name: Check the options and the variables
       egi.secrets.check_input:
+        applies_inventory: true
         options: { snapshot: str }
       run_once: true
 

@@ -29,6 +29,7 @@
   tasks:
     - name: Check the options and the variables
       egi.secrets.check_input:
+        applies_inventory: true
         options: { allow_retired_key: str }
       run_once: true
 

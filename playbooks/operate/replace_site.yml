@@ -26,6 +26,7 @@
   tasks:
     - name: Check the options and the variables
       egi.secrets.check_input:
+        applies_inventory: true
         options: { remove: str, wipe: bool, wipe_backups: bool }
       run_once: true
 

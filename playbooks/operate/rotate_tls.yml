@@ -41,6 +41,7 @@
   tasks:
     - name: Check the options and the variables
       egi.secrets.check_input:
+        applies_inventory: true
       run_once: true
 
     - name: Continue without hosts that are down

@@ -23,6 +23,7 @@
   tasks:
     - name: Check the options and the variables
       egi.secrets.check_input:
+        applies_inventory: true
       run_once: true
 
     - name: Check members, versions and free disk space

@@ -14,6 +14,7 @@
   tasks:
     - name: Check the options and the variables
       egi.secrets.check_input:
+        applies_inventory: true
       run_once: true
       register: __checked_input
 

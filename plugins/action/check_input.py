@@ -45,25 +45,30 @@ class ActionModule(ActionBase):
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         """Check the options and the variables of a run, before anything changes."""
         result: dict[str, Any] = super().run(tmp, task_vars)
-        _, args = self.validate_argument_spec({"options": {"type": "dict", "default": {}}})
+        _, args = self.validate_argument_spec(
+            {"options": {"type": "dict", "default": {}}, "applies_inventory": {"type": "bool", "default": False}}
+        )
         self.variables = task_vars or {}
         declared = known_variables.load()
         options = args["options"] | _COMMON_OPTIONS
         found = dict.fromkeys(
-            [*self._unread_files(), *self._name_findings(options, declared), *self._repeated_keys(declared)]
+            [*self._unread_files(declared), *self._name_findings(options, declared), *self._repeated_keys(declared)]
         )
-        warned = [finding.message for finding in found if not finding.fatal]
+        problems = [each.message for each in found if each.fatal or (each.ignored and args["applies_inventory"])]
+        warned = [each.message for each in found if each.message not in problems]
         for message in warned:
             Display().warning(message)
-        if problems := [finding.message for finding in found if finding.fatal]:
+        if problems:
             return result | {"failed": True, "msg": "\n".join([*problems, "Nothing was changed."])}
         return result | {"changed": False, "warned": warned}
 
-    def _unread_files(self) -> list[Finding]:
-        """Find inventory files that Ansible ignores. These are only warnings, because the files may not be needed."""
+    def _unread_files(self, declared: KnownVariables) -> Iterator[Finding]:
+        """Find inventory files that Ansible ignores. In a shared inventory, they may belong to other roles."""
         sources = self.variables.get("ansible_inventory_sources") or ()
-        messages = [*unread_files.defaults(sources), *unread_files.variables(sources, self.variables["groups"])]
-        return [Finding(message, fatal=False) for message in messages]
+        for message in unread_files.defaults(sources):
+            yield Finding(message, fatal=False, ignored=True)
+        for path, message in unread_files.variables(sources, self.variables["groups"]):
+            yield Finding(message, fatal=False, ignored=unread_files.may_set(path, declared.specs))
 
     def _name_findings(self, options: Mapping[str, Any], declared: KnownVariables) -> Iterator[Finding]:
         """Find unknown option and variable names, and values that cannot be parsed."""

@@ -64,8 +64,7 @@ class LookupModule(LookupBase):
 
 
 def _check_command_line(terms: list[str], variables: dict[str, Any]) -> None:
-    # Unloaded defaults are only a warning, because an inventory may set all variables itself. Warn this early, because
-    # otherwise the very first task fails.
+    # check_input decides whether unloaded defaults stop the run. Warn this early, because that task can fail without them.
     for message in unread_files.defaults(variables.get("ansible_inventory_sources") or ()):
         Display().warning(message)
     if context.CLIARGS.get("listhosts"):

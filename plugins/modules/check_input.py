@@ -18,6 +18,11 @@ options:
       or C(secret), the path of a secret. For an option with a default, a list of its choices.
     type: dict
     default: {}
+  applies_inventory:
+    description: Also fail if Ansible ignores a file with variables of the collection, or if a name like C(backup_copy_too)
+      resembles a variable of one of its roles. Leave this off in a playbook for emergencies.
+    type: bool
+    default: false
 notes: [Runs on the controller and needs no cluster. It checks the variables of all our hosts, so run it once.]
 attributes:
   check_mode: {description: Runs with C(--check)., support: full}

@@ -15,7 +15,7 @@ from ansible_collections.egi.secrets.plugins.module_utils import spelling, value
 from ansible_collections.egi.secrets.plugins.plugin_utils.known_variables import OWN, KnownVariables
 
 _YAML_LOADER = getattr(yaml, "CSafeLoader", yaml.SafeLoader)
-# Only a typo with one of these prefixes stops a run, because third-party roles also use names such as backup_hour.
+# A typo with one of these prefixes stops every run. Third-party roles also use our other prefixes, as in backup_hour.
 _OUR_PREFIXES = ("vault_", "endpoint_", "egi_secrets_", "auto_unseal_", "fedcloud_client_", "team_secrets_", "user_dns_")
 # Playbook option → the words that an operator might type instead. Used for "Did you mean" suggestions.
 _OPTION_SYNONYMS = {
@@ -37,10 +37,17 @@ _OPTION_SYNONYMS = {
 
 @dataclass(frozen=True)
 class Finding:
-    """A message for the operator, and whether the run must stop."""
+    """A mistake in the input.
+
+    Attributes:
+        message: the message for the operator.
+        fatal: whether every run must stop.
+        ignored: whether Ansible ignores one of our settings because of it. A run that applies the inventory must stop.
+    """
 
     message: str
     fatal: bool
+    ignored: bool = False
 
 
 def leftover_words(arguments: Iterable[str], options: Collection[str]) -> Iterator[Finding]:
@@ -84,7 +91,8 @@ def unknown_options(
         unknown = f"-e {name}= is not an option of this playbook or a variable of its roles."
         if meant := next((candidate for candidate in similar if candidate not in given), ""):
             fatal = meant in options or meant.startswith(_OUR_PREFIXES) or name in typed
-            yield Finding(f"{unknown} Did you mean -e {meant}=? {_own_variable_hint(name)}", fatal)
+            message = f"{unknown} Did you mean -e {meant}=? {_own_variable_hint(name)}"
+            yield Finding(message, fatal, ignored=meant.startswith(known.prefixes))
         else:
             nearest = spelling.nearest(name, known.specs) if name.startswith(known.prefixes) else ""
             hint = f"The nearest name is {nearest}." if nearest else f"The options are: {', '.join(options)}."
@@ -111,8 +119,8 @@ def unknown_variables(
             if candidate not in variables or variables[candidate] == known.defaults.get(candidate, ...)
         ]
         if unset:
-            fatal = unset[0].startswith(_OUR_PREFIXES)
-            yield Finding(f"No role knows the variable {name}. Did you mean {unset[0]}? {_own_variable_hint(name)}", fatal)
+            message = f"No role knows the variable {name}. Did you mean {unset[0]}? {_own_variable_hint(name)}"
+            yield Finding(message, unset[0].startswith(_OUR_PREFIXES), ignored=unset[0].startswith(known.prefixes))
         elif name.startswith(known.prefixes):
             nearest = spelling.nearest(name, known.specs)
             hint = f" The nearest name is {nearest}." if nearest else ""

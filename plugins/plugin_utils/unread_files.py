@@ -15,7 +15,7 @@ _DEFAULTS_PLUGIN_RE = re.compile(rb"""(?m)^plugin: *["']?egi\.secrets\.defaults\
 
 
 def defaults(sources: Iterable[str]) -> Iterator[str]:
-    """Yield a warning if -i points to a single file, so that Ansible misses the egi.secrets.defaults file next to it."""
+    """Yield a message if -i points to a single file, so that Ansible misses the egi.secrets.defaults file next to it."""
     paths = [Path(source) for source in sources]
     if any(enables_defaults_plugin(file) for path in paths for file in (path, *path.glob("*.y*ml"))):
         return
@@ -27,8 +27,8 @@ def defaults(sources: Iterable[str]) -> Iterator[str]:
             )
 
 
-def variables(sources: Iterable[str], groups: Mapping[str, Collection[str]]) -> Iterator[str]:
-    """Yield a warning for each group_vars or host_vars file that is shadowed by another, or has a misspelt group name.
+def variables(sources: Iterable[str], groups: Mapping[str, Collection[str]]) -> Iterator[tuple[Path, str]]:
+    """Yield each path in group_vars or host_vars that is shadowed by another, or has a misspelt group name, with a message.
 
     Of `name`, `name.yml`, `name.yaml` and `name.json`, Ansible reads only the first that exists, even an empty folder.
     """
@@ -40,10 +40,20 @@ def variables(sources: Iterable[str], groups: Mapping[str, Collection[str]]) -> 
                 for hidden in existing[1:]:
                     into = f"the folder {existing[0]}" if existing[0].is_dir() else existing[0]
                     what = "it" if existing[0].is_dir() else "its variables"
-                    yield f"Ansible ignores {hidden}, because {existing[0].name} is beside it. Move {what} into {into}."
+                    advice = f"Move {what} into {into}."
+                    yield hidden, f"Ansible ignores {hidden}, because {existing[0].name} is beside it. {advice}"
         for path in sorted(folder.glob("group_vars/*")):
             if path.suffix in extensions and path.stem not in groups and (meant := spelling.meant(path.stem, groups)):
-                yield f"Ansible ignores {path}, because there is no group {path.stem}. Did you mean {meant[0]}?"
+                yield path, f"Ansible ignores {path}, because there is no group {path.stem}. Did you mean {meant[0]}?"
+
+
+def may_set(path: Path, names: Collection[str]) -> bool:
+    """Return whether a file, or a file in a folder, mentions one of these variables, is encrypted, or cannot be read."""
+    try:
+        texts = [file.read_text(errors="replace") for file in (path, *path.rglob("*")) if file.is_file()]
+    except OSError:
+        return True
+    return any(text.startswith("$ANSIBLE_VAULT") or not set(re.findall(r"\w+", text)).isdisjoint(names) for text in texts)
 
 
 def enables_defaults_plugin(file: Path) -> bool:

@@ -30,6 +30,16 @@ def test_each_variable_file_that_ansible_ignores_is_reported(tmp_path, files):
     places = [("group_vars", "all"), ("group_vars", "vault"), ("host_vars", "one.test")]
     read = {Path(each) for kind, name in places for each in DataLoader().find_vars_files(str(tmp_path / kind), name)}
 
-    named = {Path(message.split()[2].rstrip(",")) for message in unread_files.variables([str(tmp_path)], GROUPS)}
+    named = {path for path, _ in unread_files.variables([str(tmp_path)], GROUPS)}
 
     assert named == {path for path in tmp_path.rglob("*") if path.is_file()} - read
+
+
+@pytest.mark.parametrize(
+    ("text", "ours"),
+    [("backup_copy_to: x", True), ("$ANSIBLE_VAULT;1.1;AES256\n6162", True), ("vault_db_password: x", False)],
+)
+def test_an_ignored_file_or_folder_matters_if_it_may_set_one_of_our_variables(tmp_path, text, ours):
+    (file := tmp_path / "main.yml").write_text(text)
+
+    assert [unread_files.may_set(path, {"backup_copy_to"}) for path in (file, tmp_path)] == [ours, ours]

@@ -98,9 +98,7 @@ def test_a_file_that_ansible_ignores_is_named(repository):
     (repository.folder / "inventory/group_vars/vault").mkdir()
     (repository.folder / "inventory/group_vars/vault.yml").write_text("vault_server_ui: false")
 
-    output = repository.run(STEPS["validate"])
-
-    assert ("group_vars/vault.yml, because" in output, "No mistake" in output) == (True, False)
+    assert "group_vars/vault.yml, because" in repository.run(STEPS["validate"], 2)
 
 
 def test_without_dyndns_a_wrong_candidate_gives_the_same_warning_as_in_a_deployment(repository):
