@@ -23,6 +23,7 @@
   tasks:
     - name: Check the options and the variables
       egi.secrets.check_input:
+        applies_inventory: true
         options: { new_backup: bool }
       run_once: true
 
@@ -127,8 +128,14 @@
         name: vault_server
         tasks_from: check-members
       vars:
-        __vault_server_with_checksum: false
+        __vault_server_with_checksum: "{{ 'vault_server_source' not in hostvars[inventory_hostname] }}"
       when: __site_deploys | default(false)
+
+    - name: Check that the servers run the build of the default source
+      ansible.builtin.include_role:
+        name: vault_server
+        tasks_from: check-build
+      when: __site_deploys | default(false) and 'vault_server_source' not in hostvars[inventory_hostname]
 
 - name: Check the hosts that publish metrics
   hosts: "{{ lookup('egi.secrets.hosts', 'vault', 'backup', 'user_dns') }}"

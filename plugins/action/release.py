@@ -41,7 +41,7 @@ class ActionModule(Operation):
                 release = upstream.archive(release, publisher, options["architecture"], Path(options["cache_dir"]))
             obtained = releases.obtain(release, Path(options["cache_dir"]))
         except (releases.ReleaseError, OSError, subprocess.SubprocessError) as error:
-            return {"failed": True, "msg": str(error)}
+            return {"failed": True, "msg": f"{error} {options['advice']}".strip()}
         if obtained.warning:
             self.warn(obtained.warning)
         return {

@@ -34,6 +34,7 @@ options:
     description: URL as in C(vault_newest_release_url). The task warns if it reports a newer release.
     type: str
     default: ""
+  advice: {description: Text that is added to the message if the download or its verification fails., type: str, default: ""}
   cache_dir: {description: Directory for verified releases. Created with mode 0700., type: path, required: true}
 notes: [Runs on the controller and needs no cluster.]
 attributes:

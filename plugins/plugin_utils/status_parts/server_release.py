@@ -14,7 +14,7 @@ from ansible_collections.egi.secrets.plugins.plugin_utils.part_reports import Pa
 def report(part_input: PartInput) -> Report:
     """Return a note if the server comes from PyPI, and a problem if a node does not run the newest release."""
     nodes, result = [node for node in part_input.hosts("vault") if "vault_version" in node], Report()
-    if any(node.get("vault_server_source", "pypi") == "pypi" for node in nodes):
+    if any(node.get("vault_server_source") == "pypi" for node in nodes):
         result.notes.append(
             "The server is a third party's wheel from PyPI. In production, set vault_server_source to upstream with the "
             f"next upgrade: {RELEASE_BEHIND.runbook}."

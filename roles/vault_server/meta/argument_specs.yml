@@ -40,9 +40,9 @@ argument_specs:
       vault_server_source:
         type: str
         choices: [upstream, pypi, archive, deb, file]
-        default: pypi
+        default: upstream
         description: >-
-          Source of the server release: C(upstream) is OpenBao's signed release (recommended), C(pypi) is a third party's wheel,
+          Source of the server release: C(upstream) is OpenBao's signed release, C(pypi) is a third party's wheel,
           C(archive) and C(deb) are downloaded from a URL, and C(file) is a binary on the controller.
       vault_server_upstream_url:
         type: str

@@ -13,6 +13,7 @@
     fingerprint: "{{ vault_server_upstream_fingerprint }}"
     architecture: "{{ vault_server_upstream_architecture }}"
     newest_url: "{{ vault_newest_release_url | default('', true) if __vault_server_first_installation | default(false) else '' }}"
+    advice: "{{ __vault_server_source_advice }}"
     cache_dir: "{{ vault_server_cache_dir }}"
   run_once: true
   register: vault_server_release

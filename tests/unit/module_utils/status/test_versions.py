@@ -17,9 +17,9 @@ def report(**variables):
     return server_release.report(PartInput("server_release", {"groups": {"vault": ["a"]}, "hostvars": {"a": node}}, None))
 
 
-def test_default_notes_the_pypi_source_and_does_not_query_upstream():
-    assert "third party's wheel" in report().notes[0]
-    assert report(vault_server_source="upstream") == Report()
+def test_only_the_pypi_source_is_noted_and_upstream_is_not_queried_by_default():
+    assert "third party's wheel" in report(vault_server_source="pypi").notes[0]
+    assert report() == Report()
 
 
 @pytest.mark.parametrize(
