@@ -13,6 +13,7 @@
   tasks:
     - name: Check the options and the variables
       egi.secrets.check_input:
+        applies_inventory: true
         options: { new_backup: bool }
       run_once: true
       when: not __site_checked | default(false)  # site.yml has already run this check
@@ -38,6 +39,13 @@
         - name: Check that the checkout is up to date, and record its commit
           egi.secrets.applied_inventory:
           run_once: true
+          register: __applied_inventory
+
+        - name: Stop encrypting backups to former operators
+          ansible.builtin.include_role:
+            name: backup
+            tasks_from: drop-recipients
+          when: __applied_inventory.summary | length > 0  # the checkout was compared
 
         - name: Configure auth methods, policies, VOs and quotas
           ansible.builtin.import_role:

@@ -1,5 +1,6 @@
-"""The warning before a backup, such as that of a rekey, which a former PGP key can decrypt."""
+"""Former PGP keys among the recipients of backups: their removal, and the warning of playbooks that may not remove them."""
 
+import datetime
 import json
 import os
 import subprocess
@@ -8,7 +9,9 @@ from pathlib import Path
 
 import pytest
 
+from ansible_collections.egi.secrets.plugins.module_utils.keys.backup_recipients import former
 from tests.integration.plugins import REPOSITORY
+from tests.pgp_homes import PgpHome
 
 pytestmark = pytest.mark.long
 
@@ -36,3 +39,29 @@ def test_a_replaced_key_causes_one_warning(tmp_path, tasks, key, warnings):
 
     output = " ".join((done.stdout + done.stderr).split())
     assert (done.returncode, output.count("can be decrypted with a PGP key of jo")) == (0, warnings), output
+
+
+@pytest.fixture
+def home():
+    home = PgpHome.create()
+    yield home
+    home.destroy()
+
+
+def test_a_key_is_former_only_if_the_inventory_lacks_one_of_its_encryption_keys(tmp_path, home):
+    names = ("same", "extended", "new-subkey", "revoked", "replaced", "renamed", "removed", "no-file", "damaged")
+    keys = {name: home.make_key(name) for name in names}
+    installed = {name: home.export(tmp_path / name, key).read_text() for name, key in keys.items()}
+    home.gpg("--quick-set-expire", keys["extended"], "3y", "*")
+    home.gpg("--command-fd", "0", "--edit-key", keys["new-subkey"], stdin=b"key 1\ndelkey\ny\nsave\n")
+    home.gpg("--pinentry-mode", "loopback", "--passphrase", "", "--quick-add-key", keys["new-subkey"], "cv25519", "encr")
+    home.revoke(keys["revoked"])
+    keys |= {"replaced": home.make_key("successor"), "other-name": keys.pop("renamed")}
+    del keys["removed"]
+    files = {name: str(home.export(tmp_path / name, key)) for name, key in keys.items()}
+    (tmp_path / "no-file").unlink()
+    (tmp_path / "damaged").write_text("<<<<<<< HEAD")
+
+    found = former(installed, files, datetime.datetime.now(datetime.UTC))
+
+    assert found == ["new-subkey", "revoked", "replaced", "removed"]

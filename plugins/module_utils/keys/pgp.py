@@ -164,6 +164,18 @@ def fingerprints_in(path: str) -> list[str]:
         return []
 
 
+def encryption_fingerprints(content: bytes, now: datetime.datetime) -> set[str] | None:
+    """Return the fingerprints of the usable encryption keys and subkeys in an export. None: it has no key at all.
+
+    Raises:
+        PgpError: gpg is not installed, or cannot read the key's format.
+    """
+    with tempfile.TemporaryDirectory(prefix=_HOME_PREFIX) as home:
+        keys = _keys_in(_normalised(content), home)
+    parts = [part for key in keys if key.usable(now) for part in (key, *key.subkeys)]
+    return {part.fingerprint for part in parts if "e" in part.capabilities and part.usable(now)} if keys else None
+
+
 def _keys_in(content: bytes, home: str) -> list[Key]:
     shown = _gpg(["--show-keys", "--with-colons", "--with-subkey-fingerprint"], home=home, stdin=content)
     if not shown.stdout and b"unknown version 5" in shown.stderr:  # gpg 2.2
