@@ -57,7 +57,7 @@ def leftover_words(arguments: Iterable[str], options: Collection[str]) -> Iterat
         arguments: each -e of the command line.
         options: names of the playbook's options. The values of other names may be secret, and are not shown.
     """
-    seen: set[str] = set()
+    seen: dict[str, str] = {}
     for argument in (text for text in arguments if text and text[0] not in "@{["):
         parsed = parse_kv(argument)
         if parsed.pop("_raw_params", None) is not None:
@@ -67,9 +67,10 @@ def leftover_words(arguments: Iterable[str], options: Collection[str]) -> Iterat
             else:
                 form = values.option(name, value if name in options and len(parsed) == 1 else "two words")
                 yield Finding(f"Ansible cuts a value at its first space: see -e {name}=. Write {form}.", fatal=True)
-        for name in seen & parsed.keys():
-            yield Finding(f"-e {name}= is given twice. Only the last value is used.", fatal=False)
-        seen |= parsed.keys()
+        for name in (name for name, value in parsed.items() if seen.get(name, value) != value):
+            message = f"-e {name}= is given twice. Ansible uses only the last value. Give it once."
+            yield Finding(message, fatal=False, ignored=name in options)
+        seen |= parsed
 
 
 def unknown_options(
