@@ -97,6 +97,13 @@ def test_backup_after_a_revocation_warns_if_outdated_pgp_keys_can_decrypt_it(tmp
 
 
 @pytest.mark.long
+def test_a_node_whose_recipients_were_not_compared_is_named_after_a_revocation(tmp_path: Path) -> None:
+    missed, compared = ({"__backup_recipients": {"compared": each}} for each in (False, True))
+    output = after_a_revocation(tmp_path, iisas=NO_SSH | missed, infn={"report": {}} | compared, ifca={"report": NEW})
+    assert output == Mentions("recipients on iisas were not updated", "egi.secrets.deploy.backup")
+
+
+@pytest.mark.long
 def test_a_missing_key_file_does_not_fail_a_revocation(tmp_path: Path) -> None:
     sender = {"report": {}, "vault_cluster_operators": [{"name": "alice", "pgp_key_file": str(tmp_path / "missing")}]}
     output = after_a_revocation(tmp_path, infn=sender, ifca={"report": NEW})
