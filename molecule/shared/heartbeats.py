@@ -24,14 +24,13 @@ class Call:
 class Receiver(ThreadingHTTPServer):
     """An HTTP server with one secret heartbeat URL (a "check") for each name.
 
-    A request whose method is not in `methods` gets HTTP 200, but is ignored.
+    A request with another method than POST gets HTTP 200, but is ignored.
     """
 
     def __init__(self, address: str, names: Iterable[str]) -> None:
         super().__init__((address, 0), _Handler)
         self.checks = {f"/ping/{uuid.uuid4()}": name for name in names}
         self.urls = {name: f"http://{address}:{self.server_port}{path}" for path, name in self.checks.items()}
-        self.methods = {"POST"}
         self.calls: list[Call] = []
         self.reasons: dict[str, str] = {}  # the body of each check's last request, which a notification shows
 
@@ -49,7 +48,7 @@ class _Handler(BaseHTTPRequestHandler):
 
     def do_GET(self) -> None:
         content = self.rfile.read(int(self.headers.get("Content-Length", 0)))
-        if (check := self.server.checks.get(self.path)) and self.command in self.server.methods:
+        if (check := self.server.checks.get(self.path)) and self.command == "POST":
             self.server.calls.append(Call(check, time.monotonic(), self.client_address[0], content))
         if check := self.server.checks.get(self.path.removesuffix("/log")):  # that endpoint changes no state
             self.server.reasons[check] = content.decode()

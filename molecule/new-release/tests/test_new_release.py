@@ -7,7 +7,7 @@ import os
 import subprocess
 import sys
 import time
-from collections.abc import Callable, Iterator
+from collections.abc import Iterator
 from dataclasses import dataclass, field
 from itertools import pairwise
 from pathlib import Path
@@ -17,7 +17,7 @@ import yaml
 
 from shared import backups, history
 from shared.alerts import Alerts
-from shared.checkin import COMMAND_LINE, WITH_ENTITLEMENTS, Checkin
+from shared.checkin import WITH_ENTITLEMENTS, Checkin
 from shared.heartbeats import Receiver, receiving
 from shared.lab import PROJECT, Lab, Run, wait_for
 from shared.personas import Personas
@@ -25,14 +25,8 @@ from shared.upgrades import CHANGE_OF_CONFIGURATION, sealed_nodes, server_pids
 from shared.user_vm import Account
 
 VERSION = yaml.safe_load((PROJECT / "galaxy.yml").read_text())["version"]
-# The release to upgrade from. TAKEOVER_FROM is the former name of OLD_RELEASE.
-RELEASE = os.environ.get("OLD_RELEASE") or os.environ.get("TAKEOVER_FROM", "fc409a7")
-ENCRYPTS = RELEASE != "fc409a7"  # whether the release's lab uses ansible-vault
-BOOKS = RELEASE not in ("fc409a7", "b4b323e9")  # whether the release has bookings and records its version on hosts
-SINCE_1_2 = BOOKS and RELEASE != "44462a64"  # whether the release has heartbeats and `fedcloud secret login`
-HAS_UNDO = SINCE_1_2 and RELEASE != "cd0d1bbc"
+RELEASE = os.environ.get("OLD_RELEASE") or history.LAST_RELEASE  # the release to upgrade from
 GRACE_TIME = 14 * 60  # seconds; docs/monitoring.md recommends it for the receiver of the heartbeats
-CLIENT = WITH_ENTITLEMENTS if ENCRYPTS else COMMAND_LINE  # the OIDC client whose tokens have entitlements
 VO = "vo.access.egi.eu"
 VO_SECRET = f"secrets/vos/{VO}/shared"
 SECRET = {"password": f"written with {RELEASE}"}
@@ -55,12 +49,6 @@ class Before:
     pids: dict[str, str]
     time: str
     new_alerts: set[str] = field(default_factory=set)
-
-
-def since_1_2(test: Callable[..., None]) -> Callable[..., None]:
-    """Leave a test out for older releases. It cannot be skipped, because `make test-full` fails on a skipped test."""
-    vars(test)["__test__"] = SINCE_1_2
-    return test
 
 
 def keyrings(lab: Lab) -> tuple[str, str]:
@@ -99,7 +87,7 @@ def play(lab: Lab, playbook: str, *arguments: str) -> Run:
             package = next(lab.state.glob("egi-secrets-*.tar.gz"))
             subprocess.run(["ansible-galaxy", "collection", "install", "--no-deps", package], check=True)
         file = str(collection / "playbooks" / playbook)
-        return lab.play(file, "-e", downloads, *arguments, jwt=Checkin(lab).token("alice"), password=ENCRYPTS)
+        return lab.play(file, "-e", downloads, *arguments, jwt=Checkin(lab).token("alice"))
 
 
 def report(lab: Lab, node: str) -> dict:
@@ -160,8 +148,7 @@ def release(lab: Lab) -> Path:
     (code / ".lab").symlink_to(lab.state.parent)  # inventory plugins do not see lab_state_dir of the command line
     play_release(lab, code, "lab/create.yml")
     play_release(lab, code, "lab/checkin.yml")
-    if ENCRYPTS:
-        play_release(lab, code, "lab/outside.yml")
+    play_release(lab, code, "lab/outside.yml")
     play_release(lab, code, "site.yml", *keyrings(lab), jwt=Checkin(lab).token("alice"))
     wait_for(lambda: [at in ("infn", "ifca") for at in places(lab, "vault-iisas").values()] == [True] * 2, 180, "the names")
     return code
@@ -169,44 +156,38 @@ def release(lab: Lab) -> Path:
 
 @pytest.fixture(scope="module")
 def receiver(lab: Lab, release: Path) -> Iterator[Receiver]:
-    """The receiver of the heartbeats. If the release has heartbeats, its inventory has the URLs and its nodes call them."""
+    """The receiver of the heartbeats. The inventory of the release has its URLs, and the nodes call them."""
     with receiving(f"{lab.subnet}.1", lab.nodes) as running:
-        running.methods.add("GET")  # the heartbeats of releases before 1.4.0
-        if SINCE_1_2:
-            settings = yaml.safe_dump({"monitoring_heartbeat_urls": running.urls})
-            (release / "inventories/lab/group_vars/all/heartbeats.yml").write_text(settings)
-            play_release(lab, release, "deploy/monitoring.yml")
-            wait_for_heartbeats(lab, running)
+        settings = yaml.safe_dump({"monitoring_heartbeat_urls": running.urls})
+        (release / "inventories/lab/group_vars/all/heartbeats.yml").write_text(settings)
+        play_release(lab, release, "deploy/monitoring.yml")
+        wait_for_heartbeats(lab, running)
         yield running
 
 
 @pytest.fixture(scope="module")
 def before(lab: Lab, release: Path, receiver: Receiver) -> Before:
     """Users work with the service of the release, and an operator drains a site. Then today's site.yml runs."""
-    if BOOKS:
-        booking = f"site=iisas start={time.strftime('%Y-%m-%d', time.gmtime(time.time() + 30 * 86400))}T08:00Z for=4h by=bob"
-        play_release(lab, release, "operate/drain_site.yml", "-e", booking, jwt=Checkin(lab).token("alice"))
+    booking = f"site=iisas start={time.strftime('%Y-%m-%d', time.gmtime(time.time() + 30 * 86400))}T08:00Z for=4h by=bob"
+    play_release(lab, release, "operate/drain_site.yml", "-e", booking, jwt=Checkin(lab).token("alice"))
     drain = ("-e", "site=infn", "-e", "by=alice", "-e", "why=disks")
-    play_release(lab, release, "operate/drain-site.yml", *drain, jwt=Checkin(lab).token("alice"))
+    play_release(lab, release, "operate/drain_site.yml", *drain, jwt=Checkin(lab).token("alice"))
     personas, node = Personas(lab), lab.active()
     own_secret = f"secrets/users/{personas.checkin.people['ada']}/app"
-    tokens = {"client's locker": use_the_client(lab, release)} if SINCE_1_2 else {}
-    tokens |= {"own": personas.login("ada", "personal"), "vo": personas.login("ada", VO, CLIENT)}
+    tokens = {"client's locker": use_the_client(lab, release)}
+    tokens |= {"own": personas.login("ada", "personal"), "vo": personas.login("ada", VO, WITH_ENTITLEMENTS)}
     tokens["locker"] = personas.locker(tokens["own"])
     for path, token in ((own_secret, "own"), (VO_SECRET, "vo"), ("cubbyhole/job", "locker")):
         assert lab.api(node, "PUT", path, SECRET, token=tokens[token]).status == 204
     tokens["wrapped"] = lab.api(node, "GET", own_secret, token=tokens["own"], wrap="1h").body["wrap_info"]["token"]
     backups.take(lab, "vault-iisas")
     assert VERSION not in versions(lab), "the release has not used its own code"
-    bookings = report(lab, node).get("bookings", [])
-    assert len(bookings) == BOOKS
+    bookings = report(lab, node)["bookings"]
+    assert len(bookings) == 1
     now = time.strftime("%Y-%m-%dT%H:%M:%S", time.gmtime())
     found = Before(own_secret, tokens, lab.bundle(), kept_backups(lab), bookings, server_pids(lab), now)
 
     lab.inventory = release / "inventories/lab"
-    if not SINCE_1_2:
-        play(lab, "site.yml")
-        return found
     alerts = Alerts(lab)
     earlier = {alert["metric"]["alertname"] for alert in alerts.query("ALERTS")}
     with alerts.watched() as sent:
@@ -216,14 +197,12 @@ def before(lab: Lab, release: Path, receiver: Receiver) -> Before:
     return found
 
 
-def test_the_upgrade_installs_the_new_programs_and_restarts_no_server(lab: Lab, before: Before) -> None:
-    assert all("operator_keys" in lab.ssh(node, "secrets-backup status") for node in lab.nodes)
-    assert all("bookings" in report(lab, node) for node in lab.nodes)
+def test_the_upgrade_records_its_version_and_restarts_no_server(lab: Lab, before: Before) -> None:
     assert versions(lab) == {VERSION}
     assert server_pids(lab) == before.pids
+    assert sealed_nodes(lab) == []
 
 
-@since_1_2
 def test_the_upgrade_causes_no_false_alarm(lab: Lab, before: Before, receiver: Receiver) -> None:
     assert before.new_alerts == set()
     for node in lab.nodes:
@@ -235,12 +214,27 @@ def test_the_upgrade_causes_no_false_alarm(lab: Lab, before: Before, receiver: R
 def test_a_controller_older_than_the_deployed_release_is_refused(lab: Lab) -> None:
     own = lab.ssh("vault-ifca", "cat /etc/egi-secrets-version; echo 99.0.0 > /etc/egi-secrets-version").strip()
     try:
-        run, status = (lab.run(each, password=ENCRYPTS) for each in ("site.yml", "operate/show_status.yml"))
+        run, status = (lab.run(each) for each in ("site.yml", "operate/show_status.yml"))
     finally:
         lab.ssh("vault-ifca", f"echo {own} > /etc/egi-secrets-version")
     assert run.returncode and run.recap("changed") == 0
     assert f"99.0.0 has deployed this service, but this controller has {own}" in run.text
     assert f"deployed with egi.secrets {own} and 99.0.0" in status.text
+
+
+@pytest.mark.usefixtures("before")
+def test_a_service_that_a_release_before_1_7_0_has_deployed_is_refused(lab: Lab) -> None:
+    hosts = (*lab.nodes, "ns-iisas", "ns-ifca", "dyndns-iisas")
+    try:
+        for host in hosts:
+            lab.ssh(host, "echo 1.6.0 > /etc/egi-secrets-version")
+        lab.ssh("vault-ifca", "rm /etc/egi-secrets-version")
+        run = lab.run("site.yml")
+    finally:
+        for host in hosts:
+            lab.ssh(host, f"echo {VERSION} > /etc/egi-secrets-version")
+    assert run.returncode and run.recap("changed") == 0
+    assert all(text in run.text for text in ("vault-ifca (1.0.0)", "ns-ifca (1.6.0)", "commit e3b25105")), run.text
 
 
 def test_tokens_from_before_the_upgrade_read_personal_and_vo_secrets(lab: Lab, before: Before) -> None:
@@ -251,7 +245,7 @@ def test_tokens_from_before_the_upgrade_read_personal_and_vo_secrets(lab: Lab, b
 def test_new_logins_read_personal_and_vo_secrets(lab: Lab, before: Before) -> None:
     personas = Personas(lab)
     assert read(lab, before.own_secret, personas.login("ada", "personal")) == SECRET
-    assert read(lab, VO_SECRET, personas.login("ben", VO, CLIENT)) == SECRET
+    assert read(lab, VO_SECRET, personas.login("ben", VO, WITH_ENTITLEMENTS)) == SECRET
 
 
 def test_a_locker_and_a_token_for_a_vm_can_be_opened(lab: Lab, before: Before) -> None:
@@ -278,7 +272,7 @@ def test_the_backups_are_kept_and_one_restores_a_deleted_secret(lab: Lab, before
     token, folder = before.tokens["own"], before.own_secret.removeprefix("secrets/").removesuffix("/app")
     assert lab.api(lab.active(), "DELETE", before.own_secret, token=token).status == 204
 
-    play(lab, "operate/restore-secrets.yml", *keyrings(lab), "-e", f"folder={folder}", "-e", f"before={before.time}")
+    play(lab, "operate/restore_secrets.yml", *keyrings(lab), "-e", f"folder={folder}", "-e", f"before={before.time}")
 
     assert read(lab, before.own_secret, token) == SECRET
 
@@ -291,24 +285,22 @@ def test_new_backups_are_verified(lab: Lab, before: Before) -> None:
 
 @pytest.mark.usefixtures("before")
 def test_the_site_is_released_and_a_name_moves_back(lab: Lab) -> None:
-    play(lab, "operate/restore-site.yml", "-e", "site=infn")
-    play(lab, "operate/move-endpoint.yml", "-e", "to=infn", "-e", f"name={NAME}")
+    play(lab, "operate/restore_site.yml", "-e", "site=infn")
+    play(lab, "operate/move_endpoint.yml", "-e", "to=infn", "-e", f"name={NAME}")
     wait_for(lambda: places(lab, "vault-iisas").get(NAME) == "infn", 60, "the name to be at infn")
 
 
 @pytest.mark.usefixtures("before")
 def test_the_configuration_is_as_in_the_inventory(lab: Lab) -> None:
-    play(lab, "operate/show-drift.yml")  # it fails unless the plan is empty
+    play(lab, "operate/show_drift.yml")  # it fails unless the plan is empty
 
 
-@since_1_2
 @pytest.mark.usefixtures("before")
 def test_each_node_still_calls_its_heartbeat_url(lab: Lab, receiver: Receiver) -> None:
     """No site is held any more, so a problem on any node would stop a heartbeat."""
     wait_for_heartbeats(lab, receiver)
 
 
-@since_1_2
 def test_no_restart_is_pending_and_no_old_program_is_left(lab: Lab, before: Before, tmp_path: Path) -> None:
     file = tmp_path / "status.json"
     # The run can fail because of an alert: the monitoring host has no resolver for the generic names.
@@ -321,16 +313,14 @@ def test_no_restart_is_pending_and_no_old_program_is_left(lab: Lab, before: Befo
     assert server_pids(lab) == before.pids
 
 
-def test_a_playbook_with_the_roles_of_3a9f7d2_checks_the_members_and_restarts_the_servers(lab: Lab, before: Before) -> None:
-    run = play(lab, str(PROJECT / "molecule/new-release/old_roles.yml"), *keyrings(lab), "-e", CHANGE_OF_CONFIGURATION)
+def test_a_later_restart_unseals_the_servers_with_the_bundle_of_the_release(lab: Lab, before: Before) -> None:
+    play(lab, "operate/upgrade_cluster.yml", *keyrings(lab), "-e", CHANGE_OF_CONFIGURATION)
 
-    assert "The members of Raft are vault-ifca, vault-iisas, vault-infn" in run.text
     assert not set(server_pids(lab).values()) & set(before.pids.values())
     assert sealed_nodes(lab) == []
     assert read(lab, VO_SECRET, before.tokens["vo"]) == SECRET
 
 
-@since_1_2
 def test_a_cached_login_and_its_locker_work_with_the_old_and_the_new_client(lab: Lab, before: Before) -> None:
     """This test is last, because the tokens of the other tests expire after an hour."""
     ben, in_locker = Account(lab, "vm", "ben"), AT_A_NODE | {"FEDCLOUD_LOCKER_TOKEN": before.tokens["client's locker"]}
@@ -344,9 +334,8 @@ def test_a_cached_login_and_its_locker_work_with_the_old_and_the_new_client(lab:
 
     assert f"egi-secrets-client, version {VERSION}" in ben.run("fedcloud --version")
     assert values() == ["in-folder", "in-locker"]
-    if HAS_UNDO:  # the old client has made this undo copy
-        ben.run("fedcloud secret undo replaced", AT_A_NODE)
-        assert ben.run("fedcloud secret get replaced k", AT_A_NODE) == "first"
+    ben.run("fedcloud secret undo replaced", AT_A_NODE)  # the old client has made this undo copy
+    assert ben.run("fedcloud secret get replaced k", AT_A_NODE) == "first"
     ben.run("fedcloud secret delete app; fedcloud secret undo app", AT_A_NODE)
     assert values() == ["in-folder", "in-locker"]
     assert "deleted the locker" in ben.run("fedcloud secret logout", AT_A_NODE)

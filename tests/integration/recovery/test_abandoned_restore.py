@@ -14,8 +14,6 @@ import yaml
 from ansible_collections.egi.secrets.plugins.module_utils.backup_base.settings import load
 from ansible_collections.egi.secrets.plugins.module_utils.client.transport import Secret
 from ansible_collections.egi.secrets.plugins.module_utils.recovery import survivors
-from shared.history import unpack
-from shared.manual import Page
 from tests.integration.ceremony import OPERATORS, Ceremony
 from tests.integration.keys.test_rekey import Rekey
 from tests.integration.manual.terminal import environment, run
@@ -29,7 +27,6 @@ from tests.unit.module_utils.keys.test_bundle_choice import RESTORED
 
 pytestmark = [pytest.mark.long, pytest.mark.skipif(os.geteuid() != 0, reason="the roles write files as root")]
 
-RELEASE_1_6_0 = "532ea756"
 ROLE = "auth/approle/role/operator"
 PUT_BACK = "The old data is back"
 
@@ -85,11 +82,11 @@ class Service:
         assert {result.returncode for result in results} == {0}, results
         return "".join(result.stdout for result in results)
 
-    def abandon(self, steps, *names):
+    def abandon(self, *names):
         """Do steps 2 and 3, and return the command of step 4."""
         self.on_nodes(MOVE_ASIDE, *names)
-        printed = set(re.findall(r'"bundle_id": "(\w+)"', self.on_nodes(steps.block(PUT_BACK), *names)))
-        return steps.block("operate.unseal", {"ID": printed.pop()} if printed else {})
+        printed = set(re.findall(r'"bundle_id": "(\w+)"', self.on_nodes(ABANDON.block(PUT_BACK), *names)))
+        return ABANDON.block("operate.unseal", {"ID": printed.pop()} if printed else {})
 
     def run(self, operator, command, code=0):
         result = self.hosts.on_controller(operator, command)
@@ -129,14 +126,6 @@ def service(tmp_path, authority, people):
             service.hosts.on_each_node("systemctl stop openbao")
 
 
-@pytest.fixture(params=["as printed", "of 1.6.0"])
-def steps(request, tmp_path_factory):
-    if request.param == "as printed":
-        return ABANDON
-    release = unpack(RELEASE_1_6_0, tmp_path_factory.mktemp("release") / "tree")
-    return Page(ABANDON.path, (release / ABANDON.path).read_text()).section("Abandon a restore")
-
-
 @pytest.fixture
 def back_up(service, sites):  # noqa: F811
     """Sends a backup to a host that stores backups, and returns it with the result of its verification."""
@@ -154,24 +143,23 @@ def back_up(service, sites):  # noqa: F811
     return back_up
 
 
-def test_a_forgotten_node_gets_no_share_and_backups_of_the_old_data_are_accepted(service, back_up, steps):
+def test_a_forgotten_node_gets_no_share_and_backups_of_the_old_data_are_accepted(service, back_up):
     service.restore()
     abandoned = back_up()
     service.on_nodes("systemctl stop openbao", "n3")
     originals = service.files("n?/raft.old/*/data/vault.db")
-    unseal = service.abandon(steps, "n1", "n2")
+    unseal = service.abandon("n1", "n2")
     service.on_nodes("systemctl start openbao", "n3")
 
     for operator in ("alice", "bob"):
         assert "No share was sent to n3. It still has the data of the restore" in service.run(operator, unseal, code=2)
 
     assert (service.seals(), service.data()) == (["unsealed", "unsealed", 0], "old")
-    unseal = service.abandon(steps, "n3")
+    unseal = service.abandon("n3")
     service.run("carol", unseal)
     assert "All nodes are unsealed" in service.run("alice", unseal)
     assert (service.data(), service.files("n?/etc/restore*")) == ("old", {})
-    if steps is ABANDON:
-        assert originals.items() <= service.files("n?/raft.old/*/data/vault.db").items()
+    assert originals.items() <= service.files("n?/raft.old/*/data/vault.db").items()
 
     assert (abandoned.verified, "The snapshot is old" in back_up().problem) == (True, True)
     reset = service.update_backup_host()
@@ -183,7 +171,7 @@ def test_a_forgotten_node_gets_no_share_and_backups_of_the_old_data_are_accepted
 
 def test_no_share_is_sent_while_a_forgotten_node_is_unsealed(service):
     service.restore()
-    unseal = service.abandon(ABANDON, "n1", "n2")
+    unseal = service.abandon("n1", "n2")
     wait_for(lambda: service.ceremony.api(service.cluster["n3"]).health().role == "standby", 60)
 
     assert "`systemctl stop openbao.service` on n3" in service.run("alice", unseal, code=2)
@@ -199,7 +187,7 @@ def test_the_nodes_remember_the_restore_while_a_member_is_down(service):
     service.restore()
     service.on_nodes("systemctl stop openbao", "n3")
     service.hosts.set_ssh("n3", works=False)
-    unseal = service.abandon(ABANDON, "n1", "n2")
+    unseal = service.abandon("n1", "n2")
     for operator in ("alice", "bob"):
         service.run(operator, unseal, code=4)
     resets = service.files("n?/__backup_state_dir/restore-missed")
@@ -213,26 +201,18 @@ def test_the_nodes_remember_the_restore_while_a_member_is_down(service):
     service.hosts.play("carol", f"unseal {option}")
     assert service.seals()[2] == 1
 
-    service.abandon(ABANDON, "n3")
+    service.abandon("n3")
     service.run("bob", unseal)
     assert "All nodes are unsealed" in service.run("carol", unseal)
     assert (service.data(), service.files("n?/etc/restore*")) == ("old", {})
     assert service.files("n?/__backup_state_dir/restore-missed") == resets, "the index was reset only once"
 
 
-def test_the_keys_of_a_rekey_after_the_restore_replace_no_bundle(service, steps):
+def test_the_keys_of_a_rekey_after_the_restore_replace_no_bundle(service):
     service.restore()
     service.rekey_on_all_controllers()
-    unseal = service.abandon(steps)
+    unseal = service.abandon()
 
-    if steps is not ABANDON:
-        before = service.files("n?/etc/*")
-        service.run("alice", unseal)
-        rejected = service.run("bob", unseal, code=2)
-        assert f"sealed nodes Run egi.secrets.operate.unseal -e bundle_id={service.keys[:12]} to use the keys on" in rejected
-        assert "does not belong to this cluster" not in rejected
-        assert (service.files("n?/etc/*"), service.seals()) == (before, [0, 0, 0])
-        unseal = f"{unseal.strip()} -e bundle_id={service.keys[:12]}"
     service.run("bob", unseal)
     assert "All nodes are unsealed" in service.run("carol", unseal)
 
