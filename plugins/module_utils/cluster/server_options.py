@@ -7,6 +7,8 @@ import math
 import re
 from collections.abc import Iterator, Mapping
 
+from .. import values
+
 TOP_LEVEL, LISTENER = "vault_server_options", "vault_server_listener_options"
 PAGE = "docs/server-options.md"
 
@@ -16,6 +18,8 @@ _OURS = "the playbooks set it"
 _STORAGE = "the playbooks configure the Raft storage. For its directory, use vault_server_data_dir"
 _SEAL = "the playbooks need a server that is unsealed with key shares. See docs/auto-unseal.md"
 _TLS = "the API must use TLS"
+_LIFETIMES = ("default_lease_ttl", "max_lease_ttl")
+_UNSET_LIFETIME = "768h"  # the server's value for either option, if it is missing or 0
 
 
 def _use(variable: str) -> str:
@@ -66,11 +70,12 @@ def problems(variable: str, options: object) -> list[str]:
         return []
     if not isinstance(options, Mapping):
         return [f"{variable} must be a mapping of option names to values. See {PAGE}."]
-    return [
+    refused = [
         f"{variable} cannot have '{name}', because {reason}."
         for name, value in options.items()
         for reason in _reasons(variable, name, value)
     ]
+    return [*refused, *(_lifetime_problems(options) if variable == TOP_LEVEL else ())]
 
 
 def as_hcl(options: Mapping[str, object] | None) -> str:
@@ -98,6 +103,21 @@ def _reasons(variable: str, name: object, value: object) -> Iterator[str]:
         yield "a name with a space begins a block, whose value must be a mapping"
     elif not _is_valid(value):
         yield "each value must be a string, a number, a boolean, a list or a mapping. Put a date in quotes"
+
+
+def _lifetime_problems(options: Mapping[str, object]) -> Iterator[str]:
+    """Refuse a default lifetime above the maximum. The server's validation accepts it, but the server does not start."""
+    try:
+        given = {name: options[name] for name in _LIFETIMES if values.duration(options.get(name, 0))}
+    except ValueError:  # the server's validation reports an invalid duration
+        return
+    default, maximum = (given.get(name, _UNSET_LIFETIME) for name in _LIFETIMES)
+    if values.duration(default) > values.duration(maximum):
+        missing = [f"Add `{name}: {value}`." for name in _LIFETIMES if name not in given for value in given.values()]
+        yield (
+            f"{TOP_LEVEL}: the server would not start, because default_lease_ttl ({default}) is above max_lease_ttl "
+            f"({maximum}). {missing[0] if missing else 'Change one of them.'}"
+        )
 
 
 def _is_valid(value: object) -> bool:

@@ -37,7 +37,8 @@ def test_the_server_sends_each_header_unchanged(tmp_path: Path, authority: Autho
         "X-Quotes": '"] } } tls_disable = true # \\',
     }
     listener = {"custom_response_headers": {"default": {name: [value] for name, value in headers.items()}}}
-    top_level = {"max_lease_ttl": "8760h", "cache_size": 1000, "user_lockout approle": {"lockout_threshold": "10"}}
+    top_level = {"cache_size": 1000, "user_lockout approle": {"lockout_threshold": "10"}}
+    top_level |= {"max_lease_ttl": "24h", "default_lease_ttl": "24h"}
     (server,) = Cluster(tmp_path, ["infn"], authority).servers
     assert validation(add_options(server, top_level, listener)).returncode == 0
     context = ssl.create_default_context(cafile=authority.ca_file)

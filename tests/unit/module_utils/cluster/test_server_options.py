@@ -59,3 +59,22 @@ def test_no_options_add_no_text(options: dict[str, object] | None) -> None:
 
 def test_the_order_of_options_does_not_change_the_file() -> None:
     assert as_hcl({"b": {200: 1, "x": 2}, "a": True}) == as_hcl({"a": True, "b": {"x": 2, 200: 1}})
+
+
+@pytest.mark.parametrize(
+    ("options", "remedy"),
+    [
+        ({"max_lease_ttl": "24h"}, "Add `default_lease_ttl: 24h`"),
+        ({"max_lease_ttl": 86400, "default_lease_ttl": 0}, "Add `default_lease_ttl: 86400`"),
+        ({"default_lease_ttl": "1000h"}, "Add `max_lease_ttl: 1000h`"),
+        ({"default_lease_ttl": "2d", "max_lease_ttl": "24h"}, "Change one of them"),
+    ],
+)
+def test_a_default_lifetime_above_the_maximum_is_refused(options: dict[str, object], remedy: str) -> None:
+    (message,) = problems(TOP_LEVEL, options)
+    assert remedy in message
+
+
+@pytest.mark.parametrize("options", [{"max_lease_ttl": "32d"}, {"max_lease_ttl": 0}, {"default_lease_ttl": "1h"}])
+def test_lifetimes_that_fit_are_accepted(options: dict[str, object]) -> None:
+    assert problems(TOP_LEVEL, options) == []
