@@ -11,8 +11,13 @@ import re
 from collections.abc import Callable, Sequence
 
 SEALED_ITSELF = "it has sealed itself because it lacked the encryption key, and would crash ten minutes after an unseal"
+_UPGRADES_FAILED = "error performing key upgrades"
 # Anchored to the start of the line, because any client can inject text into log messages about failed TLS handshakes.
-FAILED_ELECTION = r"^\S+ \[ERROR\] +core: error performing key upgrades: (?!.*context canceled)"
+FAILED_ELECTION = (
+    rf"^(\S+ \[ERROR\] +core: {_UPGRADES_FAILED}: "
+    rf'|\{{"@level":"error","@message":"{_UPGRADES_FAILED}","@module":"core",)'  # with log_format = "json"
+    "(?!.*context canceled)"
+)
 _TERM = re.compile(r"no decryption key available for term (\d+)")
 
 

@@ -86,3 +86,17 @@ def test_damaged_record_is_read_as_empty_and_can_be_replaced(text):
 )
 def test_journal_shows_a_server_that_has_sealed_itself(line, expected):
     assert missing_key.has_sealed_itself("1f", lambda _: f"2027-01-01T13:00:00.000Z {line}\n") is expected
+
+
+@pytest.mark.parametrize(
+    ("message", "error", "expected"),
+    [
+        ("error performing key upgrades", "no decryption key available for term 2", True),
+        ("error performing key upgrades", "context canceled", False),
+        ('TLS handshake error: {"@level":"error","@message":"error performing key upgrades","@module":"core",', "", False),
+    ],
+)
+def test_a_journal_in_json_shows_a_server_that_has_sealed_itself(message, error, expected):
+    entry = {"@level": "error", "@message": message, "@module": "core", "@timestamp": "2027-01-01T13:00:00Z", "error": error}
+
+    assert missing_key.has_sealed_itself("1f", lambda _: json.dumps(entry, separators=(",", ":"))) is expected
