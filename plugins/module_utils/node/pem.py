@@ -23,6 +23,7 @@ _CERTIFICATE_LABELS = ("CERTIFICATE", "X509 CERTIFICATE")
 _KEY_LABELS = ("PRIVATE KEY", "RSA PRIVATE KEY", "EC PRIVATE KEY")  # supported by Go's crypto/tls
 _KEY_LABEL_SUFFIX = "PRIVATE KEY"  # the end of all PEM labels for private keys
 _DER = b"\x30"  # tag SEQUENCE, the first byte of every certificate
+_PKCS7 = bytes.fromhex("06092a864886f70d010702")  # the OID signedData, which follows the tag and the length of a .p7b file
 _BASE64_LINE_LENGTH = 64
 
 
@@ -58,6 +59,8 @@ def certificates(content: bytes) -> str:
             "is encrypted with ansible-vault, which is only supported for private keys. Run `ansible-vault decrypt` on it."
         )
     if content.startswith(_DER) and b"-----BEGIN" not in content:
+        if _PKCS7 in content[:20]:
+            raise PemError("is binary PKCS #7, not PEM. Convert it with `openssl pkcs7 -inform DER -print_certs -in FILE`.")
         found = [content]
     else:
         blocks = _blocks(content)

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import base64
 import datetime as dt
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
@@ -21,6 +22,9 @@ from ..node.certificates import Certificate
 MAX_CHAIN = 8
 Extension = TypeVar("Extension", bound=x509.ExtensionType)
 _SUPPORTED_CURVES = (ec.SECP256R1, ec.SECP384R1, ec.SECP521R1)  # supported by Go's crypto/tls
+# The OID prime-field (RFC 3279), which a key has only if it lists the parameters of its curve. Go reads only named curves.
+_EXPLICIT_CURVE = bytes.fromhex("06072a8648ce3d0101")
+_CONVERT_CURVE = "Convert the private key with `openssl ec -param_enc named_curve -in FILE`."
 _RSA_BITS = 2048
 _SHA1 = (SignatureAlgorithmOID.RSA_WITH_SHA1, SignatureAlgorithmOID.ECDSA_WITH_SHA1)
 _USUAL_WARN_DAYS = 30
@@ -89,7 +93,7 @@ def check(
     valid_with = [root for root in roots if _chains_to_root(chain, root, now)]
     problems = (
         *_key_problems(leaf, private, certificate, key),
-        *_chain_problems(chain, valid_with, certificate, ca),
+        *(() if valid_with else (_chain_problem(chain, roots, now, certificate, ca),)),
         *(() if system else _ca_problems(roots, ca)),
         *_strict_problems(chain, valid_with, certificate, ca),
         *_name_problems(leaf, names, certificate),
@@ -152,11 +156,18 @@ def _certificates(pem: Pem, *, whole: bool = True) -> list[x509.Certificate]:
             _ = cert.subject, cert.issuer, cert.extensions, cert.public_key(), _identity(cert)
     except Exception as error:  # the library raises many different exception types
         raise PemError(f"{pem} contains an invalid certificate: {error}. Have it issued again.") from error
+    if whole and (explicit := [cert for cert in parsed if _EXPLICIT_CURVE in cert.tbs_certificate_bytes]):
+        raise PemError(
+            f"{pem} has a key with explicit curve parameters in {_subjects(explicit)}, which the server cannot read. "
+            f"{_CONVERT_CURVE} Then have the certificate issued again, for a request from the converted key."
+        )
     return parsed
 
 
 def _private_key(pem: Pem) -> PrivateKeyTypes:
     try:
+        if _EXPLICIT_CURVE in base64.b64decode("".join(pem.text.splitlines()[1:-1])):
+            raise PemError(f"{pem} has explicit curve parameters, which the server cannot read. {_CONVERT_CURVE}")
         return serialization.load_pem_private_key(pem.text.encode(), password=None)
     except (ValueError, UnsupportedAlgorithm):
         # Omit the parser's message, which could contain a part of the key.
@@ -197,7 +208,10 @@ def _is_supported(private: PrivateKeyTypes) -> bool:
 
 
 def _chains_to_root(chain: Sequence[x509.Certificate], root: x509.Certificate, now: dt.datetime) -> bool:
-    """Return whether the chain leads from the server's certificate to a certificate in the CA file."""
+    """Return whether the chain leads from the server's certificate to a certificate in the CA file.
+
+    Like OpenSSL, this follows the first issuer in the file, and does not continue after a self-signed certificate.
+    """
     if not _is_valid_at(root, now):
         return False
     current = chain[0]
@@ -207,23 +221,29 @@ def _chains_to_root(chain: Sequence[x509.Certificate], root: x509.Certificate, n
         issuer = next(
             (cert for cert in chain[1:] if cert != current and _issued_by(current, cert) and _is_valid_at(cert, now)), None
         )
-        if issuer is None:
+        if issuer is None or _is_root(current):
             break
         current = issuer
     return False
 
 
-def _chain_problems(
-    chain: Sequence[x509.Certificate], valid_with: Sequence[x509.Certificate], certificate: Pem, ca: Pem
-) -> Iterator[str]:
-    leaf, weak = chain[0], [cert for cert in chain if cert.signature_algorithm_oid in _SHA1 and not _is_root(cert)]
-    if weak and not valid_with:
-        yield f"{certificate} has a SHA-1 signature in {_subjects(weak)}, which clients refuse. Have it issued again."
-    elif not valid_with:
-        yield (
-            f"{certificate} does not chain to {ca}: its issuer {leaf.issuer.rfc4514_string()!r} is not in that file, and no "
-            "intermediate certificate connects them. Append the intermediate certificates to the certificate file."
+def _chain_problem(
+    chain: Sequence[x509.Certificate], roots: Sequence[x509.Certificate], now: dt.datetime, certificate: Pem, ca: Pem
+) -> str:
+    """Return why a chain leads to no certificate in the CA file."""
+    leaf, self_signed = chain[0], [cert for cert in chain[1:] if _is_root(cert)]
+    if weak := [cert for cert in chain if cert.signature_algorithm_oid in _SHA1 and not _is_root(cert)]:
+        return f"{certificate} has a SHA-1 signature in {_subjects(weak)}, which clients refuse. Have it issued again."
+    shorter = [leaf, *(cert for cert in chain[1:] if cert not in self_signed)]
+    if any(_chains_to_root(shorter, root, now) for root in roots):
+        return (
+            f"{certificate} has both forms of a cross-signed CA. Clients stop at the self-signed one, which is not in {ca}. "
+            f"Remove the self-signed {_subjects(self_signed)} from the certificate file."
         )
+    return (
+        f"{certificate} does not chain to {ca}: its issuer {leaf.issuer.rfc4514_string()!r} is not in that file, and no "
+        "intermediate certificate connects them. Append the intermediate certificates to the certificate file."
+    )
 
 
 def _ca_problems(roots: Sequence[x509.Certificate], ca: Pem) -> Iterator[str]:
@@ -257,7 +277,8 @@ def _strict_problems(
             f"{certificate} has no authority key identifier in {_subjects(without)}. Clients with Python 3.13 refuse it. "
             "Have it issued again with this extension."
         )
-    intermediates = [cert for cert in chain[1:] if not _is_root(cert)]
+    # Clients ignore a certificate that has issued no other, such as a second copy of the server's own.
+    intermediates = [cert for cert in chain[1:] if not _is_root(cert) and any(_issued_by(each, cert) for each in chain)]
     # Report the CAs only if all of them lack an extension, because one valid CA is enough for clients.
     incomplete = valid_with if all(_missing_extensions(cert) for cert in valid_with) else ()
     for source, certs in ((certificate, intermediates), (ca, incomplete)):

@@ -136,3 +136,14 @@ def test_output_is_accepted_by_other_libraries(two: tuple[str, str]) -> None:
     context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
     context.load_verify_locations(cadata=written)
     assert context.cert_store_stats()["x509"] == 2
+
+
+def test_binary_pkcs7_is_refused_with_a_command_that_converts_it(two: tuple[str, str], tmp_path: Path) -> None:
+    need("openssl")
+    (tmp_path / "both").write_text("".join(two))
+    create = "openssl crl2pkcs7 -nocrl -certfile both -outform DER -out FILE"
+    subprocess.run(create.split(), cwd=tmp_path, check=True)
+
+    command = refusal(pem.certificates, (tmp_path / "FILE").read_bytes()).split("`")[1]
+
+    assert pem.certificates(subprocess.check_output(command.split(), cwd=tmp_path)) == "".join(two)

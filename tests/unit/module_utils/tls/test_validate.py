@@ -4,6 +4,8 @@ import datetime as dt
 import ssl
 import subprocess
 from collections.abc import Sequence
+from contextlib import suppress
+from pathlib import Path
 from typing import Any
 
 import pytest
@@ -26,8 +28,10 @@ NAMES = ("node.example.org", "vault.example.org")
 class Issuer:
     """A CA, or an intermediate CA with an `issuer`. `without`: an extension that its certificate does not have."""
 
-    def __init__(self, name: str, issuer: Issuer | None = None, *, days: int = 3650, without: str = "") -> None:
-        self.key = ec.generate_private_key(ec.SECP256R1())
+    def __init__(
+        self, name: str, issuer: Issuer | None = None, *, days: int = 3650, without: str = "", key: Any = None
+    ) -> None:
+        self.key = key or ec.generate_private_key(ec.SECP256R1())
         self.name = x509.Name([x509.NameAttribute(NameOID.COMMON_NAME, name)])
         above = issuer or self
         certificate = builder(self.name, above.name, self.key.public_key(), days=days)
@@ -315,3 +319,63 @@ def test_damage_in_lazily_parsed_certificate_fields_is_reported(part: bytes, dam
 
     with pytest.raises(PemError, match="contains an invalid certificate"):
         check(ssl.DER_cert_to_PEM_cert(ssl.PEM_cert_to_DER_cert(certificate).replace(part, damaged)), key)
+
+
+def python_accepts(chain: str, key: str, ca: str, directory: Path) -> bool:
+    """Return whether a TLS handshake with Python's strict verification succeeds, at any date."""
+    (directory / "server.pem").write_text(chain + key)
+    serving, verifying = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER), ssl.create_default_context(cadata=ca)
+    serving.load_cert_chain(directory / "server.pem")
+    verifying.verify_flags |= ssl.VERIFY_X509_STRICT | 0x200000  # X509_V_FLAG_NO_CHECK_TIME
+    up, down = ssl.MemoryBIO(), ssl.MemoryBIO()
+    client, server = verifying.wrap_bio(down, up, server_hostname=NAMES[0]), serving.wrap_bio(up, down, server_side=True)
+    for side in (client, server):
+        with suppress(ssl.SSLWantReadError):
+            side.do_handshake()
+    try:
+        client.do_handshake()
+    except ssl.SSLCertVerificationError:
+        return False
+    return True
+
+
+@pytest.mark.parametrize(
+    ("appended", "trusted", "cause"),
+    [
+        ("server", "new", ""),
+        ("earlier", "new", ""),
+        ("cross", "old", ""),
+        ("cross new", "old", ""),
+        ("new cross", "new", ""),
+        ("new cross", "old", "Remove the self-signed 'CN=new'"),
+        ("new", "old", "Append the intermediate certificates"),
+    ],
+)
+def test_the_check_of_a_chain_agrees_with_python(appended: str, trusted: str, cause: str, tmp_path: Path) -> None:
+    new = Issuer("new")
+    certificate, key = new.issue()
+    files = {"server": certificate, "earlier": new.issue()[0], "old": pem(ROOT.certificate), "new": pem(new.certificate)}
+    files["cross"] = pem(Issuer("new", ROOT, key=new.key).certificate)
+    chain = certificate + "".join(files[name] for name in appended.split())
+
+    assert python_accepts(chain, key, files[trusted], tmp_path) is not bool(cause)
+    assert list(check(chain, key, files[trusted]).problems) == ([Mentions(cause)] if cause else [])
+
+
+@pytest.mark.parametrize("form", ["ec", "pkey"])
+def test_a_key_with_explicit_curve_parameters_is_refused_with_a_command_that_converts_it(form: str, tmp_path: Path) -> None:
+    def run(command: str, key: str) -> str:
+        (tmp_path / "FILE").write_text(key)
+        return subprocess.check_output(command.split(), cwd=tmp_path, text=True)
+
+    need("openssl")
+    certificate, named = ROOT.issue()
+    explicit = run(f"openssl {form} -in FILE", run("openssl ec -in FILE -param_enc explicit", named))
+
+    with pytest.raises(PemError, match="explicit curve parameters") as refusal:
+        check(certificate, explicit)
+
+    converted = run(str(refusal.value).split("`")[1], explicit)
+    assert check(certificate, converted).problems == ()
+    with pytest.raises(PemError, match=r"certificate_variable .* explicit curve parameters.* issued again"):
+        check(run("openssl req -x509 -key FILE -subj /CN=node", explicit), converted)
