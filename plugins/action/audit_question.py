@@ -14,7 +14,8 @@ class ActionModule(Operation):
 
     def operate(self, options: dict[str, Any]) -> dict[str, Any]:
         """Convert the options of ask_audit to an audit log query."""
-        question = audit_answer.question(options, options["people"], datetime.now(UTC))
+        mounts = [str(mount.get("path")) for mount in self.optional_variable("vault_config_mounts") or ()]
+        question = audit_answer.question(options, options["people"], datetime.now(UTC), mounts)
         if question["problem"]:
             return {"failed": True, "msg": question["problem"]}
         return {"changed": False, "search": question["search"]}

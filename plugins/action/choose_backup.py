@@ -21,7 +21,8 @@ class ActionModule(Operation):
         if options["record"]:
             rehearsal_record.check(Path(options["record"]).expanduser())
         reports = backup_reports(self.hosts(self.variable("ansible_play_hosts")))
-        folder = lost_secrets.folder_of(options["folder"]) if options["folder"] else ""
+        teams = [team.get("name") for team in self.optional_variable("team_secrets_teams") or ()]
+        folder = lost_secrets.folder_of(options["folder"], teams) if options["folder"] else ""
         given = "".join(f" {values.option(name, options[name])}" for name in ("folder", "before", "record") if options[name])
         try:
             return {"changed": False, "folder": folder, "options": given, **to_open(reports, folder, options["before"])}

@@ -6,7 +6,7 @@ import datetime as dt
 import json
 import re
 from collections import defaultdict
-from collections.abc import Iterator, Mapping
+from collections.abc import Collection, Iterator, Mapping
 from contextlib import contextmanager
 from itertools import takewhile
 from typing import Any
@@ -25,12 +25,24 @@ _RESTORE_BESIDE_HINT = (
 )
 
 
-def folder_of(text: str) -> str:
+def folder_of(text: str, teams: Collection[str] = ()) -> str:
     """Validate the path of a user's, VO's or team's folder or secret, and return it without the prefix `secrets/`.
+
+    Args:
+        text: the path. That of a team may have a segment such as `data/`, as in the audit log.
+        teams: the names of the declared teams, because a team can have the name of such a segment.
 
     Raises:
         CeremonyError: the text is not such a path.
     """
+    match _validated(text).split("/"):
+        case ["teams", segment, team, *rest] if segment in places.KV_SEGMENTS and (team in teams or segment not in teams):
+            return _validated("/".join(["teams", team, *rest]))
+        case parts:
+            return "/".join(parts)
+
+
+def _validated(text: str) -> str:
     try:
         mount, *parts = values.path(text).split("/")
     except ValueError as error:
@@ -50,7 +62,7 @@ def folder_of(text: str) -> str:
 
 def _policy(folder: str, suffix: str) -> str:
     """Return a policy that allows creating missing secrets in a folder, but not reading or changing existing ones."""
-    parts = folder_of(folder).split("/")
+    parts = _validated(folder).split("/")
     plain = list(takewhile(_SAFE_SEGMENT_RE.fullmatch, parts))
     created = [f"{'/'.join(plain)}/*"]
     listed = list(created)

@@ -11,6 +11,7 @@ from typing import Any, TypeVar
 from .. import values
 from ..errors import shortened
 from ..node.audit_log import OTHERS, Request, TokenUse
+from ..programs.backup.places import KV_SEGMENTS
 
 LIMIT = 200  # default number of lines per page
 MAX_LINES = 20_000
@@ -28,16 +29,20 @@ The period is the last 24 hours, or -e since=2026-12-01 -e before=2026-12-02T12:
 
 Value = TypeVar("Value")
 _FORMAT = "%Y-%m-%dT%H:%M:%S"
+_WITHOUT_VERSIONS = ("secrets", "cubbyhole", "team_keys", "auth", "identity", "sys")  # mounts
 _SUBJECT = re.compile(r"\b([0-9a-f]{8})[0-9a-f]{56}@[\w.-]*\w")  # a user's subject at Check-in
 
 
-def question(options: Mapping[str, Any], operators: Iterable[Mapping[str, str]], now: datetime) -> dict[str, Any]:
+def question(
+    options: Mapping[str, Any], operators: Iterable[Mapping[str, str]], now: datetime, mounts: Iterable[str] = ()
+) -> dict[str, Any]:
     """Validate a query. Return `problem` (an error message, or empty) and `search` (options for the module `audit_log`).
 
     Args:
         options: path, person, policy, since and before, texts or empty; changes, refused, rotate and tokens; page, lines.
         operators: `name` and `subject` of each operator, so that `person` can be an operator's name.
         now: the current time in UTC.
+        mounts: the paths of the declared mounts, which can contain slashes.
     """
     path, person, policy = (str(options[name]).strip().strip("/") for name in ("path", "person", "policy"))
     if not (path or person or policy or options["tokens"]):
@@ -65,7 +70,7 @@ def question(options: Mapping[str, Any], operators: Iterable[Mapping[str, str]],
         return {"problem": f"The period is empty: it begins at {since:{_FORMAT}} and ends at {until:{_FORMAT}} (UTC)."}
     subjects = {operator["name"]: operator["subject"] for operator in operators}
     search = {
-        "paths": [f"sys/policies/acl/{policy}", f"sys/policy/{policy}"] if policy else _api_paths(path),
+        "paths": [f"sys/policies/acl/{policy}", f"sys/policy/{policy}"] if policy else _api_paths(path, mounts),
         "person": values.subject(subjects.get(person, person.removeprefix("entity "))),
         "changes": bool(options["changes"] or policy),
         "refused": bool(options["refused"]),
@@ -78,13 +83,20 @@ def question(options: Mapping[str, Any], operators: Iterable[Mapping[str, str]],
     return {"problem": "", "search": search}
 
 
-def _api_paths(path: str) -> list[str]:
-    """Return the API paths to search. For `teams/`, add the segments such as `data/` that `bao kv` hides from users."""
+def _api_paths(path: str, mounts: Iterable[str]) -> list[str]:
+    """Return the API paths to search. Add the segments of KV version 2, such as `data/`, that `bao kv` hides from users.
+
+    They are also added for mounts that are not declared, because the log can be older than the inventory.
+    """
     if path == "teams":
         return [path, "team_keys"]
-    mount, _, rest = path.partition("/")
-    kinds = ("data", "metadata", "delete", "undelete") if mount == "teams" and rest else ()
-    return [*([path] if path else []), *(f"{mount}/{kind}/{rest}" for kind in kinds if rest.split("/")[0] not in kinds)]
+    mount = max((each for each in mounts if f"{path}/".startswith(f"{each}/")), key=len, default=path.partition("/")[0])
+    rest = path.removeprefix(mount).removeprefix("/")
+    if mount in _WITHOUT_VERSIONS or not rest:
+        return [path] if path else []
+    if rest.split("/")[0] in KV_SEGMENTS and not rest.startswith("data/"):  # the operator asks for one kind of request
+        return [path]
+    return list(dict.fromkeys([path, *(f"{mount}/{kind}/{rest.removeprefix('data/')}" for kind in KV_SEGMENTS)]))
 
 
 def _parse_option(reader: Callable[[object], Value], name: str, value: object) -> Value:

@@ -120,6 +120,19 @@ def test_only_the_folder_of_one_user_or_vo_is_restored(folder):
 
 
 @pytest.mark.parametrize(
+    ("typed", "teams", "meant"),
+    [
+        *[(f"teams/{each}infra/db", ["infra"], "teams/infra/db") for each in ("", "data/", "metadata/", "delete/")],
+        *[(f"teams/{each}data/db", ["data"], "teams/data/db") for each in ("", "data/")],
+        ("teams/data/infra/db", ["data", "infra"], "teams/infra/db"),
+        ("secrets/vos/data/db", [], "vos/data/db"),
+    ],
+)
+def test_a_teams_folder_can_be_written_as_the_audit_log_has_it(typed, teams, meant):
+    assert lost_secrets.folder_of(typed, teams) == meant
+
+
+@pytest.mark.parametrize(
     ("typed", "meant"),
     [
         *((each, ["vault_config_vos"]) for each in ("vault_config_voss", "vault_config_VOs", "valut_config_vos")),

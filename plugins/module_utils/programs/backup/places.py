@@ -6,6 +6,7 @@ its mount (KV version 2).
 
 from __future__ import annotations
 
+KV_SEGMENTS = ("data", "metadata", "delete", "undelete", "destroy")  # KV version 2 puts one between mount and secret
 _TEAMS = "teams/"
 
 

@@ -34,7 +34,7 @@ def line(path: str, time: str = "2026-12-02T10:00:00.5Z", person: str = JO, numb
 
 def search_output(*lines: bytes, **options: Any) -> str:
     """Return the result of one node, when a second one is down."""
-    question = audit_answer.question(defaultdict(str, options), OPERATORS, NOW)
+    question = audit_answer.question(defaultdict(str, options), OPERATORS, NOW, ["old", "old/archive"])
     assert question["problem"] == ""
     search = question["search"]
     found, count = audit_log.requests(
@@ -152,3 +152,16 @@ def test_an_entry_with_unexpected_field_types_is_an_error(field: bytes) -> None:
     for search in (lambda: audit_log.requests([entry], Search(), 9), lambda: audit_log.token_uses([entry])):
         with pytest.raises(ValueError, match="not an audit entry of a known form"):
             search()
+
+
+@pytest.mark.parametrize("mount", ["archive", "teams", "old/archive"])
+@pytest.mark.parametrize("typed", ["infra/db", "data/infra/db"])
+def test_a_secret_with_versions_is_found_with_and_without_data(mount: str, typed: str) -> None:
+    paths = [f"{mount}/{kind}/infra/db" for kind in ("data", "metadata", "delete", "undelete", "destroy")]
+    lines = [line(path, number=number) for number, path in enumerate([*paths, f"{mount}/data/infra/db2"])]
+
+    assert search_output(*lines, path=f"{mount}/{typed}").startswith("Found 5 ")
+
+
+def test_data_is_an_ordinary_folder_in_a_mount_without_versions() -> None:
+    assert search_output(line("secrets/data/vos/vo"), path="secrets/vos/vo").startswith("Nothing was found")
