@@ -28,6 +28,7 @@ _SSH_FAILED = 255  # ssh's own exit status. Any other one is from the receiver's
 # What ssh prints if sshd refuses the account, or if PAM refuses it after the key was accepted. With `kex_exchange`, sshd has
 # closed the connection before it knew the account.
 _REFUSAL_RE = re.compile(r"^(?!.*kex_exchange).*(Permission denied \(|Connection closed by)")
+_PROGRESS_RE = re.compile(r"^(Authenticated to |Transferred: |Bytes per second: ).*", re.MULTILINE)  # of LogLevel=VERBOSE
 _MAX_REASON = 400  # characters; a login banner can be long, and comes before the error
 _MIN_BYTES_PER_SECOND = 100_000  # determines the timeout of a transfer
 
@@ -213,6 +214,7 @@ def _ssh_request(
         "BatchMode": "yes",
         "ConnectTimeout": _CONNECT_TIMEOUT,
         "IdentitiesOnly": "yes",
+        "LogLevel": "VERBOSE",  # otherwise Debian 13's ssh does not print `kex_exchange`
         "ServerAliveInterval": _CONNECT_TIMEOUT,
         "StrictHostKeyChecking": "yes",
         "UserKnownHostsFile": settings.directory / "known_hosts",
@@ -226,7 +228,8 @@ def _ssh_request(
     except OSError as error:
         raise _ReceiverError(receiver.name, f"ssh cannot be started: {error.strerror}", refused=False) from None
     if result.returncode:
-        printed = " ".join(f"{result.stderr} {result.stdout}".split())  # the shell nologin prints to standard output
+        errors = _PROGRESS_RE.sub("", result.stderr)
+        printed = " ".join(f"{errors} {result.stdout}".split())  # the shell nologin prints to standard output
         refused = result.returncode != _SSH_FAILED or bool(_REFUSAL_RE.search(printed))
         reason = printed if len(printed) <= _MAX_REASON else f"... {printed[-_MAX_REASON:]}"
         raise _ReceiverError(receiver.name, reason or f"ssh ended with {result.returncode}", refused=refused)

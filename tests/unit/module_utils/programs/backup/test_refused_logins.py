@@ -14,15 +14,21 @@ from tests.status_parts import backup_findings
 
 NEW = {"now": 0, "installed": 0, "interval": 3600, "backups": [], "sent": {}}
 CLOSED = "Connection closed by 192.0.2.13 port 22"
+KEX = "kex_exchange_identification: Connection closed by remote host"
+VERBOSE = (
+    r'Authenticated to ifca using "publickey".\r\nTransferred: sent 2, received 2 bytes\r\nBytes per second: sent 9\r\n'
+)
 # The commands of a mock ssh, and the reason that the sender reports. The scenario `site` has a real sshd and PAM.
 REFUSALS = {
     "echo This account is currently not available.; exit 1": "This account is currently not available",
     f"echo {CLOSED} >&2; exit 255": CLOSED,
+    f"printf '{VERBOSE}' >&2; echo The disk is full; exit 1": "The disk is full",
     "echo 'Permission denied (publickey).' >&2; exit 255": "Permission denied (publickey)",
 }
 DOWN = [
     "echo ssh: connect to host ifca port 22: Connection refused >&2; exit 255",
-    f"echo kex_exchange_identification: Connection closed by remote host >&2; echo {CLOSED} >&2; exit 255",
+    f"echo {KEX} >&2; echo {CLOSED} >&2; exit 255",  # Debian 12
+    f"case $* in *-oLogLevel=VERBOSE*) echo {KEX} >&2;; esac; echo {CLOSED} >&2; exit 255",  # Debian 13
 ]
 
 
