@@ -91,9 +91,14 @@ def send_once(name: Name, secret: str, ca: str, *, check_mode: bool) -> Step:
     reply = dyndns.send(name.dyndns, secret, address, context, _UPDATE_TIMEOUT)
     if reply.status in (UpdateStatus.SENT, UpdateStatus.UNCHANGED):
         return Step(STEP, PASSED, f"The host secret of {name.name} was accepted ({reply.text}).")
-    if reply.status is UpdateStatus.REFUSED:
-        text = f"The update of {name.dyndns.host} was refused: {reply.text}."
-        return Step(STEP, FAILED, text, [_secret_line(name.name)])
+    if reply.code == "badauth":
+        return Step(STEP, FAILED, f"The update of {name.dyndns.host} was refused: {reply.text}.", [_secret_line(name.name)])
+    if reply.code:
+        text = (
+            f"The DynDNS server has not rejected the host secret, but the update of {name.dyndns.host} has failed: "
+            f"{reply.text}. Look at the host's page at the DynDNS service, or ask its operators."
+        )
+        return Step(STEP, FAILED, text)
     text = (
         f"It is not known whether the host secret is right: {reply.text}. Check endpoint_failover_dyndns_url "
         "and endpoint_failover_dyndns_ca_file."

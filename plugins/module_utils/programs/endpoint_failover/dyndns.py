@@ -113,4 +113,4 @@ def read(status: int, body: str, address: str) -> UpdateReply:
         if len(words) > 1 and words[1] != address:
             return UpdateReply(UpdateStatus.REFUSED, f"the DynDNS server set an address other than {address} ({quoted})")
         return UpdateReply(meaning, " ".join(words)[:_MAX_QUOTED_CHARS])
-    return UpdateReply(meaning, f"the DynDNS server: {explanation} ({quoted})")
+    return UpdateReply(meaning, f"the DynDNS server: {explanation} ({quoted})", first)

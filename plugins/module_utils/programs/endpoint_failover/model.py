@@ -276,10 +276,12 @@ class UpdateReply:
     Args:
         status: its meaning.
         text: the response, or why there is none; for messages.
+        code: the DynDNS2 return code of an error, such as `badauth`; empty for any other response.
     """
 
     status: UpdateStatus
     text: str
+    code: str = ""
 
 
 @dataclass(frozen=True, slots=True)

@@ -67,7 +67,9 @@ def test_the_current_address_is_sent_once_with_the_host_secret(attempt):
     ("reply", "text", "lines"),
     [
         ((401, "badauth"), "the host secret is wrong", [Mentions("endpoint_secrets:", NAME)]),
-        ((200, "dnserr"), "not known whether the host secret is right", []),
+        *[((200, each), "has not rejected the host secret", []) for each in ("abuse", "nohost", "badagent", "dnserr")],
+        ((200, "good 192.0.2.8"), "set an address other than", []),
+        ((403, "Forbidden"), "refuses this account", []),
         ((500, f"unknown user with {SECRET}"), "not known whether the host secret is right", []),
     ],
 )
