@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import contextlib
 import hashlib
+import http.client
 import io
 import os
 import re
@@ -185,6 +186,10 @@ def download(url: str, target: Path) -> Path:
     try:
         with urllib.request.urlopen(url, timeout=60) as response, target.open("wb") as handle:  # noqa: S310 - checked above
             shutil.copyfileobj(response, handle, _CHUNK)
+            if handle.tell() < int(response.headers.get("Content-Length", 0)):  # urllib checks only a chunked response
+                raise http.client.IncompleteRead(b"")
+    except (http.client.IncompleteRead, ConnectionResetError) as error:
+        raise ReleaseError(f"The download of {url} was interrupted. Run the playbook again.") from error
     except OSError as error:
         raise ReleaseError(f"{url} cannot be downloaded: {error}.{_ca_advice(str(error), 'SSL_CERT_FILE')}") from error
     return target

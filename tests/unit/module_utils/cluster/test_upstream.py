@@ -1,5 +1,6 @@
 """A version is enough to install OpenBao's release, and a mirror cannot change what is installed."""
 
+import http.server
 import shutil
 from pathlib import Path
 
@@ -7,7 +8,9 @@ import pytest
 
 from shared import mirror
 from tests.integration.plugins import run_plugin
+from tests.integration.servers import Authority
 from tests.system_programs import need
+from tests.tls_services import context_of, serving
 
 
 @pytest.fixture
@@ -59,3 +62,20 @@ def test_an_older_release_is_not_mistaken_for_a_newer_one(obtain, tmp_path):
 def test_a_key_url_that_returns_a_web_page_is_named(obtain, tmp_path):
     (tmp_path / "mirror/key.asc").write_text("<html>Moved</html>")
     assert "mirror/key.asc contains no OpenPGP public key" in obtain().refused()
+
+
+@pytest.mark.parametrize("rest", [b"Content-Length: 100\r\n\r\nhalf", b"Transfer-Encoding: chunked\r\n\r\n64\r\nhalf"])
+def test_a_download_that_ends_early_is_reported_as_interrupted(obtain, tmp_path, monkeypatch, rest):
+    class Handler(http.server.BaseHTTPRequestHandler):
+        def do_GET(self):
+            self.wfile.write(b"HTTP/1.1 200 OK\r\n" + rest)
+
+    authority, server = Authority(tmp_path), http.server.HTTPServer(("127.0.0.1", 0), Handler)
+    server.socket = context_of(authority, "localhost").wrap_socket(server.socket, server_side=True)
+    monkeypatch.setenv("SSL_CERT_FILE", str(authority.ca_file))
+    with serving(server):
+        url = f"https://localhost:{server.server_port}/bao.tar.gz"
+        message = obtain(source="archive", location=url, checksum="1" * 64).refused()
+
+    assert "was interrupted. Run the playbook again" in message
+    assert list(tmp_path.glob("cache/**/bao*")) == []
