@@ -25,7 +25,7 @@ class ActionModule(ActionBase):
             result |= self._execute_module(task_vars=task_vars)
         except AnsibleConnectionFailure as error:
             # Let the next task report this host. With any_errors_fatal, failing here would abort the play for all hosts.
-            return {"skipped": True, "msg": str(error)}
+            return {"changed": False, "msg": str(error)}
         if result.get("failed"):
             host = self._task.delegate_to or (task_vars or {})["inventory_hostname"]
             reason = f"{result.get('msg', '')} {result.get('module_stderr', '')}".strip()

@@ -23,7 +23,7 @@ short_description: Check that a host is supported
 description:
   - Fails for a host without Python 3.11, apt or systemd, and warns if its distribution is not Debian. Changes nothing.
   - Also fails if a newer version of this collection has deployed the host, unless C(egi_secrets_allow_older) is true.
-  - Skips a host that cannot be reached, so that C(any_errors_fatal) ends the play only for a host that is not supported.
+  - Succeeds for an unreachable host, so that C(any_errors_fatal) ends the play only for a host that is not supported.
 options:
   requires:
     description: What the host needs besides Python. If it needs nothing, every distribution is accepted.

@@ -44,3 +44,9 @@ def test_an_operation_uses_nothing_deprecated(tmp_path):
 
     assert "has a verified backup" in result.stdout
     assert DEPRECATED not in result.stderr, result.stderr
+
+
+def test_a_new_installation_prints_no_warning():
+    result = test_output.run("--version")
+
+    assert (result.returncode, result.stderr) == (0, "")
