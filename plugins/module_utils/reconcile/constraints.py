@@ -1,4 +1,4 @@
-"""Finds combinations of fields that the server refuses, so that a run does not fail halfway.
+"""Finds fields that the server refuses or ignores, and fields that would admit everybody or lock operators out.
 
 Source: the jwt and approle auth methods of OpenBao, and its handlers for tuning and rate limits.
 """
@@ -6,13 +6,18 @@ Source: the jwt and approle auth methods of OpenBao, and its handlers for tuning
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Mapping
+from ipaddress import collapse_addresses, ip_network
 from typing import Any
 
-from .field_types import DURATION
-from .fields import APPROLE_ROLE, JWT_CONFIG, JWT_ROLE, LOCKOUT, ROLE_ID
+from .field_types import DURATION, INTERVAL
+from .fields import APPROLE_ROLE, JWT_CONFIG, JWT_ROLE, LOCKOUT, OLDER_NAMES, ROLE_ID
+from .ledger import MOUNT
 from .objects import MOUNTED, DeclaredObject, Ident, about, quota_target
 
 LOWEST_RATE = 5  # requests a second; a login and the first requests after it must fit into one second
+_OPERATORS_PATHS = ("sys", "identity", MOUNT)  # a run needs these to remove a rate limit; limits also apply to root tokens
+_COMMON_CLAIMS = {"aud", "iss"}  # a job chooses its own audience, and all tokens have the same issuer
+_KV_OPTIONS = {"version", "leased_passthrough"}
 _WITHOUT_ROLES = ("cert", "github", "kerberos", "ldap", "okta", "radius", "userpass")  # they have users or certificates
 _WITHOUT_SETTINGS = ("approle", "userpass")
 _WITH_LOCKOUT = ("approle", "ldap", "userpass")
@@ -22,7 +27,7 @@ Json = Mapping[str, Any]
 
 
 def problems(objects: list[DeclaredObject]) -> Iterator[str]:
-    """Return a message for each object that the server would refuse. The objects must be normalised."""
+    """Return a message for each object that must be refused. The objects must be normalised."""
     types = {each.ident.name: each.content["type"] for each in objects if each.ident.kind == "auth"}
     for each in objects:
         auth_type = types.get(each.ident.name.partition("/")[0], "")
@@ -50,7 +55,7 @@ def _of_object(item: DeclaredObject, auth_type: str) -> Iterator[str]:
     elif item.fields is JWT_CONFIG:
         yield from _of_jwt_config({**content, **item.secrets})
     elif kind == "role":
-        yield from _of_token(content)
+        yield from _of_token({OLDER_NAMES.get(name, name): value for name, value in content.items()})
         yield from _of_jwt_role(content) if item.fields is JWT_ROLE else ()
         yield from _of_approle(content) if item.fields is APPROLE_ROLE else ()
 
@@ -62,18 +67,34 @@ def _of_mount(kind: str, content: Json) -> Iterator[str]:
         yield f"only auth methods of the types {', '.join(_WITH_LOCKOUT)} have {LOCKOUT}. Remove it."
     if "token_type" in tune and kind == "mount":
         yield "only auth methods have token_type. Remove it."
-    if content["type"] == "kv" and content["options"].get("version", "1") not in ("1", "2"):
-        yield f"its version is {content['options']['version']!r}. Write 1 or 2."
+    if content["type"] == "kv":
+        yield from _of_kv(content["options"])
+
+
+def _of_kv(options: Json) -> Iterator[str]:
+    if options.get("version", "1") not in ("1", "2"):
+        yield f"its version is {options['version']!r}. Write 1 or 2."
+    for name in sorted(options.keys() - _KV_OPTIONS):
+        yield (
+            f"the server ignores the option {name}. Remove it. KV version 2 has max_versions, cas_required and "
+            "delete_version_after at <mount>/config."
+        )
 
 
 def _of_quota(settings: Json) -> Iterator[str]:
     path, role = quota_target(settings)
     if not path:
         yield "it has no path, so it would also limit operators. Set the path to limit."
+    elif path.partition("/")[0] in _OPERATORS_PATHS:
+        yield f"its path {path} would limit operators, even with a root token. Limit a mount or an auth method instead."
     elif role and (not path.startswith("auth/") or path.removeprefix("auth/").endswith("/login")):
         yield f"a limit with a role needs the path of an auth method, such as auth/jwt/, but has {path}. Correct the path."
-    if settings.get("rate", 0) < LOWEST_RATE:
-        yield f"it has the rate {settings.get('rate')}. Set {LOWEST_RATE} or more requests a second."
+    interval: Any = INTERVAL.key(settings.get("interval", 0))
+    if settings.get("rate", 0) < LOWEST_RATE * interval:
+        yield (
+            f"it has the rate {settings.get('rate')} in {interval} s, but a login needs {LOWEST_RATE} requests a second. "
+            f"Set the rate to {LOWEST_RATE * interval} or more."
+        )
 
 
 def _of_token(role: Json) -> Iterator[str]:
@@ -90,11 +111,14 @@ def _of_jwt_role(role: Json) -> Iterator[str]:
     if role.get("role_type", "oidc") == "oidc":
         if not role.get("allowed_redirect_uris"):
             yield "a role of the type oidc needs allowed_redirect_uris. Add them, or set role_type to jwt."
-    elif not any(map(role.get, ("bound_claims", "bound_audiences", "bound_subject", "token_bound_cidrs"))):
-        yield "it would accept every token of the issuer. Add bound_claims."
+    elif not _limits_logins(role):
+        yield (
+            "it would accept every token of the issuer, because a job can choose its audience. Add bound_claims, such as "
+            "{project_id: '22'}, or bound_subject."
+        )
     for claim, bound in role.get("bound_claims", {}).items():
         listed = bound if isinstance(bound, list) else [bound]
-        if "*" in listed:
+        if any(set(str(each)) == {"*"} for each in listed):
             yield f"it binds {claim} to '*', which every token matches. Write the required value."
         elif role.get("bound_claims_type") == "glob" and not all(isinstance(each, str) for each in listed):
             yield f"bound_claims has {claim}: {bound!r}, but bound_claims_type glob matches only texts. Put it in quotes."
@@ -105,9 +129,22 @@ def _of_jwt_role(role: Json) -> Iterator[str]:
         yield f"oauth2_metadata contains {min(others)!r}. Write access_token, id_token or refresh_token."
 
 
+def _limits_logins(role: Json) -> bool:
+    claims = {claim.removeprefix("/") for claim in role.get("bound_claims", {})}  # /aud is a JSON pointer to aud
+    return bool(claims - _COMMON_CLAIMS or role.get("bound_subject")) or _limits_addresses(role, "token_bound_cidrs")
+
+
+def _limits_addresses(role: Json, field: str) -> bool:
+    """Return whether a field has addresses, and covers neither all of IPv4 nor all of IPv6."""
+    networks: list[Any] = [ip_network(each, strict=False) for each in role.get(field, ())]
+    merged = (collapse_addresses(each for each in networks if each.version == version) for version in (4, 6))
+    return bool(networks) and all(each.prefixlen for family in merged for each in family)
+
+
 def _of_approle(role: Json) -> Iterator[str]:
-    if not (role.get("bind_secret_id", True) or role.get("secret_id_bound_cidrs") or role.get("token_bound_cidrs")):
-        yield "without bind_secret_id, the server requires a limit to addresses. Add secret_id_bound_cidrs."
+    limited = any(_limits_addresses(role, field) for field in ("secret_id_bound_cidrs", "token_bound_cidrs"))
+    if not (role.get("bind_secret_id", True) or limited):
+        yield "without bind_secret_id, its role ID alone would log in from every address. Limit secret_id_bound_cidrs."
 
 
 def _of_jwt_config(settings: Json) -> Iterator[str]:

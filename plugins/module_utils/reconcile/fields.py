@@ -131,11 +131,11 @@ APPROLE_ROLE: Table = _TOKEN | {
 }
 
 # For the roles and settings of other auth types. Older names are not renamed, because a plugin may know only those.
-OTHER_AUTH: Table = {name: Field(each.type, each.default) for name, each in _TOKEN.items()} | {
-    "bound_cidrs": Field(ADDRESSES, []),
-    "policies": Field(LIST, []),
+OTHER_AUTH: Table = {
+    name: Field(each.type, each.default) for newer, each in _TOKEN.items() for name in (newer, each.older) if name
 }
 OLDER_NAMES = {each.older: name for name, each in APPROLE_ROLE.items() if each.older}
+_OLDER = {name: older for older, name in OLDER_NAMES.items()}
 
 _LOCKOUT_FIELDS: Table = {
     "lockout_counter_reset_duration": Field(MOUNT_DURATION, 0),
@@ -208,18 +208,22 @@ def normalised(settings: Mapping[str, Any], table: Table) -> tuple[dict[str, Any
     """Return declared settings with current names and in the server's forms, and a message for each invalid field."""
     renamed = {each.older: name for name, each in table.items() if each.older}
     found: dict[str, Any] = {}
+    keys: dict[str, object] = {}  # by the newer name
     problems = []
     for given, text in settings.items():
         name = renamed.get(given, str(given))
         field = table.get(name)
+        newer = OLDER_NAMES.get(name, name) if field else name
         try:
-            value = _parsed(name, _stripped(text), field)
+            value = _parsed(newer, _stripped(text), field)
         except ValueError as error:
             problems.append(f"{given} {error}")
             continue
-        if field and name in found and field.type.key(found[name]) != field.type.key(value):
-            problems.append(f"{name} and its older name {field.older} have different values. Remove one of them.")
-        elif value is not None or not field:
+        if field and value is None:
+            continue
+        if field and keys.setdefault(newer, field.type.key(value)) != field.type.key(value):
+            problems.append(f"{newer} and its older name {_OLDER[newer]} have different values. Remove one of them.")
+        else:
             found[name] = value
     return found, problems
 

@@ -53,7 +53,11 @@ def service_roles(services: Iterable[Mapping[str, Any]]) -> list[dict[str, Any]]
 
 
 def login_problems(
-    operators: Iterable[Mapping[str, str]], issuer: str, client_ids: Sequence[str], subjects: str | Sequence[str]
+    operators: Iterable[Mapping[str, str]],
+    issuer: str,
+    client_ids: Sequence[str],
+    subjects: str | Sequence[str],
+    operator_client_ids: Sequence[str] = (),
 ) -> list[str]:
     """Return a message for each setting that would let everybody log in, or nobody.
 
@@ -62,6 +66,7 @@ def login_problems(
         issuer: URL of the identity provider.
         client_ids: clients whose access tokens are accepted.
         subjects: one or several patterns of the subjects.
+        operator_client_ids: clients whose access tokens are accepted for the operators' roles.
     """
     problems, operator_subjects = [], [str(operator["subject"] or "") for operator in operators]
     if not str(issuer).startswith("https://"):
@@ -82,6 +87,11 @@ def login_problems(
         problems.append(
             "vault_config_client_ids is empty, so any service that receives a user's access token could log in as that "
             "user. Add the clients whose tokens are accepted."
+        )
+    elif len(set(client_ids)) > 1 and not operator_client_ids:
+        problems.append(
+            "vault_config_operator_client_ids is empty, so whoever runs a client in vault_config_client_ids could act as an "
+            "operator. List the clients that operators use, such as vault_config_operator_client_ids: [oidc-agent]"
         )
     patterns = subjects if isinstance(subjects, Sequence) and not isinstance(subjects, str) else [subjects]
     if not patterns or not all(_SUBJECT_PATTERN_RE.fullmatch(str(pattern)) for pattern in patterns):

@@ -31,7 +31,7 @@
     - name: Validate mounts, auth methods, policies, VOs and quotas
       egi.secrets.configure:
         validate_only: true
-        operator_client_ids: "{{ __vault_config_operator_clients if __vault_config_program_clients else vault_config_operator_client_ids }}"
+        operator_client_ids: "{{ __vault_config_operator_clients }}"
         declared: "{{ __vault_config_declared }}"
         policy_dir: "{{ vault_config_policy_dir }}"
         remove: "{{ vault_config_remove }}"

@@ -70,7 +70,7 @@ def test_a_run_accepts_an_undeclared_limit_unless_it_blocks_users(node, rate, af
 
 
 def test_a_declared_low_rate_is_no_problem(node):
-    declared, quota = node.service.declared, {"name": "slow", "settings": SLOW | {"rate": 5, "interval": "1m"}}
+    declared, quota = node.service.declared, {"name": "slow", "settings": SLOW | {"rate": 300, "interval": "1m"}}
     node.service.server.run(declared | {"quotas": [*declared["quotas"], quota]}).succeeded()
     assert changes(node) == {}
     node.configure().succeeded()

@@ -35,13 +35,15 @@ VALID = {
     "oauth2_metadata": ["id_token"],
     "oidc_response_mode": "form_post",
     "oidc_response_types": ["code"],
+    "options": {"leased_passthrough": "false"},
     "provider_config": {"provider": "azure"},
+    "rate": 700,
     "role_type": "jwt",
     "token_type": "batch",
     "unsupported_critical_cert_extensions": ["1.2.3"],
     "user_lockout_config": {"lockout_threshold": "3", "lockout_duration": "2m", "lockout_counter_reset_duration": "3m"},
 }
-ROLE = {"user_claim": "sub", "allowed_redirect_uris": ["https://ci.test"], "bound_audiences": ["ci"]}
+ROLE = {"user_claim": "sub", "allowed_redirect_uris": ["https://ci.test"], "bound_subject": "ci"}
 
 
 @pytest.fixture(scope="module", params=["openbao", pytest.param("vault", marks=pytest.mark.long)])
@@ -230,7 +232,7 @@ SPELLINGS = {
         ({"user_lockout_config": {"lockout_disable": "true"}}, {"user_lockout_config": {"lockout_disable": True}}),
     ],
     "quota": [
-        ({"path": "/auth/{}/", "rate": "7.5", "interval": "1 min"}, {"rate": 7.5, "interval": 60}),
+        ({"path": "/auth/{}/", "rate": "750.5", "interval": "1 min"}, {"rate": 750.5, "interval": 60}),
         ({"interval": 0}, {}),
     ],
 }

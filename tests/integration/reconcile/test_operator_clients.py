@@ -18,6 +18,7 @@ pytestmark = pytest.mark.long
 
 PORTAL = "mytoken"  # an OIDC client for ordinary users
 ROLES = ["operator", "configurator"]
+ONE_CLIENT = {"vault_config_client_ids": [CLIENT], "vault_config_portals": [], "vault_config_service_accounts": []}
 
 
 def apply(service, clients, of_users=(CLIENT, PORTAL), **login):
@@ -42,12 +43,8 @@ def roles_of(service, client):
 
 
 @pytest.fixture(autouse=True)
-def without_a_list(service):
-    apply(service, []).succeeded()
-
-
-def test_operators_can_use_any_user_client_if_no_operator_clients_are_listed(service):
-    assert roles_of(service, PORTAL) == ["personal", *ROLES]
+def with_both_clients(service):
+    apply(service, [CLIENT, PORTAL]).succeeded()
 
 
 def test_a_token_from_a_client_for_users_gets_no_operator_role(service):
@@ -88,10 +85,11 @@ def own_role(policies, **claims):
         ([CLIENT], own_role(["configurator"], azp=[CLIENT, PORTAL]), f"accepts access tokens of {PORTAL}."),
         ([CLIENT], own_role(["default", "operator"]), "accepts access tokens of every client"),
         ([CLIENT], own_role(["operator"], azp=CLIENT), ""),
-        ([], own_role(["operator"]) | {"vault_config_portals": [], "vault_config_service_accounts": []}, ""),
-        ([], own_role(["operator"]), "accepts access tokens of every client"),
+        ([], own_role(["operator"]) | ONE_CLIENT, "accepts access tokens of every client"),
+        ([], ONE_CLIENT, ""),
+        ([], {}, "vault_config_operator_client_ids is empty"),
     ],
-    ids=["star", "space", "role of a portal", "role of all clients", "role of the list", "no list", "no list, but programs"],
+    ids=["star", "space", "portal", "all clients", "role of the list", "role without list", "one client", "several clients"],
 )
 def test_preflight_refuses_bypasses_of_the_client_list(service, tmp_path, clients, more, expected):
     task = {"import_role": {"name": "egi.secrets.vault_config", "tasks_from": "preflight"}}

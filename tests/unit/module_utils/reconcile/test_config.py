@@ -112,6 +112,17 @@ def test_login_settings_that_admit_nobody_or_everybody_are_refused(
     assert expected in " ".join(settings.login_problems(operators, issuer, clients, subjects))
 
 
+@pytest.mark.parametrize(
+    ("of_users", "of_operators", "refused"),
+    [(["cli", "mytoken"], [], 1), (["cli", "mytoken"], ["cli"], 0), (["cli"], [], 0)],
+)
+def test_several_clients_need_a_list_of_the_operators_clients(
+    of_users: list[str], of_operators: list[str], refused: int
+) -> None:
+    problems = settings.login_problems(OPERATORS, ISSUER, of_users, "*@egi.eu", of_operators)
+    assert ["vault_config_operator_client_ids: [" in each for each in problems] == [True] * refused
+
+
 PLAN = Plan(
     steps=[
         Step("create", Ident("policy", "new"), DeclaredObject(Ident("policy", "new"), {}), {}, {"policy": "a\nb\n"}),

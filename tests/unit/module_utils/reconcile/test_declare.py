@@ -107,6 +107,34 @@ def change(path: str, value: object) -> Callable[[Declared], None]:
     return apply
 
 
+def ci_role(**settings: object) -> Callable[[Declared], None]:
+    return change("roles.0.settings", {"role_type": "jwt", "user_claim": "sub", "bound_audiences": ["vault"], **settings})
+
+
+def role_of(auth_type: str, **settings: object) -> Callable[[Declared], None]:
+    def apply(declared: Declared) -> None:
+        declared["auth"].append(declared["auth"][0] | {"path": "other", "type": auth_type})
+        declared["roles"].append({"auth": "other", "name": "job", "settings": settings, "access": False})
+
+    return apply
+
+
+@pytest.mark.parametrize(
+    "harmless",
+    [
+        ci_role(bound_subject="job"),
+        ci_role(bound_claims={"aud": "vault", "project_id": "22"}),
+        ci_role(token_bound_cidrs=["192.0.2.0/24", "2001:db8::1"]),
+        role_of("kubernetes", ttl="1h", token_ttl=3600),
+        change("quotas.0.settings", {"rate": 300, "interval": "1m", "path": "system/"}),
+    ],
+)
+def test_a_declaration_at_the_edge_of_a_refusal_is_accepted(harmless: Callable[[Declared], None]) -> None:
+    declared = valid()
+    harmless(declared)
+    assert read(declared).objects != read(valid()).objects
+
+
 def second_quota(declared: Declared) -> None:
     declared["quotas"].append({"name": "more", "settings": {"rate": 20, "path": "secrets"}})
 
@@ -175,6 +203,23 @@ def second_quota(declared: Declared) -> None:
         (change("auth.0.tune", {"user_lockout_config": {"lockout_threshold": 3}}), "only auth methods of the types"),
         (change("mounts.1.tune", {"token_type": "batch"}), "only auth methods have token_type"),
         (change("mounts.1.options", {"version": 3}), "Write 1 or 2"),
+        (change("mounts.1.options", {"version": 2, "max_versions": 100}), "ignores the option max_versions"),
+        (change("mounts.1.tune", {"options": {"cas_required": True}}), "ignores the option cas_required"),
+        (ci_role(), "would accept every token"),
+        (ci_role(bound_claims={"aud": "vault", "/iss": "https://ci.test"}), "would accept every token"),
+        (ci_role(token_bound_cidrs=["0.0.0.0/0"]), "would accept every token"),
+        (ci_role(bound_cidrs="192.0.2.1, ::/0"), "would accept every token"),
+        (ci_role(token_bound_cidrs=["0.0.0.0/1", "128.0.0.1/1"]), "would accept every token"),
+        (ci_role(bound_claims={"sub": "**"}, bound_claims_type="glob"), "which every token matches"),
+        (role_of("approle", bind_secret_id=False, secret_id_bound_cidrs=["0.0.0.0/0"]), "from every address"),
+        (role_of("kubernetes", ttl="5m", token_ttl="1h"), "token_ttl and its older name ttl have different values"),
+        (role_of("kubernetes", token_policies="personal", policies=[]), "older name policies"),
+        (role_of("kubernetes", ttl="2h", max_ttl="1h"), "longer than token_max_ttl"),
+        (change("quotas.0.settings", {"rate": 10, "interval": "1h", "path": "secrets/"}), "Set the rate to 18000 or more"),
+        (change("quotas.0.settings.path", "sys/"), "would limit operators"),
+        (change("quotas.0.settings.path", "/sys/policies/acl"), "would limit operators"),
+        (change("quotas.0.settings.path", "identity"), "would limit operators"),
+        (change("quotas.0.settings.path", "operations/"), "would limit operators"),
     ],
 )
 def test_invalid_declaration_is_refused(damage: Callable[[Declared], None], expected: str) -> None:
