@@ -57,20 +57,22 @@ def test_custom_policies_take_precedence_and_cause_a_warning_if_they_change_buil
 
 @pytest.mark.long  # it needs the history of the repository
 @pytest.mark.parametrize("release", RELEASES)
-def test_an_unchanged_copy_of_an_earlier_release_is_distinguished_from_a_changed_one(tmp_path, release):
+def test_a_copy_from_an_earlier_release_is_used_only_if_it_was_changed(tmp_path, release):
     def git(*arguments):
         return subprocess.run(["git", *arguments], cwd=BUILT_IN, capture_output=True, text=True, check=True).stdout
 
     names = [name for name in git("ls-tree", "--name-only", release).split() if BUILT_IN / name in POLICIES]
     copies = {name: git("show", f"{release}:./{name}") for name in names}
-    messages = {name: each for name, text in copies.items() for each in override_warnings(tmp_path, {name: text})}
-    changed = override_warnings(tmp_path, {name: f'{text}path "x" {{}}' for name, text in copies.items()})
+    missing = []
+    for name, text in copies.items():
+        (tmp_path / name).write_text(f'{text}path "x" {{}}')
+        assert read_template(tmp_path, name, name) == f'{text}path "x" {{}}'
+        (tmp_path / name).write_text(text)
+        if digest(read_template(tmp_path, name, name)) != digest((BUILT_IN / name).read_text()):
+            missing.append(f"{digest(text)} {name}")
 
-    assert len(changed) == len(copies) > 0
-    assert set(messages) == {name for name, text in copies.items() if digest(text) != digest((BUILT_IN / name).read_text())}
-    missing = [f"{digest(copies[name])} {name}" for name, each in messages.items() if "unchanged copy" not in each]
+    assert copies
     assert missing == [], "add these lines to files/policies/earlier.txt"
-    assert [each for each in changed if "Compare it" not in each] == []
 
 
 @pytest.mark.parametrize(("folder", "expected"), [("misspelt", "is not a directory"), (".", "cannot be read")])

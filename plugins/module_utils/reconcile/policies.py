@@ -57,6 +57,8 @@ def fill_in(name: str, template: str, variables: Mapping[str, str], accessors: M
 def read_template(directory: Path, name: str, file: str) -> str:
     """Return the template of a policy: the file in `directory`, or else the built-in one.
 
+    An unchanged copy from an earlier release is ignored, because it would hide the corrections of this release.
+
     Raises:
         DeclarationError: the file is in another directory, or cannot be read.
     """
@@ -70,10 +72,16 @@ def read_template(directory: Path, name: str, file: str) -> str:
     try:
         if not (path.exists() or path.is_symlink()) and (BUILT_IN / path.name).is_file():
             path = BUILT_IN / path.name
-        return values.text_file(path.read_bytes())
+        text = values.text_file(path.read_bytes())
+        return values.text_file((BUILT_IN / path.name).read_bytes()) if _is_outdated(path.name, text) else text
     except (OSError, ValueError) as error:
         reason = error.strerror if isinstance(error, OSError) else "not UTF-8"
         raise DeclarationError(f"Policy {name}: {path} cannot be read ({reason}).") from None
+
+
+def _is_outdated(file: str, text: str) -> bool:
+    earlier = (BUILT_IN / "earlier.txt").read_text(encoding="ascii").splitlines()
+    return (BUILT_IN / file).is_file() and f"{digest(text)} {file}" in earlier
 
 
 def override_warnings(directory: Path, templates: Mapping[str, str]) -> list[str]:
@@ -83,22 +91,12 @@ def override_warnings(directory: Path, templates: Mapping[str, str]) -> list[str
         directory: the operator's policies.
         templates: text of each used file by its name.
     """
-    earlier = (BUILT_IN / "earlier.txt").read_text(encoding="ascii").splitlines()
-    messages = []
-    for file, text in sorted(templates.items()):
-        if not (BUILT_IN / file).is_file() or digest(text) == digest(read_template(BUILT_IN, file, Path(file).name)):
-            continue
-        if f"{digest(text)} {Path(file).name}" in earlier:
-            messages.append(
-                f"{directory / file} is an unchanged copy from an earlier release. It hides the policy of this release, so "
-                "corrections and new permissions are missing. Delete it, and run egi.secrets.site."
-            )
-        else:
-            messages.append(
-                f"{directory / file} hides the policy of this release, which has other rules. Compare it with "
-                f"{BUILT_IN / file}. Delete your copy unless you need the difference."
-            )
-    return messages
+    return [
+        f"{directory / file} hides the policy of this release, which has other rules. Compare it with {BUILT_IN / file}. "
+        "Delete your copy unless you need the difference."
+        for file, text in sorted(templates.items())
+        if (BUILT_IN / file).is_file() and digest(text) != digest(read_template(BUILT_IN, file, Path(file).name))
+    ]
 
 
 def digest(text: str) -> str:
