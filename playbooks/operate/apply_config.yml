@@ -3,7 +3,7 @@
 #
 # Requirements    You need an operator's login (docs/operator-shell.md). The ansible-vault password is needed only for auth methods
 #                 that have a secret. SSH and sudo are needed only for the backups before the deletion of secrets and after the removal
-#                 of a login. Without them, the playbook prints a warning.
+#                 of a login. Without them, the playbook deletes no secret, and fails at its end if it should have.
 # Options         -e new_backup=false skips these backups.
 #                 -e egi_secrets_require_current_inventory=false applies a checkout that is behind (docs/runbooks/checkouts.md).
 # Safety checks   The playbook rejects an invalid inventory, and any change that would lock the operators out. It does not run during

@@ -89,7 +89,7 @@ class ActionModule(Operation):
                     audited = audit.enable(server, devices, check_mode=self.check_mode)
                 old = postponed.read(server)
                 declaration = old.applied_to(declaration)
-                limits = {name: options[name] for name in ("access_only", "lock_out_all_vos", "isolated")}
+                limits = {name: options[name] for name in ("access_only", "lock_out_all_vos", "isolated", "keep_secrets")}
                 run = Run(server, declaration, access_token(options), **limits)
                 recorded_mounts = {} if options["access_only"] else users_path.known_mounts(server)
                 result = run.run(check_mode=self.check_mode)
@@ -103,8 +103,6 @@ class ActionModule(Operation):
         except root_token.RootTokenRevokedError as error:
             # Not a failure: operators can already log in, and the next step uses their login.
             result, name = Result(NO_CHANGES, changed=False, notes=[str(error)]), "nobody"
-        for warning in result.warnings:
-            self.warn(warning)
         outcome = {
             "changed": result.changed or bool(audited.enabled),
             "plan": [*steps_of(result.plan), *({"action": "create", "id": f"audit:{each}"} for each in audited.enabled)],
@@ -115,8 +113,9 @@ class ActionModule(Operation):
                 *audited.notes,
                 *policies.override_warnings(Path(options["policy_dir"]), declaration.templates),
             ],
+            "problems": list(result.problems),
             "not_compared": not_compared,
-            "revokes": bool(access.closed_logins(result.plan) or result.plan.removed_vos),
+            "revokes": bool(access.closed_logins(result.plan) or result.plan.removed_vos or result.revoked),
             "upgraded": list(map(str, result.plan.upgraded)),
             "moved": old.moved,
             "acted_as": name,
@@ -124,7 +123,8 @@ class ActionModule(Operation):
             **outside,
         }
         if options["review"]:
-            notes = [*outcome["kept"], *outcome["notes"], *(f"New audit device: {each}" for each in audited.enabled)]
+            notes = [f"A run fails at its end: {each}" for each in result.problems if self.check_mode]
+            notes += [*outcome["kept"], *outcome["notes"], *(f"New audit device: {each}" for each in audited.enabled)]
             notes += [f"Secrets that were not compared: {', '.join(sorted({key for _, key in unknown}))}"] if unknown else []
             notes += [f"The permissions of {each} are accepted, and not shown." for each in options["accepted_grants"]]
             outcome["markdown"] = review.markdown(declaration, result.plan, outside["grants"], notes, options["people"])
@@ -140,12 +140,12 @@ class ActionModule(Operation):
     ) -> Result:
         """Store the expected configuration for the health checks.
 
-        Add a note for each mount that was lost, and for each replacement mount that the operator has accepted.
+        Add a problem for each mount that was lost, and a note for each replacement mount that the operator has accepted.
         """
         lost, accepted = users_path.record(server, declaration, recorded_mounts, accessor, check_mode=self.check_mode)
-        notes = [f"CRITICAL: {MOUNT.found(lost_mount(*each))}" for each in lost.items()]
-        notes += [f"The new mount {path}/ is accepted in place of the deleted one." for path in accepted]
-        return replace(result, changed=result.changed or bool(accepted), notes=[*notes, *result.notes])
+        problems = [*(f"CRITICAL: {MOUNT.found(lost_mount(*each))}" for each in lost.items()), *result.problems]
+        notes = [f"The new mount {path}/ is accepted in place of the deleted one." for path in accepted]
+        return replace(result, changed=result.changed or bool(accepted), notes=[*notes, *result.notes], problems=problems)
 
 
 def _unmanaged_access(

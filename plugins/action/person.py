@@ -6,7 +6,7 @@ from collections.abc import Iterator
 from datetime import UTC, datetime
 from typing import Any
 
-from ansible_collections.egi.secrets.plugins.module_utils.client import session
+from ansible_collections.egi.secrets.plugins.module_utils.client import accessors, session
 from ansible_collections.egi.secrets.plugins.module_utils.client.nodes import active_node
 from ansible_collections.egi.secrets.plugins.module_utils.client.server import Server
 from ansible_collections.egi.secrets.plugins.module_utils.errors import UserError, shortened
@@ -54,7 +54,7 @@ class ActionModule(Operation):
             "since": f"{datetime.fromtimestamp(health.second, UTC):%Y-%m-%d %H:%M} UTC",
             "why": " ".join(options["why"].split()) or "no reason given",
         }
-        policy = blocks.POLICY + tokens.POLICY + approles.POLICY
+        policy = blocks.POLICY + accessors.POLICY + approles.POLICY
         policy += folders.removal_policy(self.subject) if state == "removed" else ""
         result: Result = permissions.run_with(options, leader, self.subject, policy, getattr(self, state))
         return {"subject": self.subject, "state": state} | result

@@ -15,6 +15,7 @@ description:
     only if O(remove) names them. Objects that were created in another way are not changed, and are returned as RV(foreign).
     A ledger in the mount C(operations) lists the objects that this module created.
   - If the server refuses a write, undeclared roles and groups are still deleted, and the task then fails.
+  - After it has removed an operator, it revokes their tokens of the roles C(operator) and C(configurator).
   - Tests each change to the operators' login on a copy first, and does not apply the change if the test login fails.
 options:
   concurrency: {description: Number of parallel requests., type: int, default: 32}
@@ -55,6 +56,10 @@ options:
   lock_out_all_vos:
     description: >-
       Allow a plan in which every VO loses one of its ways to log in. C(vault_config_lock_out_all_vos) changes the default.
+    type: bool
+    default: false
+  keep_secrets:
+    description: Postpone the deletion of mounts and VO folders, and conversions to KV version 2 with their policies.
     type: bool
     default: false
   accept_mount:
@@ -148,7 +153,7 @@ options:
           auth: {description: Path of the auth method., type: str, required: true}
           name: {description: Name of the role., type: str, required: true}
           settings:
-            description: Fields of the role. For jwt, oidc and approle, other fields are reset to their defaults.
+            description: Fields of the role. Other known fields are reset to their defaults.
             type: dict
             required: true
           access: {description: Whether operators need it to log in., type: bool, default: false}
@@ -296,6 +301,7 @@ kept:
   type: list
   elements: str
 notes: {description: Further messages for the operator., returned: always, type: list, elements: str}
+problems: {description: Messages with which the playbook must fail at its end., returned: always, type: list, elements: str}
 not_compared:
   description: A message for each part that was left out, such as a secret setting that is null.
   returned: always
@@ -309,7 +315,7 @@ blocked:
   elements: dict
 open_blocks: {description: A message for each block that is not complete., returned: always, type: list, elements: str}
 revokes:
-  description: Whether the plan removes a login, or deletes the secrets of a VO.
+  description: Whether the plan removes a login, revokes tokens, or deletes the secrets of a VO.
   returned: always
   type: bool
   version_added: 1.3.0

@@ -14,6 +14,11 @@ from ..errors import RefusedError
 from .server import Server
 from .transport import Secret
 
+POLICY = """
+path "auth/token/accessors/*" { capabilities = ["list", "sudo"] }
+path "auth/token/lookup-accessor" { capabilities = ["update"] }
+path "auth/token/revoke-accessor" { capabilities = ["update"] }
+"""
 _INVALID_TOKEN_ERRORS = ("invalid accessor", "not found", "bad token")
 _SHOWN = 3
 

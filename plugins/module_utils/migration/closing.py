@@ -16,7 +16,6 @@ from ..errors import MigrationError, RefusedError, SecretsError
 from ..reconcile import ledger, older_folders
 from ..reconcile.objects import Ident, api_path
 from ..reconcile.postponed import NEW
-from ..users import tokens
 from . import clients, old_access, old_tokens, succession
 from .old_access import Record
 
@@ -24,7 +23,7 @@ BATCH_TOKENS = (
     "Still valid until they expire: batch tokens without a parent, which no server can list or revoke. They keep only "
     "those of their policies that the inventory declares."
 )
-_TEMPORARY_POLICY = f"""{tokens.POLICY}
+_TEMPORARY_POLICY = f"""{accessors.POLICY}
 path "auth/token/revoke-self" {{ capabilities = ["update"] }}
 """
 _PLUGIN_NOT_STARTED_ERROR = (

@@ -15,6 +15,7 @@ from typing import Any
 from ..client.login import CLIENT_CLAIMS, OPERATORS_AUTH
 from ..errors import DeclarationError
 from . import approles, compare, policies
+from .candidate import OPERATORS_ROLES
 from .objects import DeclaredObject, Ident, policies_of
 from .operator_clients import listed
 from .plan import Plan, Step
@@ -23,8 +24,8 @@ Objects = Mapping[Ident, Mapping[str, Any]]
 Texts = set[tuple[str, str]]  # name and text of policies
 
 EVERY_TOKEN = "every token and locker"  # noqa: S105
+ROLES_OF_OPERATORS = tuple(Ident("role", f"{OPERATORS_AUTH}/{name}") for name in OPERATORS_ROLES)
 _CHECK_IN_AUTH_PATHS = ("jwt", "oidc", "vo")  # a subject is the same user at each of these auth methods
-_OPERATORS_ROLES = ("operator", "configurator")  # each has a policy of the same name
 _USERS_ROLE = Ident("role", "jwt/personal")
 _SUBJECT_TEMPLATE_RE = re.compile(r"\{\{identity\.entity\.aliases\.[^}]*\.name\}\}")
 # Matches the policy template that restricts a path to one service account's group. See programs.py.
@@ -60,7 +61,7 @@ class OperatorChange:
     def explains(self, change: Change) -> bool:
         """Return whether a change of access only lists the permissions of this operator."""
         same = (change.who, change.gains) == (f"{self.claim} = {self.subject}", self.gains)
-        return same and set(change.policies) <= set(_OPERATORS_ROLES)
+        return same and set(change.policies) <= set(OPERATORS_ROLES)  # each role has a policy of the same name
 
 
 def operator_changes(declared: Iterable[DeclaredObject], plan: Plan) -> list[OperatorChange]:
@@ -71,12 +72,19 @@ def operator_changes(declared: Iterable[DeclaredObject], plan: Plan) -> list[Ope
 
 def _operators(objects: Objects) -> set[tuple[str, str]]:
     """Return the claim and the subject of each user whom one of the operators' roles names."""
-    roles = [objects.get(Ident("role", f"{OPERATORS_AUTH}/{name}"), {}) for name in _OPERATORS_ROLES]
-    return {
-        (role["user_claim"], subject)
-        for role in roles
-        for subject in listed((role.get("bound_claims") or {}).get(role.get("user_claim")))
-    }
+    roles = [objects.get(ident, {}) for ident in ROLES_OF_OPERATORS]
+    return {(role["user_claim"], subject) for role in roles for subject in subjects_of(role)}
+
+
+def subjects_of(role: Mapping[str, Any]) -> list[str]:
+    """Return the subjects that a role names."""
+    return listed((role.get("bound_claims") or {}).get(role.get("user_claim")))
+
+
+def removes_an_operator(plan: Plan) -> bool:
+    """Return whether one of the operators' roles stops accepting a subject."""
+    steps = (step for step in plan.steps if step.ident in ROLES_OF_OPERATORS)
+    return any(step.declared and step.declared.content["user_claim"] in _narrowed_claims(step) for step in steps)
 
 
 def changes(declared: Iterable[DeclaredObject], plan: Plan) -> list[Change]:
@@ -96,7 +104,7 @@ def closed_logins(plan: Plan) -> list[Step]:
     return [
         step
         for step in plan.steps
-        if step.ident.kind in ("auth", "config", "role") and (step.action == "remove" or _accepts_fewer(step))
+        if step.ident.kind in ("auth", "config", "role") and (step.action == "remove" or _narrowed_claims(step))
     ]
 
 
@@ -108,11 +116,13 @@ def lingering_permissions(declared: Iterable[DeclaredObject], plan: Plan) -> lis
     before, after = _objects_before_and_after(declared, plan)
     closed, removed = {step.ident for step in closed_logins(plan)}, plan.removed
     found: dict[float, dict[str, set[str]]] = defaultdict(dict)  # seconds → role → policies
-    for role in (step.ident for step in plan.steps if step.ident.kind == "role"):
+    for role, step in ((step.ident, step) for step in plan.steps if step.ident.kind == "role"):
         # Removing an auth method revokes all its tokens, so no permissions linger.
         if Ident("auth", role.name.partition("/")[0]) in removed:
             continue
         old, new = before[role], after.get(role, {})
+        if role in ROLES_OF_OPERATORS and _narrowed_claims(step) == {new.get("user_claim")}:
+            closed.discard(role)  # operator_tokens.py revokes these tokens
         lost = policies_of(old) - (set() if role in closed else policies_of(new))
         # Ordinary users keep access to their personal folder in any case, so do not report those policies.
         if any(is_user for _, is_user in _describe_role_logins(role.name, old)):
@@ -161,11 +171,14 @@ def _short_list(names: Iterable[str]) -> str:
     return ", ".join(ordered[:_MAX_LISTED]) + (f" and {len(ordered) - _MAX_LISTED} more" if ordered[_MAX_LISTED:] else "")
 
 
-def _accepts_fewer(step: Step) -> bool:
+def _narrowed_claims(step: Step) -> set[str]:
+    """Return the claims of which a changed role accepts fewer values."""
     old, new = (fields.get("bound_claims") or {} for fields in (step.before, step.after))
-    return step.action == "update" and any(
-        claim not in old or set(listed(old[claim])) - set(listed(accepted)) for claim, accepted in new.items()
-    )
+    return {
+        claim
+        for claim, accepted in new.items()
+        if step.action == "update" and (claim not in old or set(listed(old[claim])) - set(listed(accepted)))
+    }
 
 
 def _policies_by_holder(objects: Objects) -> tuple[dict[str, Texts], dict[str, Texts]]:

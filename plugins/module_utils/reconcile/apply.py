@@ -10,16 +10,18 @@ from ..client.server import Server
 from ..client.transport import Secret
 from ..common.polling import retry
 from ..errors import DeclarationError, ReconcileError, RefusedError, SecretsError
-from . import access, budgets, guards, mounts, policies
+from . import access, budgets, guards, leftovers, mounts, operator_tokens, policies
 from . import ledger as ledgers
 from . import live as lives
 from . import plan as plans
 from .candidate import DEFAULT, Candidate, copies, login_objects, required_capabilities
 from .declare import Declaration
+from .fields import JWT_TYPES, OTHER_AUTH
 from .ledger import Ledger
 from .live import Live
 from .objects import MOUNTED, DeclaredObject, Ident, api_path
 from .plan import Plan, Step
+from .without_backup import keeping_secrets
 from .write import Writer
 
 VERSIONS_TIMEOUT = 15.0  # seconds until a new KV mount can store versions
@@ -34,13 +36,15 @@ class Result:
         plan: the changes that were made, or would be in check mode.
         changed: whether there were any.
         notes: messages for the operator.
-        warnings: fields that were written, but did not take their values.
+        problems: messages with which the playbook fails at its end.
+        revoked: whether the tokens of removed operators were revoked.
     """
 
     plan: Plan
     changed: bool
     notes: list[str]
-    warnings: Sequence[str] = ()
+    problems: Sequence[str] = ()
+    revoked: bool = False
 
 
 class Run:
@@ -54,6 +58,7 @@ class Run:
         lock_out_all_vos: allow a plan that removes a login of each VO.
         isolated: the server cannot reach the identity provider, so skip the provider's settings and the login test.
         test_login: test a change of the operators' login on a copy first. A temporary server does not need that.
+        keep_secrets: the backup has failed, so delete and convert no secret.
     """
 
     def __init__(
@@ -66,7 +71,9 @@ class Run:
         lock_out_all_vos: bool = False,
         isolated: bool = False,
         test_login: bool = True,
+        keep_secrets: bool = False,
     ) -> None:
+        self.keep_secrets = keep_secrets
         self.isolated = isolated
         self.test_login = test_login and not isolated
         self.lock_out_all_vos = lock_out_all_vos
@@ -84,8 +91,9 @@ class Run:
             NodeError: the server refused a read or did not respond.
         """
         stored = ledgers.read(self.server)
-        live = lives.read(self.server, [*self._declared({}), *self._dropped_settings(stored)], stored.managed["auth"])
-        declared = self._declared(live.accessors)
+        dropped = self._dropped_settings(stored)
+        live = lives.read(self.server, [*self._declared({}), *dropped], stored.managed["auth"])
+        declared = [*self._declared(live.accessors), *(each for each in dropped if _keeps_settings(each.ident, live))]
         budgets.ignore_write_block(live, declared)
         # Stop managing undeclared objects that were deleted manually, so that we never remove a later object that somebody
         # else creates with the same name.
@@ -106,32 +114,53 @@ class Run:
             if not check_mode:
                 raise ReconcileError(f"{reason} Nothing was changed.")
             notes.append(reason)
-        plan = self._with_removed_content(plan)
-        notes += [f"{ident} existed before it was declared. This project manages it from now on." for ident in plan.adopted]
+        plan = self._with_removed_content(keeping_secrets(plan, live) if self.keep_secrets else plan)
+        open_methods = leftovers.open_methods(plan, live)
+        plan = replace(plan, kept=[each for each in plan.kept if each not in open_methods])
+        field_notes, field_problems = leftovers.undeclared_fields(declared, live)
+        notes += [*self._notes(plan, declared), *field_notes, *self._unknown_removals(live, stored)]
+        problems = [*open_methods.values(), *field_problems]
+        managed = plans.with_names(ledger.managed, [each.ident for each in declared], vos)
+        changed = plan.changes or plans.without_removed(managed, plan) != stored.managed
+        revokes = not self.access_only and (access.removes_an_operator(plan) or operator_tokens.is_pending(self.server))
+        if check_mode:
+            notes += ["The tokens of removed operators would be revoked."] if revokes else []
+            return Result(plan, changed or revokes, notes, problems, revokes)
+        try:
+            problems += self._apply(plan, live, stored, managed) if changed else []
+        except SecretsError:
+            with suppress(SecretsError):  # the next run repeats it
+                if revokes and operator_tokens.is_pending(self.server):
+                    operator_tokens.revoke(self.server)
+            raise
+        try:
+            notes += operator_tokens.revoke(self.server) if revokes else []
+        except SecretsError as error:
+            problems.append(f"The tokens of removed operators may still be valid. {error} Run this again.")
+        if not self.access_only:
+            ledgers.record_version(self.server)
+        return Result(plan, changed or revokes, notes, problems, revokes)
+
+    def _notes(self, plan: Plan, declared: Sequence[DeclaredObject]) -> list[str]:
+        notes = [f"{ident} existed before it was declared. This project manages it from now on." for ident in plan.adopted]
         notes += access.lingering_permissions(declared, plan)
-        notes += plans.undeclared_fields(declared, live, plan)
         notes += [
             f"WARNING: {ident} is converted to KV version 2, which cannot be undone. Its secrets move to "
             f"{ident.name}/data/, so clients and policies with the old paths stop working."
             for ident in plan.upgraded
         ]
-        notes += self._unknown_removals(live, stored)
         if self.isolated:
             skipped = [f"the settings of auth/{each.ident.name}" for each in declared if self._is_skipped(each)]
             untried = ", ".join([*skipped, "the test of the operators' login"])
             notes.append(f"Not tested, because the server cannot reach the identity provider: {untried}.")
-        managed = plans.with_names(ledger.managed, [each.ident for each in declared], vos)
-        changed = plan.changes or plans.without_removed(managed, plan) != stored.managed
-        warnings = self._apply(plan, live, stored, managed) if changed and not check_mode else []
-        if not (check_mode or self.access_only):
-            ledgers.record_version(self.server)
-        return Result(plan, changed, notes, warnings)
+        return notes
 
     def _dropped_settings(self, ledger: Ledger) -> list[DeclaredObject]:
         """Return the settings that this project has written for a declared auth method, and that are no longer declared."""
         paths = set() if self.access_only else ledger.managed["config"] & set(self.declaration.auth_paths)
         declared = {each.ident for each in self.declaration.objects} | self.declaration.incomplete
-        return [DeclaredObject(ident, {}) for ident in {Ident("config", path) for path in paths} - declared]
+        dropped = sorted({Ident("config", path) for path in paths} - declared)
+        return [DeclaredObject(ident, {}, exact=True, fields=OTHER_AUTH) for ident in dropped]
 
     def _is_skipped(self, declared: DeclaredObject) -> bool:
         return self.isolated and any(declared.content.get(field) for field in _FETCHED_URL_FIELDS)
@@ -188,7 +217,7 @@ class Run:
     # --- changes -------------------------------------------------------------------------------------------------------
 
     def _apply(self, plan: Plan, live: Live, stored: Ledger, managed: Mapping[str, set[str]]) -> list[str]:
-        """Apply a plan, and return a warning for each object that is still not as declared."""
+        """Apply a plan, and return a message for each object that is still not as declared."""
         mount = Ident("mount", ledgers.MOUNT)
         first = [step for step in plan.steps if step.ident == mount and step.action == "create"]
         for step in first:  # the ledger cannot be written until its mount exists
@@ -210,6 +239,8 @@ class Run:
                     ledgers.write(self.server, stored, before.managed, before.hashes)
                 raise
 
+        if access.removes_an_operator(plan):
+            operator_tokens.mark_pending(self.server)
         writer = Writer(self.server, live, critical)
         writer.write(steps, MOUNTED)
         if any(step.ident.kind == "auth" for step in steps):
@@ -226,18 +257,18 @@ class Run:
         return self._read_back([step.declared for step in done if step.declared])
 
     def _read_back(self, written: Sequence[DeclaredObject]) -> list[str]:
-        """Return a warning for each object with fields that did not take their values."""
+        """Return a message for each object with fields that did not take their values."""
         live = lives.read(self.server, written, {each.ident.auth for each in written} - {""}) if written else Live()
         budgets.ignore_write_block(live, self._declared(live.accessors))
-        warnings = []
+        problems = []
         for each in written:
             _, after = plans.field_changes(each, live.content.get(each.ident, {}))
             if names := sorted([*after.pop("tune", ()), *after]):
-                warnings.append(
+                problems.append(
                     f"{each.ident} was written, but the server does not return the declared value of {', '.join(names)}. "
-                    "Each run will report a change. See docs/declarations.md#troubleshooting."
+                    "Declare the value as the server returns it. See docs/declarations.md#troubleshooting."
                 )
-        return warnings
+        return problems
 
     def _test_login(self, critical: set[Ident], live: Live) -> None:
         declared = {each.ident: each for each in self._declared(live.accessors)}
@@ -256,7 +287,12 @@ class Run:
     def _with_accessors(self, steps: Iterable[Step], live: Live) -> list[Step]:
         """Return the steps with the accessors of new auth methods in the policies."""
         declared = {each.ident: each for each in self._declared(live.accessors)}
-        return [replace(step, declared=declared[step.ident]) if step.declared else step for step in steps]
+        return [replace(step, declared=declared.get(step.ident, step.declared)) for step in steps]
+
+
+def _keeps_settings(config: Ident, live: Live) -> bool:
+    """Return whether undeclared settings stay, with only their token fields reset. Those of a jwt method are all reset."""
+    return config in live.content and live.content[Ident("auth", config.name)]["type"] not in JWT_TYPES
 
 
 def _hashes(done: Iterable[Step], stored: Mapping[str, str]) -> dict[str, str]:

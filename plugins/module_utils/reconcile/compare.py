@@ -46,7 +46,11 @@ def differences(declared: Mapping[str, Any], live: Mapping[str, Any], table: Tab
     Returns:
         Fields with their new values. Empty if nothing differs.
     """
-    defaults = {name: table[name].default for name in live if exact and name in table and table[name].default is not None}
+    # The server returns an older name only if the object was written with it. It sets both names when either is written.
+    live = {**live, **{older: live[name] for older, name in OLDER_NAMES.items() if older in table and name in live}}
+    kept = {*OLDER_NAMES, *(OLDER_NAMES.get(name) for name in declared)}
+    known = (name for name in live if exact and name in table and name not in kept)
+    defaults = {name: table[name].default for name in known if table[name].default is not None}
     return {
         name: value
         for name, value in {**defaults, **declared}.items()
@@ -61,7 +65,7 @@ def left_set(declared: Mapping[str, Any], live: Mapping[str, Any], table: Table,
         field = table.get(name)
         if not field or field.default is None:
             return _is_stored(name, table) and not is_empty(live[name])
-        return not (exact or same(field.default, live[name], field))
+        return not ((exact and name not in OLDER_NAMES) or same(field.default, live[name], field))
 
     twins = {older if name in live else "" for older, name in OLDER_NAMES.items()}
     twins |= {OLDER_NAMES.get(name, name) for name in declared}

@@ -193,8 +193,7 @@ def _normalised(item: DeclaredObject, types: Mapping[str, str]) -> tuple[Declare
     table = fields.QUOTA if kind == "quota" else fields.of_auth(kind, types.get(item.ident.auth, ""))
     content, problems = fields.normalised(item.content, table)
     hidden = {key: content.pop(key) for key in content.keys() & table.keys() & {fields.ROLE_ID}}
-    exact = table is not fields.OTHER_AUTH
-    return replace(item, content=content, secrets={**item.secrets, **hidden}, exact=exact, fields=table), problems
+    return replace(item, content=content, secrets={**item.secrets, **hidden}, exact=True, fields=table), problems
 
 
 def _vo_policy(vo: str, permission: str) -> str:

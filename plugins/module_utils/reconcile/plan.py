@@ -2,15 +2,14 @@
 
 from __future__ import annotations
 
-import json
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field
 from typing import Any
 
 from . import mounts
 from .candidate import CANDIDATE_AUTH, DEFAULT
-from .compare import differences, in_declared_form, left_set
-from .fields import JWT_TYPES, OTHER_AUTH, ROLE_ID, TUNING
+from .compare import differences, in_declared_form
+from .fields import JWT_TYPES, ROLE_ID
 from .ledger import VOS, Ledger, matches
 from .live import Live
 from .objects import KEPT_KINDS, KINDS, MOUNTED, DeclaredObject, Ident
@@ -156,31 +155,6 @@ def without_removed(managed: Mapping[str, set[str]], plan: Plan) -> dict[str, se
                 by_kind["config"].discard(step.ident.name)
     by_kind[VOS] -= set(plan.removed_vos)
     return by_kind
-
-
-def undeclared_fields(declared: Iterable[DeclaredObject], live: Live, plan: Plan) -> list[str]:
-    """Return notes about the fields that are set on the server, are not declared, and are not reset."""
-    objects = {each.ident: each for each in declared}
-    dropped = [ident for ident in live.content.keys() - objects.keys() - plan.removed if ident.kind == "config"]
-    notes = []
-    for each in [*objects.values(), *(DeclaredObject(ident, {}, fields=OTHER_AUTH) for ident in sorted(dropped))]:
-        current = live.content.get(each.ident, {})
-        if each.ident.kind in MOUNTED:
-            tuning = current.get("tune") or {}
-            notes += [
-                f"{each.ident} has the tuning field {key} = {json.dumps(tuning[key])}, which this collection cannot reset. "
-                "It is not changed."
-                for key in left_set(each.content.get("tune", {}), tuning, TUNING, exact=True)
-            ]
-        elif each.fields:
-            # Some auth types return only `<secret>_set`. No values are shown, because those of other types may be secret.
-            given = {**each.content, **each.secrets, **{f"{key}_set": True for key in each.secrets}}
-            if names := left_set(given, current, each.fields, exact=each.exact):
-                notes.append(
-                    f"{each.ident} has undeclared fields that this collection cannot reset: {', '.join(names)}. To change "
-                    "or clear one, declare it. See docs/declarations.md."
-                )
-    return notes
 
 
 def field_changes(desired: DeclaredObject, current: Mapping[str, Any]) -> tuple[dict[str, Any], dict[str, Any]]:

@@ -11,7 +11,7 @@ from .plan import Plan
 
 _CONTENT = {
     "mount": "may contain data",
-    "auth": "users or services may log in through it",
+    "auth": "its tokens stay valid until they expire",
     "vo": "any secrets in its folder stay, and nobody can read them",
 }
 

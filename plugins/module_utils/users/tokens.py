@@ -14,11 +14,6 @@ from ..client import accessors
 from ..client.server import Server
 from ..errors import IncompleteListError, UserError
 
-POLICY = """
-path "auth/token/accessors/*" { capabilities = ["list", "sudo"] }
-path "auth/token/lookup-accessor" { capabilities = ["update"] }
-path "auth/token/revoke-accessor" { capabilities = ["update"] }
-"""
 USERS = "secrets/users/"
 
 
@@ -54,7 +49,7 @@ def revoke_all(server: Server, subject: str, entities: Collection[str], *, all_w
     """Revoke the tokens of these entities and the wrapped responses from the user's folder, and verify that.
 
     Args:
-        server: the API, with `POLICY`.
+        server: the API, with `accessors.POLICY`.
         subject: the user.
         entities: ids of all entities that the user has had.
         all_wrapped: also revoke the wrapped responses that only may be the user's, such as those from folders of VOs.

@@ -1,5 +1,5 @@
-# Takes a backup before the secrets of __backup_deleted are deleted, or changed as __backup_change says. The deletion needs only
-# the API, and may be what frees the disks. So without SSH, sudo or backups, this warns and does not fail.
+# Takes a backup before the secrets of __backup_deleted are deleted, or changed as __backup_change says. Without SSH, sudo or
+# backups, __backup_attempt has no name. The caller must then keep the secrets, and the run fails at its end.
 - name: Find the hosts that are down
   ansible.builtin.include_role:
     name: reachability
@@ -12,12 +12,19 @@
 
 - name: Report the backup before the deletion
   egi.secrets.show:
-    msg: "{{ ([__backup_done] + __backup_attempt.warnings) | join(' ') if __backup_attempt.name else __backup_failed }}"
-  vars:
-    __backup_next: "{{ __backup_change | default('deleted') }}"
-    __backup_done: >-
-      The new backup {{ __backup_attempt.name }} has the secrets of {{ __backup_deleted }}, which are {{ __backup_next }} next.
-    __backup_failed: >-
-      WARNING: the secrets of {{ __backup_deleted }} are {{ __backup_next }} without a new backup. Changes since the last backup cannot be
-      restored. {{ __backup_attempt.problem }}
+    msg: >-
+      The new backup {{ __backup_attempt.name }} has the secrets of {{ __backup_deleted }}, which are {{ __backup_change }} next.
+      {{ __backup_attempt.warnings | join(' ') }}
   run_once: true
+  when: __backup_attempt.name | length > 0
+
+- name: Fail at the end of the run if there is no backup
+  ansible.builtin.import_role:
+    name: reachability
+    tasks_from: fail-later
+  vars:
+    __reachability_problems:
+      - >-
+        The secrets of {{ __backup_deleted }} were not {{ __backup_change }}, because the backup failed. {{ __backup_attempt.problem }}
+        Correct that, and run this again. To continue without a backup, for example on a full disk, add -e new_backup=false.
+  when: __backup_attempt.name | length == 0

@@ -1,4 +1,5 @@
-# Runs before the configuration is applied. It needs an operator's login.
+# Runs before the configuration is applied. It needs an operator's login. If the backup fails, it sets
+# __vault_config_backup_failed, so that the run applies the rest, and fails at its end.
 - name: Take a backup if the run will delete or convert secrets
   when:
     - vault_config_mounts | length > 0 or vault_config_remove | select('match', __vault_config_with_secrets) | length > 0
@@ -20,10 +21,7 @@
       changed_when: false
       register: __vault_config_planned
 
-    - name: Take a backup of the secrets that will be deleted or converted
-      ansible.builtin.include_role:
-        name: backup
-        tasks_from: before-deletion
+    - name: Back up the secrets that will be deleted or converted
       vars:
         __backup_removed: >-
           {{ __vault_config_planned.plan | selectattr('action', 'eq', 'remove') | map(attribute='id')
@@ -33,3 +31,12 @@
           {{ ((['deleted'] if __backup_removed else [])
               + (['converted to KV version 2'] if __vault_config_planned.upgraded else [])) | join(' or ') }}
       when: __backup_deleted | length > 0
+      block:
+        - name: Take the backup
+          ansible.builtin.include_role:
+            name: backup
+            tasks_from: before-deletion
+
+        - name: Keep the secrets if the backup has failed
+          ansible.builtin.set_fact:
+            __vault_config_backup_failed: "{{ not __backup_attempt.name }}"

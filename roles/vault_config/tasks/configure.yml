@@ -32,6 +32,7 @@
   egi.secrets.configure:
     login_role: configurator
     prefer_access_token: "{{ __vault_config_root_valid }}"  # tests the operators' login before the root token is revoked
+    keep_secrets: "{{ __vault_config_backup_failed | default(false) }}"
     declared: "{{ __vault_config_declared }}"
     policy_dir: "{{ vault_config_policy_dir }}"
     remove: "{{ vault_config_remove }}"
@@ -39,6 +40,13 @@
   run_once: true
   register: vault_config_outcome
   when: not (ansible_check_mode and __vault_config_root_valid)  # in check mode, the operators' login does not exist yet
+
+- name: Fail at the end of the run if the service is not as declared
+  ansible.builtin.import_role:
+    name: reachability
+    tasks_from: fail-later
+  vars:
+    __reachability_problems: "{{ vault_config_outcome.problems | default([]) }}"
 
 - name: Revoke the first root token
   ansible.builtin.include_role:

@@ -18,5 +18,5 @@
 
 - name: Report the configuration of the copy
   egi.secrets.show:
-    msg: "{{ ['The inventory was applied to the copy.'] + __vault_config_rehearsed.notes }}"
+    msg: "{{ ['The inventory was applied to the copy.'] + __vault_config_rehearsed.notes + __vault_config_rehearsed.problems }}"
   run_once: true

@@ -2,6 +2,7 @@
 - name: Plan or apply the changes of auth methods, policies and VOs
   egi.secrets.configure:
     review: true
+    keep_secrets: "{{ __vault_config_backup_failed | default(false) }}"
     people: "{{ vault_config_operators | items2dict(key_name='subject', value_name='name') }}"
     login_role: "{{ __vault_config_login_role }}"
     declared: "{{ __vault_config_declared }}"
@@ -19,3 +20,11 @@
   egi.secrets.show:
     msg: "{{ vault_config_outcome.markdown }}"
   run_once: true
+
+- name: Fail at the end of the run if the service is not as declared
+  ansible.builtin.import_role:
+    name: reachability
+    tasks_from: fail-later
+  vars:
+    __reachability_problems: "{{ vault_config_outcome.problems | default([]) }}"
+  when: not ansible_check_mode and __vault_config_login_role == 'configurator'  # a plan has them in its notes

@@ -371,7 +371,7 @@ def test_accept_mount_accepts_one_recreated_mount_but_no_later_one(node, has_rec
     accepted = ""
     for _ in range(2):
         node.root.delete("sys/mounts/secrets")
-        (note,) = node.configure(accept_mount=accepted).succeeded()["notes"]
+        (note,) = node.configure(accept_mount=accepted).succeeded()["problems"]
         accepted = node.check()["lost_mounts"]["secrets"]
         assert f"-e vault_config_accept_mount={accepted}" in note
 

@@ -57,7 +57,11 @@ class Service:
     def converge(self, **more: Any) -> apply.Result:
         """Apply twice, require that the second run changes nothing, and return the result of the first."""
         first, second = self.run(**more), self.run(**more)
-        assert (list(first.warnings), second.plan.steps, second.changed) == ([], [], False)
+        assert ([each for each in first.problems if "was written" in each], second.plan.steps, second.changed) == (
+            [],
+            [],
+            False,
+        )
         return first
 
     def log_in(self, auth: str, name: str, **claims: Any) -> dict[str, Any]:

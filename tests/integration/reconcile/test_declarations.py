@@ -126,16 +126,66 @@ def kubernetes(authority, path, secret=None, **more):
     }
 
 
-def test_fields_of_other_auth_types_are_named_in_each_plan(service, authority):
-    bound = {"bound_service_account_names": ["a"], "bound_service_account_namespaces": ["a"]}
-    service.converge(auth=[kubernetes(authority, "pods")], roles=[role("pods", "job", **bound, policies="app")])
+POD = {"bound_service_account_names": ["a"], "bound_service_account_namespaces": ["a"]}
 
-    bare = {"auth": [{"path": "pods", "type": "kubernetes"}], "roles": [role("pods", "job", **bound)]}
+
+@pytest.mark.parametrize(
+    ("before", "after", "expected"),
+    [
+        ({"token_policies": "app", "token_ttl": "5m"}, {}, ([], 0)),
+        ({"policies": "app", "ttl": "5m"}, {}, ([], 0)),
+        ({"policies": "app", "ttl": "5m"}, {"policies": "app"}, (["app"], 0)),
+        ({"token_policies": "app", "token_ttl": "1h"}, {"policies": [], "ttl": "5m"}, ([], 300)),
+        ({"token_policies": "app", "token_num_uses": 3}, {"policies": "app", "ttl": "5m"}, (["app"], 300)),
+        ({"policies": "app", "ttl": "5m"}, {"token_ttl": "1h"}, ([], 3600)),
+    ],
+)
+def test_token_fields_of_other_auth_types_are_reset(service, authority, before, after, expected):
+    for settings in (before, after):
+        result = service.converge(auth=[kubernetes(authority, "pods")], roles=[role("pods", "job", **POD, **settings)])
+
+    found = service.root.read("auth/pods/role/job")
+    assert (found["token_policies"], found["token_ttl"], found["token_num_uses"]) == (*expected, 0)
+    assert "role:pods/job" not in str(result.problems)
+
+
+@pytest.mark.long
+def test_token_fields_are_reset_when_all_settings_are_removed(tmp_path, authority):
+    settings = {"settings": {"host": "127.0.0.1", "token_policies": ["app"]}, "secret_settings": {"secret": "for this test"}}
+    with running(tmp_path, authority, "vault") as service:  # no auth type of OpenBao has token fields in its settings
+        for more in (settings, {}):
+            service.converge(auth=[{"path": "dial", "type": "radius", **more}])
+        found = service.root.read("auth/dial/config")
+    assert (found["host"], found["token_policies"]) == ("127.0.0.1", [])
+
+
+def test_a_field_that_cannot_be_reset_is_named_and_is_a_problem_if_it_admits_logins(service, authority):
+    selector = "bound_service_account_namespace_selector"
+    wide = role("pods", "job", **POD, **{selector: '{"matchLabels": {"a": "b"}}'})
+    service.converge(auth=[kubernetes(authority, "pods")], roles=[wide])
+
+    bare = {"auth": [{"path": "pods", "type": "kubernetes"}], "roles": [role("pods", "job", **POD)]}
     for result in (service.converge(**bare), service.run(check_mode=True, **bare)):
-        of_role, of_settings = (note for note in result.notes if "undeclared fields" in note)
-        assert of_role == Mentions("role:pods/job", "token_policies")
-        assert of_settings == Mentions("config:pods", "kubernetes_host")
-    assert service.root.read("auth/pods/role/job")["token_policies"] == ["app"]
+        assert Mentions("config:pods", "kubernetes_host") in result.notes
+        assert Mentions("role:pods/job", selector) in result.problems
+    cleared = service.converge(**bare | {"roles": [role("pods", "job", **POD, **{selector: ""})]})
+    assert (selector in str(cleared.problems), service.root.read("auth/pods/role/job")[selector]) == (False, "")
+
+
+@pytest.mark.parametrize(
+    ("auth_type", "login", "is_open"),
+    [("userpass", "users/ada", True), ("approle", "role/manual", True), ("approle", "", False)],
+)
+def test_an_undeclared_auth_method_is_a_problem_while_it_admits_logins(service, auth_type, login, is_open):
+    method = [{"path": "former", "type": auth_type}]
+    service.converge(auth=method, roles=[role("former", "ours", token_ttl="1m")] * (auth_type == "approle"))
+    if login:
+        service.root.write(f"auth/former/{login}", {"password": "for this test"})
+
+    for result in (service.run(check_mode=True), service.run(), service.run()):
+        assert (Mentions("auth:former", "vault_config_remove") in result.problems) == is_open
+    for result in (service.run(auth=method), service.run(remove=("auth:former",))):
+        assert "auth:former" not in str(result.problems)
 
 
 def test_the_settings_of_a_jwt_method_are_reset_only_if_the_ledger_lists_them(service):
@@ -161,11 +211,11 @@ def test_a_secret_that_was_dropped_is_written_when_it_is_declared_again(service,
     assert [list(step.after) for step in plan.steps] == [["token_reviewer_jwt"]]
 
 
-def test_a_field_that_does_not_take_its_value_is_named(service, authority):
-    (warning,) = service.run(auth=[kubernetes(authority, "hiding", token_reviewer_jwt="never returned")]).warnings
+def test_a_field_that_does_not_take_its_value_is_a_problem(service, authority):
+    problems = service.run(auth=[kubernetes(authority, "hiding", token_reviewer_jwt="never returned")]).problems
 
-    assert warning == Mentions("config:hiding", "token_reviewer_jwt")
-    assert "never returned" not in warning
+    assert Mentions("config:hiding", "token_reviewer_jwt") in problems
+    assert "never returned" not in str(problems)
 
 
 @pytest.mark.parametrize(

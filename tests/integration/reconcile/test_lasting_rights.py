@@ -72,10 +72,11 @@ def test_the_login_of_a_removed_job_cannot_be_renewed(service, apply):
     ("change", "lifetimes"),
     [
         ({"vault_config_portals": []}, ["24 h.", "768 h."]),
-        ({"vault_config_operators": [{"name": "eve", "subject": "eve@egi.eu"}]}, ["20 min.", "8 h."]),
+        ({"vault_config_operators": [{"name": "eve", "subject": "eve@egi.eu"}]}, []),
+        ({"vault_config_operator_client_ids": ["other"]}, ["20 min.", "8 h."]),
         ({"vault_config_vos": [], "vault_config_service_accounts": [{"name": "pipeline", "client_id": "pipeline"}]}, []),
     ],
-    ids=["a portal", "an operator", "VOs"],
+    ids=["a portal", "an operator", "a client of operators", "VOs"],
 )
 def test_the_plan_gives_the_lifetime_of_each_removed_login(service, change, lifetimes):
     subjects = {"vault_config_subjects": [*service.variables["vault_config_subjects"], SERVICE_SUBJECT]}

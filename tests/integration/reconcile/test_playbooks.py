@@ -7,12 +7,13 @@ import pytest
 
 from tests.integration.reconcile.test_pull_request import Repository
 from tests.integration.test_access import OPERATOR, running
+from tests.messages import Mentions
 
 pytestmark = pytest.mark.long
 
 
-@pytest.mark.parametrize(("playbook", "code"), [("deploy.config", 4), ("operate.apply_config", 0)])
-def test_a_vo_is_removed_through_the_api_after_a_backup_was_tried(tmp_path, people, playbook, code):
+@pytest.mark.parametrize(("playbook", "code"), [("deploy.config", 4), ("operate.apply_config", 2)])
+def test_after_a_failed_backup_the_run_revokes_keeps_the_secrets_and_fails(tmp_path, people, playbook, code):
     repository = Repository(tmp_path / "my-secrets", people)
     local = {"ansible_connection": "local", "ansible_become": False, "ansible_python_interpreter": sys.executable}
     (repository.folder / "inventory/host_vars").mkdir(exist_ok=True)
@@ -32,13 +33,33 @@ def test_a_vo_is_removed_through_the_api_after_a_backup_was_tried(tmp_path, peop
             vault_config_remove=[f"vo:{name}", "mount:gone-already"],
         )
 
-        output = repository.run(
-            f"ansible-playbook -i inventory egi.secrets.{playbook}",
-            code,
-            OIDC_ACCESS_TOKEN=service.checkin.token(OPERATOR),
-            ANSIBLE_SSH_EXECUTABLE=str(ssh),
+        command = f"ansible-playbook -i inventory egi.secrets.{playbook}"
+        variables = {"OIDC_ACCESS_TOKEN": service.checkin.token(OPERATOR), "ANSIBLE_SSH_EXECUTABLE": str(ssh)}
+
+        output = repository.run(command, code, **variables)
+
+        end = output.partition("no verified backup has it yet")[2]  # the backup after the revocation is still attempted
+        assert end == Mentions(f"vo:{name}, mount:archive were not deleted or converted", "-e new_backup=false"), output
+        assert (root.read(f"auth/jwt/role/{name}"), root.read(f"secrets/vos/{name}/a")) == (None, {"a": "1"})
+        assert not root.read("sys/mounts")["archive/"]["options"]
+
+        output = repository.run(f"{command} -e new_backup=false", 4 if code == 4 else 0, **variables)
+
+        assert "mount:archive is converted to KV version 2, which cannot be undone" in output
+        assert root.read(f"secrets/vos/{name}/a") is None
+
+
+def test_an_undeclared_auth_method_fails_a_run_and_is_only_reported_by_a_plan(tmp_path, people):
+    repository = Repository(tmp_path / "my-secrets", people)
+    with running(tmp_path) as service:
+        methods = [*service.declared["auth"], {"path": "people", "type": "userpass"}]
+        service.server.run(service.declared | {"auth": methods}).succeeded()
+        repository.set(
+            **{key: value for key, value in service.variables.items() if not key.endswith("_operators")},
+            vault_config_vos=json.loads(json.dumps(service.declared["vos"])),
         )
 
-        assert f"vo:{name}, mount:archive are deleted or converted to KV version 2 without a new backup" in output, output
-        assert "mount:archive is converted to KV version 2, which cannot be undone" in output
-        assert (root.read(f"auth/jwt/role/{name}"), root.read(f"secrets/vos/{name}/a")) == (None, None)
+        for playbook, code in (("plan_config", 0), ("apply_config --check", 0), ("apply_config", 2)):
+            command = f"ansible-playbook -i inventory egi.secrets.operate.{playbook}"
+            output = repository.run(command, code, OIDC_ACCESS_TOKEN=service.checkin.token(OPERATOR))
+            assert output.count("auth:people is not declared") == 1, output

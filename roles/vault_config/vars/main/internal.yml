@@ -53,4 +53,5 @@ __vault_config_drift: >-
   {{ vault_config_outcome.plan | map(attribute='action') | zip(vault_config_outcome.plan | map(attribute='id')) | map('join', ' ') | list
      + (['update the ledger of managed objects'] if vault_config_outcome.changed and not vault_config_outcome.plan else [])
      + ([__vault_config_drift_advice] if vault_config_outcome.changed else [])
-     + vault_config_outcome.grants + vault_config_outcome.open_blocks + team_secrets_compared.bypasses | default([]) }}
+     + vault_config_outcome.problems + vault_config_outcome.grants + vault_config_outcome.open_blocks
+     + team_secrets_compared.bypasses | default([]) }}

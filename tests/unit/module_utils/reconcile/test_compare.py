@@ -81,10 +81,15 @@ def test_known_fields_are_reset_to_their_defaults_and_unknown_ones_are_named() -
     assert left_set(declared, live, KNOWN, exact=True) == ["new"]
 
 
-def test_fields_of_other_auth_types_are_named_and_not_reset() -> None:
+def test_a_field_of_another_auth_type_is_reset_unless_its_older_name_is_declared() -> None:
     live = {"policies": ["a"], "token_policies": ["a"], "token_period": 100, "period": 100, "token_type": "default"}
-    assert differences({"policies": ["a"]}, live, OTHER_AUTH, exact=False) == {}
-    assert left_set({"policies": ["a"]}, live, OTHER_AUTH, exact=False) == ["token_period"]
+    assert differences({"policies": ["a"]}, live, OTHER_AUTH, exact=True) == {"token_period": 0}
+    assert left_set({"policies": ["a"]}, live, OTHER_AUTH, exact=True) == []
+
+
+def test_an_older_name_is_named_and_not_reset_if_the_plugin_has_no_newer_one() -> None:
+    assert differences({}, {"ttl": 60}, OTHER_AUTH, exact=True) == {}
+    assert left_set({}, {"ttl": 60}, OTHER_AUTH, exact=True) == ["ttl"]
 
 
 def test_a_diff_shows_only_real_changes() -> None:

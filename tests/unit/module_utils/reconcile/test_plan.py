@@ -7,6 +7,7 @@ from collections.abc import Iterable
 from hypothesis import given
 from hypothesis import strategies as st
 
+from ansible_collections.egi.secrets.plugins.module_utils.reconcile import leftovers
 from ansible_collections.egi.secrets.plugins.module_utils.reconcile import plan as plans
 from ansible_collections.egi.secrets.plugins.module_utils.reconcile.candidate import CANDIDATE_AUTH
 from ansible_collections.egi.secrets.plugins.module_utils.reconcile.ledger import VOS, Ledger, hash_of, matches
@@ -159,7 +160,7 @@ def test_an_unknown_tuning_field_is_noted_and_changed_only_if_it_is_declared() -
 
     def outcome(**tune: object) -> tuple[list[object], int]:
         steps = make({jwt: {"tune": tune}}, live, ledger_of([jwt])).steps
-        notes = plans.undeclared_fields([DeclaredObject(jwt, {"tune": tune})], live, plans.NO_CHANGES)
+        notes, _ = leftovers.undeclared_fields([DeclaredObject(jwt, {"tune": tune})], live)
         assert all("auth:jwt has the tuning field case_sensitive_alias" in note for note in notes)
         return [step.after["tune"] for step in steps], len(notes)
 
