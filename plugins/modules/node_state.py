@@ -76,12 +76,12 @@ state:
       whether the running process has sealed itself because it was elected without that key.
     - C(raft_index) is the last Raft entry on the disk. C(restore) describes an unfinished restore on this node.
     - C(restored_keys) has the ids of unseal bundles that a restore has written for the data on the disk (C(of_data)), or
-      for data that is no longer there (C(left_behind)). Added in 1.6.0.
+      for data that is no longer there (C(left_behind)).
     - C(restore_ids) has the ids of these restores, under the same names. C(left_behind) becomes C(abandoned) when the other
-      data is unsealed. Added in 1.7.0.
-    - C(daemon_reload_pending) says whether any unit file may have changed since systemd has loaded it. Added in 1.7.0.
+      data is unsealed.
+    - C(daemon_reload_pending) says whether any unit file may have changed since systemd has loaded it.
     - C(account) has comment, home, shell, group and password (V(!) if it is locked) of the user that is named like the unit.
-      It is empty if there is no such user. Added in 1.7.0.
+      It is empty if there is no such user.
     - C(raft_key_written) is the date of the last TLS key of Raft that this server has written in the last days.
     - C(tls.renewal) has source, interval, and time and error of the last run, if the role C(node_certificate) is installed.
     - Unknown values are null, such as C(autopilot) on a standby.

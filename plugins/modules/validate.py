@@ -23,7 +23,7 @@ options:
       - V(checker) checks the O(settings) of a failover checker.
       - V(records) does the same as V(checker), and queries the DNS servers to check that no name is a CNAME.
       - V(limits) checks the settings of the role C(storage_limits).
-      - V(options) checks C(vault_server_options) and C(vault_server_listener_options). Added in 1.7.0.
+      - V(options) checks C(vault_server_options) and C(vault_server_listener_options).
       - V(ports) checks that no other process uses a port of this host's server.
       - V(settings) does the same as V(options) and V(ports), and checks that this host's server can change to the paths,
         ports and audit devices of the inventory.
@@ -35,9 +35,9 @@ options:
       - V(recovery) checks that no node has data from before the last recovery of the quorum. If a node is sealed or
         stopped, and this run has not read every member, it asks the members' APIs for the active node.
       - V(restore) checks that no node has data, except from an unfinished restore of the same backup. O(settings) has
-        C(backup) and C(first_node). Added in 1.5.0.
+        C(backup) and C(first_node).
       - V(survivors) checks that the newest verified backup has no later data than the nodes. O(settings) has
-        C(accept_data_loss), and C(restored), the time of the last restore in seconds since the epoch. Added in 1.5.0.
+        C(accept_data_loss), and C(restored), the time of the last restore in seconds since the epoch.
   settings: {description: "Content of the checker's settings file, or the values that O(what) names.", type: dict}
   note: {description: Last sentence of the error message., type: str, default: ""}
 attributes:

@@ -19,7 +19,18 @@ from ansible_collections.egi.secrets.plugins.module_utils.reconcile.policies imp
 from tests.messages import Mentions
 
 POLICIES = sorted((Path(__file__).resolve().parents[2] / "files/policies").glob("*.hcl"))
-RELEASES = ("3a9f7d2", "fc409a7", "b4b323e9", "44462a64", "cd0d1bbc", "5f40ab7a", "bd18166e", "f9cdcfe8", "532ea756")
+RELEASES = (
+    "3a9f7d2",
+    "fc409a7",
+    "b4b323e9",
+    "44462a64",
+    "cd0d1bbc",
+    "5f40ab7a",
+    "bd18166e",
+    "f9cdcfe8",
+    "532ea756",
+    "e3b25105",
+)
 BLOCK = re.compile(r'^path "([^"]+)" {\n  capabilities = \[(.*)\]', re.MULTILINE)
 
 

@@ -188,7 +188,7 @@ def test_a_damaged_repository_is_reported(folder):
 
 
 def test_no_role_and_no_emergency_playbook_can_record_or_stop():
-    files = [file for file in (*ROOT.glob("playbooks/*/*.yml"), *ROOT.glob("roles/*/tasks/*.yml")) if not file.is_symlink()]
+    files = [*ROOT.glob("playbooks/*/*.yml"), *ROOT.glob("roles/*/tasks/*.yml")]
     operations = ("apply_config", "rekey", "replace_site", "rotate_tls", "upgrade_cluster", "update_hosts")
 
     assert {file for file in files if re.search(r"secrets\.applied_inventory:(?!\s+state: read)", file.read_text())} == {
