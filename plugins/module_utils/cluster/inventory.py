@@ -46,7 +46,7 @@ def problems(members: Mapping[str, Mapping[str, object]], *, with_addresses: boo
         *(message for release in releases for message in _release_problems(*release)),
         *_duplicate_value_problems(members),
         *_differing_value_problems(members),
-        *_extra_name_problems(members),
+        *extra_name_problems(members),
     ]
 
 
@@ -152,7 +152,7 @@ def _differing_value_problems(members: Mapping[str, Mapping[str, object]]) -> It
             yield f"{name} is different on {first} and {', '.join(differing)}. Set it once, in group_vars."
 
 
-def _extra_name_problems(members: Mapping[str, Mapping[str, object]]) -> Iterator[str]:
+def extra_name_problems(members: Mapping[str, Mapping[str, object]]) -> Iterator[str]:
     """Refuse invalid extra names, and those that are in use. With a peer's name, a node could impersonate that peer."""
     uses = {}
     for host, variables in members.items():

@@ -68,6 +68,8 @@ def check_logins(task: Operation) -> Findings:
         *settings.login_problems(*map(task.variable, login), task.variable("vault_config_operator_client_ids")),
         *of_programs,
         *settings.lifetime_problems(lifetimes),
+        # Each extra name becomes a redirect URI of the login.
+        *inventory.extra_name_problems({host["inventory_hostname"]: host for host in task.hosts()}),
     ]
     if not values.boolean(task.variable("vault_config_plain_subjects")):
         problems += settings.folder_problems(
