@@ -279,7 +279,7 @@ $(CACHE)/python-3.13: | $(CACHE)/actionlint
 $(CACHE)/python-3.9: | $(CACHE)/python-3.13
 	@if command -v micromamba > /dev/null; then micromamba create --yes --quiet --prefix $@ --channel conda-forge python=3.9; fi
 
-# For the test of `user-dns-restore`. Debian's package would run as a service on this machine.
+# For the tests of the Dynamic DNS for users. Debian's package would run as a service on this machine.
 $(CACHE)/postgresql: | $(CACHE)/python-3.9
 	@if command -v micromamba > /dev/null; then micromamba create --yes --quiet --prefix $@ --channel conda-forge postgresql=15; fi
 
