@@ -3,9 +3,11 @@
 #
 # Requirements    You need an operator's login (docs/operator-shell.md). The ansible-vault password is needed only for auth methods
 #                 that have a secret. SSH and sudo are needed only for the backups before the deletion of secrets and after the removal
-#                 of a login. Without them, the playbook deletes no secret, and fails at its end if it should have.
+#                 of a login. Without them, the playbook deletes no secret, and fails at its end if it should have. It also needs them to
+#                 stop encrypting backups to a removed operator.
 # Options         -e new_backup=false skips these backups.
-#                 -e egi_secrets_require_current_inventory=false applies a checkout that is behind (docs/runbooks/checkouts.md).
+#                 -e egi_secrets_require_current_inventory=false applies a checkout that is behind, or has uncommitted changes
+#                 (docs/runbooks/checkouts.md).
 # Safety checks   The playbook rejects an invalid inventory, and any change that would lock the operators out. It does not run during
 #                 the migration from an old Vault.
 # Host down       Reports in its result what is missing because of that host.
@@ -20,6 +22,7 @@
   tasks:
     - name: Check the options and the variables
       egi.secrets.check_input:
+        applies_inventory: true
         options: { new_backup: bool }
       run_once: true
 
@@ -44,6 +47,13 @@
         - name: Check that the checkout is up to date, and record its commit
           egi.secrets.applied_inventory:
           run_once: true
+          register: __applied_inventory
+
+        - name: Stop encrypting backups to former operators
+          ansible.builtin.include_role:
+            name: backup
+            tasks_from: drop-recipients
+          when: __applied_inventory.summary | length > 0  # the checkout was compared
 
         - name: Take a backup if the run will delete or convert secrets
           ansible.builtin.import_role:

@@ -8,6 +8,7 @@ DOCUMENTATION = r"""
 module: drop_recipients
 short_description: Internal. Stop encrypting a node's backups to PGP keys that the inventory lacks
 description:
+  - Internal to the role backup. A release may change it.
   - Removes those keys from the settings of the backup program. It adds no key, and never removes all of them.
   - It does not fail if SSH or sudo does, because a revocation must work without them.
 options:

@@ -111,6 +111,40 @@ vault_server_afresh: "no"
 
 
 @pytest.mark.parametrize(
+    ("playbook", "stops"), [("operate.apply_config", True), pytest.param("play.yml", False, marks=pytest.mark.long)]
+)
+def test_a_setting_that_has_no_effect_stops_only_a_playbook_that_applies_the_inventory(tmp_path, playbook, stops):
+    files = {"vault/main.yml": "backup_copy_too: 'sftp:'\nvault_db_password: x", "database.yml": "port: 1"}
+    (tmp_path / "inventory/group_vars/vault").mkdir(parents=True)
+    for name, text in files.items():
+        (tmp_path / "inventory/group_vars" / name).write_text(text)
+
+    code, output = play(tmp_path, "vault_server_ui: false", playbook=f"egi.secrets.{playbook}" if stops else playbook)
+
+    assert (code, output.count("TASK [")) == (2 if stops else 0, 1), output
+    assert output == Mentions("vault.yml, because vault is beside it", "Did you mean backup_copy_to?")
+    warned = re.findall(r"\[WARNING\]: (?:No role knows the variable|Ansible ignores \S+/) ?(\w+)", output)
+    assert set(warned) == {"vault_db_password", "database", *([] if stops else ["vault", "backup_copy_too"])}
+
+
+@pytest.mark.long
+def test_an_option_with_two_values_stops_a_playbook_that_applies_the_inventory(tmp_path):
+    options = ["remove=a", "remove=b", "wipe=true", "wipe=true"]
+    arguments = [word for each in options for word in ("-e", each)]
+
+    code, output = play(tmp_path, "", *arguments, playbook="egi.secrets.operate.replace_site")
+
+    assert (code, output.count("TASK ["), set(re.findall(r"(\w+)= is given twice", output))) == (2, 1, {"remove"}), output
+
+
+def test_the_playbooks_that_record_the_inventory_stop_for_a_setting_that_has_no_effect():
+    strict = {file for file in PLAYBOOKS if "applies_inventory: true" in file.read_text()}
+    recording = {file for file in PLAYBOOKS if re.search(r"secrets\.applied_inventory:(?!\s+state: read)", file.read_text())}
+
+    assert (recording - strict, {file.stem for file in strict - recording}) == (set(), {"validate_inventory", "prepare"})
+
+
+@pytest.mark.parametrize(
     "inventory",
     [
         "example/inventory",

@@ -5,8 +5,10 @@ The servers are real. No module can run on a host, so the tests call the steps o
 
 import copy
 import json
+import os
 import re
 import shutil
+import sys
 from unittest.mock import ANY
 
 import pytest
@@ -132,6 +134,44 @@ def test_an_old_checkout_does_not_bring_back_a_removed_operator_but_a_revert_doe
     git(bob.folder, "revert", "--no-edit", "HEAD")
     assert "Your checkout" not in bob.play(APPLY)
     assert (carol_is_an_operator(service), record(service)["commit"]) == (True, git(bob.folder, "rev-parse", "HEAD"))
+
+
+@pytest.mark.skipif(os.geteuid() != 0, reason="the role writes files as root")
+def test_a_removed_operator_is_dropped_from_the_backups_even_if_another_node_fails(service, clones, tmp_path):
+    alice, bob = clones
+    keys = {name: (alice.folder / f"pgp/{name}.asc").read_text().strip() for name in ("alice", "bob", "carol")}
+    installed = {"vault-iisas": keys, "vault-infn": {name: keys[name] for name in ("bob", "carol")}, "vault-ifca": keys}
+    for host, own in installed.items():
+        (tmp_path / host).mkdir()
+        settings = {"host": host, "operator_names": list(own), "operators": list(own.values())}
+        (tmp_path / host / "settings.json").write_text(json.dumps(settings))
+    hosts = {
+        "__backup_config_dir": f"{tmp_path}/{{{{ inventory_hostname }}}}",
+        "ansible_connection": "{{ 'ssh' if site_name == 'ifca' else 'local' }}",  # SSH always fails
+        "ansible_python_interpreter": sys.executable,
+    }
+    (tmp_path / "hosts.json").write_text(json.dumps(hosts))
+    apply = f"{APPLY} -e @{tmp_path}/hosts.json"
+
+    def recipients():
+        found = [json.loads((tmp_path / host / "settings.json").read_text()) for host in installed]
+        assert [each["operators"] for each in found] == [[keys[name] for name in each["operator_names"]] for each in found]
+        return [each["operator_names"] for each in found]
+
+    before = recipients()
+    alice.remove_carol()
+    commit(alice.folder)
+    alice.play(f"{apply} --check")
+    assert recipients() == before
+
+    assert "vault-infn are not encrypted to the former PGP key of carol" in alice.play(apply)
+
+    assert (recipients(), carol_is_an_operator(service)) == ([["alice", "bob"], ["bob"], list(keys)], False)
+    bob.pull()
+    bob.set(vault_cluster_operators=[{"name": "alice", "pgp_key_file": str(bob.folder / "pgp/alice.asc")}])
+    commit(bob.folder)
+    assert "recipients on vault-infn were not updated: The inventory has none" in bob.play(apply)
+    assert recipients()[:2] == [["alice"], ["bob"]]
 
 
 def test_uncommitted_changes_stop_a_run_but_not_a_preview(service, clones):
