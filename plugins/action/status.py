@@ -9,7 +9,6 @@ from typing import Any
 
 from ansible_collections.egi.secrets.plugins.filter.hosts import with_report
 from ansible_collections.egi.secrets.plugins.module_utils.health import mutes
-from ansible_collections.egi.secrets.plugins.module_utils.status import access
 from ansible_collections.egi.secrets.plugins.module_utils.status.report import with_reports
 from ansible_collections.egi.secrets.plugins.module_utils.status.screen import screen
 from ansible_collections.egi.secrets.plugins.plugin_utils import muted_warnings, notifications, part_reports, units_status
@@ -36,10 +35,6 @@ class ActionModule(Operation):
         status = with_reports(status, [*units, *part_reports.reports(self.variables, status.blocked)], muted, ended)
         status.notes.extend(f"{problem} This mute is ignored." for problem in invalid)
         status.notes.extend(notifications.warnings(groups, hostvars))
-        login = ("vault_config_issuer", "vault_config_operator_client_ids")
-        status.notes.extend(
-            access.operator_client_notes(*(name in self.variables and self.variable(name) for name in login))
-        )
         snapshot = None
         if "vault_cluster_snapshot_dir" in self.variables:
             snapshot = _newest_snapshot(Path(self.variable("vault_cluster_snapshot_dir")))

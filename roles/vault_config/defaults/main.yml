@@ -11,8 +11,7 @@ vault_config_issuer_ca_file: ""
 # OIDC clients whose access tokens are accepted for command-line logins.
 vault_config_client_ids: []
 # OIDC clients whose access tokens are accepted for the operators' roles, such as [oidc-agent]. Do not list a portal, because whoever
-# runs a listed client can act as any operator who signs in to it. If empty, all clients in vault_config_client_ids are accepted, and
-# the status shows a warning.
+# runs a listed client can act as any operator who signs in to it. Required if vault_config_client_ids has more than one client.
 vault_config_operator_client_ids: []
 # Accepted audiences (claim aud), for tokens that have this claim.
 vault_config_audiences: []

@@ -29,8 +29,8 @@ argument_specs:
         default: []
         description: >-
           OIDC clients whose access tokens are accepted for the operators' roles, such as C([oidc-agent]). Do not list a portal, because
-          whoever runs a listed client can act as any operator who signs in to it. If empty, all clients in C(vault_config_client_ids)
-          are accepted, and the status shows a warning.
+          whoever runs a listed client can act as any operator who signs in to it. Required if C(vault_config_client_ids) has more
+          than one client.
       vault_config_audiences:
         type: list
         elements: str

@@ -67,17 +67,6 @@ def test_unknown_addresses_do_not_prevent_the_rest_of_the_status(tmp_path: Path)
 
 
 @pytest.mark.long
-@pytest.mark.parametrize(("clients", "warnings"), [([], 1), (["cli"], 0)], ids=str)
-def test_missing_operator_client_ids_are_reported_as_a_note_not_a_problem(
-    tmp_path: Path, clients: list[str], warnings: int
-) -> None:
-    name = "vault_config_operator_client_ids"
-    show(tmp_path, "-e", json.dumps({"output": "json", name: clients}), "--limit", "vault-infn")
-    found = json.loads((tmp_path / "status.json").read_text())
-    assert (sum(name in note for note in found["notes"]), name in str(found["todo"])) == (warnings, False)
-
-
-@pytest.mark.long
 def test_declared_components_that_do_not_run_are_problems(tmp_path: Path) -> None:
     here = {"ansible_connection": "local", "ansible_become": False, "team_secrets_teams": [{"name": "infra"}]}
     run = show(tmp_path, "-e", "output=json auto_unseal_enabled=true", "-e", json.dumps(here), "--limit", "vault-infn")

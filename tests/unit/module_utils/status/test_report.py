@@ -15,7 +15,6 @@ from ansible_collections.egi.secrets.plugins.module_utils.keys.bundle import Roo
 from ansible_collections.egi.secrets.plugins.module_utils.node.pages import UNSEAL
 from ansible_collections.egi.secrets.plugins.module_utils.node.updates import HostUpdates
 from ansible_collections.egi.secrets.plugins.module_utils.node.version import VERSION
-from ansible_collections.egi.secrets.plugins.module_utils.status import access
 from ansible_collections.egi.secrets.plugins.module_utils.status.report import ServiceFacts, Status, status_of
 from ansible_collections.egi.secrets.plugins.module_utils.status.screen import WIDTH, clock, duration, screen
 from ansible_collections.egi.secrets.plugins.plugin_utils import notifications
@@ -466,13 +465,9 @@ def test_clocks_are_reported_only_if_the_difference_is_certain() -> None:
 
 
 def test_a_note_is_not_also_labelled_as_a_warning() -> None:
-    notes = [
-        *notifications.warnings({"vault": ["a"]}, {"a": {}}),
-        *access.operator_client_notes("https://issuer.invalid", []),
-    ]
+    notes = notifications.warnings({"vault": ["a"]}, {"a": {}})
     text = screen(replace(status_with_facts(), notes=notes))
     assert "Note: No notifications are configured." in text
-    assert "Note: vault_config_operator_client_ids is empty" in text
     assert "WARNING" not in text
 
 
