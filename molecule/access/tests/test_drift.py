@@ -62,6 +62,7 @@ def test_vo_is_added_and_removed_but_keeps_its_secrets(lab: Lab, personas: Perso
     new = {"name": "new.egi.eu", "entitlement": "urn:mace:egi.eu:group:new.egi.eu:role=member#aai.egi.eu"}
     stays = {key: value.replace("new.egi.eu", "vo.access.egi.eu") for key, value in new.items()}
     declared = extra(vault_config_vos=[stays, new])  # one VO stays, because removing all VOs is refused
+    deletion = extra(vault_config_remove=["vo:new.egi.eu"], new_backup=False)  # this scenario has no backups
     shown = lab.run("operate/show_drift.yml", *declared, jwt=jwt)
     assert "create role:jwt/new.egi.eu" in shown.text
     assert "remove role:jwt/training.egi.eu" in shown.text
@@ -76,13 +77,13 @@ def test_vo_is_added_and_removed_but_keeps_its_secrets(lab: Lab, personas: Perso
         assert personas.try_login(personas.checkin.token("dan", WITH_ENTITLEMENTS), "new.egi.eu").status == 400
         assert lab.api(NODE, "GET", "secrets/vos/new.egi.eu/key", token=member).status == 403
 
-        lab.play("deploy/config.yml", *extra(vault_config_remove=["vo:new.egi.eu"]), jwt=jwt)
+        lab.play("deploy/config.yml", *deletion, jwt=jwt)
         lab.play("deploy/config.yml", *declared, jwt=jwt)
         again = personas.login("dan", "new.egi.eu", WITH_ENTITLEMENTS)
         assert lab.api(NODE, "GET", "secrets/vos/new.egi.eu/key", token=again).status == 404
     finally:
         personas.checkin.set_entitlements("dan", had)
-        lab.play("deploy/config.yml", *extra(vault_config_remove=["vo:new.egi.eu"]), jwt=jwt)
+        lab.play("deploy/config.yml", *deletion, jwt=jwt)
     assert lab.play("operate/show_drift.yml", jwt=jwt).returncode == 0
 
 

@@ -1,5 +1,6 @@
 """A run that removes an operator revokes their tokens of the roles operator and configurator."""
 
+import json
 from unittest import mock
 
 import pytest
@@ -80,6 +81,15 @@ def test_the_next_run_repeats_an_unfinished_revocation(service, carol, killed):
     result = remove_carol(service).succeeded()
 
     assert (result["plan"], result["problems"], result["revokes"], valid(carol)) == ([], [], True, [False, False])
+
+
+def test_a_stored_record_of_a_pending_revocation_is_carried_out(service, carol):
+    root, record = service.client(), (REPOSITORY / "tests/samples/52bcf19e/revoke-operators.json").read_text()
+    for role in declared(service.provider)["roles"][1:3]:
+        root.write(f"auth/jwt/role/{role['name']}", role["settings"])
+    root.write("operations/data/ledger/revoke-operators", {"data": json.loads(record)})
+
+    assert (remove_carol(service).succeeded()["plan"], valid(carol)) == ([], [False, False])
 
 
 def test_a_refused_write_does_not_hold_back_the_revocation(service, carol):
