@@ -115,6 +115,7 @@ options:
           description: {description: Description that users see., type: str, default: ""}
           options: {description: Its options., type: dict, default: {}}
           tune: {description: Tuning parameters of the mount., type: dict, default: {}}
+          objects: {description: Maps paths inside it to their fields. See docs/engines.md., type: dict, default: {}}
           access: {description: Whether operators need it to log in., type: bool, default: false}
       auth:
         description: Auth methods.
@@ -126,6 +127,7 @@ options:
           type: {description: Type of the auth method., type: str, required: true}
           description: {description: Description that users see., type: str, default: ""}
           tune: {description: Tuning parameters of the mount., type: dict, default: {}}
+          objects: {description: Maps paths inside it to their fields. See docs/engines.md., type: dict, default: {}}
           settings: {description: "Written to C(auth/<path>/config).", type: dict, default: {}}
           secret_settings:
             description: >-

@@ -91,6 +91,18 @@ class Server:
         response = self._send("GET", path, self._token, params={"help": "1"})
         return set(re.findall(r"^ {4}(\w+) \(.+\)$", str(_object(response.content).get("help", "")), re.MULTILINE))
 
+    def parameters(self, path: str) -> dict[str, Any]:
+        """Return the OpenAPI description of each parameter that an API path accepts. This needs no permission for the path.
+
+        Raises:
+            RefusedError: the server did not describe the path.
+        """
+        response = self._send("GET", path, self._token, params={"help": "1"})
+        schemas = _object(response.content).get("openapi", {}).get("components", {}).get("schemas", {})
+        if not (requests := [each for name, each in schemas.items() if name.endswith("Request")]):
+            raise self._refusal("GET", f"{path}?help=1", response.status_code, response.content)
+        return {name: described for each in requests for name, described in each["properties"].items()}
+
     def write(self, path: str, body: Mapping[str, Any]) -> dict[str, Any]:
         """Write an object, and return the response (POST)."""
         return self.request("POST", path, body) or {}

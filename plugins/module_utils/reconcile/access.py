@@ -16,9 +16,10 @@ from ..client.login import CLIENT_CLAIMS, OPERATORS_AUTH
 from ..errors import DeclarationError
 from . import approles, compare, policies
 from .candidate import OPERATORS_ROLES
-from .objects import DeclaredObject, Ident, policies_of
+from .engines import certificates
+from .objects import LOGINS, DeclaredObject, Ident, policies_of
 from .operator_clients import listed
-from .plan import Plan, Step
+from .plan import COMPARE, Plan, Step
 
 Objects = Mapping[Ident, Mapping[str, Any]]
 Texts = set[tuple[str, str]]  # name and text of policies
@@ -104,7 +105,7 @@ def closed_logins(plan: Plan) -> list[Step]:
     return [
         step
         for step in plan.steps
-        if step.ident.kind in ("auth", "config", "role") and (step.action == "remove" or _narrowed_claims(step))
+        if step.ident.kind in ("auth", "config", *LOGINS) and (step.action == "remove" or _accepts_fewer(step))
     ]
 
 
@@ -116,7 +117,7 @@ def lingering_permissions(declared: Iterable[DeclaredObject], plan: Plan) -> lis
     before, after = _objects_before_and_after(declared, plan)
     closed, removed = {step.ident for step in closed_logins(plan)}, plan.removed
     found: dict[float, dict[str, set[str]]] = defaultdict(dict)  # seconds → role → policies
-    for role, step in ((step.ident, step) for step in plan.steps if step.ident.kind == "role"):
+    for role, step in ((step.ident, step) for step in plan.steps if step.ident.kind in LOGINS):
         # Removing an auth method revokes all its tokens, so no permissions linger.
         if Ident("auth", role.name.partition("/")[0]) in removed:
             continue
@@ -125,7 +126,7 @@ def lingering_permissions(declared: Iterable[DeclaredObject], plan: Plan) -> lis
             closed.discard(role)  # operator_tokens.py revokes these tokens
         lost = policies_of(old) - (set() if role in closed else policies_of(new))
         # Ordinary users keep access to their personal folder in any case, so do not report those policies.
-        if any(is_user for _, is_user in _describe_role_logins(role.name, old)):
+        if any(is_user for _, is_user in _describe_logins(role, old)):
             lost -= {*policies_of(after.get(_USERS_ROLE, {})), "personal-vo"}
         if kept := {name for name in lost if Ident("policy", name) not in removed}:
             found[max(_lifetime(each, before) for each in (old, new) if each)][role.name] = kept
@@ -142,7 +143,7 @@ def _objects_before_and_after(declared: Iterable[DeclaredObject], plan: Plan) ->
     after = {each.ident: each.content for each in declared}
     before = dict(after)
     for step in plan.steps:
-        before[step.ident] = {} if step.action == "create" else {**after.get(step.ident, {}), **step.before}
+        before[step.ident] = {} if step.action in ("create", COMPARE) else {**after.get(step.ident, {}), **step.before}
     return before, after
 
 
@@ -171,6 +172,12 @@ def _short_list(names: Iterable[str]) -> str:
     return ", ".join(ordered[:_MAX_LISTED]) + (f" and {len(ordered) - _MAX_LISTED} more" if ordered[_MAX_LISTED:] else "")
 
 
+def _accepts_fewer(step: Step) -> bool:
+    if step.ident.kind == "certs":
+        return step.action == "update" and certificates.accepts_fewer(step.before, step.after)
+    return bool(_narrowed_claims(step))
+
+
 def _narrowed_claims(step: Step) -> set[str]:
     """Return the claims of which a changed role accepts fewer values."""
     old, new = (fields.get("bound_claims") or {} for fields in (step.before, step.after))
@@ -196,7 +203,7 @@ def _policies_by_holder(objects: Objects) -> tuple[dict[str, Texts], dict[str, T
     for name, who in members.items():
         held[who] |= texts(objects[Ident("group", name)])
     for ident, content in objects.items():
-        for who, is_user in _describe_role_logins(ident.name, content) if ident.kind == "role" else ():
+        for who, is_user in _describe_logins(ident, content) if ident.kind in LOGINS else ():
             if is_user:
                 baseline[who] = texts(objects.get(_USERS_ROLE, {}))
             for name, text in texts(content):
@@ -221,9 +228,12 @@ def _describe_group_members(group: Mapping[str, Any], claims: Mapping[str, str])
     return _with_auth_method(auth, f"{claims.get(auth, 'group')} = {alias}")
 
 
-def _describe_role_logins(name: str, role: Mapping[str, Any]) -> Iterator[tuple[str, bool]]:
-    """Yield who can log in with a role, and whether they are a subset of the ordinary users, such as a VO."""
-    auth = name.partition("/")[0]
+def _describe_logins(ident: Ident, role: Mapping[str, Any]) -> Iterator[tuple[str, bool]]:
+    """Yield who can log in with a role or a certificate, and whether they are some of the ordinary users, such as a VO."""
+    name, auth = ident.name, ident.auth
+    if ident.kind == "certs":
+        yield f"{certificates.holders(role)} at auth/{auth}", False
+        return
     claims = {
         claim: listed(bound) for claim, bound in (role.get("bound_claims") or {}).items() if claim not in CLIENT_CLAIMS
     }

@@ -16,10 +16,12 @@ from . import live as lives
 from . import plan as plans
 from .candidate import DEFAULT, Candidate, copies, login_objects, required_capabilities
 from .declare import Declaration
+from .engines.contents import Contents
+from .engines.paths import without_rights
 from .fields import JWT_TYPES, OTHER_AUTH
 from .ledger import Ledger
 from .live import Live
-from .objects import MOUNTED, DeclaredObject, Ident, api_path
+from .objects import INNER, MOUNTED, DeclaredObject, Ident, api_path
 from .plan import Plan, Step
 from .without_backup import keeping_secrets
 from .write import Writer
@@ -114,20 +116,22 @@ class Run:
             if not check_mode:
                 raise ReconcileError(f"{reason} Nothing was changed.")
             notes.append(reason)
+        everything = [] if self.access_only else self.declaration.all_objects(live.accessors)
+        contents = Contents(self.server, everything, stored, live)
         plan = self._with_removed_content(keeping_secrets(plan, live) if self.keep_secrets else plan)
         open_methods = leftovers.open_methods(plan, live)
         plan = replace(plan, kept=[each for each in plan.kept if each not in open_methods])
         field_notes, field_problems = leftovers.undeclared_fields(declared, live)
-        notes += [*self._notes(plan, declared), *field_notes, *self._unknown_removals(live, stored)]
+        notes += [*field_notes, *self._unknown_removals(live, stored)]
         problems = [*open_methods.values(), *field_problems]
-        managed = plans.with_names(ledger.managed, [each.ident for each in declared], vos)
-        changed = plan.changes or plans.without_removed(managed, plan) != stored.managed
+        managed = plans.with_names(ledger.managed, [each.ident for each in declared], vos) | contents.managed()
+        changed = contents.added_to(plan).changes or plans.without_removed(managed, plan) != stored.managed
         revokes = not self.access_only and (access.removes_an_operator(plan) or operator_tokens.is_pending(self.server))
         if check_mode:
             notes += ["The tokens of removed operators would be revoked."] if revokes else []
-            return Result(plan, changed or revokes, notes, problems, revokes)
+            return self._described(Result(plan, changed or revokes, notes, problems, revokes), declared, contents)
         try:
-            problems += self._apply(plan, live, stored, managed) if changed else []
+            problems += self._apply(plan, live, stored, managed, contents) if changed else []
         except SecretsError:
             with suppress(SecretsError):  # the next run repeats it
                 if revokes and operator_tokens.is_pending(self.server):
@@ -139,11 +143,13 @@ class Run:
             problems.append(f"The tokens of removed operators may still be valid. {error} Run this again.")
         if not self.access_only:
             ledgers.record_version(self.server)
-        return Result(plan, changed or revokes, notes, problems, revokes)
+        return self._described(Result(plan, changed or revokes, notes, problems, revokes), declared, contents)
 
-    def _notes(self, plan: Plan, declared: Sequence[DeclaredObject]) -> list[str]:
+    def _described(self, result: Result, declared: Sequence[DeclaredObject], contents: Contents) -> Result:
+        """Return a result with the changes inside the mounts, which only the run may know, and with notes on its plan."""
+        plan = contents.added_to(result.plan)
         notes = [f"{ident} existed before it was declared. This project manages it from now on." for ident in plan.adopted]
-        notes += access.lingering_permissions(declared, plan)
+        notes += [*access.lingering_permissions([*declared, *contents.objects], plan), *contents.notes()]
         notes += [
             f"WARNING: {ident} is converted to KV version 2, which cannot be undone. Its secrets move to "
             f"{ident.name}/data/, so clients and policies with the old paths stop working."
@@ -153,7 +159,7 @@ class Run:
             skipped = [f"the settings of auth/{each.ident.name}" for each in declared if self._is_skipped(each)]
             untried = ", ".join([*skipped, "the test of the operators' login"])
             notes.append(f"Not tested, because the server cannot reach the identity provider: {untried}.")
-        return notes
+        return replace(result, plan=plan, notes=[*result.notes, *notes])
 
     def _dropped_settings(self, ledger: Ledger) -> list[DeclaredObject]:
         """Return the settings that this project has written for a declared auth method, and that are no longer declared."""
@@ -180,7 +186,8 @@ class Run:
         return replace(plan, steps=[replace(step, before=contents.get(step.ident, step.before)) for step in plan.steps])
 
     def _declared(self, accessors: Mapping[str, str]) -> list[DeclaredObject]:
-        return [each for each in self.declaration.all_objects(accessors) if each.access or not self.access_only]
+        objects = (each for each in self.declaration.all_objects(accessors) if each.ident.kind not in INNER)
+        return [each for each in objects if each.access or not self.access_only]
 
     # --- validation ----------------------------------------------------------------------------------------------------
 
@@ -212,11 +219,13 @@ class Run:
         watched = login_objects(self.declaration.objects)
         if self.access_only:  # no operator can log in yet, so a change of the policy `default` locks nobody out
             watched -= {DEFAULT}
-        return [step for step in plan.steps if step.ident in watched]
+        return [step for step in plan.steps if step.ident in watched and not _changes_only_generated_rules(step)]
 
     # --- changes -------------------------------------------------------------------------------------------------------
 
-    def _apply(self, plan: Plan, live: Live, stored: Ledger, managed: Mapping[str, set[str]]) -> list[str]:
+    def _apply(
+        self, plan: Plan, live: Live, stored: Ledger, managed: Mapping[str, set[str]], contents: Contents
+    ) -> list[str]:
         """Apply a plan, and return a message for each object that is still not as declared."""
         mount = Ident("mount", ledgers.MOUNT)
         first = [step for step in plan.steps if step.ident == mount and step.action == "create"]
@@ -248,27 +257,30 @@ class Run:
             live.accessors = mounted.accessors
             steps = self._with_accessors(steps, live)
             guards.refuse_unknown_fields(self.server, steps, mounted)
-        writer.apply(steps, [f"{self.declaration.vo_folder}/{name}/" for name in plan.removed_vos])
+        writer.apply(steps, [f"{self.declaration.vo_folder}/{name}/" for name in plan.removed_vos], contents.apply)
 
         done = [step for step in steps if step.ident in writer.done]
         applied = replace(plan, steps=done, removed_vos=[] if writer.failed else plan.removed_vos)
-        ledgers.write(self.server, stored, plans.without_removed(managed, applied), _hashes(done, stored.hashes))
-        writer.raise_failures(steps)
-        return self._read_back([step.declared for step in done if step.declared])
+        remaining = plans.without_removed(managed, applied) | contents.managed()
+        ledgers.write(self.server, stored, remaining, _hashes(done, stored.hashes))
+        writer.raise_failures(contents.added_to(replace(plan, steps=steps)).steps)
+        unchanged = self._read_back([step.declared for step in done if step.declared]) | contents.unchanged
+        return [
+            f"{ident} was written, but the server does not return the declared value of {', '.join(names)}. "
+            "Declare the value as the server returns it. See docs/declarations.md#troubleshooting."
+            for ident, names in unchanged.items()
+        ]
 
-    def _read_back(self, written: Sequence[DeclaredObject]) -> list[str]:
-        """Return a message for each object with fields that did not take their values."""
+    def _read_back(self, written: Sequence[DeclaredObject]) -> dict[Ident, list[str]]:
+        """Return the fields that did not take their values, by object."""
         live = lives.read(self.server, written, {each.ident.auth for each in written} - {""}) if written else Live()
         budgets.ignore_write_block(live, self._declared(live.accessors))
-        problems = []
+        unchanged = {}
         for each in written:
             _, after = plans.field_changes(each, live.content.get(each.ident, {}))
             if names := sorted([*after.pop("tune", ()), *after]):
-                problems.append(
-                    f"{each.ident} was written, but the server does not return the declared value of {', '.join(names)}. "
-                    "Declare the value as the server returns it. See docs/declarations.md#troubleshooting."
-                )
-        return problems
+                unchanged[each.ident] = names
+        return unchanged
 
     def _test_login(self, critical: set[Ident], live: Live) -> None:
         declared = {each.ident: each for each in self._declared(live.accessors)}
@@ -293,6 +305,12 @@ class Run:
 def _keeps_settings(config: Ident, live: Live) -> bool:
     """Return whether undeclared settings stay, with only their token fields reset. Those of a jwt method are all reset."""
     return config in live.content and live.content[Ident("auth", config.name)]["type"] not in JWT_TYPES
+
+
+def _changes_only_generated_rules(step: Step) -> bool:
+    """The rules for the key `objects` cannot lock operators out, so they need no login test."""
+    is_update = step.ident.kind == "policy" and step.action == "update"
+    return is_update and without_rights(step.before["policy"]) == without_rights(step.after["policy"])
 
 
 def _hashes(done: Iterable[Step], stored: Mapping[str, str]) -> dict[str, str]:

@@ -49,13 +49,13 @@ def _of_object(item: DeclaredObject, auth_type: str) -> Iterator[str]:
     elif kind == "quota":
         yield from _of_quota(content)
     elif kind == "role" and auth_type in _WITHOUT_ROLES:
-        yield f"an auth method of the type {auth_type} has no roles. Remove this one, and create its logins with `bao`."
+        yield f"an auth method of the type {auth_type} has no roles. Remove this one. See docs/declarations.md."
     elif kind == "config" and auth_type in _WITHOUT_SETTINGS:
         yield f"an auth method of the type {auth_type} has no settings. Remove them."
     elif item.fields is JWT_CONFIG:
         yield from _of_jwt_config({**content, **item.secrets})
     elif kind == "role":
-        yield from _of_token({OLDER_NAMES.get(name, name): value for name, value in content.items()})
+        yield from of_token({OLDER_NAMES.get(name, name): value for name, value in content.items()})
         yield from _of_jwt_role(content) if item.fields is JWT_ROLE else ()
         yield from _of_approle(content) if item.fields is APPROLE_ROLE else ()
 
@@ -97,7 +97,8 @@ def _of_quota(settings: Json) -> Iterator[str]:
         )
 
 
-def _of_token(role: Json) -> Iterator[str]:
+def of_token(role: Json) -> Iterator[str]:
+    """Return a message for each combination of a login's token settings that the server refuses."""
     yield from _longer(role, "token_ttl", "token_max_ttl")
     if role.get("token_type") == "batch" and (_seconds(role, "token_period") or role.get("token_num_uses")):
         yield "batch tokens can have neither token_period nor token_num_uses. Remove these, or token_type."

@@ -12,6 +12,8 @@ from typing import Any
 from ..errors import DeclarationError
 from . import constraints, fields, mounts, policies
 from .candidate import CANDIDATE_AUTH, CANDIDATE_POLICY
+from .engines import declared as engines
+from .engines.paths import declared_places, with_rights
 from .ledger import MOUNT
 from .objects import MOUNTED, DeclaredObject, Ident, about, policies_of
 
@@ -19,7 +21,7 @@ BUILT_IN_POLICIES = ("root", "default", "default-ceiling", "response-wrapping")
 BUILT_IN_MOUNTS = ("sys", "cubbyhole", "identity", "token")
 REMOVABLE = ("mount", "auth", "vo")
 _NAME = re.compile(r"[a-z0-9][a-z0-9._-]{0,199}")  # the server converts most names to lower case
-_PATH = re.compile(r"[a-z0-9_]+(/[a-z0-9_]+)*")
+_PATH = re.compile(r"[a-z0-9_]+([/-][a-z0-9_]+)*")
 _GLOB_CHARACTER_RE = re.compile(r"[*+?\s]")
 
 
@@ -101,15 +103,14 @@ class Declaration:
         accessor_variables = {
             policies.accessor_variable(path): accessors.get(path, policies.UNKNOWN_ACCESSOR) for path in self.auth_paths
         }
-        texts = [
-            DeclaredObject(
-                Ident("policy", policy.name),
-                {"policy": policies.fill_in(policy.name, self.templates[policy.file], policy.variables, accessor_variables)},
-                access=policy.access,
-            )
-            for policy in self.policies
-        ]
-        return self.objects + texts
+        places = declared_places(self.objects).values()
+
+        def written(policy: Policy) -> DeclaredObject:
+            text = policies.fill_in(policy.name, self.templates[policy.file], policy.variables, accessor_variables)
+            content = {"policy": with_rights(policy.name, text, places)}
+            return DeclaredObject(Ident("policy", policy.name), content, access=policy.access)
+
+        return [*self.objects, *map(written, self.policies)]
 
 
 def read(declared: Mapping[str, Any], policy_dir: Path, remove: Iterable[str]) -> Declaration:
@@ -136,6 +137,11 @@ def read(declared: Mapping[str, Any], policy_dir: Path, remove: Iterable[str]) -
     objects, removals = [each for each, _ in normalised], frozenset(remove)
     problems = [about(each.ident, problem) for each, found in normalised for problem in found]
     problems += constraints.problems([each for each, found in normalised if not found])
+    mounted = [each for each in objects if each.ident.kind in MOUNTED]
+    for mount, given in zip(mounted, (*declared["mounts"], *declared["auth"]), strict=True):
+        inner, found = engines.read(mount, given.get("objects") or {})
+        objects += inner
+        problems += found
     problems += [
         *_duplicates([each.ident for each in objects] + [Ident("policy", each.name) for each in texts]),
         *_unknown_policies(objects, {each.name for each in texts}),
@@ -238,6 +244,7 @@ def _name_problems(declared: Mapping[str, Any]) -> Iterator[str]:
         for mount in declared[kind]:
             yield from _path_problems(kind, mount["path"])
     yield from _nested_paths(declared)
+    yield from _shared_variables(each["path"] for each in declared["auth"])
     for kind in ("policies", "roles", "quotas"):
         for entry in declared[kind]:
             name = entry["name"]
@@ -252,15 +259,22 @@ def _name_problems(declared: Mapping[str, Any]) -> Iterator[str]:
 
 def _path_problems(kind: str, path: str) -> Iterator[str]:
     if not _PATH.fullmatch(path):
-        yield (
-            f"{kind}: {path!r} is not a valid path. Use lower-case letters, digits and _ (no dash), and / between the parts."
-        )
+        yield f"{kind}: {path!r} is not a valid path. Use lower-case letters, digits and _, with / or - between the parts."
+    elif kind == "auth" and path.startswith("token-"):
+        yield f"auth: {path!r} begins with token-, so the audit log would show its logins as lockers. Rename it."
     elif kind == "auth" and "/" in path:
         yield f"auth: {path!r} contains a /, but the operators' policies only cover paths without it. Use _ instead."
     elif path.endswith(CANDIDATE_AUTH):
         yield f"{kind}: {path!r} ends in {CANDIDATE_AUTH}, which is reserved for tests of the login. Rename it."
     elif path.split("/", maxsplit=1)[0] in BUILT_IN_MOUNTS:
         yield f"{kind}: {path!r} is built in and cannot be changed here. Remove it from the list."
+
+
+def _shared_variables(auth_paths: Iterable[str]) -> Iterator[str]:
+    owners: dict[str, str] = {}
+    for path in auth_paths:
+        if (owner := owners.setdefault(variable := policies.accessor_variable(path), path)) != path:
+            yield f"auth: {owner!r} and {path!r} would have the same policy variable, {variable}. Rename one."
 
 
 def _nested_paths(declared: Mapping[str, Any]) -> Iterator[str]:

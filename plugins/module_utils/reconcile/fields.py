@@ -62,7 +62,7 @@ class Field:
 Table = Mapping[str, Field]
 
 _ROLE_TOKEN_TYPE = choice("default", "service", "batch", aliases={"default-service": "service", "default-batch": "batch"})
-_TOKEN = {
+TOKEN = {
     "alias_metadata": Field(PAIRS, {}),
     "token_bound_cidrs": Field(ADDRESSES, [], older="bound_cidrs"),
     "token_explicit_max_ttl": Field(DURATION, 0),
@@ -76,7 +76,7 @@ _TOKEN = {
     "token_type": Field(_ROLE_TOKEN_TYPE, "default"),
 }
 
-JWT_ROLE: Table = _TOKEN | {
+JWT_ROLE: Table = TOKEN | {
     "allowed_redirect_uris": Field(LIST, []),
     "bound_audiences": Field(LIST, []),
     "bound_claims": Field(CLAIMS, {}),
@@ -121,7 +121,7 @@ JWT_CONFIG: Table = {
     "unsupported_critical_cert_extensions": Field(LIST, []),
 }
 
-APPROLE_ROLE: Table = _TOKEN | {
+APPROLE_ROLE: Table = TOKEN | {
     "bind_secret_id": Field(BOOLEAN, default=True),
     "local_secret_ids": Field(BOOLEAN, default=False, fixed=True),
     ROLE_ID: Field(TEXT, None),
@@ -132,7 +132,7 @@ APPROLE_ROLE: Table = _TOKEN | {
 
 # For the roles and settings of other auth types. Older names are not renamed, because a plugin may know only those.
 OTHER_AUTH: Table = {
-    name: Field(each.type, each.default) for newer, each in _TOKEN.items() for name in (newer, each.older) if name
+    name: Field(each.type, each.default) for newer, each in TOKEN.items() for name in (newer, each.older) if name
 }
 OLDER_NAMES = {each.older: name for name, each in APPROLE_ROLE.items() if each.older}
 _OLDER = {name: older for older, name in OLDER_NAMES.items()}

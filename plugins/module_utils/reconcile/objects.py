@@ -9,12 +9,16 @@ from typing import Any
 from .fields import Table
 
 # In the order in which objects are created: they refer only to earlier kinds. They are removed in reverse order.
-KINDS = ("mount", "auth", "policy", "config", "role", "group", "quota")
+INNER = ("key", "object", "certs")  # the key `objects` of mounts and auth methods: see engines/
+KINDS = ("mount", "auth", "policy", "config", "role", *INNER, "group", "quota")
+LOGINS = ("role", "certs")  # these give policies to whoever logs in with them
 _API_PATHS = {
     "mount": "sys/mounts/{}",
     "auth": "sys/auth/{}",
     "policy": "sys/policies/acl/{}",
     "config": "auth/{}/config",
+    "key": "{}",
+    "object": "{}",
     "group": "identity/group/name/{}",
     "quota": "sys/quotas/rate-limit/{}",
 }
@@ -26,6 +30,9 @@ _VARIABLES = {
     "auth": "vault_config_auth_methods",
     "config": "vault_config_auth_methods",
     "role": "vault_config_roles",
+    "key": "vault_config_mounts",
+    "object": "vault_config_mounts",
+    "certs": "vault_config_auth_methods",
     "quota": "vault_config_quotas",
 }
 
@@ -36,7 +43,7 @@ class Ident:
 
     Attributes:
         kind: one of `KINDS`.
-        name: unique within the kind. For a role, `<auth path>/<role>`.
+        name: unique within the kind. For `LOGINS`, `<auth path>/<name>`. For a key or an object, its API path.
     """
 
     kind: str
@@ -47,8 +54,8 @@ class Ident:
 
     @property
     def auth(self) -> str:
-        """The path of the auth method that a role or a config belongs to; empty for other kinds."""
-        return {"role": self.name.rpartition("/")[0], "config": self.name}.get(self.kind, "")
+        """The path of the auth method that a login or a config belongs to; empty for other kinds."""
+        return self.name.rpartition("/")[0] if self.kind in LOGINS else self.name if self.kind == "config" else ""
 
 
 @dataclass(frozen=True)
@@ -75,9 +82,9 @@ class DeclaredObject:
 
 def api_path(ident: Ident) -> str:
     """Return the path below /v1/ at which the object is read, written and deleted."""
-    if ident.kind == "role":
+    if ident.kind in LOGINS:
         auth, _, role = ident.name.rpartition("/")  # an auth path can contain slashes, a role name cannot
-        return f"auth/{auth}/role/{role}"
+        return f"auth/{auth}/{ident.kind}/{role}"
     return _API_PATHS[ident.kind].format(ident.name)
 
 

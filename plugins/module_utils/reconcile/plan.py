@@ -15,6 +15,7 @@ from .live import Live
 from .objects import KEPT_KINDS, KINDS, MOUNTED, DeclaredObject, Ident
 
 HIDDEN = "(hidden)"
+COMPARE = "compare"  # the action for an object that the plan could not read
 LISTED = ("mount", "auth", "policy", "role", "group", "quota")  # kinds of which live.py lists all names
 
 
@@ -23,7 +24,7 @@ class Step:
     """A change of one object.
 
     Attributes:
-        action: create, update or remove.
+        action: create, update, remove or `COMPARE`.
         ident: identity of the object.
         declared: the declared object; None for a removal.
         before: the current values of the fields that differ.

@@ -14,11 +14,12 @@ from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from . import access
 from .declare import Declaration
 from .field_types import is_empty
-from .objects import Ident
-from .plan import HIDDEN, Plan
+from .objects import INNER, Ident
+from .plan import COMPARE, HIDDEN, Plan
 
 LONGEST = 60_000  # bytes. GitHub refuses a comment with more than 65,536 characters.
 _MAX_BACKTICKS = 8
+_PEM_FIELDS = ("_pem", "certificate", "ca_certificates")  # how their names end
 _KINDS_WITH_DATA = ("mount", "auth")
 _MAX_LISTED = 8  # maximum number of objects that are listed for one change
 
@@ -80,10 +81,13 @@ def _describe_objects(plan: Plan, generated: Collection[Ident]) -> list[str]:
     for step in plan.steps:
         if step.action == "remove" and step.ident.kind in _KINDS_WITH_DATA:
             continue  # removed mounts and auth methods are listed in a separate section
-        if step.action == "create" and step.ident.kind in ("role", "config") and step.ident not in generated:
-            found[
-                f"New, with {_code_span({key: each for key, each in step.after.items() if not key.endswith('_pem')})}"
-            ].append(str(step.ident))
+        if (
+            step.action in ("create", COMPARE)
+            and step.ident.kind in ("role", "config", *INNER)
+            and step.ident not in generated
+        ):
+            shown = _code_span({key: each for key, each in step.after.items() if not key.endswith(_PEM_FIELDS)})
+            found[f"{'New' if step.action == 'create' else 'Known after apply'}, with {shown}"].append(str(step.ident))
         elif step.action != "update":
             found["New" if step.action == "create" else "Removed"].append(str(step.ident))
         elif step.ident.kind == "policy":
@@ -106,7 +110,7 @@ def _describe_fields(name: str, before: object, after: object) -> Iterator[str]:
             yield f"{_code_span(name)} gets {_code_spans(added)}"
         if removed := [each for each in before if each not in after]:
             yield f"{_code_span(name)} no longer has {_code_spans(removed)}"
-    elif after == HIDDEN or name.endswith("_pem"):
+    elif after == HIDDEN or name.endswith(_PEM_FIELDS):
         yield f"{_code_span(name)} changes"
     elif json.dumps(before) != json.dumps(after):
         if _code_span(before) == _code_span(after):  # only the type changes, as from true to "true"

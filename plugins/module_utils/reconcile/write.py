@@ -11,7 +11,7 @@ from cryptography.hazmat.primitives.asymmetric import ec
 
 from ..client.erasure import erase, unmount
 from ..client.server import Server
-from ..errors import ReconcileError, RefusedError
+from ..errors import ReconcileError, SecretsError
 from . import users_path
 from .fields import ROLE_ID
 from .live import Live
@@ -40,22 +40,29 @@ class Writer:
         self.live = live
         self.login = login
         self.done: set[Ident] = set()
-        self.failed: dict[Ident, RefusedError] = {}
+        self.failed: dict[Ident, SecretsError] = {}
         self._skipped: set[Ident] = set()
 
-    def write(self, steps: Iterable[Step], kinds: Collection[str]) -> None:
-        """Write the declared objects of some kinds, except those that need an object which has failed."""
+    def write(self, steps: Iterable[Step], kinds: Collection[str], change: Callable[[Step], None] | None = None) -> None:
+        """Write the declared objects of some kinds, except those that need an object which has failed.
+
+        `change` writes one object, if that takes more than the usual request.
+        """
         written = [step for step in steps if step.declared and step.ident.kind in kinds]
         self._skipped |= {step.ident for step in written if self._is_blocked(step)}
-        self._try([step for step in written if step.ident not in self._skipped], self._write)
+        self._try([step for step in written if step.ident not in self._skipped], change or self._write)
 
-    def apply(self, steps: Sequence[Step], vo_folders: Iterable[str]) -> None:
-        """Apply all steps except the writes of mounts and auth methods, which must be done before."""
+    def apply(self, steps: Sequence[Step], vo_folders: Iterable[str], contents: Callable[[Writer], None]) -> None:
+        """Apply all steps except the writes of mounts and auth methods, which must be done before.
+
+        `contents` applies the objects inside them. It is called after the revocations, because a key can take long.
+        """
         self._free_aliases(steps)
         for kind in ("policy", "config", "role", "group"):
             self.write(steps, [kind])
         self._try(_removals(steps, "role"), self._delete)
         self._try(_removals(steps, "config"), self._close)
+        contents(self)
         self._retry_role_ids(steps)
         self._write_quotas([step for step in steps if step.ident.kind == "quota"])
         needed = self._policies_in_use(steps) if self.failed else set()
@@ -75,6 +82,14 @@ class Writer:
         head = f"The server refused {len(self.failed)} of the changes:"
         advice = "The other changes were applied, and no secret was deleted. Correct the inventory, and run this again."
         raise ReconcileError("\n".join([head, *lines, advice]))
+
+    def has_missed(self, ident: Ident) -> bool:
+        """Return whether the change of an object was refused or left out."""
+        return ident in self.failed or ident in self._skipped
+
+    def delete(self, steps: Iterable[Step]) -> None:
+        """Delete the objects of those steps that are removals."""
+        self._try([step for step in steps if step.action == "remove"], self._delete)
 
     def _try(self, steps: Iterable[Step], change: Callable[[Step], None]) -> None:
         by_ident = {step.ident: step for step in steps}

@@ -161,7 +161,8 @@ def second_quota(declared: Declared) -> None:
         (change("roles.0.settings", {"token_policies": ["root"]}), "has the policy root"),
         (change("roles.0.settings", {"token_ttl": "an hour"}), "Write a duration"),
         (change("roles.0.auth", "elsewhere"), "'elsewhere', which is not declared"),
-        (change("mounts.1.path", "my-secrets"), "no dash"),
+        (change("mounts.1.path", "my secrets"), "is not a valid path"),
+        (change("auth.0.path", "token-ci"), "begins with token-"),
         (change("mounts.1.path", "sys"), "is built in"),
         (change("mounts.0.path", "other"), "The mount 'operations' of the ledger is not declared"),
         (change("policies.0.name", "root"), "is built in"),
@@ -268,3 +269,11 @@ def test_policies_of_this_project_are_valid(file: Path) -> None:
     used = {name: value for name, value in variables.items() if f"${{{name}}}" in file.read_text()}
     name = file.stem.replace("team-", "team.")  # only such policies may have a control group
     assert policies.problems(name, policies.fill_in(name, file.read_text(), used, {})) == []
+
+
+def test_two_auth_methods_cannot_share_a_policy_variable() -> None:
+    declared = valid()
+    declared["auth"] += [declared["auth"][0] | {"path": path} for path in ("jwt-nomad", "jwt_nomad")]
+
+    with pytest.raises(DeclarationError, match="the same policy variable, jwt_nomad_accessor"):
+        read(declared)

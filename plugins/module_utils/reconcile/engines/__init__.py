@@ -1,0 +1,1 @@
+"""The key `objects` of mounts and auth methods: CAs, keys, roles, settings and certificates inside them."""

@@ -1,0 +1,142 @@
+"""The paths that `objects` accepts for each type of mount, and the permissions that they need."""
+
+from __future__ import annotations
+
+import json
+import re
+from collections.abc import Iterable, Mapping
+from dataclasses import dataclass
+from typing import Any
+
+from ..objects import INNER, DeclaredObject, Ident, api_path
+
+WRITER = "configurator"  # the policy that may write the objects
+READERS = ("operator", "egi-secrets-review")  # the policies of plans
+# Parameters that would import a private key, or allow its export.
+FORBIDDEN = ("allow_plaintext_backup", "exportable", "private_key", "public_key")
+_MARKER = "\n# Generated from the key `objects` of the mounts and auth methods.\n"
+_NAME = r"[A-Za-z0-9_]([A-Za-z0-9_.-]{0,198}[A-Za-z0-9_])?"
+
+Mounts = Mapping[Ident, Mapping[str, Any]]
+
+
+@dataclass(frozen=True, order=True)
+class Form:
+    """A path that an engine has objects at.
+
+    Attributes:
+        engine: type of the mount or auth method.
+        path: inside the mount. A + stands for a name.
+        kind: kind of the objects' `Ident`.
+        reads: further paths that a comparison reads. Those that end in a slash are listed.
+        writes: further paths that a run writes.
+    """
+
+    engine: str
+    path: str
+    kind: str
+    reads: tuple[str, ...] = ()
+    writes: tuple[str, ...] = ()
+
+    @property
+    def folder(self) -> str:
+        """The path that lists the objects, if a run may delete them; otherwise empty."""
+        return self.path.removesuffix("+") if self.path.endswith("+") and self.kind != "key" else ""
+
+    def matches(self, path: str) -> bool:
+        """Return whether a path inside a mount has this form."""
+        return bool(re.fullmatch(self.path.replace("+", _NAME), path))
+
+
+PKI_CA = Form("pki", "root/generate/internal", "key", reads=("config/issuers", "keys/"))
+PKI_ROLE = Form("pki", "roles/+", "object")
+SSH_CA = Form("ssh", "config/ca", "key", reads=("issuers/",))
+SSH_ROLE = Form("ssh", "roles/+", "object")
+TRANSIT_KEY = Form("transit", "keys/+", "key", writes=("keys/+/config",))
+KV_CONFIG = Form("kv-v2", "config", "object")
+CERTIFICATE = Form("cert", "certs/+", "certs")
+FORMS = (PKI_CA, Form("pki", "config/urls", "object"), PKI_ROLE, SSH_CA, SSH_ROLE, TRANSIT_KEY, KV_CONFIG, CERTIFICATE)
+
+
+@dataclass(frozen=True, order=True)
+class Place:
+    """A form in one mount or auth method."""
+
+    mount: Ident
+    form: Form
+
+    @property
+    def prefix(self) -> str:
+        """The API path of the mount, with a slash at its end."""
+        return f"auth/{self.mount.name}/" if self.mount.kind == "auth" else f"{self.mount.name}/"
+
+    def ident(self, path: str) -> Ident:
+        """Return the identity of the object at a path inside the mount."""
+        if self.form is CERTIFICATE:
+            return Ident(self.form.kind, f"{self.mount.name}/{path.removeprefix(self.form.folder)}")
+        return Ident(self.form.kind, self.prefix + path)
+
+
+def places_of(mounts: Mounts) -> list[Place]:
+    """Return the places that declared or live mounts and auth methods have because of their types."""
+    return [
+        Place(mount, form)
+        for mount, content in mounts.items()
+        for form in FORMS
+        if mount.kind == ("auth" if form is CERTIFICATE else "mount") and form.engine == _engine(content)
+    ]
+
+
+def locate(idents: Iterable[Ident], mounts: Mounts) -> dict[Ident, Place]:
+    """Return the place of each object. Leave out those whose mount is missing or has another type."""
+    places = places_of(mounts)
+    return {
+        ident: place
+        for ident in idents
+        if ident.kind in INNER
+        for place in places
+        if api_path(ident).startswith(place.prefix) and place.form.matches(api_path(ident).removeprefix(place.prefix))
+    }
+
+
+def declared_places(objects: Iterable[DeclaredObject]) -> dict[Ident, Place]:
+    """Return the place of each object that is declared inside a mount or an auth method."""
+    contents = {each.ident: each.content for each in objects}
+    return locate(contents, contents)
+
+
+def with_rights(name: str, text: str, places: Iterable[Place]) -> str:
+    """Return the text of a policy, followed by the rules that its holders need for these places.
+
+    The rules are part of the policy, because a token that exists would not get a further policy. Each rule names its mount,
+    because a wildcard such as +/keys/+ would also match users' secrets.
+    """
+    if name not in (WRITER, *READERS):
+        return text
+    rules = [rule for place in sorted(set(places)) for rule in _rules(place, writes=name == WRITER)]
+    return text.rstrip() + "\n" + _MARKER + "\n".join(rules) if rules else text
+
+
+def without_rights(text: str) -> str:
+    """Return the text of a policy without its generated rules."""
+    return text.partition(_MARKER)[0].strip()
+
+
+def _engine(mount: Mapping[str, Any]) -> str:
+    return "kv-v2" if mount["type"] == "kv" and mount["options"].get("version") == "2" else str(mount["type"])
+
+
+def _rules(place: Place, *, writes: bool) -> list[str]:
+    form = place.form
+    granted = {path: ["list" if path.endswith("/") else "read"] for path in (form.path, form.folder, *form.reads) if path}
+    if form is PKI_CA:
+        granted[form.path] = []  # it can only be written
+    for path in (form.path, *form.writes) if writes else ():
+        granted[path] = ["create", *granted.get(path, ()), "update", *(["delete"] if form.folder else [])]
+    denied = "\n  denied_parameters = {\n" + "".join(f"    {name} = []\n" for name in FORBIDDEN) + "  }\n"
+    return [
+        f'path "{place.prefix}{path}" {{\n  capabilities = {json.dumps(capabilities)}\n'
+        f"{denied if form.kind == 'key' and 'update' in capabilities else ''}}}\n"
+        for path, capabilities in granted.items()
+        if capabilities
+    ]

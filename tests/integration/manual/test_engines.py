@@ -1,0 +1,121 @@
+"""The examples of docs/engines.md and their permissions, with the lab's configuration."""
+
+import os
+import subprocess
+
+import pytest
+import yaml
+from ansible.template import trust_as_template
+
+from shared.manual import Page
+from shared.matrix import read_matrix
+from tests.integration.checkin import CLIENT
+from tests.integration.configured import OPERATOR
+from tests.integration.plugins import REPOSITORY
+from tests.integration.reconcile.test_review import JOB, as_job, declared
+from tests.integration.servers import server_binary
+from tests.integration.test_access import CAPABILITY_LETTERS, MATRIX, running
+from tests.system_programs import need
+
+pytestmark = pytest.mark.long
+
+PAGE = Page("docs/engines.md")
+ENGINES = read_matrix(REPOSITORY / "files/engines-access-matrix.yml")
+PRODUCTION = "https://vault.services.fedcloud.eu:8200"
+
+
+def variables(words, values=None):
+    def trusted(value):
+        if isinstance(value, dict):
+            return {key: trusted(each) for key, each in value.items()}
+        if isinstance(value, list):
+            return list(map(trusted, value))
+        return trust_as_template(value) if isinstance(value, str) else value
+
+    return trusted(yaml.safe_load(PAGE.block(words, values)))
+
+
+@pytest.fixture(scope="module")
+def service(tmp_path_factory):
+    review = {
+        "vault_config_review_repository_id": 42,
+        "vault_config_review_issuer": trust_as_template("{{ vault_config_issuer }}"),
+        "vault_config_review_issuer_ca_file": trust_as_template("{{ vault_config_issuer_ca_file }}"),
+    }
+    with running(tmp_path_factory.mktemp("engines"), **review) as service:
+        yield service
+
+
+@pytest.fixture(scope="module")
+def plan(service):
+    """Apply the first two examples as an operator, and return the plan that the pull request had."""
+    mounts = variables("root/generate/internal", {PRODUCTION: service.environment["VAULT_ADDR"]})
+    logins = variables("certs/my-project", {"inventory_dir ~ '/clients-ca.pem'": "vault_config_issuer_ca_file"})
+    declaration = declared(service, **mounts, **logins)
+    markdown = as_job(service, declaration).succeeded()["markdown"]
+    service.server.run(declaration, jwt=service.checkin.token(OPERATOR)).succeeded()
+    assert as_job(service, declaration).succeeded()["plan"] == []
+    return markdown
+
+
+def test_the_plan_shows_who_can_log_in_with_a_certificate(plan):
+    (line,) = [each for each in plan.partition("### Objects")[0].splitlines() if "my-project" in each]
+
+    assert "allowed_common_names = app.example.org at auth/cert` **gains**" in line
+    assert "BEGIN CERTIFICATE" not in plan
+
+
+@pytest.mark.usefixtures("plan")
+@pytest.mark.parametrize("persona", sorted({*MATRIX.personas, *ENGINES.personas} - {"anonymous"}))
+def test_access_matrix(service, persona):
+    root = service.server.client()
+    if persona == "review":
+        login = {"role": "egi_secrets_review", "jwt": service.checkin.token("job", **JOB)}
+        token = root.write("auth/egi_secrets_review/login", login)["auth"]["client_token"]
+    else:
+        token = service.persona(persona)
+    places = [place for row in ENGINES.rows for place in (row.place({}), row.list_place({}))]
+
+    reported = root.write("sys/capabilities", {"token": token, "paths": places})["data"]
+
+    def letters(row):
+        names = {*reported[row.place({})]} - {"list"} | {"list"} & {*reported[row.list_place({})]}
+        return {CAPABILITY_LETTERS.get(name) for name in names} & set(row.tries)
+
+    assert {row.path: letters(row) for row in ENGINES.rows} == {row.path: set(row.may(persona)) for row in ENGINES.rows}
+
+
+@pytest.fixture
+def unchanged(tmp_path_factory):
+    with running(tmp_path_factory.mktemp("recipe")) as service:
+        yield service
+
+
+def test_an_operator_creates_an_intermediate_ca_with_a_role_of_their_own(unchanged, tmp_path):
+    service = unchanged
+    (tmp_path / "pki-admin.hcl").write_text(PAGE.block('path "issuing/'))
+    own = declared(service, **variables("name: pki-admin", {"<your subject>": OPERATOR, "oidc-agent": CLIENT}))
+    service.server.run(own, jwt=service.checkin.token(OPERATOR), policy_dir=str(tmp_path)).succeeded()
+    need("openssl")
+    script = [
+        f'bao() {{ {server_binary()} "$@"; }}',
+        PAGE.block("role=pki-admin", {PRODUCTION: service.environment["VAULT_ADDR"], "oidc-token egi": "printenv ACCESS"}),
+        "openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -keyout root.key -out root.pem -subj /CN=Root",
+        "printf 'basicConstraints=critical,CA:true\\nkeyUsage=keyCertSign,cRLSign\\n' > extensions",
+        "openssl x509 -req -in issuing.csr -CA root.pem -CAkey root.key -extfile extensions | cat - root.pem > issuing.pem",
+        PAGE.block("certificate=@issuing.pem"),
+    ]
+    environment = {"PATH": os.environ["PATH"], "HOME": str(tmp_path), "VAULT_CACERT": str(service.server.cluster.ca_file)}
+
+    subprocess.run(
+        ["bash", "-ec", "\n".join(script)],
+        cwd=tmp_path,
+        env=environment | {"ACCESS": service.checkin.token(OPERATOR)},
+        check=True,
+    )
+
+    issued = service.server.client().write("issuing/issue/web", {"common_name": "a.example.org"})["data"]
+    (tmp_path / "web.pem").write_text(issued["certificate"])
+    subprocess.run(
+        ["openssl", "verify", "-CAfile", "root.pem", "-untrusted", "issuing.pem", "web.pem"], cwd=tmp_path, check=True
+    )

@@ -1,0 +1,444 @@
+"""The key `objects` of mounts and auth methods, applied with the operators' own logins."""
+
+from __future__ import annotations
+
+import base64
+import itertools
+import subprocess
+from copy import deepcopy
+from dataclasses import dataclass
+from unittest.mock import patch
+
+import pytest
+from cryptography.hazmat.primitives import serialization
+from cryptography.hazmat.primitives.asymmetric import ed25519
+
+from ansible_collections.egi.secrets.plugins.module_utils.client.server import Server as Client
+from ansible_collections.egi.secrets.plugins.module_utils.client.transport import Secret, Transport
+from ansible_collections.egi.secrets.plugins.module_utils.errors import (
+    DeclarationError,
+    ReconcileError,
+    RefusedError,
+    SecretsError,
+)
+from ansible_collections.egi.secrets.plugins.module_utils.reconcile import access, apply, declare, grants, ledger, review
+from tests import failing_reads
+from tests.integration.configured import Configured, complete, declared
+from tests.integration.plugins import REPOSITORY
+from tests.integration.reconcile.declarations import policy, running
+from tests.system_programs import need
+
+ROOT = {"common_name": "Test CA", "ttl": "365d", "key_type": "ec", "organization": ["EGI"]}
+WEB = {"allowed_domains": ["example.org"], "allow_subdomains": True, "max_ttl": "72h", "key_type": "ec"}
+ADMINS = {
+    "key_type": "ca",
+    "allow_user_certificates": True,
+    "allowed_users": ["admin", "deploy"],
+    "default_extensions": [{"permit-pty": ""}],
+    "allowed_user_key_lengths": {"ed25519": 0, "rsa": [4096, 3072]},
+    "ttl": "30m",
+}
+_numbers = itertools.count()
+
+
+def pki(path, objects):
+    return {"path": path, "type": "pki", "tune": {"max_lease_ttl": "3650d"}, "objects": objects}
+
+
+def engines(at):
+    return [
+        pki(
+            f"{at}/pki",
+            {
+                "root/generate/internal": ROOT,
+                "config/urls": {"issuing_certificates": "https://ca.test/ca"},
+                "roles/web": WEB,
+            },
+        ),
+        {"path": f"{at}/ssh", "type": "ssh", "objects": {"config/ca": {"key_type": "ed25519"}, "roles/admins": ADMINS}},
+        {"path": f"{at}/transit", "type": "transit", "objects": {"keys/app": {"auto_rotate_period": "30d"}}},
+        {"path": f"{at}/kv", "type": "kv-v2", "objects": {"config": {"max_versions": 3, "delete_version_after": "90m"}}},
+    ]
+
+
+@dataclass
+class Service:
+    """A server with the operators' logins. No run has an access token, so none may need the test of their login."""
+
+    configured: Configured
+    root: Client
+
+    def declaration(self, mounts=(), auth=(), remove=()):
+        base = declared(self.configured.provider, vos=[], quotas=[])
+        reviewer = {"name": "egi-secrets-review", "file": "egi-secrets-review.hcl"}
+        more = {"mounts": mounts, "auth": auth, "policies": [policy("app"), reviewer]}
+        given = complete(base | {kind: [*base[kind], *deepcopy(each)] for kind, each in more.items()})
+        return declare.read(given, REPOSITORY / "files/policies", remove)
+
+    def run(self, *mounts, login="configurator", auth=(), remove=()):
+        """Apply as `configurator`, or plan with another login."""
+        client = self.reviewer() if login == "review" else self.configured.log_in(login)
+        run = apply.Run(client, self.declaration(mounts, auth, remove), Secret(""), access_only=False)
+        return run.run(check_mode=login != "configurator")
+
+    def converge(self, *mounts, **more):
+        first, second = self.run(*mounts, **more), self.run(*mounts, login="operator", **more)
+        assert (list(first.problems), second.plan.steps, second.changed) == ([], [], False)
+        return first
+
+    def reviewer(self):
+        body = {"policies": ["egi-secrets-review"], "no_default_policy": True}
+        return self.configured.client(self.root.write("auth/token/create", body)["auth"]["client_token"])
+
+    def keys(self, at):
+        """Return what identifies the keys of `engines`. A second CA would change it."""
+        return {
+            *(f"{name}/{key}" for name in ("pki/keys", "ssh/issuers") for key in self.root.names(f"{at}/{name}")),
+            self.root.read(f"{at}/pki/cert/ca")["certificate"],
+            self.root.read(f"{at}/ssh/config/ca")["public_key"],
+            str(self.root.read(f"{at}/transit/keys/app")["keys"]),
+        }
+
+
+@pytest.fixture(scope="module", params=["openbao", pytest.param("vault", marks=pytest.mark.long)])
+def service(request, tmp_path_factory, authority):
+    with running(tmp_path_factory.mktemp("engines"), authority, request.param) as plain:
+        service = Service(plain.configured, plain.root)
+        apply.Run(service.root, service.declaration(), Secret(""), access_only=False, test_login=False).run(check_mode=False)
+        yield service
+
+
+@pytest.fixture
+def at(service):
+    """A name for the mounts of one test. It has a dash, as many paths in public guides do."""
+    name = f"test-{next(_numbers)}"
+    yield name
+    service.root.delete(f"sys/auth/{name}")
+
+
+def steps(result, at):
+    return {f"{step.action} {step.ident}" for step in result.plan.steps if at in step.ident.name}
+
+
+def test_one_run_gives_engines_that_issue_sign_and_encrypt(service, at, tmp_path):
+    root, user_key = service.root, ed25519.Ed25519PrivateKey.generate().public_key()
+    plan = service.run(*engines(at), login="review")
+
+    result = service.converge(*engines(at))
+
+    assert {step.ident for step in plan.plan.steps} == {step.ident for step in result.plan.steps}
+    assert steps(result, at) > {f"create key:{at}/ssh/config/ca", f"create object:{at}/pki/roles/web"}
+    (tmp_path / "ca.pem").write_text(root.read(f"{at}/pki/cert/ca")["certificate"])
+    (tmp_path / "web.pem").write_text(
+        root.write(f"{at}/pki/issue/web", {"common_name": "a.example.org"})["data"]["certificate"]
+    )
+    subprocess.run([need("openssl"), "verify", "-CAfile", "ca.pem", "web.pem"], cwd=tmp_path, check=True)
+    text = user_key.public_bytes(serialization.Encoding.OpenSSH, serialization.PublicFormat.OpenSSH).decode()
+    signed = root.write(f"{at}/ssh/sign/admins", {"public_key": text, "valid_principals": "admin"})["data"]["signed_key"]
+    certificate = serialization.load_ssh_public_identity(signed.strip().encode())
+    certificate.verify_cert_signature()
+    assert certificate.signature_key() == serialization.load_ssh_public_key(
+        root.read(f"{at}/ssh/config/ca")["public_key"].encode()
+    )
+    assert (certificate.valid_principals, certificate.extensions) == ([b"admin"], {b"permit-pty": b""})
+    plaintext = base64.b64encode(b"secret").decode()
+    encrypted = root.write(f"{at}/transit/encrypt/app", {"plaintext": plaintext})["data"]["ciphertext"]
+    assert root.write(f"{at}/transit/decrypt/app", {"ciphertext": encrypted})["data"]["plaintext"] == plaintext
+    assert root.read(f"{at}/kv/config")["max_versions"] == 3
+    assert service.run(*engines(at), login="review").changed is False
+
+
+def test_manual_changes_are_drift_and_are_reset(service, at):
+    service.converge(*engines(at))
+    manual = {
+        "pki/roles/web": WEB | {"allow_any_name": True, "key_bits": 384},
+        "pki/config/urls": {"ocsp_servers": ["https://other.test"]},
+        "ssh/roles/admins": ADMINS | {"allowed_users": "*", "default_extensions": {}, "algorithm_signer": "ssh-rsa"},
+        "transit/keys/app/config": {"deletion_allowed": True, "auto_rotate_period": 0},
+        "kv/config": {"cas_required": True},
+    }
+    paths = [f"{at}/{path.replace('app/config', 'app')}" for path in manual]
+    before = list(map(service.root.read, paths))
+    for path, body in manual.items():
+        service.root.write(f"{at}/{path}", body)
+    service.root.write(f"{at}/pki/roles/other", {})
+
+    drift = service.run(*engines(at), login="operator")
+    service.converge(*engines(at))
+
+    assert {(step.action, step.ident.name) for step in drift.plan.steps} == {("update", path) for path in paths}
+    assert f"object:{at}/pki/roles/other" in map(str, drift.plan.foreign)
+    assert list(map(service.root.read, paths)) == before
+
+
+def test_undeclared_roles_and_permissions_go_but_keys_and_settings_stay(service, at):
+    service.converge()
+    texts = {
+        name: service.root.read(f"sys/policies/acl/{name}") for name in ("configurator", "operator", "egi-secrets-review")
+    }
+    service.converge(*engines(at))
+    service.root.write(f"{at}/pki/roles/other", {})
+    keys = service.keys(at)
+
+    result = service.converge(*(each | {"objects": {}} for each in engines(at)))
+
+    assert steps(result, at) == {f"remove object:{at}/pki/roles/web", f"remove object:{at}/ssh/roles/admins"}
+    assert (service.root.names(f"{at}/pki/roles"), service.root.names(f"{at}/ssh/roles")) == (["other"], [])
+    assert (service.keys(at), service.root.read(f"{at}/kv/config")["max_versions"]) == (keys, 3)
+    assert f"key:{at}/transit/keys/app is no longer declared. It stays" in str(result.notes)
+    assert all(service.root.read(f"sys/policies/acl/{name}")["policy"] == each["policy"] for name, each in texts.items())
+
+
+def test_a_plan_that_may_not_read_says_so_and_the_run_adopts_the_keys(service, at):
+    service.converge(*engines(at))
+    keys = service.keys(at)
+    service.converge(*(each | {"objects": {}} for each in engines(at)))
+
+    plan, result = service.run(*engines(at), login="review"), service.converge(*engines(at))
+
+    assert {each.split()[0] for each in steps(plan, at)} == {"compare"}
+    assert "Known after apply" in review.markdown(service.declaration(engines(at)), plan.plan, [], plan.notes, {})
+    assert steps(result, at) == {f"create object:{at}/pki/roles/web", f"create object:{at}/ssh/roles/admins"}
+    assert service.keys(at) == keys
+
+
+def test_a_removed_mount_takes_its_keys_along_and_can_be_declared_again(service, at):
+    service.converge(*engines(at))
+    keys = service.keys(at)
+
+    service.converge(remove=[f"mount:{each['path']}" for each in engines(at)])
+    service.converge(*engines(at))
+
+    assert service.root.read(f"{at}/ssh/config/ca")["public_key"] not in keys
+
+
+def test_a_lost_key_is_not_replaced_and_does_not_delay_a_revocation(service, at):
+    service.converge(*engines(at))
+    service.root.delete(f"{at}/pki/root")
+    mounts = engines(at)
+    del mounts[1]["objects"]["roles/admins"]
+
+    with pytest.raises(ReconcileError, match="the server no longer has it"):
+        service.run(*mounts)
+
+    assert (service.root.names(f"{at}/pki/keys"), service.root.names(f"{at}/ssh/roles")) == ([], [])
+
+
+def test_no_root_is_generated_beside_the_key_of_a_pending_intermediate(service, at):
+    service.converge(pki(at, {}))
+    service.root.write(f"{at}/intermediate/generate/internal", {"common_name": "Pending", "key_type": "ec"})
+
+    with pytest.raises(ReconcileError, match="No CA is generated"):
+        service.run(pki(at, {"root/generate/internal": ROOT}))
+
+    assert service.root.names(f"{at}/issuers") == []
+
+
+@pytest.mark.long
+def test_a_failing_read_generates_no_key(service, at):
+    mounts = engines(at)
+    service.converge(*mounts)
+    run = apply.Run(service.root, service.declaration(mounts), Secret(""), access_only=False)
+
+    def forget_the_keys():  # so that only the reads protect them, as when existing keys are declared
+        stored = ledger.read(service.root)
+        ledger.write(service.root, stored, stored.managed | {"key": set()}, stored.hashes)
+
+    def kept():
+        return {frozenset(service.keys(at)), *service.root.names(f"{at}/pki/roles")}
+
+    elsewhere = ["* operations/*", "* auth/*", "* identity/*", "* sys/[pq]*", "* sys/auth*"]  # see test_pruning.py
+    options = {"reset": forget_the_keys, "legitimate": elsewhere, "may_raise": SecretsError}
+
+    assert failing_reads.losses(lambda: run.run(check_mode=False), kept, **options) == {}
+
+
+class Killed(BaseException):
+    pass
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("removes", [False, True])
+def test_a_run_can_be_killed_after_each_write(service, removes):
+    real = Transport.request
+
+    for last in itertools.count(1):
+        at, writes = f"t{next(_numbers)}", []
+        mount = {"path": at, "type": "ssh", "objects": engines(at)[1]["objects"]}
+        service.run(*([mount] if removes else []))
+        mount |= {"objects": {}} if removes else {}
+
+        def request(transport, method, url, *args, writes=writes, last=last, **options):
+            if len(writes) >= last:
+                raise Killed
+            writes += [url] if method in ("POST", "DELETE") and not url.endswith("/login") else []
+            return real(transport, method, url, *args, **options)
+
+        try:
+            with patch.object(Transport, "request", request):
+                service.run(mount)
+            break
+        except Killed:
+            service.converge(mount)
+        assert service.root.names(f"{at}/roles") == ([] if removes else ["admins"])
+        assert service.root.read(f"{at}/config/ca")["public_key"]
+        assert len(service.root.names(f"{at}/issuers")) <= 1
+    assert last > 5
+
+
+@pytest.mark.parametrize("login", ["configurator", "operator", "review"])
+def test_the_logins_cannot_use_export_or_delete_a_key(service, at, login):
+    service.converge(*engines(at))
+    client = service.reviewer() if login == "review" else service.configured.log_in(login)
+    posts = (
+        "pki/issue/web pki/sign/web pki/sign-verbatim pki/root/generate/exported pki/root/sign-intermediate pki/config/ca"
+    )
+    posts += (
+        " ssh/sign/admins ssh/issue/admins transit/encrypt/app transit/decrypt/app transit/keys/app/rotate kv/data/config"
+    )
+    posts += (
+        "" if login == "configurator" else " pki/roles/web pki/root/generate/internal ssh/config/ca transit/keys/b kv/config"
+    )
+    refused = [("POST", path, {}) for path in posts.split()]
+    refused += [("DELETE", path, None) for path in ("pki/root", "ssh/config/ca", "transit/keys/app")]
+    refused += [
+        ("GET", path, None) for path in ("transit/export/encryption-key/app", "transit/backup/app", "kv/data/config")
+    ]
+    refused += [("POST", "ssh/config/ca", {"private_key": "x", "public_key": "x"})]
+    refused += [
+        ("POST", f"transit/keys/{path}", {name: True})
+        for path in ("b", "app/config")
+        for name in ("exportable", "allow_plaintext_backup")
+    ]
+
+    for method, path, body in refused:
+        with pytest.raises(RefusedError) as error:
+            client.request(method, f"{at}/{path}", body)
+        assert error.value.status == 403, (method, path)
+
+
+def test_a_client_certificate_logs_in_until_it_is_undeclared(service, at, tmp_path):
+    mount = pki(f"{at}_pki", {"root/generate/internal": ROOT, "roles/web": WEB})
+    service.converge(mount)
+    login = {"certificate": service.root.read(f"{at}_pki/cert/ca")["certificate"], "policies": "app", "ttl": "5m"}
+    method = {"path": at, "type": "cert", "objects": {"certs/web": login | {"allowed_common_names": ["a.example.org"]}}}
+    node = service.configured.cluster.servers[0]
+
+    def log_in(name):
+        issued = service.root.write(f"{at}_pki/issue/web", {"common_name": name})["data"]
+        (tmp_path / "client.pem").write_text(f"{issued['certificate']}\n{issued['private_key']}\n")
+        with Client(node.node, str(node.ca_file), 30.0, 1) as client:
+            response = client._transport.send("POST", f"auth/{at}/login", cert=str(tmp_path / "client.pem"))
+        return response.json().get("auth")
+
+    def changes(result, *auth):
+        return [
+            each
+            for each in access.changes(service.declaration([mount], auth).all_objects({}), result.plan)
+            if at in each.who
+        ]
+
+    (gain,) = changes(service.run(mount, auth=[method], login="review"), method)
+    service.converge(mount, auth=[method])
+    assert (gain.gains, gain.policies) == (True, ["app"])
+    assert gain.who.startswith("a certificate from CN=Test CA,O=EGI")
+    assert gain.who.endswith(f"allowed_common_names = a.example.org at auth/{at}")
+    assert (log_in("a.example.org")["token_policies"], log_in("b.example.org")) == (["app", "default"], None)
+    assert grants.find(service.root, service.declaration([mount], [method]).all_objects({}), {}, ()) == []
+
+    service.root.write(f"auth/{at}/certs/web", {"allowed_common_names": "*", "policies": "operator", "token_period": 60})
+    assert access.closed_logins(service.converge(mount, auth=[method]).plan)
+    assert (log_in("a.example.org")["policies"], log_in("b.example.org")) == (["app", "default"], None)
+
+    removal = service.converge(mount, auth=[method | {"objects": {}}])
+    assert [each.gains for each in changes(removal, method | {"objects": {}})] == [False]
+    assert "keep the policy app for up to 5 min" in str(removal.notes)
+    assert log_in("a.example.org") is None
+
+
+@pytest.mark.parametrize(
+    ("mount", "path", "fields", "message"),
+    [
+        (0, "roles/web", {"allow_subdomain": True}, "Did you mean allow_subdomains?"),
+        (0, "roles/web", {"allow_any_name": "maybe"}, "allow_any_name"),
+        (0, "roles/web", {"key_type": "dsa"}, "Write one of"),
+        (0, "root/generate/internal", {"common_name": "Other"}, "common_name is Test CA, and a key is never replaced"),
+        (0, "root/generate/internal", {"ttl": "730d"}, "ttl is 8760h"),
+        (0, "root/generate/internal", {"key_type": "rsa"}, "key_type is ec"),
+        (0, "root/generate/internal", {"permitted_dns_domains": ["example.org"]}, "permitted_dns_domains is"),
+        (1, "config/ca", {"key_type": "ssh-rsa"}, "key_type is ed25519"),
+        (2, "keys/app", {"type": "rsa-2048"}, "type is aes256-gcm96"),
+        (2, "keys/app", {"derived": True}, "derived is False"),
+    ],
+)
+def test_a_wrong_field_is_refused_before_any_change(service, mount, path, fields, message):
+    mounts = engines("shared")
+    service.run(*mounts)
+    mounts[mount]["objects"][path] = mounts[mount]["objects"][path] | fields
+
+    with pytest.raises(DeclarationError, match=message):
+        service.run(*mounts, {"path": "unwritten", "type": "kv"})
+
+    assert "unwritten/" not in service.root.read("sys/mounts")
+
+
+def test_the_settings_of_version_2_do_not_open_a_secret_of_version_1(service, at):
+    service.converge({"path": at, "type": "kv"})
+
+    with pytest.raises(DeclarationError, match="Declare `objects` after its conversion"):
+        service.run({"path": at, "type": "kv-v2", "objects": {"config": {"max_versions": 3}}})
+
+
+VALUES = {"integer": 7, "seconds": "70s", "duration": "70s", "string": "text", "array": ["a", "b"], "object": {"a": "b"}}
+VALID = {
+    "algorithm_signer": "rsa-sha2-256",
+    "allowed_ip_sans_cidr": ["192.0.2.0/24"],
+    "allowed_other_sans": ["1.2.3;UTF8:a"],
+    "allowed_user_key_lengths": {"rsa": 4096},
+    "auto_rotate_period": "2h",
+    "cn_validations": ["hostname"],
+    "ext_key_usage_oids": ["1.2.3"],
+    "key_bits": 3072,
+    "not_after_bound": "forbid",
+    "not_before_bound": "forbid",
+    "policy_identifiers": ["1.2.3"],
+    "serial_number_source": "json",
+    "token_bound_cidrs": ["192.0.2.1"],
+    "token_policies": ["app"],
+    "token_type": "service",
+    **dict.fromkeys(("not_after", "not_before"), "2030-01-01T00:00:00Z"),
+    **{f"{name}_distribution_points": ["https://ca.test/crl"] for name in ("crl", "delta_crl")},
+    **{name: ["https://ca.test/"] for name in ("issuing_certificates", "ocsp_servers")},
+}
+# Not stored, only for the type otp, or excluded by another field.
+NOT_TRIED = {"backend", "cidr_list", "exclude_cidr_list", "port", "key_type", "generate_lease", "token_strictly_bind_ip"}
+NOT_TRIED |= {"signature_bits"}  # Vault 2.0 returns 256 for every value
+
+
+@pytest.mark.parametrize(
+    ("number", "path"), [(0, "roles/web"), (0, "config/urls"), (1, "roles/admins"), (3, "config"), (4, "certs/a")]
+)
+def test_each_field_of_the_server_is_set_and_reset(service, at, number, path):
+    certificate = {"certificate": service.configured.cluster.ca_file.read_text(), "allowed_names": ["a"]}
+    base = {"roles/admins": {"key_type": "ca", "allow_user_certificates": True}, "certs/a": certificate}.get(path, {})
+    mount = [*engines(at), {"path": at, "type": "cert"}][number]
+    full = f"{'auth/' if number == 4 else ''}{mount['path']}/{path}"
+
+    def converge(fields):
+        declared = mount | {"objects": {path: fields}}
+        service.converge(auth=[declared]) if number == 4 else service.converge(declared)
+        return {name: value or None for name, value in service.root.read(full).items()}
+
+    defaults = converge(base)
+    described = {name: each for name, each in service.root.parameters(full).items() if not each.get("deprecated")}
+    fields = {
+        name: not defaults.get(name) if each["type"] == "boolean" else VALUES.get(each.get("format")) or VALUES[each["type"]]
+        for name, each in described.items()
+        if name not in {*NOT_TRIED, *base}
+    }
+    fields |= {name: VALID[name] for name in VALID.keys() & fields.keys()}
+
+    changed = converge(base | fields)
+
+    assert [name for name in fields if changed[name] == defaults[name]] == []
+    assert converge(base) == defaults

@@ -1,0 +1,97 @@
+"""The errors in the key `objects` that are found without a server, and the generated permissions."""
+
+import pytest
+
+from ansible_collections.egi.secrets.plugins.module_utils.errors import DeclarationError
+from ansible_collections.egi.secrets.plugins.module_utils.reconcile import declare, policies
+from tests.integration.configured import Provider, complete, declared
+from tests.integration.servers import Authority
+
+ROOT = "root/generate/internal"
+
+
+@pytest.fixture(scope="module")
+def ca(tmp_path_factory):
+    return Authority(tmp_path_factory.mktemp("ca")).ca_file.read_text()
+
+
+def read(kind, objects):
+    given = declared(Provider())
+    given["auth" if kind in ("cert", "userpass") else "mounts"].append({"path": "own", "type": kind, "objects": objects})
+    return declare.read(complete(given), policies.BUILT_IN, ())
+
+
+def texts(declaration):
+    return {each.ident.name: each.content["policy"] for each in declaration.all_objects({}) if each.ident.kind == "policy"}
+
+
+@pytest.mark.parametrize(
+    ("kind", "path", "fields", "message"),
+    [
+        ("pki", "issue/web", {}, "this type accepts: root/generate/internal, config/urls, roles/<name>"),
+        ("pki", "root/generate/exported", {}, "this type accepts"),
+        ("pki", "roles/*", {}, "this type accepts"),
+        ("pki", "roles/a/../../root", {}, "this type accepts"),
+        ("kv", "config", {}, "accepts: none"),
+        ("userpass", "users/ada", {}, "accepts: none"),
+        ("pki", "roles/web", ["a"], "not a mapping"),
+        ("pki", "roles/web", {"ttl": "2h", "max_ttl": "1h"}, "longer than max_ttl"),
+        ("pki", ROOT, {"ttl": "1d"}, "common_name is missing"),
+        ("pki", ROOT, {"common_name": "CA"}, "either ttl or not_after"),
+        ("pki", ROOT, {"common_name": "CA", "ttl": "3650d"}, "max_lease_ttl: 87600h|max_lease_ttl: 3650d"),
+        ("ssh", "config/ca", {"generate_signing_key": "false"}, "generate_signing_key"),
+        ("ssh", "config/ca", {"public_key": "ssh-ed25519 AAAA"}, "never leave it"),
+        ("ssh", "roles/a", {}, "set key_type"),
+        ("ssh", "roles/a", {"key_type": "ca"}, "could sign nothing"),
+        ("ssh", "roles/a", {"key_type": "otp"}, "default_user"),
+        ("transit", "keys/a", {"exportable": "yes"}, "never leave it"),
+        ("transit", "keys/a", {"allow_plaintext_backup": True}, "never leave it"),
+        ("cert", "certs/a", {"certificate": "ca.pem"}, "PEM format"),
+    ],
+)
+def test_an_invalid_object_is_refused(kind, path, fields, message):
+    with pytest.raises(DeclarationError, match=message):
+        read(kind, {path: fields})
+
+
+@pytest.mark.parametrize(
+    ("fields", "message"),
+    [
+        ({"policies": "root"}, "policy root, which no login may have"),
+        ({"token_policies": ["other"]}, "not declared"),
+        ({"ttl": "2h", "token_max_ttl": "1h"}, "longer than token_max_ttl"),
+        ({"allowed_common_names": []}, "every certificate of this CA"),
+        ({"allowed_common_names": "a,*"}, "every certificate of this CA"),
+    ],
+)
+def test_a_certificate_passes_the_guards_of_a_role(ca, fields, message):
+    with pytest.raises(DeclarationError, match=message):
+        read("cert", {"certs/a": {"certificate": ca, "allowed_common_names": ["a"]} | fields})
+
+
+@pytest.mark.parametrize(
+    ("kind", "path", "name"),
+    [("ssh", "config/ca", "private_key"), ("cert", "certs/a", "certificate"), ("pki", "config/ca", "pem_bundle")],
+)
+@pytest.mark.parametrize("text", ["-----BEGIN PRIVATE KEY-----\nhorse", ["-----BEGIN EC PRIVATE KEY-----", "horse"]])
+def test_a_private_key_is_refused_and_not_printed(kind, path, name, text):
+    with pytest.raises(DeclarationError) as error:
+        read(kind, {path: {name: text}})
+
+    assert "horse" not in str(error.value)
+
+
+def test_only_mounts_with_objects_add_permissions():
+    without, declaration = texts(read("transit", {})), read("transit", {"keys/a": {"exportable": False}})
+
+    added = {
+        name: policies.capabilities(name, text) - policies.capabilities(name, without[name])
+        for name, text in texts(declaration).items()
+    }
+
+    assert without["configurator"] == (policies.BUILT_IN / "configurator.hcl").read_text()
+    assert declaration.policy_problems() == []
+    assert {name: {path.split()[0] for path, _ in found} for name, found in added.items() if found} == {
+        "operator": {"own/keys/+"},
+        "configurator": {"own/keys/+", "own/keys/+/config"},
+    }
