@@ -5,7 +5,7 @@
 #                 verifies that all secrets were copied. It then opens the new service, and points the generic names at it.
 # Requirements    You need everything that egi.secrets.migrate.rehearse needs, and SSH access with sudo to the old hosts. Set
 #                 migration_until, and put a new host secret for each generic name into endpoint_secrets.
-# Options         -e accept_data_loss=true continues without a passed rehearsal.
+# Options         -e accept_data_loss=true continues without a passed rehearsal, or with a secrets engine that the new servers lack.
 # Safety checks   The run fails if the last rehearsal has not passed, if an old host cannot be closed to users, or if a script on an old
 #                 host has a valid host secret.
 # Rollback        If the run fails before the new service is open, it opens the old service again.

@@ -36,6 +36,8 @@ class ActionModule(migration_step.MigrationStep):
         problems = obstacles.blockers(facts, target)
         if options["until"] is not None and migration_step.until(options) < time.time():
             problems.append("migration_until has passed. Set it to the day on which legacy access will be closed.")
+        if not options["accept_data_loss"]:
+            problems += obstacles.lost_data(facts, target)
         if problems:
             raise MigrationError("\n".join([*problems, "Nothing was changed."]))
         # These are only warnings. The cutover itself checks whether it can block access to each old host.

@@ -40,8 +40,6 @@ class ActionModule(Operation):
             options["safe_nodes"],
         )
         product, apis = product_named(options["product"]), arguments.connection(options)
-        if request.safe_nodes is None and options["step"] == "begin":
-            self.warn(f"Without safe_nodes, the active node may not store the new threshold. Use {rekey.PLAYBOOK}.")
         try:
             outcome = rekey.run(options, product, apis, request, options["step"], check_mode=self.check_mode)
         except rekey.UnsafeLeaderError:

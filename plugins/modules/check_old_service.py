@@ -15,6 +15,10 @@ options:
   target: {description: Require that it can be migrated to this service. See M(egi.secrets.survey_old_service)., type: dict}
   down: {description: Old hosts that are expected to be down., type: list, elements: str, default: []}
   until: {description: "With O(target), fail if this deadline for closing the old access is past.", type: str}
+  accept_data_loss:
+    description: With O(target), only warn about a secrets engine that the new servers cannot run.
+    type: bool
+    default: false
   unchanged_since: {description: Require the same secrets and lockers as in this snapshot on the controller., type: path}
 attributes:
   check_mode: {description: Runs with C(--check)., support: full}

@@ -36,9 +36,10 @@ options:
     description:
       - Raft node ids of the nodes whose server has initialised the cluster or was started with its data. Another one may not
         store the new threshold. The step V(begin) makes one of them active, and shares are sent only to them.
-      - The entry point C(rekey-step) of the role C(vault_cluster) finds them. Without this option, any active node is used.
+      - The entry point C(rekey-step) of the role C(vault_cluster) finds them.
     type: list
     elements: str
+    required: true
   anew: {description: Generate new shares even if the bundle matches the declaration., type: bool, default: false}
 extends_documentation_fragment:
   - egi.secrets.operation
@@ -55,6 +56,7 @@ EXAMPLES = r"""
 - name: Start a rekey
   egi.secrets.rekey:
     step: begin
+    safe_nodes: [vault-iisas, vault-infn]
   run_once: true
 """
 

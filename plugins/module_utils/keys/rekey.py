@@ -57,7 +57,7 @@ class Request:
         gnupg_homes: GnuPG homes to search for secret keys.
         anew: make new shares even if the current ones match the inventory.
         nodes: the nodes that hold shares too, as `node_holders.load` returns them.
-        safe_nodes: the nodes that have initialised the cluster or were started with its data. None: not known.
+        safe_nodes: the nodes that have initialised the cluster or were started with its data.
     """
 
     operators: list[Operator]
@@ -67,7 +67,7 @@ class Request:
     gnupg_homes: list[str]
     anew: bool
     nodes: Mapping[str, PublicKey] = field(default_factory=dict)
-    safe_nodes: Collection[str] | None = None
+    safe_nodes: Collection[str] = ()
 
 
 @dataclass
@@ -167,9 +167,9 @@ def _needs_repair(bundle: Bundle, server: RekeyServer) -> bool:
     return True
 
 
-def _check_leader(name: str, safe_nodes: Collection[str] | None, result: RekeyResult, *, check_mode: bool) -> None:
+def _check_leader(name: str, safe_nodes: Collection[str], result: RekeyResult, *, check_mode: bool) -> None:
     """Refuse an active node that may not have been restarted since it joined the cluster."""
-    if safe_nodes is None or name in safe_nodes:
+    if name in safe_nodes:
         return
     why = f"The active node {name} is not known to have been started with the cluster's data"
     if not check_mode:

@@ -60,6 +60,17 @@ def dead_mounts(facts: Facts, target: Target) -> Iterator[str]:
                 )
 
 
+def lost_data(facts: Facts, target: Target) -> list[str]:
+    """Return a problem if a cutover would leave the data of a secrets engine unusable."""
+    paths = [f"{path}/" for path, mount in sorted(facts["mounts"].items()) if lacks_plugin(mount["type"], facts, target)]
+    if not paths:
+        return []
+    return [
+        f"{target.product.title} lacks the plugin of {', '.join(paths)}, so nobody could use the data there. Save what you "
+        "need, and run `vault secrets disable <path>` in the old service. To migrate anyway, add -e accept_data_loss=true."
+    ]
+
+
 def _server_problems(facts: Facts, target: Target) -> Iterator[str]:
     product, seal = old_product(facts), facts["seal"]
     version = facts["version"].partition("+")[0].partition("-")[0]

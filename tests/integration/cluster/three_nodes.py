@@ -202,7 +202,9 @@ class ThreeNodes:
         """Run the steps of a rekey until one fails, and return the last result."""
         self.ceremony.init(node_bundles=dict.fromkeys(NAMES, self.ceremony.bundle_file.read_text()), timeout=15.0)
         for step in ("begin", "give", "verify", "close"):
-            result = self.run("rekey", step=step, anew=True, operators=self.ceremony.operators, threshold=2, **self._keys())
+            holders = {"operators": self.ceremony.operators, "threshold": 2}
+            nodes = [server.name for server in self.ceremony.cluster.servers]
+            result = self.run("rekey", step=step, anew=True, safe_nodes=nodes, **holders, **self._keys())
             if result.failed:
                 break
         return result

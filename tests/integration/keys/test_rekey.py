@@ -64,6 +64,7 @@ class Rekey:
             "gnupg_homes": self.ceremony.homes(*names),
             "token": self.token.reveal(),
             "step": step,
+            "safe_nodes": self.names,
         }
         return self.ceremony.run("rekey", **{**options, **arguments})
 

@@ -192,7 +192,7 @@ class Model:
         bundles.write(path, bundle.render())
         self.keep("", bundle.render(), -1)
         operators = [Operator(name, "", 1) for name in PEOPLE]
-        request = rekey.Request(operators, threshold, 90, str(path), list(people), anew)
+        request = rekey.Request(operators, threshold, 90, str(path), list(people), anew, safe_nodes=NODES)
         messages = []
         self.fuse = fuse
         for step in steps:

@@ -92,3 +92,14 @@ def test_the_survey_lists_the_access_that_users_would_lose():
         "Users of leases in database/",
     ):
         assert expected in report
+
+
+@pytest.mark.parametrize(
+    ("product", "kind", "lost"), [(OPENBAO, "aws", True), (OPENBAO, "pki", False), (VAULT, "aws", False)]
+)
+def test_a_secrets_engine_that_the_new_servers_lack_stops_the_cutover(product, kind, lost):
+    found = facts(mounts={"cloud": {"type": kind}}, auth={"ldap": {"type": "ldap"}})
+
+    problems = obstacles.lost_data(found, Target(product, "2.7.2", OBJECTS))
+
+    assert ["cloud/" in each and "-e accept_data_loss=true" in each for each in problems] == [True] * lost
