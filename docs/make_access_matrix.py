@@ -22,11 +22,20 @@ permissions on these paths. The personas below have no permissions on the paths 
 have the same permissions as a locker.
 
 """
+ENGINES = ROOT / "files/engines-access-matrix.yml"
+ENGINES_INTRODUCTION = """
+## Objects in your own mounts
+
+These permissions exist only for mounts and auth methods with [the key `objects`](engines.md). The paths are those of the
+examples on that page. No other persona has a permission on them.
+
+"""
 
 
 def page() -> str:
     """Return the page: the introduction, and the tables."""
-    return INTRODUCTION.read_text() + "\n" + read_matrix(TABLE).page() + TEAMS_INTRODUCTION + read_matrix(TEAMS).page()
+    parts = {TABLE: INTRODUCTION.read_text() + "\n", TEAMS: TEAMS_INTRODUCTION, ENGINES: ENGINES_INTRODUCTION}
+    return "".join(introduction + read_matrix(table).page() for table, introduction in parts.items())
 
 
 def main() -> int:

@@ -37,6 +37,10 @@ configuration:
     - test_drift_of_each_kind_is_shown_and_corrected
     - test_role_that_locks_operators_out_is_not_written
     - test_concurrent_ledger_write_is_refused
+  reconcile/test_engines.py:
+    - test_one_run_gives_engines_that_issue_sign_and_encrypt[openbao]
+    - test_manual_changes_are_drift_and_are_reset[openbao]
+    - test_a_plan_that_may_not_read_says_so_and_the_run_adopts_the_keys[openbao]
   reconcile/test_fields.py:
     - test_each_field_of_the_server_is_set_and_reset[openbao-jwt_role]
     - test_each_field_of_the_server_is_set_and_reset[openbao-approle]

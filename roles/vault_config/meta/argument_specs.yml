@@ -241,13 +241,16 @@ argument_specs:
         type: list
         elements: dict
         default: []
-        description: Additional secrets engines, with the keys C(path), C(type), C(description), C(options) and C(tune).
+        description: >-
+          Additional secrets engines, with the keys C(path), C(type), C(description), C(options), C(tune) and C(objects). See
+          docs/engines.md.
       vault_config_auth_methods:
         type: list
         elements: dict
         default: []
         description: >-
-          Additional auth methods, with the keys C(path), C(type), C(description), C(tune), C(settings) and C(secret_settings).
+          Additional auth methods, with the keys C(path), C(type), C(description), C(tune), C(settings), C(secret_settings) and
+          C(objects).
       vault_config_policies:
         type: list
         elements: dict
