@@ -21,13 +21,14 @@ class ActionModule(Operation):
 
     def operate(self, options: dict[str, Any]) -> dict[str, Any]:
         """Combine the results of the tasks of show_status.yml."""
+        del options
         groups, hostvars = self.variables["groups"], self.variables["hostvars"]
         nodes, backups = ([with_report(hostvars[host]) for host in groups.get(group, [])] for group in ("vault", "backup"))
         locks = [host.get("vault_server_report", {}).get("api", {}).get("lock") for host in nodes]
-        lock = options["lock"] or next(filter(None, locks), None)
+        lock = next(filter(None, locks), None)
         ours = dict.fromkeys(host for group in units_status.GROUPS for host in groups.get(group, []))
         others = [hostvars[host] for host in ours if host not in groups.get("vault", [])]
-        status = service_status(nodes, options["clocks"], lock, [*nodes, *backups], others)
+        status = service_status(nodes, lock, [*nodes, *backups], others)
         units = units_status.reports([with_report(hostvars[host]) for host in ours])
         entries = self.variable(mutes.VARIABLE) if mutes.VARIABLE in self.variables else []
         muted, invalid = muted_warnings.read(entries, groups, hostvars)

@@ -10,9 +10,6 @@ version_added: 1.0.0
 short_description: Combine the results of the tasks of show_status.yml
 description:
   - Reads the results that these tasks have registered for each host. Contacts no host, and changes nothing.
-options:
-  clocks: {description: Result of M(egi.secrets.clocks)., type: dict}
-  lock: {description: Result of M(egi.secrets.run_lock)., type: dict}
 attributes:
   check_mode: {description: Runs with C(--check)., support: full}
 author: EGI Cloud secret management

@@ -78,22 +78,20 @@ def _backup_host_findings(backups: Iterable[HostVars]) -> list[Finding]:
     ]
 
 
-def _clock_facts(hosts: Iterable[HostVars], result: Mapping[str, Any]) -> dict[str, Any]:
-    """Return the fields of `ServiceFacts` about clocks, from the hosts' reports or the result of the module clocks."""
+def _clock_facts(hosts: Iterable[HostVars]) -> dict[str, Any]:
+    """Return the fields of `ServiceFacts` about clocks, from the hosts' reports."""
     responses = {host["vault_node_id"]: host.get("vault_server_report", {}).get("api", {}) for host in hosts}
-    offsets = {name: response["clock"] for name, response in responses.items() if "clock" in response} | dict(
-        result.get("clocks") or {}
-    )
+    offsets = {name: response["clock"] for name, response in responses.items() if "clock" in response}
     errors = [responses[host["vault_node_id"]].get("error") for host in hosts if host.get("vault_server_state")]
     return {
         "clocks": {name: (float(offset), float(error)) for name, (offset, error) in offsets.items()},
-        "clocks_error": str(result.get("msg") or next(filter(None, errors), "")),
+        "clocks_error": str(next(filter(None, errors), "")),
     }
 
 
 def _lock_error(result: Mapping[str, Any]) -> str:
     """Return the error from reading the lock; empty if the read succeeded, or was skipped for lack of credentials."""
-    if not result or result.get("skipped") or result.get("messages"):
+    if not result or result.get("messages"):
         return ""
     return " ".join(str(result.get("msg") or "no reason given").split())
 
@@ -137,7 +135,6 @@ def _inventory_facts(hosts: list[HostVars]) -> dict[str, Any]:
 
 def service_status(
     hosts: Iterable[HostVars],
-    clocks: Mapping[str, Any] | None = None,
     lock: Mapping[str, Any] | None = None,
     backups: Iterable[HostVars] = (),
     others: Iterable[HostVars] = (),
@@ -147,8 +144,7 @@ def service_status(
     Args:
         hosts: variables of the hosts, with the parts of read-report.yml. Reports of checkers are expected
             if they have endpoint_failover_names and a DynDNS service.
-        clocks: result of the module clocks.
-        lock: result of the module run_lock; None or skipped if there was no login.
+        lock: the lock in the active node's report; None if there was no login.
         backups: variables of the hosts that store backups, with their reports.
         others: variables of all hosts that are not nodes.
     """
@@ -202,7 +198,7 @@ def service_status(
         configured_by=_configured_by(nodes),
         **_configuration(_drift_check_result(nodes)),
         **_inventory_facts(nodes),
-        **_clock_facts(nodes, clocks or {}),
+        **_clock_facts(nodes),
     )
     status = status_of(states, bundle.root_token if bundle else None, findings, facts)
     left_out = [host["inventory_hostname"] for host in backups if is_left_out(host)]

@@ -64,7 +64,6 @@ def test_a_rekey_in_progress_links_to_the_rekey_runbook(damaged: bool, page: str
     ("expected", "lock", "noted"),
     [
         (None, None, False),
-        ({"skipped": True, "changed": False}, None, False),
         ({"messages": ["alice holds it."]}, "alice holds it.", False),
         ({"messages": [""]}, "", False),
         ({"messages": [], "msg": "The login was refused."}, None, True),
@@ -74,7 +73,7 @@ def test_a_rekey_in_progress_links_to_the_rekey_runbook(damaged: bool, page: str
 def test_an_unreadable_lock_does_not_count_as_free(
     expected: dict[str, object] | None, lock: str | None, noted: bool
 ) -> None:
-    status = service_status([], {}, expected)
+    status = service_status([], expected)
     assert status.lock == lock
     assert any("could not be read" in note for note in status.notes) is noted
 
