@@ -55,11 +55,19 @@
         - name: Check that the checkout is up to date, and record its commit
           egi.secrets.applied_inventory:
           run_once: true
+          register: __applied_inventory
 
         - name: Compare the unseal bundles, and check that a node can do the rekey
           ansible.builtin.import_role:
             name: vault_cluster
             tasks_from: rekey-prepare
+
+        # The rekey begins with a backup, which a stolen key must not decrypt.
+        - name: Stop encrypting backups to former operators
+          ansible.builtin.include_role:
+            name: backup
+            tasks_from: drop-recipients
+          when: __applied_inventory.summary | length > 0  # the checkout was compared
 
         - name: Install auto-unseal, and read the keys of the nodes
           ansible.builtin.include_role:
