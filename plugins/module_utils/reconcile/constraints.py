@@ -76,8 +76,8 @@ def _of_kv(options: Json) -> Iterator[str]:
         yield f"its version is {options['version']!r}. Write 1 or 2."
     for name in sorted(options.keys() - _KV_OPTIONS):
         yield (
-            f"the server ignores the option {name}. Remove it. KV version 2 has max_versions, cas_required and "
-            "delete_version_after at <mount>/config."
+            f"the server ignores the option {name}. Remove it. For KV version 2, declare max_versions, cas_required and "
+            "delete_version_after in the mount's objects: {config: {...}}. See docs/engines.md."
         )
 
 

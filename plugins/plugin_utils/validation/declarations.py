@@ -65,7 +65,7 @@ def check_logins(task: Operation) -> Findings:
         vos=task.variable("vault_config_vos"),
     )
     problems = [
-        *settings.login_problems(*map(task.variable, login), task.variable("vault_config_operator_client_ids")),
+        *settings.login_problems(*map(task.variable, (*login, "vault_config_operator_client_ids"))),
         *of_programs,
         *settings.lifetime_problems(lifetimes),
         # Each extra name becomes a redirect URI of the login.
