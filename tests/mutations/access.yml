@@ -219,8 +219,8 @@
 - fault: A role that was given more by hand is no drift
   promise: docs/runbooks/show-drift.md
   file: plugins/module_utils/reconcile/declare.py
-  old: exact = table is not fields.OTHER_AUTH
-  new: exact = False
+  old: "exact=True, fields=table"
+  new: "exact=False, fields=table"
   test: tests/integration/reconcile/test_vault_config.py::test_drift_of_each_kind_is_shown_and_corrected
 - fault: A service that was made to log in without a secret is no drift
   promise: An AppRole that logs in without a secret id is drift
@@ -339,8 +339,8 @@
 - fault: An operator with an old inventory is advised to rekey to a stolen PGP key.
   promise: docs/runbooks/rekey.md
   file: plugins/action/initialise.py
-  old: if options["in_rekey"] or retired else
-  new: if options["in_rekey"] else
+  old: "list(retired.values()) or outcome.differences"
+  new: "[*retired.values(), *outcome.differences]"
   test: tests/integration/cluster/test_checkouts.py::test_without_git_a_retired_key_is_called_retired
 - fault: A role with an older field name loses its policies in every second run.
   promise: docs/declarations.md
@@ -411,8 +411,8 @@
 - fault: A role of the inventory gives an operator's policy to the tokens of a portal
   promise: docs/runbooks/operators.md
   file: roles/vault_config/tasks/preflight.yml
-  old: __vault_config_operator_clients if __vault_config_program_clients else vault_config_operator_client_ids
-  new: "[]"
+  old: "{{ __vault_config_operator_clients }}"
+  new: "{{ [] }}"
   test: tests/integration/reconcile/test_operator_clients.py::test_preflight_refuses_bypasses_of_the_client_list
 - fault: A blocked user's access token registers names and gets certificates
   promise: docs/runbooks/block-user.md

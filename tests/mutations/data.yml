@@ -235,14 +235,14 @@
 - fault: The marker of another backup skips the restore.
   promise: docs/runbooks/restore-cluster.md
   file: plugins/module_utils/recovery/restore_plan.py
-  old: 'marker["backup"] not in ("", backup)'
-  new: 'False'
+  old: "marker[\"backup\"] != backup"
+  new: "False"
   test: tests/unit/module_utils/recovery/test_restore_plan.py::test_data_that_is_not_from_this_restore_is_left_alone
 - fault: A quorum recovery silently loses data that a backup has.
   promise: docs/runbooks/recover-quorum.md
   file: plugins/module_utils/recovery/survivors.py
-  old: 'if accepted:'
-  new: 'if True:'
+  old: "verified = _verified_after(restored, reports)"
+  new: "verified = []"
   test: tests/unit/module_utils/recovery/test_survivors.py::test_a_backup_with_later_data_is_named_and_needs_the_option
 - fault: A voter with an empty disk is unsealed while the active node has no SSH.
   promise: docs/runbooks/unseal.md
@@ -289,8 +289,8 @@
 - fault: A limit hides the node with the data of an abandoned restore.
   promise: docs/runbooks/restore-cluster.md, if a member is down
   file: plugins/module_utils/keys/abandoned_data.py
-  old: '(*keepers, *unread)'
-  new: 'keepers'
+  old: "unread = [name for name, state in states.items() if not state]"
+  new: "unread = []"
   test: tests/unit/module_utils/keys/test_abandoned_data.py::test_only_nodes_that_may_have_abandoned_data_get_no_share
 - fault: A deployment starts the lost members while SSH does not reach the survivor.
   promise: docs/runbooks/recover-quorum.md, two clusters

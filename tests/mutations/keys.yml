@@ -217,7 +217,7 @@
 - fault: A rekey runs on a node that has joined since its start
   promise: docs/runbooks/rekey.md, "Which node does the rekey"
   file: plugins/module_utils/keys/rekey.py
-  old: "if safe_nodes is None or name in safe_nodes:"
+  old: "if name in safe_nodes:"
   new: "if True:"
   test: tests/integration/keys/test_stored_numbers.py::test_the_rekey_runs_on_a_node_that_was_started_with_data
 - fault: A server that was started without data counts as safe for a rekey

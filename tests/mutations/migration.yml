@@ -37,4 +37,4 @@
   file: roles/migration/files/keep-data
   old: "if [[ ! -e $kept ]]; then"
   new: 'if rm -rf "$kept"; then'
-  test: tests/integration/migration/test_untidy_vault.py::test_rollback_warns_about_a_new_transit_key_and_preserves_it_in_the_saved_data
+  test: tests/integration/migration/test_untidy_vault.py::test_rollback_is_refused_for_a_new_transit_key_and_preserves_it_in_the_saved_data
