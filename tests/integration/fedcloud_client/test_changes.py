@@ -1,4 +1,4 @@
-"""`patch`, `copy`, and the checks that keep a mistake from destroying a secret."""
+"""`patch`, `copy`, and the messages for wrong commands."""
 
 from __future__ import annotations
 
@@ -49,15 +49,15 @@ def test_patching_an_encrypted_secret_needs_the_passphrase_except_to_remove_keys
         ("patch db k=v -e horse", 1, "not encrypted"),
         ("patch db --remove user --remove password", 1, "use `delete`"),
         ("patch db user=horse --remove user", 2, "both"),
-        ("patch db --remove password=horse", 0, "has no key password=…"),
+        ("patch db --remove password=horse", 0, "has no key 'password=…'"),
         ("put db --ask password=horse", 2, "only a key"),
         ("copy none db --force", 1, "no such secret"),
         ("copy db folder/", 2, "whole path"),
-        ("get password=horse", 1, "password=…"),
-        ("get secrets/vos/password=horse", 1, "password=…"),
-        ("list password=horse", 1, "password=…"),
+        ("get password=horse", 2, "path is missing"),
+        ("get secrets/vos/password=horse", 2, "password=…"),
+        ("list password=horse", 2, "path is missing"),
         ("delete db/password=horse", 0, "password=…"),
-        ("copy password=horse new", 1, "password=…"),
+        ("copy password=horse new", 2, "path is missing"),
         ("run K=db:password=horse -- true", 1, "password=…"),
         ("get db --vo password=horse", 2, "name of a VO"),
         ("secrets-for-vm db -d horse", 2, "unrecognized"),
@@ -107,7 +107,8 @@ def test_patch_fails_if_its_change_keeps_being_overwritten(user, monkeypatch):
 
 def test_copy_overwrites_only_with_force(user):
     user.runs("put", "sealed", "k=v", "-e", "phrase")
-    user.runs("copy", "db", "new/db")
+    for _ in range(2):
+        user.runs("copy", "db", "new/db")
     assert (user.tries("copy", "sealed", "new/db").code, user.stored("new/db")) == (1, DB)
     user.runs("copy", "sealed", "new/db", "--force")
     assert user.runs("get", "new/db", "k", "-d", "phrase") == "v"
@@ -120,40 +121,14 @@ def test_a_secret_can_be_copied_to_a_vo_and_back(user):
     assert (user.service.server.client().read(f"secrets/vos/{VO}/{user.subject}"), user.stored("back")) == (DB, DB)
 
 
-@pytest.mark.parametrize(
-    ("words", "variables"),
-    [
-        *((words, {"FEDCLOUD_LOCKER_TOKEN": ""}) for words in ("put db k=v", "put /db/ k=v", "patch db k=v", "delete db")),
-        *((words, {}) for words in ("put db password=-", "put db password=- -b -e phrase", "patch db password=-")),
-    ],
-)
-def test_input_from_a_failed_command_overwrites_a_secret_only_with_force(user, words, variables):
-    result = user.tries(*words.split(), **variables)
-    assert (result.code, "--force" in result.stderr, user.stored("db")) == (1, True, DB), result.stderr
-    user.runs(*words.split(), "--force", **variables)
-    assert user.stored("db") != DB
-
-
-def test_an_empty_value_is_accepted_if_it_is_explicit_or_the_secret_is_new(user):
-    assert user.tries("put", "db", "password=", "--locker-token", "", FEDCLOUD_LOCKER_TOKEN="").stderr == ""
-    assert "Warning" in user.tries("put", "new", "password=-").stderr
-    assert user.stored("db") == user.stored("new") == {"password": ""}
-
-
 def test_overwrite_checks_consume_no_locker_use(user):
     user.caches_login()
     locker = user.locker()
     codes = [
         user.tries(*command_line.split(), **locker).code
-        for command_line in ("put a k=-", "patch a k=v", "copy a b", "undo a")
+        for command_line in ("put a k=v", "patch a k=v", "copy a b", "undo a")
     ]
     assert (codes, user.look_up(locker["FEDCLOUD_LOCKER_TOKEN"])["num_uses"]) == ([0, 2, 2, 1], 9)
-
-
-def test_full_path_to_a_vo_secret_causes_a_warning_that_suggests_the_vo_option(user):
-    for arguments in (["put", "pw=NEW"], ["get"], ["delete"]):
-        result = user.tries(arguments[0], f"secrets/vos/{VO}/shared", *arguments[1:])
-        assert (result.code, f"--vo {VO} shared" in result.stderr) == (0, True)
 
 
 def test_get_warns_about_ciphertext_and_put_accepts_it_only_unmodified(user):
@@ -190,28 +165,6 @@ def test_systemd_can_parse_env_output(user):
     assert list(takewhile(bool, found)) == [f"SECRET_{number}={text}".encode() for number, text in enumerate(texts)]
 
 
-@pytest.mark.parametrize("command", ["patch x -", "patch x - -e phrase", "put x -"])
-def test_dropped_nested_keys_are_named(user, command):
-    user.caches_login()
-    user.runs("put", *command.split()[1:], stdin=b'{"db": {"user": "ada", "password": "old"}}')
-    result = user.tries(*command.split(), stdin=b'{"db": {"password": "new"}}')
-    assert (result.code, "dropped 'db.user'." in result.stderr, "ada" in result.stderr) == (0, True, False), result.stderr
-    assert user.runs("get", "x", "db", *["-d", "phrase"] * ("-e" in command)) == '{"password": "new"}'
-
-
-@pytest.mark.parametrize("command", ["patch db password=-", "put db password=- -b"])
-@pytest.mark.parametrize("line_break", [b"\n", b"\r\n"])
-def test_a_single_line_break_counts_as_empty_input(user, command, line_break):
-    result = user.tries(*command.split(), stdin=line_break)
-    assert (result.code, "--force" in result.stderr, user.stored("db")) == (1, True, DB)
-
-
-@pytest.mark.parametrize("command", ["put", "patch"])
-def test_an_empty_passphrase_causes_a_warning(user, command):
-    result = user.tries(command, "db", "k=v", "-e", "")
-    assert (result.code, "not encrypted" in result.stderr) == (0, True)
-
-
 @pytest.mark.parametrize("command", ["copy app new", "copy app/ db --force", "get app", "patch app k=v"])
 def test_a_folder_is_not_reported_as_a_missing_secret(user, command):
     user.store("app/db", DB)
@@ -223,11 +176,6 @@ def test_a_path_that_cannot_be_stored_is_not_sent(user):
     with user.audited() as requests:
         result = user.tries("put", "é" * 16_500, "k=v")
     assert (result.code, "too long" in result.stderr, [path for _, path in requests if "é" in path]) == (1, True, [])
-
-
-def test_only_a_new_long_path_causes_a_warning(user):
-    results = [user.tries("put", "x" * length, "k=v") for length in (1024, 1025, 1025)]
-    assert [(result.code, "1024" in result.stderr) for result in results] == [(0, False), (0, True), (0, False)]
 
 
 @pytest.mark.parametrize("path", ["x/.../y", "...", pytest.param("a/" * 1100 + "z", marks=pytest.mark.long, id="deep")])

@@ -73,7 +73,7 @@ def test_different_secret_is_replaced_only_with_force(user):
 
     warning, count = imports(user, secrets, "--force").stderr.splitlines()
 
-    assert "('app/db') cannot be undone" in warning
+    assert "cannot be undone for 1 secret ('app/db')" in warning
     assert (count, exported(user, "app")) == ("Imported 3 secrets: 1 new, 1 replaced, 1 unchanged", secrets)
 
 
@@ -111,16 +111,17 @@ def after_first_write(monkeypatch, action):
     monkeypatch.setattr(Folder, "store", store_and_act)
 
 
-def test_import_that_stops_at_a_conflict_advises_force(user, monkeypatch):
+def test_import_keeps_a_secret_that_somebody_has_just_changed(user, monkeypatch):
     after_first_write(monkeypatch, lambda: user.store("app/b", OLD))
-    message = imports(user, {"a": NEW, "b": NEW}).stderr
-    assert ("1 of 2" in message, "Nothing" in message, message.endswith("with --force\n")) == (True, False, True), message
-    assert user.stored("app/b") == OLD
+    result = imports(user, {"a": NEW, "b": NEW, "c": NEW})
+    assert (result.code, "'app/b' is kept" in result.stderr) == (1, True), result.stderr
+    assert exported(user, "app") == APP | {"a": NEW, "b": OLD, "c": NEW}
 
 
 def test_import_that_the_service_refuses_does_not_advise_just_repeating_it(user):
-    message = imports(user, {"z": {str(number): "v" for number in range(501)}}).stderr
-    assert message.endswith("Stopped after writing 0 of 1 secret. Solve this problem before you repeat the command\n")
+    with failing(WRITE, 400):
+        message = imports(user, {"z": NEW}).stderr
+    assert message.endswith("Stopped after changing 0 of 1 secret. Solve this problem before you repeat the command\n")
 
 
 @pytest.mark.parametrize("expected", ["cached token expired at", "login has expired or was revoked"])
@@ -131,23 +132,6 @@ def test_import_says_that_its_login_has_ended(user, monkeypatch, expected):
         monkeypatch.setattr(refusals, "time", SimpleNamespace(time=lambda: time.time() + 3600))
     message = imports(user, {"a": NEW, "b": NEW}).stderr
     assert (expected in message, "Run: fedcloud secret login" in message, "allow" in message) == (True, True, False), message
-
-
-@pytest.mark.parametrize("command", ["get -r app", "copy -r app new", "list -r app", "usage"])
-def test_path_with_an_extra_slash_causes_a_warning(user, command):
-    user.store("app/c//d", OLD)
-    result = user.tries(*command.split())
-    assert (result.code, "Warning: 'app/c//' is not included" in result.stderr) == (0, True), result.stderr
-
-
-@pytest.mark.parametrize("number", ["1e400", "NaN", "-Infinity"])
-@pytest.mark.parametrize("command", ["put -r app", "put app/a", "patch app/db"])
-def test_number_that_becomes_a_string_causes_a_warning(user, command, number):
-    values = f'{{"n": [{number}], "text": "{number}"}}'
-    document = f'{{"format": 1, "secrets": {{"a": {values}}}}}' if "-r" in command else values
-    message = user.tries(*command.split(), "-", stdin=document.encode()).stderr
-    assert "stored as a string. This affects 'n'\n" in message
-    assert user.stored("app/db" if "patch" in command else "app/a")["n"] == [number]
 
 
 @pytest.mark.parametrize("fault", [403, 404, 500, "lost"])
@@ -176,7 +160,7 @@ def test_each_imported_secret_can_be_undone(user):
     assert exported(user, "app") == APP
 
 
-@pytest.mark.parametrize(("mode", "expected"), [("1", "('app/web/tls') cannot be undone"), ("required", "no undo copy")])
+@pytest.mark.parametrize(("mode", "expected"), [("1", "undone for 1 secret ('app/web/tls')"), ("required", "no undo copy")])
 def test_missing_undo_copy_is_reported_before_the_first_write(user, monkeypatch, mode, expected):
     user.caches_login()
     user.store("app/web/tls", {"key": "x" * 30_000})
@@ -194,7 +178,7 @@ def test_missing_undo_copy_is_reported_before_the_first_write(user, monkeypatch,
         ("copy -r app/db new", 1, "not a folder"),
         ("copy -r app ''", 2, "is empty"),
         ("get -r nothing", 1, "No secrets found"),
-        ("get -r app -o ''", 2, "name of a file"),
+        ("copy -r app /", 2, "is empty"),
         ("get -r app -d phrase", 2, "as they are stored"),
         ("put -r app - -e phrase", 2, "as they are in the document"),
         ("put -r @file", 2, "FOLDER @FILE"),
@@ -205,20 +189,30 @@ def test_mistakes_are_explained(user, line, code, expected):
     assert (result.code, result.out, expected in result.stderr) == (code, b"", True), result.stderr
 
 
-def test_export_names_what_it_leaves_out(user):
+@pytest.mark.parametrize("command", ["get -r app", "copy -r app new", "delete -r app --force", "list -r app", "usage"])
+def test_path_with_an_extra_slash_makes_the_result_incomplete(user, command):
+    user.store("app/c//d", OLD)
+    result = user.tries(*command.split())
+    assert (result.code, "'app/c//' has an extra slash" in result.stderr) == (1, True), result.stderr
+
+
+def test_export_writes_the_rest_and_says_how_to_get_the_secrets_of_older_clients(user):
     user.store("app", OLD)
     user.store(f"../../{user.subject}/app/older", OLD)
-    older, same_name, _ = user.tries("get", "-r", "app").stderr.splitlines()
-    assert "The secret app is not included" in same_name
-    assert exported(user, older.split()[-1]) == {"older": OLD}
+
+    result = user.tries("get", "-r", "app", "-o", "backup.json")
+
+    assert (result.code, json.loads((user.home / "backup.json").read_text())["secrets"]) == (1, APP)
+    assert "The secret app is not included" in result.stderr
+    assert exported(user, result.stderr.split()[-1]) == {"older": OLD}
 
 
 def test_lockers_are_refused_without_a_request(user):
     locker = user.locker()
     with user.audited() as requests:
-        results = [user.tries(*line.split(), **locker) for line in ("get -r", "copy -r a b")]
+        results = [user.tries(*line.split(), **locker) for line in ("get -r", "copy -r a b", "delete -r a --force")]
         results.append(imports(user, APP, **locker))
-    assert ([result.code for result in results], requests) == ([2, 2, 2], [])
+    assert ([result.code for result in results], requests) == ([2, 2, 2, 2], [])
 
 
 def test_a_terminal_shows_the_progress(user):

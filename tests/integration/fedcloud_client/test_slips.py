@@ -1,8 +1,7 @@
-"""Commands that may not do what the user intends say so, and keep their results and exit codes."""
+"""Small mistakes on the command line."""
 
 from __future__ import annotations
 
-import json
 import shlex
 
 import pytest
@@ -18,10 +17,8 @@ def user(quick_user):
     ("line", "code", "out", "expected"),
     [
         ("copy db ./db", 1, b"", "same secret. To copy to a VO, use --to-vo"),
-        ("copy db db --force", 0, b"", "same secret. To copy to a VO, use --to-vo"),
-        ("get db '' -f yaml", 0, b"k: v\n", "KEY is empty"),
-        ("get db k -o ''", 0, b"v", "after -o is empty"),
-        ("get db k -o -", 0, b"", "with the name `-`"),
+        ("copy db db --force", 1, b"", "same secret. To copy to a VO, use --to-vo"),
+        ("get db '' -f yaml", 2, b"", "KEY is empty"),
         ("get", 2, b"", "Missing argument 'PATH'. Run: fedcloud secret get --help"),
         ("secrets-for-vm db -o data --cloud-config /dev/null", 0, b"", "--cloud-config is empty"),
         ("secrets-for-vm db -o ''", 2, b"", "needs the name of a file"),
@@ -39,26 +36,6 @@ def test_tilde_is_the_home_unless_a_directory_has_that_name(user):
     (user.home / "~/file").write_text("literal")
     user.runs("patch", "x", "other=@~/file")
     assert user.stored("x") == {"home": "v", "other": "literal"}
-
-
-@pytest.mark.parametrize("command", ["put", "patch"])
-def test_warning_names_exactly_the_keys_that_the_audit_log_shows(user, command):
-    values = {"pin": 48151623, "deep": {"a": [1.5]}, "on": True, "at": "2020-01-02T03:04:05Z", "text": "42"}
-    (warning,) = user.tries(command, "db", "-", stdin=json.dumps(values).encode()).stderr.splitlines()
-
-    log = (user.service.server.cluster.directory / "logs/audit.log").read_text().splitlines()
-    logged = next(json.loads(line)["request"]["data"] for line in log if user.subject in line and '"pin"' in line)
-    assert {key for key in values if repr(key) in warning} == {key for key in values if logged[key] == values[key]}
-    assert ("48151623" in warning, user.stored("db")["pin"]) == (False, 48151623)
-
-
-def test_encrypted_number_causes_no_warning(user):
-    for command in ("put", "patch"):
-        assert user.tries(command, "x", "-", "-e", "phrase", stdin=b"pin: 1").stderr == ""
-
-
-def test_export_without_recursive(user):
-    assert "add --recursive" in user.tries("put", "x", "-", stdin=user.tries("get", "-r").out).stderr
 
 
 def test_user_data_is_written_to_a_private_file_in_utf_8(user):

@@ -58,7 +58,8 @@ def test_paths(user, monkeypatch, command):
 def test_keys_in_messages(user):
     user.caches_login()
     user.store("db", {text + end: "v" for text in SECRET for end in "/_"})
-    for line in ("secrets-for-vm db", "put db k=v", "undo --list db"):
-        shown = user.sees(*line.split())
+    messages = [user.sees(*line.split()) for line in ("secrets-for-vm db", "put db k=v")]
+    user.runs("delete", "db")
+    for shown in (*messages, user.sees("undo", "--list", "db")):
         assert_harmless(shown)
         assert "a" * 400 not in shown

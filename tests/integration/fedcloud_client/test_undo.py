@@ -99,13 +99,15 @@ def test_any_mix_of_changes_failures_and_undo_agrees_with_a_model(user, examples
 
         @rule(path=paths, values=contents, fault=faults)
         def put(self, path, values, fault):
-            self.expect("put", path, "-", values=values, result=values, fault=fault)
+            self.expect("put", path, "-", "--force", values=values, result=values, fault=fault)
 
         @rule(path=paths, values=contents, key=keys, fault=faults)
         def patch(self, path, values, key, fault):
             rest = {name: value for name, value in (self.now[path] or {}).items() if name != key}
             remove, exists = [] if key in values else ["--remove", key], bool(self.now[path])
-            self.expect("patch", path, "-", *remove, values=values, result=rest | values, works=exists, fault=fault)
+            self.expect(
+                "patch", path, "-", "--force", *remove, values=values, result=rest | values, works=exists, fault=fault
+            )
 
         @rule(path=paths, fault=faults)
         def delete(self, path, fault):
@@ -133,7 +135,7 @@ def test_any_mix_of_changes_failures_and_undo_agrees_with_a_model(user, examples
         @rule(path=paths, fault=st.sampled_from([*TEMPORARY, "interrupt"]))
         def put_while_a_required_copy_fails(self, path, fault):
             with failing(COPY, fault):
-                assert user.tries("put", f"{self.folder}/{path}", "never=stored", FEDCLOUD_UNDO="required").code
+                assert user.tries("put", f"{self.folder}/{path}", "never=stored", "--force", FEDCLOUD_UNDO="required").code
 
         @rule(path=paths, values=contents)
         def somebody_else_writes(self, path, values):
@@ -149,10 +151,11 @@ def test_any_mix_of_changes_failures_and_undo_agrees_with_a_model(user, examples
     run_state_machine_as_test(Model, settings=settings(max_examples=examples, stateful_step_count=20, **fixed))
 
 
-def test_put_lists_dropped_keys_and_one_undo_reverts_two_identical_puts(user):
-    messages = [user.tries("put", "db", "password=new").stderr for _ in range(2)]
+def test_one_undo_reverts_two_identical_puts(user):
+    for _ in range(2):
+        user.runs("put", "db", "password=new", "--force")
     user.runs("undo", "/db/")
-    assert ("dropped 'user'" in messages[0], "ada" in messages[0], messages[1], user.stored("db")) == (True, False, "", DB)
+    assert user.stored("db") == DB
 
 
 def test_a_later_change_is_overwritten_only_with_force_and_can_be_brought_back(user):
@@ -166,8 +169,10 @@ def test_a_later_change_is_overwritten_only_with_force_and_can_be_brought_back(u
 
 
 def test_undo_stores_one_private_file_without_values_and_logout_revokes_its_locker(user):
-    for command_line in ("put db password=new-horse", "delete db", "put password=forgotten-horse k=v"):
+    for command_line in ("put db password=new-horse --force", "delete db"):
         user.runs(*command_line.split())
+    for command_line in ("put password=forgotten-horse k=v", "put -r password=forgotten-horse -"):
+        assert user.tries(*command_line.split()).code
 
     (file,), (locker,) = journals(user), lockers(user)
     on_disk, info = "".join(path.read_text() for path in user.home.rglob("*") if path.is_file()), user.look_up(locker)
@@ -181,7 +186,7 @@ def test_undo_stores_one_private_file_without_values_and_logout_revokes_its_lock
 
 @pytest.mark.parametrize(("copies", "code"), [(0, 1), (400, 0)])
 def test_logout_repeats_its_request_only_if_many_copies_explain_the_timeout(user, copies, code):
-    user.runs("put", "db", "k=v")
+    user.runs("put", "db", "k=v", "--force")
     (file,) = journals(user)
     file.write_text(file.read_text() + '{"size": 1100}\n' * copies)
     with failing(("POST auth/token/revoke-self",), "lost", times=2):
@@ -200,7 +205,7 @@ def test_commands_at_the_same_time_share_one_locker(user):
 
 
 @pytest.mark.parametrize("case", ["on", "turned off", "vault token", "other user", "other service"])
-def test_put_reads_the_old_value_and_keeps_a_token_only_if_undo_is_enabled(user, case):
+def test_put_keeps_a_token_only_if_undo_is_enabled(user, case):
     variables = access_token(user)
     if case == "turned off":
         variables = {"FEDCLOUD_UNDO": "0"}
@@ -210,21 +215,19 @@ def test_put_reads_the_old_value_and_keeps_a_token_only_if_undo_is_enabled(user,
         change_cached_login(user, subject="other@egi.eu")
     elif case == "other service":
         change_cached_login(user, service="https://localhost:1")
-    with user.audited() as requests:
-        user.runs("put", "db", "k=v", **variables)
-    has_read = ("read", f"secrets/users/{user.subject}/db") in requests
-    assert {has_read, bool(journals(user)), user.tries("undo", "db", **variables).code == 0} == {case == "on"}
+    user.runs("put", "db", "k=v", "--force", **variables)
+    assert {bool(journals(user)), user.tries("undo", "db", **variables).code == 0} == {case == "on"}
 
 
 def test_a_refused_write_keeps_the_undo_copy_of_the_previous_change(user):
-    user.runs("put", "db", "k=v")
+    user.runs("put", "db", "k=v", "--force")
     assert user.tries("put", "db", "k=-", stdin=b"x" * 1_100_000).code == 1
     user.runs("undo", "db")
     assert user.stored("db") == DB
 
 
 def test_undo_copies_survive_a_second_login_and_are_separate_for_each_folder(user):
-    user.runs("put", "db", "k=v")
+    user.runs("put", "db", "k=v", "--force")
     user.caches_login(VO, [MEMBER])
     assert "no undo copy" in user.tries("undo", "db", "--vo", VO).stderr
     for arguments in (["put", "k=1"], ["delete"], ["undo"]):
@@ -235,7 +238,7 @@ def test_undo_copies_survive_a_second_login_and_are_separate_for_each_folder(use
 
 @pytest.mark.long
 def test_undo_copies_stop_after_10_mb_and_no_outdated_copy_is_offered(user):
-    user.runs("put", "db", "k=v")
+    user.runs("put", "db", "k=v", "--force")
     messages = [user.tries("put", "big", "k=-", f"n={number}", stdin=b"x" * 990_000).stderr for number in range(12)]
 
     assert (messages[:11], "10 MB" in messages[11]) == ([""] * 11, True)
@@ -244,19 +247,19 @@ def test_undo_copies_stop_after_10_mb_and_no_outdated_copy_is_offered(user):
     assert user.stored("db") == DB
 
 
-@pytest.mark.parametrize("first", ["put db k=2", "undo db"])
+@pytest.mark.parametrize("first", ["put db k=2 --force", "undo db"])
 def test_a_revoked_locker_gets_one_request_so_that_the_theft_alert_is_not_repeated(user, first):
-    user.runs("put", "db", "k=1")
+    user.runs("put", "db", "k=1", "--force")
     user.service.server.client().write("auth/token/revoke", {"token": lockers(user)[0]})
     with user.audited() as requests:
-        results = [user.tries(*command_line.split()) for command_line in (first, "put db k=3", "undo db --force")]
+        results = [user.tries(*command_line.split()) for command_line in (first, "put db k=3 --force", "undo db --force")]
     assert (len(to_lockers(requests)), results[1].code, "cannot be undone" in results[1].stderr) == (1, 0, True)
     assert (results[2].code, user.stored("db")) == (1, {"k": "3"})
 
 
 @pytest.mark.parametrize("case", ["expired", "readable by others", "login revoked"])
 def test_an_unusable_undo_locker_gets_no_request(user, case):
-    user.runs("put", "db", "k=1")
+    user.runs("put", "db", "k=1", "--force")
     (file,) = journals(user)
     if case == "expired":
         file.write_text(file.read_text() + '{"until": 1}\n')
@@ -267,14 +270,14 @@ def test_an_unusable_undo_locker_gets_no_request(user, case):
         user.service.server.client().write("auth/token/revoke", {"token": login["token"]})
     with user.audited() as requests:
         assert user.tries("undo", "db").code == 1
-        user.tries("put", "db", "k=2")
+        user.tries("put", "db", "k=2", "--force")
     assert to_lockers(requests) == []
 
 
 def test_a_write_succeeds_if_the_undo_journal_cannot_be_written(user):
     (user.home / ".config/fedcloud/undo").touch()
     with user.audited() as requests:
-        result = user.tries("put", "db", "k=v")
+        result = user.tries("put", "db", "k=v", "--force")
     assert (result.code, "cannot be undone" in result.stderr, ("update", "auth/token/create") in requests) == (
         0,
         True,
@@ -296,7 +299,7 @@ def test_put_replaces_a_secret_nested_too_deeply_for_undo_with_a_warning(user):
         user.store("db", json.loads('{"k":' * 600 + "1" + "}" * 600))
     except RefusedError:
         pytest.skip("This server stores no secret with so many levels.")
-    result = user.tries("put", "db", "k=v")
+    result = user.tries("put", "db", "k=v", "--force")
     assert (result.code, "cannot be undone" in result.stderr) == (0, True), result.stderr
     assert user.stored("db") == {"k": "v"}
 
@@ -306,14 +309,14 @@ def test_undo_works_with_oidc_agent_and_only_the_copy_uses_the_cached_token(user
     monkeypatch.setitem(sys.modules, "liboidcagent", agent)
     user.variables["OIDC_SOCK"] = str(user.home / "agent")
     with user.audited() as requests:
-        assert "dropped 'user'" in user.tries("put", "db", "password=new").stderr
+        user.runs("put", "db", "password=new", "--force")
     user.runs("undo", "db")
 
     assert (requests[0][1], requests[-1][1], user.stored("db")) == ("auth/jwt/login", "auth/token/revoke-self", DB)
 
 
 def test_nothing_is_stored_on_the_machine_without_a_cached_login(quick_user):
-    quick_user.runs("put", "db", "k=v")
+    quick_user.runs("put", "db", "k=v", "--force")
     result = quick_user.tries("delete", "db", FEDCLOUD_UNDO="required")
     assert (result.code, "fedcloud secret login" in result.stderr, quick_user.stored("db")) == (1, True, {"k": "v"})
     assert list(quick_user.home.iterdir()) == []
@@ -321,14 +324,14 @@ def test_nothing_is_stored_on_the_machine_without_a_cached_login(quick_user):
 
 @pytest.mark.parametrize("cause", ["expired", "revoked", "another user can read"])
 def test_put_with_an_access_token_only_warns_if_the_cached_login_is_unusable(user, cause):
-    user.runs("put", "db", "k=1")
+    user.runs("put", "db", "k=1", "--force")
     file = change_cached_login(user, until=1 if cause == "expired" else 2**40)
     if cause == "revoked":
         user.service.server.client().write("auth/token/revoke", {"token": json.loads(file.read_text())["token"]})
     elif cause != "expired":
         file.chmod(0o644)
     with user.audited() as requests:
-        result = user.tries("put", "db", "k=2", **access_token(user))
+        result = user.tries("put", "db", "k=2", "--force", **access_token(user))
         assert user.tries("undo", "--list", "db", **access_token(user)).code == 1
     assert (result.code, cause in result.stderr, user.stored("db"), to_lockers(requests)) == (0, True, {"k": "2"}, [])
 
@@ -342,10 +345,10 @@ def test_a_temporary_failure_of_the_undo_copy_is_retried(user, step, fault):
     assert (len(failed), result.stderr, user.stored("db")) == (2, "", DB)
 
 
-@pytest.mark.parametrize(("step", "fault"), [*((COPY, fault) for fault in TEMPORARY), (("GET secrets/",), "lost")])
-def test_a_change_proceeds_without_an_undo_copy_after_five_seconds_of_retries(user, pauses, step, fault):
-    with failing(step, fault) as failed:
-        result = user.tries("put", "db", "k=1")
+@pytest.mark.parametrize("fault", TEMPORARY)
+def test_a_change_proceeds_without_an_undo_copy_after_five_seconds_of_retries(user, pauses, fault):
+    with failing(COPY, fault) as failed:
+        result = user.tries("put", "db", "k=1", "--force")
     assert (result.code, "cannot be undone" in result.stderr, "`undo`" in result.stderr) == (0, True, False), result.stderr
     assert (4 < sum(pauses) <= 5, len(failed)) == (True, len(pauses) + 1)
     user.runs("delete", "db")
@@ -361,10 +364,10 @@ def test_the_warning_about_a_missing_undo_copy_precedes_the_write(user, seconds,
     assert (warning in result.stderr, user.stored("db")) == (True, DB), result.stderr
 
 
-@pytest.mark.parametrize("command", ["put db k=2", "patch db k=2", "delete db", "copy other db --force", "undo db"])
+@pytest.mark.parametrize("command", ["put db k=2 --force", "patch db k=2", "delete db", "copy other db --force", "undo db"])
 def test_failure_of_a_required_undo_copy_keeps_the_secret_and_the_previous_copy(user, command):
     user.store("other", {"k": "2"})
-    user.runs("put", "db", "k=1", FEDCLOUD_UNDO="required")
+    user.runs("put", "db", "k=1", "--force", FEDCLOUD_UNDO="required")
     with failing(COPY, 503):
         result = user.tries(*command.split(), FEDCLOUD_UNDO="required")
     assert (result.code, "FEDCLOUD_UNDO=required" in result.stderr, user.stored("db")) == (1, True, {"k": "1"})
@@ -388,7 +391,7 @@ def test_small_undo_copies_are_still_made_after_large_ones_reach_the_limit(user)
 
 @pytest.mark.parametrize("requests", [WRITE, WRITE + COPY], ids=["with a copy", "without a copy"])
 def test_the_previous_change_can_be_undone_after_a_failed_write(user, requests):
-    user.runs("put", "db", "password=oops")
+    user.runs("put", "db", "password=oops", "--force")
     with failing(requests, 503):
         assert user.tries("patch", "db", "k=v").code == 1
     user.runs("undo", "db")
@@ -396,15 +399,15 @@ def test_the_previous_change_can_be_undone_after_a_failed_write(user, requests):
 
 
 def test_an_unconfirmed_write_without_a_copy_is_not_mistaken_for_an_older_change(user):
-    user.runs("put", "db", "k=1")
+    user.runs("put", "db", "k=1", "--force")
     with failing(COPY, 503), failing(WRITE, "lost", applied=True):
-        user.tries("put", "db", "k=2")
+        user.tries("put", "db", "k=2", "--force")
     assert ("--list" in user.tries("undo", "db", "--force").stderr, user.stored("db")) == (True, {"k": "2"})
 
 
 def test_a_repeated_undo_of_an_unconfirmed_change_goes_back_only_one_step(user):
-    user.runs("put", "db", "k=1")
-    for command, applied in (("put db k=2", True), ("put db k=3", False), ("undo db", True)):
+    user.runs("put", "db", "k=1", "--force")
+    for command, applied in (("put db k=2 --force", True), ("put db k=3 --force", False), ("undo db", True)):
         with failing(WRITE, "lost", applied=applied):
             user.tries(*command.split())
     user.runs("undo", "db")
@@ -412,7 +415,7 @@ def test_a_repeated_undo_of_an_unconfirmed_change_goes_back_only_one_step(user):
 
 
 def test_older_copies_are_listed_without_values_and_can_be_restored(user):
-    for command in ("put db pw=horse -e phrase", "delete db", "put db k=horse"):
+    for command in ("put db pw=horse -e phrase --force", "delete db", "put db k=horse --force"):
         user.runs(*command.split())
     ids, keys = zip(*listed(user, "db"), strict=True)
     assert keys == ("(the secret did not exist)", "'pw' (encrypted)", "'password', 'user'")

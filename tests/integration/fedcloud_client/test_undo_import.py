@@ -44,13 +44,12 @@ def entries(user):
 def test_only_the_last_import_is_reverted_however_often_the_undo_is_repeated(user):
     imports(user, {"a": OLD, "b": OLD})
     before = exported(user, "app")
-    for _ in range(2):  # the second one changes nothing, so it does not count
-        imports(user, {"a": NEW, "b": OLD, "c": NEW}, "--force")
+    imports(user, {"a": NEW, "b": OLD, "c": NEW}, "--force")
 
-    for counts in ("1 deleted, 1 restored, 0 already undone\n", "0 deleted, 0 restored, 2 already undone\n"):
-        result = user.tries("undo", "-r", "/app/")
+    first, again = "1 deleted, 1 restored, 0 already undone\n", "0 deleted, 0 restored, 2 already undone\n"
+    for counts, more in ((first, []), (again, []), (again, ["--force"])):
+        result = user.tries("undo", "-r", "/app/", *more)
         assert (result.code, result.stderr.endswith(counts), exported(user, "app")) == (0, True, before), result.stderr
-    assert "already as it was" in user.tries("undo", "app/a").stderr
 
 
 @pytest.mark.parametrize("folder", ["app", "app/", "."])
@@ -71,7 +70,7 @@ def test_import_into_another_folder_is_named_and_not_reverted(user):
     user.runs("copy", "-r", "app/web", ".")
     assert "It has one for '.'" in user.tries("undo", "-r", "app").stderr
     user.runs("copy", "-r", "app/web", "sub")
-    assert "does not undo your later import or folder copy into 'sub'" in user.tries("undo", "-r", ".").stderr
+    assert "does not undo your later change of the folder 'sub'" in user.tries("undo", "-r", ".").stderr
     assert user.runs("list", "-r").split() == ["app/db", "app/web/tls", "sub/tls"]
 
 
@@ -88,6 +87,7 @@ def test_changed_secrets_are_kept_and_named(user):
 
 def test_secret_that_changes_during_the_question_is_kept(user, monkeypatch):
     imports(user, DOCUMENT, "--force")
+    monkeypatch.setattr(recursive, "can_confirm", lambda: True)
     monkeypatch.setattr(recursive, "confirm", lambda _: not user.store("app/a", THEIRS))
     result = user.tries("undo", "-r", "app")
     assert (result.code, "'app/a' is kept" in result.stderr, exported(user, "app")) == (1, True, APP | {"a": THEIRS})
@@ -119,10 +119,70 @@ def test_older_import_stays_hidden_after_the_login_of_the_last_one_has_ended(use
     assert (result.code, "no undo copies" in result.stderr, user.stored("app/a")) == (1, True, NEW)
 
 
-def test_import_that_has_written_nothing_does_not_count(user):
+@pytest.mark.parametrize(
+    ("command", "document", "fault"),
+    [
+        pytest.param("put -r app -", {"a": OLD}, None, id="conflict"),
+        pytest.param("put -r app -", {"a": NEW}, None, id="same values"),
+        pytest.param("put -r app -", {}, None, id="empty"),
+        pytest.param("put -r app @missing.json", {}, None, id="no file"),
+        pytest.param("put -r app", {}, None, id="no argument"),
+        pytest.param("put -r app - --oidc-access-token wrong", {"b": NEW}, None, id="no login"),
+        pytest.param("copy -r deleted app", {}, None, id="no source"),
+        pytest.param("delete -r app", {}, None, id="not confirmed"),
+        pytest.param("put -r app -", {"b": NEW}, (("GET secrets/",), "interrupt"), id="interrupted read"),
+        pytest.param("put -r app -", {"b": NEW}, (COPY, "interrupt"), id="interrupted copy"),
+        pytest.param("put -r app -", {"b": NEW}, (WRITE, "interrupt"), id="interrupted write"),
+        pytest.param("put -r app -", {"b": NEW}, (WRITE, 400), id="refused write"),
+    ],
+)
+def test_after_a_command_that_has_written_nothing_the_earlier_import_is_undone_only_with_force(
+    user, command, document, fault
+):
     imports(user, {"a": NEW})
-    assert imports(user, {"z": {str(number): "v" for number in range(501)}}).code == 1
+    with failing(*fault or ((), 0)):
+        user.tries(*command.split(), stdin=json.dumps({"format": 1, "secrets": document}).encode())
+
+    result = user.tries("undo", "-r", "app")
+
+    assert (result.code, user.stored("app/a")) == (1, NEW)
+    assert re.search(r"before it is your change of the folder 'app' of \d{4}.* add --force", result.stderr), result.stderr
+    user.runs("undo", "-r", "app", "--force")
+    assert exported(user, "app") == APP
+
+
+def test_import_after_a_failed_one_is_undone_without_force(user):
+    for secrets in ({"a": NEW}, {"a": OLD}, {"b": NEW}):
+        imports(user, secrets)
+    imports(user, {"a": OLD}, "--dry-run")
     user.runs("undo", "-r", "app")
+    assert exported(user, "app") == APP | {"a": NEW}
+
+
+def test_repeated_forced_undo_of_an_unconfirmed_import_leaves_the_earlier_one(user):
+    imports(user, {"a": NEW})
+    with failing(WRITE, "lost", applied=True):
+        imports(user, {"b": NEW})
+    for _ in range(2):
+        user.runs("undo", "-r", "app", "--force")
+        assert exported(user, "app") == APP | {"a": NEW}
+
+
+def test_undo_of_a_copy_whose_source_was_deleted_loses_nothing(user):
+    for command in ("copy -r app new", "delete -r app --force", "undo -r new"):
+        user.runs(*command.split())
+    assert user.stored("new/db") is None
+    for path in APP:
+        user.runs("undo", f"new/{path}")
+    assert exported(user, "new") == APP
+
+
+def test_undo_that_cannot_save_copies_needs_force(user):
+    imports(user, {"a": NEW})
+    with failing(COPY, 503):
+        result = user.tries("undo", "-r", "app")
+        assert (result.code, "add --force" in result.stderr, user.stored("app/a")) == (1, True, NEW)
+        user.runs("undo", "-r", "app", "--force")
     assert exported(user, "app") == APP
 
 
@@ -158,7 +218,7 @@ def test_larger_import_does_not_resume_a_finished_one(user):
 def test_interrupted_undo_is_finished_by_repeating_it(user, fault, applied):
     imports(user, DOCUMENT, "--force")
     with failing(write_of(user, "b"), fault, applied=applied):
-        assert "Stopped after undoing 1 of 3" in user.tries("undo", "-r", "app").stderr
+        assert "Stopped after changing 1 of 3" in user.tries("undo", "-r", "app").stderr
     user.runs("undo", "-r", "app")
     assert exported(user, "app") == APP
 
@@ -184,7 +244,7 @@ def test_terminal_is_asked_first(user, answer, code):
     )
     for descriptor in (ours, theirs):
         os.close(descriptor)
-    assert b"delete 2 secrets and restore 1? This cannot be undone [y/N]" in result.stderr
+    assert b"and change 3 secrets? [y/N]" in result.stderr
     assert (result.returncode, exported(user, "app")) == (code, DOCUMENT if code else APP)
 
 
@@ -206,7 +266,7 @@ def test_packs_stay_within_the_limits_of_the_server_and_hashes_stay_off_the_disk
 
 def test_copy_in_a_pack_can_be_listed_and_restored(user):
     imports(user, DOCUMENT, "--force")
-    user.runs("put", "app/db", "later=1")
+    user.runs("put", "app/db", "k=later")
     _, (copy_id, keys) = listed(user, "app/db")
     user.runs("undo", "app/db", "--to", copy_id)
     assert (keys, user.stored("app/db")) == ("'k'", OLD)
@@ -247,12 +307,34 @@ def test_dry_runs_list_the_paths_and_change_nothing(user):
         results += [user.tries(*line.split(), "--dry-run") for line in ("copy -r app/web .", "undo -r app")]
 
     assert [(each.code, each.out.decode()) for each in results] == [
-        *[(0, "replaced   app/a\nnew        app/c\nunchanged  app/db\n")] * 2,
+        *[(code, "replaced   app/a\nnew        app/c\nunchanged  app/db\n") for code in (1, 0)],
         (0, "new        tls\n"),
-        (0, "deleted    app/a\nunchanged  app/b\nreplaced   app/db\n"),
+        (1, "deleted    app/a\nkept       app/b\nreplaced   app/db\n"),
     ]
     assert ["add --force" in each.stderr for each in results] == [True, False, False, False]
     assert ({operation for operation, _ in requests}, journals(user)[0].read_text()) == ({"read", "list"}, journal)
+
+
+@pytest.mark.parametrize(
+    ("line", "document", "variables"),
+    [
+        ("put -r app -", {"z": {str(number): "v" for number in range(501)}}, {}),
+        ("put -r app -", {"z": NEW}, {"FEDCLOUD_UNDO": "required"}),
+        ("put -r app - --vo vo.reading.egi.eu", {"z": NEW}, {}),
+        ("delete -r app", {}, {}),
+        ("delete -r app --force", {}, {"FEDCLOUD_UNDO": "required"}),
+        ("undo -r app", {}, {}),
+    ],
+    ids=["too many keys", "no copy", "reader", "no terminal", "deletion without a copy", "undo without a copy"],
+)
+def test_dry_run_fails_if_the_command_would_fail(user, monkeypatch, line, document, variables):
+    imports(user, {"a": NEW})
+    if "--vo" in line:
+        user.caches_login("vo.reading.egi.eu", [MEMBER.replace(VO, "vo.reading.egi.eu")])
+    monkeypatch.setattr(undo_copies, "LIMIT", -undo_copies.RESERVE)
+    stdin = json.dumps({"format": 1, "secrets": document}).encode()
+    codes = [user.tries(*line.split(), *more, stdin=stdin, **variables).code for more in (["--dry-run"], [])]
+    assert codes == [1, 1]
 
 
 @pytest.mark.parametrize(
@@ -261,7 +343,7 @@ def test_dry_runs_list_the_paths_and_change_nothing(user):
         "put app/db k=v --dry-run",
         "copy app/db new --dry-run",
         "undo app/db --dry-run",
-        "undo -r app --force",
+        "delete app/db --dry-run",
         "undo -r app --list",
         "undo -r ''",
     ],
@@ -272,27 +354,22 @@ def test_wrong_options_are_refused_without_a_request(user, line):
     assert requests == []
 
 
-def test_the_commands_of_the_manual(user):
+def test_the_commands_of_the_manual(user, monkeypatch):
+    monkeypatch.setattr(recursive, "can_confirm", lambda: True)
     manual, any_time = Page("docs/client.md"), re.compile(r"\d{4}-\d\d-\d\d \d\d:\d\d")
     user.store("test/db", THEIRS)
     user.runs("get", "-r", "app", "-o", "app.json")
     for start in (
         "$ fedcloud secret put --recursive test @app.json --force --dry-run",
         "$ fedcloud secret undo --recursive",
+        "$ fedcloud secret delete --recursive",
     ):
         for line in manual.block(start).split("$ fedcloud secret ")[1:]:
             command, _, expected = line.partition("\n")
             shown = user.sees(*shlex.split(command), stdin=b"y\n")
-            shown = re.sub(r"(\w+ \d of \d\r)+ +\r", "", shown)  # the progress
+            shown = re.sub(r"([\w ]+ \d( of \d)?\r)+ +\r", "", shown)  # the progress
             assert any_time.sub("", shown) == any_time.sub("", expected).replace("[y/N] y\n", "[y/N] ")
         user.runs("put", "-r", "test", "@app.json", "--force")
-
-    (user.home / "fedcloud").write_text(f'#!/bin/sh\nexec {shlex.join(COMMAND)} "$@"')
-    (user.home / "fedcloud").chmod(0o755)
-    user.store("test/ a\\b", OLD)
-    variables = user.variables | {"PATH": f"{user.home}:{user.variables['PATH']}"}
-    subprocess.run(["sh", "-ec", manual.block("fedcloud secret list --recursive test")], env=variables, check=True)
-    assert user.runs("list") == "app/\n"
 
 
 @pytest.mark.long
@@ -306,7 +383,7 @@ def test_2000_secrets_are_imported_over_a_folder_and_undone_and_logout_succeeds(
     assert result.stderr == "Imported 2000 secrets: 1500 new, 400 replaced, 100 unchanged\n"
     assert user.tries("undo", "-r", "app").stderr.endswith("1500 deleted, 400 restored, 0 already undone\n")
 
-    assert (user.runs("get", "-r", "app") == before, len(entries(user))) == (True, 2)
+    assert (user.runs("get", "-r", "app") == before, len(entries(user)) < 10) == (True, True)
     token = json.loads(next(user.home.glob(".config/fedcloud/logins/*")).read_text())["token"]
     with user.audited() as requests:
         user.runs("logout")

@@ -77,10 +77,11 @@ def test_any_text_survives_each_input_method(call, user, text, encrypted):
     escaped = text.replace("\\", "\\\\").replace('"', '\\"').replace("\r", "\\r")
     (user.home / ".env").write_text(f'env="{escaped}"\n')
     word = [] if text[:1] == "@" or text == "-" else [f"word={text}"]
+    piped = "stdin=-" if text.strip("\r\n") else "stdin=@text"  # an empty pipe is an error
     keys = ["file", "stdin", "json", "yaml", "env", *["word"] * len(word)]
     into, out = (["-e", f"-{text}"], ["-d", f"-{text}"]) if encrypted else ([], [])
 
-    call("put", "x", "file=@text", "stdin=-", "--force", *into, "@f.json", "@f.yaml", "@.env", *word, stdin=text.encode())
+    call("put", "x", "file=@text", piped, "--force", *into, "@f.json", "@f.yaml", "@.env", *word, stdin=text.encode())
 
     assert json.loads(call("get", "x", "-f", "json", *out)) == dict.fromkeys(keys, text)
     assert yaml.safe_load(call("get", "x", "-f", "yaml", *out)) == dict.fromkeys(keys, text)
@@ -92,7 +93,7 @@ def test_any_text_survives_each_input_method(call, user, text, encrypted):
 
 
 @EXAMPLES
-@given(data=st.binary(), encrypted=st.booleans())
+@given(data=st.binary().filter(lambda data: data.strip(b"\r\n")), encrypted=st.booleans())
 def test_any_bytes_survive_a_round_trip(call, user, data, encrypted):
     (user.home / "data").write_bytes(data)
     into, out = (["-e", "p"], ["-d", "p"]) if encrypted else ([], [])
@@ -108,9 +109,9 @@ def test_any_bytes_survive_a_round_trip(call, user, data, encrypted):
 @example(values={"db": {"password": "x", "port": "5432"}})
 @example(values={"ttl": "never", "lease": [], "path": "other", "a=b": 1e16, "k" * 2000: 1e-7})
 def test_any_secret_survives_an_export_and_an_import(call, values):
-    call("put", "x", "-", stdin=json.dumps(values).encode())
+    call("put", "x", "-", "--force", "--allow-numbers", stdin=json.dumps(values).encode())
     for form in ("json", "yaml"):
-        call("put", "x", "-", stdin=call("get", "x", "-f", form))
+        call("put", "x", "-", "--allow-numbers", stdin=call("get", "x", "-f", form))
         assert json.dumps(json.loads(call("get", "x", "-f", "json")), sort_keys=True) == json.dumps(values, sort_keys=True)
 
 
@@ -121,18 +122,24 @@ def test_any_secret_survives_an_export_and_an_import(call, values):
 @example(text="'\"'\"'\\''\r\n# c\r")
 @pytest.mark.parametrize("place", ["folder"], indirect=True)
 def test_any_text_survives_an_export_and_an_import_as_env(call, user, text):
-    call("put", "x", "-", stdin=json.dumps({"k": text}).encode())
+    call("put", "x", "-", "--force", stdin=json.dumps({"k": text}).encode())
     call("get", "x", "-f", "env", "-o", "x.env")
     for source in ("@x.env", "-"):
-        call("put", "y", source, stdin=(user.home / "x.env").read_bytes())
+        call("put", "y", source, "--force", stdin=(user.home / "x.env").read_bytes())
         assert json.loads(call("get", "y", "-f", "json")) == {"SECRET_K": text}
     assert subprocess.check_output(["/bin/sh", "-c", '. ./x.env; printf %s "$SECRET_K"']) == text.encode()
 
 
 def test_numbers_of_json_keep_their_digits(call):
-    numbers = {"a": "1.10", "b": "1e5", "c": "-0", "d": "9" * 40, "e": "1e999"}
-    call("put", "x", "-", stdin=json.dumps(numbers).replace(': "', ": ").replace('", ', ", ").replace('"}', "}").encode())
-    call("put", "x", "-", stdin=call("get", "x", "-f", "yaml"))
+    numbers = {"a": "1.10", "b": "1e5", "c": "-0", "d": "9" * 40}
+    call(
+        "put",
+        "x",
+        "-",
+        "--allow-numbers",
+        stdin=json.dumps(numbers).replace(': "', ": ").replace('", ', ", ").replace('"}', "}").encode(),
+    )
+    call("put", "x", "-", "--allow-numbers", stdin=call("get", "x", "-f", "yaml"))
 
     assert {key: call("get", "x", key).decode() for key in numbers} == numbers
     assert b'"a": 1.10,' in call("get", "x", "-f", "json")
@@ -155,11 +162,11 @@ def test_a_path_can_contain_special_characters(call, path):
         (["-"], b"password: *Tr0ub4dor", 1, "line 1"),
         (["-"], b"a: b\npassword: !Tr0ub4dor", 1, "line 2"),
         (["-", "-e", "phrase"], b"{password:Tr0ub4dor}", 1, "The shell may have removed"),
-        (["password=@/dev/stdin"], b"", 1, "--force"),
+        (["password=@/dev/stdin"], b"", 1, "is empty"),
         (["-", "other=1"], b"", 1, "is empty"),
         (["a=-", "b=-"], b"Tr0ub4dor", 1, "only once"),
         (["a=-"], b"Tr0ub4dor\xff", 1, "Add -b"),
-        (["a=-"], b"Tr0ub4dor" * 130_000, 1, "too large"),
+        (["old=-"], b"Tr0ub4dor" * 130_000, 1, "too large"),
         (["-", "-e", "Tr0ub4dor"], b'{"fedcloud_salt": "x"}', 1, "encrypted already"),
     ],
     ids=lambda each: repr(each)[:30],
@@ -178,7 +185,7 @@ def test_an_output_file_is_replaced_completely_or_not_at_all(user):
     old = user.home / "old.txt"
     old.write_text("old")
     old.chmod(0o644)
-    user.runs("put", "x", "-", stdin=b"pin: 1234\ntext: no base64!")
+    user.runs("put", "x", "-", stdin=b"pin: '1234'\ntext: no base64!")
 
     for wrong in (["x", "other"], ["nowhere"], ["x", "text", "-b"], ["x", "-d", "passphrase"]):
         assert (user.tries("get", *wrong, "-o", "old.txt").code, old.read_text()) == (1, "old")
@@ -187,21 +194,6 @@ def test_an_output_file_is_replaced_completely_or_not_at_all(user):
         assert (old.read_text(), stat.S_IMODE(old.stat().st_mode), opened_before.read()) == ("1234", 0o640, "old")
     assert sorted(path.name for path in user.home.iterdir()) == [".config", "old.txt"]
     assert user.runs("get", "x", "pin", "-o", "/dev/stdout") == "1234"
-
-
-def test_a_forgotten_path_gets_a_warning(user):
-    result = user.tries("put", "password=Tr0ub4dor", "user=ada")
-    assert (result.code, "is the path" in result.stderr, "Tr0ub4dor" in result.stderr) == (0, True, False)
-
-
-def test_delete_warns_if_it_deletes_nothing(user):
-    user.runs("put", "app/db", "k=v")
-
-    folder, missing, real = (user.tries("delete", path) for path in ("app", "app/other", "app/db"))
-
-    assert [each.code for each in (folder, missing, real)] == [0, 0, 0]
-    assert ("is a folder" in folder.stderr, "no secret app/other" in missing.stderr, real.stderr) == (True, True, "")
-    assert user.stored("app/db") is None
 
 
 def test_a_command_spends_one_use_of_a_locker_and_an_invalid_command_spends_none(user):

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 from collections.abc import Callable
 from contextlib import closing
 from typing import Any, TypeVar
@@ -9,7 +10,7 @@ from typing import Any, TypeVar
 import click
 
 from ..base.addresses import service_url
-from ..base.messages import UsageError
+from ..base.messages import ProblemError, UsageError
 from ..base.service import Service
 from ..store.folder import Folder
 
@@ -44,9 +45,13 @@ folder_options = together(
     click.option("--vault-token", metavar="TOKEN", help="Use this OpenBao/Vault token. Safer: set FEDCLOUD_VAULT_TOKEN"),
     access_token_options,
 )
+passphrase_options = together(
+    click.option("--passphrase-file", metavar="FILE", help="Read the passphrase of the values from this file"),
+    click.option("--ask-passphrase", is_flag=True, help="Read the passphrase of the values from a hidden prompt"),
+)
 decrypt_options = together(
-    click.option("--decrypt-key", "-d", metavar="PASSPHRASE", help="Decrypt the values"),
-    click.option("--ask-passphrase", is_flag=True, help="Decrypt the values with a passphrase from a hidden prompt"),
+    click.option("--decrypt-key", "-d", metavar="PASSPHRASE", help="Decrypt the values. Safer: --passphrase-file"),
+    passphrase_options,
 )
 dry_run_option = click.option(
     "--dry-run", is_flag=True, help="With --recursive: list what would happen to each secret, and change nothing"
@@ -59,15 +64,31 @@ def check_dry_run(*, dry_run: bool, recursive: bool) -> None:
         raise UsageError("--dry-run works only with --recursive. Nothing was changed")
 
 
-def passphrase_of(given: str | None, *, ask: bool, is_new: bool = False) -> str | None:
-    """Return the passphrase from the command line, or prompt for it if `ask` is set. A new passphrase is typed twice."""
-    if not ask:
-        return given
-    if given is not None:
-        raise UsageError("Give either a passphrase or --ask-passphrase")
-    from ..formats.prompts import ask_hidden
+def passphrase_of(given: str | None, file: str | None, *, ask: bool, is_new: bool = False) -> str | None:
+    """Return the passphrase from the command line, a file or a prompt, if there is one. A new one is typed twice."""
+    if (given is not None) + (file is not None) + ask > 1:
+        raise UsageError("Give only one of a passphrase, --passphrase-file and --ask-passphrase")
+    if ask:
+        from ..formats.prompts import ask_hidden
 
-    return ask_hidden("Passphrase", twice=is_new)
+        return ask_hidden("Passphrase", twice=is_new)
+    if file:
+        given = _read_passphrase(file)
+    if "" in (given, file):
+        raise ProblemError("The passphrase or the name of its file is empty. Nothing was changed")
+    return given
+
+
+def _read_passphrase(file: str) -> str:
+    from ..formats.reading import read_file_or_stdin
+
+    try:
+        data = read_file_or_stdin(file)
+        return data.decode(json.detect_encoding(data)).replace("\r\n", "\n").rstrip("\n")
+    except (OSError, UnicodeError) as error:  # do not print the name: it may be the passphrase itself
+        raise ProblemError(
+            f"The file of --passphrase-file cannot be read: {getattr(error, 'strerror', 'It is not text')}"
+        ) from None
 
 
 def connect() -> Service:

@@ -31,7 +31,7 @@ from .options import connect, decrypt_options, folder_options, format_option, pa
     "-o",
     type=click.Path(readable=False),
     metavar="FILE",
-    help="Write to this file. A new file is readable only by you",
+    help="Write to this file, or with - to standard output. A new file is readable only by you",
 )
 @folder_options
 def get(
@@ -41,6 +41,7 @@ def get(
     recursive: bool,
     output_format: str,
     decrypt_key: str | None,
+    passphrase_file: str | None,
     ask_passphrase: bool,
     binary_file: bool,
     output_file: str | None,
@@ -50,7 +51,12 @@ def get(
     if recursive:
         from .recursive import export_folder
 
-        if key is not None or decrypt_key is not None or ask_passphrase or binary_file or output_format in ("yaml", "env"):
+        if (
+            {key, decrypt_key, passphrase_file} != {None}
+            or ask_passphrase
+            or binary_file
+            or output_format in ("yaml", "env")
+        ):
             raise UsageError(
                 "--recursive exports whole secrets as JSON, as they are stored. Omit KEY, -f, -b and the passphrase"
             )
@@ -60,15 +66,18 @@ def get(
         raise click.MissingParameter(param_hint="'PATH'", param_type="argument")
     check_path(path)
     if key == "":
-        warn("KEY is empty, so the result has all keys of the secret")
+        raise UsageError("KEY is empty. For all keys, omit it")
     if output_format == "env" and binary_file:
         raise UsageError("A variable cannot hold a binary file. Omit either -b or -f env")
-    passphrase = passphrase_of(decrypt_key, ask=ask_passphrase)
+    passphrase = passphrase_of(decrypt_key, passphrase_file, ask=ask_passphrase)
     with destination(output_file) as file:
         folder = Folder(connect(), options)
-        folder.warn_of_full_path(path)
-        decrypt = encryption.in_clear if output_format == "env" else _decrypted_if_possible
-        secret = decrypt(folder.read(path), passphrase, path)
+        folder.check_name(path)
+        stored = folder.read(path)
+        if output_format == "env":
+            secret = encryption.in_clear(stored, passphrase, path)
+        else:
+            secret = _decrypted_if_possible(stored, passphrase, path, key, is_shown=file.isatty() and not binary_file)
         if key and key not in secret:
             raise ProblemError(f"{redacted(key)} not found in {redacted(path)}")
         if output_format == "env":
@@ -81,11 +90,16 @@ def get(
             file.write(values.as_text(secret[key]).encode())
 
 
-def _decrypted_if_possible(secret: values.Values, passphrase: str | None, path: str) -> values.Values:
+def _decrypted_if_possible(
+    secret: values.Values, passphrase: str | None, path: str, key: str | None, *, is_shown: bool
+) -> values.Values:
     if passphrase:
         return encryption.decrypted(secret, passphrase, path)
     if encryption.is_encrypted(secret):
-        warn(f"{redacted(path)} is encrypted, so this is its ciphertext. To decrypt it, add -d or --ask-passphrase")
+        problem = f"{redacted(path)} is encrypted. To decrypt it, add --ask-passphrase or --passphrase-file"
+        if key and encryption.is_ciphertext(secret.get(key)) and not is_shown:
+            raise ProblemError(problem)  # a file or a program would take the ciphertext for the value
+        warn(f"This is the ciphertext, because {problem}")
     return secret
 
 
@@ -102,25 +116,29 @@ def _decode_base64(value: object, name: str) -> bytes:
     try:
         return base64.b64decode("".join(values.as_text(value).split()), validate=True)
     except ValueError:
-        raise ProblemError(f"{name} is not base64, so it was not stored with -b. Omit -b, or add -d") from None
+        raise ProblemError(f"{name} is not base64, so it was not stored with -b. Omit -b") from None
 
 
 @click.command("list")
-@click.argument("path", default="")
+@click.argument("path", required=False)
 @click.option("--recursive", "-r", is_flag=True, help="Include subfolders. In a locker, each folder costs one use")
 @folder_options
-def list_(*, path: str, recursive: bool, **options: str | None) -> None:
+def list_(*, path: str | None, recursive: bool, **options: str | None) -> None:
     """List the secrets and folders in a folder."""
+    if path == "":
+        raise UsageError("The path of the folder is empty. For the top folder, omit it")
+    path = path or ""
     check_path(f"{path}/any")
     with destination() as file:
         folder = Folder(connect(), options)
-        folder.warn_of_full_path(path)
+        folder.check_name(path)
         if not recursive:
             lines, older = folder.names(path), []
         else:
             lines, older = list(folder.walk(path)), folder.older_paths(path)
-        if not lines + older:
+        if not lines + older + folder.left_out:
             raise ProblemError(f"No secrets found in {redacted(path)}" if path else "No secrets found")
         output.write_lines(file, lines + older)
     if older:
         inform("Paths that begin with ../../ are in the folder of older clients. You can pass them to `get` and `delete`")
+    folder.check_nothing_left_out()

@@ -1,21 +1,25 @@
-"""What `get`, `put`, `copy` and `undo` do with --recursive."""
+"""What `get`, `put`, `copy`, `delete` and `undo` do with --recursive."""
 
 from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Mapping, Sequence
+from operator import attrgetter
 
 from ..base.credentials import Options
-from ..base.messages import ProblemError, UsageError, format_time, inform, quoted_names, redacted, warn
+from ..base.messages import ProblemError, UsageError, inform, quoted_names, redacted, warn
+from ..base.values import Values
 from ..formats import exports, output
 from ..formats.destination import destination
-from ..formats.prompts import confirm
+from ..formats.prompts import can_confirm, confirm
 from ..store import import_undo
 from ..store.encryption import unencrypted_keys
-from ..store.folder import Folder, check_path
-from ..store.limits import warn_of_numbers_as_text, warn_of_unhashed_values
-from ..store.trees import Outcome, counted, read_tree, write_tree
-from ..store.undo_copies import UndoCopies
+from ..store.folder import Folder, check_path, tidy
+from ..store.import_copies import save_copies
+from ..store.import_records import ImportRecord
+from ..store.limits import keys_with_long_numbers
+from ..store.trees import Step, apply_steps, counted, plan_writes, read_tree
+from ..store.undo_copies import SavedCopy, UndoCopies
 from .options import connect, refuse_locker
 
 REQUESTS_PER_SECOND = 150  # the default rate limit is 200
@@ -23,8 +27,8 @@ SAME_PLACE_HINT = "To copy to a VO, use --to-vo, and to copy from a VO, use --fr
 
 
 def check_folder_path(path: str) -> None:
-    """Refuse an invalid path of a folder. An empty one usually comes from a variable that is not set."""
-    if not path:
+    """Refuse an invalid path of a folder. An empty one, or the slash of "$A/$B", comes from variables that are not set."""
+    if not path.strip("/"):
         raise UsageError("The path of the folder is empty. For the top folder, write a dot")
     check_path(f"{path}/any")
 
@@ -32,14 +36,13 @@ def check_folder_path(path: str) -> None:
 def export_folder(path: str, output_file: str | None, options: Options) -> None:
     """Write the secrets below `path` as one document. Nothing is written until all of them have been read."""
     check_folder_path(path)
-    if output_file in ("", "-"):
-        raise UsageError("-o needs the name of a file. For standard output, omit -o")
     with destination(output_file) as file:
         folder = Folder(connect(), options)
         _prepare(folder, path)
-        secrets = read_tree(folder, path)
+        secrets = _read_source(folder, path)
         exports.write(file, secrets)
     inform(f"Exported {counted(len(secrets))}")
+    folder.check_nothing_left_out()
 
 
 def import_folder(path: str, arguments: Sequence[str], options: Options, *, force: bool, dry_run: bool) -> None:
@@ -50,11 +53,11 @@ def import_folder(path: str, arguments: Sequence[str], options: Options, *, forc
     secrets = exports.read(arguments[0][1:])
     if mixed := [name for name, secret in secrets.items() if unencrypted_keys(secret)]:
         warn(f"These secrets have both encrypted and plain values, so they cannot be decrypted: {quoted_names(mixed)}")
+    if keys := {key for secret in secrets.values() for key in keys_with_long_numbers(secret, None)}:
+        warn(f"The audit log of the service shows numbers in plain text. This affects {quoted_names(sorted(keys))}")
     folder = Folder(connect(), options)
     _prepare(folder, path)
-    warn_of_unhashed_values(secrets.values())
-    warn_of_numbers_as_text(secrets.values())
-    _report("Imported", write_tree(folder, path, secrets, force=force, dry_run=dry_run), dry_run=dry_run)
+    _write("Imported", folder, path, secrets, force=force, dry_run=dry_run)
 
 
 def copy_folder(origin: Folder, source: str, folder: Folder, target: str, *, force: bool, dry_run: bool) -> None:
@@ -63,56 +66,142 @@ def copy_folder(origin: Folder, source: str, folder: Folder, target: str, *, for
         raise ProblemError(f"Nothing was copied: SOURCE and TARGET are the same folder. {SAME_PLACE_HINT}")
     _prepare(origin, source)
     _prepare(folder, target)
-    secrets, inside = read_tree(origin, source), f"{origin.full_path(source)}/"
+    secrets, inside = _read_source(origin, source), f"{origin.full_path(source)}/"
     exports.check_relative_paths(secrets)
     # The source must not change, because a repeated command would then give another result.
     if any(folder.full_path(f"{target}/{name}").startswith(inside) for name in secrets):
         raise ProblemError("Nothing was copied, because copies would be written inside SOURCE. Choose another TARGET")
-    _report("Copied", write_tree(folder, target, secrets, force=force, dry_run=dry_run), dry_run=dry_run)
+    _write("Copied", folder, target, secrets, force=force, dry_run=dry_run)
+    origin.check_nothing_left_out()
 
 
-def undo_folder(folder: Folder, path: str, copies: UndoCopies, *, dry_run: bool) -> None:
-    """Revert the last import or folder copy into `path`. Fail at the end if a secret had to be kept."""
+def delete_folder(path: str, options: Options, *, force: bool, dry_run: bool) -> None:
+    """Delete the secrets below `path`."""
+    if path != "." and {"", ".", ".."} & set(path.split("/")):  # "$A/$B" with an empty variable would be another folder
+        raise UsageError("Write the folder as app/test, without empty parts, outer slashes or `..`. A dot is the top folder")
+    check_folder_path(path)
+    folder = Folder(connect(), options)
     _prepare(folder, path)
-    last = import_undo.last_import(folder, path, copies)
-    steps = import_undo.plan(folder, path, copies, last)
-    which = f"your import or folder copy of {format_time(last.time)} into {redacted(path)!r}"
+    copies = UndoCopies(folder.login)
+    steps = [Step(tidy(f"{path}/{name}"), secret, None) for name, secret in read_tree(folder, path).items()]
+    _preview(folder, path, steps, dry_run=dry_run)
+    gaps = _gaps(save_copies(folder, copies, steps, dry_run=True))
+    if steps:
+        inform(f"`undo --recursive` cannot restore {gaps}" if gaps else "`undo --recursive` can revert this deletion")
+        if not force and not can_confirm():
+            raise ProblemError(f"Nothing was deleted. To delete {counted(len(steps))} without a terminal, add --force")
+        if not force and not dry_run and not confirm(f"Delete {counted(len(steps))} in {redacted(path)!r}?"):
+            raise ProblemError("Nothing was deleted")
+    if not dry_run:
+        saved = save_copies(folder, copies, steps)
+        if _gaps(saved) != gaps:
+            _accept_gaps(saved, force=force)
+        steps = _apply_as_import(folder, path, copies, steps, saved)
+    _report(f"Deleted {counted(sum(step.is_due for step in steps))}", steps, dry_run=dry_run)
+    folder.check_nothing_left_out()
+
+
+def undo_folder(folder: Folder, path: str, copies: UndoCopies, *, force: bool, dry_run: bool) -> None:
+    """Revert the last import, copy or deletion of the folder `path`."""
+    _expect_many_requests(folder)
+    which, reversals = import_undo.plan_undo(folder, path, copies, force=force)
+    steps = [reversal.step for reversal in reversals]
+    _preview(folder, path, steps, dry_run=dry_run)
+    if dry_run or not force:
+        _accept_gaps(save_copies(folder, copies, steps, dry_run=True), force=force)
     if dry_run:
         inform(f"The command would undo {which}")
-        _report("", {step.path: step.outcome for step in steps}, dry_run=True, kinds=("deleted", "replaced", "unchanged"))
-        return
+    else:
+        due = sum(step.is_due for step in steps)
+        if due and not force and can_confirm() and not confirm(f"Undo {which}, and change {counted(due)}?"):
+            raise ProblemError("Nothing was changed")
+        saved = save_copies(folder, copies, steps)
+        _accept_gaps(saved, force=force)
+        steps = list(import_undo.recorded(reversals, apply_steps(folder, copies, steps, saved)))
     counts = Counter(step.outcome for step in steps)
-    question = (
-        f"To undo {which}, delete {counted(counts['deleted'])} and restore {counts['replaced']}? This cannot be undone"
+    result = (
+        f"{counts['deleted']} deleted, {counts['new'] + counts['replaced']} restored, {counts['unchanged']} already undone"
     )
-    if counts["unchanged"] < len(steps) and not confirm(question):
-        raise ProblemError("Nothing was changed")
-    steps = import_undo.revert(folder, steps)
-    counts, kept = Counter(step.outcome for step in steps), sum(bool(step.why_kept) for step in steps)
-    result = f"{counts['deleted']} deleted, {counts['replaced']} restored, {counts['unchanged'] - kept} already undone"
-    if kept:
-        raise ProblemError(f"Kept {counted(kept)} of {which}. Check the warnings above. The others: {result}")
-    inform(f"Undid {which}: {result}")
+    _report(f"Undid {which}: {result}", steps, dry_run=dry_run)
 
 
-def _report(
-    action: str,
-    outcomes: Mapping[str, Outcome],
-    *,
-    dry_run: bool,
-    kinds: Sequence[Outcome] = ("new", "replaced", "unchanged"),
-) -> None:
-    """Print how many secrets have each kind of outcome. A dry run also lists their paths."""
+def _read_source(folder: Folder, path: str) -> dict[str, Values]:
+    if not (secrets := read_tree(folder, path)):
+        folder.check_nothing_left_out()
+        raise ProblemError(f"No secrets found in {redacted(path)!r}")
+    if folder.is_listed_as(path, "secret"):
+        warn(f"The secret {redacted(path)} is not included, only the folder of the same name")
+    return secrets
+
+
+def _write(action: str, folder: Folder, top: str, secrets: Mapping[str, Values], *, force: bool, dry_run: bool) -> None:
+    """Write secrets below `top`. Those that are already stored are skipped, so an interrupted command can be repeated."""
+    copies, steps = UndoCopies(folder.login), plan_writes(folder, top, secrets)
+    _preview(folder, top, steps, dry_run=dry_run)
+    if (replaced := [step.path for step in steps if step.outcome == "replaced"]) and not force:
+        raise ProblemError(
+            f"Nothing was written, because the target has {counted(len(replaced))} with other values: "
+            f"{quoted_names(replaced)}. To replace them, add --force"
+            + f". That cannot be undone: {copies.why_off}"
+            * bool(copies.why_off)
+        )
+    saved = save_copies(folder, copies, steps, dry_run=dry_run)
+    _accept_gaps({path: saved[path] for path in replaced} if copies.why_off else saved, force=True)
+    if not dry_run:
+        steps = _apply_as_import(folder, top, copies, steps, saved)
+    counts = Counter(step.outcome for step in steps)
+    result = f"{counts['new']} new, {counts['replaced']} replaced, {counts['unchanged']} unchanged"
+    _report(f"{action} {counted(len(steps))}: {result}", steps, dry_run=dry_run)
+
+
+def _apply_as_import(
+    folder: Folder, top: str, copies: UndoCopies, steps: Sequence[Step], saved: Mapping[str, SavedCopy]
+) -> list[Step]:
+    record = ImportRecord(folder, top, copies, steps)
+    results = list(apply_steps(folder, copies, steps, record.begin(saved)))
+    if not any(step.why_kept for step in results):
+        record.finish()
+    return results
+
+
+def _gaps(saved: Mapping[str, SavedCopy]) -> str:
+    """Name the secrets that have no undo copy, and say why. The result is empty if all have one."""
+    problems = {path: copy.problem for path, copy in saved.items() if copy.problem}
+    reasons = "; ".join(dict.fromkeys(problems.values()))
+    return reasons and f"{counted(len(problems))} ({quoted_names([*problems])}): {reasons}"
+
+
+def _accept_gaps(saved: Mapping[str, SavedCopy], *, force: bool) -> None:
+    if gaps := _gaps(saved):
+        if not force:
+            raise ProblemError(f"Nothing was changed. To continue without undo, add --force. There is no copy of {gaps}")
+        warn(f"This change cannot be undone for {gaps}")
+
+
+def _preview(folder: Folder, top: str, steps: Sequence[Step], *, dry_run: bool) -> None:
+    """In a dry run, list what would happen to each secret, and fail if the first write would be denied."""
     if dry_run:
         with destination() as file:
-            output.write_lines(file, (f"{outcomes[path]:9}  {path}" for path in sorted(outcomes)))
-        action = "Nothing was changed. The dry run has checked"
-    counts = Counter(outcomes.values())
-    inform(f"{action} {counted(len(outcomes))}: {', '.join(f'{counts[kind]} {kind}' for kind in kinds)}")
+            output.write_lines(file, (f"{step.outcome:9}  {step.path}" for step in sorted(steps, key=attrgetter("path"))))
+        if due := [step for step in steps if step.is_due]:
+            folder.check_write_access(top, only_deletes=not any(step.after for step in due))
+
+
+def _report(summary: str, steps: Sequence[Step], *, dry_run: bool) -> None:
+    """Print the result, and fail if a secret was kept."""
+    inform(f"Nothing was changed. The dry run has checked {counted(len(steps))}" if dry_run else summary)
+    if kept := [step for step in steps if step.why_kept]:
+        for step in kept:
+            warn(f"{redacted(step.path)!r} is kept, because {step.why_kept}")
+        raise ProblemError(f"The result is incomplete. Check the {counted(len(kept))} above")
 
 
 def _prepare(folder: Folder, path: str) -> None:
+    _expect_many_requests(folder)
+    folder.check_name(path)
+
+
+def _expect_many_requests(folder: Folder) -> None:
     refuse_locker(folder, "--recursive")
-    folder.warn_of_full_path(path)
     folder.expect_many_requests()
     folder.login.service.interval = 1 / REQUESTS_PER_SECOND

@@ -44,7 +44,13 @@ class RunCommand(click.Command):
 @decrypt_options
 @folder_options
 def run(
-    *, arguments: tuple[str, ...], command: list[str], decrypt_key: str | None, ask_passphrase: bool, **options: str | None
+    *,
+    arguments: tuple[str, ...],
+    command: list[str],
+    decrypt_key: str | None,
+    passphrase_file: str | None,
+    ask_passphrase: bool,
+    **options: str | None,
 ) -> None:
     """Run a command with secrets as environment variables.
 
@@ -65,10 +71,10 @@ def run(
         _exit_cannot_start(
             command[0], "it is not executable" if exists else "not found", NOT_STARTED if exists else NOT_FOUND
         )
-    passphrase = passphrase_of(decrypt_key, ask=ask_passphrase)
+    passphrase = passphrase_of(decrypt_key, passphrase_file, ask=ask_passphrase)
     folder, secrets = Folder(connect(), options), {}
     for path in dict.fromkeys(request.path for request in wanted):
-        folder.warn_of_full_path(path)
+        folder.check_name(path)
         secrets[path] = encryption.in_clear(folder.read(path), passphrase, path)
     folder.login.service.close()  # close it explicitly, because no cleanup runs after exec
     inherited = {name: value for name, value in os.environ.items() if name.upper() not in TOKENS}

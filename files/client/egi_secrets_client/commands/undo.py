@@ -17,19 +17,18 @@ from ..store.changes import Writer
 from ..store.folder import Folder, check_path
 from ..store.undo_copies import Copy, UndoCopies, fingerprint
 from .options import check_dry_run, connect, dry_run_option, folder_options
-from .write import check_for_failed_script
 
 ID_LENGTH = 8  # a copy's ID is a prefix of its name, because a list position would shift with each change
 ASK_OPERATORS_HINT = "The operators of the service can restore a secret from a backup"
-FOLDER_HINT = "is a folder. To undo your last import or folder copy into it, use --recursive"
+FOLDER_HINT = "is a folder. To undo your last import, copy or deletion of it, use --recursive"
 
 
 @click.command()
 @click.argument("path")
 @click.option("--list", "only_list", is_flag=True, help="List the copies of the secret, without values, and change nothing")
 @click.option("--to", "copy_id", metavar="ID", help="Restore the copy with this ID from --list")
-@click.option("--force", is_flag=True, help="Undo even if the secret has changed again since your change")
-@click.option("--recursive", "-r", is_flag=True, help="Undo your last import or folder copy into the folder PATH")
+@click.option("--force", is_flag=True, help="Undo even if the secret has changed again. With --recursive: see above")
+@click.option("--recursive", "-r", is_flag=True, help="Undo your last import, copy or deletion of the folder PATH")
 @dry_run_option
 @folder_options
 def undo(
@@ -40,8 +39,8 @@ def undo(
     This works only on the machine where you made the change, and only while the cached token from `fedcloud secret login`
     is valid. A second `undo` reverses the first.
 
-    With --recursive, secrets that have changed since the import are kept. That undo cannot be reversed, so it asks first in
-    a terminal.
+    With --recursive, secrets that have changed since are kept, and a second `undo` changes nothing. --force then skips
+    the question, continues without undo copies, and goes back past commands that have written nothing.
     """
     check_dry_run(dry_run=dry_run, recursive=recursive)
     if not recursive:
@@ -50,10 +49,10 @@ def undo(
     from .recursive import check_folder_path, undo_folder
 
     check_folder_path(path)
-    if only_list or copy_id is not None or force:
-        raise UsageError("--list, --to and --force work only for a single secret. To see the paths, add --dry-run")
+    if only_list or copy_id is not None:
+        raise UsageError("--list and --to work only for a single secret. To see the paths, add --dry-run")
     folder = Folder(connect(), options)
-    undo_folder(folder, path, _copies_of(folder), dry_run=dry_run)
+    undo_folder(folder, path, _copies_of(folder), force=force, dry_run=dry_run)
 
 
 def _copies_of(folder: Folder) -> UndoCopies:
@@ -73,8 +72,8 @@ def _undo_secret(path: str, options: Options, *, only_list: bool, copy_id: str |
         raise UsageError("--to needs the ID of a copy. Run: fedcloud secret undo --list PATH")
     folder = Folder(connect(), options)
     full_path, name, copies = folder.full_path(path), redacted(path), _copies_of(folder)
-    if not force and not only_list:
-        check_for_failed_script(folder, path, options)
+    if not copies.history(full_path):
+        folder.check_name(path)
     current = folder.find(path)  # do this first: if the login was revoked, it fails before any request to the undo locker
     if not copies.history(full_path) and folder.is_listed_as(path, "folder"):
         raise ProblemError(f"{name} {FOLDER_HINT}")

@@ -42,6 +42,7 @@ def usage(**options: str | None) -> None:
         output.write_lines(file, text.splitlines() + [f"{_format_size(sizes[path]):>10}  {path}" for path in largest])
     if older:
         inform("Paths that begin with ../../ are in the folder of older clients. You can pass them to `get` and `delete`")
+    folder.check_nothing_left_out()
 
 
 def _format_size(size: int) -> str:

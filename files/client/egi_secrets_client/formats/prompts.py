@@ -10,7 +10,7 @@ import time
 from collections.abc import Callable, Iterator
 from contextlib import ExitStack, contextmanager, suppress
 
-from ..base.messages import ProblemError, is_at_terminal
+from ..base.messages import ProblemError
 
 MAX_LINE = 4095  # bytes; a Linux terminal drops the rest of a line
 PASTE_GAP_SECONDS = 0.25  # seconds after a line in which further input counts as part of the same paste
@@ -18,12 +18,15 @@ PASTE_END_TIMEOUT = 1.0  # seconds without input after which a multi-line paste 
 PEM_HEADER = "-----BEGIN "
 
 
+def can_confirm() -> bool:
+    """Return whether standard input is a terminal. The lines of a pipe must not answer a question."""
+    return bool(sys.stdin and sys.stdin.isatty())
+
+
 def confirm(question: str) -> bool:
-    """In a terminal, ask a question and return whether the answer on standard input is yes. Elsewhere, return True."""
-    if not is_at_terminal() and not (sys.stdin and sys.stdin.isatty()):
-        return True
+    """Ask a question, and return whether the answer on standard input is yes."""
     print(f"{question} [y/N] ", end="", file=sys.stderr, flush=True)
-    return bool(sys.stdin) and sys.stdin.buffer.readline().strip().lower() in (b"y", b"yes")
+    return sys.stdin.buffer.readline().strip().lower() in (b"y", b"yes")
 
 
 def ask_hidden(what: str, *, twice: bool, advice: str = "Enter one line") -> str:

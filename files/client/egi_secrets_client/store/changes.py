@@ -11,26 +11,17 @@ from collections.abc import Callable, Iterator
 from contextlib import contextmanager, suppress
 
 from ..base.messages import ProblemError, format_time, redacted, warn
-from ..base.service import UnreachableError
 from ..base.values import Values
-from .folder import DeniedError, Folder, looks_like_value
+from .folder import DeniedError, Folder
 from .undo_copies import LOG_IN_AGAIN, NoCopyError, SavedCopy, UndoCopies, may_have_succeeded, reason_of
 from .undo_journal import Journal, record
 
 ATTEMPTS = 8  # maximum number of attempts for `patch` if there are concurrent writers
 EXPIRY_WARNING_SECONDS = 600  # warn if an undo copy expires sooner than this
-LOOKS_LIKE_VALUE = "the path looks like KEY=VALUE. If it is a path, write ./ in front of it"
 
 
 class ChangedError(ProblemError):
     """Somebody has changed the secret since this command read it."""
-
-
-def exchange_without_copy(folder: Folder, path: str, before: Values | None, after: Values | None) -> None:
-    """Replace a secret if it still has the values `before`. Raises ChangedError."""
-    if folder.find(path) != before:
-        raise ChangedError(f"Somebody has just changed {redacted(path)}. Nothing was written. Check it, and try again")
-    folder.store(path, after)
 
 
 class Writer:
@@ -44,30 +35,38 @@ class Writer:
 
     Attributes:
         copies: the user's undo copies.
-        has_copy: whether the last write can be undone.
     """
 
     def __init__(
         self, folder: Folder, path: str, copies: UndoCopies | None = None, prepared: SavedCopy | None = None
     ) -> None:
         self._folder, self._path, self._full_path, self._prepared = folder, path, folder.full_path(path), prepared
-        self.copies, self.has_copy = copies or UndoCopies(folder.login), False
+        self.copies = copies or UndoCopies(folder.login)
+        self._old: Values | None = None
+        self._why_unread = "the old secret could not be read"
 
-    def overwrite(self, after: Values | None) -> Values | None:
-        """Write the secret unconditionally, or delete it if `after` is None. If undo is enabled, return the old values."""
-        before, problem, cached = None, "", self._folder.login.cached
-        if not self.copies.why_off:
-            try:
-                before = self.copies.retried(lambda: self._folder.find(self._path))
-            except UnreachableError:  # fail now, instead of waiting for the write to time out as well
+    def read(self) -> Values | None:
+        """Return the values that `overwrite` would replace, or an empty mapping if the secret does not exist.
+
+        The result is None if the login may not read the secret, or if a read would consume one of its limited uses.
+        """
+        if not self._folder.can_spare_requests:
+            return None
+        try:
+            self._old, self._why_unread = self.copies.retried(lambda: self._folder.find(self._path)), ""
+        except DeniedError:
+            if (cached := self._folder.login.cached) and not self.copies.is_accepted(cached):
                 raise
-            except (ProblemError, RecursionError) as error:  # a secret that cannot be read can still be replaced
-                if isinstance(error, DeniedError) and cached and not self.copies.is_accepted(cached):
-                    raise
-                problem = f"the old secret could not be read: {reason_of(error)}"
-        with self._undoable_change(before, after, problem=problem):
+            return None
+        return self._old or {}
+
+    def overwrite(self, after: Values | None) -> None:
+        """Write the secret unconditionally, or delete it if `after` is None."""
+        if self._why_unread and not self.copies.why_off:
+            with suppress(RecursionError):  # a secret that this client cannot parse can still be deleted
+                self.read()
+        with self._undoable_change(self._old, after, problem=self._why_unread):
             self._folder.store(self._path, after)
-        return before
 
     def exchange(self, before: Values | None, after: Values | None, *, is_undo: bool = False) -> float:
         """Replace the secret if it still has the values `before`. Raises ChangedError.
@@ -78,7 +77,9 @@ class Writer:
         """
         with self._undoable_change(before, after, is_undo=is_undo):
             began = time.monotonic()
-            exchange_without_copy(self._folder, self._path, before, after)
+            if self._folder.find(self._path) != before:
+                raise ChangedError(f"Somebody has just changed {redacted(self._path)}. Nothing was written. Check it first")
+            self._folder.store(self._path, after)
             return time.monotonic() - began
 
     def update(self, current: Values, patched: Callable[[Values], Values]) -> None:
@@ -110,14 +111,13 @@ class Writer:
         # Keep the timestamps increasing, even if the clock was set back.
         now = max(time.time(), history[0][1].time + 0.001 if history else 0)
         entry = {"time": now, "path": self._full_path, "pending": True, "undo": is_undo}
-        if saved.import_id:
+        if saved.import_id or saved.pack:
             entry |= {"import": saved.import_id, "pack": saved.pack}
         if journal and not problem:
             try:
                 journal.append(**entry, copy=saved.name)
             except OSError as error:
                 problem = reason_of(error)
-        self.has_copy = not problem
         self._report_undo_problems(problem, None if problem else journal)
         if problem:  # record that this change has no copy, so that plain `undo` does not restore an older one
             journal = next((older for older, change in history if change.copy and not older.has_expired), journal)
@@ -133,8 +133,6 @@ class Writer:
     def _save_copy(self, before: Values | None, after: Values | None, problem: str) -> SavedCopy:
         if problem:
             return SavedCopy(problem=problem)
-        if looks_like_value(self._path):  # the path may contain a secret, so do not journal it
-            return SavedCopy(problem=LOOKS_LIKE_VALUE)
         try:
             return self.copies.save(before, after)
         except (ProblemError, OSError, RecursionError) as error:

@@ -54,7 +54,7 @@ def decrypted(stored: Mapping[str, object], passphrase: str, path: str) -> dict[
 
     name = setting("vault_salt")
     if name not in stored:
-        raise ProblemError(f"{redacted(path)} is not encrypted. Omit -d")
+        raise ProblemError(f"{redacted(path)} is not encrypted. Omit the passphrase")
     try:
         fernet = _fernet(passphrase, base64.b64decode(values.as_text(stored[name])))
         return {key: fernet.decrypt(values.as_text(token).encode()).decode() for key, token in stored.items() if key != name}
@@ -69,7 +69,7 @@ def in_clear(stored: Mapping[str, object], passphrase: str | None, path: str) ->
     if not is_encrypted(stored):
         return stored
     if not passphrase:
-        raise ProblemError(f"{redacted(path)} is encrypted. Give its passphrase with -d or --ask-passphrase")
+        raise ProblemError(f"{redacted(path)} is encrypted. Give its passphrase with --ask-passphrase or --passphrase-file")
     return decrypted(stored, passphrase, path)
 
 
@@ -82,7 +82,7 @@ def encrypted_like(
     if not new or not is_encrypted(stored):
         return dict(new)
     if not passphrase:
-        raise ProblemError(f"{redacted(path)} is encrypted. Give its passphrase with -e or --ask-passphrase")
+        raise ProblemError(f"{redacted(path)} is encrypted. Give its passphrase with --ask-passphrase or --passphrase-file")
     old, texts = decrypted(stored, passphrase, path), {key: values.as_text(value) for key, value in new.items()}
     fernet = _fernet(passphrase, base64.b64decode(values.as_text(stored[setting("vault_salt")])))
     return {
@@ -90,12 +90,17 @@ def encrypted_like(
     }
 
 
+def is_ciphertext(value: object) -> bool:
+    """Return whether a value has the form of a Fernet token."""
+    return bool(re.fullmatch(r"gAAAAA[\w-]{90,}=*", str(value)))
+
+
 def unencrypted_keys(secret: Mapping[str, object]) -> list[str]:
     """Return the keys that have plaintext values although the secret has an encryption salt."""
     name = setting("vault_salt")
     if not re.fullmatch("[A-Za-z0-9+/]{22}==", str(secret.get(name))):
         return []
-    return [key for key, value in secret.items() if key != name and not re.fullmatch(r"gAAAAA[\w-]{90,}=*", str(value))]
+    return [key for key, value in secret.items() if key != name and not is_ciphertext(value)]
 
 
 def check_not_mixed(new: Mapping[str, object]) -> None:

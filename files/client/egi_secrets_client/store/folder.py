@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import os
 import posixpath
 import re
 from collections.abc import Iterator
@@ -12,15 +13,13 @@ from typing import Any, Literal
 
 from ..base.credentials import Options
 from ..base.logins import login_for_folder, look_up_login, owner_in, writers_advice
-from ..base.messages import ProblemError, UsageError, redacted, warn
+from ..base.messages import MAX_SHOWN_NAMES, ProblemError, UsageError, redacted
 from ..base.service import RefusedError, Service
 from ..base.settings import setting
 from ..base.unused_credentials import warn_of_unused_credentials, warn_of_unused_vault_token
 from ..base.values import Values
 
 MAX_PATH_BYTES = 32768 - 45  # bytes: the maximum key size in Raft storage, minus the mount's prefix logical/<UUID>/
-LONG_PATH = 1024  # characters; a longer path causes a warning
-UNUSABLE_PATH = "this client cannot read a path with an extra slash, `.` or `..`. Use the HTTP API to move it"
 
 
 class DeniedError(ProblemError):
@@ -41,9 +40,9 @@ def check_path(path: str) -> None:
         raise ProblemError("The path of the secret is empty. Give a path such as app/db")
 
 
-def looks_like_value(path: str) -> bool:
-    """Return whether a path looks like KEY=VALUE, which suggests that the user forgot the path argument."""
-    return "=" in path.partition("/")[0]
+def tidy(path: str) -> str:
+    """Return a path as `list --recursive` shows it."""
+    return posixpath.normpath(f"./{path}")
 
 
 class Folder:
@@ -58,6 +57,7 @@ class Folder:
     def __init__(self, service: Service, options: Options, *, also_uses_vo: bool = False) -> None:
         check_vo(options.get("vo"))
         self.vo, self.login = options.get("vo") or "", login_for_folder(service, options)
+        self.left_out: list[str] = []  # explains the secrets that a recursive command could not include
         self.older = ""  # the path of the user's folder in the older layout, secrets/<subject>/
         if self.login.is_locker:
             self._mount, self._home = setting("vault_locker_mount_point").strip("/").removeprefix("v1/"), ""
@@ -88,30 +88,55 @@ class Folder:
             raise ProblemError(f"The path is too long for the service. Shorten it by at least {excess} bytes")
         return f"{self._mount}/{'' if normalised == '.' else normalised}"
 
-    def warn_of_full_path(self, path: str) -> None:
-        """Warn if the user gave a full path such as secrets/vos/NAME/db.
+    def check_name(self, path: str) -> None:
+        """Refuse a path that is probably a mistake, unless it exists or begins with `./`.
 
-        `secrets-for-vm` and `bao` accept such paths, but `fedcloud` treats them as relative to this folder.
+        A forgotten path makes KEY=VALUE the path, and the audit log would show it, so no request here contains that part.
         """
-        if not self.login.is_locker and (match := re.match("/*secrets/(vos|users)/([^/]+)/?(.*)", path)):
-            inside = f"the folder of {self.vo}" if self.vo else "your own folder"
-            meant = f"For the VO's folder, write: --vo {match[2]}" if match[1] == "vos" else "You may have meant:"
-            warn(f"{redacted(path)} is taken as a path inside {inside}. {redacted(meant)} {redacted(match[3])}")
-
-    def check_target(self, path: str) -> None:
-        """Refuse a path that the service cannot store, and warn of a new path that is very long."""
         self.full_path(path)
-        if len(path) > LONG_PATH and not (self._has_unlimited_uses() and self.is_listed_as(path, "secret")):
-            warn(f"The path has {len(path)} characters. Use at most {LONG_PATH}, because other tools may fail to read it")
+        first = path.partition("/")[0]
+        if "=" in first and not (self.can_spare_requests and {first, f"{first}/"} & set(self._top_names())):
+            raise UsageError("The path is missing: the argument in its place has `=`. For such a path, write ./PATH")
+        match = None if self.login.is_locker else re.match("/*secrets/(vos|users)/([^/]+)/?(.*)", path)
+        if match and not (self.can_spare_requests and self.kind_of(path) != "nothing"):
+            meant = f"--vo {match[2]} {match[3]}" if match[1] == "vos" else match[3]
+            raise UsageError(f"{redacted(path)} is a full path, as for `bao`. Write: {redacted(meant).strip() or '.'}")
+
+    def _top_names(self) -> list[str]:
+        with suppress(DeniedError):  # a job may have access only to a subfolder
+            return self.names("")
+        return []
+
+    def check_nothing_left_out(self) -> None:
+        """Fail at the end of a command that could not include all secrets of a folder."""
+        if self.left_out:
+            raise ProblemError(f"Some secrets are not included. {'. '.join(self.left_out[:MAX_SHOWN_NAMES])}")
 
     def expect_many_requests(self) -> None:
         """Find out whether the token has unlimited uses. If so, reads skip the ping before each request."""
-        if self.vo and not self.login.cached:
-            with suppress(RefusedError):
-                self.login.service.look_up(self.login.token)
+        _ = self.can_spare_requests
 
-    def _has_unlimited_uses(self) -> bool:
-        return self.login.token in self.login.service.unlimited
+    def check_write_access(self, top: str, *, only_deletes: bool) -> None:
+        """Raise DeniedError if a policy or a quota would deny a change below `top`. This changes nothing."""
+        from . import quotas
+
+        if self.can_spare_requests and (self.vo or quotas.blocks_own_folder(self.token_info)):
+            probe = tidy(f"{top}/egi-secrets-probe-{os.urandom(16).hex()}")
+            with suppress(RefusedError):  # the server checks the permission before it rejects an empty secret
+                self.store(probe, None if only_deletes else {})
+
+    @cached_property
+    def can_spare_requests(self) -> bool:
+        """Whether a check may send a request, which is not so if the token is known to have limited uses."""
+        login = self.login
+        if self.vo and not login.is_new and login.token not in login.service.unlimited:  # nothing has looked it up yet
+            try:
+                login.service.look_up(login.token)
+            except RefusedError as error:
+                if error.status != HTTPStatus.FORBIDDEN:
+                    raise
+                return True
+        return login.token in login.service.unlimited
 
     def is_listed_as(self, path: str, kind: str) -> bool:
         """Return whether `kind_of` gives this result. Errors are ignored, so use this only to improve a message."""
@@ -148,10 +173,10 @@ class Folder:
         secret = self.find(path)
         if secret is not None:
             return secret
-        if (may_list or self._has_unlimited_uses()) and self.is_listed_as(path, "folder"):
+        if (may_list or self.login.token in self.login.service.unlimited) and self.is_listed_as(path, "folder"):
             raise ProblemError(
                 f"{redacted(path)} is a folder. Give one of its secrets, which `list --recursive` shows. "
-                "For all of them, use `get --recursive` or `copy --recursive`"
+                "For all of them, add --recursive"
             )
         raise ProblemError(f"{redacted(path)}: there is no such secret{advice}")
 
@@ -164,7 +189,7 @@ class Folder:
 
     def kind_of(self, path: str) -> Literal["secret", "folder", "nothing"]:
         """Return whether a path is a secret, a folder or nothing. This only lists the parent folder."""
-        parent, name = posixpath.split(posixpath.normpath(f"./{path}"))
+        parent, name = posixpath.split(tidy(path))
         names = self.names(parent)
         return "secret" if name in names else "folder" if f"{name}/" in names else "nothing"
 
@@ -181,7 +206,7 @@ class Folder:
                 for name in reversed(self.names(entry[:-1])):
                     below = entry.lstrip("/") + name
                     if name.rstrip("/") in ("", ".", ".."):  # `full_path` would turn it into another path
-                        warn(f"{redacted(below)!r} is not included, because {UNUSABLE_PATH}")
+                        self.left_out.append(f"{redacted(below)!r} has an extra slash or a dot. Move it with the HTTP API")
                     else:
                         stack.append(below)
             else:

@@ -1,20 +1,44 @@
-"""Records in the undo journals which changes belong to an import. A folder copy counts as an import."""
+"""Records in the undo journals which changes belong to an import. Copying or deleting a folder counts as an import."""
 
 from __future__ import annotations
 
 import time
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Mapping, Sequence
 
-from ..base.messages import ProblemError
-from ..base.values import Values
-from .undo_copies import UndoCopies, fingerprint, new_name
+from ..base.cached_logins import cached_logins
+from ..base.messages import ProblemError, redacted
+from .folder import Folder, tidy
+from .trees import Step
+from .undo_copies import SavedCopy, UndoCopies, fingerprint, new_name
 from .undo_journal import Change, Import, Journal, record
 
 
-def recorded_imports(copies: UndoCopies) -> dict[str, Import]:
-    """Return the last import into each folder, by the full path of the folder."""
-    runs = sorted(run for journal in copies.journals for run in journal.imports)
-    return {run.folder: run for run in runs}
+def _attempt_name(vo: str, top: str) -> str:
+    return f"{vo}:{redacted(tidy(top))}"
+
+
+def record_attempt(vo: str, top: str) -> None:
+    """Record that an import has started, so that `undo --recursive` does not take an earlier one for it.
+
+    Call this before anything can fail. The user is not known until the login, so every journal with imports gets the line.
+    """
+    for journal in map(Journal, cached_logins()):
+        if journal.imports:
+            record(journal, attempt=_attempt_name(vo, top))
+
+
+def has_failed_attempt(folder: Folder, top: str, copies: UndoCopies) -> bool:
+    """Return whether the last import into `top` has ended before it began to write."""
+    return any(_attempt_name(folder.vo, top) in each.attempts for each in _journals_of(copies, folder.full_path(top)))
+
+
+def _journals_of(copies: UndoCopies, target: str) -> list[Journal]:
+    return [journal for journal in copies.journals if any(run.folder == target for run in journal.imports)]
+
+
+def recorded_imports(copies: UndoCopies) -> list[Import]:
+    """Return the runs of all imports, the newest first."""
+    return sorted({run for journal in copies.journals for run in journal.imports}, reverse=True)
 
 
 def changes_of(copies: UndoCopies, run: Import) -> dict[str, tuple[Journal, Change]]:
@@ -24,56 +48,52 @@ def changes_of(copies: UndoCopies, run: Import) -> dict[str, tuple[Journal, Chan
 
 
 class ImportRecord:
-    """The journal entries for one run of an import.
+    """The journal entries for one run of an import. A run that resumes an import gets the same ID.
 
-    Args:
-        copies: the user's undo copies.
-        folder: the full path of the target folder.
-        wanted: all secrets of the import by their full paths, including those that are already stored.
-
-    Attributes:
-        id: identifies the import. A run that resumes an import has the same ID.
-        journals: the journals that record the run. They include all that have an older import into the folder, so that
-            `undo --recursive` never reverts that one, even if this run saves no copies or its own login expires first.
+    The run is also recorded in each journal that has an older import into the folder, so that `undo --recursive` does not
+    take that one for the last, even if this run saves no copies or its own login expires first.
     """
 
-    def __init__(self, copies: UndoCopies, folder: str, wanted: Mapping[str, Values]) -> None:
-        last = recorded_imports(copies).get(folder)
-        self.id = last.id if last and _resumes(copies, last, wanted) else new_name()
-        self.journals = [journal for journal in copies.journals if any(run.folder == folder for run in journal.imports)]
-        self._folder, self._is_recorded = folder, bool(last and last.id == self.id)
-        self._time = max(time.time(), last.time + 0.001 if last else 0)  # the clock may have been set back
+    def __init__(self, folder: Folder, top: str, copies: UndoCopies, steps: Sequence[Step]) -> None:
+        target = folder.full_path(top)
+        last = next((run for run in recorded_imports(copies) if run.folder == target), None)
+        wanted = {folder.full_path(step.path): step for step in steps}
+        self._resumed = last.id if last and _resumes(copies, last, wanted) else ""
+        now = max(time.time(), last.time + 0.001 if last else 0)  # the clock may have been set back
+        self._run, self._attempt = Import(now, self._resumed or new_name(), target), _attempt_name(folder.vo, top)
+        self._journals = _journals_of(copies, target)
 
-    def begin(self, with_copies: Iterable[Journal]) -> None:
-        """Make this the last import into its folder. Call it before the first write."""
-        self.journals, self._is_recorded = [*dict.fromkeys([*with_copies, *self.journals])], True
-        self._record({"time": self._time, "import": self.id, "folder": self._folder})
-
-    def cancel(self) -> None:
-        """Record that this run has changed nothing, so that the import before it is the last one again."""
-        self._record({"cancel": self._time})
+    def begin(self, saved: Mapping[str, SavedCopy]) -> dict[str, SavedCopy]:
+        """Make this the last import into its folder, before the first write. Return the copies, marked as its own."""
+        if not saved and not self._resumed:  # there is nothing to write, so it remains an attempt
+            self._journals = []
+        with_copies: Iterable[Journal] = (copy.journal for copy in saved.values() if copy.journal)
+        self._journals, run = [*dict.fromkeys([*with_copies, *self._journals])], self._run
+        self._record({"time": run.time, "import": run.id, "folder": run.folder, "began": self._attempt})
+        first = next(iter(self._journals), None)  # for changes without a copy, so that `undo --recursive` can name them
+        return {path: copy._replace(journal=copy.journal or first, import_id=run.id) for path, copy in saved.items()}
 
     def finish(self) -> None:
-        """Record that all secrets are stored, so that no later run counts as the same import."""
-        if self._is_recorded:
-            self._record({"finished": self.id})
+        """Record that all steps are done, so that no later run counts as the same import."""
+        self._record({"finished": self._run.id})
 
     def _record(self, event: Mapping[str, object]) -> None:
-        for journal in self.journals:
+        for journal in self._journals:
             record(journal, **event)
 
 
-def _resumes(copies: UndoCopies, last: Import, wanted: Mapping[str, Values]) -> bool:
-    """Return whether `last` has stopped early, and `wanted` has the same values for everything that it has written."""
+def _resumes(copies: UndoCopies, last: Import, wanted: Mapping[str, Step]) -> bool:
+    """Return whether `last` has stopped early, and the steps have the same result for everything that it has changed."""
     if copies.why_off or any(last.id in journal.finished for journal in copies.journals):
         return False
+    is_deletion = not any(step.after for step in wanted.values())  # it has no step for a secret that is already deleted
     for path, (journal, change) in changes_of(copies, last).items():
-        if path not in wanted or change.copy in journal.reverted:
+        if not (path in wanted or is_deletion) or change.copy in journal.reverted:
             return False
         try:
             copy = copies.load(journal, change)
         except ProblemError:  # if in doubt, `undo --recursive` must revert less
             return False
-        if copy and copy.after != fingerprint(wanted[path]):
+        if copy and copy.after != fingerprint(None if is_deletion else wanted[path].after):
             return False
     return True

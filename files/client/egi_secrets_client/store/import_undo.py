@@ -1,91 +1,88 @@
-"""Reverts the last import or folder copy into a folder, for `undo --recursive`."""
+"""Plans `undo --recursive`, which reverts the last import, copy or deletion of a folder."""
 
 from __future__ import annotations
 
 import posixpath
+from collections.abc import Iterable, Iterator
 from typing import NamedTuple
 
 from ..base.messages import ProblemError, format_time, quoted_names, redacted, warn
 from ..base.progress import with_progress
-from ..base.values import Values
-from .changes import ChangedError, exchange_without_copy
-from .folder import Folder
-from .import_records import changes_of, recorded_imports
-from .trees import Outcome, explained_stop, tidy
-from .undo_copies import Copy, UndoCopies, fingerprint
-from .undo_journal import Import, record
-
-CHANGED, NO_COPY = "it has changed since", "it has no undo copy"
+from .folder import Folder, tidy
+from .import_records import changes_of, has_failed_attempt, recorded_imports
+from .trees import Step
+from .undo_copies import UndoCopies, fingerprint
+from .undo_journal import Change, Import, Journal, record
 
 
-class Step(NamedTuple):
-    """What happens to one secret of the import. `why_kept` is empty unless the secret cannot be reverted."""
+class Reversal(NamedTuple):
+    """The step that reverts one change of an import. `has_happened` is false if that change is known to have failed."""
 
-    path: str
-    current: Values | None
-    copy: Copy | None
-    why_kept: str = ""
-
-    @property
-    def outcome(self) -> Outcome:
-        """The effect on the secret."""
-        if self.why_kept or not self.copy or self.copy.before == self.current:
-            return "unchanged"
-        return "deleted" if self.copy.before is None else "replaced"
+    step: Step
+    journal: Journal
+    change: Change
+    has_happened: bool
 
 
-def last_import(folder: Folder, top: str, copies: UndoCopies) -> Import:
-    """Return the last import into exactly this folder. Name later imports above or below it, which the user may mean."""
+def plan_reversal(folder: Folder, path: str, copies: UndoCopies, journal: Journal, change: Change) -> Reversal:
+    """Compare a secret that an import has changed with its copy."""
+    current = folder.find(path)  # do this first: if the login was revoked, it fails before any request to the locker
+    if not (copy := copies.load(journal, change)):
+        return Reversal(Step(path, current, None, "it has no undo copy"), journal, change, has_happened=True)
+    # A secret is reverted only once. If it has the imported values again, somebody has stored them on purpose.
+    is_changed = current != copy.before and (fingerprint(current) != copy.after or change.copy in journal.reverted)
+    step = Step(path, current, copy.before, "it has changed since" * is_changed)
+    return Reversal(step, journal, change, has_happened=not change.pending or current != copy.before)
+
+
+def plan_undo(folder: Folder, top: str, copies: UndoCopies, *, force: bool) -> tuple[str, list[Reversal]]:
+    """Return a description of the last import into `top` that has changed something, and the steps that revert it.
+
+    If a later import has changed nothing, this needs `force`, because the user probably means the later one.
+    """
+    is_last = not has_failed_attempt(folder, top, copies)
+    for run in _imports_into(folder, top, copies):
+        reversals = [
+            plan_reversal(folder, tidy(f"{top}/{path.removeprefix(run.folder)}"), copies, *entry)
+            for path, entry in with_progress("Checking", sorted(changes_of(copies, run).items()))
+        ]
+        if any(reversal.has_happened for reversal in reversals):
+            which = f"your change of the folder {redacted(top)!r} of {format_time(run.time)}"
+            if is_last or force:
+                return which, reversals
+            raise ProblemError(
+                "Nothing was changed, because your last command for this folder has written nothing, or has no undo copies. "
+                f"The one before it is {which}. To undo that one, add --force"
+            )
+        is_last = False
+    raise ProblemError(f"Your commands for {redacted(top)!r} have written nothing, or this machine has no undo copies")
+
+
+def _imports_into(folder: Folder, top: str, copies: UndoCopies) -> list[Import]:
+    """Return the imports into exactly this folder. Name later imports above or below it, which the user may mean."""
     imports, target = recorded_imports(copies), folder.full_path(top)
-    last = imports.pop(target, None)
-    others = [
+    runs = [run for run in imports if run.folder == target]
+    others = {
         posixpath.relpath(f"/{run.folder}", f"/{folder.full_path('')}")
-        for run in imports.values()
-        if posixpath.commonpath([run.folder, target]) in (run.folder, target) and (not last or run.time > last.time)
-    ]
-    if not last:
-        advice = f"It has one for {quoted_names(others)}" if others else "For a single secret, omit --recursive"
-        raise ProblemError(f"This machine has no record of an import or folder copy into {redacted(top)!r}. {advice}")
+        for run in imports
+        if posixpath.commonpath([run.folder, target]) in (run.folder, target) and (not runs or run.time > runs[0].time)
+    }
+    if not runs:
+        advice = f"It has one for {quoted_names(sorted(others))}" if others else "For a single secret, omit --recursive"
+        raise ProblemError(f"This machine has no record of a change of the folder {redacted(top)!r}. {advice}")
     if others:
-        warn(f"This command does not undo your later import or folder copy into {quoted_names(others)}")
-    return last
+        warn(f"This command does not undo your later change of the folder {quoted_names(sorted(others))}")
+    return runs
 
 
-def plan(folder: Folder, top: str, copies: UndoCopies, last: Import) -> list[Step]:
-    """Compare each secret that the import has written with its copy. Warn of those that are kept."""
-    if not (changes := changes_of(copies, last)):
-        raise ProblemError(f"This machine has no undo copies of your import or folder copy of {format_time(last.time)}")
-    steps = []
-    for full_path, (journal, change) in with_progress("Checking", sorted(changes.items())):
-        path = tidy(f"{top}/{full_path.removeprefix(last.folder)}")
-        current = folder.find(path)  # do this first: if the login was revoked, it fails before any request to the locker
-        if not (copy := copies.load(journal, change)):
-            steps.append(_kept(Step(path, current, None), NO_COPY))
-        # A secret is reverted only once. If it has the imported values again, somebody has stored them on purpose.
-        elif current != copy.before and (fingerprint(current) != copy.after or change.copy in journal.reverted):
-            steps.append(_kept(Step(path, current, copy), CHANGED))
-        else:
-            steps.append(Step(path, current, copy))
-    return steps
-
-
-def revert(folder: Folder, steps: list[Step]) -> list[Step]:
-    """Carry out a plan, and return what has happened. A secret that has changed since the plan is kept too."""
-    results = {step.path: step for step in steps}
-    due = [(step, step.copy) for step in steps if step.copy and not step.why_kept]
-    for done, (step, copy) in enumerate(with_progress("Undoing", due)):
-        if step.outcome != "unchanged":
-            with explained_stop(step.path, "undoing", done, len(due)):
-                try:
-                    exchange_without_copy(folder, step.path, step.current, copy.before)
-                except ChangedError:
-                    results[step.path] = _kept(step, CHANGED)
-                    continue
-        if copy.change.copy not in copy.journal.reverted:
-            record(copy.journal, reverted=copy.change.copy)
-    return list(results.values())
-
-
-def _kept(step: Step, reason: str) -> Step:
-    warn(f"{redacted(step.path)!r} is kept, because {reason}")
-    return step._replace(why_kept=reason)
+def recorded(reversals: list[Reversal], results: Iterable[Step]) -> Iterator[Step]:
+    """Yield the results of an undo while it runs, and record which secrets it has reverted."""
+    for each in reversals:
+        if each.change.pending and each.has_happened:  # after the undo, it would look like a write that has failed
+            record(each.journal, confirm=each.change.time)
+    by_path = {each.step.path: each for each in reversals}
+    for step in results:
+        _, journal, change, _ = by_path[step.path]
+        if not step.why_kept and change.copy not in journal.reverted:
+            record(journal, reverted=change.copy)
+        yield step

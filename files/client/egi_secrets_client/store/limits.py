@@ -2,16 +2,18 @@
 
 from __future__ import annotations
 
-import re
-from collections.abc import Iterable
+from collections.abc import Iterator, Mapping
+from http import HTTPStatus
+from itertools import zip_longest
 
-from ..base.messages import quoted_names, warn
-from ..base.service import MAX_STRINGS
-from ..base.values import NumberAsText, Values, as_compact_json, scalars
+from ..base.logins import Login
+from ..base.messages import ProblemError, redacted
+from ..base.service import MAX_STRINGS, RefusedError
+from ..base.values import Number, Values, as_compact_json, scalars
 
 MAX_STORED_SIZE = (1 << 20) - 85  # bytes: a Raft entry, minus what the server adds to the API path and the values
 ESCAPED_CHARS = "<>&\u2028\u2029"  # the server stores these as six-byte JSON escapes
-TIMESTAMP = r"\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d+)?(Z|[+-]\d\d:\d\d)"  # RFC 3339
+PIN_DIGITS = 4  # a number with at least this many digits may be a secret
 
 
 def stored_size(path: str, secret: Values) -> int:
@@ -21,33 +23,43 @@ def stored_size(path: str, secret: Values) -> int:
     return len(path.encode(errors="replace")) + len(data) + escapes
 
 
+def _count_strings(secret: Values) -> int:
+    return sum(isinstance(item, str) for item in scalars(secret, with_keys=True))
+
+
 def has_too_many_strings(secret: Values) -> bool:
     """Return whether OpenBao refuses these values by default. HashiCorp Vault accepts more."""
-    return sum(isinstance(item, str) for item in scalars(secret, with_keys=True)) > MAX_STRINGS
+    return _count_strings(secret) > MAX_STRINGS
 
 
-def warn_of_unhashed_values(secrets: Iterable[Values]) -> None:
-    """Name the keys whose values the server writes to its audit log without hashing them."""
-    if keys := {key for secret in secrets for key, value in secret.items() if any(map(_is_unhashed, scalars(value)))}:
-        warn(
-            "The audit log of the service shows numbers, booleans and timestamps in plain text. This affects "
-            f"{quoted_names(sorted(keys))}. If such a value is secret, put the number in quotes, or encrypt the secret"
-        )
+def check_strings(login: Login, secrets: Mapping[str, Values]) -> None:
+    """Refuse secrets if one has too many strings. Only the server knows its limit, and applies it to any request."""
+    path = max(secrets, key=lambda path: _count_strings(secrets[path]))
+    if has_too_many_strings(secrets[path]):
+        try:
+            login.service.request(
+                "POST", "auth/token/lookup-self", login.token, {"": [""] * (_count_strings(secrets[path]) - 1)}
+            )
+        except RefusedError as error:
+            if error.status == HTTPStatus.BAD_REQUEST:
+                raise ProblemError(f"{redacted(path)!r}: {error}. Nothing was written") from None
 
 
-def warn_of_numbers_as_text(secrets: Iterable[Values]) -> None:
-    """Name the keys that have a number which the server refuses."""
-    if keys := {
-        key
-        for secret in secrets
-        for key, value in secret.items()
-        if any(isinstance(item, NumberAsText) for item in scalars(value))
-    }:
-        warn(
-            "The service cannot store NaN, Infinity or a number beyond 1.8e308, so it is stored as a string. This affects "
-            f"{quoted_names(sorted(keys))}"
-        )
+def keys_with_long_numbers(new: object, old: object, key: str = "") -> Iterator[str]:
+    """Yield the key of each long number that is not a port, and not at the same place in `old`.
 
-
-def _is_unhashed(value: object) -> bool:
-    return bool(re.fullmatch(TIMESTAMP, value)) if isinstance(value, str) else value is not None
+    The audit log of the server hashes only strings.
+    """
+    if isinstance(new, dict):
+        for name, value in new.items():
+            yield from keys_with_long_numbers(value, old.get(name) if isinstance(old, dict) else None, name)
+    elif isinstance(new, list):
+        for item, stored in zip_longest(new, old if isinstance(old, list) else ()):
+            yield from keys_with_long_numbers(item, stored, key)
+    elif (
+        isinstance(new, Number)
+        and new != old
+        and not key.lower().endswith("port")
+        and sum(map(str.isdigit, str(new))) >= PIN_DIGITS
+    ):
+        yield key

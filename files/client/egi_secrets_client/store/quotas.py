@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
+from collections.abc import Mapping
 from http import HTTPStatus
+from typing import Any
 
 from ..base.logins import Login
 from ..base.messages import ProblemError
@@ -34,6 +36,15 @@ _DISKS_FULL_MESSAGE = (
 )
 
 
+def blocks_own_folder(info: Mapping[str, Any]) -> bool:
+    """Return whether the properties of a token show that its user has exceeded a quota for their own folder."""
+    return any(policy in _OWN_FOLDER_MESSAGES for policy in _policies_in(info))
+
+
+def _policies_in(info: Mapping[str, Any]) -> set[str]:
+    return {*(info.get("policies") or ()), *(info.get("identity_policies") or ())}
+
+
 def explain_read(login: Login) -> str:
     """Return an explanation if the token is suspended for exceeding a quota, and an empty string otherwise."""
     return SUSPENDED if not login.is_locker and login.service.is_suspended(login.token) else ""
@@ -47,7 +58,7 @@ def explain_write(login: Login, vo: str, *, new_locker: bool = False) -> str:
         info = login.service.look_up(login.token)
     except ProblemError:
         return explain_read(login)
-    policies = {*(info.get("policies") or ()), *(info.get("identity_policies") or ())}
+    policies = _policies_in(info)
     if vo and f"vo-{vo}-write" not in policies:
         return ""
     if _NO_LOCKERS not in policies and _all_writes_are_refused(login):

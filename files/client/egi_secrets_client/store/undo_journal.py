@@ -42,7 +42,7 @@ class Change(NamedTuple):
 
 
 class Import(NamedTuple):
-    """A journal entry for one run of an import or a folder copy. `folder` is the full path of its target."""
+    """A journal entry for one run of an import, a folder copy or a deletion. `folder` is the full path of its target."""
 
     time: float
     id: str
@@ -57,6 +57,7 @@ class Journal:
         size: the bytes that were sent to the locker.
         entries: the number of entries that were sent to the locker.
         stopped: why the locker accepts no more copies, or an empty string.
+        attempts: the folders, as `VO:PATH`, whose last import has not begun to write.
         finished: the IDs of the imports that have stored all their secrets.
         reverted: the names of the copies that `undo --recursive` has restored.
     """
@@ -71,6 +72,7 @@ class Journal:
         self.entries = 0
         self._changes: dict[str, list[Change]] = {}
         self._imports: list[Import] = []
+        self.attempts: set[str | None] = set()
         self.finished: set[str | None] = set()
         self.reverted: set[str | None] = set()
         self._cancelled: set[float | None] = set()
@@ -106,6 +108,8 @@ class Journal:
                     self._changes.setdefault(change.path, []).append(change)
                 if "folder" in event:
                     self._imports.append(Import(float(event["time"]), str(event["import"]), str(event["folder"])))
+                self.attempts.add(event.get("attempt"))
+                self.attempts.discard(event.get("began"))
                 self.finished.add(event.get("finished"))
                 self.reverted.add(event.get("reverted"))
                 self._cancelled.add(event.get("cancel"))

@@ -1,0 +1,207 @@
+"""A command destroys only what it names, refuses empty input, and sends a secret only where the user wants it."""
+
+from __future__ import annotations
+
+import json
+import shlex
+
+import pytest
+
+from tests.integration.fedcloud_client.faults import failing
+from tests.integration.fedcloud_client.test_undo import pauses  # noqa: F401
+from tests.integration.test_access import MEMBER, VO
+
+DB = {"user": "ada", "password": "horse"}
+
+
+@pytest.fixture
+def user(quick_user):
+    quick_user.store("db", DB)
+    (quick_user.home / "empty").touch()
+    (quick_user.home / "line").write_text("\n")
+    return quick_user
+
+
+@pytest.mark.parametrize(
+    ("line", "stdin", "expected"),
+    [
+        ("put db port=1", b"", "drop 'password', 'user'"),
+        ("put db password=-", b"new", "drop 'user'"),
+        ("put db password=new -e phrase", b"", "drop 'user'"),
+        ("put db user=ada password=", b"", "leave 'password' empty"),
+        ("put db user=ada password=@empty -e phrase", b"", "leave 'password' empty"),
+        ("put db -", b'{"password": null}', "leave 'password' empty"),
+        ("patch db password=@line -b", b"", "leave 'password' empty"),
+        ("patch db password=", b"", "leave 'password' empty"),
+    ],
+)
+def test_dropping_a_key_or_blanking_a_value_needs_force_only_once(user, line, stdin, expected):
+    result = user.tries(*line.split(), stdin=stdin)
+    assert (result.code, expected in result.stderr, "horse" in result.stderr, user.stored("db")) == (1, True, False, DB)
+
+    user.runs(*line.split(), "--force", stdin=stdin)
+
+    assert user.stored("db") != DB
+    user.runs(*line.split(), stdin=stdin)
+
+
+def test_new_values_new_keys_and_a_whole_document_need_no_force(user):
+    user.runs("put", "db", "user=ben", "password=new", "note=")
+    assert user.stored("db") == {"user": "ben", "password": "new", "note": ""}
+    user.runs("put", "db", "-", "b=2", stdin=b"a: x")
+    assert user.stored("db") == {"a": "x", "b": "2"}
+
+
+@pytest.mark.parametrize("more", [[], ["-e", "phrase"]])
+def test_patch_drops_a_nested_key_only_with_force(user, more):
+    user.runs("put", "x", "-", *more, stdin=json.dumps({"db": DB}).encode())
+    before, new = user.stored("x"), b'{"db": {"password": "new"}}'
+    result = user.tries("patch", "x", "-", *more, stdin=new)
+    assert (result.code, "drop 'db.user'" in result.stderr, user.stored("x")) == (1, True, before)
+    user.runs("patch", "x", "-", "--force", *more, stdin=new)
+
+
+@pytest.mark.parametrize("values", ["k=plain", "-"])
+def test_plain_values_replace_an_encrypted_secret_only_with_force(user, values):
+    user.runs("put", "x", "k=v", "-e", "phrase")
+    before, result = user.stored("x"), user.tries("put", "x", values, stdin=b"k: plain")
+    assert (result.code, "with plain text" in result.stderr, user.stored("x")) == (1, True, before)
+    user.runs("put", "x", values, "--force", stdin=b"k: plain")
+    assert user.stored("x") == {"k": "plain"}
+
+
+@pytest.mark.parametrize("fault", [500, 429, "lost", "unreachable"])
+def test_failed_read_stops_put(user, monkeypatch, fault):
+    monkeypatch.setattr("egi_secrets_client.base.transport.RATE_LIMIT_PAUSES", ())
+    with failing(("GET secrets/",), fault):
+        assert user.tries("put", "db", "port=1").code == 1
+    assert user.stored("db") == DB
+
+
+def test_login_that_may_not_read_can_write_but_not_blank(user):
+    with failing(("GET secrets/",), 403):
+        assert (user.tries("put", "db", "password=").code, user.stored("db")) == (1, DB)
+        user.runs("put", "db", "port=1")
+    assert user.stored("db") == {"port": "1"}
+
+
+def test_put_reads_first_with_a_token_for_a_vo(user):
+    token = {"FEDCLOUD_VAULT_TOKEN": user.service.device(user.subject, VO, [MEMBER]), "OIDC_ACCESS_TOKEN": ""}
+    codes = [user.tries("put", "--vo", VO, user.subject, value, **token).code for value in ("a=1", "a=2", "b=1")]
+    assert codes == [0, 0, 1]
+
+
+def test_put_spends_no_use_of_a_limited_token_on_a_read(user):
+    limited = {"policies": [f"vo-{VO}-write", "default"], "num_uses": 2}  # one for the lookup, and one for the write
+    token = user.service.server.client().write("auth/token/create", limited)["auth"]["client_token"]
+    user.runs("put", "--vo", VO, user.subject, "k=v", FEDCLOUD_VAULT_TOKEN=token, OIDC_ACCESS_TOKEN="")
+    assert user.service.server.client().read(f"secrets/vos/{VO}/{user.subject}") == {"k": "v"}
+
+
+@pytest.mark.parametrize(
+    ("line", "stdin"),
+    [
+        ("put new k=-", b""),
+        ("put db k=- --force", b"\n"),
+        ("patch db k=- -b --force", b"\r\n"),
+        ("put db - --force", b"\n"),
+        ("put db k=v -e '' --force", b""),
+        ("patch db k=v -e ''", b""),
+        ("put db k=v --passphrase-file '' --force", b""),
+        ("put db k=v --passphrase-file line --force", b""),
+        ("get db -d ''", b""),
+        ("run db -d '' -- true", b""),
+        ("get db ''", b""),
+        ("list ''", b""),
+        ("get -r ''", b""),
+        ("delete ''", b""),
+        ("copy db ''", b""),
+        ("undo ''", b""),
+    ],
+)
+def test_empty_input_is_refused_before_any_request(user, line, stdin):
+    with user.audited() as requests:
+        result = user.tries(*shlex.split(line), stdin=stdin)
+    assert (bool(result.code), result.out, "empty" in result.stderr, requests) == (True, b"", True, []), result.stderr
+
+
+@pytest.mark.parametrize("encoding", ["utf-8", "utf-8-sig", "utf-16"])
+def test_passphrase_from_a_file_is_the_same_as_on_the_command_line(user, encoding):
+    (user.home / "phrase").write_bytes("@é x \r\n".encode(encoding))
+    user.runs("put", "x", "a=1", "--passphrase-file", "phrase")
+    user.runs("patch", "x", "b=2", "-e", "@é x ")
+    assert json.loads(user.runs("get", "x", "-f", "json", "--passphrase-file", "phrase")) == {"a": "1", "b": "2"}
+    result = user.tries("get", "x", "--passphrase-file", "horse")
+    assert (result.code, "horse" in result.stderr) == (1, False)
+
+
+def test_single_value_is_printed_as_ciphertext_only_to_a_terminal(user):
+    user.runs("put", "x", "k=v", "-e", "phrase")
+    (user.home / "key.pem").write_text("good")
+
+    results = [user.tries("get", "x", "k", *more) for more in ([], ["-o", "key.pem"])]
+
+    assert ([(each.code, each.out) for each in results], (user.home / "key.pem").read_text()) == ([(1, b"")] * 2, "good")
+    assert user.stored("x")["k"] in user.sees("get", "x", "k")
+    assert user.values("x") == user.stored("x")
+
+
+@pytest.mark.parametrize(
+    "line",
+    [
+        "put password=horse user=ada",
+        "put password=horse/battery user=ada",
+        "delete password=horse",
+        "copy db password=horse",
+        "copy -r . password=horse",
+        "undo password=horse",
+    ],
+)
+def test_password_in_place_of_the_path_is_not_sent(user, line):
+    user.caches_login()
+    with user.audited() as requests:
+        result = user.tries(*line.split())
+    assert (result.code, "horse" in f"{requests}{result.stderr}") == (2, False), result.stderr
+
+
+@pytest.mark.parametrize(("path", "advice"), [("a=b", "./PATH"), (f"secrets/vos/{VO}/db", f"--vo {VO} db")])
+def test_suspicious_path_is_accepted_only_if_the_secret_exists(user, path, advice):
+    result = user.tries("put", path, "k=v")
+    assert (result.code, advice in result.stderr, user.stored(path)) == (2, True, None)
+
+    user.store(path, {"k": "old"})
+    user.caches_login()
+    for command, *more in (["put", "k=new"], ["patch", "k=newer"], ["delete"], ["undo"]):
+        user.runs(command, path, *more)
+    assert user.runs("get", path, "k") == "newer"
+
+
+@pytest.mark.parametrize("command", ["put", "patch"])
+def test_exported_folder_is_not_stored_as_one_secret(user, command):
+    result = user.tries(command, "db", "-", "--force", stdin=user.tries("get", "-r").out)
+    assert (result.code, "--recursive" in result.stderr, user.stored("db")) == (1, True, DB)
+
+
+def test_delete_refuses_a_folder_and_can_be_repeated(user):
+    user.store("app/db", DB)
+    codes = [user.tries("delete", path).code for path in ("app", "db/", "app/db", "app/db")]
+    assert (codes, user.runs("list", "-r")) == ([1, 1, 0, 0], "db\n")
+
+
+@pytest.mark.parametrize("command", ["put", "patch"])
+@pytest.mark.parametrize("document", [b"pin: 4815", b'{"card": {"pin": [1, 48.15]}}'])
+def test_long_number_needs_permission_until_it_is_stored(user, command, document):
+    result = user.tries(command, "db", "-", "--force", stdin=document)
+    assert (result.code, "'pin'" in result.stderr, "15" in result.stderr, user.stored("db")) == (1, True, False, DB)
+    user.runs(command, "db", "-", "--allow-numbers", stdin=document)
+    user.runs(command, "db", "-", stdin=document)
+    assert user.tries(command, "db", "-", stdin=document.replace(b"15", b"16")).code == 1
+
+
+def test_harmless_numbers_copies_and_imports_keep_their_types(user):
+    values = {"DB_PORT": 5432, "db": {"port": 5432}, "retries": 999, "text": "4815", "on": True}
+    user.runs("put", "x", "-", stdin=json.dumps(values).encode())
+    user.runs("put", "sealed", "-", "-e", "phrase", stdin=b"pin: 4815")
+    user.runs("put", "-r", "app", "-", stdin=b'{"format": 1, "secrets": {"a": {"pin": 4815}}}')
+    user.runs("copy", "app/a", "b")
+    assert (user.stored("x"), user.stored("b")) == (values, {"pin": 4815})
