@@ -90,7 +90,7 @@ def test_every_package_that_a_plugin_imports_is_declared() -> None:
     text = "\n".join(file.read_text() for file in (ROOT / "plugins").rglob("*.py"))
     imported = {a or b for a, b in re.findall(r"^ *(?:import (\w+)[\w.]*(?: +#.*)?$|from (\w+)[\w.]* import )", text, re.M)}
     with_ansible = {"ansible", "ansible_collections", "jinja2", "yaml"}
-    packages = {"dns": "dnspython", "hcl2": "python-hcl2", "urllib3": "requests"}
+    packages = {"dns": "dnspython", "hcl": "pyhcl", "urllib3": "requests"}
     needed = {packages.get(name, name) for name in imported - with_ansible - sys.stdlib_module_names}
 
     assert needed | {"pip"} == set(re.findall(r"^([\w-]+)>=", (ROOT / "meta/requirements.txt").read_text(), re.M))

@@ -264,7 +264,7 @@ def _permissions(texts: Texts, baseline: Texts) -> dict[tuple[str, str], str]:
 def _parse_policy(name: str, text: str) -> set[tuple[str, str]]:
     try:
         found = policies.capabilities(name, _SUBJECT_TEMPLATE_RE.sub("<own ID>", text))
-    except (DeclarationError, AttributeError):  # written on the server, in another syntax
+    except DeclarationError:  # written on the server, in another syntax
         found = set()
     return found or {(f"the paths of the policy {name}", "unknown permissions")}
 

@@ -3,8 +3,10 @@
 from __future__ import annotations
 
 import hashlib
+import json
 import re
 from collections.abc import Iterator, Mapping
+from functools import cache
 from pathlib import Path
 from string import Template
 from typing import Any
@@ -19,6 +21,7 @@ FIELDS = {
 }  # fmt: skip
 UNKNOWN_ACCESSOR = "(known after apply)"
 BUILT_IN = Path(__file__).resolve().parents[3] / "files/policies"
+_FORM = 'Write each rule in the form: path "secrets/example/*" { capabilities = ["read"] }'
 
 
 def accessor_variable(path: str) -> str:
@@ -113,67 +116,92 @@ def problems(name: str, text: str) -> list[str]:
     """
     if not text.strip():
         return [f"Policy {name} is empty. Write its rules into its file."]
+    if name == "default" and _is_json(text):
+        return ["Policy default is in JSON, but storage quotas append rules in HCL to it. Write it in HCL."]
     try:
-        return list(_block_problems(name, _parse(name, text)))
+        return [problem for path, fields in _rules(name, text) for problem in _path_problems(name, path, fields)]
     except DeclarationError as error:
         return [str(error)]
 
 
 def capabilities(name: str, text: str) -> set[tuple[str, str]]:
-    """Return a policy's (path with conditions, capability) pairs. Raise DeclarationError for invalid HCL."""
+    """Return a policy's (path with conditions, capability) pairs. Raise DeclarationError if it cannot be read."""
     return {
-        (path.strip('"') + _conditions(rules), str(capability).strip('"'))
-        for block in _parse(name, text).get("path", [])
-        for path, rules in block.items()
-        if not path.startswith("__")
-        for key, value in rules.items()
-        if key.strip('"') in ("capabilities", "policy")  # `policy = "read"` is the legacy syntax for capabilities
-        for capability in (value if isinstance(value, list) else [value])
+        (path + _conditions(fields), str(capability))
+        for path, fields in _rules(name, text)
+        for key in ("capabilities", "policy")  # `policy = "read"` is the legacy syntax for capabilities
+        for capability in _as_list(fields.get(key, []))
     }
 
 
-def _conditions(rules: Mapping[str, Any]) -> str:
-    found = sorted({key.strip('"') for key in rules} & FIELDS - {"capabilities", "comment"})
-    for groups in re.findall(r"group_names\W+\[(.*?)\]", str(rules.get("control_group", ""))):
+def _conditions(fields: Mapping[str, Any]) -> str:
+    found = sorted(fields.keys() & FIELDS - {"capabilities", "comment"})
+    for groups in re.findall(r"group_names\W+\[(.*?)\]", str(fields.get("control_group", ""))):
         found.append("approval by " + " or ".join(sorted(re.findall(r"[\w.@-]+", groups))))
     return f" (with {', '.join(found)})" if found else ""
 
 
-def _parse(name: str, text: str) -> dict[str, Any]:
+def _rules(name: str, text: str) -> Iterator[tuple[str, dict[str, Any]]]:
+    """Yield the path and the fields of each rule. A path can have several rules."""
+    for key, value in _parse(name, text):
+        if key not in ("path", "name"):
+            raise DeclarationError(f"Policy {name} contains {key!r}, but only path blocks are allowed.")
+        # In HCL, the path must be the block's label. JSON has an object, or a list of objects.
+        for block in _as_list(value) if key == "path" else ():
+            if not (isinstance(block, tuple) if _is_json(text) else block and isinstance(value, dict)):
+                raise DeclarationError(f"Policy {name} has a rule without a path. {_FORM}")
+            for path, fields in block.items() if isinstance(block, dict) else block:
+                yield path, _fields(name, path, fields)
+
+
+def _fields(name: str, path: str, pairs: object) -> dict[str, Any]:
+    if pairs == {}:
+        return {}
+    if not isinstance(pairs, tuple):
+        raise DeclarationError(f"Policy {name}, path {path!r}: this is not a block with fields. {_FORM}")
+    if [key for key, _ in pairs].count("capabilities") > 1:
+        raise DeclarationError(f"Policy {name}, path {path!r} has capabilities twice. Write one list.")
+    return dict(pairs)
+
+
+def _as_list(value: Any) -> list[Any]:  # noqa: ANN401
+    return value if isinstance(value, list) else [value]
+
+
+def _is_json(text: str) -> bool:
+    return text.lstrip().startswith("{")
+
+
+def _parse(name: str, text: str) -> Any:  # noqa: ANN401
+    """Return a policy with each object as a tuple of (key, value) pairs."""
     try:
-        import hcl2  # noqa: PLC0415 - slow to load, and not needed to compare
+        return json.loads(text, object_pairs_hook=tuple) if _is_json(text) else _hcl_parser().parse(text + "\n")
+    except ValueError as error:
+        line = re.search(r"[Ll]ine (\d+)", str(error))
+        place = f" at line {line[1]}" if line else ""
+        raise DeclarationError(f"Policy {name} is not valid {'JSON' if _is_json(text) else 'HCL'}{place}. {_FORM}") from None
+
+
+@cache
+def _hcl_parser() -> Any:  # noqa: ANN401
+    try:
+        from .hcl_parser import Parser  # noqa: PLC0415 - not needed to compare
     except ImportError as missing:
         raise ImportError(f"{missing}. {install_advice()}") from missing
-
-    # The server's `{{identity…}}` templates need no special handling, because they are inside HCL strings.
-    try:
-        return dict(hcl2.loads(text.rstrip() + "\n"))
-    except Exception as error:  # the library passes on the exceptions of its parser
-        line = getattr(error, "line", 0)
-        place = f" at line {line}" if line else ""
-        raise DeclarationError(f"Policy {name} is not valid HCL{place}. Correct its file.") from None
+    return Parser()
 
 
-def _block_problems(name: str, content: Mapping[str, Any]) -> Iterator[str]:
-    unknown = sorted(key for key in content if key not in ("path", "name") and not key.startswith("__"))
-    if unknown:
-        yield f"Policy {name} contains {unknown[0]!r}, but only path blocks are allowed."
-    for block in content.get("path", []):
-        for quoted, rules in block.items():
-            if not quoted.startswith("__"):
-                yield from _path_problems(name, quoted.strip('"'), rules)
-
-
-def _path_problems(name: str, path: str, rules: Mapping[str, Any]) -> Iterator[str]:
-    fields = {key.strip('"'): value for key, value in rules.items() if not key.startswith("__")}
+def _path_problems(name: str, path: str, fields: Mapping[str, Any]) -> Iterator[str]:
     # Allow `control_group` only in team policies. For other policies, nothing verifies that the server enforces it.
     unknown = sorted(fields.keys() - FIELDS - ({"control_group"} if name.startswith("team.") else set()))
     if unknown:
         yield f"Policy {name}, path {path!r}: unknown field {unknown[0]!r}. Valid fields are {', '.join(sorted(FIELDS))}."
-    capabilities = [str(each).strip('"') for each in fields.get("capabilities", [])]
+    capabilities = fields.get("capabilities", [])
+    if not isinstance(capabilities, list):
+        raise DeclarationError(f"Policy {name}, path {path!r}: capabilities is not a list. {_FORM}")
     if not capabilities and "denied_parameters" not in fields:
         yield f"Policy {name}, path {path!r} has no capabilities."
-    wrong = sorted(set(capabilities) - CAPABILITIES)
+    wrong = sorted(set(map(str, capabilities)) - CAPABILITIES)
     if wrong:
         yield (
             f"Policy {name}, path {path!r}: unknown capability {wrong[0]!r}. Valid ones are "
