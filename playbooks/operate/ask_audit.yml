@@ -67,7 +67,9 @@
     - name: Search the audit file and its rotated files
       egi.secrets.run_module:
         module: egi.secrets.audit_log
-        options: "{{ question.search | combine({'file': vault_server_audit_files | first}) }}"
+        options: "{{ question.search | combine({'file': vault_server_audit_files | first, 'methods': methods}) }}"
+      vars:
+        methods: "{{ vault_config_auth_methods | default([]) | map(attribute='path') | select('contains', '-') | list }}"
       register: audit_log
       failed_when: false  # the report lists the nodes that could not be searched
       ignore_unreachable: true

@@ -36,6 +36,7 @@ options:
     elements: str
     default: []
   person: {description: "Find requests of this subject, entity id or service. Empty means all.", type: str, default: ""}
+  methods: {description: Paths of the auth methods that have a dash., type: list, elements: str, default: []}
   changes: {description: Leave out reads and logins., type: bool, default: false}
   refused: {description: Find only requests that failed., type: bool, default: false}
   rotate: {description: Find only the first read or write of each secret., type: bool, default: false}
@@ -97,6 +98,7 @@ ARGUMENTS: dict[str, dict[str, object]] = {
     "until": {"type": "str", "required": True},
     "paths": {"type": "list", "elements": "str", "default": []},
     "person": {"type": "str", "default": ""},
+    "methods": {"type": "list", "elements": "str", "default": []},
     "changes": {"type": "bool", "default": False},
     "refused": {"type": "bool", "default": False},
     "rotate": {"type": "bool", "default": False},
@@ -117,10 +119,10 @@ def main() -> None:
         files = audit_files.since(Path(options["file"]), start)
         log = audit_log.lines(files, options["since"], options["until"], damaged)
         if options["tokens"]:
-            uses = audit_log.token_uses(log)
+            uses = audit_log.token_uses(log, options["methods"])
         else:
-            only = (options[name] for name in ("changes", "refused", "rotate"))
-            search = audit_log.Search(tuple(options["paths"]), options["person"], *only)
+            only = {name: options[name] for name in ("changes", "refused", "rotate")}
+            search = audit_log.Search(tuple(options["paths"]), options["person"], methods=tuple(options["methods"]), **only)
             requests, count = audit_log.requests(log, search, options["limit"], totals)
     except (OSError, EOFError, ValueError, zlib.error) as error:
         module.fail_json(msg=f"The audit log could not be read: {error}", unreadable=True)

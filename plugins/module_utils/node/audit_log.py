@@ -61,6 +61,7 @@ class Search:
         changes: leave out reads and logins.
         refused: only requests that failed.
         rotate: only requests in which somebody got or sent the value of a secret, and only the first one for each secret.
+        methods: paths of the auth methods that have a dash. A display name is <path>-<subject>, and both can have dashes.
     """
 
     paths: tuple[str, ...] = ()
@@ -68,6 +69,7 @@ class Search:
     changes: bool = False
     refused: bool = False
     rotate: bool = False
+    methods: tuple[str, ...] = ()
 
 
 @dataclass(frozen=True)
@@ -217,7 +219,7 @@ def requests(log: Iterable[bytes], search: Search, limit: int, totals: Totals | 
         return all(not marks or any(mark in line for mark in marks) for marks in (paths, user_marks))
 
     for entry in _final_entries(log, may_match):
-        request, entity = _request(entry), _entity_id(entry)
+        request, entity = _request(entry, search.methods), _entity_id(entry)
         if search.person:
             if not person.fullmatch(request.person) and entity.encode() not in user_marks:
                 continue
@@ -257,14 +259,14 @@ def _pattern(texts: Iterable[str], rest: str) -> re.Pattern[str]:
 
 
 @_report_format_errors()
-def token_uses(log: Iterable[bytes]) -> list[TokenUse]:
-    """Return how lockers with limited uses and wrapping tokens were created and used.
+def token_uses(log: Iterable[bytes], methods: Iterable[str] = ()) -> list[TokenUse]:
+    """Return how lockers with limited uses and wrapping tokens were created and used. `methods` is as in `Search`.
 
     Raises:
         ValueError: there are more than `MAX_TOKEN_USES`.
     """
     entries = _final_entries(log, lambda line: any(mark in line for mark in _TOKEN_ENTRY_MARKERS))
-    uses = (use for entry in entries for use in (_token_creation(entry), _token_use(entry)) if use)
+    uses = (use for entry in entries for use in (_token_creation(entry, methods), _token_use(entry, methods)) if use)
     found = list(islice(uses, MAX_TOKEN_USES + 1))
     if len(found) > MAX_TOKEN_USES:
         raise ValueError(
@@ -306,13 +308,13 @@ def _json(value: object) -> str:
     return escaped.replace("&", r"\u0026").replace("<", r"\u003c").replace(">", r"\u003e")
 
 
-def _request(entry: Json) -> Request:
+def _request(entry: Json, methods: Iterable[str]) -> Request:
     request, auth, response = entry["request"], entry.get("auth") or {}, entry.get("response") or {}
     path, operation = str(request.get("path", "")), str(request.get("operation", ""))
     error = str(entry.get("error") or "")
     outcome = "ok" if not error else "refused" if "permission denied" in error else "failed"
     if path.startswith("auth/") and path.endswith((*_LOGIN_PATH_SUFFIXES, _POLL)) and not _NAMED_LOGIN.match(path):
-        operation = "login"
+        operation, methods = "login", [path.split("/")[1]]  # also right for a method that is no longer declared
         role = (auth.get("metadata") or {}).get("role")
         if not response.get("auth"):  # a refused login has no error in the log
             outcome, auth = "unfinished" if path.endswith(_POLL) else "refused", {}
@@ -322,7 +324,7 @@ def _request(entry: Json) -> Request:
         operation = "login begun"
     if response.get("wrap_info"):
         operation += ", wrapped"
-    return Request(_time(entry), _user_of(auth), operation, str(request.get("remote_address", "")), outcome, path)
+    return Request(_time(entry), _user_of(auth, methods), operation, str(request.get("remote_address", "")), outcome, path)
 
 
 def _entity_id(entry: Json) -> str:
@@ -333,7 +335,7 @@ def _time(entry: Json) -> str:
     return str(entry["time"]).rstrip("Z")
 
 
-def _user_of(auth: Json) -> str:
+def _user_of(auth: Json, methods: Iterable[str]) -> str:
     """Return the subject of a user, the name of a service, or the entity of a locker's owner."""
     name = str(auth.get("display_name") or "")
     service = (auth.get("metadata") or {}).get("role_name")
@@ -341,15 +343,16 @@ def _user_of(auth: Json) -> str:
         return str(service)
     if name.partition("-")[0] == "token":
         return f"entity {auth['entity_id']}" if auth.get("entity_id") else name
-    return name.partition("-")[2] or name  # such as jwt-<subject>
+    method = max((each for each in methods if name.startswith(f"{each}-")), key=len, default=name.partition("-")[0])
+    return name.removeprefix(f"{method}-") or name  # such as jwt-<subject>
 
 
 def _token_id(hmac: object) -> str:
     return hashlib.sha256(str(hmac).encode()).hexdigest()[:16]
 
 
-def _token_creation(entry: Json) -> TokenUse | None:
-    request, response = _request(entry), entry.get("response") or {}
+def _token_creation(entry: Json, methods: Iterable[str]) -> TokenUse | None:
+    request, response = _request(entry, methods), entry.get("response") or {}
     wrapped, created = response.get("wrap_info"), response.get("auth") or {}
     if wrapped and not request.path.startswith(_APPROVAL_PATHS):
         hmac, kind, path, ttl = wrapped["token"], "wrapped", str(wrapped.get("creation_path", "")), wrapped.get("ttl", 0)
@@ -362,8 +365,8 @@ def _token_creation(entry: Json) -> TokenUse | None:
     )
 
 
-def _token_use(entry: Json) -> TokenUse | None:
-    request, auth = _request(entry), entry.get("auth") or {}
+def _token_use(entry: Json, methods: Iterable[str]) -> TokenUse | None:
+    request, auth = _request(entry, methods), entry.get("auth") or {}
     raw_request = entry["request"]
     inner = raw_request.get("client_token")
     hmac = auth.get("client_token") or inner  # HashiCorp Vault logs different HMACs in `auth` and `request`

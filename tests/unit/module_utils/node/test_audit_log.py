@@ -165,3 +165,14 @@ def test_a_secret_with_versions_is_found_with_and_without_data(mount: str, typed
 
 def test_data_is_an_ordinary_folder_in_a_mount_without_versions() -> None:
     assert search_output(line("secrets/data/vos/vo"), path="secrets/vos/vo").startswith("Nothing was found")
+
+
+@pytest.mark.parametrize(("methods", "first"), [(("jwt-nomad",), "secrets/a"), ((), "auth/jwt-nomad/login")])
+def test_a_subject_is_found_although_its_auth_method_has_a_dash(methods: tuple[str, ...], first: str) -> None:
+    """If the method is no longer declared, its login leads to the other requests."""
+    auth = {"display_name": "jwt-nomad-web-1", "entity_id": "job"}
+    log = [line(path, number=len(path), auth=auth, response={"auth": auth}) for path in (first, "secrets/bb")]
+
+    found, count = audit_log.requests([*log, line("secrets/c", person="1")], Search(person="web-1", methods=methods), 9)
+
+    assert (found[0].person, count) == ("web-1", 2)
