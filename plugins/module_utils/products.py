@@ -33,6 +33,7 @@ class Product:
         audit_in_configuration: whether audit devices are set in the configuration file, not through the API.
         device_login: whether the OIDC login has the device flow (RFC 8628).
         filters_lists: whether a policy can limit a list to the names that the token may open.
+        types: the built-in types of `auth` methods and of `mount`s (`bao plugin list`).
         paths: absolute paths on a node.
         oldest: first supported release, or empty.
         control_groups_since: first release that enforces `control_group` in a policy; empty: none does.
@@ -51,6 +52,7 @@ class Product:
     audit_in_configuration: bool
     device_login: bool
     filters_lists: bool
+    types: Mapping[str, tuple[str, ...]]
     paths: Mapping[str, str]
     oldest: tuple[int, ...] = ()
     control_groups_since: tuple[int, ...] = ()
@@ -94,6 +96,9 @@ def _paths(name: str, config_dir: str) -> Mapping[str, str]:
     }
 
 
+_AUTH_TYPES = ("approle", "cert", "jwt", "kubernetes", "oidc", "userpass")
+_MOUNT_TYPES = ("database", "kubernetes", "kv", "pki", "rabbitmq", "ssh", "totp", "transit")
+
 OPENBAO = Product(
     name="openbao",
     title="OpenBao",
@@ -107,6 +112,7 @@ OPENBAO = Product(
     audit_in_configuration=True,
     device_login=True,
     filters_lists=True,
+    types={"auth": _AUTH_TYPES, "mount": _MOUNT_TYPES},
     control_groups_since=(2, 7),
     plain_names_since=(2, 7),
     paths=_paths("openbao", "/etc/openbao"),
@@ -133,6 +139,27 @@ VAULT = Product(
     audit_in_configuration=False,
     device_login=False,
     filters_lists=False,
+    types={
+        "auth": (
+            *_AUTH_TYPES,
+            "alicloud",
+            "aws",
+            "azure",
+            "cf",
+            "gcp",
+            "github",
+            "kerberos",
+            "ldap",
+            "oci",
+            "okta",
+            "radius",
+        ),
+        "mount": (
+            *_MOUNT_TYPES,
+            *("ad", "alicloud", "aws", "azure", "consul", "gcp", "gcpkms"),
+            *("ldap", "mongodbatlas", "nomad", "openldap", "terraform"),
+        ),
+    },
     oldest=(1, 13),  # the first release that can listen on a Unix socket
     paths=_paths("vault", "/etc/vault.d"),
     api={

@@ -15,11 +15,7 @@ REMOVE_PEER = "If a member no longer exists, remove it: `vault operator raft rem
 # Name conflicts are harmless for these policies, because every user has them. Except for `default`, the old versions keep
 # their rules until legacy access is closed.
 _HARMLESS = ("policy:default", "policy:personal", "policy:web", "policy:personal-vo")
-# The plugins that are built into OpenBao 2.7.2 (`bao plugin list`). Any other type needs an external plugin.
-_OPENBAO_BUILT_IN_PLUGINS = {
-    *("approle", "cert", "jwt", "kubernetes", "oidc", "userpass"),
-    *("database", "kv", "pki", "rabbitmq", "ssh", "totp", "transit"),
-}
+_OPENBAO_BUILT_IN_PLUGINS = {*OPENBAO.types["auth"], *OPENBAO.types["mount"]}
 
 
 def old_product(facts: Facts) -> Product:

@@ -194,6 +194,7 @@ class Run:
     def _validate(self, plan: Plan, live: Live, *, check_mode: bool) -> list[str]:
         """Raise if a plan cannot be applied. In check mode, a missing access token is returned as a note instead."""
         problems = [*guards.impossible_steps(plan, live), *guards.misplaced_quotas(self.server, plan, live)]
+        problems += guards.missing_types(self.server, plan)
         for step in plan.steps:
             if step.ident.kind == "policy" and step.declared:
                 problems += policies.problems(step.ident.name, step.declared.content["policy"])

@@ -9,6 +9,7 @@ from typing import Any
 from ..client.login import OPERATORS_AUTH
 from ..client.server import Server
 from ..errors import DeclarationError, RefusedError
+from ..products import product_of
 from .candidate import OPERATORS_ROLES
 from .fields import JWT_TYPES, unknown_field
 from .ledger import VOS, Ledger
@@ -71,6 +72,21 @@ def impossible_steps(plan: Plan, live: Live) -> Iterator[str]:
             yield about(step.ident, "it has KV version 2, which cannot be downgraded. Declare version 2, or another path.")
         for name in (name for name, field in step.declared.fields.items() if field.fixed and name in step.after):
             yield about(step.ident, f"{name} is {step.before[name]}, and cannot be changed. Keep it, or rename the role.")
+
+
+def missing_types(server: Server, plan: Plan) -> Iterator[str]:
+    """Return a message for each new mount or auth method whose type is not built in, unless it names an external plugin."""
+    new = [step for step in plan.steps if step.action == "create" and step.ident.kind in MOUNTED]
+    if not (new := [step for step in new if not step.after["tune"].get("plugin_version")]):
+        return
+    health = server.request("GET", "sys/health") or {}
+    product = product_of(str(health.get("version")), has_vault_field="enterprise" in health)
+    for step in new:
+        if step.after["type"] not in (types := product.types[step.ident.kind]):
+            advice = (
+                f"Use one of: {', '.join(sorted(types))}. For a plugin that you have registered, set tune.plugin_version."
+            )
+            yield about(step.ident, f"{product.title} does not have the type {step.after['type']}. {advice}")
 
 
 def misplaced_quotas(server: Server, plan: Plan, live: Live) -> Iterator[str]:

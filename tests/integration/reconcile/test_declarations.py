@@ -110,7 +110,11 @@ def test_an_auth_method_that_cannot_be_created_holds_back_no_revocation(service)
     group = {"name": "new", "auth": "odd", "alias": "new", "policies": []}
 
     with pytest.raises(ReconcileError, match="auth:odd"):
-        service.run(auth=[{"path": "odd", "type": "unknown"}], roles=[role("odd", "new", a="b")], groups=[group])
+        service.run(
+            auth=[{"path": "odd", "type": "unknown", "tune": {"plugin_version": "v1.0.0"}}],
+            roles=[role("odd", "new", a="b")],
+            groups=[group],
+        )
 
     assert service.root.names("auth/ci/role") == []
 
@@ -278,3 +282,10 @@ def test_the_conversion_of_a_mount_is_announced_and_cannot_be_reverted(service):
 
     assert service.root.read("sys/mounts")["fresh/"]["options"] == {"version": "2"}
     assert "cannot be downgraded" in refusal(service, mounts=[{"path": "versions", "type": "kv", "options": {"version": 1}}])
+
+
+@pytest.mark.parametrize(
+    "more", [{"auth": [{"path": "staff", "type": "ldap"}]}, {"mounts": [{"path": "cloud", "type": "aws"}]}]
+)
+def test_a_type_that_the_server_lacks_is_refused(service, more):
+    assert "OpenBao does not have the type" in refusal(service, **more)
