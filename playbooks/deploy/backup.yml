@@ -2,7 +2,7 @@
 # Guide: docs/backup.md
 #
 # The nodes take encrypted backups in turn, and the other hosts store and verify them. Hosts in the group `backup` take no backups
-# themselves. If a node has no credentials yet, you need an operator's login (docs/operator-shell.md).
+# themselves. If a node has no credentials yet, you need an operator's login (docs/playbooks.md).
 #
 # Host down       Continues on the other hosts, and names the hosts that it has not reached.
 ---

@@ -1,7 +1,7 @@
 # Installs the failover checker on each node.
 # Guide: docs/failover.md
 #
-# If a checker has no credentials yet, you need an operator's login (docs/operator-shell.md). If endpoint_failover_dyndns_url is not
+# If a checker has no credentials yet, you need an operator's login (docs/playbooks.md). If endpoint_failover_dyndns_url is not
 # set, the playbook installs nothing, and removes any installed checkers.
 #
 # Host down       Continues on the other hosts, and names the hosts that it has not reached.

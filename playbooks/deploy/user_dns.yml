@@ -1,7 +1,7 @@
 # Installs the Dynamic DNS for users, if the group `user_dns` has a host.
 # Guide: docs/runbooks/user-dns.md
 #
-# With an operator's login (docs/operator-shell.md), the playbook also copies the list of blocked users from the cluster to that host.
+# With an operator's login (docs/playbooks.md), the playbook also copies the list of blocked users from the cluster to that host.
 #
 # Host down       Continues on the other hosts, and names the hosts that it has not reached.
 ---

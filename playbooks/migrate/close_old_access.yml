@@ -4,7 +4,7 @@
 # What it does    It revokes the old tokens and lockers, and deletes the old auth methods, roles, policies and groups that the
 #                 inventory does not declare. It deletes no secrets from the mounts. With --check, it only lists what it would remove.
 #                 If a step fails, it completes the other steps, and then fails with a list of what remains.
-# Requirements    Run egi.secrets.site first. You need an operator's login (docs/operator-shell.md).
+# Requirements    Run egi.secrets.site first. You need an operator's login (docs/playbooks.md).
 # Safety checks   The run fails if it would lock out clients that have logged in since the cutover, or the owners of folders in the
 #                 older layout. To accept that, add -e shut_out=true.
 # Host down       Continues on the other hosts, and names the hosts that it has not reached. Before the change, it warns

@@ -4,7 +4,7 @@
 # What it does    It closes the new service, opens the old one, and points the generic names back at it. It then stops the new
 #                 servers, and moves their data and unseal bundle aside.
 # Requirements    The old servers must still be running. Use the controller that ran the cutover. You need your PGP key or, if
-#                 egi.secrets.site has run since the cutover, an operator's login (docs/operator-shell.md).
+#                 egi.secrets.site has run since the cutover, an operator's login (docs/playbooks.md).
 # Safety checks   The run fails if users have written to the new service. To accept the loss of these writes, add -e lose_writes=true.
 # Host down       Refuses to run, and changes nothing, unless the host is in migration_new_hosts_down or migration_old_hosts_down.
 # If interrupted  Run the playbook again.

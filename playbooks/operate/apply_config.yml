@@ -1,7 +1,7 @@
 # Applies changes to auth methods, policies, VOs and rate limits through the API.
 # Runbook: docs/runbooks/pull-request.md
 #
-# Requirements    You need an operator's login (docs/operator-shell.md). The ansible-vault password is needed only for auth methods
+# Requirements    You need an operator's login (docs/playbooks.md). The ansible-vault password is needed only for auth methods
 #                 that have a secret. SSH and sudo are needed only for the backups before the deletion of secrets and after the removal
 #                 of a login. Without them, the playbook deletes no secret, and fails at its end if it should have. It also needs them to
 #                 stop encrypting backups to a removed operator.

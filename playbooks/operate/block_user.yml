@@ -4,7 +4,7 @@
 # What it does    It disables all logins of the user, permanently revokes their tokens and lockers, and verifies both. It lists
 #                 wrapped responses that can still be unwrapped. The user's secrets are kept. If you run the Dynamic DNS for users, it
 #                 then blocks the user and their hosts there. Finally, it takes a backup that includes the block.
-# Requirements    You need an operator's login (docs/operator-shell.md). Without SSH and sudo on the Dynamic DNS host, the user is
+# Requirements    You need an operator's login (docs/playbooks.md). Without SSH and sudo on the Dynamic DNS host, the user is
 #                 blocked in the cluster, but the run fails. Without SSH and sudo on the nodes, the run only warns that no backup was
 #                 taken.
 # Options         -e person=<subject at Check-in> selects the user (required).

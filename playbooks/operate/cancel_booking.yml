@@ -2,7 +2,7 @@
 # Runbook: docs/runbooks/book-downtime.md
 #
 # What it does    It removes the booking, even if the downtime has already started. It does not move any generic name.
-# Requirements    You need an operator's login (docs/operator-shell.md).
+# Requirements    You need an operator's login (docs/playbooks.md).
 # Options         -e site=<site> selects the site (required).
 #                 -e start=<time> selects the booking if the site has several.
 # Host down       Continues on the other hosts, and names the hosts that it has not reached.

@@ -3,7 +3,7 @@
 #
 # What it does    It holds the site, so that no generic name is moved there, and waits until the names have moved away and their TTL
 #                 has passed. If the site's node is active, the node steps down. The playbook then reports that you can stop the site.
-# Requirements    You need an operator's login (docs/operator-shell.md), and a DynDNS service.
+# Requirements    You need an operator's login (docs/playbooks.md), and a DynDNS service.
 # Options         -e site=<site> selects the site (required).
 #                 -e for=2h (or 30m, 1d …) limits the hold. Otherwise the site is held until you release it.
 #                 -e why='…' gives a reason for other operators.

@@ -2,7 +2,7 @@
 # Runbook: docs/runbooks/pull-request.md
 #
 # What it does    It shows who would gain or lose which permissions. It changes nothing in the service.
-# Requirements    You need an operator's login (docs/operator-shell.md). You need neither SSH nor the ansible-vault password.
+# Requirements    You need an operator's login (docs/playbooks.md). You need neither SSH nor the ansible-vault password.
 # Options         -e plan_file=plan.md also writes the plan to a file.
 #                 -e as_job=true logs in as a GitHub Actions job, whose ID token must be in OIDC_ACCESS_TOKEN.
 # Host down       Not affected, because it only needs the API of the active node.

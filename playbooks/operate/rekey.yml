@@ -8,7 +8,7 @@
 #                 how many are missing and who holds them, and writes the unseal bundle to every node after each step.
 #                 With auto_unseal_enabled, the nodes get shares too, so a rekey turns auto-unseal on or off. See docs/auto-unseal.md.
 # Requirements    You need your PGP key (GNUPGHOME, agent or smart card), SSH access to every node, and an operator's login
-#                 (docs/operator-shell.md). Enough operators to reach the threshold must run the playbook, first with old shares and
+#                 (docs/playbooks.md). Enough operators to reach the threshold must run the playbook, first with old shares and
 #                 then with new ones.
 # Options         -e vault_cluster_rekey_anew=true generates new shares for the same operators.
 #                 -e vault_cluster_rekey_backup=false does not require the backup.

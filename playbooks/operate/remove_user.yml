@@ -4,7 +4,7 @@
 # What it does    It takes a backup, and waits until another host has verified it. It then revokes the user's tokens, and deletes
 #                 their secrets without reading them. A blocked user stays blocked, also in the Dynamic DNS for users, where their
 #                 hosts are not deleted. Finally, it takes a second backup that includes the removal.
-# Requirements    You need an operator's login (docs/operator-shell.md), and SSH access to the nodes and the Dynamic DNS host.
+# Requirements    You need an operator's login (docs/playbooks.md), and SSH access to the nodes and the Dynamic DNS host.
 # Options         -e person=<full subject at Check-in> selects the user (required).
 #                 -e new_backup=false skips both backups, and relies on the newest verified backup.
 # Safety checks   Nothing is deleted without a verified backup. A shortened subject is rejected, and you cannot remove yourself.

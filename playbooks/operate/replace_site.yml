@@ -5,7 +5,7 @@
 #                 and waits until each is a voter that has caught up. Finally, it removes running members, and stops and disables
 #                 their servers.
 # Requirements    You need the updated inventory, your PGP key (GNUPGHOME, agent or smart card), and an operator's login
-#                 (docs/operator-shell.md).
+#                 (docs/playbooks.md).
 # Options         -e remove=<node>[,<node>] names the members to remove.
 #                 -e wipe=true also deletes the server's data, TLS files and unseal bundles on removed hosts.
 #                 -e wipe_backups=true deletes the backups on removed hosts.

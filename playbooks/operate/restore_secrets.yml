@@ -3,7 +3,7 @@
 #
 # What it does    It restores only the selected folder to a temporary server on a node, and submits your shares. When the threshold is
 #                 reached, it creates the secrets that are missing in the service. It changes no existing secret, and shows no value.
-# Requirements    You need your PGP key, and an operator's login (docs/operator-shell.md). Enough operators to reach the threshold must
+# Requirements    You need your PGP key, and an operator's login (docs/playbooks.md). Enough operators to reach the threshold must
 #                 run the playbook within one day.
 # Options         -e folder=users/<subject> or vos/<name> selects what to restore (required). You can also name a subfolder or a
 #                 single secret. For the secrets of a team, use -e folder=teams/<team>/….

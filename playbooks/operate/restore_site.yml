@@ -3,7 +3,7 @@
 #
 # What it does    It waits until the other sites report that the site serves requests, checks that its node has caught up, and removes
 #                 the hold. It does not move any generic name back.
-# Requirements    You need an operator's login (docs/operator-shell.md).
+# Requirements    You need an operator's login (docs/playbooks.md).
 # Options         -e site=<site> selects the site (required).
 # Safety checks   The run fails if the site does not serve requests or lags behind. A site that is no longer in the inventory is
 #                 released without these checks.

@@ -4,7 +4,7 @@
 # What it does    Each run adds a key to the keyring that encrypts the stored data. The playbook shows the previous and the new key,
 #                 and when the server will rotate the key automatically. Existing data stays readable, no share changes, and no node
 #                 is sealed.
-# Requirements    You need an operator's login (docs/operator-shell.md). A node must be active.
+# Requirements    You need an operator's login (docs/playbooks.md). A node must be active.
 # Host down       Reports in its result what is missing because of that host.
 # If interrupted  You can run the playbook again, because an additional key does no harm.
 ---

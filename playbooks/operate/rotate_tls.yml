@@ -5,7 +5,7 @@
 #                 checkers and users' VMs, or installs new certificates and reloads one node at a time. The playbook then checks every
 #                 listener with each of its names.
 # Requirements    The new files must be in the inventory. To install certificates, you need an operator's login
-#                 (docs/operator-shell.md).
+#                 (docs/playbooks.md).
 # Options         -e tls_rotation_older=true allows a certificate that is older than the one that the node serves.
 # Safety checks   The playbook rejects invalid files and older certificates. It does not remove a CA that a listener still needs. It
 #                 installs a certificate only after the nodes, the checkers, users' VMs and this controller all trust its CA.

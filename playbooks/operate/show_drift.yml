@@ -3,7 +3,7 @@
 #
 # What it does    It reads the auth methods, roles, policies, mounts, VOs and rate limits with the role `operator`. It prints a diff
 #                 of what site.yml would change, and lists what site.yml would keep. It changes nothing.
-# Requirements    You need an operator's login (docs/operator-shell.md). A node must be active.
+# Requirements    You need an operator's login (docs/playbooks.md). A node must be active.
 # Safety checks   The run fails if the configuration in the inventory is invalid.
 # Host down       Not affected, because it only needs the API of the active node.
 # Exit code       The exit code is 0 if nothing differs, and 2 otherwise.

@@ -3,7 +3,7 @@
 #
 # What it does    It reads the state of each node through its Unix socket, the reports of the failover checkers, the backups, and the
 #                 nodes' clocks. It changes nothing. An unreachable host is reported, and does not abort the run.
-# Requirements    You need SSH access to the nodes, but no token and no PGP key. With an operator's login (docs/operator-shell.md), the
+# Requirements    You need SSH access to the nodes, but no token and no PGP key. With an operator's login (docs/playbooks.md), the
 #                 playbook also compares the configuration with the inventory, as show_drift does, and says who is changing the
 #                 service.
 # Options         -e output=json writes the status to a file for scripts, and prints its path. The only other value is screen.

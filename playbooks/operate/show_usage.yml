@@ -3,7 +3,7 @@
 #
 # What it does    It adds up the sizes of the records in a snapshot, and prints the largest folders. It reads no value and changes
 #                 nothing.
-# Requirements    You need an operator's login (docs/operator-shell.md), and disk space for the snapshot in TMPDIR. You do not need
+# Requirements    You need an operator's login (docs/playbooks.md), and disk space for the snapshot in TMPDIR. You do not need
 #                 SSH.
 # Options         -e lines=50 shows more folders.
 # Host down       Not affected, because it only needs the API of the active node.

@@ -3,7 +3,7 @@
 #
 # What it does    It downloads and verifies the release, and tries the inventory's logins on a temporary server on the controller.
 #                 It prints one line for each step. It never contacts the nodes or a running service.
-# Requirements    You need an access token (docs/operator-shell.md). You need no host, SSH, root, PGP key or TLS file.
+# Requirements    You need an access token (docs/playbooks.md). You need no host, SSH, root, PGP key or TLS file.
 # Options         -e vo=<name> also tries the device login for that VO. You sign in with a browser.
 #                 -e dyndns=<generic name> also sends the name's current address to the DynDNS service, once. Read the runbook first.
 # Host down       Not affected, because it connects to no host.

@@ -3,7 +3,7 @@
 #
 # What it does    It removes the block, also in the Dynamic DNS for users. Tokens, lockers and host secrets from before the block stay
 #                 invalid.
-# Requirements    You need an operator's login (docs/operator-shell.md). You need SSH and sudo only on the Dynamic DNS host.
+# Requirements    You need an operator's login (docs/playbooks.md). You need SSH and sudo only on the Dynamic DNS host.
 # Options         -e person=<subject at Check-in> selects the user (required).
 # Host down       Reports in its result what is missing because of that host.
 # If interrupted  Run the playbook again.

@@ -3,7 +3,7 @@
 #
 # What it does    It drains, updates, reboots and unseals each host that has pending updates or needs a reboot, beginning with the
 #                 standbys. Like upgrade_cluster, it also applies a new vault_version or server configuration from the inventory.
-# Requirements    All members must be reachable. You need your PGP key, and an operator's login (docs/operator-shell.md).
+# Requirements    All members must be reachable. You need your PGP key, and an operator's login (docs/playbooks.md).
 # Safety checks   No host is rebooted while the cluster cannot tolerate the loss of a node, or while another operator has drained a
 #                 site.
 # Host down       Refuses to run, and changes nothing.

@@ -6,7 +6,7 @@
 #                 away, restarts the server (which seals it), submits your shares, and waits until the node is a healthy voter that
 #                 has caught up.
 # Requirements    Set vault_version and any other changes in the inventory. All members must be reachable. You need your PGP key
-#                 (GNUPGHOME, agent or smart card), and an operator's login (docs/operator-shell.md).
+#                 (GNUPGHOME, agent or smart card), and an operator's login (docs/playbooks.md).
 # Safety checks   The playbook rejects a downgrade, a different major version, and a member without Raft data. No server is restarted
 #                 while the cluster cannot tolerate the loss of a node, or while another operator has drained a site.
 # Rollback        If a server does not start, it is rolled back to its previous release and configuration. No other node is restarted.

@@ -26,7 +26,7 @@ from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Opera
 _ATTEMPTS = 5
 _TIMEOUT = 5.0  # seconds; the default of vault_cluster_request_timeout
 _NOT_RECORDED = "The commit of your inventory was not recorded. Ask the other operators to run `git pull`."
-_NO_LOGIN = "It needs an operator's login: see docs/operator-shell.md."
+_NO_LOGIN = "It needs an operator's login: see docs/playbooks.md."
 _SHORT_REASONS: dict[type, str] = {
     NoLeaderError: "No active node was found.",
     NoLoginYetError: "The operators' login is not configured.",

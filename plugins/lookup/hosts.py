@@ -23,7 +23,7 @@ short_description: Return the host pattern for a play, and check that the invent
 description:
   - Fails if the group C(vault) is empty, because Ansible itself only warns about an unreadable inventory and then exits
     successfully. A play for other groups does not need members if those groups have hosts.
-  - Fails if an Ansible option such as C(--tags) would skip tasks. See C(docs/input.md).
+  - Fails if an Ansible option such as C(--tags) would skip tasks. See C(docs/playbooks.md).
   - Omits optional groups that the inventory does not define, because Ansible would warn about each of them.
 options:
   _terms: {description: Names of groups., type: list, elements: str, required: true}

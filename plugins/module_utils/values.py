@@ -1,4 +1,4 @@
-"""Parses user input: booleans, numbers, durations, times and paths of secrets. docs/input.md has the forms.
+"""Parses user input: booleans, numbers, durations, times and paths of secrets. docs/playbooks.md has the forms.
 
 A value from `-e name=value` is always text. Each function accepts that text, or the value as parsed from YAML. Invalid input
 raises ValueError, with a message that the caller prefixes with the option's name: "is 'maybe'. Write true or false."

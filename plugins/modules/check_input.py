@@ -11,7 +11,7 @@ short_description: Check the options and the variables of a run, before anything
 description:
   - Fails if a variable or option is misspelled, Ansible has truncated a value at a space, or a key of this collection
     appears twice. It also fails for an invalid boolean, number, duration, time or path.
-  - Warns about other unknown names, and about inventory files that Ansible ignores. See C(docs/input.md).
+  - Warns about other unknown names, and about inventory files that Ansible ignores. See C(docs/playbooks.md).
 options:
   options:
     description: The playbook's C(-e) options, each with its type - C(str), C(bool), C(int), C(float), C(duration), C(time)

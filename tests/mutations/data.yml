@@ -131,7 +131,7 @@
   new: '(int(arrived // length), "")'
   test: tests/unit/module_utils/programs/backup/test_retention.py::test_with_enough_disk_space_nothing_is_pruned_early
 - fault: A stolen host erases its older backups within hours, by sending large ones.
-  promise: docs/backup-internals.md, older backups go at a bounded rate
+  promise: docs/backup.md, older backups go at a bounded rate
   file: plugins/module_utils/programs/backup/retention.py
   old: "_PRUNE_INTERVAL = 6 * HOUR"
   new: "_PRUNE_INTERVAL = 0"
@@ -143,7 +143,7 @@
   new: "if backup:"
   test: tests/unit/module_utils/keys/test_bundle.py::test_restoring_a_backup_with_unknown_keys_requires_its_bundle_id
 - fault: An old snapshot counts as a new backup.
-  promise: docs/backup-internals.md, an old snapshot is refused
+  promise: docs/backup.md, an old snapshot is refused
   file: plugins/module_utils/programs/backup/verify.py
   old: "if backup.index < newest:"
   new: "if backup.index < 0:"
@@ -203,7 +203,7 @@
   new: 'for name in with_data'
   test: tests/unit/module_utils/node/test_recoveries.py::test_nodes_left_out_of_a_recovery_are_detected
 - fault: A limit hides the record of a quorum recovery.
-  promise: docs/input.md, run on some hosts
+  promise: docs/playbooks.md, run on some hosts
   file: plugins/plugin_utils/recovery_guard.py
   old: 'recoveries.problems(known, roles)'
   new: 'recoveries.problems(states, roles)'

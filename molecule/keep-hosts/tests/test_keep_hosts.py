@@ -33,7 +33,7 @@ class Operators:
 
     def paste(self, words, options="", *, operator="alice", typed="", **variables):
         """Run a code block of docs/migration.md, and enter the passwords of sudo and ansible-vault."""
-        commands = f"export OIDC_AGENT_ACCOUNT=egi\n{block(words).rstrip()}{options}\n"  # as in docs/operator-shell.md
+        commands = f"export OIDC_AGENT_ACCOUNT=egi\n{block(words).rstrip()}{options}\n"  # as in docs/playbooks.md
         variables |= {"FROM_AGENT": self.old.checkin.token(operator), "OLD_VAULT_TOKEN": self.old_token}
         typed += "\n" + self.lab.secret("vault-password")
         run = self.controller.execute(["bash", "-ec", commands], operator, variables, typed)

@@ -80,7 +80,7 @@ def logged_in(server: Server, credentials: Credentials) -> Iterator[str]:
     elif not jwt.reveal():
         raise ReconcileError(
             "No login found. Set OIDC_AGENT_ACCOUNT to your account in oidc-agent, or set OIDC_ACCESS_TOKEN or VAULT_TOKEN. "
-            "See docs/operator-shell.md."
+            "See docs/playbooks.md."
         )
     elif role == REVIEW:
         token = _log_in_review_job(server, jwt)

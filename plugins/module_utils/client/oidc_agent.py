@@ -41,7 +41,7 @@ class Agent:
             except OSError as error:
                 failure.write(
                     f"oidc-agent gave no token for the account {self.account} ({error}). Run `oidc-token {self.account}` "
-                    "to test it, or set OIDC_ACCESS_TOKEN. See docs/operator-shell.md."
+                    "to test it, or set OIDC_ACCESS_TOKEN. See docs/playbooks.md."
                 )
                 return ""
         self.issued.add(token)

@@ -104,7 +104,7 @@ class Trial:
     def _token_steps(self, server: Server) -> Iterator[Step]:
         jwt = Secret(self.jwt.reveal())
         if not jwt.reveal():
-            missing = "No access token found. Set OIDC_AGENT_ACCOUNT or OIDC_ACCESS_TOKEN: docs/operator-shell.md."
+            missing = "No access token found. Set OIDC_AGENT_ACCOUNT or OIDC_ACCESS_TOKEN: docs/playbooks.md."
             yield Step(USER, FAILED, self.jwt.agent.failure if isinstance(self.jwt, AgentToken) else missing)
             yield from (Step(name, NOT_TESTED, "It needs an access token.") for name in (SECRET, OPERATOR))
             return

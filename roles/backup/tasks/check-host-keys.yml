@@ -28,4 +28,4 @@
       - >-
         {{ inventory_hostname }} copies nothing to {{ item.host }}, because its host key is unknown or has changed. As root on
         {{ inventory_hostname }}, run `ssh-keyscan -p {{ item.port }} {{ item.host }} | tee -a {{ item.known_hosts_file }} |
-        ssh-keygen -lf -`, and compare the fingerprints with those from the server's administrator. See docs/backup-copies.md#sftp.
+        ssh-keygen -lf -`, and compare the fingerprints with those from the server's administrator. See docs/backup.md#sftp.

@@ -5,7 +5,7 @@ argument_specs:
     description:
       - Installs the program C(endpoint-failover), which uses Debian's python3 and python3-dnspython and runs as a dedicated user. cron
         starts it every minute. The role also creates the checker's credentials for the cluster, and the systemd unit that stops an
-        active node that cannot write. docs/failover-checker.md explains when a checker moves a name.
+        active node that cannot write. docs/failover.md#how-the-checkers-decide explains when a checker moves a name.
       - If you use EGI's DNS and DynDNS service, you do not need the roles C(dns_server) and C(dyndns_server).
       - If no DynDNS service is configured, the role installs nothing and removes any existing checkers.
     options: &options
@@ -68,7 +68,7 @@ argument_specs:
         default: {}
         description: >-
           Overrides for the checker's intervals, timeouts and thresholds, such as C({interval: 2, fall: 3}). The settings are listed in
-          docs/failover-checker.md. The role validates them before it changes anything.
+          docs/failover.md#settings. The role validates them before it changes anything.
       endpoint_failover_fence:
         type: bool
         default: true

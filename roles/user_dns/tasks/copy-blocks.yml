@@ -15,7 +15,7 @@
   ansible.builtin.fail:
     msg: >-
       {{ inventory_hostname }} has never received the list of blocked users, so they could use the Dynamic DNS.
-      {{ __user_dns_cluster.msg }} Log in as an operator (docs/operator-shell.md), and run this playbook again. If Check-in is down, see
+      {{ __user_dns_cluster.msg }} Log in as an operator (docs/playbooks.md), and run this playbook again. If Check-in is down, see
       docs/runbooks/user-dns.md#restore.
   when: __user_dns_cluster.active | default(false) and not __user_dns_ever_copied.stat.exists and not ansible_check_mode
 

@@ -9,7 +9,7 @@
     that: lookup('ansible.builtin.env', 'OIDC_AGENT_ACCOUNT') | trim | length > 0 or lookup('egi.secrets.has_login')
     fail_msg: >-
       No login found. Set OIDC_AGENT_ACCOUNT to your account in oidc-agent, OIDC_ACCESS_TOKEN to an access token of an operator
-      (vault_config_operators), or VAULT_TOKEN, and run this again. See docs/operator-shell.md.
+      (vault_config_operators), or VAULT_TOKEN, and run this again. See docs/playbooks.md.
       The configuration was not changed. To deploy only the nodes, run egi.secrets.deploy.vault, which needs no login.
     quiet: true
   run_once: true

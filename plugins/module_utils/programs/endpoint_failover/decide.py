@@ -1,6 +1,6 @@
 """Decides whether and where a name moves: pure functions that read no clock, file or network.
 
-docs/failover-checker.md explains the rules.
+docs/failover.md#how-the-checkers-decide explains the rules.
 The tests in tests/unit/module_utils/programs/endpoint_failover/simulation check them.
 """
 
