@@ -145,7 +145,34 @@ def test_one_run_gives_engines_that_issue_sign_and_encrypt(service, at, tmp_path
     encrypted = root.write(f"{at}/transit/encrypt/app", {"plaintext": plaintext})["data"]["ciphertext"]
     assert root.write(f"{at}/transit/decrypt/app", {"ciphertext": encrypted})["data"]["plaintext"] == plaintext
     assert root.read(f"{at}/kv/config")["max_versions"] == 3
-    assert service.run(*engines(at), login="review").changed is False
+    assert (result.plan.adopted, service.run(*engines(at), login="review").changed) == ([], False)
+
+
+def test_keys_with_options_have_no_drift(service, at):
+    options = {
+        "country": "NL",
+        "max_path_length": 0,
+        "permitted_dns_domains": "example.org",
+        "issuer_name": "first",
+        "key_bits": 384,
+    }
+    keys = {
+        "keys/derived": {"derived": True, "convergent_encryption": True, "exportable": False},
+        "keys/Signing": {"type": "ed25519", "min_encryption_version": 1},
+        "keys/mac": {"type": "hmac", "key_size": 32},
+        "keys/plain": None,
+    }
+    mounts = [
+        pki(f"{at}/pki", {"root/generate/internal": ROOT | options}),
+        {"path": f"{at}/ssh", "type": "ssh", "objects": {"config/ca": {"generate_signing_key": True, "key_bits": 2048}}},
+        {"path": f"{at}/transit", "type": "transit", "objects": keys},
+    ]
+    service.converge(*mounts)
+    service.root.write(f"{at}/transit/keys/plain/rotate", {})
+    service.root.write(f"{at}/transit/keys/plain/config", {"min_decryption_version": 2})
+
+    assert service.run(*mounts, login="operator").changed is False
+    assert service.root.read(f"{at}/transit/keys/derived")["convergent_encryption"] is True
 
 
 def test_manual_changes_are_drift_and_are_reset(service, at):
@@ -380,6 +407,17 @@ def test_a_wrong_field_is_refused_before_any_change(service, mount, path, fields
         service.run(*mounts, {"path": "unwritten", "type": "kv"})
 
     assert "unwritten/" not in service.root.read("sys/mounts")
+
+
+def test_no_key_is_generated_with_a_misspelt_field_in_the_first_mount_of_its_type(service, at):
+    for path, mount in service.root.read("sys/mounts").items():
+        if mount["type"] == "transit":
+            service.root.delete(f"sys/mounts/{path}")
+
+    with pytest.raises(ReconcileError, match="Did you mean derived"):
+        service.run({"path": at, "type": "transit", "objects": {"keys/app": {"derive": True}}})
+
+    assert service.root.names(f"{at}/keys") == []
 
 
 def test_the_settings_of_version_2_do_not_open_a_secret_of_version_1(service, at):

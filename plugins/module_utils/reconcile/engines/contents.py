@@ -206,7 +206,9 @@ class Contents:
                 found.unknown[ident] = ReconcileError(_LOST)
         found.live.present |= removable.keys() & found.unknown.keys()  # deleting it does no harm if it is already gone
         plan = plans.make(objects.values(), found.live, self._ledger, vos=(), remove=())
-        found.plan = replace(plan, steps=[_checked(step, found) for step in plan.steps])
+        # Settings exist as soon as their mount does, so they do not count as adopted.
+        adopted = [each for each in plan.adopted if each.kind == "key" or self._places[each].form.folder]
+        found.plan = replace(plan, steps=[_checked(step, found) for step in plan.steps], adopted=adopted)
         return found
 
     def _read(self, ident: Ident, place: Place, declared: DeclaredObject | None) -> Mapping[str, Any] | None:

@@ -46,7 +46,8 @@ _JOINED = FieldType(lambda value: ",".join(LIST.parse(value)), lambda text: set(
 
 def table(server: Server, place: Place) -> Table:
     """Return the fields of the objects in a place. Its mount must exist, but the login needs no permission for it."""
-    form, found = place.form, {}
+    form = place.form
+    found: dict[str, Field] = {}
     for path in (form.path, *form.writes):
         # A key gets the fields of its own path only when it is generated.
         fixed = form.kind == "key" and path == form.path
