@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import re
-import subprocess
 from pathlib import Path
 
 import pytest
@@ -11,7 +10,6 @@ import pytest
 from ansible_collections.egi.secrets.plugins.module_utils.errors import DeclarationError
 from ansible_collections.egi.secrets.plugins.module_utils.reconcile.policies import (
     BUILT_IN,
-    digest,
     override_warnings,
     problems,
     read_template,
@@ -19,18 +17,6 @@ from ansible_collections.egi.secrets.plugins.module_utils.reconcile.policies imp
 from tests.messages import Mentions
 
 POLICIES = sorted((Path(__file__).resolve().parents[2] / "files/policies").glob("*.hcl"))
-RELEASES = (
-    "3a9f7d2",
-    "fc409a7",
-    "b4b323e9",
-    "44462a64",
-    "cd0d1bbc",
-    "5f40ab7a",
-    "bd18166e",
-    "f9cdcfe8",
-    "532ea756",
-    "e3b25105",
-)
 BLOCK = re.compile(r'^path "([^"]+)" {\n  capabilities = \[(.*)\]', re.MULTILINE)
 
 
@@ -64,26 +50,6 @@ def test_custom_policies_take_precedence_and_cause_a_warning_if_they_change_buil
 
     assert read == files | {"personal-vo.hcl": (BUILT_IN / "personal-vo.hcl").read_text()}
     assert [each.split()[0] for each in override_warnings(tmp_path, read)] == [str(tmp_path / "personal.hcl")]
-
-
-@pytest.mark.long  # it needs the history of the repository
-@pytest.mark.parametrize("release", RELEASES)
-def test_a_copy_from_an_earlier_release_is_used_only_if_it_was_changed(tmp_path, release):
-    def git(*arguments):
-        return subprocess.run(["git", *arguments], cwd=BUILT_IN, capture_output=True, text=True, check=True).stdout
-
-    names = [name for name in git("ls-tree", "--name-only", release).split() if BUILT_IN / name in POLICIES]
-    copies = {name: git("show", f"{release}:./{name}") for name in names}
-    missing = []
-    for name, text in copies.items():
-        (tmp_path / name).write_text(f'{text}path "x" {{}}')
-        assert read_template(tmp_path, name, name) == f'{text}path "x" {{}}'
-        (tmp_path / name).write_text(text)
-        if digest(read_template(tmp_path, name, name)) != digest((BUILT_IN / name).read_text()):
-            missing.append(f"{digest(text)} {name}")
-
-    assert copies
-    assert missing == [], "add these lines to files/policies/earlier.txt"
 
 
 @pytest.mark.parametrize(("folder", "expected"), [("misspelt", "is not a directory"), (".", "cannot be read")])

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import hashlib
 import json
 import re
 from collections.abc import Iterator, Mapping
@@ -60,8 +59,6 @@ def fill_in(name: str, template: str, variables: Mapping[str, str], accessors: M
 def read_template(directory: Path, name: str, file: str) -> str:
     """Return the template of a policy: the file in `directory`, or else the built-in one.
 
-    An unchanged copy from an earlier release is ignored, because it would hide the corrections of this release.
-
     Raises:
         DeclarationError: the file is in another directory, or cannot be read.
     """
@@ -75,16 +72,10 @@ def read_template(directory: Path, name: str, file: str) -> str:
     try:
         if not (path.exists() or path.is_symlink()) and (BUILT_IN / path.name).is_file():
             path = BUILT_IN / path.name
-        text = values.text_file(path.read_bytes())
-        return values.text_file((BUILT_IN / path.name).read_bytes()) if _is_outdated(path.name, text) else text
+        return values.text_file(path.read_bytes())
     except (OSError, ValueError) as error:
         reason = error.strerror if isinstance(error, OSError) else "not UTF-8"
         raise DeclarationError(f"Policy {name}: {path} cannot be read ({reason}).") from None
-
-
-def _is_outdated(file: str, text: str) -> bool:
-    earlier = (BUILT_IN / "earlier.txt").read_text(encoding="ascii").splitlines()
-    return (BUILT_IN / file).is_file() and f"{digest(text)} {file}" in earlier
 
 
 def override_warnings(directory: Path, templates: Mapping[str, str]) -> list[str]:
@@ -98,13 +89,13 @@ def override_warnings(directory: Path, templates: Mapping[str, str]) -> list[str
         f"{directory / file} hides the policy of this release, which has other rules. Compare it with {BUILT_IN / file}. "
         "Delete your copy unless you need the difference."
         for file, text in sorted(templates.items())
-        if (BUILT_IN / file).is_file() and digest(text) != digest(read_template(BUILT_IN, file, Path(file).name))
+        if (BUILT_IN / file).is_file() and _rules(text) != _rules(read_template(BUILT_IN, file, Path(file).name))
     ]
 
 
-def digest(text: str) -> str:
-    """Return a checksum of a policy's rules, without its comments and spaces."""
-    return hashlib.sha256(" ".join(re.sub(r"(?m)^\s*#.*", "", text).split()).encode()).hexdigest()[:16]
+def _rules(text: str) -> list[str]:
+    """Return the words of a policy, without its comments."""
+    return re.sub(r"(?m)^\s*#.*", "", text).split()
 
 
 def problems(name: str, text: str) -> list[str]:
