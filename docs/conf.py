@@ -15,7 +15,7 @@ exclude_patterns = [
     # These READMEs are for readers of the code.
     "molecule/README.md",
     "playbooks/operate/README.md",
-    "plugins/modules/README.md",
+    "plugins/README.md",
     "roles/*/README.md",
 ]
 

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from pathlib import Path
-from typing import Any
+from typing import Any, ClassVar
 
 from ansible.errors import AnsibleError
 
@@ -20,7 +20,7 @@ from ansible_collections.egi.secrets.plugins.module_utils.errors import (
     SecretsError,
     UnknownLeaderError,
 )
-from ansible_collections.egi.secrets.plugins.plugin_utils import arguments, inventory_sources
+from ansible_collections.egi.secrets.plugins.plugin_utils import arguments, inventory_sources, specs
 from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Operation
 
 _ATTEMPTS = 5
@@ -34,7 +34,21 @@ _SHORT_REASONS: dict[type, str] = {
 
 
 class ActionModule(Operation):
-    """See plugins/modules/applied_inventory.py."""
+    """Compare the checkout with the inventory that was applied last, and record it.
+
+    The cluster stores the git commit of the inventory that was applied last. It checks that the HEAD of your checkout
+    contains that commit. See docs/runbooks/checkouts.md. Without a login or an active node, it warns that the check was
+    skipped. If `egi_secrets_require_current_inventory` is false, it never fails. Runs on the controller, with the variables
+    of the group `vault`. Set `run_once`. It never reports a change.
+    """
+
+    OPTIONS: ClassVar[specs.Spec] = {
+        **specs.LOGIN,
+        # `read` only warns.
+        # `checked` fails instead, if the checkout is behind, or may lack the changes that were applied last.
+        # `recorded` also fails if the checkout has uncommitted changes, except in check mode. It then records the checkout.
+        "state": {"type": "str", "choices": ["read", "checked", "recorded"], "default": "recorded"},
+    }
 
     def operate(self, options: dict[str, Any]) -> dict[str, Any]:
         """Compare the checkout with the record, and warn, stop or record as `state` says."""

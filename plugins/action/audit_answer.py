@@ -3,14 +3,21 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from typing import Any
+from typing import Any, ClassVar
 
 from ansible_collections.egi.secrets.plugins.module_utils.status import audit_answer
+from ansible_collections.egi.secrets.plugins.plugin_utils import specs
 from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Operation
 
 
 class ActionModule(Operation):
-    """See plugins/modules/audit_answer.py."""
+    """Reads the result of `audit_log`, which each node has registered as `audit_log`. Contacts no host."""
+
+    OPTIONS: ClassVar[specs.Spec] = {
+        "search": {"type": "dict", "required": True},  # The search that `audit_question` returned.
+        "lines": {"type": "int", "default": 200},  # Number of entries per page as in the query.
+        "people": {"type": "list", "elements": "dict", "default": []},  # `name` and `subject` of each operator.
+    }
 
     def operate(self, options: dict[str, Any]) -> dict[str, Any]:
         """Combine what the nodes found in their audit logs."""

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import time
 from pathlib import Path
-from typing import Any
+from typing import Any, ClassVar
 
 from ansible_collections.egi.secrets.plugins.module_utils.client import session
 from ansible_collections.egi.secrets.plugins.module_utils.client.nodes import active_node
@@ -13,15 +13,35 @@ from ansible_collections.egi.secrets.plugins.module_utils.keys import bundle
 from ansible_collections.egi.secrets.plugins.module_utils.keys.operator_shares import OperatorShares
 from ansible_collections.egi.secrets.plugins.module_utils.keys.shares import KeySet
 from ansible_collections.egi.secrets.plugins.module_utils.recovery import lost_secrets, rehearsal_record
-from ansible_collections.egi.secrets.plugins.plugin_utils import arguments
+from ansible_collections.egi.secrets.plugins.plugin_utils import arguments, specs
 from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Operation
 
 _BACKUP_MODULE = "egi.secrets.opened_backup"
 
 
 class ActionModule(Operation):
-    """See plugins/modules/backup_shares.py."""
+    """Submit an operator's shares to a temporary server with a backup.
 
+    Decrypts the operator's shares in memory on the controller. `opened_backup` then sends them through standard input to
+    `secrets-backup open` on the host, which requires SSH pipelining. After the last share, that program either verifies that
+    the backup can be read, or restores the missing secrets of one folder to the cluster. For the restore, it gets temporary
+    credentials that can only create secrets in this folder. It does not fail if more shares are needed. `message` says how
+    many are missing and who holds them. Delegate it to the host where the backup is open. In check mode, it decrypts the
+    shares, but submits none, and restores nothing.
+    """
+
+    OPTIONS: ClassVar[specs.Spec] = {
+        **specs.CLUSTER,
+        # The controller's unseal bundle, which must have the keys of the backup.
+        "bundle_file": {"type": "path", "required": True},
+        "gnupg_homes": {"type": "list", "elements": "str", "default": [""]},
+        "playbook": {"type": "str", "default": ""},  # The playbook that the next operator must run.
+        # File on the controller to which a dated entry is appended after the last share of a rehearsal was tried. If empty,
+        # no entry is written.
+        "record": {"type": "str", "default": ""},
+        # If a secret still exists, restore it as `NAME.restored-TIME` in the same folder. The current secret is not changed.
+        "beside": {"type": "bool", "default": False},
+    }
     _requires_connection = True
 
     def operate(self, options: dict[str, Any]) -> dict[str, Any]:

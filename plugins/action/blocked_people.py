@@ -2,18 +2,20 @@
 
 from __future__ import annotations
 
-from typing import Any
+from typing import Any, ClassVar
 
 from ansible_collections.egi.secrets.plugins.module_utils.client import session
 from ansible_collections.egi.secrets.plugins.module_utils.client.nodes import active_node
 from ansible_collections.egi.secrets.plugins.module_utils.errors import SecretsError
 from ansible_collections.egi.secrets.plugins.module_utils.users import blocks
-from ansible_collections.egi.secrets.plugins.plugin_utils import arguments
+from ansible_collections.egi.secrets.plugins.plugin_utils import arguments, specs
 from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Operation
 
 
 class ActionModule(Operation):
-    """See plugins/modules/blocked_people.py."""
+    """The manual names this action, so plugins/modules/blocked_people.py documents it."""
+
+    OPTIONS: ClassVar[specs.Spec] = {**specs.CLUSTER, **specs.LOGIN}
 
     def operate(self, options: dict[str, Any]) -> dict[str, Any]:
         """List the blocked users."""

@@ -4,17 +4,35 @@ from __future__ import annotations
 
 import datetime
 from pathlib import Path
-from typing import Any
+from typing import Any, ClassVar
 
 from ansible_collections.egi.secrets.plugins.module_utils.client.nodes import observe_nodes
 from ansible_collections.egi.secrets.plugins.module_utils.keys import bundle, node_holders, preflight
 from ansible_collections.egi.secrets.plugins.module_utils.node import pem
-from ansible_collections.egi.secrets.plugins.plugin_utils import arguments
+from ansible_collections.egi.secrets.plugins.plugin_utils import arguments, specs
 from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Operation
 
 
 class ActionModule(Operation):
-    """See plugins/modules/ceremony_settings.py."""
+    """Check the settings of the key ceremony before a node runs.
+
+    Checks the operators, their PGP keys, the threshold, the CA file and the location of the unseal bundle. It changes
+    nothing. A key that expires soon is accepted if the cluster already exists, which means that the controller has its
+    unseal bundle or a node is initialised. A new cluster must survive the loss of one operator's PGP key, unless the
+    inventory sets `vault_cluster_threshold`.
+    """
+
+    OPTIONS: ClassVar[specs.Spec] = {
+        **specs.CLUSTER,
+        **specs.OPERATORS,
+        **specs.AUTO_UNSEAL,
+        "cluster_name": {"type": "str", "required": True},
+        "root_token_operator": {"type": "str", "required": True},
+        "bundle_file": {"type": "path", "required": True},
+        # Whether the cluster may exist although no node responds, as in the review of a pull request.
+        "offline": {"type": "bool", "default": False},
+        "key_min_days": {"type": "float", "default": 90.0},
+    }
 
     def operate(self, options: dict[str, Any]) -> dict[str, Any]:
         """Validate the key ceremony settings. This works before any node is running."""

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from contextlib import suppress
 from dataclasses import dataclass
-from typing import Any
+from typing import Any, ClassVar
 from urllib.parse import urlsplit
 
 from ansible.errors import AnsibleConnectionFailure, AnsibleError
@@ -14,13 +14,8 @@ from ansible.utils.display import Display
 
 from ansible_collections.egi.secrets.plugins.module_utils import values
 from ansible_collections.egi.secrets.plugins.module_utils.node import connections
+from ansible_collections.egi.secrets.plugins.plugin_utils import specs
 
-_OPTIONS = {
-    "config_file": {"type": "str", "required": True},
-    "members": {"type": "list", "elements": "str", "required": True},
-    "joining": {"type": "str", "default": ""},
-    "warn_only": {"type": "bool", "default": False},
-}
 _JOIN_PORT_VARIABLES = {"vault_api_port": "vault_api_address", "vault_cluster_port": "vault_cluster_address"}
 _SSH = "backup_ssh_port"
 # Copied from the defaults of the roles backup and auto_unseal, because hostvars does not include role defaults.
@@ -42,12 +37,23 @@ class Target:
 
 
 class ActionModule(ActionBase):
-    """See plugins/modules/check_connections.py."""
+    """Report the ports of the service that a firewall blocks.
+
+    Connects from the controller to the node, and from the node to the other members. No server has to listen. Fails if a new
+    node could not join. Everything else is a warning, so that repairs work while a site is cut off.
+    """
+
+    OPTIONS: ClassVar[specs.Spec] = {
+        "config_file": {"type": "str", "required": True},  # A node without this file is new.
+        "members": {"type": "list", "elements": "str", "required": True},  # Inventory names of the members that are up.
+        "joining": {"type": "str", "default": ""},  # Raft node id of a node that counts as new although it is installed.
+        "warn_only": {"type": "bool", "default": False},  # Do not fail for a new or joining node either.
+    }
 
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         """Report the ports of the service that a firewall blocks."""
         result: dict[str, Any] = super().run(tmp, task_vars) | {"changed": False}
-        _, options = self.validate_argument_spec(_OPTIONS)
+        _, options = self.validate_argument_spec(self.OPTIONS)
         variables = task_vars or {}
         node, hostvars, groups = variables["inventory_hostname"], variables["hostvars"], variables["groups"]
         others = [name for name in groups["vault"] if name in options["members"] and name != node]

@@ -2,13 +2,29 @@
 
 from __future__ import annotations
 
-from typing import Any
+from typing import Any, ClassVar
 
+from ansible_collections.egi.secrets.plugins.plugin_utils import specs
 from ansible_collections.egi.secrets.plugins.plugin_utils.site_operation import SiteOperation
 
 
 class ActionModule(SiteOperation):
-    """See plugins/modules/check_drain.py."""
+    """Refuse to drain a site that the service needs.
+
+    Reads the state of the nodes, the holds and the checkers' reports from the cluster, and queries the DNS servers. It
+    changes nothing. It fails, with all reasons, if the other nodes do not form a quorum, or if no other site can serve a
+    generic name. It also fails if that is unknown because no checker or DNS server responds.
+    """
+
+    OPTIONS: ClassVar[specs.Spec] = {
+        **specs.CLUSTER,
+        **specs.LOGIN,
+        "site": {"type": "str", "required": True},
+        "patience": {"type": "float", "default": 90.0},  # Seconds to wait for the problems to clear.
+        "generic_names": {"type": "list", "elements": "dict", "default": []},
+        "dns_servers": {"type": "list", "elements": "dict", "default": []},
+        "checker_settings": {"type": "dict", "default": {}},
+    }
 
     def operate(self, options: dict[str, Any]) -> dict[str, Any]:
         """Refuse to drain a site that the service needs."""

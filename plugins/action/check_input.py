@@ -5,14 +5,14 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from contextlib import suppress
 from pathlib import Path
-from typing import Any
+from typing import Any, ClassVar
 
 from ansible import context
 from ansible.errors import AnsibleError
 from ansible.plugins.action import ActionBase
 from ansible.utils.display import Display
 
-from ansible_collections.egi.secrets.plugins.plugin_utils import known_variables, preload, typed_input, unread_files
+from ansible_collections.egi.secrets.plugins.plugin_utils import known_variables, preload, specs, typed_input, unread_files
 from ansible_collections.egi.secrets.plugins.plugin_utils.known_variables import OWN, KnownVariables
 from ansible_collections.egi.secrets.plugins.plugin_utils.typed_input import Finding
 
@@ -38,16 +38,18 @@ preload.load_common_plugins()
 
 
 class ActionModule(ActionBase):
-    """See plugins/modules/check_input.py."""
+    """The manual names this action, so plugins/modules/check_input.py documents it."""
 
+    OPTIONS: ClassVar[specs.Spec] = {
+        "options": {"type": "dict", "default": {}},
+        "applies_inventory": {"type": "bool", "default": False},
+    }
     _requires_connection = False
 
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         """Check the options and the variables of a run, before anything changes."""
         result: dict[str, Any] = super().run(tmp, task_vars)
-        _, args = self.validate_argument_spec(
-            {"options": {"type": "dict", "default": {}}, "applies_inventory": {"type": "bool", "default": False}}
-        )
+        _, args = self.validate_argument_spec(self.OPTIONS)
         self.variables = task_vars or {}
         declared = known_variables.load()
         options = args["options"] | _COMMON_OPTIONS

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from pathlib import Path
-from typing import Any
+from typing import Any, ClassVar
 
 from ansible_collections.egi.secrets.plugins.module_utils.client import session
 from ansible_collections.egi.secrets.plugins.module_utils.client.nodes import active_node
@@ -11,11 +11,22 @@ from ansible_collections.egi.secrets.plugins.module_utils.errors import Migratio
 from ansible_collections.egi.secrets.plugins.module_utils.migration import (
     records,
 )
-from ansible_collections.egi.secrets.plugins.plugin_utils import arguments, migration_step
+from ansible_collections.egi.secrets.plugins.plugin_utils import arguments, migration_step, specs
 
 
 class ActionModule(migration_step.MigrationStep):
-    """See plugins/modules/check_no_writes.py."""
+    """Refuse a rollback to the old Vault that would lose writes of users.
+
+    It uses the root token in `bundle` until that is revoked, and then the operator's login.
+    """
+
+    OPTIONS: ClassVar[specs.Spec] = {
+        **specs.CLUSTER,
+        **specs.LOGIN,
+        **specs.GNUPG,
+        "bundle": {"type": "str", "required": True},  # Content of the new unseal bundle.
+        "snapshot": {"type": "path", "required": True},  # The old service's snapshot on the controller.
+    }
 
     def step(self, options: dict[str, Any]) -> dict[str, Any]:
         """Refuse a rollback to the old Vault that would lose writes of users."""

@@ -2,19 +2,30 @@
 
 from __future__ import annotations
 
-from typing import Any
+from typing import Any, ClassVar
 
 from ansible_collections.egi.secrets.plugins.module_utils.errors import MigrationError
 from ansible_collections.egi.secrets.plugins.module_utils.migration import (
     new_keys,
 )
 from ansible_collections.egi.secrets.plugins.module_utils.products import product_named
-from ansible_collections.egi.secrets.plugins.plugin_utils import migration_step
+from ansible_collections.egi.secrets.plugins.plugin_utils import migration_step, specs
 
 
 class ActionModule(migration_step.MigrationStep):
-    """See plugins/modules/check_old_keys.py."""
+    """Check that enough unseal keys of the old Vault were submitted.
 
+    It also checks that this operator can decrypt the new root token. Delegate it to the first new node, which it contacts
+    over SSH.
+    """
+
+    OPTIONS: ClassVar[specs.Spec] = {
+        **specs.OPERATORS,
+        **specs.PRODUCT,
+        **specs.GNUPG,
+        "cluster_name": {"type": "str", "required": True},
+        "root_token_operator": {"type": "str", "required": True},
+    }
     _requires_connection = True
 
     def step(self, options: dict[str, Any]) -> dict[str, Any]:

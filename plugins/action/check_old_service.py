@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import time
 from pathlib import Path
-from typing import Any
+from typing import Any, ClassVar
 
 from ansible_collections.egi.secrets.plugins.module_utils.errors import MigrationError
 from ansible_collections.egi.secrets.plugins.module_utils.migration import (
@@ -12,11 +12,25 @@ from ansible_collections.egi.secrets.plugins.module_utils.migration import (
     old_service,
     records,
 )
-from ansible_collections.egi.secrets.plugins.plugin_utils import arguments, migration_step
+from ansible_collections.egi.secrets.plugins.plugin_utils import arguments, migration_step, specs
 
 
 class ActionModule(migration_step.MigrationStep):
-    """See plugins/modules/check_old_service.py."""
+    """Check that an old Vault is available, can be migrated, and has not changed.
+
+    It always requires an active node. Only the checks of `target` and `unchanged_since` need a token.
+    """
+
+    OPTIONS: ClassVar[specs.Spec] = {
+        **specs.OLD_CLUSTER,
+        **specs.PRODUCT,
+        "target": {"type": "dict"},  # Require that it can be migrated to this service. See `survey_old_service`.
+        "down": {"type": "list", "elements": "str", "default": []},  # Old hosts that are expected to be down.
+        "until": {"type": "str"},  # With `target`, fail if this deadline for closing the old access is past.
+        # With `target`, only warn about a secrets engine that the new servers cannot run.
+        "accept_data_loss": {"type": "bool", "default": False},
+        "unchanged_since": {"type": "path"},  # Require the same secrets and lockers as in this snapshot on the controller.
+    }
 
     def step(self, options: dict[str, Any]) -> dict[str, Any]:
         """Check that an old Vault is available, can be migrated, and has not changed."""

@@ -3,18 +3,29 @@
 from __future__ import annotations
 
 from pathlib import Path
-from typing import Any
+from typing import Any, ClassVar
 
 from ansible_collections.egi.secrets.plugins.module_utils import values
 from ansible_collections.egi.secrets.plugins.module_utils.backup_base.errors import BackupError
 from ansible_collections.egi.secrets.plugins.module_utils.recovery import lost_secrets, rehearsal_record
 from ansible_collections.egi.secrets.plugins.module_utils.status.backups import to_open
+from ansible_collections.egi.secrets.plugins.plugin_utils import specs
 from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Operation
 from ansible_collections.egi.secrets.plugins.plugin_utils.service_status import backup_reports
 
 
 class ActionModule(Operation):
-    """See plugins/modules/choose_backup.py."""
+    """Reads the state of the backups, which an earlier task has registered. Fails if there is none. Changes nothing."""
+
+    OPTIONS: ClassVar[specs.Spec] = {
+        # The folder or secret to restore. If empty, the restore is only rehearsed.
+        "folder": {"type": "str", "default": ""},
+        # Selects the newest backup before this time, in UTC. If empty, the newest backup is used.
+        "before": {"type": "str", "default": ""},
+        # File on the controller for the record of a rehearsal. The task fails if it cannot be written. If empty, there is no
+        # record.
+        "record": {"type": "str", "default": ""},
+    }
 
     def operate(self, options: dict[str, Any]) -> dict[str, Any]:
         """Choose the backup that operators open with their shares."""

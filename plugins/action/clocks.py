@@ -3,15 +3,17 @@
 from __future__ import annotations
 
 import time
-from typing import Any
+from typing import Any, ClassVar
 
 from ansible_collections.egi.secrets.plugins.module_utils.keys.preflight import measure_clocks
-from ansible_collections.egi.secrets.plugins.plugin_utils import arguments
+from ansible_collections.egi.secrets.plugins.plugin_utils import arguments, specs
 from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Operation
 
 
 class ActionModule(Operation):
-    """See plugins/modules/clocks.py."""
+    """The manual names this action, so plugins/modules/clocks.py documents it."""
+
+    OPTIONS: ClassVar[specs.Spec] = {**specs.CLUSTER}
 
     def operate(self, options: dict[str, Any]) -> dict[str, Any]:
         """Compare the clocks of the nodes with the controller's."""

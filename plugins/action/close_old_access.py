@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import Any
+from typing import Any, ClassVar
 
 from ansible_collections.egi.secrets.plugins.module_utils.client import session
 from ansible_collections.egi.secrets.plugins.module_utils.client.nodes import active_node
@@ -12,11 +12,25 @@ from ansible_collections.egi.secrets.plugins.module_utils.migration import (
     old_access,
     rehearsal,
 )
-from ansible_collections.egi.secrets.plugins.plugin_utils import arguments, migration_step
+from ansible_collections.egi.secrets.plugins.plugin_utils import arguments, migration_step, specs
 
 
 class ActionModule(migration_step.MigrationStep):
-    """See plugins/modules/close_old_access.py."""
+    """Revoke the old Vault's tokens, and delete its auth methods, roles, policies and groups.
+
+    It keeps the objects that the inventory declares. It logs in with the role `configurator`. If a step fails, it completes
+    the other steps, and then fails with a list of what remains.
+    """
+
+    OPTIONS: ClassVar[specs.Spec] = {
+        **specs.CLUSTER,
+        **specs.GNUPG,
+        "uses": {"type": "list", "elements": "dict", "default": []},  # Each node's record of when old logins were last used.
+        # The nodes whose record is not in `uses`. They cause a warning before the change.
+        "unread_nodes": {"type": "list", "elements": "str", "default": []},
+        "shut_out": {"type": "bool", "default": False},  # Close the old access even if users still need it.
+        "copy_bundle": {"type": "str"},  # For the rehearsal: the copy's unseal bundle, whose root token is used.
+    }
 
     def step(self, options: dict[str, Any]) -> dict[str, Any]:
         """Revoke the old Vault's tokens, and delete its auth methods, roles, policies and groups."""

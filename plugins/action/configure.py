@@ -5,7 +5,7 @@ from __future__ import annotations
 from contextlib import AbstractContextManager
 from dataclasses import replace
 from pathlib import Path
-from typing import Any
+from typing import Any, ClassVar
 
 from ansible_collections.egi.secrets.plugins.module_utils.client.login import REVIEW, Credentials, access_token, logged_in
 from ansible_collections.egi.secrets.plugins.module_utils.client.nodes import active_node
@@ -34,12 +34,62 @@ from ansible_collections.egi.secrets.plugins.module_utils.reconcile.objects impo
 from ansible_collections.egi.secrets.plugins.module_utils.reconcile.plan import NO_CHANGES, Plan
 from ansible_collections.egi.secrets.plugins.module_utils.reconcile.report import diff_of, kept_objects, steps_of
 from ansible_collections.egi.secrets.plugins.module_utils.users import blocks
-from ansible_collections.egi.secrets.plugins.plugin_utils import arguments
+from ansible_collections.egi.secrets.plugins.plugin_utils import arguments, specs
+from ansible_collections.egi.secrets.plugins.plugin_utils.declared_spec import DECLARED
 from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Operation
 
 
 class ActionModule(Operation):
-    """See plugins/modules/configure.py."""
+    """Make mounts, auth methods, policies, VOs and rate limits match a declaration.
+
+    Operators can log in throughout the run: each change to their login is first tested on a copy, and is not applied if the
+    test login fails. After an operator is removed, their tokens of the roles `operator` and `configurator` are revoked.
+
+    A ledger in the mount `operations` lists the objects that this action created. Those that are no longer declared are
+    removed, but objects with users' data or logins only if `remove` names them. Other objects are not changed, and are
+    returned as `foreign`. If the server refuses a write, undeclared roles and groups are still deleted, and the task fails.
+    """
+
+    OPTIONS: ClassVar[specs.Spec] = {
+        **specs.CLUSTER,
+        **specs.LOGIN,
+        "concurrency": {"type": "int", "default": 32},
+        "timeout": {"type": "float", "default": 10.0},
+        # The unseal bundle as JSON. If it is set, the first root token in it is used instead of the operator's login.
+        "bundle": {"type": "str", "default": ""},
+        "gnupg_homes": {"type": "list", "elements": "str", "default": [""]},
+        # Whether to log in with the access token even if `VAULT_TOKEN` is set. This tests the operators' login.
+        "prefer_access_token": {"type": "bool", "default": False},
+        # Only validate `declared` and the policies. This needs no server and no login.
+        "validate_only": {"type": "bool", "default": False},
+        # With `validate_only`, refuse roles that give the policy of operators to access tokens of other clients.
+        "operator_client_ids": {"type": "list", "elements": "str", "default": []},
+        # Write only the objects with `access`, which operators need to log in. Remove nothing.
+        "access_only": {"type": "bool", "default": False},
+        # For the rehearsal of a migration, whose server cannot connect to other systems. Settings that the server verifies
+        # at an identity provider are not written, and the operators' login is not tested. Requires `bundle`.
+        "isolated": {"type": "bool", "default": False},
+        # Allow a plan in which every VO loses one of its ways to log in.
+        "lock_out_all_vos": {"type": "bool", "default": False},
+        # Postpone the deletion of mounts and VO folders, and conversions to KV version 2 with their policies.
+        "keep_secrets": {"type": "bool", "default": False},
+        "accept_mount": {"type": "str", "default": ""},  # Accessor of a new mount that replaces a deleted one.
+        # Also search entities, groups, aliases, token roles and auth methods for undeclared permissions.
+        "find_grants": {"type": "bool", "default": False},
+        # Return `markdown`, and read no entities. A secret setting that is null is kept as it is on the server.
+        "review": {"type": "bool", "default": False},
+        "people": {"type": "dict", "default": {}},  # Maps the subject of each operator to their name, for `markdown`.
+        # IDs of objects that `find_grants` should not report.
+        "accepted_grants": {"type": "list", "elements": "str", "default": []},
+        # If the server has more entities than this, their policies are not read. If 0, there is no limit.
+        "most_entities": {"type": "int", "default": 0},
+        **DECLARED,
+        # Folder with the policies. A file that is not there is taken from the collection.
+        "policy_dir": {"type": "path", "required": True},
+        # Objects with users' data or logins that may be deleted permanently, as `mount:<path>`, `auth:<path>` or
+        # `vo:<name>`.
+        "remove": {"type": "list", "elements": "str", "default": []},
+    }
 
     def secrets(self, options: dict[str, Any]) -> list[str]:
         """Return the secret settings of the auth methods, so that they are masked in the result."""

@@ -14,7 +14,11 @@ _ADVICE = "This run does nothing on this host. See docs/runbooks/site-down.md."
 
 
 class ActionModule(ActionBase):
-    """See plugins/modules/connect.py."""
+    """Test the SSH connection to a host.
+
+    It needs no Python on the host. If the host is unreachable, the message names the runbook. A host that hangs, or cannot
+    write temporary files, counts as unreachable.
+    """
 
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         """Run a test command on the host."""

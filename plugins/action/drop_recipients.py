@@ -6,20 +6,30 @@ import base64
 import datetime
 import json
 import sys
-from typing import Any
+from typing import Any, ClassVar
 
 from ansible.errors import AnsibleError
 
 from ansible_collections.egi.secrets.plugins.module_utils.errors import SecretsError
 from ansible_collections.egi.secrets.plugins.module_utils.keys import backup_recipients
-from ansible_collections.egi.secrets.plugins.plugin_utils import broken_hosts
+from ansible_collections.egi.secrets.plugins.plugin_utils import broken_hosts, specs
 from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Operation
 
 _MODULE_SECONDS = 30  # a host that hangs must not hold back a revocation
 
 
 class ActionModule(Operation):
-    """See plugins/modules/drop_recipients.py."""
+    """Stop encrypting a node's backups to PGP keys that the inventory lacks.
+
+    Removes those keys from the settings of the backup program. It adds no key, and never removes all of them. It does not
+    fail if SSH or sudo does, because a revocation must work without them.
+    """
+
+    OPTIONS: ClassVar[specs.Spec] = {
+        "settings_file": {"type": "str", "required": True},  # The settings of the backup program on the node.
+        # The operators, each with `name` and `pgp_key_file`.
+        "operators": {"type": "list", "elements": "dict", "required": True},
+    }
 
     def operate(self, options: dict[str, Any]) -> dict[str, Any]:
         """Stop encrypting a node's backups to PGP keys that the inventory lacks."""

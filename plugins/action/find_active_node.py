@@ -2,16 +2,21 @@
 
 from __future__ import annotations
 
-from typing import Any
+from typing import Any, ClassVar
 
 from ansible_collections.egi.secrets.plugins.module_utils.client.nodes import active_node
 from ansible_collections.egi.secrets.plugins.module_utils.errors import NoLeaderError
-from ansible_collections.egi.secrets.plugins.plugin_utils import arguments
+from ansible_collections.egi.secrets.plugins.plugin_utils import arguments, specs
 from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Operation
 
 
 class ActionModule(Operation):
-    """See plugins/modules/find_active_node.py."""
+    """Ask the nodes' APIs which node is active.
+
+    It needs neither SSH nor a login. If a majority of the nodes is unsealed, it waits for the end of an election.
+    """
+
+    OPTIONS: ClassVar[specs.Spec] = {**specs.CLUSTER}
 
     def operate(self, options: dict[str, Any]) -> dict[str, Any]:
         """Ask the nodes' APIs which node is active."""

@@ -6,19 +6,33 @@ passes them directly to the SSH connection.
 
 from __future__ import annotations
 
-from typing import Any
+from typing import Any, ClassVar
 
 from ansible_collections.egi.secrets.plugins.module_utils.keys import root_shares
 from ansible_collections.egi.secrets.plugins.module_utils.products import product_named
-from ansible_collections.egi.secrets.plugins.plugin_utils import arguments
+from ansible_collections.egi.secrets.plugins.plugin_utils import arguments, specs
 from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Operation
 
 _RESULT_KEYS = ("failed", "msg", "unreachable", "changed", "nonce", "given", "message", "messages", "now", "warnings")
 
 
 class ActionModule(Operation):
-    """See plugins/modules/generate_root.py."""
+    """Generate a root token with key shares.
 
+    Decrypts the operator's shares in memory on the controller. `root_attempt` then submits them on the active node. They are
+    sent through standard input, which requires SSH pipelining. It does not fail if more shares are needed. `missing` says
+    how many are missing and who holds them. Delegate it to the active node.
+    """
+
+    OPTIONS: ClassVar[specs.Spec] = {
+        **specs.KEYS,
+        **specs.BUNDLE,
+        **specs.OPERATORS,
+        **specs.PRODUCT,
+        "operator": {"type": "str", "required": True},
+        "records": {"type": "list", "elements": "str", "default": []},  # The nodes' records of the attempt, as JSON.
+        "now": {"type": "float", "required": True},  # Time of the active node, in seconds since the epoch.
+    }
     _requires_connection = True
 
     def operate(self, options: dict[str, Any]) -> dict[str, Any]:

@@ -3,17 +3,48 @@
 from __future__ import annotations
 
 from pathlib import Path
-from typing import Any
+from typing import Any, ClassVar
 
 from ansible_collections.egi.secrets.plugins.module_utils.errors import BundleNotWrittenError, CeremonyError
 from ansible_collections.egi.secrets.plugins.module_utils.keys import initialise, node_holders, retired_keys, root_token
 from ansible_collections.egi.secrets.plugins.module_utils.node import retired_bundles
-from ansible_collections.egi.secrets.plugins.plugin_utils import arguments
+from ansible_collections.egi.secrets.plugins.plugin_utils import arguments, specs
 from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Operation
 
 
 class ActionModule(Operation):
-    """See plugins/modules/initialise.py."""
+    """Initialise a cluster with PGP-encrypted shares, or compare the copies of its unseal bundle.
+
+    If no node is initialised and no copy of an unseal bundle exists, the task initialises the first node. Every share and
+    the first root token are encrypted to an operator's PGP key. The bundle is written on the controller before the task
+    returns. If the cluster is already initialised, the task compares all copies of the bundle, and replaces a missing or
+    older copy on the controller. If the copies have different keys, the nodes with data decide, and the replaced keys are
+    archived. The controller's copy gets keys that do not follow from its own by rekeys only after a server has accepted
+    them. The nodes' copies keep their keys until then too, unless `bundle_id` and `for_unseal` are set and all nodes are
+    sealed. It refuses any action that would lose or mix up keys, and says what to do.
+    """
+
+    OPTIONS: ClassVar[specs.Spec] = {
+        **specs.CLUSTER,
+        **specs.KEYS,
+        **specs.OPERATORS,
+        **specs.AUTO_UNSEAL,
+        "cluster_name": {"type": "str", "required": True},
+        "root_token_operator": {"type": "str", "required": True},
+        # Content of each node's copy of the bundle. Empty if the node has none.
+        "node_bundles": {"type": "dict", "default": {}},
+        # This run does a rekey, so refuse a retired PGP key, and do not warn that the inventory requires a rekey.
+        "in_rekey": {"type": "bool", "default": False},
+        # Fingerprints of the retired PGP keys that the rekey may give shares to.
+        "allowed_retired_keys": {"type": "list", "elements": "str", "default": []},
+        # If the keys in `bundle_file` cannot be archived, keep that file and only warn. You must then pass `bundle` to
+        # `unseal`, with `use_bundle`.
+        "for_unseal": {"type": "bool", "default": False},
+        # ID of the keys to use, or its beginning. They can be in any copy, or in an archive beside `bundle_file`.
+        "bundle_id": {"type": "str", "default": ""},
+        # The nodes that have accepted these keys, as `unseal` has returned them.
+        "accepted_by": {"type": "list", "elements": "str", "default": []},
+    }
 
     def operate(self, options: dict[str, Any]) -> dict[str, Any]:
         """Initialise a cluster with PGP-encrypted shares, or compare the copies of its unseal bundle."""

@@ -3,15 +3,41 @@
 from __future__ import annotations
 
 from dataclasses import asdict
-from typing import Any
+from typing import Any, ClassVar
 
 from ansible_collections.egi.secrets.plugins.module_utils.cluster import membership, membership_server
-from ansible_collections.egi.secrets.plugins.plugin_utils import arguments
+from ansible_collections.egi.secrets.plugins.plugin_utils import arguments, specs
 from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Operation
 
 
 class ActionModule(Operation):
-    """See plugins/modules/membership.py."""
+    """Plan the changes that make the Raft members match the inventory, and remove a peer.
+
+    Compares the Raft configuration and autopilot's reports with the inventory, and returns the necessary changes in order.
+    If the changes are not possible, the task fails with the reason. With `act`, it removes that peer if its removal is the
+    next change. If the peer is the active node, it steps down first.
+    """
+
+    OPTIONS: ClassVar[specs.Spec] = {
+        **specs.CLUSTER,
+        **specs.LOGIN,
+        # The hosts of the group `vault`. `members` also contains the hosts that are leaving the group.
+        "hosts": {
+            "type": "list",
+            "elements": "dict",
+            "required": True,
+            "options": {
+                "name": {"type": "str", "required": True},  # Raft node id.
+                "has_data": {"type": "bool"},  # Whether the host's disk holds Raft data. Null if the host is unreachable.
+                "damage": {"type": "dict"},  # As `node_state` returns it.
+            },
+        },
+        "remove": {"type": "list", "elements": "str", "default": []},  # Raft node ids that the operator agrees to remove.
+        # Whether the disks of the nodes in `remove` may be wiped if they are not members.
+        "wipe": {"type": "bool", "default": False},
+        "act": {"type": "str", "default": ""},  # The peer to remove. If empty, the task only returns the plan.
+        "patience": {"type": "float", "default": 60.0},  # Seconds to wait for a temporary condition to end.
+    }
 
     def operate(self, options: dict[str, Any]) -> dict[str, Any]:
         """Plan the changes that make the Raft members match the inventory, and remove a peer."""

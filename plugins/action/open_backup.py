@@ -4,19 +4,37 @@ from __future__ import annotations
 
 import datetime as dt
 from pathlib import Path
-from typing import Any
+from typing import Any, ClassVar
 
 from ansible_collections.egi.secrets.plugins.module_utils.backup_base import snapshots
 from ansible_collections.egi.secrets.plugins.module_utils.backup_base.errors import BackupError
 from ansible_collections.egi.secrets.plugins.module_utils.keys import bundle as bundles
 from ansible_collections.egi.secrets.plugins.module_utils.programs.backup import package
 from ansible_collections.egi.secrets.plugins.module_utils.recovery import plain_snapshot, restore_plan, survivors
+from ansible_collections.egi.secrets.plugins.plugin_utils import specs
 from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Operation
 from ansible_collections.egi.secrets.plugins.plugin_utils.service_status import backup_reports
 
 
 class ActionModule(Operation):
-    """See plugins/modules/open_backup.py."""
+    """Decrypt a backup on the controller.
+
+    Decrypts a backup with an operator's PGP key, and verifies it. Writes the snapshot without tokens and audit devices,
+    since revoked tokens would be valid again, and every unseal bundle of the backup. Fails if a host that the role `backup`
+    has read in this run has a newer verified backup. Writes the decrypted backup to `directory` in check mode too.
+    """
+
+    OPTIONS: ClassVar[specs.Spec] = {
+        # The encrypted backup on the controller, or a plain snapshot, for which `bundle_file` has the keys.
+        "backup": {"type": "path", "required": True},
+        "directory": {"type": "path", "required": True},  # Directory for the opened backup. Created with mode 0700.
+        # The controller's unseal bundle. It must have the keys of the backup, since a stolen host could have sent a backup
+        # with other keys.
+        "bundle_file": {"type": "path", "required": True},
+        "bundle_id": {"type": "str", "default": ""},  # ID of an unseal bundle whose keys an operator has compared.
+        "accept_data_loss": {"type": "bool", "default": False},  # Only warn if a host has a newer verified backup.
+        "gnupg_homes": {"type": "list", "elements": "str", "default": [""]},
+    }
 
     def operate(self, options: dict[str, Any]) -> dict[str, Any]:
         """Decrypt a backup on the controller."""

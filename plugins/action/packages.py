@@ -4,16 +4,14 @@ from __future__ import annotations
 
 import shlex
 from collections.abc import Sequence
-from typing import Any
+from typing import Any, ClassVar
 
 from ansible.errors import AnsibleActionFail
 from ansible.plugins.action import ActionBase
 from ansible.utils.display import Display
 
-_OPTIONS = {
-    "names": {"type": "list", "elements": "str", "required": True},
-    "start_services": {"type": "bool", "default": True},
-}
+from ansible_collections.egi.secrets.plugins.plugin_utils import specs
+
 _APT_CACHE_MAX_AGE = 600  # seconds; long enough for all roles in a run to share one `apt update`
 _ABSENT_STATES = ("not-installed", "config-files")  # package states in dpkg-query(1)
 _FORBID_SERVICE_START = 101  # the policy-rc.d exit code that prevents services from starting: see invoke-rc.d(8)
@@ -33,12 +31,25 @@ _SKIP_TIMESYNCD_STATES = {"enabled", "masked", "other"}
 
 
 class ActionModule(ActionBase):
-    """See plugins/modules/packages.py."""
+    """Install the Debian packages that a host does not have.
+
+    Asks dpkg first, and runs `ansible.builtin.apt` only if a package is missing. So a host that has its packages can be
+    repaired while no Debian mirror answers. Updates the package lists if they are older than ten minutes, or if the
+    installation fails with them. Installs no recommended packages. Check mode only asks dpkg. The name `time-daemon` stands
+    for any time service. A host without one gets `systemd-timesyncd`, unless that unit is masked. If it cannot be installed,
+    that is only a warning.
+    """
+
+    OPTIONS: ClassVar[specs.Spec] = {
+        # Names of the packages, without versions or patterns.
+        "names": {"type": "list", "elements": "str", "required": True},
+        "start_services": {"type": "bool", "default": True},  # Whether the packages may start their services.
+    }
 
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         """Install the Debian packages that a host does not have."""
         result: dict[str, Any] = super().run(tmp, task_vars)
-        _, options = self.validate_argument_spec(_OPTIONS)
+        _, options = self.validate_argument_spec(self.OPTIONS)
         names = [name for name in options["names"] if name != _TIME_DAEMON]
         result |= self._install(names, task_vars, start_services=options["start_services"])
         if _TIME_DAEMON in options["names"] and not result.get("failed"):

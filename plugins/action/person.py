@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from datetime import UTC, datetime
-from typing import Any
+from typing import Any, ClassVar
 
 from ansible_collections.egi.secrets.plugins.module_utils.client import accessors, session
 from ansible_collections.egi.secrets.plugins.module_utils.client.nodes import active_node
@@ -12,7 +12,7 @@ from ansible_collections.egi.secrets.plugins.module_utils.client.server import S
 from ansible_collections.egi.secrets.plugins.module_utils.errors import UserError, shortened
 from ansible_collections.egi.secrets.plugins.module_utils.reconcile import approles
 from ansible_collections.egi.secrets.plugins.module_utils.users import blocks, folders, permissions, tokens
-from ansible_collections.egi.secrets.plugins.plugin_utils import arguments
+from ansible_collections.egi.secrets.plugins.plugin_utils import arguments, specs
 from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Operation
 
 Result = dict[str, Any]
@@ -23,7 +23,28 @@ _MAX_REASON_BYTES = 200
 
 
 class ActionModule(Operation):
-    """See plugins/modules/person.py. Each value of `state` is implemented by the method of the same name."""
+    """Block, unblock or remove a user.
+
+    A block disables every login of the user, including auth methods that they have never used, and revokes their tokens and
+    lockers. It uses a temporary AppRole that cannot read secrets. Your token must have permission to create that AppRole. In
+    check mode, it cannot see the user's tokens and folders, so it may not predict a change of these. Each value of `state`
+    is implemented by the method of the same name.
+    """
+
+    OPTIONS: ClassVar[specs.Spec] = {
+        **specs.CLUSTER,
+        # Subject at Check-in, or the name of an operator. To block or unblock, you can also give a shortened subject or an
+        # entity ID.
+        "person": {"type": "str", "required": True},
+        # New state of the user. `removed` deletes the user's folder and entities. A user who was blocked stays blocked.
+        "state": {"type": "str", "required": True, "choices": ["blocked", "unblocked", "removed"]},
+        "why": {"type": "str", "default": ""},  # Reason for a block, which the status shows.
+        # Also revoke wrapped responses that may or may not belong to the user, such as those from the folders of VOs.
+        "all_wrapped": {"type": "bool", "default": False},
+        "subjects": {"type": "list", "elements": "str", "default": ["*"]},  # Patterns of the subjects that can log in.
+        "people": {"type": "list", "elements": "dict", "default": []},  # `name` and `subject` of each operator.
+        "login_role": {"type": "str", "default": "configurator"},
+    }
 
     def operate(self, options: dict[str, Any]) -> Result:
         """Find the user, and apply the requested state."""

@@ -2,22 +2,32 @@
 
 from __future__ import annotations
 
-from typing import Any
+from typing import Any, ClassVar
 
 from ansible.plugins.action import ActionBase
 
-from ansible_collections.egi.secrets.plugins.plugin_utils import pipelining
+from ansible_collections.egi.secrets.plugins.plugin_utils import pipelining, specs
 
 
 class ActionModule(ActionBase):
-    """See plugins/modules/pipelined.py."""
+    """Run a module that has a secret in its options.
+
+    Turns pipelining on for this task, so that Ansible writes the options to no file. Fails before anything is sent if that
+    is not possible. The module does not log its options in the host's journal. To also hide its result, set `no_log` for the
+    task. The result, check mode and diff are those of the module. To write a secret to a file use `host_files`. Passes check
+    mode to `module`, which may not support it.
+    """
+
+    OPTIONS: ClassVar[specs.Spec] = {
+        # Fully qualified name of a module that works without an action plugin, which excludes `copy` and `template`.
+        "module": {"type": "str", "required": True},
+        "options": {"type": "dict", "required": True},
+    }
 
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         """Run a module that has a secret in its options."""
         result: dict[str, Any] = super().run(tmp, task_vars)
-        _, args = self.validate_argument_spec(
-            {"module": {"type": "str", "required": True}, "options": {"type": "dict", "required": True}}
-        )
+        _, args = self.validate_argument_spec(self.OPTIONS)
         pipelining.require(self._connection)
         variables = (task_vars or {}) | pipelining.NO_JOURNAL
         result |= self._execute_module(args["module"], dict(args["options"]), task_vars=variables)

@@ -2,15 +2,25 @@
 
 from __future__ import annotations
 
-from typing import Any
+from typing import Any, ClassVar
 
 from ansible_collections.egi.secrets.plugins.module_utils.failover import moves
 from ansible_collections.egi.secrets.plugins.module_utils.node.checker_reports import freshest
+from ansible_collections.egi.secrets.plugins.plugin_utils import specs
 from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Operation
 
 
 class ActionModule(Operation):
-    """See plugins/modules/plan_moves.py."""
+    """Reads the checkers' reports, which an earlier task has registered. Needs no login, and changes nothing."""
+
+    OPTIONS: ClassVar[specs.Spec] = {
+        "to": {"type": "str", "default": ""},  # The new site. The task fails if it cannot take the names.
+        # Names to move to `to`. If empty, all names that have this site as a candidate are moved.
+        "names": {"type": "list", "elements": "str", "default": []},
+        # As an alternative to `to`, the sites that will be stopped, in order. The names that point to the first site move to
+        # a site that is not in this list. Names without such a candidate are omitted.
+        "away_from": {"type": "list", "elements": "str", "default": []},
+    }
 
     def operate(self, options: dict[str, Any]) -> dict[str, Any]:
         """Decide which generic names move to which site."""

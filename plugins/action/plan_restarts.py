@@ -12,7 +12,7 @@ from ansible_collections.egi.secrets.plugins.plugin_utils.rolling_nodes import r
 
 
 class ActionModule(Operation):
-    """See plugins/modules/plan_restarts.py."""
+    """Reads the state of the nodes and the checkers' reports, which earlier tasks have registered. Changes nothing."""
 
     def operate(self, options: dict[str, Any]) -> dict[str, Any]:
         """Decide which nodes are restarted, and in which order."""

@@ -2,14 +2,23 @@
 
 from __future__ import annotations
 
-from typing import Any
+from typing import Any, ClassVar
 
-from ansible_collections.egi.secrets.plugins.plugin_utils import tls_rotation
+from ansible_collections.egi.secrets.plugins.plugin_utils import specs, tls_rotation
 from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Operation
 
 
 class ActionModule(Operation):
-    """See plugins/modules/plan_tls_rotation.py."""
+    """Decide on the next step of a change of certificates or CAs.
+
+    Reads what the role `tls_rotation` has registered, and connects from the task's host to Check-in and the DynDNS service.
+    Fails if a client could not connect after the step. Changes nothing.
+    """
+
+    OPTIONS: ClassVar[specs.Spec] = {
+        "listeners": {"type": "list", "elements": "dict", "required": True},  # From `tls_listeners`.
+        "older": {"type": "bool", "default": False},  # Whether certificates may be older than the served ones.
+    }
 
     def operate(self, options: dict[str, Any]) -> dict[str, Any]:
         """Decide on the next step of a change of certificates or CAs."""

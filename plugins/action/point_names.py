@@ -3,17 +3,26 @@
 from __future__ import annotations
 
 from functools import partial
-from typing import Any
+from typing import Any, ClassVar
 
 from ansible_collections.egi.secrets.plugins.module_utils.errors import DnsError
 from ansible_collections.egi.secrets.plugins.module_utils.failover import pointing
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.settings import Name, parse
+from ansible_collections.egi.secrets.plugins.plugin_utils import specs
 from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Operation
 
 
 class ActionModule(Operation):
-    """See plugins/modules/point_names.py."""
+    """Point the generic names at addresses while no failover checkers run.
 
+    It sends the updates from the task's host, and waits until all DNS servers have them. It needs no login.
+    """
+
+    OPTIONS: ClassVar[specs.Spec] = {
+        "names": {"type": "dict", "required": True},  # The checkers' `settings` and the `dyndns_ca`.
+        "host_secrets": {"type": "dict", "default": {}},  # The host secret of each generic name.
+        "addresses": {"type": "dict"},  # The address for each generic name. Default is that of its first candidate.
+    }
     _requires_connection = True
 
     def secrets(self, options: dict[str, Any]) -> list[str]:

@@ -2,16 +2,27 @@
 
 from __future__ import annotations
 
-from typing import Any
+from typing import Any, ClassVar
 
 from ansible_collections.egi.secrets.plugins.module_utils.keys import preflight
 from ansible_collections.egi.secrets.plugins.module_utils.node import damage
-from ansible_collections.egi.secrets.plugins.plugin_utils import arguments
+from ansible_collections.egi.secrets.plugins.plugin_utils import arguments, specs
 from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Operation
 
 
 class ActionModule(Operation):
-    """See plugins/modules/preflight.py."""
+    """Check nodes, clocks, threshold and the operators' PGP keys.
+
+    Reports everything that would make an initialisation fail, all at once. Changes nothing. Once the cluster is initialised,
+    problems with a node, a clock or a key are warnings, so that the other nodes can still be unsealed.
+    """
+
+    OPTIONS: ClassVar[specs.Spec] = {
+        **specs.CLUSTER,
+        **specs.OPERATORS,
+        "key_min_days": {"type": "float", "default": 90.0},
+        "max_clock_offset": {"type": "float", "default": 1.0},  # Seconds that the clocks of two members may differ.
+    }
 
     def operate(self, options: dict[str, Any]) -> dict[str, Any]:
         """Check nodes, clocks, threshold and the operators' PGP keys."""

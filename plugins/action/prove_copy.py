@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from pathlib import Path
-from typing import Any
+from typing import Any, ClassVar
 
 from ansible_collections.egi.secrets.plugins.module_utils.migration import (
     new_keys,
@@ -11,11 +11,24 @@ from ansible_collections.egi.secrets.plugins.module_utils.migration import (
     rehearsal,
 )
 from ansible_collections.egi.secrets.plugins.module_utils.products import OPENBAO, product_named
-from ansible_collections.egi.secrets.plugins.plugin_utils import arguments, migration_step
+from ansible_collections.egi.secrets.plugins.plugin_utils import arguments, migration_step, specs
 
 
 class ActionModule(migration_step.MigrationStep):
-    """See plugins/modules/prove_copy.py."""
+    """Verify that the migrated copy has every secret, and wait until all nodes are voters.
+
+    It uses the root token in `bundle`, and no other login.
+    """
+
+    OPTIONS: ClassVar[specs.Spec] = {
+        **specs.CLUSTER,
+        **specs.PRODUCT,
+        **specs.GNUPG,
+        "bundle": {"type": "str", "required": True},  # Content of the new unseal bundle.
+        "snapshot": {"type": "path", "required": True},  # The old service's snapshot on the controller.
+        "read_all": {"type": "bool", "default": False},  # Read each secret, and report those that cannot be written again.
+        "rehearsed": {"type": "bool", "default": False},  # A rehearsal has read each secret.
+    }
 
     def step(self, options: dict[str, Any]) -> dict[str, Any]:
         """Verify that the restored copy of the old Vault has every secret, and wait until all nodes are voters."""

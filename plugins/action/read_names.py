@@ -2,15 +2,19 @@
 
 from __future__ import annotations
 
-from typing import Any
+from typing import Any, ClassVar
 
 from ansible_collections.egi.secrets.plugins.module_utils.failover import pointing
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.settings import parse
-from ansible_collections.egi.secrets.plugins.plugin_utils import migration_step
+from ansible_collections.egi.secrets.plugins.plugin_utils import migration_step, specs
 
 
 class ActionModule(migration_step.MigrationStep):
-    """See plugins/modules/read_names.py."""
+    """Queries the DNS servers of the generic names from the controller."""
+
+    OPTIONS: ClassVar[specs.Spec] = {
+        "names": {"type": "dict", "required": True},  # The checkers' `settings`.
+    }
 
     def step(self, options: dict[str, Any]) -> dict[str, Any]:
         """Read where the generic names point."""

@@ -3,18 +3,25 @@
 from __future__ import annotations
 
 import time
-from typing import Any
+from typing import Any, ClassVar
 
 from ansible_collections.egi.secrets.plugins.module_utils.client import session
 from ansible_collections.egi.secrets.plugins.module_utils.client.nodes import active_node
 from ansible_collections.egi.secrets.plugins.module_utils.migration import (
     old_access,
 )
-from ansible_collections.egi.secrets.plugins.plugin_utils import arguments, migration_step
+from ansible_collections.egi.secrets.plugins.plugin_utils import arguments, migration_step, specs
 
 
 class ActionModule(migration_step.MigrationStep):
-    """See plugins/modules/read_old_access.py."""
+    """List the logins of the old Vault that still work."""
+
+    OPTIONS: ClassVar[specs.Spec] = {
+        **specs.CLUSTER,
+        **specs.LOGIN,
+        "uses": {"type": "list", "elements": "dict", "default": []},  # Each node's record of when old logins were last used.
+        "until": {"type": "str", "required": True},  # The deadline for closing the old access.
+    }
 
     def step(self, options: dict[str, Any]) -> dict[str, Any]:
         """List the access from the old Vault that is still enabled after the migration."""

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import Any
+from typing import Any, ClassVar
 
 from ansible_collections.egi.secrets.plugins.module_utils.client import session
 from ansible_collections.egi.secrets.plugins.module_utils.client.api import Api
@@ -11,12 +11,40 @@ from ansible_collections.egi.secrets.plugins.module_utils.cluster import leaders
 from ansible_collections.egi.secrets.plugins.module_utils.errors import CeremonyError
 from ansible_collections.egi.secrets.plugins.module_utils.keys import bundle, initialise, node_holders, rekey, root_token
 from ansible_collections.egi.secrets.plugins.module_utils.products import Product, product_named
-from ansible_collections.egi.secrets.plugins.plugin_utils import arguments
+from ansible_collections.egi.secrets.plugins.plugin_utils import arguments, specs
 from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Operation
 
 
 class ActionModule(Operation):
-    """See plugins/modules/rekey.py."""
+    """Replace the key shares of a cluster, one step at a time.
+
+    If `operators`, their keys or `threshold` differ from the unseal bundle, the server generates new shares, encrypts them
+    to the operators, and verifies them. The old shares stay valid until the last step. It submits the shares that the
+    keyrings can decrypt, but only to a rekey that this module started. Any other rekey is cancelled and reported. It does
+    not fail if more shares are needed. `messages` says how many are missing and who holds them. Store the returned bundle on
+    every node after each step. A step that is out of order does nothing. It fails if the cluster does not store the new
+    threshold and number of shares. You must store `bundle` on every node even then. With `auto_unseal`, each node gets a
+    threshold of shares, encrypted to the key that the role `auto_unseal` has read from the node.
+    """
+
+    OPTIONS: ClassVar[specs.Spec] = {
+        **specs.CLUSTER,
+        **specs.KEYS,
+        **specs.OPERATORS,
+        **specs.AUTO_UNSEAL,
+        **specs.LOGIN,
+        **specs.PRODUCT,
+        # `begin` starts a rekey, or finds out how far an earlier one has come. `give` submits old shares. `verify` submits
+        # new shares, all but the last one needed. `close` submits that one, which makes the new shares valid.
+        # `check` is optional, and changes and returns nothing. It fails if a rekey is needed but `safe_nodes` is empty.
+        "step": {"type": "str", "required": True, "choices": ["check", "begin", "give", "verify", "close"]},
+        "key_min_days": {"type": "float", "default": 90.0},
+        # Raft node ids of the nodes whose server has initialised the cluster or was started with its data. Another one may
+        # not store the new threshold. The step `begin` makes one of them active, and shares are sent only to them.
+        # The entry point `rekey-step` of the role `vault_cluster` finds them.
+        "safe_nodes": {"type": "list", "elements": "str", "required": True},
+        "anew": {"type": "bool", "default": False},  # Generate new shares even if the bundle matches the declaration.
+    }
 
     def operate(self, options: dict[str, Any]) -> dict[str, Any]:
         """Replace the key shares of a cluster, one step at a time."""

@@ -4,15 +4,44 @@ from __future__ import annotations
 
 import subprocess
 from pathlib import Path
-from typing import Any
+from typing import Any, ClassVar
 
 from ansible_collections.egi.secrets.plugins.module_utils.cluster import newest_release, releases, upstream
 from ansible_collections.egi.secrets.plugins.module_utils.node.version import numbers
+from ansible_collections.egi.secrets.plugins.plugin_utils import specs
 from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Operation
 
 
 class ActionModule(Operation):
-    """See plugins/modules/release.py."""
+    """Download a server release to the controller, and verify it.
+
+    Downloads a release of OpenBao or HashiCorp Vault, verifies its checksum and any declared signature, and unpacks the
+    server's binary into a cache. Nothing is unpacked before it is verified. Downloads to `cache_dir` in check mode too,
+    because the check of the hosts needs the binary.
+    """
+
+    OPTIONS: ClassVar[specs.Spec] = {
+        "product": {"type": "str", "choices": ["openbao", "vault"], "required": True},
+        "version": {"type": "str", "required": True},
+        "binary": {"type": "str", "required": True},  # Name of the binary in the release.
+        "source": {"type": "str", "choices": ["upstream", "pypi", "archive", "deb", "file"], "required": True},
+        "location": {"type": "str", "required": True},  # Package name, URL, or path of a binary.
+        "checksum": {"type": "str", "required": True},  # SHA-256 of the release in hexadecimal. May be empty for `upstream`.
+        "signature_url": {"type": "str", "default": ""},  # Detached OpenPGP signature. Empty for none.
+        # URL of the signed list of checksums if the release itself is not signed.
+        "signed_url": {"type": "str", "default": ""},
+        "signing_key_file": {"type": "path"},  # Public key that must have made the signature.
+        "key_url": {"type": "str", "default": ""},  # For the source `upstream`: URL of the public key.
+        # For the source `upstream`, the fingerprint of the key that must have signed the release.
+        "fingerprint": {"type": "str", "default": ""},
+        # For the source `upstream`, the CPU architecture as it appears in the file name.
+        "architecture": {"type": "str", "default": "amd64"},
+        # URL as in `vault_newest_release_url`. The task warns if it reports a newer release.
+        "newest_url": {"type": "str", "default": ""},
+        # Text that is added to the message if the download or its verification fails.
+        "advice": {"type": "str", "default": ""},
+        "cache_dir": {"type": "path", "required": True},  # Directory for verified releases. Created with mode 0700.
+    }
 
     def operate(self, options: dict[str, Any]) -> dict[str, Any]:
         """Download a server release to the controller, and verify it."""

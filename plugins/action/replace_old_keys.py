@@ -2,19 +2,36 @@
 
 from __future__ import annotations
 
-from typing import Any
+from typing import Any, ClassVar
 
 from ansible_collections.egi.secrets.plugins.module_utils.migration import (
     adoption,
     new_keys,
 )
 from ansible_collections.egi.secrets.plugins.module_utils.reconcile import audit
-from ansible_collections.egi.secrets.plugins.plugin_utils import migration_step
+from ansible_collections.egi.secrets.plugins.plugin_utils import migration_step, specs
 
 
 class ActionModule(migration_step.MigrationStep):
-    """See plugins/modules/replace_old_keys.py."""
+    """Unseal a restored copy with the old keys, and replace them by PGP shares.
 
+    It also revokes the old root tokens, and prepares the old roles, policies and groups for `egi.secrets.site`. Delegate it
+    to the first new node, which it contacts over SSH. In check mode, it only checks the operators' PGP keys, and returns no
+    results.
+    """
+
+    OPTIONS: ClassVar[specs.Spec] = {
+        **specs.CLUSTER,
+        **specs.OPERATORS,
+        **specs.PRODUCT,
+        **specs.GNUPG,
+        "node_snapshot": {"type": "str", "required": True},  # Path of the restored snapshot on that node.
+        "socket": {"type": "str", "required": True},  # Path of the server's socket on that node.
+        "cluster_name": {"type": "str", "required": True},
+        "root_token_operator": {"type": "str", "required": True},
+        "target": {"type": "dict", "required": True},  # The new service: `version`, `objects`, `subjects`, `issuer` …
+        "audit": {"type": "list", "elements": "dict", "default": []},  # Audit devices to enable through the API.
+    }
     _requires_connection = True
 
     def step(self, options: dict[str, Any]) -> dict[str, Any]:

@@ -29,7 +29,7 @@ def _package_problem(name: str, oldest: str) -> str:
 
 
 class ActionModule(ActionBase):
-    """See plugins/modules/requirements.py."""
+    """Fails if gpg or a Python package of `meta/requirements.txt` is missing or too old, and says how to install it."""
 
     _requires_connection = False
 

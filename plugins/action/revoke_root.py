@@ -2,16 +2,23 @@
 
 from __future__ import annotations
 
-from typing import Any
+from typing import Any, ClassVar
 
 from ansible_collections.egi.secrets.plugins.module_utils.errors import CeremonyError
 from ansible_collections.egi.secrets.plugins.module_utils.keys import root_token
-from ansible_collections.egi.secrets.plugins.plugin_utils import arguments
+from ansible_collections.egi.secrets.plugins.plugin_utils import arguments, specs
 from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Operation
 
 
 class ActionModule(Operation):
-    """See plugins/modules/revoke_root.py."""
+    """Revoke the first root token, and verify that it is gone.
+
+    Decrypts the first root token in memory, revokes it, verifies that the server rejects it, and marks it as revoked in the
+    unseal bundle. It needs the keyring of the operator to whom the token is encrypted. It does nothing if the bundle already
+    marks the token as revoked.
+    """
+
+    OPTIONS: ClassVar[specs.Spec] = {**specs.CLUSTER, **specs.KEYS, **specs.BUNDLE}
 
     def operate(self, options: dict[str, Any]) -> dict[str, Any]:
         """Revoke the first root token, and verify that it is gone."""

@@ -3,17 +3,33 @@
 from __future__ import annotations
 
 from pathlib import Path
-from typing import Any
+from typing import Any, ClassVar
 
 from ansible_collections.egi.secrets.plugins.module_utils.errors import CeremonyError
 from ansible_collections.egi.secrets.plugins.module_utils.keys import root_grant, root_shares
 from ansible_collections.egi.secrets.plugins.module_utils.node import root_record
-from ansible_collections.egi.secrets.plugins.plugin_utils import arguments
+from ansible_collections.egi.secrets.plugins.plugin_utils import arguments, specs
 from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Operation
 
 
 class ActionModule(Operation):
-    """See plugins/modules/root_token.py."""
+    """Replace a generated root token with one that expires, or revoke it.
+
+    `present` decrypts in memory the root token that the server generated, and uses it to create a root token that expires.
+    It encrypts the new token to its operator, and writes it to `token_file`. It then revokes the generated token, and any
+    tokens that interrupted runs left behind. `absent` revokes the operator's token and verifies that it is invalid.
+    `token_file` is kept until no node has a record of the token.
+    """
+
+    OPTIONS: ClassVar[specs.Spec] = {
+        **specs.CLUSTER,
+        **specs.KEYS,
+        **specs.OPERATORS,
+        "state": {"type": "str", "choices": ["present", "absent"], "default": "present"},
+        "records": {"type": "list", "elements": "str", "required": True},  # The nodes' records of the token, as JSON.
+        "token_file": {"type": "path", "required": True},  # File on the controller for the encrypted token.
+        "ttl": {"type": "int", "default": 1800},  # Seconds for which the token is valid.
+    }
 
     def operate(self, options: dict[str, Any]) -> dict[str, Any]:
         """Exchange the root token from generate_root for one that expires, or revoke it."""

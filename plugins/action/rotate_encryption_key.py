@@ -2,13 +2,13 @@
 
 from __future__ import annotations
 
-from typing import Any
+from typing import Any, ClassVar
 
 from ansible_collections.egi.secrets.plugins.module_utils.client import session
 from ansible_collections.egi.secrets.plugins.module_utils.client.nodes import active_node
 from ansible_collections.egi.secrets.plugins.module_utils.cluster import key_rotation
 from ansible_collections.egi.secrets.plugins.module_utils.products import product_named
-from ansible_collections.egi.secrets.plugins.plugin_utils import arguments
+from ansible_collections.egi.secrets.plugins.plugin_utils import arguments, specs
 from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Operation
 
 _UPGRADE_HINT = "run egi.secrets.operate.upgrade_cluster."
@@ -19,7 +19,14 @@ _RESTART_HINT = (
 
 
 class ActionModule(Operation):
-    """See plugins/modules/rotate_encryption_key.py."""
+    """Encrypt new data of the cluster with a new key.
+
+    Adds a key to the keyring that encrypts the cluster's data. Stored data stays readable. No share changes and no node is
+    sealed. Adds a key each time that it runs. Records the members that miss the rotation, and warns of them. They cannot
+    become active until they are restarted.
+    """
+
+    OPTIONS: ClassVar[specs.Spec] = {**specs.CLUSTER, **specs.LOGIN, **specs.PRODUCT}
 
     def operate(self, options: dict[str, Any]) -> dict[str, Any]:
         """Rotate the key, and warn about each member that missed the rotation and therefore needs a restart."""

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from dataclasses import asdict
-from typing import Any
+from typing import Any, ClassVar
 
 from ansible_collections.egi.secrets.plugins.module_utils.client import session
 from ansible_collections.egi.secrets.plugins.module_utils.client.nodes import active_node
@@ -18,14 +18,25 @@ from ansible_collections.egi.secrets.plugins.module_utils.errors import (
 )
 from ansible_collections.egi.secrets.plugins.module_utils.raft import ELECTION
 from ansible_collections.egi.secrets.plugins.module_utils.reconcile import ledger
-from ansible_collections.egi.secrets.plugins.plugin_utils import arguments, lock_renewal, older_controller
+from ansible_collections.egi.secrets.plugins.plugin_utils import arguments, lock_renewal, older_controller, specs
 from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Operation
 
 _BRIEFLY = 1.0  # seconds to wait for a sealed cluster. Any patience above 0 also waits for a long takeover
 
 
 class ActionModule(Operation):
-    """See plugins/modules/run_lock.py."""
+    """The manual names this action, so plugins/modules/run_lock.py documents it."""
+
+    OPTIONS: ClassVar[specs.Spec] = {
+        **specs.CLUSTER,
+        **specs.LOGIN,
+        "state": {"type": "str", "choices": ["held", "released", "read"], "default": "held"},
+        "lease": {"type": "int", "default": 600},
+        "kept": {"type": "int", "default": 0},
+        "required": {"type": "bool", "default": True},
+        "take_over": {"type": "str", "default": ""},
+        "people": {"type": "dict", "default": {}},
+    }
 
     renews_lock = False  # a renewal in the background would conflict with its own writes
 

@@ -2,18 +2,31 @@
 
 from __future__ import annotations
 
-from typing import Any
+from typing import Any, ClassVar
 
 from ansible_collections.egi.secrets.plugins.module_utils.client import session
 from ansible_collections.egi.secrets.plugins.module_utils.client.nodes import active_node
 from ansible_collections.egi.secrets.plugins.module_utils.errors import NoLeaderError, SecretsError
 from ansible_collections.egi.secrets.plugins.module_utils.reconcile import service_identity
-from ansible_collections.egi.secrets.plugins.plugin_utils import arguments
+from ansible_collections.egi.secrets.plugins.plugin_utils import arguments, specs
 from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Operation
 
 
 class ActionModule(Operation):
-    """See plugins/modules/service_identity.py."""
+    """Give each host of a service its AppRole credentials.
+
+    Creates a secret ID of the service's AppRole for each host that has no valid secret ID, and revokes the secret IDs that
+    no host has. Returns the new secret IDs, so that the hosts can store them.
+    """
+
+    OPTIONS: ClassVar[specs.Spec] = {
+        **specs.CLUSTER,
+        **specs.LOGIN,
+        "service": {"type": "str", "required": True},
+        # Maps each host to the accessor of its secret ID, which is empty if the host has none.
+        "held": {"type": "dict", "required": True},
+        "complete": {"type": "bool", "default": False},  # Whether `held` has all hosts. Otherwise nothing is revoked.
+    }
 
     def operate(self, options: dict[str, Any]) -> dict[str, Any]:
         """Issue AppRole credentials to each host on which a program must log in to the cluster."""

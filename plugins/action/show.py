@@ -2,22 +2,29 @@
 
 from __future__ import annotations
 
-from typing import Any
+from typing import Any, ClassVar
 
 from ansible.plugins.action import ActionBase
 
-from ansible_collections.egi.secrets.plugins.plugin_utils import terminal
+from ansible_collections.egi.secrets.plugins.plugin_utils import specs, terminal
 
 
 class ActionModule(ActionBase):
-    """See plugins/modules/show.py."""
+    """Print text that has several lines.
 
+    Prints text with its line breaks. With Ansible's default settings, `ansible.builtin.debug` would print the whole text as
+    one line of JSON. Control characters are printed as escape sequences.
+    """
+
+    OPTIONS: ClassVar[specs.Spec] = {
+        "msg": {"type": "raw", "required": True},  # A text or a list of lines.
+    }
     _requires_connection = False
 
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         """Print text that has several lines."""
         result: dict[str, Any] = super().run(tmp, task_vars)
-        _, options = self.validate_argument_spec({"msg": {"type": "raw", "required": True}})
+        _, options = self.validate_argument_spec(self.OPTIONS)
         message = options["msg"]
         text = "\n".join(map(str, message)) if isinstance(message, list) else str(message)
         if text and not self._task.no_log:

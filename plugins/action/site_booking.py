@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Mapping
 from dataclasses import asdict, replace
-from typing import Any
+from typing import Any, ClassVar
 
 from ansible_collections.egi.secrets.plugins.module_utils.client import session
 from ansible_collections.egi.secrets.plugins.module_utils.client.nodes import active_node
@@ -13,7 +13,7 @@ from ansible_collections.egi.secrets.plugins.module_utils.errors import HoldErro
 from ansible_collections.egi.secrets.plugins.module_utils.failover import bookings, drain, holds
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.bookings import Booking, shown
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.settings import Rules
-from ansible_collections.egi.secrets.plugins.plugin_utils import arguments
+from ansible_collections.egi.secrets.plugins.plugin_utils import arguments, specs
 from ansible_collections.egi.secrets.plugins.plugin_utils.site_operation import SiteOperation
 
 _FALLBACK_DNS_TTL = 60  # seconds; assumed if a name's TTL cannot be looked up. EGI's Dynamic DNS uses this value
@@ -22,7 +22,28 @@ Change = Callable[[Server, list[Booking], int], list[Booking]]  # (server, booki
 
 
 class ActionModule(SiteOperation):
-    """See plugins/modules/site_booking.py."""
+    """The manual names this action, so plugins/modules/site_booking.py documents it."""
+
+    OPTIONS: ClassVar[specs.Spec] = {
+        **specs.CLUSTER,
+        **specs.LOGIN,
+        "site": {"type": "str", "required": True},
+        "state": {"type": "str", "choices": ["booked", "cancelled", "ended", "pruned"], "default": "booked"},
+        "sites": {"type": "list", "elements": "str", "default": []},
+        "start": {"type": "str", "default": ""},
+        "end": {"type": "str", "default": ""},
+        "duration": {"type": "str", "default": ""},
+        "time_zone": {"type": "str", "default": ""},
+        "by": {"type": "str", "default": ""},
+        "why": {"type": "str", "default": ""},
+        "patience": {"type": "float", "default": 45.0},
+        "generic_names": {"type": "list", "elements": "dict", "default": []},
+        "dns_servers": {"type": "list", "elements": "dict", "default": []},
+        "checker_settings": {"type": "dict", "default": {}},
+        "operators": {"type": "list", "elements": "dict", "default": []},
+        "threshold": {"type": "int", "default": 2},
+        "auto_unseal": {"type": "bool", "default": False},
+    }
 
     def operate(self, options: dict[str, Any]) -> dict[str, Any]:
         """Book a downtime of a site, or cancel it."""

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from dataclasses import asdict
-from typing import Any
+from typing import Any, ClassVar
 
 from ansible_collections.egi.secrets.plugins.module_utils.client import session
 from ansible_collections.egi.secrets.plugins.module_utils.client.nodes import active_node
@@ -12,12 +12,22 @@ from ansible_collections.egi.secrets.plugins.module_utils.failover import bookin
 from ansible_collections.egi.secrets.plugins.module_utils.node.checker_reports import ROLLING_RESTART
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.bookings import WARN_AHEAD
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.model import Hold
-from ansible_collections.egi.secrets.plugins.plugin_utils import arguments
+from ansible_collections.egi.secrets.plugins.plugin_utils import arguments, specs
 from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Operation
 
 
 class ActionModule(Operation):
-    """See plugins/modules/site_hold.py."""
+    """The manual names this action, so plugins/modules/site_hold.py documents it."""
+
+    OPTIONS: ClassVar[specs.Spec] = {
+        **specs.CLUSTER,
+        **specs.LOGIN,
+        "site": {"type": "str", "default": ""},
+        "state": {"type": "str", "choices": ["held", "released", "read"], "default": "held"},
+        "duration": {"type": "str", "default": ""},
+        "by": {"type": "str", "default": ""},
+        "why": {"type": "str", "default": ""},
+    }
 
     def operate(self, options: dict[str, Any]) -> dict[str, Any]:
         """Log in at the active node, change the hold, and return the holds of all sites."""

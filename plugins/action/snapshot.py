@@ -3,18 +3,28 @@
 from __future__ import annotations
 
 from pathlib import Path
-from typing import Any
+from typing import Any, ClassVar
 
 from ansible_collections.egi.secrets.plugins.module_utils.client import session
 from ansible_collections.egi.secrets.plugins.module_utils.client.nodes import active_node
 from ansible_collections.egi.secrets.plugins.module_utils.keys.operator_shares import OperatorShares
 from ansible_collections.egi.secrets.plugins.module_utils.recovery import snapshot
-from ansible_collections.egi.secrets.plugins.plugin_utils import arguments
+from ansible_collections.egi.secrets.plugins.plugin_utils import arguments, specs
 from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Operation
 
 
 class ActionModule(Operation):
-    """See plugins/modules/snapshot.py."""
+    """The manual names this action, so plugins/modules/snapshot.py documents it."""
+
+    OPTIONS: ClassVar[specs.Spec] = {
+        **specs.CLUSTER,
+        **specs.KEYS,
+        **specs.LOGIN,
+        "binary": {"type": "path", "required": True},
+        "directory": {"type": "path", "required": True},
+        "label": {"type": "str", "required": True},
+        "keep": {"type": "int", "default": 10},
+    }
 
     def operate(self, options: dict[str, Any]) -> dict[str, Any]:
         """Take a snapshot of the cluster, and verify it by restoring it."""

@@ -3,16 +3,21 @@
 from __future__ import annotations
 
 from pathlib import Path
-from typing import Any
+from typing import Any, ClassVar
 
 from ansible_collections.egi.secrets.plugins.module_utils.migration import (
     old_service,
 )
-from ansible_collections.egi.secrets.plugins.plugin_utils import migration_step
+from ansible_collections.egi.secrets.plugins.plugin_utils import migration_step, specs
 
 
 class ActionModule(migration_step.MigrationStep):
-    """See plugins/modules/snapshot_old_service.py."""
+    """Writes the snapshot without audit devices and rate limits."""
+
+    OPTIONS: ClassVar[specs.Spec] = {
+        **specs.OLD_CLUSTER,
+        "snapshot": {"type": "path", "required": True},  # The old service's snapshot on the controller.
+    }
 
     def step(self, options: dict[str, Any]) -> dict[str, Any]:
         """Write a snapshot of an old Vault to the controller."""

@@ -11,13 +11,18 @@ from ansible_collections.egi.secrets.plugins.filter.hosts import with_report
 from ansible_collections.egi.secrets.plugins.module_utils.health import mutes
 from ansible_collections.egi.secrets.plugins.module_utils.status.report import with_reports
 from ansible_collections.egi.secrets.plugins.module_utils.status.screen import screen
-from ansible_collections.egi.secrets.plugins.plugin_utils import muted_warnings, notifications, part_reports, units_status
+from ansible_collections.egi.secrets.plugins.plugin_utils import (
+    muted_warnings,
+    notifications,
+    part_reports,
+    units_status,
+)
 from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Operation
 from ansible_collections.egi.secrets.plugins.plugin_utils.service_status import service_status
 
 
 class ActionModule(Operation):
-    """See plugins/modules/status.py."""
+    """Reads the results that show_status.yml has registered for each host. Contacts no host, and changes nothing."""
 
     def operate(self, options: dict[str, Any]) -> dict[str, Any]:
         """Combine the results of the tasks of show_status.yml."""

@@ -3,19 +3,31 @@
 from __future__ import annotations
 
 import base64
-from typing import Any
+from typing import Any, ClassVar
 
 from ansible_collections.egi.secrets.plugins.module_utils.keys.bundle import Bundle
 from ansible_collections.egi.secrets.plugins.module_utils.migration import (
     new_keys,
 )
 from ansible_collections.egi.secrets.plugins.module_utils.programs.migration import holder
-from ansible_collections.egi.secrets.plugins.plugin_utils import arguments, migration_step
+from ansible_collections.egi.secrets.plugins.plugin_utils import arguments, migration_step, specs
 
 
 class ActionModule(migration_step.MigrationStep):
-    """See plugins/modules/submit_new_shares.py."""
+    """Submit the new shares while another operator runs the migration or its rehearsal.
 
+    It ends when that run has discarded the old unseal keys, and fails after an hour. Delegate it to the first new node,
+    which it contacts over SSH. In check mode, it checks the operator's PGP key and the first node, and always reports a
+    change.
+    """
+
+    OPTIONS: ClassVar[specs.Spec] = {
+        **specs.CLUSTER,
+        **specs.OPERATORS,
+        **specs.GNUPG,
+        # Path at which the other run writes the unseal bundle on that node.
+        "node_bundle": {"type": "str", "required": True},
+    }
     _requires_connection = True
 
     def step(self, options: dict[str, Any]) -> dict[str, Any]:

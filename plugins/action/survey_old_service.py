@@ -2,19 +2,26 @@
 
 from __future__ import annotations
 
-from typing import Any
+from typing import Any, ClassVar
 
 from ansible_collections.egi.secrets.plugins.module_utils.migration import (
     obstacles,
     old_service,
     survey,
 )
-from ansible_collections.egi.secrets.plugins.plugin_utils import migration_step
+from ansible_collections.egi.secrets.plugins.plugin_utils import migration_step, specs
 
 
 class ActionModule(migration_step.MigrationStep):
-    """See plugins/modules/survey_old_service.py."""
+    """Surveys the old Vault. With `from_snapshot`, delegate it to the first new node. It then needs no token."""
 
+    OPTIONS: ClassVar[specs.Spec] = {
+        **specs.OLD_CLUSTER,
+        **specs.PRODUCT,
+        "target": {"type": "dict", "required": True},  # The new service: `version`, `objects`, `subjects`, `issuer` …
+        "down": {"type": "list", "elements": "str", "default": []},  # Old hosts that are expected to be down.
+        "from_snapshot": {"type": "bool", "default": False},  # Survey the snapshot that the key holders have opened.
+    }
     _requires_connection = True
 
     def step(self, options: dict[str, Any]) -> dict[str, Any]:

@@ -2,19 +2,37 @@
 
 from __future__ import annotations
 
-from typing import Any
+from typing import Any, ClassVar
 
 from ansible_collections.egi.secrets.plugins.module_utils.client import session
 from ansible_collections.egi.secrets.plugins.module_utils.client.nodes import active_node, observe_nodes
 from ansible_collections.egi.secrets.plugins.module_utils.cluster import key_rotation, standbys
 from ansible_collections.egi.secrets.plugins.module_utils.node import takeover
-from ansible_collections.egi.secrets.plugins.plugin_utils import arguments
+from ansible_collections.egi.secrets.plugins.plugin_utils import arguments, specs
 from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Operation
 from ansible_collections.egi.secrets.plugins.plugin_utils.rolling_nodes import host_facts
 
 
 class ActionModule(Operation):
-    """See plugins/modules/takeover.py."""
+    """Find the standbys that cannot take over.
+
+    An unsealed standby cannot take over from the active node if it has missed a rotation of the encryption key, if one of
+    its audit devices differs from that of the active node, or if it is far behind in Raft.
+    """
+
+    OPTIONS: ClassVar[specs.Spec] = {
+        **specs.CLUSTER,
+        **specs.LOGIN,
+        # Do not log in, and find only the standbys that report a missing encryption key. They do so after an election.
+        # Waits up to a minute for standbys that are catching up. `restarted` and `joined` are ignored.
+        "anonymous": {"type": "bool", "default": False},
+        # Raft node id of a node that you have just restarted. The cluster then no longer records that it missed a rotation.
+        # Before that restart, run `wait_until_healthy` with `restart`, which waits until the node has caught up.
+        "restarted": {"type": "str", "default": ""},
+        # Raft node id of a node that has just joined. If the cluster has recorded a key rotation and has fewer than 20,000
+        # Raft entries, the node may have loaded an old key. It is then recorded as having missed the rotation.
+        "joined": {"type": "str", "default": ""},
+    }
 
     def operate(self, options: dict[str, Any]) -> dict[str, Any]:
         """Check whether each standby can become active.

@@ -6,7 +6,7 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 from pathlib import Path
 from string import Template
-from typing import Any
+from typing import Any, ClassVar
 
 from ansible_collections.egi.secrets.plugins.module_utils.client import session
 from ansible_collections.egi.secrets.plugins.module_utils.client.api import Api
@@ -16,14 +16,37 @@ from ansible_collections.egi.secrets.plugins.module_utils.errors import Declarat
 from ansible_collections.egi.secrets.plugins.module_utils.keys import bundle, root_token
 from ansible_collections.egi.secrets.plugins.module_utils.reconcile.policies import read_template
 from ansible_collections.egi.secrets.plugins.module_utils.teams import bypass, declaration, objects, upkeep
-from ansible_collections.egi.secrets.plugins.plugin_utils import arguments
+from ansible_collections.egi.secrets.plugins.plugin_utils import arguments, specs
 from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Operation
 
 _KEY_CREATION_TIMEOUT = 90.0  # seconds; RSA key generation takes an unpredictable time, often more than 5 s
 
 
 class ActionModule(Operation):
-    """See plugins/modules/teams.py."""
+    """Validate the teams, create their keys, and find policies that bypass an approval.
+
+    `configure` first writes the teams' mounts, auth methods and policies. It creates the declared keys, except in check
+    mode. It revokes the tokens of people who have left all teams.
+    """
+
+    OPTIONS: ClassVar[specs.Spec] = {
+        **specs.CLUSTER,
+        **specs.LOGIN,
+        **specs.PRODUCT,
+        # An unseal bundle whose root token is used instead of the operator's login.
+        "bundle": {"type": "str", "default": ""},
+        "gnupg_homes": {"type": "list", "elements": "str", "default": [""]},
+        "teams": {"type": "raw", "required": True},  # The variable `team_secrets_teams`.
+        "version": {"type": "str", "default": ""},  # The variable `vault_version`. Empty for the default.
+        # Look for people who have left all teams. This lists all entities, which is slow on a large cluster.
+        "former_members": {"type": "bool", "default": True},
+        # Only validate `teams`, `policies` and `roles`. This needs no server and no login.
+        "validate_only": {"type": "bool", "default": False},
+        # The other declared policies: name, file, variables.
+        "policies": {"type": "list", "elements": "dict", "default": []},
+        "policy_dir": {"type": "path", "default": ""},  # Directory of their files.
+        "roles": {"type": "list", "elements": "dict", "default": []},  # The other declared roles: auth, name, settings.
+    }
 
     def operate(self, options: dict[str, Any]) -> dict[str, Any]:
         """Validate the teams, create their keys, revoke former members' tokens, and find approval bypasses."""

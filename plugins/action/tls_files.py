@@ -3,18 +3,41 @@
 from __future__ import annotations
 
 import datetime as dt
-from typing import Any
+from typing import Any, ClassVar
 
 from ansible_collections.egi.secrets.plugins.module_utils.errors import PemError
 from ansible_collections.egi.secrets.plugins.module_utils.node import pem
 from ansible_collections.egi.secrets.plugins.module_utils.tls import validate
+from ansible_collections.egi.secrets.plugins.plugin_utils import specs
 from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Operation
 
 SYSTEM_CA_FILE = "/etc/ssl/certs/ca-certificates.crt"
 
 
 class ActionModule(Operation):
-    """See plugins/modules/tls_files.py."""
+    """Check certificates, keys and CA files before they are installed.
+
+    Returns a message for each problem instead of failing, because a task with a private key has `no_log`, which would hide
+    the reason for a failure.
+    """
+
+    OPTIONS: ClassVar[specs.Spec] = {
+        # PEM file, with the server's own certificate first. If it is empty, only the CA file is checked.
+        "certificate_file": {"type": "str", "required": True},
+        "ca_file": {"type": "str", "required": True},  # PEM file with the clients' CAs. Empty for the system's CAs.
+        "key_file": {"type": "str", "required": True},  # Path of the key file. It is used only in messages.
+        "names": {"type": "list", "elements": "str", "required": True},  # DNS names that the certificate must have.
+        # DNS names that cause only a warning if the certificate lacks them.
+        "extra_names": {"type": "list", "elements": "str", "default": []},
+        "key": {"type": "str", "required": True},  # The key from the lookup `pem`.
+        # Names of the variables for the certificate, key and CA files, which are used in messages.
+        "variables": {
+            "type": "list",
+            "elements": "str",
+            "default": ["vault_server_tls_certificate_file", "vault_server_tls_key_file", "vault_server_tls_ca_file"],
+        },
+        "warn_days": {"type": "int", "default": 30},  # Warn if a certificate expires within this number of days.
+    }
 
     def secrets(self, options: dict[str, Any]) -> list[str]:
         """Return the private key."""

@@ -3,15 +3,28 @@
 from __future__ import annotations
 
 from dataclasses import asdict
-from typing import Any
+from typing import Any, ClassVar
 
 from ansible_collections.egi.secrets.plugins.module_utils.try_services import host_secret
 from ansible_collections.egi.secrets.plugins.module_utils.try_services.steps import Step
+from ansible_collections.egi.secrets.plugins.plugin_utils import specs
 from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Operation
 
 
 class ActionModule(Operation):
-    """See plugins/modules/try_dyndns.py."""
+    """Try the host secret of a generic name.
+
+    If all DNS servers of the name return the same address, the controller sends one update with that address. A refused
+    update is returned in `steps`, and does not fail the task. In check mode, it asks the DNS servers but sends no update.
+    """
+
+    OPTIONS: ClassVar[specs.Spec] = {
+        "generic_name": {"type": "str", "required": True},
+        "secret": {"type": "str", "required": True},  # Its host secret. Empty if the inventory has none.
+        "generic_names": {"type": "list", "elements": "dict", "required": True},
+        "movable": {"type": "list", "elements": "dict", "required": True},  # `names` of the failover checker's settings.
+        "ca": {"type": "str", "default": ""},  # The CA of the DynDNS server as PEM. Empty for the system's CAs.
+    }
 
     def secrets(self, options: dict[str, Any]) -> list[str]:
         """Return the host secret."""

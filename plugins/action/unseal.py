@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from pathlib import Path
-from typing import Any
+from typing import Any, ClassVar
 
 from ansible_collections.egi.secrets.plugins.module_utils import values
 from ansible_collections.egi.secrets.plugins.module_utils.client.nodes import observe_nodes
@@ -12,14 +12,29 @@ from ansible_collections.egi.secrets.plugins.module_utils.keys import abandoned_
 from ansible_collections.egi.secrets.plugins.module_utils.keys.unseal_waits import Timeouts
 from ansible_collections.egi.secrets.plugins.module_utils.node import damage, members
 from ansible_collections.egi.secrets.plugins.module_utils.products import product_named
-from ansible_collections.egi.secrets.plugins.plugin_utils import arguments, recovery_guard
+from ansible_collections.egi.secrets.plugins.plugin_utils import arguments, recovery_guard, specs
 from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Operation
 
 _ALLOW_EMPTY = "vault_server_allow_empty_disk"
 
 
 class ActionModule(Operation):
-    """See plugins/modules/unseal.py."""
+    """The manual names this action, so plugins/modules/unseal.py documents it."""
+
+    OPTIONS: ClassVar[specs.Spec] = {
+        **specs.CLUSTER,
+        **specs.KEYS,
+        **specs.BUNDLE,
+        **specs.PRODUCT,
+        "use_bundle": {"type": "bool", "default": False},
+        "selected": {"type": "bool", "default": False},
+        "new_members": {"type": "list", "elements": "str", "default": []},
+        "ignore_clocks": {"type": "bool", "default": False},
+        "allow_abandoned_data": {"type": "bool", "default": False},
+        "join_timeout": {"type": "float", "default": 900.0},
+        "unseal_timeout": {"type": "float", "default": 120.0},
+        "leader_timeout": {"type": "float", "default": 300.0},
+    }
 
     def operate(self, options: dict[str, Any]) -> dict[str, Any]:
         """Submit the operator's key shares to sealed nodes."""

@@ -2,16 +2,26 @@
 
 from __future__ import annotations
 
-from typing import Any
+from typing import Any, ClassVar
 
 from ansible_collections.egi.secrets.plugins.module_utils.migration import (
     new_keys,
 )
-from ansible_collections.egi.secrets.plugins.plugin_utils import arguments, migration_step
+from ansible_collections.egi.secrets.plugins.plugin_utils import arguments, migration_step, specs
 
 
 class ActionModule(migration_step.MigrationStep):
-    """See plugins/modules/unseal_copy.py."""
+    """Submit the new shares, and wait until all nodes of the copy are unsealed.
+
+    The other operators run `submit_new_shares` meanwhile. In check mode, it contacts no node, and always reports a change.
+    """
+
+    OPTIONS: ClassVar[specs.Spec] = {
+        **specs.CLUSTER,
+        **specs.GNUPG,
+        "bundle": {"type": "str", "required": True},  # Content of the new unseal bundle.
+        "wait": {"type": "float", "default": 600},  # Seconds to wait for the shares of other operators.
+    }
 
     def step(self, options: dict[str, Any]) -> dict[str, Any]:
         """Submit the new shares, and wait until all nodes with the restored copy of the old Vault are unsealed."""

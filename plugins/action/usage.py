@@ -5,7 +5,7 @@ from __future__ import annotations
 import tempfile
 from dataclasses import asdict
 from pathlib import Path
-from typing import Any
+from typing import Any, ClassVar
 
 from ansible_collections.egi.secrets.plugins.module_utils.backup_base import snapshots
 from ansible_collections.egi.secrets.plugins.module_utils.backup_base.errors import BackupError
@@ -14,12 +14,18 @@ from ansible_collections.egi.secrets.plugins.module_utils.client.nodes import ac
 from ansible_collections.egi.secrets.plugins.module_utils.client.snapshot import download_snapshot
 from ansible_collections.egi.secrets.plugins.module_utils.errors import UserError
 from ansible_collections.egi.secrets.plugins.module_utils.users import folders
-from ansible_collections.egi.secrets.plugins.plugin_utils import arguments
+from ansible_collections.egi.secrets.plugins.plugin_utils import arguments, specs
 from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Operation
 
 
 class ActionModule(Operation):
-    """See plugins/modules/usage.py."""
+    """The manual names this action, so plugins/modules/usage.py documents it."""
+
+    OPTIONS: ClassVar[specs.Spec] = {
+        **specs.CLUSTER,
+        **specs.LOGIN,
+        "shown": {"type": "int", "default": 10},
+    }
 
     def operate(self, options: dict[str, Any]) -> dict[str, Any]:
         """Find the largest folders of users and VOs."""

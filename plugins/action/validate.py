@@ -3,15 +3,64 @@
 from __future__ import annotations
 
 from collections.abc import Callable
-from typing import Any
+from typing import Any, ClassVar
 
+from ansible_collections.egi.secrets.plugins.plugin_utils import specs
 from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Operation
 from ansible_collections.egi.secrets.plugins.plugin_utils.validation import checker, cluster, declarations, recovery, server
 from ansible_collections.egi.secrets.plugins.plugin_utils.validation.findings import Findings
 
 
 class ActionModule(Operation):
-    """See plugins/modules/validate.py."""
+    """Reads variables, and results that earlier tasks have registered. Changes nothing, and uses no SSH."""
+
+    OPTIONS: ClassVar[specs.Spec] = {
+        # `members` checks the names, addresses, ports and audit devices of the members in the inventory.
+        # `declared_members` checks the members and candidates as far as that is possible without DNS.
+        # `logins` checks the settings and token lifetimes of the role `vault_config`.
+        # `checker` checks the `settings` of a failover checker.
+        # `records` does the same as `checker`, and queries the DNS servers to check that no name is a CNAME.
+        # `limits` checks the settings of the role `storage_limits`.
+        # `options` checks `vault_server_options` and `vault_server_listener_options`.
+        # `ports` checks that no other process uses a port of this host's server.
+        # `settings` does the same as `options` and `ports`, and checks that this host's server can change to the paths,
+        # ports and audit devices of the inventory.
+        # `ca` checks that this host would not get a certificate from a CA that clients do not trust yet.
+        # `versions` checks that the hosts of the play can change to `vault_version`.
+        # `restart` does the same as `versions`, and checks the free disk space against `rolling_restart_min_free`.
+        # `cluster` checks that the hosts of the play form one cluster, in which the members of the inventory are healthy
+        # voters.
+        # `recovery` checks that no node has data from before the last recovery of the quorum. If a node is sealed or
+        # stopped, and this run has not read every member, it asks the members' APIs for the active node.
+        # `restore` checks that no node has data, except from an unfinished restore of the same backup. `settings` has
+        # `backup` and `first_node`.
+        # `survivors` checks that the newest verified backup has no later data than the nodes. `settings` has
+        # `accept_data_loss`, and `restored`, the time of the last restore in seconds since the epoch.
+        "what": {
+            "type": "str",
+            "required": True,
+            "choices": [
+                "members",
+                "declared_members",
+                "logins",
+                "checker",
+                "records",
+                "limits",
+                "options",
+                "ports",
+                "settings",
+                "ca",
+                "versions",
+                "restart",
+                "cluster",
+                "recovery",
+                "restore",
+                "survivors",
+            ],
+        },
+        "settings": {"type": "dict"},  # Content of the checker's settings file, or the values that `what` names.
+        "note": {"type": "str", "default": ""},  # Last sentence of the error message.
+    }
 
     def operate(self, options: dict[str, Any]) -> dict[str, Any]:
         """Fail if the inventory or the state of the nodes does not allow a run."""

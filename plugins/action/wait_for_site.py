@@ -4,9 +4,10 @@ from __future__ import annotations
 
 import sys
 import time
-from typing import Any
+from typing import Any, ClassVar
 
 from ansible_collections.egi.secrets.plugins.module_utils.failover import drain
+from ansible_collections.egi.secrets.plugins.plugin_utils import specs
 from ansible_collections.egi.secrets.plugins.plugin_utils.site_operation import SiteOperation
 
 STILL_HELD_HINT = (
@@ -16,7 +17,27 @@ STILL_HELD_HINT = (
 
 
 class ActionModule(SiteOperation):
-    """See plugins/modules/wait_for_site.py."""
+    """Wait until a site is drained, or serves again.
+
+    Reads the state of the nodes, the holds and the checkers' reports from the cluster, and queries the DNS servers. It
+    changes nothing. If the site does not reach `state` within `patience`, the task fails and lists all problems. A single
+    DNS server that does not respond, or a single checker that disagrees, only causes a warning.
+    """
+
+    OPTIONS: ClassVar[specs.Spec] = {
+        **specs.CLUSTER,
+        **specs.LOGIN,
+        "site": {"type": "str", "required": True},
+        # `drainable` does the same as `check_drain`.
+        # `drained` means that no DNS server points a generic name at the site, and that the TTL of the old records has
+        # passed. In check mode, the task does not wait for this.
+        # `serving` means that the node has caught up, and that the checkers of other sites report that it serves requests.
+        "state": {"type": "str", "choices": ["drainable", "drained", "serving"], "required": True},
+        "patience": {"type": "float", "default": 90.0},  # Timeout in seconds. The wait for the TTL does not count.
+        "generic_names": {"type": "list", "elements": "dict", "default": []},
+        "dns_servers": {"type": "list", "elements": "dict", "default": []},
+        "checker_settings": {"type": "dict", "default": {}},
+    }
 
     def operate(self, options: dict[str, Any]) -> dict[str, Any]:
         """Wait until a site is drained, or is available again."""

@@ -3,16 +3,26 @@
 from __future__ import annotations
 
 import time
-from typing import Any
+from typing import Any, ClassVar
 
 from ansible_collections.egi.secrets.plugins.module_utils.cluster import health as gate
-from ansible_collections.egi.secrets.plugins.plugin_utils import arguments
+from ansible_collections.egi.secrets.plugins.plugin_utils import arguments, specs
 from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Operation
 from ansible_collections.egi.secrets.plugins.plugin_utils.rolling_nodes import host_facts
 
 
 class ActionModule(Operation):
-    """See plugins/modules/wait_until_healthy.py."""
+    """The manual names this action, so plugins/modules/wait_until_healthy.py documents it."""
+
+    OPTIONS: ClassVar[specs.Spec] = {
+        **specs.CLUSTER,
+        **specs.LOGIN,
+        "versions": {"type": "dict", "default": {}},
+        "voter_timeout": {"type": "float", "default": 300},
+        "tolerance": {"type": "int", "default": 1},
+        "absent": {"type": "list", "elements": "str", "default": []},
+        "restart": {"type": "str", "default": ""},
+    }
 
     def operate(self, options: dict[str, Any]) -> dict[str, Any]:
         """Wait until the cluster is healthy enough to restart the next node."""

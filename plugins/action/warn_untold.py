@@ -10,7 +10,10 @@ from ansible_collections.egi.secrets.plugins.plugin_utils import notifications, 
 
 
 class ActionModule(ActionBase):
-    """See plugins/modules/warn_untold.py."""
+    """Warn if the inventory configures no notifications of problems.
+
+    It prints the same warnings as the status. It never fails.
+    """
 
     _requires_connection = False
 

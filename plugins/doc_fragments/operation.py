@@ -4,7 +4,7 @@ from __future__ import annotations
 
 
 class ModuleDocFragment:
-    """Documentation of shared options. plugins/plugin_utils/operation.py validates arguments with it."""
+    """Documentation of the options in plugins/plugin_utils/specs.py."""
 
     DOCUMENTATION = r"""
 options:
@@ -59,41 +59,9 @@ options:
 options:
   bundle:
     description:
-      - The bundle as M(egi.secrets.initialise) returned it. It is used in check mode, where O(bundle_file) is not written.
+      - The content of the unseal bundle. It is used in check mode, where O(bundle_file) is not written.
     type: str
     default: ""
-"""
-
-    OPERATORS = r"""
-options:
-  operators:
-    description: The operators who hold key shares. Default is C(vault_cluster_operators).
-    type: list
-    elements: dict
-    required: true
-    suboptions:
-      name: {description: Name of the operator., type: str, required: true}
-      pgp_key_file:
-        description: File on the controller that contains only this operator's PGP public key.
-        type: path
-        required: true
-      shares: {description: Number of shares that this operator holds., type: int, default: 1}
-  threshold:
-    description: Number of shares that are required to unseal a node. The default is C(vault_cluster_threshold).
-    type: int
-    required: true
-"""
-
-    NODES = r"""
-options:
-  auto_unseal:
-    description: Whether the nodes hold shares too, and unseal themselves. C(auto_unseal_enabled) changes the default.
-    type: bool
-    default: false
-  risk_accepted:
-    description: Whether a node may hold a threshold of shares. C(auto_unseal_risk_accepted) changes the default.
-    type: bool
-    default: false
 """
 
     PRODUCT = r"""

@@ -5,15 +5,6 @@ from __future__ import annotations
 import re
 from collections.abc import Callable
 
-DOCUMENTATION = """
-name: rclone_config
-author: EGI Cloud secret management
-version_added: 2.0.0
-short_description: Internal. Make rclone check the host keys of SFTP servers
-description:
-  - Internal to the roles of this collection. A release may change it.
-"""
-
 KNOWN_HOSTS = "/etc/ssh/ssh_known_hosts"
 
 

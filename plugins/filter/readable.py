@@ -7,20 +7,6 @@ from typing import Any
 
 from ansible.template import accept_lazy_markers, get_first_marker_arg
 
-DOCUMENTATION = """
-name: readable_secrets
-author: EGI Cloud secret management
-version_added: 1.0.0
-short_description: Replace secret settings that cannot be read with null
-description: [A value that is encrypted with ansible-vault cannot be read without the password.]
-options:
-  _input: {description: Auth methods as for M(egi.secrets.configure)., type: list, elements: dict, required: true}
-"""
-
-RETURN = """
-_value: {description: The auth methods., type: list, elements: dict}
-"""
-
 
 @accept_lazy_markers  # Ansible then gives a marker for a value that it cannot read, instead of failing
 def readable_secrets(methods: Iterable[Mapping[str, Any]]) -> list[dict[str, Any]]:

@@ -6,15 +6,6 @@ from collections.abc import Callable
 
 from ansible_collections.egi.secrets.plugins.module_utils.users import dns_settings
 
-DOCUMENTATION = """
-name: user_dns_problems
-author: EGI Cloud secret management
-version_added: 1.3.0
-short_description: Internal. Validate the settings of the role user_dns
-description:
-  - Internal to the roles of this collection. A release may change it.
-"""
-
 
 class FilterModule:
     """Filters for the role user_dns."""

@@ -9,7 +9,7 @@ module: blocked_people
 version_added: 1.1.0
 short_description: List the blocked users
 description:
-  - Finds the users that M(egi.secrets.person) has blocked, and entities that were disabled manually. This takes one request
+  - Finds the users that C(egi.secrets.person) has blocked, and entities that were disabled manually. This takes one request
     for each entity.
   - A user who is blocked only for as long as their folder is being removed is omitted.
 extends_documentation_fragment: [egi.secrets.operation, egi.secrets.operation.login]

@@ -16,7 +16,7 @@ DOCUMENTATION = r"""
 module: connections
 version_added: 1.1.0
 short_description: Try TCP connections from a node
-description: [The part of M(egi.secrets.check_connections) that runs on the node. It sends no data.]
+description: [The part of C(egi.secrets.check_connections) that runs on the node. It sends no data.]
 options:
   targets:
     description: >-

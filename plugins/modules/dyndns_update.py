@@ -18,7 +18,7 @@ module: dyndns_update
 version_added: 1.0.0
 short_description: Internal. Send one update to a DynDNS server
 description:
-  - Internal to M(egi.secrets.point_names), which moves the generic names while no failover checkers run.
+  - Internal to C(egi.secrets.point_names), which moves the generic names while no failover checkers run.
 options:
   url: {description: The server's URL for updates., type: str, required: true}
   connect_address: {description: Its IP address. Empty to resolve the name in the URL., type: str, default: ""}

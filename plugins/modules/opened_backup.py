@@ -16,7 +16,7 @@ module: opened_backup
 version_added: 1.0.0
 short_description: Send key shares to the temporary server with a backup
 description:
-  - Sends a request to C(secrets-backup open) on this host. M(egi.secrets.backup_shares) runs it with decrypted shares.
+  - Sends a request to C(secrets-backup open) on this host. C(egi.secrets.backup_shares) runs it with decrypted shares.
 options:
   shares: {description: The shares by their index., type: dict}
   login: {description: "An AppRole that can write to the folder: C(role_id) and C(secret_id).", type: dict}

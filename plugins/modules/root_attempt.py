@@ -17,7 +17,7 @@ module: root_attempt
 version_added: 1.0.0
 short_description: Start, continue or cancel a root token attempt
 description:
-  - Runs on the active node and uses the server's Unix socket. M(egi.secrets.generate_root) runs it with decrypted shares.
+  - Runs on the active node and uses the server's Unix socket. C(egi.secrets.generate_root) runs it with decrypted shares.
   - Cancels and reports an attempt of somebody else, and starts the operators' attempt again.
   - The last share is always the recipient's own.
 options:

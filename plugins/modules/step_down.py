@@ -11,7 +11,7 @@ short_description: Make the active node step down
 description:
   - If O(node) is the active node, the task makes it step down, and waits until another node is active. It repeats the
     request if the same node wins the election. It does nothing if another node is already active.
-  - It fails without a step-down if Raft could elect a standby that cannot take over. See M(egi.secrets.takeover).
+  - It fails without a step-down if Raft could elect a standby that cannot take over.
   - While the node is sending a snapshot, the task waits. If that takes more than five minutes, it fails without a step-down.
 options:
   node: {description: Raft node id of the node that must not be active., type: str, required: true}

@@ -7,7 +7,7 @@ default to inventory variables. Credentials come from the environment.
 from __future__ import annotations
 
 import contextlib
-import importlib
+import copy
 import io
 import json
 import multiprocessing
@@ -16,17 +16,16 @@ import traceback
 from abc import abstractmethod
 from collections.abc import Iterable, Iterator, Mapping
 from types import FrameType
-from typing import Any
+from typing import Any, ClassVar
 
 from ansible.errors import AnsibleActionFail, AnsibleError
 from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
-from ansible.module_utils.common.yaml import yaml_load
 from ansible.plugins.action import ActionBase
 from ansible.utils.display import Display
 
 from ansible_collections.egi.secrets.plugins.module_utils.common import processes
 from ansible_collections.egi.secrets.plugins.module_utils.errors import CeremonyError, SecretsError
-from ansible_collections.egi.secrets.plugins.plugin_utils import lock_renewal, login_options, pipelining, terminal
+from ansible_collections.egi.secrets.plugins.plugin_utils import lock_renewal, login_options, pipelining, specs, terminal
 
 # Option → the inventory variable that provides its default.
 VARIABLES = {
@@ -60,6 +59,7 @@ _SSH_RESULT_VARIABLES = ("__reachability_contact", "vault_server_state_result", 
 class Operation(ActionBase):
     """Base class of an operation: reads its options, runs it, and keeps secrets out of what it returns."""
 
+    OPTIONS: ClassVar[specs.Spec] = {}  # the argument spec of the task
     _requires_connection = False
     renews_lock = True  # while it runs, if the playbook holds the lock
 
@@ -68,8 +68,8 @@ class Operation(ActionBase):
         """Run the operation.
 
         Args:
-            options: its options, as documented in plugins/modules, with `nodes` (name, url and connect_address of each
-                member), and `token`, `jwt` and `agent` (the login, or empty).
+            options: the values of `OPTIONS`, with `nodes` (name, url and connect_address of each member) if it has
+                `members`, and `token`, `jwt` and `agent` (the login, or empty).
 
         Returns:
             The result of the task. A failure has `failed` and `msg`.
@@ -159,8 +159,7 @@ class Operation(ActionBase):
         return result
 
     def _options(self) -> dict[str, Any]:
-        documentation = importlib.import_module(type(self).__module__.replace(".action.", ".modules.")).DOCUMENTATION
-        specification = _to_argument_spec(_documented_options(documentation))
+        specification = copy.deepcopy(self.OPTIONS)  # the validator returns the defaults themselves, not copies
         from_inventory = {
             option: self.variable(variable)
             for option, variable in VARIABLES.items()
@@ -187,37 +186,6 @@ class Operation(ActionBase):
         """Return whether a host has dropped out of the play, or was unreachable for a task with `ignore_unreachable`."""
         left = name in self.variables.get("ansible_play_hosts_all", ()) and name not in self.variables["ansible_play_hosts"]
         return left or any(host.get(result, {}).get("unreachable") for result in _SSH_RESULT_VARIABLES)
-
-
-def as_option_of(module: str, name: str, value: object) -> Any:  # noqa: ANN401
-    """Return a value as another module would get it in its option `name`: validated, and with the defaults filled in."""
-    documentation = importlib.import_module(f"ansible_collections.egi.secrets.plugins.modules.{module}").DOCUMENTATION
-    specification = _to_argument_spec({name: _documented_options(documentation)[name]})
-    validated = ArgumentSpecValidator(specification).validate({name: value})
-    if validated.error_messages:
-        raise AnsibleActionFail(" ".join(validated.error_messages))
-    return validated.validated_parameters[name]
-
-
-def _documented_options(documentation: str) -> dict[str, Any]:
-    """Return the options in a plugin's DOCUMENTATION, including those from its documentation fragments."""
-    documented = yaml_load(documentation)
-    options: dict[str, Any] = {}
-    for fragment in documented.get("extends_documentation_fragment", []):
-        _, _, file, *part = fragment.split(".")
-        shared = importlib.import_module(f"ansible_collections.egi.secrets.plugins.doc_fragments.{file}").ModuleDocFragment
-        options |= yaml_load(getattr(shared, part[0].upper() if part else "DOCUMENTATION"))["options"]
-    options |= documented.get("options", {})
-    return options
-
-
-def _to_argument_spec(options: Mapping[str, Any]) -> dict[str, Any]:
-    """Convert documented options to an Ansible argument spec."""
-    return {
-        name: {key: value for key, value in option.items() if key not in ("description", "suboptions")}
-        | ({"options": _to_argument_spec(option["suboptions"])} if "suboptions" in option else {})
-        for name, option in options.items()
-    }
 
 
 def _to_builtin_types(value: Any) -> Any:  # noqa: ANN401

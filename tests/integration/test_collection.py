@@ -59,10 +59,16 @@ def test_every_playbook_is_found_by_its_name(installed: Path) -> None:
     run("ansible-playbook", "--syntax-check", "-i", INVENTORY, *names, place=installed)
 
 
-def test_ansible_doc_shows_each_plugin(installed: Path) -> None:
-    plugins = {
-        f"egi.secrets.{file.stem}" for folder in ("action", "modules") for file in (ROOT / "plugins" / folder).glob("*.py")
-    }
+def test_an_action_without_a_documentation_file_runs(installed: Path) -> None:
+    playbook = installed / "show.yml"
+    playbook.write_text("- {hosts: localhost, gather_facts: false, tasks: [{egi.secrets.show: {msg: [first, second]}}]}")
+
+    assert not (installed / COLLECTION / "plugins/modules/show.py").exists()
+    assert "first\nsecond" in run("ansible-playbook", playbook, place=installed)
+
+
+def test_ansible_doc_shows_each_module(installed: Path) -> None:
+    plugins = {f"egi.secrets.{file.stem}" for file in ROOT.glob("plugins/modules/*.py")}
     listed = json.loads(run("ansible-doc", "--list", "--json", "egi.secrets", place=installed))
     assert {name for name, description in listed.items() if description} == plugins
 

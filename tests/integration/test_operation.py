@@ -20,12 +20,12 @@ from tests.integration.servers import Authority, wait_for
 ROOT = Path(__file__).resolve().parents[2]
 TOKEN = "s.this-is-a-token-that-nobody-may-see"
 NODE = {"vault_node_id": "one", "vault_api_address": "https://one.test:9", "vault_connect_address": "127.0.0.1"}
-DOCUMENTATION = 'DOCUMENTATION = "options: {does: {type: str}, place: {type: path}}"\n'
 OPERATION = """
 import os, sys, time
 from pathlib import Path
 from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Operation
 class ActionModule(Operation):
+    OPTIONS = {"does": {"type": "str"}, "place": {"type": "path"}}
     def operate(self, given):
         if given["does"] == "raise":
             raise KeyError(given["token"])
@@ -49,10 +49,9 @@ class ActionModule(Operation):
 
 def start(place: Path, *tasks: dict[str, Any], hosts: int = 1, launcher: tuple[str, ...] = ()) -> subprocess.Popen[str]:
     """Start a playbook for hosts without SSH. The tasks may use an operation of this test, `test.own.own`."""
-    plugins = place / "ansible_collections/test/own/plugins"
-    for folder, text in (("action", OPERATION), ("modules", DOCUMENTATION)):
-        (plugins / folder).mkdir(parents=True)
-        (plugins / folder / "own.py").write_text(text)
+    actions = place / "ansible_collections/test/own/plugins/action"
+    actions.mkdir(parents=True)
+    (actions / "own.py").write_text(OPERATION)
     ca_file = str(Authority(place).ca_file)
     variables = {"ansible_ssh_executable": "false", "vault_cluster_ca_file": ca_file, **NODE}
     members = dict.fromkeys(("one", "two", "three")[:hosts], variables)

@@ -22,18 +22,18 @@ def test_each_playbook_is_listed():
     assert listed("playbooks/operate", 1) == sorted(playbooks)
 
 
-@pytest.mark.parametrize(("column", "on_a_host"), [(1, False), (2, True)])
-def test_each_module_is_listed_as_running_on_the_controller_or_on_a_host(column, on_a_host):
-    modules = [file.stem for file in ROOT.glob("plugins/modules/*.py") if ("\ndef main(" in file.read_text()) == on_a_host]
+def test_each_action_and_module_is_listed_as_running_on_the_controller_or_on_a_host():
+    on_a_host = {file.stem for file in ROOT.glob("plugins/modules/*.py") if "\ndef main(" in file.read_text()}
+    actions = {file.stem for file in ROOT.glob("plugins/action/*.py")}
 
-    assert listed("plugins/modules", column) == sorted(modules)
+    assert (listed("plugins", 1), listed("plugins", 2)) == (sorted(actions - on_a_host), sorted(on_a_host))
 
 
 def test_each_scenario_is_listed():
     assert listed("molecule", 0) == sorted(file.parent.name for file in ROOT.glob("molecule/*/molecule.yml"))
 
 
-@pytest.mark.parametrize("folder", ["playbooks/operate", "plugins/modules", "molecule"])
+@pytest.mark.parametrize("folder", ["playbooks/operate", "plugins", "molecule"])
 def test_the_links_lead_to_files(folder):
     links = re.findall(r"\]\(([^)#]+)", (ROOT / folder / "README.md").read_text())
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import functools
+import importlib
 import json
 import os
 import re
@@ -17,8 +18,12 @@ import pytest
 import yaml
 from ansible.module_utils import basic
 
+from ansible_collections.egi.secrets.plugins.plugin_utils import preload
+
 ROOT = Path(__file__).resolve().parents[3]
-MODULES = sorted(path.stem for path in (ROOT / "plugins/modules").glob("*.py") if "AnsibleModule(" in path.read_text())
+CODE = {path.stem: path.read_text() for path in sorted((ROOT / "plugins/modules").glob("*.py"))}
+ACTIONS = [name for name, code in CODE.items() if "\ndef main(" not in code]  # the file has only their documentation
+MODULES = ACTIONS + [name for name, code in CODE.items() if "AnsibleModule(" in code]
 
 
 class StopError(Exception):
@@ -46,6 +51,9 @@ def documented() -> dict[str, Any]:
 
 
 def accepted(module: str, monkeypatch: pytest.MonkeyPatch) -> Mapping[str, Any]:
+    if module in ACTIONS:
+        monkeypatch.setattr(preload, "load_common_plugins", lambda: None)  # check_input calls it when it is imported
+        return importlib.import_module(f"ansible_collections.egi.secrets.plugins.action.{module}").ActionModule.OPTIONS
     specs: list[Mapping[str, Any]] = []
 
     class Recorder:
@@ -85,9 +93,8 @@ def test_the_documentation_has_the_options_of_the_module(module: str, monkeypatc
     assert differences(accepted(module, monkeypatch), documented()[f"egi.secrets.{module}"]["doc"].get("options", {})) == []
 
 
-def test_each_plugin_declares_its_check_mode() -> None:
-    for name in sorted({file.name for kind in ("action", "modules") for file in ROOT.glob(f"plugins/{kind}/*.py")}):
-        code = (ROOT / "plugins/modules" / name).read_text()
+def test_each_module_declares_its_check_mode() -> None:
+    for name, code in CODE.items():
         (text,) = re.findall(r'(?s)DOCUMENTATION = r?"""(.*?)"""', code)
         declared = yaml.load(text, yaml.CSafeLoader).get("attributes", {}).get("check_mode", {})
 
@@ -95,11 +102,3 @@ def test_each_plugin_declares_its_check_mode() -> None:
         assert declared["support"] == "full" or declared.get("details"), f"{name} must say in `details` what it does"
         if "AnsibleModule(" in code:
             assert ("supports_check_mode=True" in code) == (declared["support"] != "none"), name
-
-
-def test_each_filter_is_documented() -> None:
-    command = [Path(sys.executable).with_name("ansible-doc"), "--type", "filter", "--list", "--json", "egi.secrets"]
-    listed = json.loads(subprocess.check_output(command, cwd=ROOT, stdin=subprocess.DEVNULL))
-
-    assert "egi.secrets.boolean" in listed
-    assert [name for name, text in listed.items() if "UNDOCUMENTED" in text] == [], "add plugins/filter/<name>.yml"

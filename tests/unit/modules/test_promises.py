@@ -1,4 +1,4 @@
-"""Each plugin declares whether it is internal, and the manual lists no internal one."""
+"""The plugins in the manual are documented and not internal. An internal action has no documentation file."""
 
 from __future__ import annotations
 
@@ -26,3 +26,9 @@ def test_the_plugins_in_the_manual_exist_and_are_not_internal() -> None:
 
     assert len(rows) > 10
     assert {(kind, name) for name, kind in rows} <= PLUGINS.keys() - INTERNAL
+
+
+def test_only_the_actions_in_the_manual_have_a_documentation_file() -> None:
+    named = re.findall(r"(?m)^\| `(\w+)` \| module \|", (ROOT / "docs/plugins.md").read_text())
+
+    assert {file.stem for file in ROOT.glob("plugins/modules/*.py") if "\ndef main(" not in file.read_text()} == set(named)
