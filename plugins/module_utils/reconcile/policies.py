@@ -89,11 +89,11 @@ def override_warnings(directory: Path, templates: Mapping[str, str]) -> list[str
         f"{directory / file} hides the policy of this release, which has other rules. Compare it with {BUILT_IN / file}. "
         "Delete your copy unless you need the difference."
         for file, text in sorted(templates.items())
-        if (BUILT_IN / file).is_file() and _rules(text) != _rules(read_template(BUILT_IN, file, Path(file).name))
+        if (BUILT_IN / file).is_file() and _words(text) != _words(read_template(BUILT_IN, file, Path(file).name))
     ]
 
 
-def _rules(text: str) -> list[str]:
+def _words(text: str) -> list[str]:
     """Return the words of a policy, without its comments."""
     return re.sub(r"(?m)^\s*#.*", "", text).split()
 
