@@ -22,7 +22,7 @@
         name: reachability
 
     - name: Warn if no notifications are configured
-      egi.secrets.warn_untold:
+      egi.secrets.check_notifications:
       run_once: true
 
     - name: Run each job once, and check all units (a job that hangs is stopped after at most 30 minutes)

@@ -43,7 +43,7 @@ _PROGRESS_INTERVAL = 20.0  # minimum seconds between progress lines if the outpu
 _SELF_REPORTING_DIRS = ("/playbooks/operate/", "/playbooks/migrate/")
 _DEBUG_ACTIONS = ("debug", "ansible.builtin.debug", "ansible.legacy.debug")
 # These actions print their message while they run, so a progress line could follow the final message of a playbook.
-_PRINTING_ACTIONS = ("show", "next_step", "warn_untold")
+_PRINTING_ACTIONS = ("show", "next_step", "check_notifications")
 _SSH = "ssh: "  # in Ansible's error message, the reason follows this prefix
 _MAX_ERROR_LINES = 10  # number of output lines that are shown for a failed command
 

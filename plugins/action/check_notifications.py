@@ -10,10 +10,7 @@ from ansible_collections.egi.secrets.plugins.plugin_utils import notifications, 
 
 
 class ActionModule(ActionBase):
-    """Warn if the inventory configures no notifications of problems.
-
-    It prints the same warnings as the status. It never fails.
-    """
+    """Prints the same warnings as the status. It never fails."""
 
     _requires_connection = False
 
