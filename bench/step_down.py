@@ -1,7 +1,7 @@
 """Measure how long users cannot write when the active node steps down, as it does in a drain and in a rolling restart.
 
 Needs a running lab (`make lab`). LAB_NAME and LAB_SUBNET select another one. Programs on the users' VM write ten times a
-second through each node (bench/workload). The pause of a step-down is the longest time without an acknowledged write, at
+second through each node (shared.workload). The pause of a step-down is the longest time without an acknowledged write, at
 the node where that time is longest. Checks the history, and writes bench/results/step_down.json.
 
 The sites have delay and loss between them, unless --no-delay is given. The results contain the measured round trips.
@@ -14,10 +14,10 @@ import json
 import statistics
 import time
 
-from bench.workload.history import figures
 from shared.checkin import Checkin
 from shared.lab import PROJECT, Lab
 from shared.load import Load
+from shared.workload.history import figures
 
 BEFORE = 1  # seconds that are measured before a step-down, so that the last write before it is included
 AFTER = 15  # seconds; a node that has stepped down does not become active again for 10 s

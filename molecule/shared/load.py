@@ -10,15 +10,16 @@ import uuid
 from collections.abc import Iterable, Sequence
 from dataclasses import asdict
 from itertools import groupby
+from pathlib import Path
 
-from bench.workload.client import RETRY_AFTER, keys
-from bench.workload.completeness import silent, unread, unserved
-from bench.workload.history import Figures, Request, figures, parse, violations
 from shared.checkin import Checkin
 from shared.lab import PROJECT, Lab, wait_for
 from shared.watch import Operation
+from shared.workload.client import RETRY_AFTER, keys
+from shared.workload.completeness import silent, unread, unserved
+from shared.workload.history import Figures, Request, figures, parse, violations
 
-PROGRAM = PROJECT / "bench/workload/client.py"
+PROGRAM = Path(__file__).parent / "workload/client.py"
 PERSON = "ada"
 NAME = ("name", "vault.services.lab.test", 8200)
 # A step-down can outlast a retry after a second: a standby that connects before the new active node is ready waits for

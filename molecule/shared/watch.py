@@ -14,6 +14,7 @@ from collections.abc import Callable, Iterable, Mapping, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
 from dataclasses import dataclass, field
+from pathlib import Path
 from types import TracebackType
 from typing import Any
 from urllib.parse import parse_qs
@@ -25,9 +26,9 @@ import dns.query
 import dns.rcode
 import dns.rdatatype
 
-from shared.lab import PROJECT, Lab, wait_for
+from shared.lab import Lab, wait_for
 
-PROGRAM = PROJECT / "bench/name_client.py"
+PROGRAM = Path(__file__).parent / "name_client.py"
 AS_THE_CHECKER = "runuser -u endpoint-failover --"
 CRON = "/etc/cron.d/endpoint-failover"
 CRON_ASIDE = "/etc/endpoint-failover/cron-aside"  # outside the directory that cron reads
@@ -204,7 +205,7 @@ def moves(changes: Sequence[Change], servers: Sequence[str]) -> dict[str, int]:
 
 @dataclass(frozen=True)
 class Operation:
-    """An operation of bench/name_client.py; see `Operation` there."""
+    """An operation of name_client.py; see `Operation` there."""
 
     at: float
     took: float
@@ -287,7 +288,7 @@ def experience(operations: Iterable[Operation], since: float, until: float = flo
 
 
 class UserClient:
-    """Runs bench/name_client.py on the lab's VM, with the VM's resolver.
+    """Runs name_client.py on the lab's VM, with the VM's resolver.
 
     Args:
         lab: the lab.

@@ -9,10 +9,10 @@ from typing import Any
 
 import pytest
 
-from bench.workload.client import keys
-from bench.workload.history import Figures, Gap, Request
 from shared.load import Load, assert_served, count_interruptions, longest_interruption
 from shared.watch import Operation
+from shared.workload.client import keys
+from shared.workload.history import Figures, Gap, Request
 
 BEGIN, END = 100.0, 130.0
 LANES = {"vault-a": True, "vault-b": True, "vault-a-at-once": False, "vault-b-at-once": False}

@@ -12,7 +12,7 @@ from typing import Any
 
 import pytest
 
-from bench.name_client import Client
+from shared.name_client import Client
 from tests.integration.servers import Authority
 from tests.tls_services import context_of, serving
 
@@ -71,7 +71,7 @@ def service(authority: Authority) -> Iterator[Service]:
 
 @pytest.fixture(autouse=True)
 def short_retry_delay(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr("bench.name_client.RETRY_AFTER", 0.05)
+    monkeypatch.setattr("shared.name_client.RETRY_AFTER", 0.05)
 
 
 def client(service: Service, ca: Path, *, timeout: float = 60.0) -> Client:

@@ -10,7 +10,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from bench.workload.history import NEVER, Request, figures, longest_gap, violations
+from shared.workload.history import NEVER, Request, figures, longest_gap, violations
 
 
 def write(value: str, begin: float, end: float, outcome: str = "done", *, retry: bool = False) -> Request:

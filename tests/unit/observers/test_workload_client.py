@@ -16,10 +16,10 @@ from typing import Any
 
 import pytest
 
-from bench.workload import client
-from bench.workload.client import KEYS, Lane, Result, Workload, keys
-from bench.workload.completeness import unread
-from bench.workload.history import Request, parse, violations
+from shared.workload import client
+from shared.workload.client import KEYS, Lane, Result, Workload, keys
+from shared.workload.completeness import unread
+from shared.workload.history import Request, parse, violations
 from tests.integration.servers import Authority
 from tests.tls_services import context_of, serving
 
@@ -78,7 +78,7 @@ def service(authority: Authority) -> Iterator[Service]:
 
 @pytest.fixture(autouse=True)
 def short_retry_delay(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr("bench.workload.client.RETRY_AFTER", 0.05)
+    monkeypatch.setattr("shared.workload.client.RETRY_AFTER", 0.05)
 
 
 def workload(service: Service, *labels: str, **settings: Any) -> Workload:
@@ -175,7 +175,7 @@ class Register:
         """Run lanes, lose writes, run the lanes again, and read all keys. Return the violations."""
         ask: Any = lambda lane, *what, **how: self.answer(lane, *what, **how)  # noqa: E731, PLW0108  # bound to its lane
         monkeypatch.setattr(Lane, "_request", ask)
-        monkeypatch.setattr("bench.workload.client.RETRY_AFTER", 0)
+        monkeypatch.setattr("shared.workload.client.RETRY_AFTER", 0)
         monkeypatch.setattr(ssl, "create_default_context", lambda **_: None)  # slow, and not needed here
         lanes = [{"label": f"{number}", "host": NAME, "port": 1, "patient": each} for number, each in enumerate(patient)]
         common = Workload(lanes=lanes, ca="", path="", token="", rate=1.0, timeout=1.0)

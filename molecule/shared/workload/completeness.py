@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Sequence
 from itertools import product
 
-from bench.workload.history import Request
+from shared.workload.history import Request
 
 
 def silent(requests: Sequence[Request], lanes: Iterable[str], since: float) -> list[str]:
