@@ -40,12 +40,13 @@ class ActionModule(Operation):
         "version": {"type": "str", "default": ""},  # The variable `vault_version`. Empty for the default.
         # Look for people who have left all teams. This lists all entities, which is slow on a large cluster.
         "former_members": {"type": "bool", "default": True},
-        # Only validate `teams`, `policies` and `roles`. This needs no server and no login.
+        # Only validate `teams`, `policies`, `roles` and `objects`. This needs no server and no login.
         "validate_only": {"type": "bool", "default": False},
         # The other declared policies: name, file, variables.
         "policies": {"type": "list", "elements": "dict", "default": []},
         "policy_dir": {"type": "path", "default": ""},  # Directory of their files.
         "roles": {"type": "list", "elements": "dict", "default": []},  # The other declared roles: auth, name, settings.
+        "objects": {"type": "dict", "default": {}},  # The key `objects` of each auth method by its path.
     }
 
     def operate(self, options: dict[str, Any]) -> dict[str, Any]:
@@ -83,6 +84,7 @@ class ActionModule(Operation):
             template = read_template(Path(options["policy_dir"]), policy["name"], policy["file"])
             texts[policy["name"]] = Template(template).safe_substitute(policy.get("variables") or {})
         problems = [*bypass.in_policies(teams, texts), *bypass.in_roles(teams, options["roles"])]
+        problems += bypass.in_certificates(teams, options["objects"])
         groups = self.variables["groups"]
         problems += [
             f"{host} runs the service or stores its backups. Its root password must not be in the service, because it helps "

@@ -52,6 +52,14 @@ def in_roles(teams: Sequence[Team], roles: Iterable[Mapping[str, Any]]) -> Itera
             )
 
 
+def in_certificates(teams: Sequence[Team], methods: Mapping[str, Any]) -> Iterator[str]:
+    """Do the same as `in_roles` for logins with a certificate. `methods` has the key `objects` of each auth method."""
+    for path, inner in methods.items():
+        logins = inner.items() if isinstance(inner, Mapping) else ()  # the operation `configure` reports other forms
+        roles = [{"auth": path, "name": name, "settings": each} for name, each in logins if isinstance(each, Mapping)]
+        yield from in_roles(teams, roles)
+
+
 def reaches(rule: str, path: str) -> bool:
     """Return whether a policy rule matches `path`. If `path` ends in a slash, a match anywhere in that folder counts."""
     literal, *unknown = _TEMPLATE_OR_ESCAPE_RE.split(rule.lstrip("/"), maxsplit=1)

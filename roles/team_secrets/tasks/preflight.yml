@@ -7,4 +7,5 @@
     policies: "{{ __vault_config_base_policies + __vault_config_base_web_policies + vault_config_policies }}"
     policy_dir: "{{ vault_config_policy_dir }}"
     roles: "{{ vault_config_roles }}"
+    objects: "{{ vault_config_auth_methods | selectattr('objects', 'defined') | items2dict(key_name='path', value_name='objects') }}"
   run_once: true

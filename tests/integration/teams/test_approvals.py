@@ -276,6 +276,14 @@ def test_a_blocked_member_is_blocked_in_the_team_and_stays_so(teams):
             "approle/job has the policy team.infra.master.read",
         ),
         (
+            {
+                "vault_config_auth_methods": [
+                    {"path": "cert", "type": "cert", "objects": {"certs/a": {"policies": "team.infra.master.read"}}}
+                ]
+            },
+            "cert/certs/a has the policy team.infra.master.read",
+        ),
+        (
             {"vault_config_policies": [{"name": "own", "file": "team-read.hcl", "variables": {"folder": "infra/master/x"}}]},
             "The policy own can bypass an approval",
         ),

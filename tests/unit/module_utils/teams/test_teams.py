@@ -118,6 +118,8 @@ def test_a_quote_in_a_comment_hides_no_rule():
 )
 def test_roles_that_could_bypass_an_approval_are_detected(role, found):
     assert len(list(bypass.in_roles(declaration.read([TEAM]), [role]))) == found
+    certificates = {role["auth"]: {"certs/a": role.get("settings", {}), "certs/b": None}}
+    assert len(list(bypass.in_certificates(declaration.read([TEAM]), certificates))) == found
 
 
 @pytest.mark.parametrize(
