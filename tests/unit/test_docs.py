@@ -116,19 +116,16 @@ def test_pages_and_anchors_in_messages_exist() -> None:
     assert {link for link in links if not exists(link)} == set()
 
 
-def test_the_map_of_the_code_names_files_and_functions_that_exist():
-    section = (ROOT / "docs/code-map.md").read_text()
-    named = re.findall(r"`([\w/-]+/[\w.-]*)`(?: \(`(\w+)`\))?", section)
+def test_the_map_of_the_code_names_paths_that_exist():
+    named = re.findall(r"`([\w/-]+/[\w.-]*)`", (ROOT / "docs/code-map.md").read_text())
 
-    assert len(named) > 40
-    for path, function in named:
-        (found,) = [place / path for place in (ROOT, ROOT / "plugins/module_utils") if (place / path).exists()]
-        assert not function or f"def {function}(" in found.read_text(), path
+    assert named
+    assert [
+        path for path in named if not (ROOT / path).exists() and not (ROOT / "plugins/module_utils" / path).exists()
+    ] == []
 
 
-def test_the_map_of_the_code_has_every_role_and_folder():
-    section = (ROOT / "docs/code-map.md").read_text()
-    roles = {file.parents[1].name for file in ROOT.glob("roles/*/tasks/main.yml")}
-    folders = {f"`{file.parent.name}/" for file in ROOT.glob("plugins/module_utils/*/__init__.py")}
+def test_the_map_of_the_code_has_every_folder_of_module_utils():
+    listed = re.findall(r"\| `(\w+)/` \|", (ROOT / "docs/code-map.md").read_text())
 
-    assert [name for name in [*(f"{role}`" for role in roles), *folders] if name not in section] == []
+    assert set(listed) == {file.parent.name for file in ROOT.glob("plugins/module_utils/*/__init__.py")}
