@@ -122,7 +122,7 @@ def test_a_service_gets_its_secrets_with_systemd_247_also_after_their_keys_have_
 
     as_ada(lab, "fedcloud secret put app/db password=new '50%i a=1' 'b\\=2'", host=OLD)
     tokens = as_ada(lab, "secrets-for-vm --tokens app/db", host=OLD)
-    as_ada(lab, "fedcloud secret put app/db password=correct-horse")
+    as_ada(lab, "fedcloud secret put app/db password=correct-horse --force")
     lab.ssh(OLD, "/usr/local/sbin/open-secrets - && systemctl restart app", stdin=tokens)
     assert lab.ssh(OLD, "cat /run/app-has") == "new"
     lab.reboot(OLD)

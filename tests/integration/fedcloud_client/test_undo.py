@@ -111,7 +111,8 @@ def test_any_mix_of_changes_failures_and_undo_agrees_with_a_model(user, examples
 
         @rule(path=paths, fault=faults)
         def delete(self, path, fault):
-            self.expect("delete", path, result=None, fault=fault)
+            is_folder = path == "a" and not self.now["a"] and bool(self.now["a/b"])
+            self.expect("delete", path, result=None, works=not is_folder, fault=fault)
 
         @rule(path=paths, force=st.booleans(), fault=faults)
         def undo(self, path, force, fault):

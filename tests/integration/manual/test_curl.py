@@ -38,6 +38,7 @@ def service(tmp_path_factory):
 def at_standby(service, tmp_path):
     """Run commands against the standby. curl can reach the active node too, so it could follow a redirect."""
     names = "".join(f"resolve = {each.fqdn}:{each.port}:{LOOPBACK}\n" for each in service.cluster.servers)
+    (tmp_path / "db.json").write_text('{"password": "stored"}')
     variables = environment(tmp_path, **{"oidc-token": f"echo {service.provider.token('ada@egi.eu')}"})
 
     def run_there(commands, typed="", **more):
@@ -49,7 +50,7 @@ def at_standby(service, tmp_path):
 
 
 def test_a_user_logs_in_writes_and_reads(service, at_standby):
-    result = at_standby(CLIENT.block("api()", {"<subject>": "ada@egi.eu", "…": "stored"}))
+    result = at_standby(CLIENT.block("api()", {"<subject>": "ada@egi.eu"}))
 
     assert (result.returncode, json.loads(result.stdout)["data"]) == (0, {"password": "stored"})
     assert service.client().read("secrets/users/ada@egi.eu/app/db") == {"password": "stored"}

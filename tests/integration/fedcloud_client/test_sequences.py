@@ -1,0 +1,163 @@
+"""Random sequences of commands, with empty, failed and interrupted inputs, destroy only what each command names."""
+
+from __future__ import annotations
+
+import json
+import secrets
+
+import pytest
+from egi_secrets_client.store import encryption
+from hypothesis import HealthCheck, Phase, settings
+from hypothesis import strategies as st
+from hypothesis.stateful import RuleBasedStateMachine, initialize, rule, run_state_machine_as_test
+
+from tests.integration.fedcloud_client.faults import COPY, WRITE, failing
+from tests.integration.fedcloud_client.test_undo import pauses  # noqa: F401
+
+PATHS = ("app/a", "app/b", "apple/a")
+SEALED = "(encrypted)"  # the model keeps plain values, and marks an encrypted secret with this key
+paths, keys = st.sampled_from(PATHS), st.sampled_from("xy")
+plain = st.dictionaries(keys, st.sampled_from("12"), min_size=1)
+trees = st.dictionaries(st.sampled_from("ab"), plain, min_size=1)
+# What follows `KEY=`, standard input, and the value that results. None means that the input has failed.
+sources = st.sampled_from(
+    [
+        ("1", b"", "1"),
+        ("2", b"", "2"),
+        ("-", b"3", "3"),
+        ("", b"", ""),
+        ("@empty", b"", ""),
+        ("@missing", b"", None),
+        ("-", b"\n", None),
+    ]
+)
+# How much of a document arrives: all of it, nothing, or a part, because the program before the pipe was interrupted.
+lengths = st.sampled_from([None, None, None, 0, -2])
+passphrases = st.sampled_from([None, None, None, "phrase", ""])
+forces = st.sampled_from([False, False, True])
+# The requests that fail, how they fail, and whether the server has carried them out.
+faults = st.sampled_from(
+    [None] * 10
+    + [(("GET secrets/", "LIST secrets/"), fault, False) for fault in (500, "interrupt")]
+    + [(COPY, fault, False) for fault in (503, "interrupt")]
+    + [(WRITE, "interrupt", False), (WRITE, "interrupt", True), (WRITE, "lost", True)]
+)
+
+
+def blanks(old, new):
+    return any(value == "" and old.get(key) for key, value in new.items())
+
+
+class Model(RuleBasedStateMachine):
+    """Each rule says what its command names. `run` checks that nothing else happens."""
+
+    def __init__(self, user):
+        super().__init__()
+        self.user, self.top, self.now = user, secrets.token_hex(4), dict.fromkeys(PATHS)
+        # The changes, as (path, before, after), of the last command for `app`, and of those that it may have resumed.
+        self.undoable, self.unfinished = [], []
+
+    def stored(self, path):
+        values = self.user.stored(f"{self.top}/{path}")
+        return (
+            encryption.decrypted(values, "phrase", "") | {SEALED: "yes"} if values and "fedcloud_salt" in values else values
+        )
+
+    def play(self, words, stdin, fault):
+        requests, kind, applied = fault or ((), 0, False)
+        with failing(requests, kind, applied=applied) as failed:
+            result = self.user.tries(*words, stdin=stdin)
+        before, self.now = self.now, {path: self.stored(path) for path in PATHS}
+        return result, failed, [(path, before[path], self.now[path]) for path in PATHS if before[path] != self.now[path]]
+
+    def run(self, words, named, *, force, fault, stdin=b""):
+        """`named` has the new values of the secrets that the command may change. It is None if it must be refused."""
+        result, failed, changes = self.play([*words, *["--force"] * force], stdin, fault)
+        assert all(named and path in named and after == named[path] for path, _, after in changes), result.stderr
+        if result.code == 0:
+            assert named is not None and self.now | named == self.now, result.stderr
+        else:
+            assert named is None or failed, result.stderr
+        return result, changes
+
+    def run_for_app(self, *arguments, **options):
+        result, changes = self.run(*arguments, **options)
+        self.undoable = self.unfinished + changes
+        if changes:
+            self.unfinished = self.undoable if result.code else []
+
+    @initialize(values=st.tuples(plain, plain, plain))
+    def store_secrets(self, values):
+        self.now = dict(zip(PATHS, values, strict=True))
+        for path in PATHS:
+            self.user.store(f"{self.top}/{path}", self.now[path])
+
+    @rule(
+        command=st.sampled_from(["put", "patch"]),
+        path=paths,
+        given=st.tuples(keys, sources),
+        phrase=passphrases,
+        force=forces,
+        fault=faults,
+    )
+    def set_key(self, *, command, path, given, phrase, force, fault):
+        (key, (source, stdin, value)), old = given, self.now[path] or {}
+        new = {key: value} | ({SEALED: "yes"} if phrase else {})
+        if command == "patch":
+            is_valid, new = bool(old) and bool(phrase) == (SEALED in old), old | new
+        else:
+            is_valid = True
+        is_allowed = (
+            is_valid and value is not None and phrase != "" and (force or not (old.keys() - new.keys() or blanks(old, new)))
+        )
+        words = [command, f"{self.top}/{path}", f"{key}={source}", *(["-e", phrase] if phrase is not None else [])]
+        self.run(words, {path: new} if is_allowed else None, force=force, fault=fault, stdin=stdin)
+
+    @rule(path=paths, values=plain, length=lengths, force=forces, fault=faults)
+    def put_document(self, path, values, length, force, fault):
+        is_allowed = length is None and (force or SEALED not in (self.now[path] or {}))
+        stdin = json.dumps(values).encode()[:length]
+        self.run(
+            ["put", f"{self.top}/{path}", "-"], {path: values} if is_allowed else None, force=force, fault=fault, stdin=stdin
+        )
+
+    @rule(path=st.sampled_from([*PATHS, "app/a/", ""]), force=forces, fault=faults)
+    def delete(self, path, force, fault):
+        self.run(["delete", f"{self.top}/{path}"], {path: None} if path in PATHS else None, force=force, fault=fault)
+
+    @rule(folder=st.sampled_from(["{}/", "/{}", "/", "", "{}/app/.."]), force=forces)
+    def delete_folder_with_an_empty_variable(self, folder, force):
+        self.run(["delete", "-r", folder.format(self.top)], None, force=force, fault=None)
+
+    @rule(force=st.booleans(), fault=faults)
+    def delete_folder(self, force, fault):
+        named = {path: None for path in PATHS if path.startswith("app/")}
+        is_allowed = force or not any(map(self.now.get, named))
+        self.run_for_app(["delete", "-r", f"{self.top}/app"], named if is_allowed else None, force=force, fault=fault)
+
+    @rule(tree=trees, length=lengths, force=st.booleans(), fault=faults)
+    def import_folder(self, tree, length, force, fault):
+        named = {f"app/{name}": values for name, values in tree.items()}
+        is_allowed = length is None and (force or all(self.now[path] in (None, named[path]) for path in named))
+        stdin = json.dumps({"format": 1, "secrets": tree}).encode()[:length]
+        self.run_for_app(
+            ["put", "-r", f"{self.top}/app", "-"], named if is_allowed else None, force=force, fault=fault, stdin=stdin
+        )
+
+    @rule(fault=faults)
+    def undo_folder(self, fault):
+        result, failed, changes = self.play(["undo", "-r", f"{self.top}/app"], b"", fault)
+        assert all((path, after, before) in self.undoable for path, before, after in changes), result.stderr
+        if result.code == 0 and self.undoable and not failed:
+            path, before, _ = self.undoable[-1]
+            assert self.now[path] == before
+
+
+@pytest.mark.parametrize("examples", [3, pytest.param(40, marks=pytest.mark.long)])
+def test_a_command_destroys_only_what_it_names(quick_user, examples):
+    quick_user.caches_login()
+    (quick_user.home / "empty").touch()
+    limits = settings(
+        max_examples=examples, stateful_step_count=25, phases=[Phase.generate], suppress_health_check=list(HealthCheck)
+    )
+    run_state_machine_as_test(lambda: Model(quick_user), settings=limits)
