@@ -68,3 +68,10 @@ def test_interrupted_undo_of_a_resumed_import_is_finished_from_packs_of_format_1
     assert "'app/again' is kept" in result.stderr  # it was stored again after the first undo had deleted it
     expected = {"again": {"k": "v"}, "older": {"k": "v"}, "replaced": OLD}
     assert json.loads(user.runs("get", "--recursive", "app"))["secrets"] == expected
+
+
+def test_deletion_of_a_folder_before_a_failed_import_is_undone_with_force(user):
+    install_undo_sample(user, "ac6204d5")
+    assert "add --force" in user.tries("undo", "--recursive", "removed").stderr
+    user.runs("undo", "--recursive", "removed", "--force")
+    assert user.stored("removed/db") == OLD

@@ -54,7 +54,7 @@ def test_a_user_copies_a_secret_to_their_new_account(node, tmp_path):
         output_of(command, tmp_path, user.variables | programs)
 
     assert (new.stored("app/db"), old.stored("app/db")) == (VALUES, VALUES)
-    assert not (tmp_path / "db.json").exists()
+    assert not (tmp_path / "secrets.json").exists()
 
 
 def copy_commands(address, old, new):
