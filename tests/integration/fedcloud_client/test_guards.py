@@ -110,7 +110,7 @@ def test_put_spends_no_use_of_a_limited_token_on_a_read(user):
         ("put db k=v --passphrase-file '' --force", b""),
         ("put db k=v --passphrase-file line --force", b""),
         ("get db -d ''", b""),
-        ("run db -d '' -- true", b""),
+        ("run db -d '' -- false", b""),
         ("get db ''", b""),
         ("list ''", b""),
         ("get -r ''", b""),
