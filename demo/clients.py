@@ -60,7 +60,7 @@ def write_commands(addresses: list[str], ca_file: Path, binary: Path) -> None:
         "EGI_SECRETS_NODES": nodes,
         **dict.fromkeys(("VAULT_CACERT", "SSL_CERT_FILE", "REQUESTS_CA_BUNDLE", "CURL_CA_BUNDLE"), str(ca_file)),
         # Override the path, because the user's own configuration file would take precedence over the demo's address.
-        "FEDCLOUD_CONFIG_FILE": str(HOME / ".config/fedcloud/config.yaml"),
+        "FEDCLOUD_CONFIG_FILE": "/dev/null",
     }
     exports = "\n".join(f"export {name}={_quoted(value)}" for name, value in variables.items())
     ENV.write_text(ENVIRONMENT.format(exports=exports, state=_quoted(STATE)))

@@ -256,7 +256,8 @@ def test_a_vm_does_not_send_a_token_again_that_it_has_used_up(user, relay, fault
 
 
 def test_run_with_secrets_reports_no_stolen_token_after_a_lost_response(user, relay, tmp_path):
-    (tmp_path / "tokens").write_text(user_data(user.service, "--tokens", "app/db"))
+    tokens = user_data(user.service, "--tokens", "app/db")
+    (tmp_path / "tokens").write_text(tokens.replace(name(user.ports[0]), name(relay.server_port)))
     relay.fault_on, relay.fault = "unwrap", "lost"
     program = f"{sys.executable} {REPOSITORY}/files/delivery/run-with-secrets {tmp_path}/run true < {tmp_path}/tokens"
     code, output = wait_for_exit(user.start(["/bin/sh", "-c", program], name(relay.server_port), ""))

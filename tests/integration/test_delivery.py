@@ -16,6 +16,7 @@ from typing import Any
 import pytest
 import yaml
 
+from tests.integration import broken_network as network
 from tests.integration.configured import Configured, declared
 from tests.integration.plugins import REPOSITORY
 from tests.integration.servers import Authority, Cluster, wait_for
@@ -333,14 +334,14 @@ def test_an_orchestrator_is_denied_all_other_paths(
 
 
 def start_program(
-    service: Configured, folder: Path, tokens: str, *command: str, options: tuple[str, ...] = ()
+    service: Configured, folder: Path, tokens: str, *command: str, options: tuple[str, ...] = (), **variables: str
 ) -> subprocess.CompletedProcess[str]:
     server = service.cluster.servers[0]
     environment = {"VAULT_ADDR": f"https://localhost:{server.port}", "SSL_CERT_FILE": str(server.ca_file)}
     return subprocess.run(
         [sys.executable, str(REPOSITORY / "files/delivery/run-with-secrets"), *options, str(folder), *command],
         input=tokens,
-        env={"PATH": os.environ["PATH"], **environment},
+        env={"PATH": os.environ["PATH"], **environment, **variables},
         capture_output=True,
         text=True,
         check=False,
@@ -372,3 +373,43 @@ def test_the_expiry_time_of_a_token_is_in_utc(service: Configured) -> None:
     until = tokens(user_data(service, "app/db"))["db"]["until"]
 
     assert before <= datetime.fromisoformat(until).astimezone(UTC).timestamp() - 3600 <= time.time()
+
+
+@pytest.fixture
+def other(service, tmp_path):
+    """Another address, which the programs trust, and which records their requests."""
+    authority = Authority(tmp_path)
+    (tmp_path / "both").write_text(authority.ca_file.read_text() + service.cluster.servers[0].ca_file.read_text())
+    with network.relay(service.cluster.servers[0], authority) as relay:
+        relay.variables = {"VAULT_ADDR": f"https://localhost:{relay.server_port}", "SSL_CERT_FILE": str(tmp_path / "both")}
+        yield relay
+
+
+def test_a_token_goes_only_to_the_service_that_issued_it(service, other, tmp_path):
+    (tmp_path / "tokens").write_text(data := user_data(service, "--tokens", "app/db"))
+
+    started = start_program(service, tmp_path / "run", data, "cat", f"{tmp_path}/run/db_password", **other.variables)
+    waited = run(service, "--wait", str(tmp_path / "tokens"), **other.variables)
+
+    assert (started.stdout, waited.stdout, other.seen) == (PASSWORD, "db: opened\n", [])
+
+
+def test_a_vm_refuses_the_tokens_of_another_service(service, other, tmp_path):
+    vm = Vm(tmp_path, user_data(service, "app/db"))
+    given = json.loads(user_data(service, "--tokens", "app/db"))
+    given["db"]["service"] = other.variables["VAULT_ADDR"]
+
+    code, journal = vm.start("-", tokens=json.dumps(given))
+
+    assert (code, "The tokens are not from https://localhost" in journal, vm.secrets, other.seen) == (1, True, {}, [])
+
+
+def test_tokens_without_a_service_are_opened_at_the_configured_one(service, tmp_path):
+    def tokens_of_1_7():
+        entry = json.loads(user_data(service, "--tokens", "app/db"))["db"]
+        return json.dumps({"db": {name: entry[name] for name in ("token", "until")}}, indent=2)
+
+    (tmp_path / "tokens").write_text(data := tokens_of_1_7())
+    assert start_program(service, tmp_path / "run", data, "true").returncode == 0
+    assert run(service, "--wait", str(tmp_path / "tokens")).stdout == "db: opened\n"
+    assert Vm(tmp_path, user_data(service, "app/db")).start("-", tokens=tokens_of_1_7())[0] == 0

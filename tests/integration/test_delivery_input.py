@@ -159,7 +159,8 @@ def test_a_pasted_token_and_url_are_normalised(service, token):
         (["--ca-file", __file__], {}, "has no certificate"),
         (["--ca-file", certifi.where()], {}, "only the CA of the service"),
         ([], {"VAULT_ADDR": "https://localhost:port"}, "VAULT_ADDR is not a valid URL"),
-        ([], {"VAULT_TOKEN": "s.first\nhalf"}, "VAULT_TOKEN has a space, a line break"),
+        ([], {"VAULT_TOKEN": "s.first\nhalf"}, "The token is not valid"),
+        (["--cloud-config", os.devnull], {}, "is empty"),
     ],
 )
 def test_bad_input_gets_a_one_line_error(service, options, environment, expected):
@@ -199,8 +200,9 @@ def test_large_user_data_is_compressed_to_fit_into_openstack(service, tmp_path, 
     assert '"token": "' in given, "for --wait"
 
 
-@pytest.mark.parametrize(("size", "options"), [(43_980, []), (43_690, ["--service", "app"])])
-def test_the_largest_user_data_that_1_0_0_accepted_still_works(service, tmp_path, size, options):
+@pytest.mark.parametrize("options", [[], ["--service", "app"]])
+def test_own_user_data_of_the_documented_size_fits(service, tmp_path, options):
+    size = 43_300  # the manual says 43 kB, which leaves room for EGI's nodes
     own = f"#!/bin/sh\n# {base64.b64encode(os.urandom(size)).decode()}"[:size]
     (tmp_path / "own").write_text(own)
 
@@ -262,14 +264,15 @@ runpy.run_path(sys.argv[0], run_name="__main__")
 @pytest.mark.parametrize(("on_vm", "shortest", "longest"), [(True, 0.5, 60), (False, 2.5, 7.5)])
 def test_the_pauses_between_attempts_are_random(service, tmp_path: Path, on_vm, shortest, longest):
     vm, settings = Vm(tmp_path, user_data(service, "app/db")), tmp_path / "etc/egi-secrets.json"
-    tokens = (tmp_path / "etc/egi-secrets.tokens").read_text()
+    tokens = json.loads((tmp_path / "etc/egi-secrets.tokens").read_text())["db"]
     program = vm.command[1:] if on_vm else [REPOSITORY / "files/delivery/run-with-secrets", tmp_path / "run", "true"]
     with socket.socket() as refusing:
         refusing.bind(("127.0.0.1", 0))
         url = f"https://127.0.0.1:{refusing.getsockname()[1]}"
         settings.write_text(json.dumps(json.loads(settings.read_text()) | {"service": url, "nodes": []}))
         command = [sys.executable, "-c", PRINT_PAUSES, *program]
-        output = subprocess.check_output(command, input=tokens, env={"VAULT_ADDR": url}, text=True, timeout=120)
+        given = json.dumps({"db": tokens | {"service": url}})
+        output = subprocess.check_output(command, input=given, env={"VAULT_ADDR": url}, text=True, timeout=120)
 
     pauses = json.loads(output.splitlines()[-1])
     assert len(set(pauses)) == 30
@@ -280,3 +283,23 @@ def test_user_data_with_an_empty_script_has_no_cloud_config_that_could_replace_t
     (tmp_path / "empty-script").write_text("#!/bin/sh\n")
     archive = email.message_from_string(run(service, "app/db", "--cloud-config", str(tmp_path / "empty-script")).stdout)
     assert {part.get_payload(decode=True).split()[0] for part in archive.get_payload()} == {b"#!/bin/sh", b"#cloud-boothook"}
+
+
+def test_a_huge_file_is_refused_with_its_limit(service, tmp_path):
+    with (tmp_path / "own").open("wb") as file:
+        file.truncate(1 << 30)
+    result = run(service, "app/db", "--cloud-config", str(tmp_path / "own"))
+    assert (result.returncode, "larger than 16 MiB" in result.stderr) == (2, True)
+
+
+def test_an_encrypted_secret_is_delivered_only_on_request(service, tmp_path):
+    paths, before = (
+        store(service, plain={"k": "v"}, sealed={"k": "gAAAAA", "fedcloud_salt": "c2FsdA=="}),
+        wrapping_tokens(service),
+    )
+
+    result = run(service, *paths)
+    assert (result.returncode, "--allow-encrypted" in result.stderr, wrapping_tokens(service)) == (1, True, before)
+
+    vm = Vm(tmp_path, user_data(service, *paths, "--allow-encrypted"))
+    assert (vm.start()[0], vm.secrets["sealed/k"]) == (0, "gAAAAA")

@@ -87,7 +87,7 @@ class Service:
 
     def fedcloud(self, home: Path, *arguments: str, token: str = "", user: str = "") -> tuple[int, str]:
         """Run `fedcloud secret`, and return its exit code and all output. `user` confirms a device code."""
-        variables = self.environment(home) | {"PYTHONPATH": str(PACKAGE), "OIDC_ACCESS_TOKEN": token}
+        variables = self.environment(home) | {"PYTHONPATH": str(PACKAGE)} | ({"OIDC_ACCESS_TOKEN": token} if token else {})
         pipes = {"stdin": subprocess.DEVNULL, "stdout": subprocess.PIPE, "stderr": subprocess.STDOUT}
         with subprocess.Popen([*COMMAND, "secret", *arguments], cwd=home, env=variables, text=True, **pipes) as process:
             try:

@@ -52,12 +52,11 @@ def put(shell, subjects):
 
 def test_login_put_and_logout_say_that_the_agent_of_another_user_takes_precedence(ada, put, subjects):
     agent = f"the oidc-agent account egi (user {subjects[MEMBER]})"
-    assert f"Warning: Commands without --vo still use {agent}" in ada.type("fedcloud secret login", OUTSIDER)
+    assert f"Commands use {agent} before the cached token" in ada.type("fedcloud secret login", OUTSIDER)
 
-    owner, warning = put()
-    assert owner == MEMBER
-    assert f"uses {agent}, and ignores the cached token of {subjects[OUTSIDER]}" in warning
-    assert put(warning.partition("instead, add ")[2]) == (OUTSIDER, "")
+    refused = ada.run("fedcloud secret put a b=1")
+    assert (refused.returncode, f"{agent} and the cached token (user {subjects[OUTSIDER]})" in refused.stderr) == (1, True)
+    assert put("--oidc-agent-account ''") == (OUTSIDER, "")
 
     message = ada.run("fedcloud secret logout").stderr
     assert f"Commands still use {agent}" in message
@@ -65,38 +64,21 @@ def test_login_put_and_logout_say_that_the_agent_of_another_user_takes_precedenc
     assert "not loaded" in ada.run("fedcloud secret list").stderr
 
 
-def test_access_token_of_another_user_causes_a_warning(ada, put, subjects):
-    token = ada.service.realm.tokens(OPERATOR).access
-    owner, warning = put(f"--oidc-access-token {token}")
-    assert (owner, subjects[MEMBER] in warning, subjects[OPERATOR] in warning, token in warning) == (
-        MEMBER,
-        True,
-        True,
-        False,
-    )
-    assert put(f"--oidc-access-token {token} {warning.partition('instead, add ')[2]}") == (OPERATOR, "")
+def test_access_token_in_an_option_takes_precedence_over_the_agent(ada, put):
+    assert put(f"--oidc-access-token {ada.service.realm.tokens(OPERATOR).access}") == (OPERATOR, "")
 
 
 def test_credentials_of_the_same_user_cause_no_warning(ada, put):
     shown = ada.type("fedcloud secret login", MEMBER)
-    assert ("takes precedence" in shown, "Warning" in shown) == (True, False), shown
+    assert ("before the cached token" in shown, "Warning" in shown) == (True, False), shown
     token = ada.service.realm.tokens(MEMBER).access
     assert put(variables=f"OIDC_AGENT_ACCOUNT=egi OIDC_ACCESS_TOKEN={token}") == (MEMBER, "")
 
 
-def test_ignored_and_saved_accounts_are_reported(ada, put):
+def test_an_account_lasts_for_one_command(ada, put):
     ada.add_account(OPERATOR, "work")
-
-    owner, warning = put(variables="OIDC_AGENT_ACCOUNT=work")
-    assert (owner, "ignores the oidc-agent account work in OIDC_AGENT_ACCOUNT" in warning) == (MEMBER, True), warning
-
-    owner, message = put(warning.partition("instead, add ")[2], "OIDC_AGENT_ACCOUNT=work")
-    assert owner == OPERATOR
-    assert message.startswith(f"Saved `oidc_agent_account: work` in {ada.home}/.config/fedcloud/config.yaml")
-    assert put() == (OPERATOR, "")
-
-    owner, warning = put(variables="FEDCLOUD_OIDC_AGENT_ACCOUNT=egi")
-    assert (owner, "ignores the oidc-agent account egi in FEDCLOUD_" in warning) == (OPERATOR, True), warning
+    assert put("--oidc-agent-account work") == put(variables="FEDCLOUD_OIDC_AGENT_ACCOUNT=work") == (OPERATOR, "")
+    assert put() == (MEMBER, "")
 
 
 @pytest.mark.parametrize("command", ["fedcloud secret list", "secrets-for-vm db"])
@@ -120,29 +102,23 @@ def test_commands_name_the_remedy_for_a_new_agent(ada, put):
     result = ada.run("fedcloud secret list")
     assert (result.returncode, f"`{load}`" in result.stderr, "--oidc-agent-account ''" in result.stderr) == (1, True, True)
     assert f"`{load}`" in ada.run("secrets-for-vm db").stderr
-    assert "returns no access token now" in ada.type("fedcloud secret login", MEMBER)
+    assert "Commands use the oidc-agent account egi before" in ada.type("fedcloud secret login", MEMBER)
 
     ada.type(load)
     assert put() == (MEMBER, "")
 
 
-def test_secrets_for_vm_uses_the_agent_last_and_only_for_the_service_of_fedcloud(ada, subjects):
+def test_secrets_for_vm_uses_the_agent_as_fedcloud_does(ada, subjects):
     for subject in subjects.values():
         ada.service.server.client().write(f"secrets/users/{subject}/vm", {"k": "v"})
 
     assert ada.run("secrets-for-vm vm").stderr.startswith(f"secrets/users/{subjects[MEMBER]}/vm: can be opened once")
-    assert "VAULT_TOKEN is empty, so this command uses the oidc-agent" in ada.run("VAULT_TOKEN= secrets-for-vm vm").stderr
-    for variable in (
-        "FEDCLOUD_VAULT_ENDPOINT=https://localhost:1",
-        "FEDCLOUD_OIDC_AGENT_ACCOUNT=",
-        "FEDCLOUD_OIDC_AGENT_ACCOUNT=unknown",
-        f"OIDC_SOCK={ada.home}/gone",
-    ):
+    for variable in ("FEDCLOUD_OIDC_AGENT_ACCOUNT=", f"OIDC_SOCK={ada.home}/gone"):
         assert "No login found" in ada.run(f"{variable} secrets-for-vm vm").stderr
     ada.type("fedcloud secret login", OUTSIDER)
-    message = ada.run("secrets-for-vm vm").stderr
-    assert "ignores oidc-agent" in message
-    assert f"secrets/users/{subjects[OUTSIDER]}/vm: can be opened once" in message
+    assert "no access token for unknown" in ada.run("secrets-for-vm vm --oidc-agent-account unknown").stderr
+    assert f"secrets/users/{subjects[MEMBER]}/vm: can be opened once" in ada.run("secrets-for-vm vm").stderr
+    assert f"secrets/users/{subjects[OUTSIDER]}/vm: can" in ada.run("secrets-for-vm vm --oidc-agent-account ''").stderr
 
 
 def test_agent_refreshes_long_tokens_with_the_settings_for_keycloak(plain, tmp_path):

@@ -12,7 +12,7 @@ from contextlib import contextmanager
 from pathlib import Path
 
 import pytest
-from egi_secrets_client.base.messages import ProblemError
+from egi_secrets_client.base.messages import ProblemError, UsageError
 from egi_secrets_client.formats.destination import destination
 
 OLD, OTHER = "the old value", 12345
@@ -52,32 +52,58 @@ def test_a_new_file_is_private(file):
     assert write(file.with_name("new")) == 0o600
 
 
-@pytest.mark.parametrize(("before", "after"), [(0o640, 0o640), (0o666, 0o660), (0o400, 0o400), (0o4755, 0o750)])
-def test_overwriting_keeps_only_the_owner_and_group_permissions(file, before, after):
-    file.chmod(before)
+@pytest.mark.parametrize("mode", [0o644, 0o664, 0o444, 0o4755])
+def test_a_file_that_everybody_could_read_becomes_private(file, mode):
+    file.chmod(mode)
     with file.open() as opened_before:
-        assert (write(file), opened_before.read()) == (after, OLD)
+        assert (write(file), opened_before.read()) == (0o600, OLD)
+
+
+@pytest.mark.parametrize("mode", [0o600, 0o640, 0o660, 0o400, 0o440])
+def test_any_other_file_keeps_its_mode_and_stays_the_file_that_a_container_has_mounted(file, mode):
+    file.chmod(mode)
+    with file.open() as mounted, unprivileged(file.parent, file):
+        assert (write(file), mounted.read()) == (mode, "new")
+
+
+@pytest.mark.parametrize("name", ["svc.key", "new"])
+def test_a_failed_command_changes_no_file(file, name):
+    with pytest.raises(ProblemError), destination(str(file.with_name(name))) as opened:
+        opened.write(b"half")
+        raise ProblemError
+    assert (list(file.parent.iterdir()), file.read_text(), stat.S_IMODE(file.stat().st_mode)) == ([file], OLD, 0o644)
+
+
+def test_a_dash_is_standard_output_and_an_empty_name_is_an_error(file, monkeypatch, capfd):
+    monkeypatch.chdir(file.parent)
+    with destination("-") as opened:
+        opened.write(b"new")
+    with pytest.raises(UsageError, match="empty"), destination(""):
+        pytest.fail("The secret would be printed")
+    assert (capfd.readouterr().out, list(file.parent.iterdir())) == ("new", [file])
 
 
 @as_root
-def test_owner_and_group_are_preserved(file):
+@pytest.mark.parametrize(("before", "after"), [(0o644, 0o600), (0o640, 0o640)])
+def test_owner_and_group_are_preserved(file, before, after):
     os.chown(file, OTHER, OTHER + 1)
-    assert (write(file), file.stat().st_uid, file.stat().st_gid) == (0o640, OTHER, OTHER + 1)
+    file.chmod(before)
+    assert (write(file), file.stat().st_uid, file.stat().st_gid) == (after, OTHER, OTHER + 1)
 
 
 @as_root
-def test_writing_as_a_non_owner_keeps_the_owner_and_warns_if_world_readable(file, capsys):
+def test_another_users_file_that_everybody_can_read_is_refused(file):
     file.chmod(0o666)
-    with unprivileged(file.parent):
-        write(file)
-    assert (file.stat().st_uid, "chmod o=" in capsys.readouterr().err) == (0, True)
+    with unprivileged(file.parent), pytest.raises(ProblemError, match="Everybody can read it"), destination(str(file)):
+        pytest.fail("A locker would lose a use")
 
 
 @as_root
-def test_another_users_file_in_a_shared_directory_is_replaced_by_a_private_one(file):
+def test_another_users_file_in_a_shared_directory_is_refused(file):
     file.parent.chmod(0o1777)
     os.chown(file, OTHER, OTHER)
-    assert (write(file), file.stat().st_uid) == (0o600, 0)
+    with pytest.raises(ProblemError, match="belongs to another user"), destination(str(file)):
+        pytest.fail("Its owner would get the secret")
 
 
 def test_a_hard_linked_file_is_updated_only_after_a_complete_download(file):
@@ -86,13 +112,13 @@ def test_a_hard_linked_file_is_updated_only_after_a_complete_download(file):
     with pytest.raises(ProblemError), destination(str(file)) as opened:
         opened.write(b"half")
         raise ProblemError
-    assert (link.read_text(), write(file), link.read_text()) == (OLD, 0o640, "new")
+    assert (link.read_text(), write(file), link.read_text()) == (OLD, 0o600, "new")
 
 
 def test_a_file_in_a_read_only_directory_can_be_written(file):
     file.parent.chmod(0o555)
     with unprivileged(file):
-        assert write(file) == 0o640
+        assert write(file) == 0o600
         with pytest.raises(ProblemError, match="Permission denied"), destination(f"{file}.new"):
             pytest.fail("A locker would lose a use")
 
@@ -102,7 +128,7 @@ def test_a_file_that_is_a_mount_point_can_be_written(file, monkeypatch):
         raise OSError(errno.EBUSY, "busy")
 
     monkeypatch.setattr(Path, "replace", busy)
-    assert write(file) == 0o640
+    assert write(file) == 0o600
 
 
 def test_an_acl_is_preserved(file):

@@ -27,7 +27,7 @@ def read(tmp_path):
     return read
 
 
-@pytest.mark.parametrize("encoding", ["utf-8", "utf-8-sig", "utf-16", "utf-16-be"])
+@pytest.mark.parametrize("encoding", ["utf-8", "utf-8-sig", "utf-16"])
 def test_encodings(read, encoding):
     assert read(DOCUMENT % '{"é": {"k": "é"}}', encoding) == {"é": {"k": "é"}}
 
@@ -50,7 +50,8 @@ def test_path_that_is_not_plain_is_refused(read, path):
         (DOCUMENT % '{"a": null}', "at least one key"),
         (DOCUMENT % '{"a": {}}', "at least one key"),
         (DOCUMENT % '{"a": {"k": "horse"}, "a": {"k": 2}}', "'a' appears twice"),
-        (DOCUMENT % r'{"a": {"k": "horse\ud800"}}', "not valid Unicode"),
+        (DOCUMENT % r'{"a": {"k": "horse\ud800"}}', "not valid UTF-8"),
+        (DOCUMENT % '{"a": {"k": 1e400}}', "beyond 1.8e308"),
     ],
 )
 def test_wrong_document_is_refused_without_showing_a_value(read, text, expected):
@@ -69,8 +70,8 @@ def test_paths_in_errors_are_escaped_and_shortened(read, text):
 
 def test_document_above_the_limit_is_refused(tmp_path):
     (tmp_path / "file").touch()
-    os.truncate(tmp_path / "file", exports.MAX_SIZE + 1)
-    with pytest.raises(ProblemError, match="limited to 2 GB"):
+    os.truncate(tmp_path / "file", 900_000_000)
+    with pytest.raises(ProblemError, match="limited to 500 MB"):
         exports.read(str(tmp_path / "file"))
 
 

@@ -9,7 +9,7 @@ from types import SimpleNamespace
 import pytest
 from egi_secrets_client.base import values
 from egi_secrets_client.base.messages import ProblemError
-from egi_secrets_client.formats import output, reading
+from egi_secrets_client.formats import output, reading, yaml_values
 
 
 @pytest.fixture
@@ -23,8 +23,8 @@ def read(tmp_path):
 
 @pytest.mark.parametrize(
     "text",
-    ["012345", "NO", "on", "True", "12:30:45", "1.10", "2026-01-02", "2026-13-45", "0x1F", "1_000", "+1", "-0", "1e5",
-     ".inf", ".5", "~", "", "=", "<<", "a#b", "0.10000000000000000001"],
+    ["012345", "NO", "on", "12:30:45", "1.10", "2026-01-02", "2026-13-45", "0x1F", "1_000", "+1", "-0", "1e5",
+     ".inf", ".5", "", "=", "<<", "a#b", "0.10000000000000000001"],
 )  # fmt: skip
 def test_yaml_keeps_text_as_it_was_written(read, text):
     assert read("f.yaml", f"k: {text}\nlist: [{text or repr('')}]\n{text or 'x'}x: 1") == {
@@ -40,10 +40,29 @@ def test_yaml_values_keep_their_type_if_they_round_trip_unchanged(read):
     assert read("f.yaml", text) == types | {"no": 1, "010": 2, "f": {"x": 1}, "g": {"x": 1, "y": "2"}, "h": ""}
 
 
-@pytest.mark.parametrize("encoding", ["utf-8", "utf-8-sig", "utf-16", "utf-16-be", "utf-32"])
-@pytest.mark.parametrize(("name", "text"), [("f.json", '{"k":\r\n"é"}'), ("f.yaml", "k: é\r\n"), (".env", "k=é\r\n")])
-def test_common_encodings_and_line_ends_are_accepted(read, name, text, encoding):
-    assert read(name, text.encode(encoding)) == {"k": "é"}
+SAVED = {"PASSWORD": "é: #ß=", "PIN": "0042", "KEY": "one\ntwo"}
+DOCUMENTS = {
+    ".json": '{\n\t"PASSWORD": "é: #ß=",\n\t"PIN": "0042",\n\t"KEY": "one\\ntwo"\n}\n',
+    ".yaml": "# a=b\nPASSWORD: 'é: #ß='\nPIN: 0042\nKEY: |-\n  one\n  two\n",
+    ".env": "# a: b\nPASSWORD='é: #ß='\nPIN=0042\nKEY=\"one\ntwo\"\n",
+}
+
+
+@pytest.mark.parametrize("suffix", DOCUMENTS)
+@pytest.mark.parametrize("line_end", ["\n", "\r\n", "\r"])
+@pytest.mark.parametrize(("mark", "encoding"), [("", "utf-8"), *(("\ufeff", f"utf-{n}") for n in ("8", "16-le", "16-be"))])
+def test_a_file_gives_the_same_values_however_it_was_saved(read, suffix, line_end, mark, encoding):
+    clean = DOCUMENTS[suffix]
+    for text in (clean, clean.rstrip(), f"\n \n{clean}\n\n"):
+        for name in (f"f{suffix}", f"F{suffix.upper()}", f"f{suffix}.txt"):
+            assert read(name, (mark + text.replace("\n", line_end)).encode(encoding)) == SAVED
+
+
+@pytest.mark.parametrize("suffix", DOCUMENTS)
+@pytest.mark.parametrize("encoding", ["cp1252", "utf-16-le", "utf-32"])
+def test_another_encoding_is_refused_instead_of_guessed(read, suffix, encoding):
+    with pytest.raises(ProblemError, match="Save it as UTF-8"):
+        read(f"f{suffix}", DOCUMENTS[suffix].encode(encoding))
 
 
 @pytest.mark.parametrize("name", [".env", "prod.env", ".env.local", "values.txt"])
@@ -53,14 +72,69 @@ def test_an_env_file_is_parsed(read, name):
     assert read(name, text) == expected
 
 
-def test_the_file_name_selects_the_format_of_ambiguous_content(read, capsys):
-    assert (read(".env", "A=b: c"), read("yaml.env", "a: b"), capsys.readouterr().err) == ({"A": "b: c"}, {"a": "b"}, "")
-    assert (read("f", "A=b: c"), "read as YAML" in capsys.readouterr().err) == ({"A=b": "c"}, True)
+@pytest.mark.parametrize(
+    ("name", "text", "expected"),
+    [
+        ("f", "PASSWORD=abc: def\n", {"PASSWORD": "abc: def"}),
+        ("f", "# note\nexport A=b:\nC=d: e", {"A": "b:", "C": "d: e"}),
+        ("f", "url: a=b", {"url": "a=b"}),
+        ("yaml.env", "a: b", {"a": "b"}),
+        ("f.yaml", "A=b: c", {"A=b": "c"}),
+        ("f", yaml_values.dump({"A=b": "c"}), {"A=b": "c"}),
+    ],
+)
+def test_the_suffix_or_the_first_entry_selects_the_format(read, name, text, expected):
+    assert read(name, text) == expected
 
 
-@pytest.mark.parametrize(("name", "text"), [("f.json", '{"k": "1", "k": "2"}'), ("f", "k: a\nk: '2'"), (".env", "k=1\nk=2")])
-def test_a_duplicate_key_gets_a_warning(read, capsys, name, text):
-    assert (read(name, text), "twice" in capsys.readouterr().err) == ({"k": "2"}, True)
+@pytest.mark.parametrize(
+    ("text", "cause"),
+    [
+        ('{"k": "1", "k": "2"}', "twice"),
+        ('{"a": {"k": "1", "k": "2"}}', "twice"),
+        ("k: a\n'k': b", "twice"),
+        ("a: {<<: {k: 1, k: 2}}", "twice"),
+        ("k=1\nk=2", "twice"),
+        ('{"k": 1e400}', "beyond 1.8e308"),
+        ('{"k": [NaN]}', "NaN"),
+        (f"k: {'9' * 400}", "beyond 1.8e308"),
+        ("k: TRUE", "text, a boolean or null"),
+        ("k: ~", "text, a boolean or null"),
+        ("a:\n\tb: c", "not tabs"),
+        ("MY KEY=abc: def", "line 1 is not KEY=VALUE"),
+        ("k=`x` # a `note`", "backticks"),
+        ("k=\u201cx\u201d", "typographic quotes"),
+        ("{\u201ck\u201d: \u201cx\u201d}", "typographic quotes"),
+    ],
+)
+def test_ambiguous_input_is_refused_with_its_cause(read, text, cause):
+    with pytest.raises(ProblemError, match=cause):
+        read("f", text)
+
+
+def test_a_later_argument_and_a_key_beside_a_merge_override(read, tmp_path):
+    text = "a: {b: &b {<<: {x: 1}, x: 2}}\nc: {<<: *b, y: 3}\nd: 1e400"
+    assert read("f", text) == {"a": {"b": {"x": 2}}, "c": {"x": 2, "y": 3}, "d": "1e400"}
+    assert reading.read([f"@{tmp_path}/f", "c=1", "c=2"], binary=False)["c"] == "2"
+
+
+def doubling(entry):
+    return "a0: &a0 {k: v}\n" + "".join(f"a{n + 1}: &a{n + 1} {entry.replace('*', f'*a{n}')}\n" for n in range(40))
+
+
+@pytest.mark.parametrize(
+    ("text", "limit"),
+    [
+        pytest.param(doubling("[*, *]"), "1 MiB, with all aliases", id="aliases"),
+        pytest.param(doubling("{<<: [*, *]}"), "1 MiB, with all aliases", id="merges"),
+        pytest.param("a: &a [*a]", "1 MiB, with all aliases", id="cycle"),
+        pytest.param("a: " + "[" * 100_000, "100 levels", id="depth"),
+        pytest.param(f'A="{"x" * 15_000_000}"\n', "2 MiB", id="env"),
+    ],
+)
+def test_input_that_would_exhaust_the_machine_is_refused_with_its_limit(read, text, limit):
+    with pytest.raises(ProblemError, match=limit):
+        read("f", text)
 
 
 @pytest.mark.parametrize(
@@ -95,16 +169,6 @@ def test_malformed_input_is_refused_without_being_quoted(read, name, text):
 @pytest.mark.parametrize("text", ["12345e67", "0012.50", "1_000", "nan", "1,000", " a ", "007"])
 def test_the_table_shows_a_value_as_it_is_stored(text):
     assert output.table({text: text}).splitlines()[2].count(text) == 2
-
-
-@pytest.mark.parametrize(("text", "warns"), [("False", True), ("~", True), ("'False'", False), ("false", False)])
-def test_a_boolean_or_null_that_stays_text_gets_a_warning(read, capsys, text, warns):
-    read("f.yaml", f"a: b\nk: {text}")
-    assert ("Line 2 has a value that is stored as text" in capsys.readouterr().err) == warns
-
-
-def test_backticks_are_stored_with_a_warning(read, capsys):
-    assert (read(".env", "k=`x` # a `note`"), "backticks" in capsys.readouterr().err) == ({"k": "`x`"}, True)
 
 
 def test_the_env_output_of_release_1_3_can_be_read(read):

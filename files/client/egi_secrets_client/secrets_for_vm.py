@@ -7,41 +7,44 @@ keeps for a limited time (response wrapping). On the VM, a program opens the cop
 from __future__ import annotations
 
 import argparse
-import codecs
 import hashlib
 import os
 import re
 import ssl
 import sys
-from contextlib import closing
+from collections.abc import Iterator
+from contextlib import closing, contextmanager
 from datetime import datetime, timezone
 from pathlib import Path
 from typing import NoReturn
 
-from .base.addresses import service_url
+from .base.addresses import as_url, undisputed_service_url
 from .base.device_login import log_in_with_code
 from .base.durations import DURATION_HELP, seconds_in
 from .base.messages import ProblemError, exit_interrupted, redacted, warn
 from .base.private_files import expand_home
 from .base.service import Service, combined_tls_context
+from .base.text import decode
 from .base.version import VERSION
 from .formats.destination import destination
 from .vm.keys import check_keys
 from .vm.user_data import cloud_config, combine, tokens, vm_files
 from .vm.wrapping import Secret, Wrapper, wait_until_opened
 
-TOKEN = re.compile(r'"([^"]+)": \{\s*"token": "([^"]+)",\s*"until": "([^"]+)"')
+TOKEN = re.compile(r'"([^"]+)": \{\s*"token": "([^"]+)",\s*"until": "([^"]+)"(?:,\s*"service": "([^"]+)")?')
+VM_SERVICE = re.compile(r'"service": "([^"]+)",\s*"(?:nodes|ca)"')  # in /etc/egi-secrets.json
 NAME = re.compile(r"[A-Za-z0-9_-][A-Za-z0-9_.-]{0,254}")
 CERTIFICATE = re.compile(r"-----BEGIN CERTIFICATE-----[\sA-Za-z0-9+/=]+-----END CERTIFICATE-----")
 # The first lines by which cloud-init recognises the type of user data.
 CLOUD_INIT_HEADERS = ("#cloud-config", "#!", "#include", "#cloud-boothook", "#part-handler", "## template: jinja")
+MAX_INPUT_BYTES = 16 << 20
 MAX_USER_DATA_BYTES = 49149  # OpenStack's limit is 65535 bytes after base64 encoding
 
 
 def user_data(service: Service, secrets: list[Secret], options: argparse.Namespace) -> str:
     """Return the user data, or only the tokens. User data is compressed only if it would be too large."""
     if options.tokens:
-        return tokens(secrets)
+        return tokens(service, secrets)
     files = vm_files(service, options.ca_file, secrets, options.service)
     if not options.cloud_config:
         return cloud_config(files, options.service)
@@ -91,21 +94,19 @@ def duration(text: str) -> str:
 def read(path: str) -> bytes:
     """Return the content of a file."""
     try:
-        return Path(expand_home(path)).read_bytes()
+        with Path(expand_home(path)).open("rb") as file:
+            data = file.read(MAX_INPUT_BYTES + 1)
     except OSError as error:
         raise argparse.ArgumentTypeError(f"cannot read {redacted(path)}: {error.strerror}") from error
-
-
-def decoded(data: bytes, errors: str = "strict") -> str:
-    """Decode UTF-8 or UTF-16 text, remove any byte order mark, and normalise the line endings."""
-    utf_16 = data.startswith((codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE))
-    return re.sub("\r\n?", "\n", data.decode("utf-16" if utf_16 else "utf-8-sig", errors))
+    if not data.strip() or len(data) > MAX_INPUT_BYTES:
+        raise argparse.ArgumentTypeError(f"{path} is {'larger than 16 MiB' if data.strip() else 'empty'}")
+    return data
 
 
 def content(path: str) -> str:
-    """Return the text in a file."""
+    """Return the text in a file, with the line endings of Linux."""
     try:
-        return decoded(read(path))
+        return re.sub("\r\n?", "\n", decode(read(path)))
     except ValueError as error:
         raise argparse.ArgumentTypeError(f"{path} is not valid UTF-8") from error
 
@@ -113,8 +114,8 @@ def content(path: str) -> str:
 def certificates(path: str) -> str:
     """Read the certificates from a PEM or DER file, and return them as PEM without any surrounding text."""
     data = read(path)
-    blocks = CERTIFICATE.findall(decoded(data, "replace")) or [ssl.DER_cert_to_PEM_cert(data)]
-    pem = "".join(re.sub(r"\s*\n\s*", "\n", block.strip()) + "\n" for block in blocks)
+    blocks = CERTIFICATE.findall(decode(data, "replace")) or [ssl.DER_cert_to_PEM_cert(data)]
+    pem = "".join(re.sub(r"\s*[\r\n]\s*", "\n", block.strip()) + "\n" for block in blocks)
     try:
         ssl.create_default_context(cadata=pem)
     except (ssl.SSLError, TypeError) as error:
@@ -136,10 +137,8 @@ def arguments() -> argparse.Namespace:
     parser = Parser(
         description="Create cloud-init user data that delivers secrets to a VM. The user data contains no secret, only "
         "single-use tokens.",
-        epilog="To authenticate, the command uses the first of these that is set: FEDCLOUD_LOCKER_TOKEN, VAULT_TOKEN, "
-        "VAULT_ROLE_ID with VAULT_SECRET_ID, OIDC_ACCESS_TOKEN. Otherwise it uses the credentials of `fedcloud secret`, "
-        "such as FEDCLOUD_VAULT_TOKEN or the cached token, and finally oidc-agent. The URL of the service is VAULT_ADDR, "
-        "or else FEDCLOUD_VAULT_ENDPOINT. To set the fallback nodes, use EGI_SECRETS_NODES=ADDRESS=NODE,NODE.",
+        epilog="The command finds the service and your login as `fedcloud secret` does. An orchestrator sets VAULT_ROLE_ID "
+        "and VAULT_SECRET_ID. To set the fallback nodes, use EGI_SECRETS_NODES=ADDRESS=NODE,NODE.",
     )
     add = parser.add_argument
     place = "path as in `fedcloud secret`, or secrets/vos/VO/PATH. NAME is its name on the VM (default: last part of PATH)"
@@ -151,6 +150,10 @@ def arguments() -> argparse.Namespace:
     add("--ca-file", type=certificates, metavar="FILE", help="CA certificate of the service. Default: system trust store")
     add("--max-size", type=int, default=MAX_USER_DATA_BYTES, metavar="BYTES", help="size limit. Default: OpenStack's limit")
     add("--tokens", action="store_true", help="only create new tokens, for `open-secrets -` on a VM with this user data")
+    add("--allow-encrypted", action="store_true", help="deliver the ciphertext of a secret that `put -e` has encrypted")
+    add(
+        "--oidc-agent-account", metavar="ACCOUNT", help="get an access token from oidc-agent. Default: egi. To ignore it: ''"
+    )
     add("--wait", type=content, metavar="FILE", help="wait until the tokens in this user data are used or expire")
     add("--login", metavar="VO", help="only log in to this VO with a device code, and print the VAULT_TOKEN")
     add("--version", action="version", version=f"secrets-for-vm, version {VERSION}")
@@ -159,33 +162,39 @@ def arguments() -> argparse.Namespace:
         parser.error("give either the PATH of a secret or --wait FILE or --login VO")
     if options.wait is not None and not TOKEN.search(options.wait):
         parser.error("the file for --wait has no tokens. Give it the user data that this program made")
-    if options.output_file is not None and (options.wait or options.output_file in ("", "-")):
+    if options.output_file is not None and (options.wait or not options.output_file):
         parser.error("-o needs the name of a file, and does not work with --wait")
-    if options.cloud_config == "":
-        warn("The file for --cloud-config is empty, so the user data only delivers the secrets")
     names = [name for name, _ in options.secrets]
     if len(set(names)) < len(names):
         parser.error("two secrets have the same name. Write NAME=PATH")
-    if options.cloud_config and not options.cloud_config.lstrip().lower().startswith(CLOUD_INIT_HEADERS):
+    if options.cloud_config is not None and not options.cloud_config.lstrip().lower().startswith(CLOUD_INIT_HEADERS):
         parser.error("the first line of the file for --cloud-config must be #cloud-config or begin with #!")
     return options
 
 
-def run(service: Service, options: argparse.Namespace) -> None:
-    """Run the selected mode: log in (--login), wait for the VM (--wait), or wrap the secrets and write the user data."""
-    if options.wait:
-        opened = [wait_until_opened(service, *match) for match in TOKEN.findall(options.wait)]
-        sys.exit(not all(opened))
-    with destination(options.output_file) as file:
-        result = log_in_with_code(service, options.login) if options.login else wrap_secrets(service, options)
-        file.write(f"{result}\n".encode())
+@contextmanager
+def connect(url: str, ca: str | None) -> Iterator[Service]:
+    """Yield a client for the service, and revoke its temporary tokens afterwards."""
+    context = ssl.create_default_context(cadata=ca) if ca else combined_tls_context()
+    with closing(Service(url, context, "Pass the CA of the service with --ca-file")) as service, service.errors_explained():
+        yield service
+
+
+def wait(text: str, ca: str | None) -> bool:
+    """Wait for each token in user data, at the service that issued it. Return whether all were opened."""
+    opened = []
+    for name, token, until, issuer in TOKEN.findall(text):
+        url = issuer or next(iter(VM_SERVICE.findall(text)), "") or undisputed_service_url()
+        with connect(as_url(url, "The service in the file for --wait"), ca) as service:
+            opened.append(wait_until_opened(service, name, token, until))
+    return all(opened)
 
 
 def wrap_secrets(service: Service, options: argparse.Namespace) -> str:
     """Create the single-use tokens, and return the user data."""
     # Validate everything before creating the first token, because an unused token triggers an alert for the operators.
     check_size(service, options)
-    wrapper = Wrapper(service)
+    wrapper = Wrapper(service, {"oidc_agent_account": options.oidc_agent_account}, allow_encrypted=options.allow_encrypted)
     sizes = {name: wrapper.sizes(name, path) for name, path in options.secrets}
     check_keys(sizes, for_systemd=bool(options.service), only_tokens=options.tokens)
     secrets = [wrapper.wrap(name, path, options.within) for name, path in options.secrets]
@@ -200,13 +209,11 @@ def main() -> None:
     """Run the command, and report errors without a traceback."""
     options = arguments()
     try:
-        url = service_url(prefer_vault_addr=True)
-        context = ssl.create_default_context(cadata=options.ca_file) if options.ca_file else combined_tls_context()
-        with (
-            closing(Service(url, context, "Pass the CA of the service with --ca-file")) as service,
-            service.errors_explained(),
-        ):
-            run(service, options)
+        if options.wait:
+            sys.exit(not wait(options.wait, options.ca_file))
+        with connect(undisputed_service_url(), options.ca_file) as service, destination(options.output_file) as file:
+            result = log_in_with_code(service, options.login) if options.login else wrap_secrets(service, options)
+            file.write(f"{result}\n".encode())
     except KeyboardInterrupt:
         exit_interrupted()
     except ProblemError as problem:

@@ -7,12 +7,10 @@ tests the unpatched client.
 from __future__ import annotations
 
 import base64
-import io
 import json
 import os
 import sys
 import tempfile
-from contextlib import redirect_stderr
 from importlib import import_module  # import fedcloudclient lazily, so that `main` can change its settings first
 from importlib.metadata import version
 from pathlib import Path
@@ -52,15 +50,14 @@ def cannot_write_binary_files() -> bool:
 
 
 def saves_tokens() -> bool:
-    """Return whether the client saves tokens or default values in the user's configuration file."""
+    """Return whether the client saves tokens or an account in the user's configuration file."""
     auth, conf = import_module("fedcloudclient.auth"), import_module("fedcloudclient.conf")
     if not hasattr(auth, "save_config"):
         return False
-    # The patched function tells the user that it has saved the account, which is not true of this temporary file.
-    with tempfile.TemporaryDirectory() as directory, redirect_stderr(io.StringIO()):
+    with tempfile.TemporaryDirectory() as directory:
         file = Path(directory, "config.yaml")
         auth.save_config(str(file), {**conf.DEFAULT_SETTINGS, "locker_token": "token", "oidc_agent_account": "account"})
-        return bool(conf.load_config(str(file)) != {"oidc_agent_account": "account"})
+        return file.exists()
 
 
 FAULTS = {

@@ -7,16 +7,12 @@ changes only incorrect calls or results, so it has no effect once the bug is fix
 from __future__ import annotations
 
 import builtins
-import os
 import sys
 from collections.abc import Callable, Mapping, MutableMapping, Sequence
-from functools import partialmethod, wraps
+from functools import wraps
 from importlib.machinery import ModuleSpec, PathFinder, SourceFileLoader
 from types import ModuleType, TracebackType
 from typing import IO, Any
-
-SECRET_SETTINGS = frozenset({"oidc_access_token", "vault_token", "locker_token", "mytoken"})
-
 
 # --- corrections -----------------------------------------------------------------------------------------------------------
 
@@ -41,45 +37,16 @@ def fix_user_id(auth: ModuleType) -> None:
 
 
 def fix_saved_settings(auth: ModuleType) -> None:
-    """Save only the user's own settings after oidc-agent or mytoken was used.
+    """Save no settings after oidc-agent or mytoken was used.
 
-    The unpatched client saves all settings to ~/.config/fedcloud/config.yaml, including defaults and plaintext tokens from
-    the environment. That file takes precedence over the environment, so the client then keeps using the old token and
-    ignores all variables.
+    The unpatched client saves all settings to ~/.config/fedcloud/config.yaml, including the account of one command, and
+    plaintext tokens from the environment. That file takes precedence over the environment, so later commands would act as
+    that user.
 
     Args:
         auth: the module fedcloudclient.auth.
     """
-    original = getattr(auth, "save_config", None)
-    if original is None:
-        return
-    conf = sys.modules["fedcloudclient.conf"]  # imported by auth
-
-    @wraps(original)
-    def save_config(filename: str, config_data: Mapping[str, Any]) -> None:
-        saved = conf.load_config(filename) or {}
-        new = settings_to_save(config_data, saved, conf.DEFAULT_SETTINGS)
-        original(filename, new)
-        if sys.stderr and (account := new.get("oidc_agent_account")) != saved.get("oidc_agent_account"):
-            print(f"Saved `oidc_agent_account: {account}` in {filename}. Later commands use this account", file=sys.stderr)
-
-    vars(auth)["save_config"] = save_config
-
-
-def settings_to_save(settings: Mapping[str, Any], saved: Mapping[str, Any], defaults: Mapping[str, Any]) -> dict[str, Any]:
-    """Return the settings that should be saved in the user's configuration file.
-
-    Args:
-        settings: all current settings.
-        saved: settings that the file already contains. They are kept.
-        defaults: default values of the client.
-    """
-    not_saved = SECRET_SETTINGS | {name[len("FEDCLOUD_") :].lower() for name in os.environ if name.startswith("FEDCLOUD_")}
-    return {
-        name: value
-        for name, value in settings.items()
-        if name in saved or (name not in not_saved and value != defaults.get(name))
-    }
+    vars(auth)["save_config"] = lambda *_, **__: None
 
 
 def fix_encryption(helper: ModuleType) -> None:
@@ -140,43 +107,6 @@ def fix_tracebacks(exception: ModuleType) -> None:
     sys.excepthook = excepthook
 
 
-def add_vo_option(secret: ModuleType) -> None:
-    """Give `get`, `list`, `put` and `delete` the option --vo.
-
-    EGI's client can address the folder of a VO, but no command has an option for it.
-
-    Args:
-        secret: the module fedcloudclient.secret.
-    """
-    click, token = secret.click, secret.VaultToken
-
-    def with_vo(original: Callable[..., object]) -> Callable[..., object]:
-        @wraps(original)
-        def command(vo: str | None = None, **options: object) -> object:
-            if vo is not None:
-                if not vo or "/" in vo:
-                    raise click.UsageError(f"--vo is {vo!r}. Give the name of a VO.")
-                if options["locker_token"]:
-                    raise click.UsageError("A locker token cannot access the folder of a VO. Unset FEDCLOUD_LOCKER_TOKEN.")
-                options["vault_token"] = options["vault_token"] or os.environ.get("VAULT_TOKEN")
-                if not options["vault_token"]:
-                    raise click.UsageError(
-                        f"--vo needs a login for the VO. Run: export VAULT_TOKEN=$(secrets-for-vm --login {vo})"
-                    )
-                token.vault_command = partialmethod(token.vault_command, vo=vo)
-                # Skip the client's check that the token comes from the web UI. The server enforces access anyway.
-                token.get_vault_auth_method = lambda _: "oidc"
-            return original(**options)
-
-        return command
-
-    for name in ("get", "list", "put", "delete"):
-        subcommand = secret.secret.commands[name]
-        if all(parameter.name != "vo" for parameter in subcommand.params):
-            subcommand.params.append(click.Option(["--vo"], help="Use the folder of this VO, with the login in VAULT_TOKEN"))
-            subcommand.callback = with_vo(subcommand.callback)
-
-
 def add_nodes(vault_auth: ModuleType) -> None:
     """Try the nodes of the service when its generic name is unavailable.
 
@@ -193,7 +123,6 @@ def add_nodes(vault_auth: ModuleType) -> None:
 FIXES_BY_MODULE: Mapping[str, Sequence[Callable[[ModuleType], None]]] = {
     "fedcloudclient.exception": (fix_tracebacks,),
     "fedcloudclient.auth": (fix_user_id, fix_saved_settings),
-    "fedcloudclient.secret": (add_vo_option,),
     "fedcloudclient.secret_helper": (fix_encryption, fix_binary_files),
     "fedcloudclient.vault_auth": (add_nodes,),
 }

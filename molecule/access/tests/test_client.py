@@ -466,4 +466,4 @@ def test_the_client_gets_its_access_token_from_oidc_agent(ada: Account, agent: s
 def test_no_token_is_saved_by_the_client(ada: Account, agent: str, locker: dict[str, str]) -> None:
     ada.run(agent + "fedcloud token check --oidc-agent-account egi", locker)
     token = locker["FEDCLOUD_LOCKER_TOKEN"]
-    assert ada.run("cat .config/fedcloud/config.yaml .config/fedcloud/logs/*").count(token) == 0
+    assert ada.run("test ! -e .config/fedcloud/config.yaml; cat .config/fedcloud/logs/*").count(token) == 0

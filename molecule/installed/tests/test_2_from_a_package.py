@@ -116,7 +116,7 @@ def test_a_vm_gets_the_secret_of_a_vo_also_after_a_site_was_killed(lab: Lab, con
 
     wait_for(lambda: address() == lab.addresses[BEHIND_NAT], 120, "the name to move to the floating address")
     assert lab.ssh("vm", f"dig +short CNAME {ALIAS}").strip() == f"{NAME}."
-    through_alias = login | {"FEDCLOUD_VAULT_ENDPOINT": f"https://{ALIAS}"}
+    through_alias = login | dict.fromkeys(("FEDCLOUD_VAULT_ENDPOINT", "VAULT_ADDR"), f"https://{ALIAS}")
     assert "correct-horse" in ada.run(f"fedcloud secret get --vo {VO} app/db password", through_alias)
 
 

@@ -44,20 +44,17 @@ def test_egis_subcommands_find_the_openstack_that_is_installed_with_them(run):
     assert run(sys.executable, "-c", show, "--help").stdout.split()[-1] == f"/nowhere:{sysconfig.get_path('scripts')}"
 
 
-@pytest.mark.parametrize("command_line", ["token check", "secret list"])
-def test_the_oidc_agent_account_is_saved_but_no_token(run, tmp_path, command_line):
+def test_egis_subcommands_save_no_account_and_no_token(run, tmp_path):
     own = tmp_path / ".config/fedcloud/config.yaml"
-    command = (sys.executable, "-c", WITH_AGENT, *command_line.split(), "--oidc-agent-account")
+    command = (sys.executable, "-c", WITH_AGENT, "token", "check", "--oidc-agent-account")
 
     run(*command, "mine", FEDCLOUD_OIDC_ACCESS_TOKEN="eyJ", FEDCLOUD_SITE="OTHER")
-    assert (own.read_text(), own.stat().st_mode & 0o077) == ("oidc_agent_account: mine\n", 0)
+    assert not own.exists()
 
     own.write_text("site: SITE\n")
     result = run(*command, "next", FEDCLOUD_SITE="OTHER")
-    assert own.read_text() == "oidc_agent_account: next\nsite: SITE\n", "saved settings are kept"
-    saved, error = result.stderr.split("\n", 1)
-    assert saved.startswith(f"Saved `oidc_agent_account: next` in {own}.")
-    assert (result.returncode, error[:7]) == (1, "Error: "), "the agent's token is not valid"
+    assert own.read_text() == "site: SITE\n"
+    assert (result.returncode, result.stderr[:7]) == (1, "Error: "), "the agent's token is not valid"
 
 
 def test_fedcloud_secret_imports_no_slow_library(run):

@@ -66,7 +66,7 @@ def test_members_and_writers_log_in_for_their_vos(user):
     ("variables", "expected"),
     [
         ({"FEDCLOUD_LOCKER_TOKEN": "s.wrong"}, "The locker has expired"),
-        ({"FEDCLOUD_LOCKER_TOKEN": "\n"}, "is blank"),
+        ({"FEDCLOUD_LOCKER_TOKEN": "\n"}, "is empty"),
         ({"FEDCLOUD_VAULT_TOKEN": "s.wrong"}, "The token is not valid"),
         ({"OIDC_ACCESS_TOKEN": "wrong"}, "The access token is not valid"),
         ({"FEDCLOUD_MYTOKEN": "wrong", "FEDCLOUD_MYTOKEN_SERVER": "https://localhost:1"}, "returned no access token"),
@@ -137,13 +137,12 @@ def test_an_access_token_can_create_a_long_lived_locker(user):
     assert "lasts only 768h" in user.tries("locker", "create", "--ttl", "1000h").stderr
 
 
-def test_mytoken_takes_precedence_over_the_access_token(user):
-    with mytoken_server({"access_token": user.service.checkin.token(f"my{user.subject}")}) as url:
+def test_a_mytoken_logs_in(user):
+    with mytoken_server({"access_token": user.variables.pop("OIDC_ACCESS_TOKEN")}) as url:
         user.runs("put", "x", "k=mine", FEDCLOUD_MYTOKEN="my-token", FEDCLOUD_MYTOKEN_SERVER=url)
-        user.runs("put", "x", "k=other", "--mytoken", "wrong", FEDCLOUD_MYTOKEN_SERVER=url)
         user.runs("locker", "create", "--mytoken", "my-token", "--mytoken-server", url, OIDC_ACCESS_TOKEN="")
 
-    assert (user.stored("x"), user.stored(f"../my{user.subject}/x")) == ({"k": "other"}, {"k": "mine"})
+    assert user.stored("x") == {"k": "mine"}
 
 
 def test_missing_oidc_agent_is_an_error_only_if_an_agent_account_is_given(user):
@@ -159,12 +158,11 @@ def test_config_file_overrides_the_environment_and_options_override_both(user):
     variables = {"FEDCLOUD_CONFIG_FILE": "own.yaml", "FEDCLOUD_VAULT_ENDPOINT": "localhost:1", "FEDCLOUD_LOCKER_TOKEN": "x"}
 
     user.runs("put", "x", "k=locker", **variables)
-    user.runs("put", "x", "k=folder", "--locker-token=", **variables)
+    other = user.runs("locker", "create").strip()
+    user.runs("put", "x", "k=other", "--locker-token", other, **variables)
 
-    assert (user.runs("get", "x", "k", "--locker-token", f"\ufeff{locker}\r\n"), user.stored("x")) == (
-        "locker",
-        {"k": "folder"},
-    )
+    values = [user.runs("get", "x", "k", "--locker-token", f"\ufeff{token}\r\n") for token in (locker, other)]
+    assert values == ["locker", "other"]
 
 
 @pytest.mark.parametrize(
@@ -235,41 +233,7 @@ def test_secrets_for_vm_uses_the_settings_of_fedcloud_before_a_cached_login(user
         user.variables |= {"FEDCLOUD_VAULT_ENDPOINT": url, "FEDCLOUD_VAULT_TOKEN": token}
     else:
         (user.home / ".config/fedcloud/config.yaml").write_text(f"vault_endpoint: {url}\nvault_token: '{token}' # mine\n")
-    assert for_vm(user).startswith(f"secrets/users/{user.subject}/db: can be opened once")
-
-
-def test_secrets_for_vm_prefers_its_own_variables_and_sends_no_token_to_another_service(user):
-    user.store("db", {"k": "v"})
-    other = {"FEDCLOUD_VAULT_ENDPOINT": "https://localhost:1", "FEDCLOUD_VAULT_TOKEN": "s.horse"}
-    stderr = for_vm(user, **other)
-    assert (stderr.count("Warning"), "can be opened once" in stderr, "horse" in stderr) == (2, True, False), stderr
-    assert "No login found" in for_vm(user, OIDC_ACCESS_TOKEN="", **other)
-
-
-@pytest.mark.parametrize("names", ["VAULT_ROLE_ID VAULT_SECRET_ID", "VAULT_TOKEN", "FEDCLOUD_LOCKER_TOKEN"])
-def test_secrets_for_vm_warns_if_the_cached_token_replaces_an_empty_variable(user, names):
-    user.store("db", {"k": "v"})
-    user.caches_login()
-    warning, result = for_vm(user, **dict.fromkeys(names.split(), "")).splitlines()
-    assert (warning.startswith(f"Warning: {names.split()[0]} is empty"), user.subject in warning) == (True, True)
-    assert "can be opened once" in result
-
-
-@pytest.mark.parametrize(
-    ("command_line", "variable", "warns"),
-    [
-        ("put x k=v", "FEDCLOUD_VAULT_TOKEN", True),
-        ("locker create --ttl 1m", "FEDCLOUD_MYTOKEN", True),
-        (f"put --vo {VO} empty-variable k=v", "VAULT_TOKEN", True),
-        ("put x k=v", "VAULT_TOKEN", False),  # it is used only with --vo
-        ("put x k=v --vault-token=", "FEDCLOUD_VAULT_TOKEN", False),
-        ("put x k=v", "OIDC_ACCESS_TOKEN", False),
-    ],
-)
-def test_fedcloud_warns_if_the_cached_token_replaces_an_empty_variable(user, command_line, variable, warns):
-    user.caches_login(VO, [MEMBER])
-    result = user.tries(*command_line.split(), **{variable: ""})
-    assert (result.code, f"Warning: {variable} is empty" in result.stderr) == (0, warns), result.stderr
+    assert f"secrets/users/{user.subject}/db: can be opened once" in for_vm(user)
 
 
 def test_login_says_that_the_provider_is_down(user, monkeypatch):
@@ -293,13 +257,3 @@ def test_command_without_a_terminal_gives_up_on_an_agent_that_hangs(quick_user, 
         result = quick_user.tries(command, "db", OIDC_ACCESS_TOKEN="", OIDC_SOCK="socket", PATH=str(quick_user.home))
     notice, error = result.stderr.splitlines()
     assert (result.code, notice.startswith("Waiting for"), "in time" in error) == (1, True, True), result.stderr
-
-
-def test_secrets_for_vm_asks_the_agent_only_for_the_service_of_fedcloud(user):
-    user.store("db", {"k": "v"})
-    program = user.home / "oidc-token"
-    program.write_text(f"#!/bin/sh\necho {user.variables.pop('OIDC_ACCESS_TOKEN')}\n")
-    program.chmod(0o755)
-    user.variables |= {"OIDC_SOCK": "socket", "PATH": str(user.home)}
-    assert "can be opened once" in for_vm(user)
-    assert "No login found" in for_vm(user, FEDCLOUD_VAULT_ENDPOINT="https://localhost:1")

@@ -94,8 +94,16 @@ def test_the_delivery_commands_trust_vault_cacert(user):
 
 
 def test_secrets_for_vm_works_with_a_vault_cacert_for_another_service(user, authority):
-    for file in (authority.ca_file, user.home / "missing"):
-        assert '"token"' in user.runs("secrets-for-vm", "--tokens", "db", VAULT_CACERT=str(file))
+    assert '"token"' in user.runs("secrets-for-vm", "--tokens", "db", VAULT_CACERT=str(authority.ca_file))
+
+
+def test_a_vault_cacert_that_cannot_be_read_is_an_error(user):
+    missing, tokens = {"VAULT_CACERT": str(user.home / "missing")}, user.runs("secrets-for-vm", "--tokens", "db")
+    results = [
+        user.tries("secrets-for-vm", "db", **missing),
+        run(user, [*RUN_WITH_SECRETS, "run", "true"], tokens, **missing),
+    ]
+    assert [result.stderr.endswith("PEM certificates. Correct it\n") for result in results] == [True, True]
 
 
 @pytest.mark.parametrize("command", ["get", "secrets-for-vm"])

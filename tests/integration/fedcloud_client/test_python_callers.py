@@ -50,7 +50,7 @@ def test_a_program_stores_an_encrypted_secret_with_a_mytoken_and_no_token_is_sav
     with mytoken_server({"access_token": user.variables["OIDC_ACCESS_TOKEN"]}) as url:
         python("fedcloud_job.py", FEDCLOUD_MYTOKEN_SERVER=url)
 
-    assert (user.home / ".config/fedcloud/config.yaml").read_text() == "{}\n"
+    assert not (user.home / ".config/fedcloud/config.yaml").exists()
     assert python("-m", "fedcloudclient.cli", "secret", "get", "app", "k", "-d", "phrase") == "v"
 
 

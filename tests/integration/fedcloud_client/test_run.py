@@ -18,7 +18,7 @@ def test_run_prefixes_variable_names_and_removes_tokens_from_the_environment(use
     user.runs("put", "app", "-", stdin=json.dumps(values).encode())
     others = dict.fromkeys(("VAULT_TOKEN", "BAO_TOKEN", "VAULT_SECRET_ID", "FEDCLOUD_MYTOKEN"), "a-token")
 
-    seen = environment(user, "app", "--mytoken", "", LANG="C.UTF-8", **others)
+    seen = environment(user, "app", "--oidc-access-token", user.variables["OIDC_ACCESS_TOKEN"], LANG="C.UTF-8", **others)
 
     del user.variables["OIDC_ACCESS_TOKEN"]
     new = {"SECRET_PATH": "/theirs", "SECRET_BASH_ENV": "x", "SECRET_DB_PASSWORD": "a b\né", "SECRET_PORT": "5432"}

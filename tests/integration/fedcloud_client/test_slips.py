@@ -20,7 +20,7 @@ def user(quick_user):
         ("copy db db --force", 1, b"", "same secret. To copy to a VO, use --to-vo"),
         ("get db '' -f yaml", 2, b"", "KEY is empty"),
         ("get", 2, b"", "Missing argument 'PATH'. Run: fedcloud secret get --help"),
-        ("secrets-for-vm db -o data --cloud-config /dev/null", 0, b"", "--cloud-config is empty"),
+        ("secrets-for-vm db -o data --cloud-config /dev/null", 2, b"", "/dev/null is empty"),
         ("secrets-for-vm db -o ''", 2, b"", "needs the name of a file"),
     ],
 )

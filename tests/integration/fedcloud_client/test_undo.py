@@ -207,17 +207,18 @@ def test_commands_at_the_same_time_share_one_locker(user):
 
 @pytest.mark.parametrize("case", ["on", "turned off", "vault token", "other user", "other service"])
 def test_put_keeps_a_token_only_if_undo_is_enabled(user, case):
-    variables = access_token(user)
+    variables, options = access_token(user), []
     if case == "turned off":
         variables = {"FEDCLOUD_UNDO": "0"}
     elif case == "vault token":
         variables = {"FEDCLOUD_VAULT_TOKEN": user.service.login_with(variables["OIDC_ACCESS_TOKEN"])}
     elif case == "other user":
         change_cached_login(user, subject="other@egi.eu")
+        options = ["--oidc-access-token", variables["OIDC_ACCESS_TOKEN"]]
     elif case == "other service":
         change_cached_login(user, service="https://localhost:1")
-    user.runs("put", "db", "k=v", "--force", **variables)
-    assert {bool(journals(user)), user.tries("undo", "db", **variables).code == 0} == {case == "on"}
+    user.runs("put", "db", "k=v", "--force", *options, **variables)
+    assert {bool(journals(user)), user.tries("undo", "db", *options, **variables).code == 0} == {case == "on"}
 
 
 def test_a_refused_write_keeps_the_undo_copy_of_the_previous_change(user):

@@ -52,7 +52,7 @@ def place(request, user):
     """The variables that select the user's folder, or a locker."""
     if request.param == "locker":
         return user.locker("--num-uses", "0")
-    return {"FEDCLOUD_VAULT_TOKEN": user.service.login_with(user.variables["OIDC_ACCESS_TOKEN"])}
+    return {"FEDCLOUD_VAULT_TOKEN": user.service.login_with(user.variables["OIDC_ACCESS_TOKEN"]), "OIDC_ACCESS_TOKEN": ""}
 
 
 @pytest.fixture
@@ -76,12 +76,13 @@ def test_any_text_survives_each_input_method(call, user, text, encrypted):
     (user.home / "f.yaml").write_text(yaml.safe_dump({"yaml": text}))
     escaped = text.replace("\\", "\\\\").replace('"', '\\"').replace("\r", "\\r")
     (user.home / ".env").write_text(f'env="{escaped}"\n')
+    env = [] if "\0" in text else ["@.env"]  # a zero byte is taken for a wrong encoding
     word = [] if text[:1] == "@" or text == "-" else [f"word={text}"]
     piped = "stdin=-" if text.strip("\r\n") else "stdin=@text"  # an empty pipe is an error
-    keys = ["file", "stdin", "json", "yaml", "env", *["word"] * len(word)]
+    keys = ["file", "stdin", "json", "yaml", *["env"] * len(env), *["word"] * len(word)]
     into, out = (["-e", f"-{text}"], ["-d", f"-{text}"]) if encrypted else ([], [])
 
-    call("put", "x", "file=@text", piped, "--force", *into, "@f.json", "@f.yaml", "@.env", *word, stdin=text.encode())
+    call("put", "x", "file=@text", piped, "--force", *into, "@f.json", "@f.yaml", *env, *word, stdin=text.encode())
 
     assert json.loads(call("get", "x", "-f", "json", *out)) == dict.fromkeys(keys, text)
     assert yaml.safe_load(call("get", "x", "-f", "yaml", *out)) == dict.fromkeys(keys, text)
@@ -145,7 +146,7 @@ def test_numbers_of_json_keep_their_digits(call):
     assert b'"a": 1.10,' in call("get", "x", "-f", "json")
 
 
-@pytest.mark.parametrize("path", ["a b/é", "a#b", "a?list=true", "a%20b", "/a//b/", "./a"])
+@pytest.mark.parametrize("path", ["a b/é", "a#b", "./a?list=true", "a%20b", "/a//b/", "./a"])
 def test_a_path_can_contain_special_characters(call, path):
     call("put", path, "k=v")
     assert (call("get", path, "k"), call("list", "-r").decode()) == (b"v", path.strip("./").replace("//", "/") + "\n")
@@ -191,7 +192,7 @@ def test_an_output_file_is_replaced_completely_or_not_at_all(user):
         assert (user.tries("get", *wrong, "-o", "old.txt").code, old.read_text()) == (1, "old")
     with old.open() as opened_before:
         user.runs("get", "x", "pin", "-o", "old.txt")
-        assert (old.read_text(), stat.S_IMODE(old.stat().st_mode), opened_before.read()) == ("1234", 0o640, "old")
+        assert (old.read_text(), stat.S_IMODE(old.stat().st_mode), opened_before.read()) == ("1234", 0o600, "old")
     assert sorted(path.name for path in user.home.iterdir()) == [".config", "old.txt"]
     assert user.runs("get", "x", "pin", "-o", "/dev/stdout") == "1234"
 

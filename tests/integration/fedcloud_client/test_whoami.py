@@ -116,10 +116,10 @@ def test_locker_in_the_wrong_variable_loses_one_use(ada, command):
 
 
 def test_no_use_of_a_locker_is_consumed(ada):
-    (token,) = ada.locker("--num-uses", "1").values()
+    (token,) = ada.locker("--num-uses", "2").values()
     assert whoami(ada, FEDCLOUD_LOCKER_TOKEN=token)["folder"] == "cubbyhole/"
     assert whoami(ada, VAULT_TOKEN=token)["subject"] == ada.subject
-    assert ada.look_up(token)["num_uses"] == 1
+    assert ada.look_up(token)["num_uses"] == 2
 
 
 def test_access_is_not_probed_with_a_token_that_has_limited_uses(ada):

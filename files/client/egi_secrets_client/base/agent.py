@@ -6,10 +6,9 @@ import os
 import socket
 import threading
 from collections.abc import Callable
-from contextlib import suppress
 
 from .messages import ProblemError, inform, is_at_terminal
-from .settings import DEFAULT_SETTINGS, setting
+from .settings import setting
 
 AGENT_NOTICE_SECONDS = 5  # after this time, a command says what it waits for
 AGENT_TIMEOUT = 180  # seconds; applies only without a terminal
@@ -91,10 +90,10 @@ def ask_with_program(account: str, timeout: float | None) -> str:
     return result.stdout.strip()
 
 
-def wait_for_agent(ask: Callable[[str, float | None], str], account: str, alternative: str = "") -> str:
+def wait_for_agent(ask: Callable[[str, float | None], str], account: str, alternative: str) -> str:
     """Return the access token from `ask`, and notify the user if the agent is slow. `alternative` is further advice."""
-    text = f"Waiting for an access token from oidc-agent. Check-in may be down. {_sign_in_advice(account)}"
-    notice = threading.Timer(AGENT_NOTICE_SECONDS, inform, [f"{text}. {alternative}" if alternative else text])
+    text = f"Waiting for an access token from oidc-agent. Check-in may be down. {_sign_in_advice(account)}. {alternative}"
+    notice = threading.Timer(AGENT_NOTICE_SECONDS, inform, [text])
     try:
         notice.start()
         return ask(account, None if is_at_terminal() else AGENT_TIMEOUT)
@@ -103,9 +102,10 @@ def wait_for_agent(ask: Callable[[str, float | None], str], account: str, altern
 
 
 def _min_lifetime() -> int:
-    with suppress(ValueError):
+    try:
         return max(int(setting(name) or 0) for name in ("min_access_token_time", "_MIN_ACCESS_TOKEN_TIME"))
-    return int(DEFAULT_SETTINGS["min_access_token_time"])
+    except ValueError:
+        raise ProblemError("The setting min_access_token_time must be a number of seconds") from None
 
 
 def _sign_in_advice(account: str) -> str:

@@ -1,42 +1,43 @@
-"""Chooses the credentials for a command.
+"""Chooses the credential of a command, and logs in with it.
 
-The order of precedence is: locker token, OpenBao/Vault token, Check-in access token, cached login.
+The first credential that is set decides. If it is empty or fails, the command stops, because the next one may belong to
+another user.
 """
 
 from __future__ import annotations
 
 import os
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from http import HTTPStatus
-from typing import Any, NamedTuple
+from typing import Any, NamedTuple, NoReturn
 
-from .addresses import is_service_of_fedcloud
-from .agent import NoAccountError, ask_with_program, has_agent_socket, wait_for_agent
-from .cached_logins import CachedLogin, cached_login
+from .addresses import is_service_of_vault_token
+from .agent import IGNORE_AGENT, NoAccountError, ask_with_library, ask_with_program, wait_for_agent
+from .cached_logins import CachedLogin, cached_login, valid_logins
 from .credentials import (
+    ACCESS_TOKEN,
+    AGENT,
+    APPROLE,
+    CACHED,
+    LOCKER,
+    MYTOKEN,
+    SERVICE_TOKEN,
+    Credential,
     Options,
-    Source,
-    agent_source,
     claims_in,
     clean,
-    credential,
-    find_access_token,
-    given_token,
-    source_of,
+    given_credentials,
     subjects_in,
 )
 from .login_errors import CAUSES, NO_SUBJECT, login_error
 from .messages import ProblemError, UsageError, warn
+from .mytoken import exchange_mytoken
 from .service import SUSPENDED, RefusedError, Service
-from .settings import TOKEN_SETTINGS, from_environment, setting
-from .unused_credentials import named_accounts, warn_of_unused_agent, warn_of_unused_credentials, warn_of_unused_vault_token
+from .settings import setting
 
-NO_LOGIN_MESSAGE = (
-    "No login found. Run `fedcloud secret login`, or set OIDC_ACCESS_TOKEN, FEDCLOUD_VAULT_TOKEN or FEDCLOUD_LOCKER_TOKEN"
-)
+NO_LOGIN_MESSAGE = "No login found. Run `fedcloud secret login`, or set OIDC_ACCESS_TOKEN"
 VO_LOGIN_COMMAND = "export VAULT_TOKEN=$(secrets-for-vm --login {role})"
-VM_LOGIN_VARIABLES = ("VAULT_TOKEN", "VAULT_ROLE_ID", "OIDC_ACCESS_TOKEN")  # for secrets-for-vm, by precedence
-VM_TOKEN_VARIABLES = ("FEDCLOUD_LOCKER_TOKEN", "VAULT_TOKEN", "VAULT_ROLE_ID")  # it warns if one of these is empty
+FROM_PROVIDER = (MYTOKEN, AGENT, ACCESS_TOKEN)  # the credentials that give an access token
 
 
 class Login(NamedTuple):
@@ -60,23 +61,32 @@ class Login(NamedTuple):
     is_new: bool = False
     is_orchestrator: bool = False
     cached: CachedLogin | None = None
-    source: Source = Source("the given token")
+    source: Credential = Credential(SERVICE_TOKEN)
 
     def __repr__(self) -> str:
         return "Login(…)"
 
 
+def usable_credentials(url: str, options: Options, *kinds: str) -> list[Credential]:
+    """Return the credentials of these kinds that may be sent to the service at `url`, in the order of their rank."""
+    return [
+        credential
+        for credential in given_credentials(options)
+        if credential.kind in kinds and (credential.place != "VAULT_TOKEN" or is_service_of_vault_token(url))
+    ]
+
+
 def login_for_folder(service: Service, options: Options) -> Login:
     """Return the login that `fedcloud secret` uses to access a locker, the user's own folder, or the folder in --vo."""
-    vo = options.get("vo")
-    if vo and given_token(options, "locker_token"):
+    if not (vo := options.get("vo")):
+        credentials = usable_credentials(service.url, options, LOCKER, SERVICE_TOKEN, *FROM_PROVIDER)
+        return _choose(service, credentials, options) or _no_login(service, NO_LOGIN_MESSAGE)
+    if any(locker.value for locker in usable_credentials(service.url, options, LOCKER)):
         raise UsageError("A locker token cannot access the folder of a VO. Unset FEDCLOUD_LOCKER_TOKEN")
-    if login := _login_from_settings(service, options, vo or "") or _login_from_cache(service, options, vo or ""):
-        return login
-    if not vo:
-        hints = [f". To use oidc-agent, add --oidc-agent-account {account}" for account in named_accounts(options)]
-        raise ProblemError(NO_LOGIN_MESSAGE + "".join(hints[:1]))
-    raise UsageError(writers_advice(vo) or f"--vo needs a login for the VO. Run: fedcloud secret login --vo {vo}")
+    # An access token would not work, because Check-in does not list the user's VOs in it.
+    login = _choose(service, usable_credentials(service.url, options, SERVICE_TOKEN), options, vo)
+    advice = writers_advice(vo) or f"--vo needs a login for the VO. Run: fedcloud secret login --vo {vo}"
+    return login or _no_login(service, advice, UsageError)
 
 
 def writers_advice(vo: str) -> str:
@@ -87,121 +97,97 @@ def writers_advice(vo: str) -> str:
 
 def login_for_new_locker(service: Service, options: Options) -> Login:
     """Return the login to use as a new locker's parent. An access token is preferred, as it gives the longest lifetime."""
-    # As in EGI's client, the environment takes precedence over config.yaml for this command.
-    preferred = options
-    if options.get("oidc_access_token") is None:
-        preferred = {**options, "oidc_access_token": from_environment().get("oidc_access_token") or None}
-    login = _login_from_access_token(service, preferred)
-    if not login and (token := given_token(options, "vault_token")):
-        login = Login(service, token, source=source_of(options, "vault_token")._replace(precedes_agent=False))
-    if not (login := login or _login_from_cache(service, options, "")):
-        raise ProblemError("No login found. Run `fedcloud secret login`, or set OIDC_ACCESS_TOKEN")
-    warn_of_unused_credentials(service.url, login.source, options)
-    warn_of_unused_vault_token(login.source, options)
-    return login
+    credentials = usable_credentials(service.url, options, SERVICE_TOKEN, *FROM_PROVIDER)
+    credentials.sort(key=lambda credential: credential.kind == SERVICE_TOKEN)
+    return _choose(service, credentials, options) or _no_login(service, NO_LOGIN_MESSAGE)
 
 
-def login_for_vm(service: Service, vo: str) -> Login:
-    """Return the login for `secrets-for-vm`.
-
-    Its environment variables take precedence over the credentials of `fedcloud secret`, of which oidc-agent is the last.
-    """
-    if locker := credential("FEDCLOUD_LOCKER_TOKEN"):
-        return Login(service, locker, is_locker=True)
-    login: Login | None
-    if variable := next(filter(credential, VM_LOGIN_VARIABLES), None):
-        login = _login_from_vm_variable(service, variable, vo)
-    else:
-        is_same_service = is_service_of_fedcloud(service.url)
-        login = _login_from_settings(service, {"oidc_agent_account": ""}, vo) if is_same_service else None
-        login = login or _login_from_cache(service, {}, vo, VM_TOKEN_VARIABLES)
-        if login and is_same_service and not vo:
-            warn_of_unused_agent(login.source)
-        if not login and is_same_service and not vo:
-            login = _login_from_oidc_token(service)
-    if not login:
-        advice = f". For the VO, run: {VO_LOGIN_COMMAND.format(role=vo)}" if vo else ", or run: fedcloud secret login"
-        raise ProblemError(f"No login found. Set OIDC_ACCESS_TOKEN, VAULT_TOKEN or FEDCLOUD_LOCKER_TOKEN{advice}")
-    if not vo and not login.is_locker:
-        # A variable is this command's way to choose a credential, and `_login_from_vm_variable` has compared the settings.
-        chosen = {"oidc_agent_account": "", "oidc_access_token": ""} if variable else {}
-        warn_of_unused_credentials(service.url, login.source, chosen, for_vm=True)
-    return login
+def login_for_vm(service: Service, options: Options, vo: str) -> Login:
+    """Return the login for `secrets-for-vm`. It chooses as `fedcloud secret` does, and also accepts an AppRole."""
+    credentials = usable_credentials(service.url, options, LOCKER, SERVICE_TOKEN, APPROLE, *(() if vo else FROM_PROVIDER))
+    login = _choose(service, credentials, options, vo, for_vm=True)
+    if vo and not login:  # the access tokens of some providers list the user's VOs
+        login = _choose(service, usable_credentials(service.url, options, ACCESS_TOKEN), options, vo)
+    advice = f"No login found for the VO. Run: {VO_LOGIN_COMMAND.format(role=vo)}" if vo else NO_LOGIN_MESSAGE
+    return login or _no_login(service, advice)
 
 
-def _login_from_oidc_token(service: Service) -> Login | None:
-    if not (account := setting("oidc_agent_account")) or not has_agent_socket():
-        return None
-    try:
-        access_token = wait_for_agent(ask_with_program, account)
-    except NoAccountError:
-        return None
-    source = agent_source(account, access_token)
-    _warn_of_empty_variables({}, "", VM_TOKEN_VARIABLES, str(source))
-    return _log_in_as_user(service, access_token, source)
+def _no_login(service: Service, advice: str, error: type[Exception] = ProblemError) -> NoReturn:
+    if os.environ.get("VAULT_TOKEN") and not is_service_of_vault_token(service.url):
+        advice += f". VAULT_TOKEN is sent only to the service in VAULT_ADDR. If it is for {service.url}, set VAULT_ADDR"
+    raise error(advice)
 
 
-def _login_from_vm_variable(service: Service, variable: str, vo: str) -> Login:
-    value = credential(variable)
-    for name in TOKEN_SETTINGS:
-        if clean(setting(name)) not in ("", value, clean(os.environ.get("OIDC_ACCESS_TOKEN", ""))):
-            warn(f"This command uses {variable}. It ignores the token in FEDCLOUD_{name.upper()} or config.yaml")
-    if variable == "VAULT_TOKEN":
-        return Login(service, value)
-    if variable == "VAULT_ROLE_ID":
-        body = {"role_id": value, "secret_id": credential("VAULT_SECRET_ID")}
-        login = _log_in(service, "approle", body, {"": "Ask the operators of the service for a new secret ID"})
-        return login._replace(is_orchestrator=True)
-    missing = f"Access tokens of EGI Check-in do not list your VOs. Run: {VO_LOGIN_COMMAND}"
-    is_lightweight = claims_in(value) and not subjects_in(value)  # the server may first complain about the audience
-    causes = {"": NO_SUBJECT} if is_lightweight else {**CAUSES, "is missing": missing}
-    login = _log_in(service, "jwt", {"jwt": value, "role": vo}, causes)
-    return login._replace(source=Source(f"the token in {variable}", f"unset {variable}", subjects_in(value)))
-
-
-def _login_from_settings(service: Service, options: Options, vo: str) -> Login | None:
-    locker, token = given_token(options, "locker_token"), given_token(options, "vault_token")
-    if vo:  # an access token would not work, because Check-in does not list the user's VOs in it
-        source = source_of(options, "vault_token") if token else Source("the token in VAULT_TOKEN")
-        token = token or clean(os.environ.get("VAULT_TOKEN", ""))
-        return Login(service, token, source=source) if token else None
-    if locker or token:
-        source = source_of(options, "locker_token" if locker else "vault_token")
-        return Login(service, locker or token, is_locker=bool(locker), source=source)
-    return _login_from_access_token(service, options)
-
-
-def _login_from_cache(service: Service, options: Options, vo: str, own_variables: tuple[str, ...] = ()) -> Login | None:
+def _choose(
+    service: Service, credentials: Sequence[Credential], options: Options, vo: str = "", *, for_vm: bool = False
+) -> Login | None:
+    """Log in with the first credential, or else use the cached token."""
+    for credential in credentials:
+        if not credential.value:
+            raise ProblemError(f"Cannot log in, because {credential.name} is empty. Set it, or {credential.how_to_ignore}")
+        if credential.kind in (LOCKER, SERVICE_TOKEN):
+            return Login(service, credential.value, is_locker=credential.kind == LOCKER, source=credential)
+        if credential.kind == APPROLE:
+            body = {"role_id": credential.value, "secret_id": clean(os.environ.get("VAULT_SECRET_ID", ""))}
+            login = _log_in(service, "approle", body, {"": "Ask the operators of the service for a new secret ID"})
+            return login._replace(is_orchestrator=True, source=credential)
+        if credential.kind == MYTOKEN:
+            server = options.get("mytoken_server")
+            access_token = exchange_mytoken(setting("mytoken_server") if server is None else server, credential.value)
+        elif credential.kind == AGENT:
+            if not (access_token := _ask_agent(service.url, credential, for_vm=for_vm)):
+                continue
+        else:
+            access_token = credential.value
+        return _log_in_as_user(service, access_token, credential._replace(subjects=subjects_in(access_token)), vo)
     if not (cached := cached_login(service.url, vo)):
         return None
-    _warn_of_empty_variables(options, vo, own_variables, f"the cached token of {cached.subject}")
     service.unlimited.add(cached.token)  # tokens from auth/vo have unlimited uses
-    return Login(
-        service, cached.token, cached.subject, cached=cached, source=Source("the cached token", "", (cached.subject,))
-    )
+    return Login(service, cached.token, cached.subject, cached=cached, source=_as_credential(cached))
 
 
-def _warn_of_empty_variables(options: Options, vo: str, own_variables: tuple[str, ...], used: str) -> None:
-    """Warn if a token variable is set but empty, because the user probably intended to use other credentials.
-
-    An empty option or an empty OIDC_ACCESS_TOKEN deliberately disables those credentials, so it causes no warning.
-    """
-    for variable in sorted({*own_variables, "FEDCLOUD_VAULT_TOKEN", "VAULT_TOKEN" if vo else "FEDCLOUD_MYTOKEN"}):
-        if os.environ.get(variable) == "" and options.get(variable.removeprefix("FEDCLOUD_").lower()) is None:
-            warn(f"{variable} is empty, so this command uses {used}")
+def _as_credential(cached: CachedLogin) -> Credential:
+    return Credential(CACHED, "", cached.token, (cached.subject,))
 
 
-def _login_from_access_token(service: Service, options: Options) -> Login | None:
-    found = find_access_token(service.url, options)
-    return _log_in_as_user(service, *found) if found else None
+def _ask_agent(url: str, account: Credential, *, for_vm: bool) -> str:
+    """Return an access token from oidc-agent. Empty if the default account does not exist."""
+    alternative = f"To ignore the agent, {IGNORE_AGENT}"
+    if not usable_credentials(url, {}, ACCESS_TOKEN, SERVICE_TOKEN) and (cached := valid_logins(url)):
+        alternative = f"To use the cached token of {cached[0].subject}, which needs no Check-in, {IGNORE_AGENT}"
+    try:
+        return clean(wait_for_agent(ask_with_program if for_vm else ask_with_library, account.value, alternative))
+    except ProblemError as error:
+        if isinstance(error, NoAccountError) and account.is_default_account:
+            return ""
+        raise ProblemError(f"{error}. {alternative}") from None
 
 
-def _log_in_as_user(service: Service, access_token: str, source: Source) -> Login:
+def _log_in_as_user(service: Service, access_token: str, source: Credential, vo: str) -> Login:
     if not source.subjects:  # do not send what may be a token for another service
         invalid = "The access token is not valid: it is not a JWT with a subject. Get a new one"
         raise ProblemError(NO_SUBJECT if claims_in(access_token) else invalid)
-    login = _log_in(service, "jwt", {"jwt": access_token, "role": setting("vault_role")}, CAUSES)
+    causes = CAUSES | {"is missing": f"Access tokens of EGI Check-in do not list your VOs. Run: {VO_LOGIN_COMMAND}"}
+    login = _log_in(service, "jwt", {"jwt": access_token, "role": vo or setting("vault_role")}, causes if vo else CAUSES)
     return login._replace(subject=source.subjects[0], source=source)
+
+
+def check_one_user(login: Login, subject: str, *, read_only: bool = False) -> None:
+    """Stop a change if another credential belongs to another user, unless an option names the one to use.
+
+    This sends no request, so it compares only with access tokens and cached tokens. A read gets a warning.
+    """
+    used, url = login.source._replace(subjects=login.source.subjects or (subject,)), login.service.url
+    if used.is_option or not subject:
+        return
+    own = {name.lower() for name in used.subjects}  # the server ignores the case
+    for other in [*usable_credentials(url, {}, ACCESS_TOKEN), *map(_as_credential, valid_logins(url))]:
+        if other.subjects and own.isdisjoint(map(str.lower, other.subjects)):
+            remedy = ", or ".join(dict.fromkeys((used.how_to_ignore, other.how_to_ignore)))
+            if not read_only:
+                raise ProblemError(f"Nothing was changed: {used} and {other} are two users. To keep only one, {remedy}")
+            warn(f"This command uses {used}, and ignores {other}")
+            return
 
 
 def _log_in(service: Service, method: str, body: dict[str, str], causes: dict[str, str]) -> Login:

@@ -15,7 +15,7 @@ from pathlib import Path
 from typing import Any
 
 from .addresses import nodes_of
-from .messages import ProblemError, redacted, warn
+from .messages import ProblemError, redacted
 from .transport import LostResponseError, Request, Response, Route, has_unknown_ca
 from .values import as_compact_json, from_json
 
@@ -102,7 +102,7 @@ def combined_tls_context() -> ssl.SSLContext:
         try:
             context.load_verify_locations(**_ca_location(name))
         except OSError:
-            warn(_unreadable_ca_message(name))
+            raise ProblemError(_unreadable_ca_message(name)) from None
     return context
 
 

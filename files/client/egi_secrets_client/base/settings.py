@@ -4,16 +4,16 @@ from __future__ import annotations
 
 import os
 import re
-from contextlib import suppress
 from functools import cache
 from pathlib import Path
 
-from .messages import inform, warn
-from .private_files import private_file
+from .messages import ProblemError
+from .text import decode
 
 # Support users without a home directory: Path.home() would raise, and without the leading "/" an unexpanded "~" would be
 # relative to the working directory.
 CONFIG = Path("/", os.path.expanduser("~/.config/fedcloud"))  # noqa: PTH111
+CONFIG_NAME = "config.yaml"
 TOKEN_SETTINGS = ("oidc_access_token", "vault_token", "locker_token", "mytoken")
 DEFAULT_SETTINGS = {
     "vault_mount_point": "/secrets/",
@@ -35,65 +35,47 @@ def from_environment() -> dict[str, str]:
     return fallback | {name.removeprefix("FEDCLOUD_").lower(): value for name, value in prefixed.items()}
 
 
-def _config_file() -> Path:
-    return Path(from_environment().get("config_file", CONFIG / "config.yaml"))
-
-
 @cache
-def _load_config_file() -> dict[str, object] | None:
-    """Return the settings in the configuration file, or None if it cannot be read or parsed."""
-    if not os.path.isfile(_config_file()):  # noqa: PTH113 - also in a home that cannot be entered
+def _load_config_file(name: str | None) -> dict[str, object]:
+    """Return the settings in the configuration file that FEDCLOUD_CONFIG_FILE names, or else in the default one."""
+    file = CONFIG / CONFIG_NAME if name is None else Path(name)
+    if name is None and not os.path.isfile(file):  # noqa: PTH113 - also in a home that cannot be entered
         return {}
     try:
+        return _parse_config(decode(file.read_bytes()))
+    except OSError as error:
+        raise ProblemError(f"The settings in {file} cannot be read: {error.strerror}") from None
+    except (ValueError, TypeError):  # their messages can contain a token
+        raise ProblemError(f"{file} must have lines of the form `name: value`, in UTF-8. Correct or delete it") from None
+
+
+def _parse_config(text: str) -> dict[str, object]:
+    try:
         import yaml
-    except ImportError:
-        return _load_config_without_yaml()
-    with suppress(OSError, ValueError, TypeError, yaml.YAMLError):
-        return dict(yaml.safe_load(_config_file().read_bytes()) or {})
-    warn(f"{_config_file()} is ignored, because it cannot be read as YAML. Correct or delete it")
-    return None
+    except ImportError:  # the single file secrets-for-vm needs only Python. EGI's client writes only such lines.
+        lines = [line for line in text.splitlines() if not re.fullmatch(r"\s*(#.*)?|---|\{\}", line)]
+        pairs = re.findall(r"""(?m)^(\w+): +(['"]?)([^\s'"\[{]*)\2(?: +#.*| *)$""", "\n".join(lines))
+        if len(pairs) < len(lines):
+            raise ValueError from None
+        return {name: None if word in ("null", "~") else word for name, _, word in pairs}
+    try:
+        return dict(yaml.safe_load(text) or {})
+    except yaml.YAMLError:
+        raise ValueError from None
 
 
-def _load_config_without_yaml() -> dict[str, object] | None:
-    """Parse only the simple `name: value` lines that EGI's client writes.
-
-    This is the fallback for a standalone secrets-for-vm on a machine without PyYAML.
-    """
-    with suppress(OSError, ValueError):
-        text = _config_file().read_text(encoding="utf-8-sig")
-        lines = re.findall(r"""(?m)^(\w+): +(['"]?)([^\s'"]*)\2(?: +#.*| *)$""", text)
-        return {name: None if word in ("null", "~") else word for name, _, word in lines}
-    return None
+def _saved_settings() -> dict[str, object]:
+    return _load_config_file(os.environ.get("FEDCLOUD_CONFIG_FILE"))
 
 
 def setting(name: str) -> str:
     """Return a setting. Empty if it is not set."""
-    value = {**DEFAULT_SETTINGS, **from_environment(), **(_load_config_file() or {})}.get(name)
+    value = {**DEFAULT_SETTINGS, **from_environment(), **_saved_settings()}.get(name)
     return "" if value is None else str(value)
 
 
 def places_of(name: str) -> dict[str, str]:
     """Return each place where a setting is set, with its value there, in the order of precedence."""
-    saved = _load_config_file() or {}
     variables = [f"FEDCLOUD_{name.upper()}", *["OIDC_ACCESS_TOKEN"] * (name == "oidc_access_token")]
-    in_file = {"config.yaml": setting(name)} if name in saved else {}
+    in_file = {} if _saved_settings().get(name) is None else {CONFIG_NAME: setting(name)}
     return in_file | {variable: os.environ[variable] for variable in variables if variable in os.environ}
-
-
-def remember_account(account: str) -> None:
-    """Make an account of oidc-agent the default for later commands, as EGI's client does."""
-    name, saved = "oidc_agent_account", _load_config_file()
-    if saved is None or account == setting(name) or (name in from_environment() and name not in saved):
-        return
-    if _config_file() != CONFIG / "config.yaml":  # never modify a custom configuration file
-        return
-    import yaml
-
-    with suppress(OSError):  # saving the account is optional
-        CONFIG.mkdir(0o700, parents=True, exist_ok=True)
-        with private_file(str(_config_file())) as file:
-            file.write(yaml.safe_dump({**saved, name: account}).encode())
-        inform(
-            f"Saved `{name}: {account}` in {_config_file()}. Later commands use this account, even if a variable names "
-            "another one. To undo this, delete that line"
-        )

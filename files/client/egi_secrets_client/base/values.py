@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 import math
+import re
 from collections.abc import Callable, Iterator, Mapping
 from typing import Any
 
@@ -19,20 +20,14 @@ class Number(bytes):
     __str__ = __repr__
 
 
-class NumberAsText(str):
-    """A number that the server refuses, such as 1e400 or NaN. It is stored as a string."""
-
-    __slots__ = ()
-
-
-def number(digits: str) -> Number | str:
-    """Parse a JSON number. If it is too large for a float, return a string, because the server refuses it."""
-    return NumberAsText(digits) if math.isinf(float(digits)) else Number(digits.encode())
+def number(digits: str) -> Number:
+    """Parse a JSON number."""
+    return Number(digits.encode())
 
 
 def from_json(text: str | bytes, mapping: Callable[[list[tuple[str, Any]]], dict[str, Any]] = dict) -> Any:  # noqa: ANN401
     """Parse JSON, with numbers as `Number`. `mapping` is the object_pairs_hook. Raises ValueError."""
-    return json.loads(text, parse_int=number, parse_float=number, parse_constant=NumberAsText, object_pairs_hook=mapping)
+    return json.loads(text, parse_int=number, parse_float=number, parse_constant=number, object_pairs_hook=mapping)
 
 
 def as_json(value: object) -> str:
@@ -62,6 +57,17 @@ def scalars(value: object, *, with_keys: bool = False) -> Iterator[object]:
             yield from scalars(item, with_keys=with_keys)
     else:
         yield value
+
+
+def why_not_storable(value: object) -> str:
+    """Return why the server would refuse or alter a value, or an empty string."""
+    for item in scalars(value, with_keys=True):
+        # The server replaces lone surrogates with U+FFFD. Python also uses them for bytes that are not valid UTF-8.
+        if isinstance(item, str) and re.search("[\ud800-\udfff]", item):
+            return "is not valid UTF-8"
+        if isinstance(item, Number) and not math.isfinite(float(item)):
+            return "has NaN, Infinity or a number beyond 1.8e308, which the service stores only in quotes"
+    return ""
 
 
 def as_text(value: object) -> str:

@@ -15,7 +15,7 @@ import click
 import fedcloudclient_mend
 
 from ..base.addresses import DEFAULT_SERVICE
-from ..base.messages import inform
+from ..base.messages import ProblemError, inform
 from ..base.settings import DEFAULT_SETTINGS, TOKEN_SETTINGS, setting
 from ..base.version import VERSION
 from .group import secret_group
@@ -88,5 +88,7 @@ def _prepare_environment() -> None:
         log = Path(setting("log_file"))
         log.parent.mkdir(parents=True, exist_ok=True)
         log.open("a").close()
+    except ProblemError as error:
+        sys.exit(f"Error: {error}")
     except OSError:  # disable an unwritable log (as in a read-only home), which would crash EGI's client
         import_module("fedcloudclient.conf").CONF["log_file"] = environment["FEDCLOUD_LOG_FILE"] = os.devnull

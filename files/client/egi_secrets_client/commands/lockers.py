@@ -4,16 +4,17 @@ from __future__ import annotations
 
 import os
 import time
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 from contextlib import contextmanager
 from http import HTTPStatus
+from typing import Any
 
 import click
 
 from ..base.cached_logins import record_locker
 from ..base.credentials import clean
 from ..base.durations import DURATION_HELP, seconds_in
-from ..base.logins import Login, login_for_new_locker
+from ..base.logins import Login, check_one_user, login_for_new_locker, subject_in
 from ..base.messages import ProblemError, UsageError, inform, warn
 from ..base.service import RefusedError
 from ..formats import output
@@ -39,14 +40,18 @@ def locker() -> None:
 @click.option("--mytoken-server", metavar="URL", help="URL of the mytoken server")
 def create(*, ttl: str | None, num_uses: int, verbose: bool, output_format: str, **options: str | None) -> None:
     """Create a locker, and print its token."""
+    if num_uses == 1:
+        raise UsageError("--num-uses 1 would delete the locker as soon as you store a secret. For one read, write 2")
     with destination() as file:
         login = login_for_new_locker(connect(), options)
         with _explain_permission_errors(login):
+            info = {} if login.is_new else login.service.look_up(login.token)
+            check_one_user(login, login.subject or subject_in(info))
             if login.is_new:
                 ttl = "24h" if ttl is None else ttl
                 login.service.request("POST", "auth/token/renew-self", login.token, {"increment": ttl})
             else:
-                ttl = _ttl_within_login(login, ttl)
+                ttl = _ttl_within_login(info, ttl)
         with _explain_permission_errors(login, creating=True):
             created = new_locker(login, ttl, num_uses)
         seconds = int(created["lease_duration"])
@@ -60,15 +65,14 @@ def create(*, ttl: str | None, num_uses: int, verbose: bool, output_format: str,
             output.write_lines(file, [created["client_token"]])
 
 
-def _ttl_within_login(login: Login, ttl: str | None) -> str:
-    """Return a locker TTL that fits within the remaining lifetime of the parent token.
+def _ttl_within_login(info: Mapping[str, Any], ttl: str | None) -> str:
+    """Return a locker TTL that fits within the remaining lifetime of the parent token, which `info` describes.
 
     The parent token is not renewed, because other commands share it.
     """
     wanted = DAY if ttl is None else seconds_in(ttl)
     if wanted is None:
         raise ProblemError(f"--ttl {DURATION_HELP}")
-    info = login.service.look_up(login.token)
     remaining = int(info["ttl"]) - MARGIN
     if wanted <= remaining or not info.get("expire_time"):
         return f"{wanted}s"
@@ -95,7 +99,10 @@ def check(token: str | None, output_format: str) -> None:
     """Show a locker's remaining time and uses (costs one use)."""
     login = _locker_login(token)
     with destination() as file, _explain_permission_errors(login):
-        output.write_values(file, login.service.look_up(login.token), output_format)
+        info = login.service.look_up(login.token)
+        if int(info["num_uses"]) < 0:
+            raise ProblemError("This check has consumed the last use of the locker, so the service has deleted it")
+        output.write_values(file, info, output_format)
 
 
 @locker.command()

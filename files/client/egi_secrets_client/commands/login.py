@@ -6,22 +6,19 @@ A new login does not revoke an earlier one, because that would delete its locker
 from __future__ import annotations
 
 import json
-import os
 import time
 from contextlib import suppress
 from http import HTTPStatus
 
 import click
 
-from ..base.agent import IGNORE_AGENT
 from ..base.cached_logins import LOGINS, CachedLogin, cached_logins
-from ..base.credentials import available_agent
+from ..base.credentials import AGENT, LOCKER, SERVICE_TOKEN, Credential, with_its_user
 from ..base.device_login import log_in_with_code
-from ..base.logins import Login, subject_of
-from ..base.messages import ProblemError, format_time, inform, warn
+from ..base.logins import FROM_PROVIDER, Login, subject_of, usable_credentials
+from ..base.messages import ProblemError, format_time, inform
 from ..base.private_files import private_file
 from ..base.service import RefusedError, Service, UncertainError
-from ..base.settings import TOKEN_SETTINGS, from_environment, setting
 from ..store.folder import check_vo
 from ..store.undo_journal import Journal, remove_unused_journals
 from .options import connect
@@ -61,16 +58,8 @@ def login(vo: str | None) -> None:
             older.file.unlink(missing_ok=True)
     remove_unused_journals()
     inform(f"Logged in to {service.url} as {_describe_user(subject, vo)}, until {format_time(until)}")
-    for name in _overriding_credentials() + ["VAULT_TOKEN"] * bool(vo and os.environ.get("VAULT_TOKEN")):
-        has_undo = "ACCESS_TOKEN" in name.upper() or "MYTOKEN" in name.upper()
-        advice = "Undo still works if both belong to the same user" if has_undo else "Unset it"
-        warn(f"{name} is set, and takes precedence over the cached token. {advice}")
-    if agent := available_agent({}):
-        text = f"Commands without --vo still use {agent}, which takes precedence over the cached token"
-        if subject.lower() in map(str.lower, agent.subjects):
-            inform(text)
-        else:
-            warn(f"{text}. To use this login, {IGNORE_AGENT}")
+    for other in _overriding_credentials(service.url):
+        inform(f"Commands use {other} before the cached token. To use this login, {other.how_to_ignore}")
 
 
 @click.command()
@@ -89,10 +78,9 @@ def logout() -> None:
         inform(
             f"You are still logged in to {other}. To log out, run: FEDCLOUD_VAULT_ENDPOINT={other} fedcloud secret logout"
         )
-    for name in _overriding_credentials():
-        inform(f"{name} is still set, and its token was not revoked")
-    if agent := available_agent({}):
-        inform(f"Commands still use {agent}. To unload it, run: oidc-add --remove {agent.account}")
+    for credential in _overriding_credentials(service.url):
+        unload = f"run: oidc-add --remove {credential.value}" if credential.kind == AGENT else credential.how_to_ignore
+        inform(f"Commands still use {credential}. To stop that, {unload}")
 
 
 def _revoke(service: Service, cached: CachedLogin) -> str:
@@ -125,8 +113,7 @@ def _describe_user(subject: str, vo: str) -> str:
     return f"{subject} for {vo}" if vo else subject
 
 
-def _overriding_credentials() -> list[str]:
-    """Return the variables and settings whose credentials take precedence over the cached token."""
-    variables = ["OIDC_ACCESS_TOKEN", *(f"FEDCLOUD_{name.upper()}" for name in TOKEN_SETTINGS)]
-    saved = [name for name in TOKEN_SETTINGS if setting(name) and name not in from_environment()]
-    return [name for name in variables if os.environ.get(name)] + [f"{name} in config.yaml" for name in saved]
+def _overriding_credentials(url: str) -> list[Credential]:
+    """Return the credentials that take precedence over the cached token."""
+    credentials = usable_credentials(url, {}, LOCKER, SERVICE_TOKEN, *FROM_PROVIDER)
+    return [credential for credential in map(with_its_user, credentials) if credential]

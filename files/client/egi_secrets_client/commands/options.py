@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import json
 from collections.abc import Callable
 from contextlib import closing
 from typing import Any, TypeVar
@@ -12,6 +11,7 @@ import click
 from ..base.addresses import service_url
 from ..base.messages import ProblemError, UsageError
 from ..base.service import Service
+from ..base.text import decode
 from ..store.folder import Folder
 
 Function = TypeVar("Function", bound=Callable[..., Any])
@@ -83,8 +83,7 @@ def _read_passphrase(file: str) -> str:
     from ..formats.reading import read_file_or_stdin
 
     try:
-        data = read_file_or_stdin(file)
-        return data.decode(json.detect_encoding(data)).replace("\r\n", "\n").rstrip("\n")
+        return decode(read_file_or_stdin(file)).replace("\r\n", "\n").rstrip("\n")
     except (OSError, UnicodeError) as error:  # do not print the name: it may be the passphrase itself
         raise ProblemError(
             f"The file of --passphrase-file cannot be read: {getattr(error, 'strerror', 'It is not text')}"

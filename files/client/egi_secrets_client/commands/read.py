@@ -71,7 +71,7 @@ def get(
         raise UsageError("A variable cannot hold a binary file. Omit either -b or -f env")
     passphrase = passphrase_of(decrypt_key, passphrase_file, ask=ask_passphrase)
     with destination(output_file) as file:
-        folder = Folder(connect(), options)
+        folder = Folder(connect(), options, read_only=True)
         folder.check_name(path)
         stored = folder.read(path)
         if output_format == "env":
@@ -130,7 +130,7 @@ def list_(*, path: str | None, recursive: bool, **options: str | None) -> None:
     path = path or ""
     check_path(f"{path}/any")
     with destination() as file:
-        folder = Folder(connect(), options)
+        folder = Folder(connect(), options, read_only=True)
         folder.check_name(path)
         if not recursive:
             lines, older = folder.names(path), []

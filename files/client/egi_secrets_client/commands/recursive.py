@@ -37,7 +37,7 @@ def export_folder(path: str, output_file: str | None, options: Options) -> None:
     """Write the secrets below `path` as one document. Nothing is written until all of them have been read."""
     check_folder_path(path)
     with destination(output_file) as file:
-        folder = Folder(connect(), options)
+        folder = Folder(connect(), options, read_only=True)
         _prepare(folder, path)
         secrets = _read_source(folder, path)
         exports.write(file, secrets)

@@ -72,7 +72,7 @@ def run(
             command[0], "it is not executable" if exists else "not found", NOT_STARTED if exists else NOT_FOUND
         )
     passphrase = passphrase_of(decrypt_key, passphrase_file, ask=ask_passphrase)
-    folder, secrets = Folder(connect(), options), {}
+    folder, secrets = Folder(connect(), options, read_only=True), {}
     for path in dict.fromkeys(request.path for request in wanted):
         folder.check_name(path)
         secrets[path] = encryption.in_clear(folder.read(path), passphrase, path)

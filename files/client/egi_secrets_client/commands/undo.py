@@ -70,7 +70,7 @@ def _undo_secret(path: str, options: Options, *, only_list: bool, copy_id: str |
         raise UsageError("Give either --list or --to")
     if copy_id is not None and not re.fullmatch(f"[0-9a-f]{{{ID_LENGTH}}}", copy_id):
         raise UsageError("--to needs the ID of a copy. Run: fedcloud secret undo --list PATH")
-    folder = Folder(connect(), options)
+    folder = Folder(connect(), options, read_only=only_list)
     full_path, name, copies = folder.full_path(path), redacted(path), _copies_of(folder)
     if not copies.history(full_path):
         folder.check_name(path)

@@ -23,7 +23,7 @@ _RECORD_OVERHEAD = 170  # bytes that the server adds to each secret: the path of
 def usage(**options: str | None) -> None:
     """Show the storage usage of a folder, and its largest secrets."""
     with destination() as file:
-        folder = Folder(connect(), options)
+        folder = Folder(connect(), options, read_only=True)
         if folder.login.is_locker:
             raise UsageError("`usage` does not work in a locker: each read spends a use. Unset FEDCLOUD_LOCKER_TOKEN")
         folder.expect_many_requests()

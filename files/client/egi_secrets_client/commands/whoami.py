@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import os
 import time
 from collections.abc import Iterator
 from http import HTTPStatus
@@ -11,13 +10,11 @@ from typing import TypedDict
 import click
 
 from ..base.cached_logins import valid_logins
-from ..base.credentials import Options, Source, available_agent, claims_in, clean, given_values, subjects_in, token_name
+from ..base.credentials import ACCESS_TOKEN, APPROLE, Options, claims_in, given_credentials, with_its_user
 from ..base.durations import server_time
 from ..base.logins import Login, describes_locker, subject_in
 from ..base.messages import UsageError, inform, warn
 from ..base.service import RefusedError
-from ..base.settings import TOKEN_SETTINGS
-from ..base.unused_credentials import named_accounts
 from ..formats import output
 from ..formats.destination import destination
 from ..store.folder import Folder, check_path
@@ -57,7 +54,7 @@ def whoami(*, path: str, output_format: str, **options: str | None) -> None:
         raise UsageError("A subfolder can be checked only with --vo")
     check_path(f"{path}/any")
     with destination() as file:
-        folder = Folder(connect(), options)
+        folder = Folder(connect(), options, read_only=True)
         identity = _identity(folder, path, options)
         if output_format == "text":
             output.write_lines(file, (f"{label + ':':12}{text}" for label, text in _rows(identity, folder.login)))
@@ -70,11 +67,11 @@ def whoami(*, path: str, output_format: str, **options: str | None) -> None:
 
 
 def _identity(folder: Folder, path: str, options: Options) -> Identity:
-    login, tokens = folder.login, _given_tokens(options)
+    login = folder.login
     subject, access = login.subject, None
     end: object = None
     if login.is_new:  # each command logs in again, for as long as the access token is valid
-        end = claims_in(tokens.get(login.source.name, "")).get("exp")
+        end = claims_in(login.source.value).get("exp") if login.source.kind == ACCESS_TOKEN else None
     elif not login.is_locker:
         info = folder.token_info
         subject = subject or subject_in(info)
@@ -85,42 +82,22 @@ def _identity(folder: Folder, path: str, options: Options) -> Identity:
         service=login.service.url,
         subject=subject or None,
         credential=login.source.name,
-        ignored=[
-            Ignored(credential=source.name, subject=next(iter(source.subjects), None))
-            for source in dict.fromkeys(_ignored(login, tokens, options))
-        ],
+        ignored=list(_ignored(login, options)),
         expires=time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(end)) if isinstance(end, (int, float)) else None,
         folder=f"{folder.full_path(path).rstrip('/')}/",
         access=access,
     )
 
 
-def _given_tokens(options: Options) -> dict[str, str]:
-    """Return the tokens in options, variables and config.yaml, by the name of their source."""
-    tokens = {
-        token_name(name, place): token for name in TOKEN_SETTINGS for place, token in given_values(options, name).items()
-    }
-    tokens[token_name("vault_token", "VAULT_TOKEN")] = os.environ.get("VAULT_TOKEN", "")
-    return {name: clean(token) for name, token in tokens.items() if token}
-
-
-def _ignored(login: Login, tokens: dict[str, str], options: Options) -> Iterator[Source]:
+def _ignored(login: Login, options: Options) -> Iterator[Ignored]:
     """Yield the other credentials. None is sent to the service, because it may be a locker or belong to another service."""
-    for name, token in tokens.items():
-        if token not in (login.token, tokens.get(login.source.name)):
-            # The subject of a mytoken is not the user's subject at Check-in.
-            yield Source(name, subjects=() if "mytoken" in name.lower() else subjects_in(token))
-    accounts = named_accounts(options)
-    if login.is_new and login.source.name not in tokens:  # the login is from the agent
-        accounts.pop(login.source.account, None)
-    elif agent := available_agent(options):
-        accounts.pop(agent.account, None)
-        yield agent
-    for account, place in accounts.items():
-        yield Source(f"the oidc-agent account {account} in {place}")
+    for given in given_credentials(options):
+        if given.value not in ("", login.source.value) and given.kind != APPROLE and (other := with_its_user(given)):
+            yield Ignored(credential=other.name, subject=next(iter(other.subjects), None))
     for cached in valid_logins(login.service.url):
         if cached.token != login.token:
-            yield Source(f"a cached token for {cached.vo}" if cached.vo else "a cached token", subjects=(cached.subject,))
+            name = f"a cached token for {cached.vo}" if cached.vo else "a cached token"
+            yield Ignored(credential=name, subject=cached.subject)
 
 
 def _access(folder: Folder, path: str, policies: set[str]) -> dict[str, bool] | None:

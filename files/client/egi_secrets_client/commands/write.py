@@ -248,8 +248,8 @@ def copy(
     if target.endswith("/") and not recursive:
         raise UsageError("TARGET ends with a slash. Give the whole path of the new secret")
     service = connect()
-    origin = Folder(service, options | {"vo": from_vo}, also_uses_vo=bool(to_vo))
-    folder = origin if to_vo == from_vo else Folder(service, options | {"vo": to_vo}, also_uses_vo=bool(from_vo))
+    origin = Folder(service, options | {"vo": from_vo}, read_only=to_vo != from_vo)
+    folder = origin if to_vo == from_vo else Folder(service, options | {"vo": to_vo})
     refuse_locker(folder, "copy")
     if recursive:
         copy_folder(origin, source, folder, target, force=force, dry_run=dry_run)

@@ -8,13 +8,13 @@ from collections.abc import Iterable, Mapping
 from typing import IO, Any
 
 from ..base.messages import ProblemError, redacted, warn
-from ..base.values import Number, Values, as_json, from_json
-from .reading import is_unicode, read_file_or_stdin
+from ..base.text import decode
+from ..base.values import Number, Values, as_json, from_json, why_not_storable
+from .reading import read_file_or_stdin
 
 FORMAT = 1
-# Bytes. A VO's default quota is 500 MB, and JSON escapes make non-ASCII text up to three times as long.
-MAX_SIZE = 2_000_000_000
-TOO_LARGE = "A document is limited to 2 GB. Export each subfolder separately"
+MAX_SIZE = 500_000_000  # bytes: a VO's default quota. An import needs several times this much memory.
+TOO_LARGE = "A document is limited to 500 MB. Export each subfolder separately, or split its lines into several documents"
 
 
 def write(file: IO[bytes], secrets: Mapping[str, Values]) -> None:
@@ -38,10 +38,9 @@ def is_export(content: Values) -> bool:
 def read(name: str) -> dict[str, Values]:
     """Return the secrets in a file, or on standard input if the name is empty, by their relative paths."""
     try:
-        data = read_file_or_stdin(name, MAX_SIZE, TOO_LARGE)
-        if not data:
+        if not (text := decode(read_file_or_stdin(name, MAX_SIZE, TOO_LARGE))):
             raise ProblemError("It is empty")
-        return _secrets_in(from_json(data.decode(json.detect_encoding(data)), _without_duplicates))
+        return _secrets_in(from_json(text, _without_duplicates))
     except OSError as error:
         problem = error.strerror
     except UnicodeError:
@@ -87,6 +86,6 @@ def _secrets_in(content: object) -> dict[str, Values]:
     for path, secret in secrets.items():
         if not isinstance(secret, dict) or not secret:
             raise ProblemError(f"The secret {redacted(path)!r} must be a JSON object with at least one key")
-        if not is_unicode(secret):
-            raise ProblemError(f"The secret {redacted(path)!r} has text that is not valid Unicode")
+        if reason := why_not_storable(secret):
+            raise ProblemError(f"The secret {redacted(path)!r} {reason}")
     return secrets

@@ -8,18 +8,20 @@ import os
 import re
 import select
 import sys
-from collections.abc import Callable, Iterable, Sequence
+from collections.abc import Iterable, Sequence
 from pathlib import Path
 from typing import IO, Any
 
 from ..base import values
-from ..base.messages import ProblemError, UsageError, inform, is_at_terminal, warn
+from ..base.messages import ProblemError, UsageError, inform, is_at_terminal
 from ..base.private_files import expand_home
 from ..base.service import MAX_REQUEST
 from ..base.settings import setting
+from ..base.text import decode
 from .prompts import MAX_LINE, ask_hidden
 
 MAX_FILE_SIZE = 16 << 20  # bytes; far more than the service accepts, but it stops an endless file such as /dev/zero
+MAX_TEXT_LENGTH = 2 * MAX_REQUEST  # of YAML and .env, which are slow to parse. It leaves room for quotes and comments.
 FILE_TOO_LARGE = "It is too large. A secret is limited to 1 MiB"
 LEADING_AT_HINT = (
     "To store a value that begins with @, give it on standard input: printf %s '@…' | fedcloud secret put PATH KEY=-"
@@ -32,17 +34,19 @@ ENV_OUTPUT_RE = re.compile(rf"(?:(?:\w+='{SINGLE_QUOTED_PATTERN}'|#[^\r\n]*|)\n)
 # dotenv libraries and Docker Compose agree.
 ENV_ENTRY_RE = re.compile(
     rf"""[ \t]*(?:(?:export[ \t]+)?(?P<key>[\w.-]+)[ \t]*=
-          (?:[ \t]*(?:'(?P<single>{SINGLE_QUOTED_PATTERN})'|"(?P<double>(?:\\.|[^"\\])*)")[ \t]*(?:\#[^\n]*)?
+          (?:[ \t]*(?:'(?P<single>{SINGLE_QUOTED_PATTERN})'|"(?P<double>[^"\\]*(?:\\.[^"\\]*)*)")[ \t]*(?:\#[^\n]*)?
           |(?![ \t]*['"])(?P<plain>[^\n]*))
         |\#[^\n]*|)(?:\n|\Z)""",
     re.VERBOSE | re.DOTALL,
 )
+# Matches a first entry with an `=` before any sign of JSON or YAML.
+ENV_START_RE = re.compile(r"""[^'"{\[:=]+=""")
 PIPE = "-|@/dev/stdin|@/(dev|proc/self)/fd/[0-9]+"
 ENV_ESCAPES = {"n": "\n", "r": "\r", "t": "\t", '"': '"', "\\": "\\", "$": "$"}
 
 
 class FormatError(Exception):
-    """A file is not in the format that was tried. The message gives the position, but none of the content."""
+    """A file has an error. The message gives the position or the key, but no value."""
 
 
 def read(arguments: Sequence[str], asked: Sequence[str] = (), *, binary: bool) -> dict[str, Any]:
@@ -78,15 +82,18 @@ def read(arguments: Sequence[str], asked: Sequence[str] = (), *, binary: bool) -
     secret |= {
         key: ask_hidden(f"Value of {key}", twice=True, advice=f"Read the value from a file: {key}=@FILE") for key in asked
     }
+    _check_storable(secret)
+    return secret
+
+
+def _check_storable(secret: values.Values) -> None:
     if not secret:
         raise ProblemError("The input has no values, and the service cannot store an empty secret")
-    # Reject lone surrogates, which the server would replace with U+FFFD. Python also uses them to represent bytes that are
-    # not valid UTF-8.
-    if not all(map(is_unicode, secret)):
-        raise ProblemError("A key is not valid UTF-8. Rename it")
-    if wrong := [key for key, value in secret.items() if not is_unicode(value)]:
-        raise ProblemError(f"The value of {wrong[0]!r} is not valid UTF-8. Store it from a file, with -b")
-    return secret
+    for key, value in secret.items():
+        if values.why_not_storable(key):
+            raise ProblemError("A key is not valid UTF-8. Rename it")
+        if reason := values.why_not_storable(value):
+            raise ProblemError(f"The value of {key!r} {reason}. To store a file as it is, write KEY=@FILE -b")
 
 
 def has_empty_input(arguments: Sequence[str], secret: values.Values, *, binary: bool) -> bool:
@@ -94,13 +101,6 @@ def has_empty_input(arguments: Sequence[str], secret: values.Values, *, binary: 
     sources = dict(argument.split("=", 1) for argument in arguments if "=" in argument and not argument.startswith("@"))
     empty = [(base64.b64encode(data) if binary else data).decode() for data in (b"", b"\n", b"\r\n")]
     return any(secret[key] in empty and re.fullmatch(PIPE, source) for key, source in sources.items())
-
-
-def is_unicode(value: object) -> bool:
-    """Return whether all strings in a value can be encoded as UTF-8."""
-    return not any(
-        isinstance(item, str) and re.search("[\ud800-\udfff]", item) for item in values.scalars(value, with_keys=True)
-    )
 
 
 def read_file_or_stdin(name: str, limit: int = MAX_FILE_SIZE, too_large: str = FILE_TOO_LARGE) -> bytearray:
@@ -155,47 +155,47 @@ def _read_file_as_value(key: str, value: str, *, binary: bool) -> str:
 
 
 def _parse_values_file(name: str, number: int) -> dict[str, Any]:
-    is_env = bool(re.search(r"\.env(\.[^/]*)?$", name, re.IGNORECASE))
     try:
         data = read_file_or_stdin(name)
     except OSError as error:
         # Print the argument only if it looks like a file name, because it could be a password.
-        is_name = is_env or name.endswith((".json", ".yaml", ".yml"))
+        is_name = re.search(r"\.(json|ya?ml|env(\.[^/]*)?)$", name, re.IGNORECASE)
         shown = name if is_name else f"The file in argument {number} after the path"
         raise ProblemError(f"{shown} cannot be read: {error.strerror}") from None
     source = name or "Standard input"
     try:
-        text = data.decode(json.detect_encoding(data))  # this also handles a byte order mark
+        return _parse(decode(data), Path(name).suffix.lower())
     except UnicodeError:
-        raise ProblemError(f"{source} is not valid UTF-8 or UTF-16. To store a whole file, write KEY=@FILE -b") from None
-    # Parse the output of `get -f env` as a .env file, because YAML would misread some values. Do not normalise its line
-    # endings: a quoted carriage return is part of the value.
-    if ENV_OUTPUT_RE.fullmatch(text):
-        is_env = True
-    else:
-        text = re.sub("\r\n?", "\n", text)
+        problem = "it is not valid UTF-8. Save it as UTF-8. To store a whole file as one value, write KEY=@FILE -b"
+    except FormatError as error:
+        problem = str(error)
+    raise ProblemError(f"{source}: {problem}. Nothing was stored")
+
+
+def _parse(text: str, suffix: str) -> dict[str, Any]:
+    """Parse JSON, YAML or .env. Unless the file's suffix names the format, the first entry decides."""
     if not text.strip():
-        raise ProblemError(f"{source} is empty. Nothing was stored")
-    # Try JSON first, because the YAML parser interprets some JSON numbers and escapes differently.
-    readers: list[Callable[[str], dict[str, Any]]] = [_parse_json, _parse_yaml, _parse_env]
-    if name.endswith(".json") or is_env:
-        readers = [_parse_json] if name.endswith(".json") else [_parse_env, _parse_json, _parse_yaml]
-    problems = {}
-    for reader in readers:
-        try:
-            return reader(text)
-        except FormatError as error:
-            problems[reader] = error
-    looks_like_env = is_env or re.match(r"(\s*#.*\n)*\s*(export +)?[\w.-]+ *=", text)
-    likely = problems.get(_parse_env if looks_like_env else _parse_yaml) or problems[_parse_json]
-    raise ProblemError(f"{source}: {likely}. Nothing was stored")
+        raise FormatError("it is empty")
+    if "\0" in text:  # as in UTF-16 without a byte order mark
+        raise UnicodeError
+    try:  # JSON is also YAML, but the YAML parser interprets some of its numbers and escapes differently
+        return _require_mapping(values.from_json(text, _dict_from_pairs))
+    except json.JSONDecodeError as error:
+        if suffix == ".json":
+            raise FormatError(f"line {error.lineno}, column {error.colno} is not valid JSON") from None
+    if len(text) > MAX_TEXT_LENGTH:
+        raise FormatError("it is too large. A secret is limited to 1 MiB, and its YAML or .env file to 2 MiB")
+    if not ENV_OUTPUT_RE.fullmatch(text):  # in the output of `get -f env`, a quoted carriage return is part of the value
+        text = re.sub("\r\n?", "\n", text)
+    first = next((line for line in map(str.strip, text.split("\n")) if line and not line.startswith("#")), "")
+    return _parse_env(text) if ENV_START_RE.match(first) and suffix not in (".yaml", ".yml") else _parse_yaml(text)
 
 
 def _dict_from_pairs(pairs: Iterable[tuple[str, Any]]) -> dict[str, Any]:
     secret: dict[str, Any] = {}
     for key, value in pairs:
         if key in secret:
-            warn(f"The key {key!r} appears twice. Its last value is stored")
+            raise FormatError(f"the key {key!r} appears twice. Remove one")
         secret[key] = value
     return secret
 
@@ -209,28 +209,13 @@ def _require_mapping(content: object) -> dict[str, Any]:
     return content
 
 
-def _parse_json(text: str) -> dict[str, Any]:
-    try:
-        return _require_mapping(values.from_json(text, _dict_from_pairs))
-    except json.JSONDecodeError as error:
-        raise FormatError(f"line {error.lineno}, column {error.colno} is not valid JSON") from None
-
-
 def _parse_yaml(text: str) -> dict[str, Any]:
     from . import yaml_values
 
-    # Parsing takes several seconds for each MB. The factor leaves room for quotes and escapes.
-    if sum(len(line) for line in map(str.strip, text.split("\n")) if not line.startswith("#")) > 2 * MAX_REQUEST:
-        raise ProblemError("The input is too large. A secret is limited to 1 MiB. Nothing was stored")
     try:
-        secret = _require_mapping(yaml_values.load(text))
+        return _require_mapping(yaml_values.load(text))
     except yaml_values.YamlError as error:
         raise FormatError(str(error)) from None
-    if any("=" in key for key in secret):
-        warn(
-            "A key contains `=`, because the input was read as YAML. For lines of KEY=VALUE, use a file that ends with .env"
-        )
-    return secret
 
 
 def _parse_env(text: str) -> dict[str, Any]:
@@ -248,20 +233,11 @@ def _parse_env(text: str) -> dict[str, Any]:
             pairs.append((entry["key"], re.sub(APOSTROPHE, "'", entry["single"])))
         elif entry["key"]:
             pairs.append((entry["key"], _unquoted(entry["key"], entry["plain"])))
-    if not pairs:
-        raise FormatError("it has only comments")
     return _dict_from_pairs(pairs)
 
 
 def _unquoted(key: str, rest: str) -> str:
-    """Return an unquoted .env value without its trailing comment.
-
-    Unlike some dotenv libraries, this does not treat backticks as quotes, so a value in backticks causes a warning or an
-    error.
-    """
-    value = re.split("[ \t]#", rest)[0].strip(" \t")
-    if re.match(r"[ \t]*`[^`]*[ \t]#[^`]*`", rest):
-        raise ProblemError(f"The value of {key!r} would be cut at its #, as backticks are not quotes. Use single quotes")
-    if re.fullmatch("`.*`", value):
-        warn(f"The value of {key!r} is stored with its backticks, because they are not quotes. Use single quotes")
-    return value
+    """Return an unquoted .env value without its trailing comment."""
+    if re.match(r"[ \t]*(`.*`|[\u201c\u201e\u2018].*[\u201c\u201d\u2019])[ \t]*(#|$)", rest):
+        raise FormatError(f"the value of {key!r} is in backticks or typographic quotes. Put it in single quotes")
+    return re.split("[ \t]#", rest)[0].strip(" \t")

@@ -3,20 +3,27 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Mapping
+from collections.abc import Iterator, Mapping
 from typing import Any
 
 import yaml
 
-from ..base.messages import warn
-from ..base.values import Number, NumberAsText, number
+from ..base.service import MAX_REQUEST
+from ..base.values import Number, number
 
+MAX_DEPTH = 100  # levels of lists and mappings
 TAG_PREFIX = "tag:yaml.org,2002:"
 INTEGER = re.compile("0|-?[1-9][0-9]*")
 NUMBER = re.compile(r"-?(0|[1-9][0-9]*)(\.[0-9]+)?([eE][-+]?[0-9]+)?")  # JSON's number syntax
+VALUE_AS_COMMENT = re.compile(r"[ \t]+#[^\s#]")
 KEYWORD_VALUES = {("bool", "true"): True, ("bool", "false"): False, ("null", "null"): None}
+AMBIGUOUS_KEYWORDS = ("True", "TRUE", "False", "FALSE", "Null", "NULL", "~")  # their type would lose their spelling
 TEXTS = ("str", "int", "float", "bool", "null", "timestamp", "value", "merge", "yaml")  # the types that PyYAML guesses
 QUOTING_HINT = "Put the value in single quotes"
+INVALID_MESSAGE = (
+    "is not valid YAML. Use plain spaces, not tabs. Put a value in single quotes if it has `: `, or begins with a sign such "
+    "as * ! @ or %"
+)
 LOST_QUOTES_MESSAGE = (
     "has the form {key:value}, so the value would become a key. The shell may have removed the double quotes of JSON. "
     "Put the whole JSON text in single quotes"
@@ -31,17 +38,25 @@ class YamlError(Exception):
 
 
 class _Loader(yaml.SafeLoader):
-    def construct_mapping(self, node: yaml.MappingNode, deep: bool = False) -> dict[Any, Any]:
-        """Construct a mapping, keeping each key as the string that was written."""
-        seen = set()
+    def compose_mapping_node(self, anchor: Any) -> yaml.MappingNode:  # noqa: ANN401 - as in PyYAML
+        """Check the keys as they were written, before merges add others."""
+        node, seen = super().compose_mapping_node(anchor), set()
         for key, value in node.value:
             if not isinstance(key, yaml.ScalarNode):
                 raise YamlError(key.start_mark.line, f"has a key that is not a string. {QUOTING_HINT}")
             if node.flow_style and not key.style and re.search("[:=]", key.value) and value.value == "" and not value.style:
                 raise YamlError(key.start_mark.line, LOST_QUOTES_MESSAGE)
             if key.value in seen and key.tag != f"{TAG_PREFIX}merge":
-                warn(f"The key in line {key.start_mark.line + 1} appears twice. Its last value is stored")
+                raise YamlError(key.start_mark.line, "has a key that appears twice. Remove one")
+            if not key.style and key.value.startswith(("\u201c", "\u201e", "\u2018")):
+                raise YamlError(key.start_mark.line, 'has typographic quotes. Replace them with "')
             seen.add(key.value)
+        return node
+
+    def construct_mapping(self, node: yaml.MappingNode, deep: bool = False) -> dict[Any, Any]:
+        """Construct a mapping, keeping each key as the string that was written."""
+        if node.id != "mapping":
+            raise YamlError(node.start_mark.line, "has a tag that does not fit its value")
         self.flatten_mapping(node)  # resolves merge keys (`<<: *other`)
         return {key.value: self.construct_object(value, deep) for key, value in node.value}
 
@@ -57,11 +72,8 @@ def _construct_scalar(_: yaml.SafeLoader, node: Any) -> object:  # noqa: ANN401 
         has_tag = bool(node.style)  # a quoted number has an explicit tag: `dump` writes 1e5 as !!float '1e5'
         if has_tag or INTEGER.fullmatch(text) or repr(float(text)) == text:
             return number(text)
-    if kind in ("bool", "null") and (kind, text) not in KEYWORD_VALUES:
-        warn(
-            f"Line {node.start_mark.line + 1} has a value that is stored as text, although YAML can read it as a boolean or "
-            "null. For these types, write exactly true, false or null. For text, use quotes"
-        )
+    if kind in ("bool", "null") and text in AMBIGUOUS_KEYWORDS:
+        raise YamlError(node.start_mark.line, "can be text, a boolean or null. Use quotes, or write true, false or null")
     return KEYWORD_VALUES.get((kind, text), text)
 
 
@@ -71,13 +83,38 @@ _Loader.yaml_constructors = {
 }
 
 
-def _refuse_dropped_prefixes(text: str) -> None:
+def _events_within_limits(text: str) -> Iterator[yaml.Event]:
+    """Parse the text, and stop as soon as it is nested too deeply, or its aliases make it too large."""
+    size = 0  # about the bytes in JSON
+    sizes: dict[str | None, int] = {}  # by anchor
+    opened: list[tuple[str | None, int]] = []  # the anchor of each open list or mapping, and the size at its start
+    for event in yaml.parse(text, yaml.SafeLoader):
+        if isinstance(event, yaml.AliasEvent):
+            size += sizes.get(event.anchor, 0)
+        elif isinstance(event, yaml.ScalarEvent):
+            sizes[event.anchor] = len(event.value) + 2
+            size += sizes[event.anchor]
+        elif isinstance(event, yaml.CollectionStartEvent):
+            opened.append((event.anchor, size))
+            sizes[event.anchor] = MAX_REQUEST  # a value that contains itself has no end
+            size += 2
+        elif isinstance(event, yaml.CollectionEndEvent):
+            anchor, start = opened.pop()
+            sizes[anchor] = size - start
+        line = event.start_mark.line if event.start_mark else 0
+        if len(opened) > MAX_DEPTH:
+            raise YamlError(line, f"is nested too deeply. The limit is {MAX_DEPTH} levels")
+        if size > MAX_REQUEST:
+            raise YamlError(line, "makes the secret too large. It is limited to 1 MiB, with all aliases expanded")
+        yield event
+
+
+def _refuse_dropped_prefixes(text: str, events: list[yaml.Event]) -> None:
     """Refuse values whose beginning YAML would drop silently: `&word`, `! word` and `#word`."""
-    events = list(yaml.parse(text, yaml.SafeLoader))
     used = {event.anchor for event in events if isinstance(event, yaml.AliasEvent)}
     for event in events:
         if isinstance(event, yaml.ScalarEvent) and event.start_mark and event.end_mark:
-            is_comment = not event.value and not event.style and re.match(r"[ \t]+#[^\s#]", text[event.end_mark.index :])
+            is_comment = not event.value and not event.style and VALUE_AS_COMMENT.match(text, event.end_mark.index)
             if is_comment or event.tag == "!" or (event.anchor and event.anchor not in used):
                 raise YamlError(event.start_mark.line, f"has a value that begins with #, & or !. {QUOTING_HINT}")
 
@@ -85,12 +122,11 @@ def _refuse_dropped_prefixes(text: str) -> None:
 def load(text: str) -> object:
     """Return the content of a YAML text, with the types of `values.from_json`. Raises YamlError."""
     try:
-        _refuse_dropped_prefixes(text)
+        _refuse_dropped_prefixes(text, list(_events_within_limits(text)))
         return yaml.load(text, _Loader)  # noqa: S506 - a SafeLoader
     except yaml.MarkedYAMLError as error:  # use our own message, because PyYAML's would quote secret values
         mark = error.problem_mark or error.context_mark
-        problem = "is not valid YAML. Put a value in single quotes if it has `: `, or begins with a sign such as * ! @ or %"
-        raise YamlError(mark.line if mark else 0, problem) from None
+        raise YamlError(mark.line if mark else 0, INVALID_MESSAGE) from None
     except yaml.reader.ReaderError as error:
         raise YamlError(text.count("\n", 0, error.position), "has a control character") from None
     except (ValueError, OverflowError):
@@ -105,13 +141,19 @@ class _Dumper(yaml.SafeDumper):
             return self.represent_scalar(f"{TAG_PREFIX}int", text)
         return self.represent_scalar(f"{TAG_PREFIX}float", text, None if repr(float(text)) == text else "'")
 
+    def represent_mapping(self, tag: str, mapping: Any, flow_style: bool | None = None) -> yaml.MappingNode:  # noqa: ANN401
+        """Quote each key that contains `=`, so that `put -` does not take its line for KEY=VALUE."""
+        node = super().represent_mapping(tag, mapping, flow_style)
+        for key, _ in node.value:
+            key.style = "'" if "=" in key.value else key.style
+        return node
+
     def ignore_aliases(self, data: object) -> bool:
         """Repeat equal values instead of writing YAML aliases."""
         return True
 
 
 _Dumper.add_representer(Number, _Dumper.represent_number)
-_Dumper.add_representer(NumberAsText, _Dumper.represent_str)
 
 
 def dump(values: Mapping[str, object]) -> str:

@@ -12,11 +12,10 @@ from http import HTTPStatus
 from typing import Any, Literal
 
 from ..base.credentials import Options
-from ..base.logins import login_for_folder, look_up_login, owner_in, writers_advice
+from ..base.logins import check_one_user, login_for_folder, look_up_login, owner_in, writers_advice
 from ..base.messages import MAX_SHOWN_NAMES, ProblemError, UsageError, redacted
 from ..base.service import RefusedError, Service
 from ..base.settings import setting
-from ..base.unused_credentials import warn_of_unused_credentials, warn_of_unused_vault_token
 from ..base.values import Values
 
 MAX_PATH_BYTES = 32768 - 45  # bytes: the maximum key size in Raft storage, minus the mount's prefix logical/<UUID>/
@@ -51,26 +50,21 @@ class Folder:
     Args:
         service: the service that stores the folder.
         options: the command-line options.
-        also_uses_vo: the command also works in a VO's folder, so it does not ignore VAULT_TOKEN.
+        read_only: the command changes nothing here, so credentials of different users do not stop it.
     """
 
-    def __init__(self, service: Service, options: Options, *, also_uses_vo: bool = False) -> None:
+    def __init__(self, service: Service, options: Options, *, read_only: bool = False) -> None:
         check_vo(options.get("vo"))
         self.vo, self.login = options.get("vo") or "", login_for_folder(service, options)
         self.left_out: list[str] = []  # explains the secrets that a recursive command could not include
         self.older = ""  # the path of the user's folder in the older layout, secrets/<subject>/
         if self.login.is_locker:
             self._mount, self._home = setting("vault_locker_mount_point").strip("/").removeprefix("v1/"), ""
-            if options.get("oidc_agent_account"):  # an account in the settings does not mean that the locker is a mistake
-                warn_of_unused_credentials(service.url, self.login.source, options)
         elif self.vo:
             self._mount, self._home = setting("vault_mount_point").strip("/"), f"vos/{self.vo}"
         else:
             subject = self.login.subject or owner_in(self.token_info)
-            source = self.login.source._replace(subjects=self.login.source.subjects or (subject,))
-            warn_of_unused_credentials(service.url, source, options)
-            if not also_uses_vo:
-                warn_of_unused_vault_token(source, options)
+            check_one_user(self.login, subject, read_only=read_only)
             self._mount, self._home = setting("vault_mount_point").strip("/"), f"users/{subject}"
             self.older = f"../../{subject}"
 

@@ -15,7 +15,7 @@ from typing import Any, Literal, NamedTuple, TypeVar
 
 from ..base.cached_logins import CachedLogin, cached_logins
 from ..base.logins import Login
-from ..base.messages import ProblemError, warn
+from ..base.messages import ProblemError
 from ..base.private_files import is_private
 from ..base.service import MAX_REQUEST, RefusedError, UncertainError, UnreachableError
 from ..base.settings import from_environment, setting
@@ -74,7 +74,7 @@ def undo_mode() -> Literal["on", "off", "required"]:
         if value in ("0", "false", "no", "off"):
             return "off"
         if value not in ("", "1", "true", "yes", "on"):
-            warn("FEDCLOUD_UNDO (or undo in config.yaml) has an unknown value, which is ignored. Use 0, 1 or required")
+            raise ProblemError("FEDCLOUD_UNDO (or undo in config.yaml) has an unknown value. Use 0, 1 or required")
     return "on"
 
 

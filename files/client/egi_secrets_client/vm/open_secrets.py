@@ -164,10 +164,18 @@ def forget(name: str) -> None:
         TOKENS.unlink()
 
 
+def canonical(url: str) -> str:
+    """EGI's service has two names."""
+    return re.sub("secrets.egi.eu(:443)?$", "vault.services.fedcloud.eu:8200", url.lower())
+
+
 def given_tokens() -> Any:  # noqa: ANN401 - JSON
     try:
         given = json.loads(sys.stdin.buffer.read() or sys.exit("No tokens on standard input"))
         if all(re.fullmatch("[!-~]+", each["token"]) and each["until"] > "" for each in given.values()):
+            for each in given.values():
+                if "service" in each and canonical(each["service"]) not in map(canonical, ADDRESSES):
+                    sys.exit("The tokens are not from " + SETTINGS["service"])
             return given
     except (ValueError, TypeError, KeyError, AttributeError):
         pass

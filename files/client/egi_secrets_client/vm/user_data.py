@@ -38,9 +38,12 @@ exit 1
 """
 
 
-def tokens(secrets: list[Secret]) -> str:
-    """Return the single-use tokens in the JSON format that open-secrets expects."""
-    created = {secret.name: {"token": secret.token, "until": f"{secret.until:%Y-%m-%dT%H:%M:%SZ}"} for secret in secrets}
+def tokens(service: Service, secrets: list[Secret]) -> str:
+    """Return the single-use tokens as JSON for open-secrets, run-with-secrets and --wait, which relies on this order."""
+    created = {
+        secret.name: {"token": secret.token, "until": f"{secret.until:%Y-%m-%dT%H:%M:%SZ}", "service": service.url}
+        for secret in secrets
+    }
     return json.dumps(created, indent=2)
 
 
@@ -52,7 +55,7 @@ def vm_files(service: Service, ca: str | None, secrets: list[Secret], units: lis
     needs = f"[Unit]\nRequires=egi-secrets.service\nAfter=egi-secrets.service\n\n[Service]\n{credentials}\n"
     return [
         ("/etc/egi-secrets.json", "0600", json.dumps(settings, indent=2)),
-        ("/etc/egi-secrets.tokens", "0600", tokens(secrets)),
+        ("/etc/egi-secrets.tokens", "0600", tokens(service, secrets)),
         ("/usr/local/sbin/open-secrets", "0755", PROGRAM),
         ("/etc/systemd/system/egi-secrets.service", "0644", UNIT),
         *((f"/etc/systemd/system/{unit}.d/egi-secrets.conf", "0644", needs) for unit in units),

@@ -9,10 +9,12 @@ from email.utils import parsedate_to_datetime
 from http import HTTPStatus
 from typing import NamedTuple
 
+from ..base.credentials import Options
 from ..base.durations import server_time
-from ..base.logins import Login, login_for_vm, subject_of
+from ..base.logins import Login, check_one_user, login_for_vm, subject_of
 from ..base.messages import ProblemError, inform, redacted
 from ..base.service import LOCKER_QUOTA, SUSPENDED, RefusedError, Service
+from ..base.settings import setting
 from ..base.values import as_text
 
 USED = 400  # the HTTP status for a token that was used or has expired
@@ -30,25 +32,28 @@ class Secret(NamedTuple):
 class Wrapper:
     """Reads and wraps secrets. It logs in once for the user's folder, and once for each VO."""
 
-    def __init__(self, service: Service) -> None:
-        self._service = service
+    def __init__(self, service: Service, options: Options, *, allow_encrypted: bool) -> None:
+        self._service, self._options, self._allow_encrypted = service, options, allow_encrypted
         self._logins: dict[str, Login] = {}
+        self._subject = ""
 
     def _resolve_path_and_login(self, path: str) -> tuple[str, Login]:
         """Return the full path of a secret, and the login that can read it."""
         vo = match[1] if (match := re.match("secrets/vos/([^/]+)/", path)) else ""
         if vo not in self._logins:
-            self._logins[vo] = login_for_vm(self._service, vo)
+            self._logins[vo] = login_for_vm(self._service, self._options, vo)
         login = self._logins[vo]
         if login.is_locker:
             return f"cubbyhole/{path.removeprefix('cubbyhole/')}", login
         abbreviated = re.match(r"secrets/users/([0-9a-f]+)(?:…|\.\.\.)[^/]*/(.*)", path)
         if path.startswith("secrets/") and not abbreviated:
             return path, login
-        login = self._logins[vo] = login._replace(subject=subject_of(login))
-        if abbreviated and not login.subject.startswith(abbreviated[1]):
+        if not self._subject:
+            self._subject = subject_of(login)
+            check_one_user(login, self._subject, read_only=True)
+        if abbreviated and not self._subject.startswith(abbreviated[1]):
             return path, login
-        return f"secrets/users/{login.subject}/{abbreviated[2] if abbreviated else path}", login
+        return f"secrets/users/{self._subject}/{abbreviated[2] if abbreviated else path}", login
 
     def sizes(self, name: str, path: str) -> dict[str, int]:
         """Return the size in bytes of each value of a secret. Empty if the login may wrap the secret but not read it."""
@@ -58,6 +63,10 @@ class Wrapper:
             return {}  # a read would spend one of the locker's uses, and an orchestrator may not read
         try:
             values = self._service.request("GET", full_path, login.token, part="data")
+            if setting("vault_salt") in values and not self._allow_encrypted:
+                raise ProblemError(
+                    f"{label} is encrypted, so the VM would get the ciphertext. If it decrypts that, add --allow-encrypted"
+                )
             return {key: len(as_text(value).encode()) for key, value in values.items()}
         except RefusedError as error:
             if error.status == HTTPStatus.FORBIDDEN:  # `wrap` reports the error if wrapping is refused too
