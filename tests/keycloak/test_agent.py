@@ -130,7 +130,7 @@ def test_agent_refreshes_long_tokens_with_the_settings_for_keycloak(plain, tmp_p
 
 
 def test_playbook_logs_in_with_only_the_agent_and_again_after_a_revocation(shell):
-    service, page = shell.service, Page("docs/operator-shell.md")
+    service, page = shell.service, Page("docs/playbooks.md")
     node = service.server.cluster.servers[0]
     variables = service.variables | {
         "vault_cluster_ca_file": str(node.ca_file),
