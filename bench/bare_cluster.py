@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterator
 from contextlib import contextmanager, suppress
 
-from ansible_collections.egi.secrets.plugins.module_utils.client.server import Server
-from ansible_collections.egi.secrets.plugins.module_utils.client.transport import Node, Secret
+from ansible_collections.egi.secrets.plugins.module_utils.api.server import Server
+from ansible_collections.egi.secrets.plugins.module_utils.api.transport import Node, Secret
 from ansible_collections.egi.secrets.plugins.module_utils.errors import SecretsError
 from shared.lab import Lab, wait_for
 

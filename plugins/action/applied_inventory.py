@@ -8,10 +8,10 @@ from typing import Any, ClassVar
 from ansible.errors import AnsibleError
 
 from ansible_collections.egi.secrets.plugins.module_utils import values
-from ansible_collections.egi.secrets.plugins.module_utils.client import session
-from ansible_collections.egi.secrets.plugins.module_utils.client.api import Api
-from ansible_collections.egi.secrets.plugins.module_utils.client.nodes import active_node
-from ansible_collections.egi.secrets.plugins.module_utils.client.server import Server
+from ansible_collections.egi.secrets.plugins.module_utils.api import session
+from ansible_collections.egi.secrets.plugins.module_utils.api.api import Api
+from ansible_collections.egi.secrets.plugins.module_utils.api.nodes import active_node
+from ansible_collections.egi.secrets.plugins.module_utils.api.server import Server
 from ansible_collections.egi.secrets.plugins.module_utils.cluster import applied_inventory, checkout, lock
 from ansible_collections.egi.secrets.plugins.module_utils.cluster.applied_inventory import Decision, Record
 from ansible_collections.egi.secrets.plugins.module_utils.errors import (

@@ -7,10 +7,10 @@ from dataclasses import replace
 from pathlib import Path
 from typing import Any, ClassVar
 
-from ansible_collections.egi.secrets.plugins.module_utils.client.login import REVIEW, Credentials, access_token, logged_in
-from ansible_collections.egi.secrets.plugins.module_utils.client.nodes import active_node
-from ansible_collections.egi.secrets.plugins.module_utils.client.server import FORBIDDEN, Server
-from ansible_collections.egi.secrets.plugins.module_utils.client.transport import Secret
+from ansible_collections.egi.secrets.plugins.module_utils.api.login import REVIEW, Credentials, access_token, logged_in
+from ansible_collections.egi.secrets.plugins.module_utils.api.nodes import active_node
+from ansible_collections.egi.secrets.plugins.module_utils.api.server import FORBIDDEN, Server
+from ansible_collections.egi.secrets.plugins.module_utils.api.transport import Secret
 from ansible_collections.egi.secrets.plugins.module_utils.errors import DeclarationError, ReconcileError, RefusedError
 from ansible_collections.egi.secrets.plugins.module_utils.health.checks.users_path import MOUNT, lost_mount
 from ansible_collections.egi.secrets.plugins.module_utils.keys import bundle, root_token

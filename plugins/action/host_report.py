@@ -11,9 +11,9 @@ from urllib.parse import urlsplit
 from ansible.errors import AnsibleConnectionFailure, AnsibleError
 from ansible.plugins.action import ActionBase
 
-from ansible_collections.egi.secrets.plugins.module_utils.client import session
-from ansible_collections.egi.secrets.plugins.module_utils.client.api import Api
-from ansible_collections.egi.secrets.plugins.module_utils.client.transport import Node
+from ansible_collections.egi.secrets.plugins.module_utils.api import session
+from ansible_collections.egi.secrets.plugins.module_utils.api.api import Api
+from ansible_collections.egi.secrets.plugins.module_utils.api.transport import Node
 from ansible_collections.egi.secrets.plugins.module_utils.cluster import lock
 from ansible_collections.egi.secrets.plugins.module_utils.errors import SecretsError
 from ansible_collections.egi.secrets.plugins.module_utils.keys.preflight import measure_clock

@@ -6,9 +6,9 @@ from collections.abc import Iterator
 from datetime import UTC, datetime
 from typing import Any, ClassVar
 
-from ansible_collections.egi.secrets.plugins.module_utils.client import accessors, session
-from ansible_collections.egi.secrets.plugins.module_utils.client.nodes import active_node
-from ansible_collections.egi.secrets.plugins.module_utils.client.server import Server
+from ansible_collections.egi.secrets.plugins.module_utils.api import accessors, session
+from ansible_collections.egi.secrets.plugins.module_utils.api.nodes import active_node
+from ansible_collections.egi.secrets.plugins.module_utils.api.server import Server
 from ansible_collections.egi.secrets.plugins.module_utils.errors import UserError, shortened
 from ansible_collections.egi.secrets.plugins.module_utils.reconcile import approles
 from ansible_collections.egi.secrets.plugins.module_utils.users import blocks, folders, permissions, tokens

@@ -5,9 +5,9 @@ from __future__ import annotations
 from dataclasses import asdict
 from typing import Any, ClassVar
 
-from ansible_collections.egi.secrets.plugins.module_utils.client import session
-from ansible_collections.egi.secrets.plugins.module_utils.client.nodes import active_node
-from ansible_collections.egi.secrets.plugins.module_utils.client.server import FORBIDDEN, NOT_FOUND
+from ansible_collections.egi.secrets.plugins.module_utils.api import session
+from ansible_collections.egi.secrets.plugins.module_utils.api.nodes import active_node
+from ansible_collections.egi.secrets.plugins.module_utils.api.server import FORBIDDEN, NOT_FOUND
 from ansible_collections.egi.secrets.plugins.module_utils.cluster import lock, lock_owner
 from ansible_collections.egi.secrets.plugins.module_utils.errors import (
     LockedError,

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from typing import Any, ClassVar
 
-from ansible_collections.egi.secrets.plugins.module_utils.client import session
-from ansible_collections.egi.secrets.plugins.module_utils.client.nodes import active_node, observe_nodes
+from ansible_collections.egi.secrets.plugins.module_utils.api import session
+from ansible_collections.egi.secrets.plugins.module_utils.api.nodes import active_node, observe_nodes
 from ansible_collections.egi.secrets.plugins.module_utils.cluster import key_rotation, standbys
 from ansible_collections.egi.secrets.plugins.module_utils.node import takeover
 from ansible_collections.egi.secrets.plugins.plugin_utils import arguments, specs

@@ -7,7 +7,7 @@ from functools import partial
 from pathlib import Path
 from typing import Any, ClassVar
 
-from ansible_collections.egi.secrets.plugins.module_utils.client.login import access_token
+from ansible_collections.egi.secrets.plugins.module_utils.api.login import access_token
 from ansible_collections.egi.secrets.plugins.module_utils.reconcile import secret_settings
 from ansible_collections.egi.secrets.plugins.module_utils.try_services.claims import Settings
 from ansible_collections.egi.secrets.plugins.module_utils.try_services.logins import Trial

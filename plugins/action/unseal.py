@@ -6,7 +6,7 @@ from pathlib import Path
 from typing import Any, ClassVar
 
 from ansible_collections.egi.secrets.plugins.module_utils import values
-from ansible_collections.egi.secrets.plugins.module_utils.client.nodes import observe_nodes
+from ansible_collections.egi.secrets.plugins.module_utils.api.nodes import observe_nodes
 from ansible_collections.egi.secrets.plugins.module_utils.errors import CeremonyError
 from ansible_collections.egi.secrets.plugins.module_utils.keys import abandoned_data, other_keys, unseal
 from ansible_collections.egi.secrets.plugins.module_utils.keys.unseal_waits import Timeouts

@@ -7,12 +7,12 @@ from dataclasses import asdict
 from pathlib import Path
 from typing import Any, ClassVar
 
-from ansible_collections.egi.secrets.plugins.module_utils.backup_base import snapshots
-from ansible_collections.egi.secrets.plugins.module_utils.backup_base.errors import BackupError
-from ansible_collections.egi.secrets.plugins.module_utils.client import session
-from ansible_collections.egi.secrets.plugins.module_utils.client.nodes import active_node
-from ansible_collections.egi.secrets.plugins.module_utils.client.snapshot import download_snapshot
+from ansible_collections.egi.secrets.plugins.module_utils.api import session
+from ansible_collections.egi.secrets.plugins.module_utils.api.nodes import active_node
+from ansible_collections.egi.secrets.plugins.module_utils.api.snapshot import download_snapshot
+from ansible_collections.egi.secrets.plugins.module_utils.common.backup_errors import BackupError
 from ansible_collections.egi.secrets.plugins.module_utils.errors import UserError
+from ansible_collections.egi.secrets.plugins.module_utils.snapshots import snapshots
 from ansible_collections.egi.secrets.plugins.module_utils.users import folders
 from ansible_collections.egi.secrets.plugins.plugin_utils import arguments, specs
 from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Operation

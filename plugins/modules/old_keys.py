@@ -7,9 +7,9 @@ from __future__ import annotations
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ansible_collections.egi.secrets.plugins.module_utils.backup_base.control_socket import ask
-from ansible_collections.egi.secrets.plugins.module_utils.backup_base.errors import BackupError
+from ansible_collections.egi.secrets.plugins.module_utils.common.backup_errors import BackupError
 from ansible_collections.egi.secrets.plugins.module_utils.programs.migration.holder import SOCKET
+from ansible_collections.egi.secrets.plugins.module_utils.snapshots.control_socket import ask
 
 DOCUMENTATION = r"""
 module: old_keys

@@ -7,9 +7,9 @@ from __future__ import annotations
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ansible_collections.egi.secrets.plugins.module_utils.backup_base import control_socket
-from ansible_collections.egi.secrets.plugins.module_utils.backup_base.errors import BackupError
+from ansible_collections.egi.secrets.plugins.module_utils.common.backup_errors import BackupError
 from ansible_collections.egi.secrets.plugins.module_utils.programs.backup import opened
+from ansible_collections.egi.secrets.plugins.module_utils.snapshots import control_socket
 
 DOCUMENTATION = r"""
 module: opened_backup

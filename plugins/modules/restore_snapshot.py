@@ -9,8 +9,8 @@ from pathlib import Path
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ansible_collections.egi.secrets.plugins.module_utils.backup_base.errors import BackupError
-from ansible_collections.egi.secrets.plugins.module_utils.backup_base.local import LocalServer
+from ansible_collections.egi.secrets.plugins.module_utils.common.backup_errors import BackupError
+from ansible_collections.egi.secrets.plugins.module_utils.snapshots.local import LocalServer
 
 DOCUMENTATION = r"""
 module: restore_snapshot

@@ -60,7 +60,7 @@ def _renew_until(ended: threading.Event, options: Mapping[str, Any]) -> None:
 
 def _renew(options: Mapping[str, Any]) -> None:
     # Imported here, because every operation loads this file, and some need no API client.
-    from ansible_collections.egi.secrets.plugins.module_utils.client import nodes, session  # noqa: PLC0415
+    from ansible_collections.egi.secrets.plugins.module_utils.api import nodes, session  # noqa: PLC0415
     from ansible_collections.egi.secrets.plugins.module_utils.cluster import lock, lock_owner  # noqa: PLC0415
     from ansible_collections.egi.secrets.plugins.plugin_utils import arguments  # noqa: PLC0415
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
-from ansible_collections.egi.secrets.plugins.module_utils.client.api import Api, in_parallel
+from ansible_collections.egi.secrets.plugins.module_utils.api.api import Api, in_parallel
 from ansible_collections.egi.secrets.plugins.module_utils.node import recoveries
 
 

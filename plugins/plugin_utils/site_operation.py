@@ -7,8 +7,8 @@ from collections.abc import Callable
 from functools import partial
 from typing import Any
 
-from ansible_collections.egi.secrets.plugins.module_utils.client.nodes import observe_nodes
-from ansible_collections.egi.secrets.plugins.module_utils.client.session import ActiveNode
+from ansible_collections.egi.secrets.plugins.module_utils.api.nodes import observe_nodes
+from ansible_collections.egi.secrets.plugins.module_utils.api.session import ActiveNode
 from ansible_collections.egi.secrets.plugins.module_utils.errors import HoldError
 from ansible_collections.egi.secrets.plugins.module_utils.failover import drain, generic_names
 from ansible_collections.egi.secrets.plugins.module_utils.failover.drain_server import read_service

@@ -13,8 +13,8 @@ from cryptography.hazmat.primitives import serialization
 from cryptography.hazmat.primitives.asymmetric import ec
 
 from ansible_collections.egi.secrets.plugins.module_utils import products
-from ansible_collections.egi.secrets.plugins.module_utils.client.server import Server as Client
-from ansible_collections.egi.secrets.plugins.module_utils.client.transport import Secret
+from ansible_collections.egi.secrets.plugins.module_utils.api.server import Server as Client
+from ansible_collections.egi.secrets.plugins.module_utils.api.transport import Secret
 from ansible_collections.egi.secrets.plugins.module_utils.errors import NodeError, RefusedError
 from tests.integration.plugins import Result, run_plugin
 from tests.integration.servers import Cluster, Server, wait_for

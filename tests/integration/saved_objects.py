@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from urllib.parse import unquote
 
-from ansible_collections.egi.secrets.plugins.module_utils.client.transport import Transport
+from ansible_collections.egi.secrets.plugins.module_utils.api.transport import Transport
 
 _FOLDERS = ("sys/policies/acl", "auth/jwt/role", "auth/approle/role", "sys/quotas/rate-limit")
 

@@ -19,8 +19,8 @@ from ansible.parsing.vault import VaultLib, VaultSecret
 from ansible.template import trust_as_template
 from cryptography.hazmat.primitives.asymmetric import rsa
 
-from ansible_collections.egi.secrets.plugins.module_utils.client import server as requests
-from ansible_collections.egi.secrets.plugins.module_utils.client.transport import Transport
+from ansible_collections.egi.secrets.plugins.module_utils.api import server as requests
+from ansible_collections.egi.secrets.plugins.module_utils.api.transport import Transport
 from ansible_collections.egi.secrets.plugins.module_utils.errors import RefusedError
 from shared.matrix import read_matrix
 from tests.integration.checkin import CLIENT, PORTAL, SERVICE_SUBJECT, WITH_ENTITLEMENTS, Checkin, checkin

@@ -10,12 +10,12 @@ from dataclasses import asdict, replace
 import pytest
 from cryptography.hazmat.primitives import serialization
 
-from ansible_collections.egi.secrets.plugins.module_utils.backup_base.settings import Settings
 from ansible_collections.egi.secrets.plugins.module_utils.cluster import lock
 from ansible_collections.egi.secrets.plugins.module_utils.failover import holds
 from ansible_collections.egi.secrets.plugins.module_utils.keys import bundle as bundles
 from ansible_collections.egi.secrets.plugins.module_utils.keys.operator_shares import OperatorShares
 from ansible_collections.egi.secrets.plugins.module_utils.node import root_record
+from ansible_collections.egi.secrets.plugins.module_utils.node_api.settings import Settings
 from ansible_collections.egi.secrets.plugins.module_utils.programs.backup import (
     audit,
     opened,

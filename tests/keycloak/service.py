@@ -14,8 +14,8 @@ from urllib.parse import urlsplit
 import yaml
 from ansible.template import trust_as_template
 
-from ansible_collections.egi.secrets.plugins.module_utils.backup_base.api import Api
 from ansible_collections.egi.secrets.plugins.module_utils.health.checks.users_path import FAILED_PROBES
+from ansible_collections.egi.secrets.plugins.module_utils.node_api.api import Api
 from ansible_collections.egi.secrets.plugins.module_utils.programs.users_path import main
 from ansible_collections.egi.secrets.plugins.module_utils.programs.users_path.records import RESULT
 from shared.sign_in import Page, claims_of

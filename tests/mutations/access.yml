@@ -242,10 +242,10 @@
   test: tests/integration/reconcile/test_vault_config.py::test_role_that_locks_operators_out_is_not_written
 - fault: A run leaves the operator's login behind, with which anybody could configure
   promise: docs/security.md, "the playbook revokes it at its end"
-  file: plugins/module_utils/client/login.py
+  file: plugins/module_utils/api/login.py
   old: "    _log_out(server, token)\n"
   new: ""
-  test: tests/unit/module_utils/client/test_login.py::test_logout_is_retried_during_an_election
+  test: tests/unit/module_utils/api/test_login.py::test_logout_is_retried_during_an_election
 - fault: Ansible prints an operator's access token
   promise: docs/security.md, Secrets and Ansible
   file: plugins/plugin_utils/operation.py
@@ -398,10 +398,10 @@
   test: tests/integration/budgets/test_limits.py::test_a_user_over_quota_is_blocked_for_each_auth_method_until_they_delete_data
 - fault: A block and the search for root tokens take a list that the server has cut off for the whole.
   promise: docs/capacity.md
-  file: plugins/module_utils/client/server.py
+  file: plugins/module_utils/api/server.py
   old: method == "LIST" and _is_cut_off(path, status, content)
   new: "False"
-  test: tests/unit/module_utils/client/test_server.py::test_a_list_that_the_server_has_cut_off_is_an_error
+  test: tests/unit/module_utils/api/test_server.py::test_a_list_that_the_server_has_cut_off_is_an_error
 - fault: Whoever runs a client of users can log in as an operator who signs in there
   promise: docs/access.md
   file: roles/vault_config/vars/main/claims.yml
@@ -440,7 +440,7 @@
   test: tests/integration/users/test_user_dns.py::test_unreachable_dns_host_fails_the_run_but_the_user_is_blocked_in_the_cluster
 - fault: A broken token entry of one user stops the block of another.
   promise: docs/runbooks/block-user.md, all other tokens were checked
-  file: plugins/module_utils/client/accessors.py
+  file: plugins/module_utils/api/accessors.py
   old: "if refused and not any(responses)"
   new: "if refused"
   test: tests/integration/users/test_people.py::test_a_broken_token_entry_of_another_user_is_reported_and_stops_nothing

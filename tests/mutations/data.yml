@@ -62,7 +62,7 @@
   test: tests/unit/module_utils/cluster/test_rolling.py::test_version_changes_that_upstream_does_not_support_are_refused
 - fault: An incomplete snapshot is accepted.
   promise: docs/runbooks/upgrade-cluster.md, what it does
-  file: plugins/module_utils/backup_base/snapshots.py
+  file: plugins/module_utils/snapshots/snapshots.py
   old: or any(sums.get(name) != digest
   new: or any(name not in sums and not digest
   test: tests/unit/module_utils/recovery/test_snapshot.py::test_an_incomplete_snapshot_is_refused
@@ -90,7 +90,7 @@
   test: tests/integration/cluster/test_rolling.py::test_a_killed_run_leaves_no_server_and_the_next_run_cleans_up
 - fault: Each test of a snapshot leaves a copy of the cluster's data in /tmp of the controller.
   promise: A test of a snapshot leaves no data in /tmp
-  file: plugins/module_utils/backup_base/trial.py
+  file: plugins/module_utils/snapshots/trial.py
   old: '"TMPDIR": str(self._storage)'
   new: '"LANG": "C"'
   test: tests/integration/cluster/test_rolling.py::test_a_snapshot_is_restored_and_unsealed_as_a_test
@@ -192,7 +192,7 @@
   test: tests/unit/module_utils/node/test_identity.py
 - fault: A repeated download is appended to the incomplete one.
   promise: docs/failover.md, snapshots and elections
-  file: plugins/module_utils/client/snapshot.py
+  file: plugins/module_utils/api/snapshot.py
   old: target.seek(0)
   new: pass
   test: tests/integration/cluster/test_snapshot_downloads.py::test_the_controllers_download_gives_way_to_a_step_down

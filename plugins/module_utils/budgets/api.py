@@ -7,8 +7,9 @@ from collections.abc import Iterator, Mapping
 from http import HTTPStatus
 from typing import Any
 
-from ..backup_base import cluster, snapshots
-from ..backup_base.api import Api
+from ..node_api import cluster
+from ..node_api.api import Api
+from ..snapshots import snapshots
 
 _ENTRIES = "operations/data/budgets"
 

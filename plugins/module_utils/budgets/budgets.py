@@ -16,10 +16,10 @@ from contextlib import closing
 from dataclasses import asdict, dataclass
 from typing import Any
 
-from ..backup_base.errors import BackupError, ForbiddenError
-from ..backup_base.settings import Settings
 from ..common import json_files, metrics
+from ..common.backup_errors import BackupError, ForbiddenError
 from ..common.snapshot_download import PATIENCE, GaveWayError
+from ..node_api.settings import Settings
 from . import disks, rules
 from .api import QuotaApi
 from .rules import LIFE, Count, Sent

@@ -8,7 +8,7 @@ from dataclasses import replace
 from datetime import datetime
 from typing import Any
 
-from ..backup_base.errors import BackupError, ForbiddenError
+from ..common.backup_errors import BackupError, ForbiddenError
 from ..common.quorum import is_majority
 from ..node import takeover, takeover_record
 from . import settings

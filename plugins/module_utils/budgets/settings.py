@@ -10,8 +10,8 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
-from ..backup_base.errors import BackupError
 from ..common import json_files
+from ..common.backup_errors import BackupError
 
 FILE = "limits.json"  # beside the settings of the backups
 MB = 1_000_000

@@ -6,7 +6,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from functools import cached_property
 from typing import Any
 
-from ..backup_base.errors import BackupError
+from ..common.backup_errors import BackupError
 from .api import QuotaApi
 from .rules import GUESSED, LOCKERS, WRAPPED, Stop
 

@@ -11,7 +11,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import asdict, dataclass
 from typing import Any
 
-from ..client.server import Server
+from ..api.server import Server
 from ..node.root_record import format_time
 from . import lock
 from .checkout import Checkout

@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from datetime import datetime
 
-from ..client.server import FORBIDDEN, Server
+from ..api.server import FORBIDDEN, Server
 from ..common import snapshot_download
 from ..errors import RefusedError
 

@@ -8,10 +8,10 @@ from dataclasses import dataclass, replace
 from functools import partial
 from typing import Any
 
-from ..client.api import Api
-from ..client.nodes import NodeState, observe_nodes
-from ..client.server import Server
-from ..client.session import ActiveNode
+from ..api.api import Api
+from ..api.nodes import NodeState, observe_nodes
+from ..api.server import Server
+from ..api.session import ActiveNode
 from ..common.quorum import failure_tolerance
 from ..node import takeover
 from ..raft import BEHIND, Peer

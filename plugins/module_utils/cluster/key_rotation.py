@@ -7,9 +7,9 @@ from collections.abc import Collection, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, replace
 
-from ..client.api import Api
-from ..client.nodes import applied_indexes, observe_nodes
-from ..client.server import FORBIDDEN, NOT_FOUND, Server
+from ..api.api import Api
+from ..api.nodes import applied_indexes, observe_nodes
+from ..api.server import FORBIDDEN, NOT_FOUND, Server
 from ..errors import RefusedError
 from ..node.takeover_record import Position, Record
 from ..waiting import Wait

@@ -8,10 +8,10 @@ from contextlib import suppress
 from dataclasses import dataclass
 from typing import Any
 
-from ..client import session
-from ..client.api import Api, in_parallel
-from ..client.nodes import observe_nodes
-from ..client.server import Server
+from ..api import session
+from ..api.api import Api, in_parallel
+from ..api.nodes import observe_nodes
+from ..api.server import Server
 from ..common.polling import poll
 from ..errors import LeadershipError, NodeError, RefusedError, SecretsError, UnreachableError
 from ..node import takeover

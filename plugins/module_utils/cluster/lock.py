@@ -19,7 +19,7 @@ from collections.abc import Callable, Mapping
 from dataclasses import asdict, dataclass
 from typing import Any, Literal
 
-from ..client.server import Server
+from ..api.server import Server
 from ..errors import LockedError, RefusedError
 from .lock_owner import Process, current
 

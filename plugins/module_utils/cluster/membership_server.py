@@ -7,10 +7,10 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace
 from typing import Any
 
-from ..client import session
-from ..client.api import Api
-from ..client.nodes import active_node, applied_indexes, observe_nodes
-from ..client.server import Server
+from ..api import session
+from ..api.api import Api
+from ..api.nodes import active_node, applied_indexes, observe_nodes
+from ..api.server import Server
 from ..common.polling import poll
 from ..errors import LeadershipError, MembershipError
 from ..node import pages

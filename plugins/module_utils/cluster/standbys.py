@@ -8,9 +8,9 @@ from __future__ import annotations
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 
-from ..client.api import Api, in_parallel
-from ..client.nodes import NodeState
-from ..client.server import FORBIDDEN, Server
+from ..api.api import Api, in_parallel
+from ..api.nodes import NodeState
+from ..api.server import FORBIDDEN, Server
 from ..errors import RefusedError, SecretsError
 from ..node import missing_key
 from ..node.settings import Devices, changed_devices

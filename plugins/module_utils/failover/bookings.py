@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from .. import values
-from ..client.server import Server
+from ..api.server import Server
 from ..errors import HoldError, RefusedError
 from ..programs.endpoint_failover.bookings import KEY, Booking, parse, shown, stored
 from . import holds

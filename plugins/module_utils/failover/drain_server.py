@@ -8,9 +8,9 @@ from contextlib import suppress
 from datetime import datetime
 from typing import Any
 
-from ..client.api import Api
-from ..client.nodes import NodeState
-from ..client.server import Server
+from ..api.api import Api
+from ..api.nodes import NodeState
+from ..api.server import Server
 from ..cluster import standbys
 from ..cluster.health import AUTOPILOT, AutopilotState
 from ..errors import install_advice

@@ -15,7 +15,7 @@ from datetime import datetime
 from typing import Any
 
 from .. import values
-from ..client.server import Server
+from ..api.server import Server
 from ..errors import HoldError, RefusedError
 from ..programs.endpoint_failover.model import Hold
 

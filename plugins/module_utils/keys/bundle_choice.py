@@ -13,7 +13,7 @@ from collections.abc import Collection, Iterable, Mapping
 from dataclasses import dataclass, field
 from typing import Any
 
-from ..client.nodes import NodeState
+from ..api.nodes import NodeState
 from .bundle import Bundle, reconcile
 
 

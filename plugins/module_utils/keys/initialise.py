@@ -16,8 +16,8 @@ from dataclasses import dataclass, field, replace
 from pathlib import Path
 from typing import Any
 
-from ..client.api import Api
-from ..client.nodes import NodeState, observe_nodes
+from ..api.api import Api
+from ..api.nodes import NodeState, observe_nodes
 from ..errors import BundleError, BundleNotWrittenError, CeremonyError, NodeError, RefusedError, UnreachableError
 from . import abandoned_data, bundle_choice, node_holders, other_keys, rekey_progress, stored_numbers
 from . import bundle as bundles

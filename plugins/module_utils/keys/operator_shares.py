@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from ..client.transport import Secret
+from ..api.transport import Secret
 from ..errors import PgpError
 from .bundle import shares_of
 from .pgp import Keyrings

@@ -13,7 +13,7 @@ import tempfile
 from dataclasses import dataclass, field
 from pathlib import Path
 
-from ..client.transport import Secret
+from ..api.transport import Secret
 from ..errors import PgpError, SecretKeyError
 from ..node.pem import text_of
 

@@ -11,8 +11,8 @@ import time
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field, replace
 
-from ..client.api import Api, Health, in_parallel
-from ..client.nodes import NodeState, mixed_products, observe_nodes
+from ..api.api import Api, Health, in_parallel
+from ..api.nodes import NodeState, mixed_products, observe_nodes
 from ..errors import PgpError, SecretKeyError, SecretsError
 from ..node import damage
 from .clock import Judgement, Offset, judge, narrow, observe

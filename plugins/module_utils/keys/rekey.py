@@ -20,9 +20,9 @@ from dataclasses import dataclass, field, replace
 from pathlib import Path
 from typing import Any, Literal
 
-from ..client import session
-from ..client.api import Api
-from ..client.nodes import active_node
+from ..api import session
+from ..api.api import Api
+from ..api.nodes import active_node
 from ..errors import WRONG_BUNDLE, BundleError, CeremonyError, SecretsError
 from ..products import AUDIT_LOG, Product
 from . import bundle as bundles

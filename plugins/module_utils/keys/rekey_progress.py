@@ -6,7 +6,7 @@ import time
 from collections.abc import Callable
 from dataclasses import replace
 
-from ..client.api import Api, in_parallel
+from ..api.api import Api, in_parallel
 from ..errors import SecretsError
 from ..health.checks.keys import bundle_in, open_rekey
 from .bundle import Bundle

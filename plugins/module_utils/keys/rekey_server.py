@@ -23,14 +23,14 @@ from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import Any, BinaryIO, cast
 
-from ..backup_base import snapshots
-from ..backup_base.errors import BackupError
-from ..client.api import Api
-from ..client.server import Server
-from ..client.snapshot import download_snapshot
-from ..client.transport import Secret
+from ..api.api import Api
+from ..api.server import Server
+from ..api.snapshot import download_snapshot
+from ..api.transport import Secret
+from ..common.backup_errors import BackupError
 from ..errors import CeremonyError, RefusedError
 from ..products import Product
+from ..snapshots import snapshots
 from .shares import Holder, Numbers, RecordedAttempt
 from .unseal_attempt import is_wrong_key
 

@@ -16,10 +16,10 @@ from datetime import datetime
 from pathlib import Path
 from typing import Any
 
-from ..client.api import Api
-from ..client.nodes import active_node
-from ..client.server import Server
-from ..client.transport import Secret
+from ..api.api import Api
+from ..api.nodes import active_node
+from ..api.server import Server
+from ..api.transport import Secret
 from ..errors import CeremonyError, PgpError, RefusedError, SecretsError
 from ..node.root_record import DISCARD, PLAYBOOK, Record, format_time
 from . import bundle as bundles

@@ -8,10 +8,10 @@ from contextlib import contextmanager
 from dataclasses import dataclass, field
 from pathlib import Path
 
-from ..client.api import Api
-from ..client.nodes import active_node
-from ..client.server import FORBIDDEN, Server
-from ..client.transport import Secret
+from ..api.api import Api
+from ..api.nodes import active_node
+from ..api.server import FORBIDDEN, Server
+from ..api.transport import Secret
 from ..errors import WRONG_BUNDLE, BundleError, CeremonyError, ReconcileError, RefusedError
 from . import bundle as bundles
 from .bundle import Bundle

@@ -24,9 +24,9 @@ from collections.abc import Callable, Collection, Mapping
 from contextlib import suppress
 from dataclasses import dataclass, field, replace
 
-from ..client.api import Api, SealStatus, in_parallel
-from ..client.nodes import NodeState, mixed_products, observe_nodes
-from ..client.transport import Secret
+from ..api.api import Api, SealStatus, in_parallel
+from ..api.nodes import NodeState, mixed_products, observe_nodes
+from ..api.transport import Secret
 from ..common import clock_guard
 from ..common.quorum import is_majority
 from ..errors import WRONG_BUNDLE, CeremonyError, NodeError, PgpError, RefusedError, SecretsError, UnreachableError

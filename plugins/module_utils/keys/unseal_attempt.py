@@ -9,8 +9,8 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
-from ..client.api import Api, SealStatus
-from ..client.transport import Secret
+from ..api.api import Api, SealStatus
+from ..api.transport import Secret
 from ..errors import RefusedError
 
 # Seconds. A joining node responds to the last share after its next retry_join, which comes every 2 s.

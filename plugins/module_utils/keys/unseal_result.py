@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from dataclasses import dataclass, field
 
-from ..client.nodes import NodeState
+from ..api.nodes import NodeState
 from .bundle import Bundle
 from .shares import KeySet
 

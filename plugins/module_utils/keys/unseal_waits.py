@@ -6,8 +6,8 @@ import time
 from collections.abc import Callable
 from dataclasses import dataclass
 
-from ..client.api import Api, Result
-from ..client.nodes import hung_server_message
+from ..api.api import Api, Result
+from ..api.nodes import hung_server_message
 from ..errors import NodeError, UnreachableError
 from ..waiting import Wait
 from .unseal_result import NodeResult

@@ -6,7 +6,7 @@ import time
 from collections.abc import Collection, Mapping, Sequence
 from typing import Any
 
-from ..client.server import Server
+from ..api.server import Server
 from ..programs.migration import facts as read_facts
 from ..programs.migration.uses import CLAIMS
 from ..reconcile.objects import Ident, api_path

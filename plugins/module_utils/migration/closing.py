@@ -8,10 +8,10 @@ from contextlib import contextmanager
 from dataclasses import dataclass, field, replace
 from typing import Any
 
-from ..client import accessors
-from ..client.login import temporary_approle
-from ..client.server import Server
-from ..client.transport import Secret
+from ..api import accessors
+from ..api.login import temporary_approle
+from ..api.server import Server
+from ..api.transport import Secret
 from ..errors import MigrationError, RefusedError, SecretsError
 from ..reconcile import ledger, older_folders
 from ..reconcile.objects import Ident, api_path

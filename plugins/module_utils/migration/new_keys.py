@@ -11,9 +11,9 @@ from collections.abc import Callable, Mapping
 from dataclasses import replace
 from typing import Any
 
-from ..client.api import Api
-from ..client.nodes import NodeState, observe_nodes
-from ..client.server import Server
+from ..api.api import Api
+from ..api.nodes import NodeState, observe_nodes
+from ..api.server import Server
 from ..errors import MigrationError, PgpError, SecretsError
 from ..keys import initialise, unseal
 from ..keys.bundle import Bundle

@@ -12,7 +12,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import asdict, dataclass, field, replace
 from typing import Any
 
-from ..client.server import Server
+from ..api.server import Server
 from ..errors import MigrationError, RefusedError
 from ..programs.migration.uses import LOCKERS
 from ..reconcile import ledger, live

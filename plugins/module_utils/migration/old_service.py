@@ -8,15 +8,15 @@ from contextlib import contextmanager
 from pathlib import Path
 from typing import Any
 
-from ..backup_base import snapshots
-from ..client import accessors
-from ..client.api import Api, in_parallel
-from ..client.server import FORBIDDEN, Server
-from ..client.transport import Secret
+from ..api import accessors
+from ..api.api import Api, in_parallel
+from ..api.server import FORBIDDEN, Server
+from ..api.transport import Secret
 from ..errors import MigrationError, RefusedError, SecretsError
 from ..programs.migration import facts, settings
 from ..programs.migration.opening import LEFT_OUT
 from ..recovery.snapshot import draft
+from ..snapshots import snapshots
 
 TOKEN_VARIABLE = "OLD_VAULT_TOKEN"  # noqa: S105 - its name
 _HOSTS_DOWN_VARIABLE = "migration_old_hosts_down"

@@ -13,13 +13,13 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from pathlib import Path
 
-from ..backup_base import snapshots
-from ..client.api import Api
-from ..client.server import Server
+from ..api.api import Api
+from ..api.server import Server
 from ..errors import MigrationError, RefusedError
 from ..programs.migration import facts
 from ..reconcile.ledger import MOUNT
 from ..recovery.snapshot import draft
+from ..snapshots import snapshots
 
 _SAMPLE = 20  # number of secrets per mount that are read back during the downtime
 _SHOWN = 10  # maximum number of unreadable secrets in a message

@@ -5,12 +5,12 @@ from __future__ import annotations
 from collections.abc import Iterator
 from pathlib import Path
 
-from ..backup_base import snapshots
-from ..client.server import Server
+from ..api.server import Server
 from ..programs.migration import facts
 from ..reconcile import ledger
 from ..reconcile.grants import LOGIN_LISTS
 from ..reconcile.objects import Ident
+from ..snapshots import snapshots
 
 _MAX_STRINGS = 1000  # maximum number of JSON strings in a request: OpenBao's default for max_request_json_strings
 _MIN_BYTES_PER_STRING = len('"",')

@@ -9,7 +9,7 @@ from collections.abc import Collection, Mapping, Sequence
 from contextlib import suppress
 from typing import Any
 
-from ..client.server import Server
+from ..api.server import Server
 from ..errors import MigrationError, NodeError
 from ..reconcile import ledger, users_path
 from ..reconcile.objects import Ident, api_path

@@ -12,7 +12,7 @@ from functools import cache
 from itertools import product
 from typing import Any
 
-from ..client.login import CLIENT_CLAIMS, OPERATORS_AUTH
+from ..api.login import CLIENT_CLAIMS, OPERATORS_AUTH
 from ..errors import DeclarationError
 from . import approles, compare, policies
 from .candidate import OPERATORS_ROLES

@@ -6,8 +6,8 @@ from collections.abc import Iterable, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, replace
 
-from ..client.server import Server
-from ..client.transport import Secret
+from ..api.server import Server
+from ..api.transport import Secret
 from ..common.polling import retry
 from ..errors import DeclarationError, ReconcileError, RefusedError, SecretsError
 from . import access, budgets, guards, leftovers, mounts, operator_tokens, policies

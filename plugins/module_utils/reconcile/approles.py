@@ -15,7 +15,7 @@ from fnmatch import fnmatchcase
 from pathlib import Path
 from typing import Any
 
-from ..client.server import Server
+from ..api.server import Server
 from ..errors import DeclarationError
 from . import budgets, policies
 from .compare import seconds

@@ -6,7 +6,7 @@ from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field
 from typing import Any
 
-from ..client.server import Server
+from ..api.server import Server
 from .compare import same
 
 

@@ -10,9 +10,9 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass
 
-from ..client.login import OPERATORS_AUTH, is_about_the_client, log_in
-from ..client.server import Server
-from ..client.transport import Secret
+from ..api.login import OPERATORS_AUTH, is_about_the_client, log_in
+from ..api.server import Server
+from ..api.transport import Secret
 from ..errors import ReconcileError, RefusedError, SecretsError
 from .ledger import MOUNT
 from .mounts import enable

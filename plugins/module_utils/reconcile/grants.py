@@ -15,7 +15,7 @@ from dataclasses import dataclass
 from functools import cache
 from typing import Any
 
-from ..client.server import Server
+from ..api.server import Server
 from . import ledger
 from .objects import DeclaredObject, Ident
 

@@ -6,8 +6,8 @@ from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from functools import cache
 from typing import Any
 
-from ..client.login import OPERATORS_AUTH
-from ..client.server import Server
+from ..api.login import OPERATORS_AUTH
+from ..api.server import Server
 from ..errors import DeclarationError, RefusedError
 from ..products import product_of
 from .candidate import OPERATORS_ROLES

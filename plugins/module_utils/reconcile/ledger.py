@@ -16,7 +16,7 @@ from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field
 from typing import Any
 
-from ..client.server import FORBIDDEN, Server
+from ..api.server import FORBIDDEN, Server
 from ..errors import ReconcileError, RefusedError
 from ..node.version import VERSION
 from .objects import KINDS, Ident

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any
 
-from ..client.server import Server
+from ..api.server import Server
 from .compare import differences, in_declared_form
 from .fields import LOCKOUT, TUNING, normalised
 from .objects import Ident, api_path

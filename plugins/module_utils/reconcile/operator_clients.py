@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
-from ..client.login import CLIENT_CLAIMS, OPERATORS_AUTH
+from ..api.login import CLIENT_CLAIMS, OPERATORS_AUTH
 from .candidate import OPERATORS_ROLES
 
 VARIABLE = "vault_config_operator_client_ids"

@@ -9,10 +9,10 @@ from collections.abc import Mapping
 from contextlib import suppress
 from typing import Any
 
-from ..client import accessors
-from ..client.login import OPERATORS_AUTH, temporary_approle
-from ..client.server import Server
-from ..client.transport import Secret
+from ..api import accessors
+from ..api.login import OPERATORS_AUTH, temporary_approle
+from ..api.server import Server
+from ..api.transport import Secret
 from ..errors import ReconcileError, SecretsError
 from .access import ROLES_OF_OPERATORS, subjects_of
 from .ledger import MOUNT

@@ -11,8 +11,8 @@ import json
 from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 
-from ..client.login import OPERATORS_AUTH
-from ..client.server import Server
+from ..api.login import OPERATORS_AUTH
+from ..api.server import Server
 from . import ledger, live
 from .candidate import OPERATORS_ROLES
 from .declare import Declaration

@@ -12,7 +12,7 @@ from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
-from ..client.login import OPERATORS_AUTH
+from ..api.login import OPERATORS_AUTH
 from ..errors import DeclarationError
 from . import approles
 

@@ -11,8 +11,8 @@ from __future__ import annotations
 from collections.abc import Mapping
 from dataclasses import dataclass
 
-from ..client.server import Server
-from ..client.transport import Secret
+from ..api.server import Server
+from ..api.transport import Secret
 from ..errors import ReconcileError
 
 

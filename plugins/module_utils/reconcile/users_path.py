@@ -8,9 +8,9 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterator, Mapping
 
-from ..backup_base.api import packed, unpacked
-from ..client.server import Server
+from ..api.server import Server
 from ..common import shapes
+from ..node_api.api import packed, unpacked
 from ..programs.users_path import access
 from ..programs.users_path.records import EXPECTED, Expected, Login
 from . import budgets, ledger

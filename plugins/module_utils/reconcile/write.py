@@ -9,8 +9,8 @@ from typing import Any
 from cryptography.hazmat.primitives import serialization
 from cryptography.hazmat.primitives.asymmetric import ec
 
-from ..client.erasure import erase, unmount
-from ..client.server import Server
+from ..api.erasure import erase, unmount
+from ..api.server import Server
 from ..errors import ReconcileError, SecretsError
 from . import users_path
 from .fields import ROLE_ID

@@ -12,8 +12,8 @@ from itertools import takewhile
 from typing import Any
 
 from .. import values
-from ..client.login import temporary_approle
-from ..client.server import Server
+from ..api.login import temporary_approle
+from ..api.server import Server
 from ..errors import CeremonyError
 from ..keys.shares import KeySet
 from ..programs.backup import places

@@ -7,10 +7,10 @@ import tarfile
 from pathlib import Path
 from typing import Any
 
-from ..backup_base import snapshots
-from ..backup_base.errors import BackupError
+from ..common.backup_errors import BackupError
 from ..keys import bundle as bundles
 from ..programs.backup import package
+from ..snapshots import snapshots
 
 _GZIP_MAGIC = b"\x1f\x8b"  # RFC 1952. Snapshots are gzip files, whereas backups are OpenPGP messages
 

@@ -13,16 +13,16 @@ from contextlib import contextmanager, suppress
 from dataclasses import dataclass
 from pathlib import Path
 
-from ..backup_base import snapshots
-from ..backup_base.errors import BackupError
-from ..backup_base.trial import sweep, temporary_server
-from ..client.api import Api
-from ..client.server import Server
-from ..client.snapshot import download_snapshot
+from ..api.api import Api
+from ..api.server import Server
+from ..api.snapshot import download_snapshot
 from ..common import snapshot_download
+from ..common.backup_errors import BackupError
 from ..errors import WRONG_BUNDLE, SecretsError
 from ..keys.bundle import Bundle
 from ..keys.operator_shares import OperatorShares
+from ..snapshots import snapshots
+from ..snapshots.trial import sweep, temporary_server
 from ..waiting import reporting
 
 SUFFIX = ".snap"

@@ -6,7 +6,7 @@ from dataclasses import dataclass
 from typing import Any
 
 from .. import values
-from ..backup_base.errors import BackupError
+from ..common.backup_errors import BackupError
 from ..health.checks.backups import Reports, arrival, last_rehearsal, median_time, newest_age, past_backups
 from ..health.reports.backups import Backup
 from ..programs.backup import places

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from ..client.server import Server
-from ..client.transport import Secret
+from ..api.server import Server
+from ..api.transport import Secret
 from ..errors import ReconcileError
 from ..users import blocks
 from . import objects

@@ -12,7 +12,7 @@ from dataclasses import dataclass
 from fnmatch import fnmatchcase
 from typing import Any
 
-from ..client.login import CLIENT_CLAIMS
+from ..api.login import CLIENT_CLAIMS
 from ..common.http_client import json_object
 from .steps import line
 

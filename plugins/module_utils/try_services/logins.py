@@ -9,10 +9,10 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
-from ..backup_base.errors import ServerError
-from ..client.login import OPERATORS_AUTH, AgentToken, log_in
-from ..client.server import Server
-from ..client.transport import Secret
+from ..api.login import OPERATORS_AUTH, AgentToken, log_in
+from ..api.server import Server
+from ..api.transport import Secret
+from ..common.backup_errors import ServerError
 from ..errors import RefusedError, SecretsError, UnreachableError
 from ..programs.users_path import provider
 from ..reconcile import declare, derived

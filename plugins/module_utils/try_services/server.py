@@ -14,15 +14,15 @@ from pathlib import Path
 from string import Template
 from typing import Any
 
-from ..backup_base.errors import ServerError
-from ..backup_base.trial import TemporaryServer, temporary_server
-from ..client.server import Server
-from ..client.transport import Node, Secret
-from ..client.unix_socket import SocketTransport
+from ..api.server import Server
+from ..api.transport import Node, Secret
+from ..api.unix_socket import SocketTransport
+from ..common.backup_errors import ServerError
 from ..reconcile import ledger, policies
 from ..reconcile.apply import Run
 from ..reconcile.declare import Declaration, Policy
 from ..reconcile.objects import DeclaredObject
+from ..snapshots.trial import TemporaryServer, temporary_server
 
 _NODE = Node("The temporary server", "https://temporary.invalid")  # the transport ignores this address
 _TIMEOUT = 60.0  # seconds; a request can include the server's own requests to the identity provider

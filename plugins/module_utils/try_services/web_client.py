@@ -7,8 +7,8 @@ import time
 from collections.abc import Callable, Mapping
 from typing import Any
 
-from ..client.server import Server
-from ..client.transport import Secret
+from ..api.server import Server
+from ..api.transport import Secret
 from ..errors import RefusedError
 from ..health.checks.users_path import ADVICE
 from ..programs.users_path import registration

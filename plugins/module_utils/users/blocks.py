@@ -17,7 +17,7 @@ from dataclasses import dataclass
 from typing import Any
 
 from .. import values
-from ..client.server import Server
+from ..api.server import Server
 from ..errors import NodeError, UserError
 
 PLAYBOOK = "egi.secrets.operate.block_user"

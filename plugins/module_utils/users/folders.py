@@ -7,8 +7,8 @@ from collections import Counter
 from collections.abc import Iterable
 from dataclasses import dataclass
 
-from ..client.erasure import erase
-from ..client.server import Server
+from ..api.erasure import erase
+from ..api.server import Server
 from ..errors import UserError, shortened
 from ..values import size_text
 from .tokens import folders_of

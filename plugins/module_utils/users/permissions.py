@@ -14,9 +14,9 @@ from collections.abc import Callable, Mapping
 from contextlib import suppress
 from typing import Any, TypeVar
 
-from ..client import session
-from ..client.api import Api
-from ..client.server import Server
+from ..api import session
+from ..api.api import Api
+from ..api.server import Server
 from ..errors import RefusedError, SecretsError, UserError
 
 _PREFIX = "change-person"

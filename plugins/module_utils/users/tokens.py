@@ -10,8 +10,8 @@ from collections.abc import Collection
 from dataclasses import dataclass
 from datetime import UTC, datetime
 
-from ..client import accessors
-from ..client.server import Server
+from ..api import accessors
+from ..api.server import Server
 from ..errors import IncompleteListError, UserError
 
 USERS = "secrets/users/"

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from ansible_collections.egi.secrets.plugins.module_utils import values
-from ansible_collections.egi.secrets.plugins.module_utils.client.nodes import unknown_leader_message
+from ansible_collections.egi.secrets.plugins.module_utils.api.nodes import unknown_leader_message
 from ansible_collections.egi.secrets.plugins.module_utils.cluster import rolling
 from ansible_collections.egi.secrets.plugins.module_utils.node import members
 from ansible_collections.egi.secrets.plugins.module_utils.products import product_named

@@ -6,7 +6,7 @@ from pathlib import Path
 from secrets import token_hex
 
 from ansible_collections.egi.secrets.plugins.module_utils import values
-from ansible_collections.egi.secrets.plugins.module_utils.client.nodes import observe_nodes
+from ansible_collections.egi.secrets.plugins.module_utils.api.nodes import observe_nodes
 from ansible_collections.egi.secrets.plugins.module_utils.node import members
 from ansible_collections.egi.secrets.plugins.module_utils.recovery import restore_plan, survivors
 from ansible_collections.egi.secrets.plugins.plugin_utils import arguments, recovery_guard

@@ -11,13 +11,13 @@ from dataclasses import dataclass, replace
 import pytest
 import requests
 
-from ansible_collections.egi.secrets.plugins.module_utils.backup_base.settings import Member, Settings
 from ansible_collections.egi.secrets.plugins.module_utils.budgets import audit_log, budgets, settings, tally
 from ansible_collections.egi.secrets.plugins.module_utils.budgets.api import QuotaApi
 from ansible_collections.egi.secrets.plugins.module_utils.budgets.settings import MB, Limits
 from ansible_collections.egi.secrets.plugins.module_utils.budgets.stops import Stops
 from ansible_collections.egi.secrets.plugins.module_utils.common import audit_files
 from ansible_collections.egi.secrets.plugins.module_utils.errors import RefusedError
+from ansible_collections.egi.secrets.plugins.module_utils.node_api.settings import Member, Settings
 from ansible_collections.egi.secrets.plugins.module_utils.reconcile.budgets import POLICIES
 from tests.integration.checkin import WITH_ENTITLEMENTS
 from tests.integration.configured import OPERATOR

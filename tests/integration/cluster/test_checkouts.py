@@ -13,7 +13,7 @@ from unittest.mock import ANY
 
 import pytest
 
-from ansible_collections.egi.secrets.plugins.module_utils.client import nodes
+from ansible_collections.egi.secrets.plugins.module_utils.api import nodes
 from ansible_collections.egi.secrets.plugins.module_utils.cluster import applied_inventory, lock
 from ansible_collections.egi.secrets.plugins.module_utils.cluster.applied_inventory import PATH, SKIPPED, VARIABLE, Record
 from tests.clones import commit, git

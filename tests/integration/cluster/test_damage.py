@@ -11,10 +11,10 @@ from typing import Any, cast
 
 import pytest
 
-from ansible_collections.egi.secrets.plugins.module_utils.backup_base import cluster as backup
-from ansible_collections.egi.secrets.plugins.module_utils.backup_base.errors import BackupError
-from ansible_collections.egi.secrets.plugins.module_utils.backup_base.settings import Member
+from ansible_collections.egi.secrets.plugins.module_utils.common.backup_errors import BackupError
 from ansible_collections.egi.secrets.plugins.module_utils.node import state
+from ansible_collections.egi.secrets.plugins.module_utils.node_api import cluster as backup
+from ansible_collections.egi.secrets.plugins.module_utils.node_api.settings import Member
 from tests.integration.ceremony import Ceremony
 from tests.integration.servers import LOOPBACK, Authority, Cluster, Server, wait_for
 from tests.messages import Mentions

@@ -15,7 +15,7 @@ from typing import Any
 import pytest
 
 from ansible_collections.egi.secrets.plugins.action import clocks, host_report
-from ansible_collections.egi.secrets.plugins.module_utils.client.server import Server
+from ansible_collections.egi.secrets.plugins.module_utils.api.server import Server
 from ansible_collections.egi.secrets.plugins.module_utils.cluster import lock as locks
 from ansible_collections.egi.secrets.plugins.module_utils.cluster.lock_owner import Process
 from ansible_collections.egi.secrets.plugins.module_utils.errors import LockedError

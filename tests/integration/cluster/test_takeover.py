@@ -7,8 +7,8 @@ from dataclasses import replace
 
 import pytest
 
-from ansible_collections.egi.secrets.plugins.module_utils.client.api import Api
-from ansible_collections.egi.secrets.plugins.module_utils.client.server import Server
+from ansible_collections.egi.secrets.plugins.module_utils.api.api import Api
+from ansible_collections.egi.secrets.plugins.module_utils.api.server import Server
 from ansible_collections.egi.secrets.plugins.module_utils.cluster import standbys
 from ansible_collections.egi.secrets.plugins.module_utils.errors import UnreachableError
 from ansible_collections.egi.secrets.plugins.module_utils.node.takeover_record import Position, Record

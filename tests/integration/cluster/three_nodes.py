@@ -11,11 +11,11 @@ from collections.abc import Iterator
 from contextlib import contextmanager, suppress
 from pathlib import Path
 
-from ansible_collections.egi.secrets.plugins.module_utils.backup_base.api import Api
-from ansible_collections.egi.secrets.plugins.module_utils.backup_base.settings import Member, Settings
-from ansible_collections.egi.secrets.plugins.module_utils.client.nodes import observe_nodes
+from ansible_collections.egi.secrets.plugins.module_utils.api.nodes import observe_nodes
 from ansible_collections.egi.secrets.plugins.module_utils.errors import NodeError
 from ansible_collections.egi.secrets.plugins.module_utils.node import damage, missing_key, settings, state
+from ansible_collections.egi.secrets.plugins.module_utils.node_api.api import Api
+from ansible_collections.egi.secrets.plugins.module_utils.node_api.settings import Member, Settings
 from ansible_collections.egi.secrets.plugins.module_utils.programs.users_path import standby
 from tests.integration.ceremony import Ceremony
 from tests.integration.cluster.network import Network

@@ -9,8 +9,8 @@ from contextlib import contextmanager
 
 import pytest
 
-from ansible_collections.egi.secrets.plugins.module_utils.backup_base import snapshots
 from ansible_collections.egi.secrets.plugins.module_utils.budgets import stops
+from ansible_collections.egi.secrets.plugins.module_utils.snapshots import snapshots
 from tests.integration.checkin import WITH_ENTITLEMENTS
 from tests.integration.plugins import REPOSITORY
 from tests.integration.test_access import MEMBER, READER, VO

@@ -11,7 +11,7 @@ from socketserver import BaseRequestHandler, UnixDatagramServer
 import pytest
 from ansible.template import trust_as_template
 
-from ansible_collections.egi.secrets.plugins.module_utils.client.transport import Secret
+from ansible_collections.egi.secrets.plugins.module_utils.api.transport import Secret
 from ansible_collections.egi.secrets.plugins.module_utils.errors import RefusedError
 from ansible_collections.egi.secrets.plugins.module_utils.programs.backup import package
 from shared.manual import Page, filled_in

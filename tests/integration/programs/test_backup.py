@@ -28,15 +28,14 @@ from unittest import mock
 import pytest
 
 from ansible_collections.egi.secrets.plugins.action import backup_shares
-from ansible_collections.egi.secrets.plugins.module_utils.backup_base import control_socket, snapshots
-from ansible_collections.egi.secrets.plugins.module_utils.backup_base.errors import BackupError
-from ansible_collections.egi.secrets.plugins.module_utils.backup_base.settings import SSH_KEY, Member, Settings, load
-from ansible_collections.egi.secrets.plugins.module_utils.client.transport import Secret
+from ansible_collections.egi.secrets.plugins.module_utils.api.transport import Secret
+from ansible_collections.egi.secrets.plugins.module_utils.common.backup_errors import BackupError
 from ansible_collections.egi.secrets.plugins.module_utils.errors import CeremonyError, RefusedError
 from ansible_collections.egi.secrets.plugins.module_utils.keys.bundle import Bundle
 from ansible_collections.egi.secrets.plugins.module_utils.keys.initialise import Plan, make_bundle
 from ansible_collections.egi.secrets.plugins.module_utils.keys.pgp import PublicKey
 from ansible_collections.egi.secrets.plugins.module_utils.keys.preflight import Operator
+from ansible_collections.egi.secrets.plugins.module_utils.node_api.settings import SSH_KEY, Member, Settings, load
 from ansible_collections.egi.secrets.plugins.module_utils.programs.backup import (
     audit,
     copies,
@@ -51,6 +50,7 @@ from ansible_collections.egi.secrets.plugins.module_utils.programs.backup import
     verify,
 )
 from ansible_collections.egi.secrets.plugins.module_utils.recovery import lost_secrets
+from ansible_collections.egi.secrets.plugins.module_utils.snapshots import control_socket, snapshots
 from ansible_collections.egi.secrets.plugins.module_utils.status.backups import to_open
 from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Operation
 from tests.integration import secrets
@@ -70,7 +70,7 @@ export SSH_ORIGINAL_COMMAND="$request" PYTHONPATH={PROGRAM}
 exec {sys.executable} -c '
 import sys
 from pathlib import Path
-from module_utils.backup_base import settings
+from module_utils.node_api import settings
 from module_utils.programs.backup import main
 known = settings.load(Path(sys.argv.pop().partition("@")[2]))
 settings.load = lambda: known
@@ -92,7 +92,7 @@ UUID = "145594cf-5653-5759-d289-0ee63622647f"
 OPEN = """
 import sys
 from pathlib import Path
-from module_utils.backup_base import settings
+from module_utils.node_api import settings
 from module_utils.programs.backup import opened
 directory, state, name, folder, place = sys.argv[1:]
 with opened.opened(settings.load(Path(directory)), Path(state), name, folder) as copy:

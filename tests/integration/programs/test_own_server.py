@@ -13,10 +13,10 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.egi.secrets.plugins.module_utils.backup_base import cluster as backup
-from ansible_collections.egi.secrets.plugins.module_utils.backup_base import settings as backup_settings
-from ansible_collections.egi.secrets.plugins.module_utils.backup_base.errors import BackupError
 from ansible_collections.egi.secrets.plugins.module_utils.common import approle, http_client, own_server
+from ansible_collections.egi.secrets.plugins.module_utils.common.backup_errors import BackupError
+from ansible_collections.egi.secrets.plugins.module_utils.node_api import cluster as backup
+from ansible_collections.egi.secrets.plugins.module_utils.node_api import settings as backup_settings
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.loop import Run
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.model import ProbeStatus
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.settings import ClusterLogin, Site

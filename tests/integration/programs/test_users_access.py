@@ -4,8 +4,8 @@ import json
 
 import pytest
 
-from ansible_collections.egi.secrets.plugins.module_utils.backup_base.api import Api, packed
-from ansible_collections.egi.secrets.plugins.module_utils.backup_base.errors import BackupError
+from ansible_collections.egi.secrets.plugins.module_utils.common.backup_errors import BackupError
+from ansible_collections.egi.secrets.plugins.module_utils.node_api.api import Api, packed
 from ansible_collections.egi.secrets.plugins.module_utils.programs.users_path.access import RATE_LIMITS
 from ansible_collections.egi.secrets.plugins.module_utils.programs.users_path.records import EXPECTED, RESULT
 from tests.integration.plugins import REPOSITORY

@@ -17,14 +17,14 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.egi.secrets.plugins.module_utils.backup_base import cluster
-from ansible_collections.egi.secrets.plugins.module_utils.backup_base.api import Api
-from ansible_collections.egi.secrets.plugins.module_utils.backup_base.errors import BackupError
-from ansible_collections.egi.secrets.plugins.module_utils.backup_base.settings import Settings
 from ansible_collections.egi.secrets.plugins.module_utils.common import shapes
+from ansible_collections.egi.secrets.plugins.module_utils.common.backup_errors import BackupError
 from ansible_collections.egi.secrets.plugins.module_utils.common.own_server import SOURCE
 from ansible_collections.egi.secrets.plugins.module_utils.errors import RefusedError
 from ansible_collections.egi.secrets.plugins.module_utils.migration import succession
+from ansible_collections.egi.secrets.plugins.module_utils.node_api import cluster
+from ansible_collections.egi.secrets.plugins.module_utils.node_api.api import Api
+from ansible_collections.egi.secrets.plugins.module_utils.node_api.settings import Settings
 from ansible_collections.egi.secrets.plugins.module_utils.programs.users_path import logins, main, provider
 from ansible_collections.egi.secrets.plugins.module_utils.programs.users_path.records import EXPECTED, RESULT, Expected
 from ansible_collections.egi.secrets.plugins.module_utils.reconcile import postponed

@@ -2,7 +2,7 @@
 
 from pathlib import Path
 
-from ansible_collections.egi.secrets.plugins.module_utils.backup_base.settings import Member, Settings
+from ansible_collections.egi.secrets.plugins.module_utils.node_api.settings import Member, Settings
 from tests.integration.configured import Configured
 from tests.unit.module_utils.health.service import FIRST, NOW, status
 

@@ -13,8 +13,8 @@ import pytest
 from cryptography.hazmat.primitives import serialization
 from cryptography.hazmat.primitives.asymmetric import ed25519
 
-from ansible_collections.egi.secrets.plugins.module_utils.client.server import Server as Client
-from ansible_collections.egi.secrets.plugins.module_utils.client.transport import Secret, Transport
+from ansible_collections.egi.secrets.plugins.module_utils.api.server import Server as Client
+from ansible_collections.egi.secrets.plugins.module_utils.api.transport import Secret, Transport
 from ansible_collections.egi.secrets.plugins.module_utils.errors import (
     DeclarationError,
     ReconcileError,

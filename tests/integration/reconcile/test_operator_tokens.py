@@ -5,7 +5,7 @@ from unittest import mock
 
 import pytest
 
-from ansible_collections.egi.secrets.plugins.module_utils.client import accessors
+from ansible_collections.egi.secrets.plugins.module_utils.api import accessors
 from ansible_collections.egi.secrets.plugins.module_utils.errors import RefusedError
 from tests.integration.configured import OPERATOR, Configured, declared
 from tests.integration.plugins import REPOSITORY

@@ -6,7 +6,7 @@ from unittest.mock import patch
 
 import pytest
 
-from ansible_collections.egi.secrets.plugins.module_utils.client.transport import Secret
+from ansible_collections.egi.secrets.plugins.module_utils.api.transport import Secret
 from ansible_collections.egi.secrets.plugins.module_utils.errors import SecretsError
 from ansible_collections.egi.secrets.plugins.module_utils.reconcile import ledger
 from ansible_collections.egi.secrets.plugins.module_utils.reconcile.apply import Run

@@ -7,7 +7,7 @@ import pytest
 from ansible.template import trust_as_template
 from markdown_it import MarkdownIt
 
-from ansible_collections.egi.secrets.plugins.module_utils.client.login import REVIEW
+from ansible_collections.egi.secrets.plugins.module_utils.api.login import REVIEW
 from ansible_collections.egi.secrets.plugins.module_utils.errors import RefusedError
 from ansible_collections.egi.secrets.plugins.module_utils.reconcile import policies
 from tests.integration.plugins import REPOSITORY

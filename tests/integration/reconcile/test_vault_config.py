@@ -12,8 +12,8 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.egi.secrets.plugins.module_utils.client.server import Server as Client
-from ansible_collections.egi.secrets.plugins.module_utils.client.transport import Secret
+from ansible_collections.egi.secrets.plugins.module_utils.api.server import Server as Client
+from ansible_collections.egi.secrets.plugins.module_utils.api.transport import Secret
 from ansible_collections.egi.secrets.plugins.module_utils.errors import ReconcileError, RefusedError
 from ansible_collections.egi.secrets.plugins.module_utils.reconcile import apply, declare, ledger
 from tests.integration.configured import OPERATOR, Configured, complete, declared

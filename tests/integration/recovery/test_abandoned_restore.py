@@ -11,8 +11,8 @@ from dataclasses import asdict
 import pytest
 import yaml
 
-from ansible_collections.egi.secrets.plugins.module_utils.backup_base.settings import load
-from ansible_collections.egi.secrets.plugins.module_utils.client.transport import Secret
+from ansible_collections.egi.secrets.plugins.module_utils.api.transport import Secret
+from ansible_collections.egi.secrets.plugins.module_utils.node_api.settings import load
 from ansible_collections.egi.secrets.plugins.module_utils.recovery import survivors
 from tests.integration.ceremony import OPERATORS, Ceremony
 from tests.integration.keys.test_rekey import Rekey

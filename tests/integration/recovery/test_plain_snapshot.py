@@ -7,9 +7,9 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.egi.secrets.plugins.module_utils.backup_base.trial import temporary_server
 from ansible_collections.egi.secrets.plugins.module_utils.keys import bundle as bundles
 from ansible_collections.egi.secrets.plugins.module_utils.keys.shares import Retired
+from ansible_collections.egi.secrets.plugins.module_utils.snapshots.trial import temporary_server
 from tests.integration.ceremony import Ceremony
 from tests.integration.plugins import run_plugin
 from tests.integration.servers import Cluster, server_binary

@@ -9,8 +9,8 @@ from contextlib import closing
 
 import pytest
 
-from ansible_collections.egi.secrets.plugins.module_utils.backup_base.local import LocalServer
 from ansible_collections.egi.secrets.plugins.module_utils.common.http_client import UnixConnection
+from ansible_collections.egi.secrets.plugins.module_utils.snapshots.local import LocalServer
 from shared.manual import Page
 from tests.integration.copies import Original
 from tests.integration.keys.test_rekey import Rekey

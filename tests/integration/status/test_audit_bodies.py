@@ -9,7 +9,7 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.egi.secrets.plugins.module_utils.client.transport import Transport
+from ansible_collections.egi.secrets.plugins.module_utils.api.transport import Transport
 from ansible_collections.egi.secrets.plugins.module_utils.common import audit_files
 from shared.manual import Page
 from tests.awkward_texts import AWKWARD_TEXTS

@@ -15,7 +15,7 @@ from typing import Any
 
 from ansible.template import trust_as_template
 
-from ansible_collections.egi.secrets.plugins.module_utils.client.server import Server
+from ansible_collections.egi.secrets.plugins.module_utils.api.server import Server
 from ansible_collections.egi.secrets.plugins.module_utils.teams import declaration, objects
 from tests.integration.checkin import checkin
 from tests.integration.configured import OPERATOR, Configured

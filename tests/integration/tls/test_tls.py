@@ -15,7 +15,7 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.egi.secrets.plugins.module_utils.client.server import Server as Client
+from ansible_collections.egi.secrets.plugins.module_utils.api.server import Server as Client
 from ansible_collections.egi.secrets.plugins.module_utils.errors import UnreachableError
 from ansible_collections.egi.secrets.plugins.module_utils.node import certificates, listeners
 from ansible_collections.egi.secrets.plugins.module_utils.node.listeners import Listener, ListenerState

@@ -13,8 +13,8 @@ from collections.abc import Mapping
 from pathlib import Path
 from typing import Any, NamedTuple
 
-from ...backup_base.errors import BackupError
 from ...common import audit_files, files, json_files
+from ...common.backup_errors import BackupError
 from ...common.clocks import DAY
 
 # The name that logrotate gives a rotated file, without .gz; captures the rotation time.

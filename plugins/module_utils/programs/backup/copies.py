@@ -7,8 +7,8 @@ import time
 from collections.abc import Iterable
 from dataclasses import replace
 
-from ...backup_base.settings import Settings
 from ...common import commands
+from ...node_api.settings import Settings
 from . import storage
 from .storage import Stored
 

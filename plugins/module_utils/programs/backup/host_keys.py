@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from pathlib import Path
 
-from ...backup_base.errors import BackupError
 from ...common import commands
+from ...common.backup_errors import BackupError
 
 _COMMAND_TIMEOUT = 300.0  # seconds
 _SSHD_KEY = Path("/etc/ssh/ssh_host_ed25519_key.pub")

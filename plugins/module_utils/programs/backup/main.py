@@ -16,10 +16,10 @@ from dataclasses import asdict
 from pathlib import Path
 from typing import Any
 
-from ...backup_base import settings
-from ...backup_base.errors import BackupError
 from ...budgets import audit_log, budgets
 from ...budgets import settings as limits
+from ...common.backup_errors import BackupError
+from ...node_api import settings
 from . import audit, copies, history, host_keys, metrics, opened, package, receive, recipients, send, storage, verify
 
 STATE = Path("/var/lib/secrets-backup")

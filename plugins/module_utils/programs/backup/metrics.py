@@ -7,9 +7,9 @@ from collections.abc import Iterable, Mapping
 from pathlib import Path
 from typing import Any
 
-from ...backup_base.settings import SSH_KEY, Settings
 from ...common import metrics
 from ...node.backup_dates import dates, is_future
+from ...node_api.settings import SSH_KEY, Settings
 from . import audit, history
 from .recipients import OperatorKey
 from .storage import Stored

@@ -26,11 +26,12 @@ from functools import partial
 from pathlib import Path
 from typing import Any
 
-from ...backup_base import cluster, snapshots
-from ...backup_base.errors import BackupError, ServerError
-from ...backup_base.settings import Settings
-from ...backup_base.trial import TemporaryServer, temporary_server
 from ...common import json_files
+from ...common.backup_errors import BackupError, ServerError
+from ...node_api import cluster
+from ...node_api.settings import Settings
+from ...snapshots import snapshots
+from ...snapshots.trial import TemporaryServer, temporary_server
 from . import package, places, storage, write_back
 
 SOCKET = Path("/run/secrets-backup-open/socket")

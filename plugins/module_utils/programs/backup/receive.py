@@ -15,10 +15,10 @@ from collections.abc import Sequence
 from pathlib import Path
 from typing import BinaryIO
 
-from ...backup_base.errors import BackupError
-from ...backup_base.settings import Settings
-from ...backup_base.trial import sweep
 from ...common import files
+from ...common.backup_errors import BackupError
+from ...node_api.settings import Settings
+from ...snapshots.trial import sweep
 from . import retention, storage
 from .storage import Stored
 

@@ -5,8 +5,8 @@ from __future__ import annotations
 import tempfile
 from dataclasses import dataclass
 
-from ...backup_base.settings import Settings
 from ...common import commands
+from ...node_api.settings import Settings
 
 _GPG_TIMEOUT = 300.0  # seconds; long, because the unit runs with idle I/O priority
 # Keyed by validity code: see doc/DETAILS in GnuPG's source.

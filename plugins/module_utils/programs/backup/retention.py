@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Collection, Sequence
 from dataclasses import dataclass, field
 
-from ...backup_base.settings import Settings
 from ...common.clocks import DAY, HOUR
+from ...node_api.settings import Settings
 from .history import History, SenderSpace
 from .storage import Stored
 

@@ -12,10 +12,10 @@ from collections.abc import Iterable, Mapping
 from dataclasses import asdict, dataclass, replace
 from pathlib import Path
 
-from ...backup_base import cluster
-from ...backup_base.errors import BackupError
-from ...backup_base.settings import SSH_KEY, Receiver, Settings
 from ...common import commands, json_files
+from ...common.backup_errors import BackupError
+from ...node_api import cluster
+from ...node_api.settings import SSH_KEY, Receiver, Settings
 from . import audit, package, recipients
 from .storage import Stored
 

@@ -18,13 +18,13 @@ from dataclasses import dataclass, replace
 from functools import partial
 from pathlib import Path
 
-from ...backup_base import snapshots
-from ...backup_base.errors import BackupError, ServerError
-from ...backup_base.settings import Settings
-from ...backup_base.trial import temporary_server
 from ...common import commands
+from ...common.backup_errors import BackupError, ServerError
 from ...common.clocks import DAY
 from ...common.files import DamagedError
+from ...node_api.settings import Settings
+from ...snapshots import snapshots
+from ...snapshots.trial import temporary_server
 from . import audit, history, host_keys, package, retention, storage
 from .history import History
 from .storage import Stored

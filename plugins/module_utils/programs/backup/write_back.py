@@ -10,10 +10,10 @@ from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass, field
 from functools import partial
 
-from ...backup_base import cluster
-from ...backup_base.errors import BackupError
-from ...backup_base.settings import Settings
 from ...common import approle
+from ...common.backup_errors import BackupError
+from ...node_api import cluster
+from ...node_api.settings import Settings
 from . import places
 
 _ATTEMPTS = 6  # per request; enough to outlast a rate limit or an election

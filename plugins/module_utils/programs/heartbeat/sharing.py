@@ -5,10 +5,10 @@ from __future__ import annotations
 from collections.abc import Iterable
 from pathlib import Path
 
-from ...backup_base import settings
-from ...backup_base.api import Api
-from ...backup_base.errors import BackupError
 from ...common import background, shapes
+from ...common.backup_errors import BackupError
+from ...node_api import settings
+from ...node_api.api import Api
 from .routing import Record
 
 _RECORDS = "operations/data/health/nodes"

@@ -14,9 +14,9 @@ from collections.abc import Mapping, Sequence
 from pathlib import Path
 from typing import Any
 
-from ...backup_base import snapshots
-from ...backup_base.errors import ServerError
-from ...backup_base.local import LocalServer
+from ...common.backup_errors import ServerError
+from ...snapshots import snapshots
+from ...snapshots.local import LocalServer
 from . import opening
 from .facts import is_locker
 

@@ -15,9 +15,9 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
 
-from ...backup_base import snapshots
-from ...backup_base.errors import BackupError, ServerError
-from ...backup_base.local import LocalServer
+from ...common.backup_errors import BackupError, ServerError
+from ...snapshots import snapshots
+from ...snapshots.local import LocalServer
 from . import convert, facts, opening, settings
 
 SOCKET = Path("/run/secrets-migration/socket")

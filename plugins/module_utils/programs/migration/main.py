@@ -7,8 +7,8 @@ import getpass
 import sys
 from pathlib import Path
 
-from ...backup_base.control_socket import ask
-from ...backup_base.errors import BackupError
+from ...common.backup_errors import BackupError
+from ...snapshots.control_socket import ask
 from . import holder, uses
 
 

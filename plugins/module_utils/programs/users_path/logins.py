@@ -20,9 +20,9 @@ from functools import cache, partial
 from typing import Any, Protocol
 from urllib.parse import parse_qsl, urlencode
 
-from ...backup_base.errors import BackupError
 from ...common import http_client
 from ...common.background import start
+from ...common.backup_errors import BackupError
 from ...health.reports.users_path import Logins
 from . import provider, registration
 from .provider import NotCheckedError, ProbeError

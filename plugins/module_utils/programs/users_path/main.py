@@ -13,12 +13,12 @@ from collections.abc import Callable, Mapping
 from pathlib import Path
 from typing import Any
 
-from ...backup_base import settings
-from ...backup_base.api import Api
-from ...backup_base.errors import BackupError
 from ...common import files, shapes
 from ...common.background import start
+from ...common.backup_errors import BackupError
 from ...health.reports.users_path import Comparison, Logins, PathResult
+from ...node_api import settings
+from ...node_api.api import Api
 from . import access, logins, revisions, standby
 from .records import EXPECTED, RESULT, Expected
 

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 import json
 
-from ...backup_base.api import Api
 from ...common import files
 from ...node import deployed
+from ...node_api.api import Api
 
 RECORD = "operations/data/health/revisions"
 

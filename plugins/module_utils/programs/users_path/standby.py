@@ -17,11 +17,11 @@ from contextlib import suppress
 from dataclasses import asdict, dataclass, field, replace
 from pathlib import Path
 
-from ...backup_base.api import Api
-from ...backup_base.errors import BackupError
 from ...common import files
+from ...common.backup_errors import BackupError
 from ...node import missing_key, settings
 from ...node.takeover_record import COPY, PATH, ChangedAudit, Position, Record
+from ...node_api.api import Api
 
 # The systemd unit copies the server's configuration here at each start, so the mtime identifies the start (node/state.py).
 _STARTUP_CONFIG_COPIES = (Path("/run/openbao-started/openbao.hcl"), Path("/run/vault-started/vault.hcl"))

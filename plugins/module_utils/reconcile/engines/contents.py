@@ -12,7 +12,7 @@ from dataclasses import dataclass, field, replace
 from functools import cache
 from typing import Any
 
-from ...client.server import FORBIDDEN, Server
+from ...api.server import FORBIDDEN, Server
 from ...common.polling import retry
 from ...errors import DeclarationError, ReconcileError, RefusedError, SecretsError
 from .. import live as lives

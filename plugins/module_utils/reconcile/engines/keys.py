@@ -14,7 +14,7 @@ from cryptography import x509
 from cryptography.hazmat.primitives.asymmetric import ec, rsa
 from cryptography.hazmat.primitives.serialization import load_ssh_public_key
 
-from ...client.server import Server
+from ...api.server import Server
 from ...errors import RefusedError
 from ..field_types import DURATION
 from ..objects import DeclaredObject, api_path

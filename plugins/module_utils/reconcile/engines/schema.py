@@ -6,7 +6,7 @@ from collections.abc import Mapping
 from dataclasses import replace
 from typing import Any
 
-from ...client.server import Server
+from ...api.server import Server
 from ..field_types import BOOLEAN, DOCUMENT, DURATION, LIST, NUMBER, PAIRS, FieldType, choice
 from ..fields import TOKEN, Field, Table, normalised, unknown_field
 from ..objects import DeclaredObject

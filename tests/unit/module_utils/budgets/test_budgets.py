@@ -16,10 +16,10 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from ansible_collections.egi.secrets.plugins.module_utils.backup_base.settings import Member, Settings
 from ansible_collections.egi.secrets.plugins.module_utils.budgets import budgets, disks, stops, tally
 from ansible_collections.egi.secrets.plugins.module_utils.budgets.api import QuotaApi
 from ansible_collections.egi.secrets.plugins.module_utils.budgets.settings import MB, Limits
+from ansible_collections.egi.secrets.plugins.module_utils.node_api.settings import Member, Settings
 
 HOUR, DAY = 3600, 86400
 YEAR = 365 * DAY

@@ -4,8 +4,8 @@ from unittest import mock
 
 import pytest
 
-from ansible_collections.egi.secrets.plugins.module_utils.backup_base.errors import BackupError
 from ansible_collections.egi.secrets.plugins.module_utils.budgets.stops import Stops
+from ansible_collections.egi.secrets.plugins.module_utils.common.backup_errors import BackupError
 
 
 def test_the_default_policy_is_not_replaced_after_an_empty_response():

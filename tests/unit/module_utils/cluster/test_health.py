@@ -12,9 +12,9 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.egi.secrets.plugins.module_utils.client.api import SealStatus
-from ansible_collections.egi.secrets.plugins.module_utils.client.nodes import NodeState
-from ansible_collections.egi.secrets.plugins.module_utils.client.session import ActiveNode
+from ansible_collections.egi.secrets.plugins.module_utils.api.api import SealStatus
+from ansible_collections.egi.secrets.plugins.module_utils.api.nodes import NodeState
+from ansible_collections.egi.secrets.plugins.module_utils.api.session import ActiveNode
 from ansible_collections.egi.secrets.plugins.module_utils.cluster import health, membership, membership_server, standbys
 from ansible_collections.egi.secrets.plugins.module_utils.cluster.health import AutopilotState, gate_problems
 from ansible_collections.egi.secrets.plugins.module_utils.raft import BEHIND, Peer

@@ -9,8 +9,8 @@ from pathlib import Path
 import pytest
 import requests
 
-from ansible_collections.egi.secrets.plugins.module_utils.client.api import Api
-from ansible_collections.egi.secrets.plugins.module_utils.client.transport import Node, Transport
+from ansible_collections.egi.secrets.plugins.module_utils.api.api import Api
+from ansible_collections.egi.secrets.plugins.module_utils.api.transport import Node, Transport
 from ansible_collections.egi.secrets.plugins.module_utils.errors import BundleError, SecretsError
 from ansible_collections.egi.secrets.plugins.module_utils.keys import bundle as bundles
 from ansible_collections.egi.secrets.plugins.module_utils.keys import initialise

@@ -5,7 +5,7 @@ import math
 from hypothesis import given
 from hypothesis import strategies as st
 
-from ansible_collections.egi.secrets.plugins.module_utils.client.api import Health
+from ansible_collections.egi.secrets.plugins.module_utils.api.api import Health
 from ansible_collections.egi.secrets.plugins.module_utils.keys.clock import Offset, judge, narrow, observe
 from ansible_collections.egi.secrets.plugins.module_utils.keys.preflight import clock_problem, measure_clocks
 

@@ -5,8 +5,8 @@ import threading
 
 import pytest
 
-from ansible_collections.egi.secrets.plugins.module_utils.client.api import SealStatus
-from ansible_collections.egi.secrets.plugins.module_utils.client.nodes import NodeState
+from ansible_collections.egi.secrets.plugins.module_utils.api.api import SealStatus
+from ansible_collections.egi.secrets.plugins.module_utils.api.nodes import NodeState
 from ansible_collections.egi.secrets.plugins.module_utils.errors import BundleError, CeremonyError
 from ansible_collections.egi.secrets.plugins.module_utils.keys.bundle import Bundle, RootToken
 from ansible_collections.egi.secrets.plugins.module_utils.keys.initialise import (

@@ -4,8 +4,8 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from ansible_collections.egi.secrets.plugins.module_utils.client.api import SealStatus
-from ansible_collections.egi.secrets.plugins.module_utils.client.nodes import NodeState
+from ansible_collections.egi.secrets.plugins.module_utils.api.api import SealStatus
+from ansible_collections.egi.secrets.plugins.module_utils.api.nodes import NodeState
 from ansible_collections.egi.secrets.plugins.module_utils.keys.clock import Judgement
 from ansible_collections.egi.secrets.plugins.module_utils.keys.preflight import (
     Operator,

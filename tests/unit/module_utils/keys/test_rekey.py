@@ -17,9 +17,9 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from ansible_collections.egi.secrets.plugins.module_utils.client import session
-from ansible_collections.egi.secrets.plugins.module_utils.client.api import SealStatus
-from ansible_collections.egi.secrets.plugins.module_utils.client.transport import Node, Secret
+from ansible_collections.egi.secrets.plugins.module_utils.api import session
+from ansible_collections.egi.secrets.plugins.module_utils.api.api import SealStatus
+from ansible_collections.egi.secrets.plugins.module_utils.api.transport import Node, Secret
 from ansible_collections.egi.secrets.plugins.module_utils.errors import CeremonyError, RefusedError
 from ansible_collections.egi.secrets.plugins.module_utils.keys import bundle as bundles
 from ansible_collections.egi.secrets.plugins.module_utils.keys import (

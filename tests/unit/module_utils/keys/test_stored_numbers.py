@@ -7,8 +7,8 @@ from types import SimpleNamespace
 
 import pytest
 
-from ansible_collections.egi.secrets.plugins.module_utils.client.api import SealStatus
-from ansible_collections.egi.secrets.plugins.module_utils.client.nodes import NodeState
+from ansible_collections.egi.secrets.plugins.module_utils.api.api import SealStatus
+from ansible_collections.egi.secrets.plugins.module_utils.api.nodes import NodeState
 from ansible_collections.egi.secrets.plugins.module_utils.errors import MigrationError
 from ansible_collections.egi.secrets.plugins.module_utils.keys.rekey_plan import DeclaredKeys, decide
 from ansible_collections.egi.secrets.plugins.module_utils.keys.shares import Pending, Previous, RecordedAttempt, Retired

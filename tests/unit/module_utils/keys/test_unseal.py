@@ -10,9 +10,9 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from ansible_collections.egi.secrets.plugins.module_utils.client.api import Health, SealStatus
-from ansible_collections.egi.secrets.plugins.module_utils.client.nodes import NodeState
-from ansible_collections.egi.secrets.plugins.module_utils.client.transport import Node, Secret
+from ansible_collections.egi.secrets.plugins.module_utils.api.api import Health, SealStatus
+from ansible_collections.egi.secrets.plugins.module_utils.api.nodes import NodeState
+from ansible_collections.egi.secrets.plugins.module_utils.api.transport import Node, Secret
 from ansible_collections.egi.secrets.plugins.module_utils.errors import PgpError, RefusedError
 from ansible_collections.egi.secrets.plugins.module_utils.keys import unseal
 from ansible_collections.egi.secrets.plugins.module_utils.keys.bundle import Bundle, RootToken

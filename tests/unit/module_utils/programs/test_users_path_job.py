@@ -9,7 +9,7 @@ from unittest.mock import Mock
 
 import pytest
 
-from ansible_collections.egi.secrets.plugins.module_utils.backup_base import api
+from ansible_collections.egi.secrets.plugins.module_utils.node_api import api
 from ansible_collections.egi.secrets.plugins.module_utils.programs.users_path import logins, main, provider
 
 

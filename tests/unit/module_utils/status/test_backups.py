@@ -6,7 +6,7 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.egi.secrets.plugins.module_utils.backup_base.errors import BackupError
+from ansible_collections.egi.secrets.plugins.module_utils.common.backup_errors import BackupError
 from ansible_collections.egi.secrets.plugins.module_utils.status.backups import newest_backup, to_open
 from tests.messages import Mentions
 from tests.status_parts import backup_findings

@@ -7,8 +7,8 @@ from pathlib import Path
 
 import yaml
 
-from ansible_collections.egi.secrets.plugins.module_utils.backup_base.settings import Receiver, Settings
 from ansible_collections.egi.secrets.plugins.module_utils.common.clocks import DAY, HOUR
+from ansible_collections.egi.secrets.plugins.module_utils.node_api.settings import Receiver, Settings
 from ansible_collections.egi.secrets.plugins.module_utils.programs.backup import history, receive, retention, storage
 from tests.inventories import ROOT
 from tests.status_parts import backup_findings

@@ -14,9 +14,8 @@ from unittest import mock
 
 import pytest
 
-from ansible_collections.egi.secrets.plugins.module_utils.backup_base import snapshots
-from ansible_collections.egi.secrets.plugins.module_utils.backup_base.settings import SSH_KEY
 from ansible_collections.egi.secrets.plugins.module_utils.common.clocks import DAY, HOUR
+from ansible_collections.egi.secrets.plugins.module_utils.node_api.settings import SSH_KEY
 from ansible_collections.egi.secrets.plugins.module_utils.programs.backup import (
     audit,
     history,
@@ -29,6 +28,7 @@ from ansible_collections.egi.secrets.plugins.module_utils.programs.backup import
     storage,
     verify,
 )
+from ansible_collections.egi.secrets.plugins.module_utils.snapshots import snapshots
 from tests.failing_reads import losses
 from tests.messages import Mentions
 from tests.status_parts import backup_findings

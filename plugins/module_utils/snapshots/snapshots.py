@@ -18,7 +18,7 @@ from collections.abc import Callable, Iterator
 from pathlib import Path
 from typing import IO, Any
 
-from .errors import BackupError
+from ..common.backup_errors import BackupError
 
 _STATE, _META, _SUMS = "state.bin", "meta.json", "SHA256SUMS"
 _MAX_METADATA_BYTES = 1 << 20

@@ -8,7 +8,7 @@ from collections.abc import Mapping
 from pathlib import Path
 from typing import Any
 
-from .errors import ServerError
+from ..common.backup_errors import ServerError
 
 
 def ask(path: Path, request: Mapping[str, Any]) -> dict[str, Any] | None:

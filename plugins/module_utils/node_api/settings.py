@@ -7,7 +7,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field
 from pathlib import Path
 
-from .errors import BackupError
+from ..common.backup_errors import BackupError
 
 DIRECTORY = Path("/etc/secrets-backup")
 SSH_KEY = "ssh/id_ed25519"  # in that directory

@@ -18,8 +18,8 @@ from typing import Any
 from urllib.parse import urlsplit
 
 from ..common import approle, http_client, snapshot_download
-from . import snapshots
-from .errors import BackupError, ForbiddenError
+from ..common.backup_errors import BackupError, ForbiddenError
+from ..snapshots import snapshots
 from .settings import Member, Settings
 
 _TIMEOUT = 10.0  # seconds to connect, and to wait for a response

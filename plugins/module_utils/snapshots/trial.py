@@ -25,8 +25,8 @@ from functools import partial
 from pathlib import Path
 
 from ..common import commands, processes
+from ..common.backup_errors import ServerError
 from . import snapshots
-from .errors import ServerError
 from .local import RESTORE_BYTES_PER_SECOND, LocalServer
 
 _START_TIMEOUT = 20.0  # seconds to start, and to restore a small snapshot

@@ -8,8 +8,8 @@ import tarfile
 
 import pytest
 
-from ansible_collections.egi.secrets.plugins.module_utils.backup_base import snapshots
-from ansible_collections.egi.secrets.plugins.module_utils.backup_base.errors import BackupError
+from ansible_collections.egi.secrets.plugins.module_utils.common.backup_errors import BackupError
+from ansible_collections.egi.secrets.plugins.module_utils.snapshots import snapshots
 
 
 @pytest.mark.parametrize("meta", [b"3", b'{"Index": null}', b"[" * 5000], ids=["number", "no index", "deep"])

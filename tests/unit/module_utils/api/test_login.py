@@ -8,9 +8,9 @@ from typing import Any, cast
 
 import pytest
 
-from ansible_collections.egi.secrets.plugins.module_utils.client import login
-from ansible_collections.egi.secrets.plugins.module_utils.client.server import Server
-from ansible_collections.egi.secrets.plugins.module_utils.client.transport import Secret
+from ansible_collections.egi.secrets.plugins.module_utils.api import login
+from ansible_collections.egi.secrets.plugins.module_utils.api.server import Server
+from ansible_collections.egi.secrets.plugins.module_utils.api.transport import Secret
 from ansible_collections.egi.secrets.plugins.module_utils.errors import (
     ReconcileError,
     RefusedError,

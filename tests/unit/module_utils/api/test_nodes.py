@@ -8,9 +8,9 @@ from typing import Any, ClassVar
 
 import pytest
 
-from ansible_collections.egi.secrets.plugins.module_utils.client import nodes
-from ansible_collections.egi.secrets.plugins.module_utils.client.nodes import NodeState, active_node, applied_indexes
-from ansible_collections.egi.secrets.plugins.module_utils.client.transport import Node
+from ansible_collections.egi.secrets.plugins.module_utils.api import nodes
+from ansible_collections.egi.secrets.plugins.module_utils.api.nodes import NodeState, active_node, applied_indexes
+from ansible_collections.egi.secrets.plugins.module_utils.api.transport import Node
 from ansible_collections.egi.secrets.plugins.module_utils.errors import NoLeaderError, UnknownLeaderError, UnreachableError
 
 

@@ -9,8 +9,8 @@ from http import HTTPStatus
 from typing import Any
 
 from ..common import approle, http_client
+from ..common.backup_errors import BackupError
 from . import cluster
-from .errors import BackupError
 from .settings import Member, Settings
 
 

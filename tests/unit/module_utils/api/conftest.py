@@ -3,7 +3,7 @@ from types import SimpleNamespace
 import pytest
 
 from ansible_collections.egi.secrets.plugins.module_utils import waiting
-from ansible_collections.egi.secrets.plugins.module_utils.client import nodes, server
+from ansible_collections.egi.secrets.plugins.module_utils.api import nodes, server
 
 
 @pytest.fixture

@@ -17,8 +17,8 @@ from pathlib import Path
 from typing import Any
 
 from ..common import http_client
+from ..common.backup_errors import ServerError
 from ..common.polling import poll
-from .errors import ServerError
 
 RESTORE_BYTES_PER_SECOND = 1e6  # how much of a snapshot a busy host with a slow disk restores, or loads after the unseal
 _POLL_INTERVAL = 0.05

@@ -9,9 +9,9 @@ from collections.abc import Iterator
 
 import pytest
 
-from ansible_collections.egi.secrets.plugins.module_utils.client import server as subject
-from ansible_collections.egi.secrets.plugins.module_utils.client.api import Api
-from ansible_collections.egi.secrets.plugins.module_utils.client.transport import Node, Secret
+from ansible_collections.egi.secrets.plugins.module_utils.api import server as subject
+from ansible_collections.egi.secrets.plugins.module_utils.api.api import Api
+from ansible_collections.egi.secrets.plugins.module_utils.api.transport import Node, Secret
 from ansible_collections.egi.secrets.plugins.module_utils.errors import IncompleteListError, RefusedError, UnreachableError
 from tests.integration.servers import Authority
 from tests.tls_services import context_of, serving

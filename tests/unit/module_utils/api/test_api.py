@@ -4,8 +4,8 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.egi.secrets.plugins.module_utils.client.api import connect, in_parallel
-from ansible_collections.egi.secrets.plugins.module_utils.client.transport import Node, Secret
+from ansible_collections.egi.secrets.plugins.module_utils.api.api import connect, in_parallel
+from ansible_collections.egi.secrets.plugins.module_utils.api.transport import Node, Secret
 from ansible_collections.egi.secrets.plugins.module_utils.errors import PgpError, SecretsError
 from tests.integration.servers import Authority
 
