@@ -224,7 +224,9 @@ def subject_in(info: Mapping[str, Any]) -> str:
     """Return the subject in the properties of a token. Empty if the token belongs to no user."""
     if describes_locker(info):  # its creator has chosen the display name
         return ""
-    return str(info.get("display_name")).partition("-")[2]  # the display name is <auth method>-<subject>
+    # The display name is <auth method>-<subject>, and both can contain dashes. The path is auth/<auth method>/….
+    method = str(info.get("path")).removeprefix("auth/").partition("/")[0]
+    return "-".join(str(info.get("display_name")).split("-")[1 + method.count("-") :])
 
 
 def owner_in(info: Mapping[str, Any]) -> str:
