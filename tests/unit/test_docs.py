@@ -56,8 +56,9 @@ def test_every_make_target_is_valid_shell() -> None:
 def test_every_variable_that_is_named_exists() -> None:
     documented = (ROOT / "docs" / "variables.md").read_text()
     pages = [page for page in PAGES if page.is_relative_to(ROOT / "docs") or page.parent == ROOT]
-    pages.remove(ROOT / "docs/upgrading.md")  # it lists old names
+    pages.remove(ROOT / "CHANGELOG.md")  # it lists old names
     named = {name for page in pages for name in re.findall(r"`(vault_\w+)`", page.read_text())}
+    named.discard("vault_endpoint")  # a setting of the client
     roles_and_modules = {path.stem for folder in ("roles", "plugins/modules") for path in (ROOT / folder).iterdir()}
 
     assert {name for name in named - roles_and_modules if f"`{name}`" not in documented} == set()
