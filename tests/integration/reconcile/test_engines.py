@@ -216,6 +216,20 @@ def test_undeclared_roles_and_permissions_go_but_keys_and_settings_stay(service,
     assert all(service.root.read(f"sys/policies/acl/{name}")["policy"] == each["policy"] for name, each in texts.items())
 
 
+def test_the_settings_of_an_existing_mount_delete_no_versions_unless_they_say_so(service, at):
+    mount = {"path": at, "type": "kv-v2"}
+    service.converge(mount | {"objects": {"config": {}}})  # this waits until the mount can store versions
+    service.converge(mount)
+    service.root.write(f"{at}/config", {"max_versions": 50})
+    for number in range(12):
+        service.root.write(f"{at}/data/a", {"data": {"number": number}})
+
+    service.converge(mount | {"objects": {"config": {"cas_required": True}}})
+    service.root.write(f"{at}/data/a", {"data": {"number": 12}, "options": {"cas": 12}})
+
+    assert len(service.root.read(f"{at}/metadata/a")["versions"]) == 13
+
+
 def test_a_plan_that_may_not_read_says_so_and_the_run_adopts_the_keys(service, at):
     service.converge(*engines(at))
     keys = service.keys(at)
@@ -451,6 +465,7 @@ VALID = {
 # Not stored, only for the type otp, or excluded by another field.
 NOT_TRIED = {"backend", "cidr_list", "exclude_cidr_list", "port", "key_type", "generate_lease", "token_strictly_bind_ip"}
 NOT_TRIED |= {"signature_bits"}  # Vault 2.0 returns 256 for every value
+NOT_TRIED |= {"max_versions"}  # it is never reset
 
 
 @pytest.mark.parametrize(

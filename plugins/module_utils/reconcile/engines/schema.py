@@ -14,8 +14,8 @@ from .paths import CERTIFICATE, FORBIDDEN, PKI_ROLE, SSH_ROLE, TRANSIT_KEY, Form
 
 _KEY_BITS = {"rsa": 2048, "ec": 256}
 _COMMA_SEPARATED = ("allowed_", "alt_names", "cidr_list", "exclude_cidr_list")  # prefixes of texts that are lists
-# Other tools raise these after a rotation. A reset would make the retired versions of a key usable again.
-_NOT_RESET = ("min_decryption_version", "min_encryption_version")
+# A reset of the first would delete old versions of secrets. A reset of the others would revive a key's retired versions.
+_NOT_RESET = ("max_versions", "min_decryption_version", "min_encryption_version")
 
 Json = Mapping[str, Any]
 
