@@ -231,16 +231,18 @@ def test_locker_request_is_not_retried_if_its_response_is_lost(user, relay, comm
 
 @pytest.mark.parametrize("fault", ["lost", "redirect"])
 def test_a_write_is_sent_once_even_without_fallback_nodes(user, relay, fault):
-    relay.fault_on, relay.fault = "/alone", fault
+    relay.fault_on, relay.fault = "POST /v1/secrets/", fault
     code, output = user.run("fedcloud", name(relay.server_port), "", "put", "alone", "k=v", EGI_SECRETS_NODES="")
-    assert (code, sum("/alone" in path for path in relay.seen), PING in relay.seen) == (1, 1, False), output
+    assert (code, PING in relay.seen) == (1, False), output
+    assert sum("/alone" in path for path in relay.seen) == 2  # `put` reads first
 
 
 @pytest.mark.parametrize("fault", ["lost", "redirect"])
 def test_write_fails_without_a_retry_if_its_response_is_lost(user, relay, fault):
-    relay.fault_on, relay.fault = "/written", fault
+    relay.fault_on, relay.fault = "POST /v1/secrets/", fault
     code, output = user.run("fedcloud", name(relay.server_port), nodes_at(relay.server_port), "put", "written", "k=v")
-    assert (code, "was not sent again" in output, sum("/written" in path for path in relay.seen)) == (1, True, 1), output
+    assert (code, "was not sent again" in output) == (1, True), output
+    assert sum("/written" in path for path in relay.seen) == 2  # `put` reads first
 
 
 def test_fedcloud_writes_through_a_node(user, broken):

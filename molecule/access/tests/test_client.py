@@ -142,8 +142,10 @@ def test_the_client_falls_back_to_another_node_when_its_server_hangs(
 
 
 @pytest.mark.long
-def test_put_replaces_the_whole_secret(ada: Account, signed_in: dict[str, str]) -> None:
-    ada.run("fedcloud secret put again k=1 old=x; fedcloud secret put again k=2", signed_in)
+def test_put_drops_a_key_only_with_force(ada: Account, signed_in: dict[str, str]) -> None:
+    ada.run("fedcloud secret put again k=1 old=x", signed_in)
+    assert ada.try_run("fedcloud secret put again k=2", signed_in).code == 1
+    ada.run("fedcloud secret put again k=2 --force", signed_in)
     assert json.loads(ada.run("fedcloud secret get again -f json", signed_in)) == {"k": "2"}
 
 
@@ -247,7 +249,8 @@ def test_commands_use_the_cached_token_from_login_until_logout(lab: Lab, ada: Ac
     done = dan.try_device_login("fedcloud secret login", "dan")
     assert done.code == 0, done.output
     assert dan.run("fedcloud secret put first/one k=v; fedcloud secret list --recursive") == "first/one\n"
-    assert "dropped 'k'" in dan.run("fedcloud secret put first/one slip=1")
+    assert "drop 'k'" in dan.try_run("fedcloud secret put first/one slip=1").output
+    dan.run("fedcloud secret put first/one slip=1 --force")
     dan.run("fedcloud secret undo first/one; fedcloud secret patch first/one more=2")
     assert dan.try_run("false | fedcloud secret put first/one k=-").code == 1
     assert dan.run("fedcloud secret get first/one -f env") == "SECRET_K='v'\nSECRET_MORE='2'\n"

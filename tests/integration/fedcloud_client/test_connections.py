@@ -64,7 +64,7 @@ def test_the_ping_is_skipped_only_for_plain_reads_with_an_unlimited_token(user, 
         return " ".join("ping" if path == PING else path.rpartition("/")[2] for path in relay.seen)
 
     assert requests("get db") == "ping login db ping revoke-self"
-    assert requests("put db k=v") == "ping login ping db ping revoke-self"
+    assert requests("put db k=v") == "ping login db ping db ping revoke-self"
     assert requests("secrets-for-vm db") == "ping login lookup-self db ping db ping revoke-self"
     assert requests("get db", **locker) == "ping db"
     assert requests("get db", FEDCLOUD_VAULT_TOKEN=limited["client_token"]) == "ping lookup-self ping db"
@@ -135,7 +135,7 @@ def test_server_error_does_not_leak_a_secret_value_given_as_the_path(user, monke
     monkeypatch.setattr(transport, "RATE_LIMIT_PAUSES", ())
     locker = user.locker()
     with one_request_in(user, "1h", "requests-lockers"):
-        _, limited = (user.tries("get", "password=horse", **locker).stderr for _ in range(2))
+        _, limited = (user.tries("get", "db/password=horse", **locker).stderr for _ in range(2))
     assert ("HTTP 429" in limited, "horse" in limited) == (True, False), limited
 
 

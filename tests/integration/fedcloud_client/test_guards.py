@@ -112,6 +112,7 @@ def test_put_spends_no_use_of_a_limited_token_on_a_read(user):
         ("get db -d ''", b""),
         ("run db -d '' -- false", b""),
         ("get db ''", b""),
+        ("get db password -o ''", b""),
         ("list ''", b""),
         ("get -r ''", b""),
         ("delete ''", b""),
@@ -123,6 +124,10 @@ def test_empty_input_is_refused_before_any_request(user, line, stdin):
     with user.audited() as requests:
         result = user.tries(*shlex.split(line), stdin=stdin)
     assert (bool(result.code), result.out, "empty" in result.stderr, requests) == (True, b"", True, []), result.stderr
+
+
+def test_dash_as_the_output_file_is_standard_output(user):
+    assert (user.runs("get", "db", "user", "-o", "-"), (user.home / "-").exists()) == ("ada", False)
 
 
 @pytest.mark.parametrize("encoding", ["utf-8", "utf-8-sig", "utf-16"])

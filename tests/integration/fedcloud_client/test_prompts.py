@@ -78,7 +78,7 @@ def test_a_paste_that_would_be_truncated_is_refused(user, inputs):
 @pytest.mark.parametrize(("length", "code"), [(10, 0), (5000, 1)])
 def test_standard_input_from_a_terminal_is_stored_completely_or_refused(user, length, code):
     line = "x" * length + "\n"
-    assert at_a_terminal(user, "put db key=-", f"{line}\x04", prompt=b"")[0] == code
+    assert at_a_terminal(user, "put db key=- --force", f"{line}\x04", prompt=b"")[0] == code
     assert user.stored("db") == (DB if code else {"key": line})
 
 
@@ -104,7 +104,7 @@ def test_input_stays_hidden_after_ctrl_z(user, start, resume):
     variables = user.variables | {"PS1": "shell> ", "UNINTERRUPTED": UNINTERRUPTED}
     with in_terminal(["bash", "--norc", "-i"], variables) as terminal:
         for prompt, text in (
-            ("shell> ", f"{sys.executable} {start} secret put db --ask key\n"),
+            ("shell> ", f"{sys.executable} {start} secret put db --ask key --force\n"),
             ("Value of key: ", "lost\x1a"),
             ("shell> ", f"{resume}\n"),
             ("Value of key: ", "horse\n"),
@@ -121,7 +121,7 @@ def test_input_stays_hidden_after_ctrl_z(user, start, resume):
     [("pw\n", "", True), ("pw", "", False), ("a\nb\n", "", False), ("pw\n", "|& cat", False)],
 )
 def test_the_line_break_of_echo_is_stored_with_a_hint_in_a_terminal(user, value, redirection, hint):
-    line = f"printf '{value}' | {' '.join(COMMAND)} secret put db key=- {redirection}; echo finished"
+    line = f"printf '{value}' | {' '.join(COMMAND)} secret put db key=- --force {redirection}; echo finished"
     with in_terminal(["bash", "-c", line], user.variables) as terminal:
         terminal.expect("finished")
     assert ("line break" in terminal.shown, user.stored("db")) == (hint, {"key": value})

@@ -42,7 +42,7 @@ def exported(user, *arguments):
 
 def test_values_survive_an_export_and_an_import(user):
     numbers = '[1.10, 1e5, -0, 12345678901234567890123, true, null, {}, "1"]'
-    user.runs("put", "app/a=b ?#%41é", "-", stdin=f'{{"k": {numbers}}}'.encode())
+    user.runs("put", "app/a=b ?#%41é", "-", "--allow-numbers", stdin=f'{{"k": {numbers}}}'.encode())
     user.runs("put", "app/web", "k=horse", "-e", "phrase")
     awkward = {text: text for text in (*AWKWARD_TEXTS.values(), "\0🔑", "")}
     user.store("app/awkward", awkward)

@@ -2,13 +2,16 @@
 
 from __future__ import annotations
 
+import inspect
 import subprocess
 import sys
 
 import pytest
+from egi_secrets_client.commands.group import secret_group
 
-from tests.integration.fedcloud_client.user import COMMAND
+from tests.integration.fedcloud_client.user import COMMAND, published
 from tests.integration.plugins import REPOSITORY
+from tests.system_programs import need
 
 pytestmark = pytest.mark.long
 
@@ -37,6 +40,8 @@ GUIDE = {
     "fedcloud secret get tls -f json > tls.json; fedcloud secret put tls @tls.json more=@key.pem key=@cert.pem": "",
     "fedcloud secret get tls -f json | fedcloud secret put tls - last=@cert.pem": "",
     "for key in cert key more last; do fedcloud secret get tls $key; done": CERT + CERT + KEY + CERT,
+    "fedcloud secret get tls -f json | jq 'del (.more, .last)' > tls.json; fedcloud secret put tls @tls.json": "",
+    "fedcloud secret get tls -f json | jq -c keys": '["cert","key"]\n',
     """echo '{"mysql":"123456"}' | fedcloud secret put app -; fedcloud secret get app -f yaml""": "mysql: '123456'\n",
     "echo abcdef | fedcloud secret put app mysql=-; fedcloud secret get app -f json | fedcloud secret put copy -": "",
     "fedcloud secret get copy mysql": "abcdef\n",
@@ -116,6 +121,8 @@ MISTAKES = {
     "fedcloud secret put db word": 1,
     "fedcloud secret put db k=@nowhere": 1,
     "false | fedcloud secret put db k=-": 1,
+    "echo abcdef | fedcloud secret put db other=-": 1,
+    'fedcloud secret put db k=v "$UNSET=v"': 1,
     "echo {password:hunter2} | fedcloud secret put db -": 1,
     "FEDCLOUD_LOCKER_TOKEN= fedcloud secret delete db": 1,
     "fedcloud secret locker create --num-uses many": 2,
@@ -150,9 +157,23 @@ def shell(user):
     "script", [GUIDE, LOCKERS, OPTIONS, UNDO, FOLDERS], ids=["guide", "lockers", "options", "undo", "folders"]
 )
 def test_script(user, shell, script):
+    if script is GUIDE:
+        need("jq")
     if script in (UNDO, FOLDERS):
         user.caches_login()
     assert {line: shell(line) for line in script} == {line: (0, output) for line, output in script.items()}
+
+
+def flags_of(command, name="secret"):
+    flags = {f"{name} {flag}" for option in command.params for flag in option.opts if flag.startswith("-")}
+    return flags.union(*(flags_of(each, f"{name} {word}") for word, each in getattr(command, "commands", {}).items()))
+
+
+def test_every_flag_of_egis_published_client_exists(user):
+    script = f"{inspect.getsource(flags_of)}\nfrom fedcloudclient.secret import secret\nprint(*flags_of(secret), sep='\\n')"
+    variables = user.variables | {"PYTHONPATH": str(published())}
+    theirs = set(subprocess.check_output([sys.executable, "-c", script], env=variables, text=True).splitlines())
+    assert ("secret put -e" in theirs, theirs - flags_of(secret_group())) == (True, set())
 
 
 def test_a_mistake_prints_no_result_and_changes_nothing(user, shell):

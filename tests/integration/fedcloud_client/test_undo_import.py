@@ -367,7 +367,7 @@ def test_the_commands_of_the_manual(user, monkeypatch):
         for line in manual.block(start).split("$ fedcloud secret ")[1:]:
             command, _, expected = line.partition("\n")
             shown = user.sees(*shlex.split(command), stdin=b"y\n")
-            shown = re.sub(r"([\w ]+ \d( of \d)?\r)+ +\r", "", shown)  # the progress
+            shown = re.sub(r"(\w[\w ]* \d( of \d)?\r)+ +\r", "", shown)  # the progress
             assert any_time.sub("", shown) == any_time.sub("", expected).replace("[y/N] y\n", "[y/N] ")
         user.runs("put", "-r", "test", "@app.json", "--force")
 

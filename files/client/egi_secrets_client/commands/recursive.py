@@ -189,7 +189,12 @@ def _preview(folder: Folder, top: str, steps: Sequence[Step], *, dry_run: bool) 
 
 def _report(summary: str, steps: Sequence[Step], *, dry_run: bool) -> None:
     """Print the result, and fail if a secret was kept."""
-    inform(f"Nothing was changed. The dry run has checked {counted(len(steps))}" if dry_run else summary)
+    if dry_run:
+        counts = ", ".join(
+            f"{number} {outcome}" for outcome, number in sorted(Counter(step.outcome for step in steps).items())
+        )
+        summary = f"Nothing was changed. The dry run has found: {counts or 'no secrets'}"
+    inform(summary)
     if kept := [step for step in steps if step.why_kept]:
         for step in kept:
             warn(f"{redacted(step.path)!r} is kept, because {step.why_kept}")

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
 from contextlib import suppress
 
 import click
@@ -11,6 +10,8 @@ from ..base.credentials import Options
 from ..base.messages import ProblemError, UsageError, inform, quoted_names, redacted
 from ..base.settings import setting
 from ..base.values import Values
+from ..formats import reading
+from ..formats.exports import is_export
 from ..store import encryption
 from ..store.changes import Writer
 from ..store.folder import DeniedError, Folder, check_path
@@ -52,26 +53,9 @@ def _open(path: str, options: Options) -> Folder:
     return folder
 
 
-def _read_values(arguments: Sequence[str], ask: Sequence[str], *, binary: bool) -> Values:
-    from ..formats import reading
-
-    new = reading.read(arguments, ask, binary=binary)
-    if reading.has_empty_input(arguments, new, binary=binary):
-        raise ProblemError(
-            "Standard input is empty, or only a line break. Nothing was stored. For an empty value, write KEY="
-        )
-    return new
-
-
 def _check_not_export(new: Values, old: Values | None) -> None:
-    from ..formats.exports import is_export
-
     if is_export(new) and not is_export(old or {}):
         raise ProblemError("The input is an exported folder. To import it, write: put --recursive FOLDER @FILE")
-
-
-def _has_document(arguments: Sequence[str]) -> bool:
-    return any(argument == "-" or argument.startswith("@") for argument in arguments)
 
 
 @click.command()
@@ -118,7 +102,8 @@ def put(
         import_folder(path, arguments, options, force=force, dry_run=dry_run)
         return
     check_path(path)
-    new, has_document = _read_values(arguments, ask, binary=binary_file), _has_document(arguments)
+    new = reading.read(arguments, ask, binary=binary_file)
+    has_document = any(argument == "-" or argument.startswith("@") for argument in arguments)
     passphrase = passphrase_of(encrypt_key, passphrase_file, ask=ask_passphrase, is_new=True)
     stored = encryption.encrypted(new, passphrase) if passphrase else new
     if not force:
@@ -158,7 +143,7 @@ def patch(
     Give the values as for `put`. To set a value in an encrypted secret, give its passphrase.
     """
     check_path(path)
-    new = {} if remove and not arguments and not ask else _read_values(arguments, ask, binary=binary_file)
+    new = {} if remove and not arguments and not ask else reading.read(arguments, ask, binary=binary_file)
     if both := new.keys() & set(remove):
         raise UsageError(f"The key {min(both)!r} is both set and removed")
     if (salt := setting("vault_salt")) in (*new, *remove):

@@ -41,7 +41,7 @@ ENV_ENTRY_RE = re.compile(
 )
 # Matches a first entry with an `=` before any sign of JSON or YAML.
 ENV_START_RE = re.compile(r"""[^'"{\[:=]+=""")
-PIPE = "-|@/dev/stdin|@/(dev|proc/self)/fd/[0-9]+"
+PIPE = "-|@|@/dev/stdin|@/(dev|proc/self)/fd/[0-9]+"
 ENV_ESCAPES = {"n": "\n", "r": "\r", "t": "\t", '"': '"', "\\": "\\", "$": "$"}
 
 
@@ -51,7 +51,7 @@ class FormatError(Exception):
 
 def read(arguments: Sequence[str], asked: Sequence[str] = (), *, binary: bool) -> dict[str, Any]:
     """Return the values from the arguments, and prompt for the keys in `asked`. For a repeated key, the last value wins."""
-    if any("=" in key for key in asked):
+    if any(not key or "=" in key for key in asked):
         raise UsageError("--ask takes only a key, without =VALUE. It then prompts for the value")
     if not arguments and not asked:
         raise ProblemError("No values were given. After the path, write KEY=VALUE, @FILE or --ask KEY")
@@ -71,7 +71,7 @@ def read(arguments: Sequence[str], asked: Sequence[str] = (), *, binary: bool) -
             if salt in secret and more.get(salt, secret[salt]) != secret[salt] and secret.keys() - more.keys():
                 raise ProblemError("Two encrypted secrets cannot be merged. Get them with -d, and store them with -e")
             secret |= more
-        elif not equals:
+        elif not key or not equals:
             raise ProblemError(
                 f"Argument {number} after the path is not KEY=VALUE or @FILE. Put a value with spaces in quotes"
             )
@@ -94,13 +94,6 @@ def _check_storable(secret: values.Values) -> None:
             raise ProblemError("A key is not valid UTF-8. Rename it")
         if reason := values.why_not_storable(value):
             raise ProblemError(f"The value of {key!r} {reason}. To store a file as it is, write KEY=@FILE -b")
-
-
-def has_empty_input(arguments: Sequence[str], secret: values.Values, *, binary: bool) -> bool:
-    """Return whether a piped value is empty or only a line break, as after a failed command or `echo "$UNSET"`."""
-    sources = dict(argument.split("=", 1) for argument in arguments if "=" in argument and not argument.startswith("@"))
-    empty = [(base64.b64encode(data) if binary else data).decode() for data in (b"", b"\n", b"\r\n")]
-    return any(secret[key] in empty and re.fullmatch(PIPE, source) for key, source in sources.items())
 
 
 def read_file_or_stdin(name: str, limit: int = MAX_FILE_SIZE, too_large: str = FILE_TOO_LARGE) -> bytearray:
@@ -142,8 +135,8 @@ def _read_file_as_value(key: str, value: str, *, binary: bool) -> str:
         data = read_file_or_stdin(value[1:])
     except OSError as error:  # do not print the file name: it may be a password that begins with @
         raise ProblemError(f"The file for the key {key!r} cannot be read: {error.strerror}. {LEADING_AT_HINT}") from None
-    if value == "@" and not data:
-        raise ProblemError(f"The key {key!r} has no file name after its @. {LEADING_AT_HINT}")
+    if data in (b"", b"\n", b"\r\n") and re.fullmatch(PIPE, value):  # as after a failed command, or `echo "$UNSET"`
+        raise ProblemError(f"The input for the key {key!r} is empty, or only a line break. Nothing was stored")
     if not binary and is_at_terminal() and re.fullmatch(rb"[^\r\n]+\r?\n", data):
         inform(
             f"Hint: The value of {key!r} includes its final line break. To avoid that, use --ask, or `printf %s` for `echo`"
