@@ -266,7 +266,7 @@ class Run:
         ledgers.write(self.server, stored, remaining, _hashes(done, stored.hashes))
         writer.raise_failures(contents.added_to(replace(plan, steps=steps)).steps)
         unchanged = self._read_back([step.declared for step in done if step.declared]) | contents.unchanged
-        return [
+        return contents.problems + [
             f"{ident} was written, but the server does not return the declared value of {', '.join(names)}. "
             "Declare the value as the server returns it. See docs/declarations.md#troubleshooting."
             for ident, names in unchanged.items()

@@ -254,14 +254,16 @@ def test_a_removed_mount_takes_its_keys_along_and_can_be_declared_again(service,
 
 
 def test_a_lost_key_is_not_replaced_and_does_not_delay_a_revocation(service, at):
-    service.converge(*engines(at))
+    service.converge(*engines(at), auth=[{"path": at, "type": "userpass"}])
     service.root.delete(f"{at}/pki/root")
     mounts = engines(at)
     del mounts[1]["objects"]["roles/admins"]
 
-    with pytest.raises(ReconcileError, match="the server no longer has it"):
-        service.run(*mounts)
+    (problem,) = service.run(*mounts, remove=[f"auth:{at}"]).problems
 
+    assert problem.startswith(f"key:{at}/pki/root/generate/internal: This key existed, but the server no longer has it")
+    assert f"{at}/" not in service.root.read("sys/auth")
+    assert service.run(*mounts).problems == [problem]
     assert (service.root.names(f"{at}/pki/keys"), service.root.names(f"{at}/ssh/roles")) == ([], [])
 
 
@@ -269,9 +271,9 @@ def test_no_root_is_generated_beside_the_key_of_a_pending_intermediate(service, 
     service.converge(pki(at, {}))
     service.root.write(f"{at}/intermediate/generate/internal", {"common_name": "Pending", "key_type": "ec"})
 
-    with pytest.raises(ReconcileError, match="No CA is generated"):
-        service.run(pki(at, {"root/generate/internal": ROOT}))
+    (problem,) = service.run(pki(at, {"root/generate/internal": ROOT})).problems
 
+    assert "No CA is generated" in problem
     assert service.root.names(f"{at}/issuers") == []
 
 

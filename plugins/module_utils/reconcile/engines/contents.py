@@ -64,6 +64,7 @@ class Contents:
     Attributes:
         objects: the declared objects inside mounts and auth methods.
         unchanged: for each object that was written, the fields that did not take their values.
+        problems: a message for each key that a run found lost, or could not read.
 
     Raises:
         DeclarationError: an object has an invalid field, or would change a key.
@@ -73,6 +74,7 @@ class Contents:
         self._server, self._ledger = server, ledger
         self.objects = [each for each in declared if each.ident.kind in INNER]
         self.unchanged: dict[Ident, list[str]] = {}
+        self.problems: list[str] = []
         self._policy = next((each.content["policy"] for each in declared if each.ident == _WRITER), "")
         self._places = paths.declared_places(declared)
         self._is_partial = not declared
@@ -131,11 +133,14 @@ class Contents:
         with self._permissions(writer, mounts):
             self._found = found = self._compare(mounts)
             writer.live.content |= found.live.content
+            # A failure of the writer would hold back the removal of auth methods, and the backup after it.
+            unread = [ident for ident in sorted(found.unknown) if ident.kind == "key"]
+            self.problems = [f"{ident}: {found.unknown.pop(ident)}" for ident in unread]
             failed = found.unknown | {ident: DeclarationError(" ".join(each)) for ident, each in found.invalid.items()}
             # After a refused tuning, the server could shorten the lifetime of a new CA.
             waiting = {ident for ident, place in self._places.items() if place.mount in writer.failed}
             writer.failed |= {ident: error for ident, error in failed.items() if ident in self._places}
-            steps = [step for step in found.plan.steps if step.ident not in {*writer.failed, *waiting}]
+            steps = [step for step in found.plan.steps if step.ident not in {*writer.failed, *waiting, *unread}]
             writer.delete(steps)
             for kind in INNER:
                 writer.write(steps, [kind], self._write)
