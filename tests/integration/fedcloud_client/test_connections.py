@@ -65,7 +65,7 @@ def test_the_ping_is_skipped_only_for_plain_reads_with_an_unlimited_token(user, 
 
     assert requests("get db") == "ping login db ping revoke-self"
     assert requests("put db k=v") == "ping login db ping db ping revoke-self"
-    assert requests("secrets-for-vm db") == "ping login lookup-self db ping db ping revoke-self"
+    assert requests("secrets-for-vm db") == "ping login db ping db ping revoke-self"
     assert requests("get db", **locker) == "ping db"
     assert requests("get db", FEDCLOUD_VAULT_TOKEN=limited["client_token"]) == "ping lookup-self ping db"
 
