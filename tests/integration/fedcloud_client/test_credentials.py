@@ -233,3 +233,11 @@ def test_a_broken_or_missing_file_of_settings_is_an_error(ada, command, content)
 def test_an_unknown_undo_mode_is_an_error(ada):
     result = ada.tries("put", "db", "k=w", FEDCLOUD_UNDO="require")
     assert (result.code, "Use 0, 1 or required" in result.stderr, ada.stored("db")) == (1, True, STORED)
+
+
+def test_the_service_decides_which_claim_names_the_folder(ada, eve):
+    root = ada.service.server.client()
+    root.write("auth/jwt/role/by-person", root.read("auth/jwt/role/personal") | {"user_claim": "voperson_id"})
+    token = ada.service.checkin.token(ada.subject, voperson_id=eve.subject)
+    assert users_of_both_commands(ada, OIDC_ACCESS_TOKEN=token, FEDCLOUD_VAULT_ROLE="by-person") == {eve.subject}
+    assert users_of_both_commands(ada, OIDC_ACCESS_TOKEN=token) == {ada.subject}

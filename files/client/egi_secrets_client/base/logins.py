@@ -169,7 +169,9 @@ def _log_in_as_user(service: Service, access_token: str, source: Credential, vo:
         raise ProblemError(NO_SUBJECT if claims_in(access_token) else invalid)
     causes = CAUSES | {"is missing": f"Access tokens of EGI Check-in do not list your VOs. Run: {VO_LOGIN_COMMAND}"}
     login = _log_in(service, "jwt", {"jwt": access_token, "role": vo or setting("vault_role")}, causes if vo else CAUSES)
-    return login._replace(subject=source.subjects[0], source=source)
+    # If the token has several identifiers, only the service knows which one names the folder.
+    subject = source.subjects[0] if len(set(source.subjects)) == 1 else subject_of(login)
+    return login._replace(subject=subject, source=source)
 
 
 def check_one_user(login: Login, subject: str, *, read_only: bool = False) -> None:
