@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Build files/delivery/secrets-for-vm, which users copy as one file, from the package in files/client.
+"""Build files/delivery/secrets-for-vm, which users copy as one file, from the package in client/.
 
 The command and the modules that it imports are joined into one namespace. So they must import names from each other, not
 modules, and no two of them may define the same name. This script also copies the collection's version into the package.
@@ -13,12 +13,12 @@ from collections import Counter
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[1]
-PACKAGE = ROOT / "files/client/egi_secrets_client"
+PACKAGE = ROOT / "client/egi_secrets_client"
 COMMAND = ROOT / "files/delivery/secrets-for-vm"
 VERSION_FILE = PACKAGE / "base/version.py"
 HEADER = """\
 #!/usr/bin/env python3
-# Generated from files/client/egi_secrets_client. Do not edit: change the package, and run `python .ci/embed.py`.
+# Generated from client/egi_secrets_client. Do not edit: change the package, and run `python .ci/embed.py`.
 """
 
 

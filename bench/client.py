@@ -39,7 +39,7 @@ def install(source: Path, home: Path) -> Commands:
     """Copy the client of a checkout into a new environment, and return its commands. They need no package but click."""
     venv.create(home, symlinks=True)
     (packages,) = home.glob("lib/python*/site-packages")
-    shutil.copytree(source / "files/client", packages, dirs_exist_ok=True)
+    shutil.copytree(source / ("client" if (source / "client").exists() else "files/client"), packages, dirs_exist_ok=True)
     shutil.copytree(Path(click.__file__).parent, packages / "click")
     compileall.compile_dir(packages, quiet=1, force=True)
     python = [str(home / "bin/python"), "-I"]

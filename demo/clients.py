@@ -65,7 +65,7 @@ def write_commands(addresses: list[str], ca_file: Path, binary: Path) -> None:
     exports = "\n".join(f"export {name}={_quoted(value)}" for name, value in variables.items())
     ENV.write_text(ENVIRONMENT.format(exports=exports, state=_quoted(STATE)))
     python = [sys.executable, "-I"]
-    client = f"import sys; sys.path[0:0] = [{str(ROOT / 'files/client')!r}]; import egi_secrets_client.__main__"
+    client = f"import sys; sys.path[0:0] = [{str(ROOT / 'client')!r}]; import egi_secrets_client.__main__"
     commands = {
         "fedcloud": _quoted(*python, "-c", client),
         "secrets-for-vm": _quoted(*python, ROOT / "files/delivery/secrets-for-vm"),

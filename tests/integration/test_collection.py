@@ -77,7 +77,7 @@ def test_development_files_are_not_installed(installed: Path) -> None:
     collection = installed / COLLECTION
     folders = {path.name for path in collection.iterdir() if path.is_dir()}
 
-    assert folders - {"example"} == {"docs", "files", "meta", "playbooks", "plugins", "roles"}
+    assert folders - {"example"} == {"client", "docs", "files", "meta", "playbooks", "plugins", "roles"}
     assert {path.name for path in (collection / "playbooks").iterdir()} == {"deploy", "migrate", "operate", "site.yml"}
     assert not (collection / "requirements.txt").exists(), "ansible-builder would take the developers' packages"
 

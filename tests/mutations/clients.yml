@@ -2,25 +2,25 @@
 
 - fault: EGI's subcommands save tokens in clear in the user's settings
   promise: docs/runbooks/install-client.md, EGI's subcommands
-  file: files/client/fedcloudclient_mend/fixes.py
+  file: client/fedcloudclient_mend/fixes.py
   old: name not in not_saved and value
   new: value
   test: tests/integration/fedcloud_client/test_egi.py::test_the_oidc_agent_account_is_saved_but_no_token
 - fault: Others read the file that a secret is written to
   promise: docs/client.md, Write a value to a file
-  file: files/client/egi_secrets_client/formats/destination.py
+  file: client/egi_secrets_client/formats/destination.py
   old: stat.S_IRWXU | stat.S_IRWXG
   new: "0o777"
   test: tests/unit/test_client_destination.py::test_overwriting_keeps_only_the_owner_and_group_permissions
 - fault: A kept login is sent to another service
   promise: docs/client.md, "only to the service that issued it"
-  file: files/client/egi_secrets_client/base/cached_logins.py
+  file: client/egi_secrets_client/base/cached_logins.py
   old: login.service == url.lower() and
   new: ""
   test: tests/integration/fedcloud_client/test_logins.py::test_a_cached_token_is_sent_to_no_other_service
 - fault: The command of `run` gets the user's tokens
   promise: docs/client.md, Run a command with secrets
-  file: files/client/egi_secrets_client/commands/run.py
+  file: client/egi_secrets_client/commands/run.py
   old: name.upper() not in TOKENS
   new: name
   test: tests/integration/fedcloud_client/test_run.py::test_run_prefixes_variable_names_and_removes_tokens_from_the_environment
@@ -44,7 +44,7 @@
   test: tests/unit/test_client_nodes.py::test_no_other_address_has_default_nodes
 - fault: The commands trust a host that only has the name of a node
   promise: docs/client-failover.md, "a certificate for the generic name"
-  file: files/client/egi_secrets_client/base/transport.py
+  file: client/egi_secrets_client/base/transport.py
   old: 'lambda sock, **_: ssl.SSLContext.wrap_socket(context, sock, server_hostname=name)'
   new: 'context.wrap_socket'
   test: tests/integration/test_client_failover.py::test_a_node_whose_certificate_lacks_the_generic_name_gets_no_request[fedcloud]
@@ -56,55 +56,55 @@
   test: tests/integration/test_client_failover.py::test_locker_request_is_not_retried_if_its_response_is_lost[wrap-redirect]
 - fault: Undo overwrites the later change of somebody else
   promise: docs/client.md, Undo a change
-  file: files/client/egi_secrets_client/commands/undo.py
+  file: client/egi_secrets_client/commands/undo.py
   old: 'if not force and not any('
   new: 'if False and not any('
   test: tests/integration/fedcloud_client/test_undo.py::test_a_later_change_is_overwritten_only_with_force_and_can_be_brought_back
 - fault: A failed pipe erases a password
   promise: docs/client.md, Scripts
-  file: files/client/egi_secrets_client/commands/write.py
+  file: client/egi_secrets_client/commands/write.py
   old: 'elif empty_input:'
   new: 'elif False:'
   test: tests/integration/fedcloud_client/test_changes.py::test_input_from_a_failed_command_overwrites_a_secret_only_with_force
 - fault: A change proceeds without its required copy
   promise: docs/client.md, Undo a change
-  file: files/client/egi_secrets_client/store/changes.py
+  file: client/egi_secrets_client/store/changes.py
   old: 'if problem and self.copies.is_required:'
   new: 'if False:'
   test: tests/integration/fedcloud_client/test_undo.py::test_failure_of_a_required_undo_copy_keeps_the_secret_and_the_previous_copy
 - fault: A secret is copied into another user's locker
   promise: docs/client.md, Undo a change
-  file: files/client/egi_secrets_client/store/undo_copies.py
+  file: client/egi_secrets_client/store/undo_copies.py
   old: '(cached.service, cached.subject) == owner'
   new: 'cached.service == owner[0]'
   test: tests/integration/fedcloud_client/test_undo.py::test_put_reads_the_old_value_and_keeps_a_token_only_if_undo_is_enabled
 - fault: The prompt shows the input if Ctrl-Z was pressed just before the read
   promise: docs/client.md, Secrets
-  file: files/client/egi_secrets_client/formats/prompts.py
+  file: client/egi_secrets_client/formats/prompts.py
   old: 'select.select([keyboard, signals], '
   new: 'select.select([keyboard], '
   test: tests/integration/fedcloud_client/test_prompts.py::test_input_stays_hidden_after_ctrl_z[just before the read]
 - fault: The password of an HTTPS proxy is sent unencrypted
   promise: docs/client.md, Use a proxy
-  file: files/client/egi_secrets_client/base/proxies.py
+  file: client/egi_secrets_client/base/proxies.py
   old: ' and not self.headers'
   new: ''
   test: tests/integration/fedcloud_client/test_proxies_and_cas.py::test_nothing_is_sent_to_a_proxy_with_an_unsupported_scheme
 - fault: An import writes outside its target folder
   promise: docs/client.md, "cannot leave the target folder"
-  file: files/client/egi_secrets_client/formats/exports.py
+  file: client/egi_secrets_client/formats/exports.py
   old: "check_relative_paths(secrets)\n    for path"
   new: "for path"
   test: tests/integration/fedcloud_client/test_recursive.py::test_one_bad_secret_prevents_all_writes
 - fault: An import replaces a secret without --force
   promise: docs/client.md, "writes nothing unless you add `--force`"
-  file: files/client/egi_secrets_client/store/trees.py
+  file: client/egi_secrets_client/store/trees.py
   old: ' and not force:'
   new: ' and False:'
   test: tests/integration/fedcloud_client/test_recursive.py::test_different_secret_is_replaced_only_with_force
 - fault: The undo of an import overwrites a later change
   promise: docs/client.md, "keeps a secret that has changed since the import"
-  file: files/client/egi_secrets_client/store/import_undo.py
+  file: client/egi_secrets_client/store/import_undo.py
   old: 'fingerprint(current) != copy.after or '
   new: ''
   test: tests/integration/fedcloud_client/test_undo_import.py::test_changed_secrets_are_kept_and_named

@@ -110,7 +110,7 @@ def exists(link: str) -> bool:
 
 def test_pages_and_anchors_in_messages_exist() -> None:
     """Sphinx checks only the links between pages."""
-    texts = [file.read_text(errors="replace") for file in project_files("plugins", "roles", "playbooks", "files")]
+    texts = [file.read_text(errors="replace") for file in project_files("plugins", "roles", "playbooks", "files", "client")]
     links = {link for text in texts for link in re.findall(r'(?m)(?:^|[ ("])(docs/[a-z/-]+\.md(?:#[a-z0-9-]+)?)', text)}
 
     assert links

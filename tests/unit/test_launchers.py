@@ -52,7 +52,7 @@ def test_an_unsafe_call_is_recognised(text: str, safe: bool) -> None:
 def test_nothing_imports_python_from_the_working_directory() -> None:
     files = [
         file
-        for folder in ("roles", "playbooks", "plugins", "files")
+        for folder in ("roles", "playbooks", "plugins", "files", "client")
         for file in (ROOT / folder).rglob("*")
         if file.is_file() and file.suffix in ("", ".j2", ".yml", ".py", ".sh") and ROOT / "playbooks/lab" not in file.parents
     ]

@@ -11,7 +11,7 @@ __fedcloud_client_packages: "{{ python_environment_home | normpath }}/lib/python
 __fedcloud_client_installed: "{{ python_environment_check is not changed }}"  # whether it was installed before this run
 
 # The packages that pipx installs too. The .pth files are last, because they import the packages.
-__fedcloud_client_source: "{{ role_path | dirname | dirname }}/files/client"
+__fedcloud_client_source: "{{ role_path | dirname | dirname }}/client"
 __fedcloud_client_folders:
   - egi_secrets_client
   - egi_secrets_client/base
@@ -41,7 +41,7 @@ __fedcloud_client_ca_dir: /usr/local/share/ca-certificates
 __fedcloud_client_ca_store: /etc/ssl/certs
 __fedcloud_client_ca_prefix: secret-management-service
 __fedcloud_client_profile: /etc/profile.d/fedcloudclient.sh
-# As EGI_ADDRESSES and EGI_NODES in files/client/egi_secrets_client/base/addresses.py.
+# As EGI_ADDRESSES and EGI_NODES in client/egi_secrets_client/base/addresses.py.
 __fedcloud_client_known_nodes:
   https://vault.services.fedcloud.eu:8200: &egi_nodes
     - https://vault-iisas.services.fedcloud.eu:8200

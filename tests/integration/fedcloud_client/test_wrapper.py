@@ -86,7 +86,7 @@ def test_the_role_installs_every_file_of_the_client() -> None:
     own = {"role_path": str(ROLE), "__fedcloud_client_packages": "/packages"}
     variables = DataLoader().load_from_file(str(ROLE / "vars/main.yml"), trusted_as_template=True) | own
     files = Templar(DataLoader(), variables=variables).template(variables["__fedcloud_client_files"])
-    source = ROOT / "files/client"
+    source = ROOT / "client"
     expected = {f"/packages/{path.relative_to(source)}" for path in source.rglob("*") if "__pycache__" not in path.parts}
     assert {file["path"] for file in files} == expected
 

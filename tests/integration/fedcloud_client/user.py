@@ -18,7 +18,7 @@ from tests.integration.plugins import REPOSITORY
 from tests.integration.test_access import Service
 from tests.tls_services import serving
 
-PACKAGE = REPOSITORY / "files/client"
+PACKAGE = REPOSITORY / "client"
 COMMAND = [sys.executable, "-m", "egi_secrets_client"]
 
 
