@@ -135,7 +135,7 @@ def _read_file_as_value(key: str, value: str, *, binary: bool) -> str:
         data = read_file_or_stdin(value[1:])
     except OSError as error:  # do not print the file name: it may be a password that begins with @
         raise ProblemError(f"The file for the key {key!r} cannot be read: {error.strerror}. {LEADING_AT_HINT}") from None
-    if data in (b"", b"\n", b"\r\n") and re.fullmatch(PIPE, value):  # as after a failed command, or `echo "$UNSET"`
+    if re.fullmatch(rb"(\r?\n)?", data) and re.fullmatch(PIPE, value):  # as after a failed command, or `echo "$UNSET"`
         raise ProblemError(f"The input for the key {key!r} is empty, or only a line break. Nothing was stored")
     if not binary and is_at_terminal() and re.fullmatch(rb"[^\r\n]+\r?\n", data):
         inform(
