@@ -3,15 +3,15 @@
 - fault: EGI's subcommands save tokens in clear in the user's settings
   promise: docs/runbooks/install-client.md, EGI's subcommands
   file: client/fedcloudclient_mend/fixes.py
-  old: name not in not_saved and value
-  new: value
-  test: tests/integration/fedcloud_client/test_egi.py::test_the_oidc_agent_account_is_saved_but_no_token
+  old: "vars(auth)[\"save_config\"] = lambda *_, **__: None"
+  new: "pass"
+  test: tests/integration/fedcloud_client/test_egi.py::test_egis_subcommands_save_no_account_and_no_token
 - fault: Others read the file that a secret is written to
   promise: docs/client.md, Write a value to a file
   file: client/egi_secrets_client/formats/destination.py
-  old: stat.S_IRWXU | stat.S_IRWXG
-  new: "0o777"
-  test: tests/unit/test_client_destination.py::test_overwriting_keeps_only_the_owner_and_group_permissions
+  old: "if is_public:"
+  new: "if False:"
+  test: tests/unit/test_client_destination.py::test_a_file_that_everybody_could_read_becomes_private
 - fault: A kept login is sent to another service
   promise: docs/client.md, "only to the service that issued it"
   file: client/egi_secrets_client/base/cached_logins.py
@@ -62,10 +62,10 @@
   test: tests/integration/fedcloud_client/test_undo.py::test_a_later_change_is_overwritten_only_with_force_and_can_be_brought_back
 - fault: A failed pipe erases a password
   promise: docs/client.md, Scripts
-  file: client/egi_secrets_client/commands/write.py
-  old: 'elif empty_input:'
-  new: 'elif False:'
-  test: tests/integration/fedcloud_client/test_changes.py::test_input_from_a_failed_command_overwrites_a_secret_only_with_force
+  file: client/egi_secrets_client/formats/reading.py
+  old: "and re.fullmatch(PIPE, value):"
+  new: "and False:"
+  test: tests/integration/fedcloud_client/test_guards.py::test_empty_input_is_refused_before_any_request
 - fault: A change proceeds without its required copy
   promise: docs/client.md, Undo a change
   file: client/egi_secrets_client/store/changes.py
@@ -77,7 +77,7 @@
   file: client/egi_secrets_client/store/undo_copies.py
   old: '(cached.service, cached.subject) == owner'
   new: 'cached.service == owner[0]'
-  test: tests/integration/fedcloud_client/test_undo.py::test_put_reads_the_old_value_and_keeps_a_token_only_if_undo_is_enabled
+  test: tests/integration/fedcloud_client/test_undo.py::test_put_keeps_a_token_only_if_undo_is_enabled
 - fault: The prompt shows the input if Ctrl-Z was pressed just before the read
   promise: docs/client.md, Secrets
   file: client/egi_secrets_client/formats/prompts.py
@@ -98,9 +98,9 @@
   test: tests/integration/fedcloud_client/test_recursive.py::test_one_bad_secret_prevents_all_writes
 - fault: An import replaces a secret without --force
   promise: docs/client.md, "writes nothing unless you add `--force`"
-  file: client/egi_secrets_client/store/trees.py
-  old: ' and not force:'
-  new: ' and False:'
+  file: client/egi_secrets_client/commands/recursive.py
+  old: "== \"replaced\"]) and not force:"
+  new: "== \"replaced\"]) and False:"
   test: tests/integration/fedcloud_client/test_recursive.py::test_different_secret_is_replaced_only_with_force
 - fault: The undo of an import overwrites a later change
   promise: docs/client.md, "keeps a secret that has changed since the import"
@@ -108,12 +108,12 @@
   old: 'fingerprint(current) != copy.after or '
   new: ''
   test: tests/integration/fedcloud_client/test_undo_import.py::test_changed_secrets_are_kept_and_named
-- fault: secrets-for-vm sends the token of oidc-agent to another service
+- fault: VAULT_TOKEN is sent to another service
   promise: docs/vm-secrets.md, "no token is sent to the wrong service"
-  file: files/delivery/secrets-for-vm
-  old: 'if not login and is_same_service and not vo:'
-  new: 'if not login and not vo:'
-  test: tests/integration/fedcloud_client/test_logins.py::test_secrets_for_vm_asks_the_agent_only_for_the_service_of_fedcloud
+  file: client/egi_secrets_client/base/addresses.py
+  old: "return _is_same_service(url, as_url(os.environ.get(\"VAULT_ADDR\", DEFAULT_SERVICE), \"VAULT_ADDR\"))"
+  new: "return True"
+  test: tests/integration/fedcloud_client/test_credentials.py::test_vault_token_is_not_sent_to_another_service_than_that_of_vault_addr
 - fault: curl sends the single-use token of an orchestrator again after a redirect
   promise: docs/orchestrators.md
   file: docs/orchestrators.md
