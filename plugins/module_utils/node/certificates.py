@@ -1,6 +1,7 @@
 """Reads X.509 certificates with the standard library, because hosts have no other Python packages.
 
-It does not verify signatures. On hosts, listeners.py does that with a TLS handshake. On the controller, tls/validate.py does it.
+It does not verify signatures. On hosts, listeners.py does that with a TLS handshake. On the controller, tls/validate.py
+does it.
 """
 
 from __future__ import annotations
@@ -25,6 +26,7 @@ _ATTRIBUTE_NAMES_BY_OID = {  # DER of X.520 object identifiers
     b"\x55\x04\x0b": "OU",
     b"\x09\x92\x26\x89\x93\xf2\x2c\x64\x01\x19": "DC",
 }
+
 
 @dataclass(frozen=True)
 class Certificate:
@@ -75,6 +77,7 @@ class Certificate:
             "days_left": self.days_left(now),
         }
 
+
 def from_pem(text: str) -> list[bytes]:
     """Return the DER of each certificate in a PEM text.
 
@@ -83,13 +86,16 @@ def from_pem(text: str) -> list[bytes]:
     """
     return [ssl.PEM_cert_to_DER_cert(match[0]) for match in _PEM_CERTIFICATE_RE.finditer(text)]
 
+
 def fingerprints(text: str) -> list[str]:
     """Return the SHA-256 of each certificate in a PEM text; see `from_pem`."""
     return [fingerprint(der) for der in from_pem(text)]
 
+
 def fingerprint(der: bytes) -> str:
     """Return the SHA-256 of a certificate."""
     return hashlib.sha256(der).hexdigest()
+
 
 def read(der: bytes) -> Certificate:
     """Parse a certificate: Certificate → tbsCertificate → serialNumber, issuer, validity, subject (RFC 5280, section 4.1).
@@ -112,6 +118,7 @@ def read(der: bytes) -> Certificate:
         lifetime=(not_after - not_before).total_seconds(),
     )
 
+
 def first(text: str) -> Certificate:
     """Return the first certificate of a PEM chain, but with the chain's earliest expiry, because clients verify it all.
 
@@ -121,9 +128,11 @@ def first(text: str) -> Certificate:
     chain = [read(der) for der in from_pem(text)]
     return replace(chain[0], not_after=min(certificate.not_after for certificate in chain))
 
+
 def _time(tag: int, text: bytes) -> dt.datetime:
     form = "%y%m%d%H%M%SZ" if tag == _UTC_TIME else "%Y%m%d%H%M%SZ"
     return dt.datetime.strptime(text.decode("ascii"), form).replace(tzinfo=dt.UTC)
+
 
 def _name(der: bytes) -> str:
     """Return a distinguished name as text: RDNSequence → SET → SEQUENCE of type and value."""
@@ -135,11 +144,13 @@ def _name(der: bytes) -> str:
             attributes.append(f"{_ATTRIBUTE_NAMES_BY_OID.get(kind, kind.hex())}={text}")
     return ",".join(reversed(attributes))
 
+
 def _first_element(der: bytes) -> bytes:
     """Return the content of the first DER element."""
     for _, content in _der_elements(der):
         return content
     raise ValueError("not valid DER")
+
 
 def _der_elements(der: bytes) -> Iterator[tuple[int, bytes]]:
     """Yield tag and content of each element of a DER sequence (X.690, section 8.1)."""

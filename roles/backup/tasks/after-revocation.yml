@@ -23,8 +23,8 @@
 - name: Report the nodes whose backup recipients were not compared with the inventory
   egi.secrets.show:
     msg: >-
-      WARNING: the backup recipients on {{ __backup_not_compared | join(', ') }} were not updated, because SSH or sudo has failed. If you have
-      removed an operator or replaced their PGP key, run egi.secrets.deploy.backup with --ask-become-pass.
+      WARNING: the backup recipients on {{ __backup_not_compared | join(', ') }} were not updated, because SSH or sudo has failed. If you
+      have removed an operator or replaced their PGP key, run egi.secrets.deploy.backup with --ask-become-pass.
   vars:
     __backup_not_compared: >-
       {{ ansible_play_hosts | map('extract', hostvars) | selectattr('__backup_recipients.compared', 'defined')

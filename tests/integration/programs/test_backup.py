@@ -751,7 +751,7 @@ def test_a_future_dated_backup_is_not_the_newest_and_blocks_no_backup_after_a_re
     assert "is old" in sites.stored()[-1].problem
     (settings.directory / "ssh").mkdir()
     (settings.directory / SSH_KEY).touch()
-    report = {"ifca": main.status(settings, sites.ifca.state)}
+    report = {"ifca": main.status(replace(settings, audit_days={"infn": 60}), sites.ifca.state)}
     assert [finding.alert for finding in backup_findings(report, has_leader=True)] == [
         "SecretsBackupNotStored",
         "SecretsBackupFromFuture",

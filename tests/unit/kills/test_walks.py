@@ -79,5 +79,6 @@ def test_a_server_with_the_old_threshold_is_found(lab: Any) -> None:
 @pytest.mark.parametrize("walk", (kills.WALKS | RECOVERY_WALKS).values(), ids=lambda walk: walk.name)
 def test_the_playbooks_and_modules_of_a_kill_test_exist(walk: kills.Walk) -> None:
     paths = [f"playbooks/{playbook}" for step in walk.steps for playbook in (step.playbook, *step.also)]
-    paths += [f"plugins/modules/{module}.py" for module in walk.must_kill if module != "systemd_service"]
+    plugins = {file.stem for kind in ("action", "modules") for file in (PROJECT / "plugins" / kind).glob("*.py")}
     assert [path for path in paths if not (PROJECT / path).exists()] == []
+    assert set(walk.must_kill) - plugins <= {"systemd_service"}

@@ -38,7 +38,7 @@ def test_the_version_constant_matches_galaxy_yml():
 
 @pytest.mark.parametrize(
     ("deployed", "allow", "stops"),
-    [("", "no", False), (version.VERSION, "no", False), ("1.100.0", "false", True), ("1.100.0", "true", False)],
+    [("", "no", False), (version.VERSION, "no", False), ("100.0.0", "false", True), ("100.0.0", "true", False)],
 )
 def test_only_a_controller_older_than_the_deployed_release_is_refused(deployed, allow, stops):
     assert bool(older_controller.refusal(deployed, {"egi_secrets_allow_older": allow}, str)) is stops
