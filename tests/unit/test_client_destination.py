@@ -5,12 +5,16 @@ from __future__ import annotations
 import errno
 import os
 import resource
+import signal
 import stat
 import struct
+import subprocess
+import sys
 import tempfile
 from contextlib import contextmanager
 from pathlib import Path
 
+import egi_secrets_client
 import pytest
 from egi_secrets_client.base.messages import ProblemError, UsageError
 from egi_secrets_client.formats.destination import destination
@@ -140,6 +144,39 @@ def test_an_acl_is_preserved(file):
         pytest.skip("needs a filesystem with ACLs")
     write(file)
     assert os.getxattr(file, "system.posix_acl_access") == acl
+
+
+@pytest.mark.parametrize("content", [b"new", b"a new value that is longer"])
+def test_a_write_error_leaves_the_old_content(file, monkeypatch, content):
+    def fail_once(_):
+        monkeypatch.undo()
+        raise OSError(errno.EDQUOT, "quota exceeded")  # NFS reports it only here
+
+    file.chmod(0o600)
+    monkeypatch.setattr(os, "fsync", fail_once)
+    with pytest.raises(ProblemError, match="quota"), destination(str(file)) as output:
+        output.write(content)
+    assert file.read_text() == OLD
+
+
+SIGNAL_BEFORE_TRUNCATION = """
+import signal, sys
+from egi_secrets_client.formats.destination import destination
+number = int(sys.argv[2])
+signal.signal(number, signal.default_int_handler if number == signal.SIGINT else signal.SIG_DFL)
+sys.setprofile(lambda _, event, call: event == "c_call" and call.__name__ == "truncate" and signal.raise_signal(number))
+with destination(sys.argv[1]) as file:
+    file.write(b"new" * 10_000)
+"""
+
+
+@pytest.mark.parametrize("number", [signal.SIGINT, signal.SIGTERM, signal.SIGHUP])
+def test_a_signal_leaves_no_mix_of_old_and_new_content(file, number):
+    file.chmod(0o600)
+    file.write_text(OLD * 10_000)
+    command = [sys.executable, "-c", SIGNAL_BEFORE_TRUNCATION, file, str(number.value)]
+    result = subprocess.run(command, cwd=Path(egi_secrets_client.__file__).parents[1], capture_output=True, check=False)
+    assert (result.returncode, file.read_text() == "new" * 10_000) == (-number, True)
 
 
 def test_file_with_a_hard_link_is_unchanged_if_the_new_content_does_not_fit(file):

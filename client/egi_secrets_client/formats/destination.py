@@ -6,6 +6,7 @@ import errno
 import io
 import os
 import re
+import signal
 import stat
 import sys
 from collections.abc import Iterator
@@ -77,10 +78,13 @@ def _overwrite(target: Path, old: os.stat_result) -> Iterator[IO[bytes]]:
                     os.fchown(new.fileno(), old.st_uid, old.st_gid)
                     new.write(content.getvalue())
                     return
-        _reserve_space(file.fileno(), content.tell())
-        file.write(content.getvalue())
-        file.truncate()
-        os.fsync(file.fileno())
+        previous = file.read()
+        with _signals_postponed():
+            try:
+                _replace_content(file.fileno(), content.getvalue())
+            except OSError:  # such as a full disk
+                _replace_content(file.fileno(), previous)
+                raise
 
 
 def _open_existing(target: Path, old: os.stat_result) -> IO[bytes]:
@@ -94,13 +98,24 @@ def _open_existing(target: Path, old: os.stat_result) -> IO[bytes]:
         target.chmod(old.st_mode)
 
 
-def _reserve_space(descriptor: int, size: int) -> None:
-    """Fail before the old content is overwritten if the new content does not fit on the disk."""
-    old_size = os.fstat(descriptor).st_size
-    if size > old_size and hasattr(os, "posix_fallocate"):
-        try:
-            os.posix_fallocate(descriptor, old_size, size - old_size)
-        except OSError as error:
-            os.ftruncate(descriptor, old_size)
-            if error.errno in (errno.ENOSPC, errno.EDQUOT, errno.EFBIG):  # other errors: the file system lacks the call
-                raise
+def _replace_content(descriptor: int, content: bytes) -> None:
+    with open(descriptor, "wb", closefd=False) as file:  # a buffer of its own, so that a failed write leaves nothing in one
+        file.seek(0)
+        file.write(content)
+        file.truncate()
+    os.fsync(descriptor)
+
+
+@contextmanager
+def _signals_postponed() -> Iterator[None]:
+    """Let Ctrl-C, `kill` and a closed terminal take effect only after the block."""
+    received: list[int] = []
+    numbers = [number for number in signal.Signals if number.name in ("SIGINT", "SIGTERM", "SIGHUP")]
+    handlers = {number: signal.signal(number, lambda number, _: received.append(number)) for number in numbers}
+    try:
+        yield
+    finally:
+        for number, handler in handlers.items():
+            signal.signal(number, handler)
+        if received:
+            signal.raise_signal(received[0])
