@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from collections import deque
 from collections.abc import Iterator, Mapping
 from typing import Any
 
@@ -38,6 +39,25 @@ class YamlError(Exception):
 
 
 class _Loader(yaml.SafeLoader):
+    """Builds the values from the events that have passed our checks, so that the text is parsed only once."""
+
+    def __init__(self, text: str) -> None:
+        super().__init__("")
+        self._events = deque(_events_within_limits(text))
+        _refuse_dropped_prefixes(text, self._events)
+
+    def check_event(self, *choices: Any) -> bool:  # noqa: ANN401 - as in PyYAML
+        """Return whether the next event has one of these types."""
+        return isinstance(self._events[0], choices)
+
+    def peek_event(self) -> yaml.Event:
+        """Return the next event."""
+        return self._events[0]
+
+    def get_event(self) -> yaml.Event:
+        """Remove and return the next event."""
+        return self._events.popleft()
+
     def compose_mapping_node(self, anchor: Any) -> yaml.MappingNode:  # noqa: ANN401 - as in PyYAML
         """Check the keys as they were written, before merges add others."""
         node, seen = super().compose_mapping_node(anchor), set()
@@ -88,6 +108,7 @@ def _events_within_limits(text: str) -> Iterator[yaml.Event]:
     size = 0  # about the bytes in JSON
     sizes: dict[str | None, int] = {}  # by anchor
     opened: list[tuple[str | None, int]] = []  # the anchor of each open list or mapping, and the size at its start
+    # Not libyaml: it drops a tab at the end of a value, and refuses a block that begins with one.
     for event in yaml.parse(text, yaml.SafeLoader):
         if isinstance(event, yaml.AliasEvent):
             size += sizes.get(event.anchor, 0)
@@ -109,7 +130,7 @@ def _events_within_limits(text: str) -> Iterator[yaml.Event]:
         yield event
 
 
-def _refuse_dropped_prefixes(text: str, events: list[yaml.Event]) -> None:
+def _refuse_dropped_prefixes(text: str, events: deque[yaml.Event]) -> None:
     """Refuse values whose beginning YAML would drop silently: `&word`, `! word` and `#word`."""
     used = {event.anchor for event in events if isinstance(event, yaml.AliasEvent)}
     for event in events:
@@ -122,7 +143,6 @@ def _refuse_dropped_prefixes(text: str, events: list[yaml.Event]) -> None:
 def load(text: str) -> object:
     """Return the content of a YAML text, with the types of `values.from_json`. Raises YamlError."""
     try:
-        _refuse_dropped_prefixes(text, list(_events_within_limits(text)))
         return yaml.load(text, _Loader)  # noqa: S506 - a SafeLoader
     except yaml.MarkedYAMLError as error:  # use our own message, because PyYAML's would quote secret values
         mark = error.problem_mark or error.context_mark
