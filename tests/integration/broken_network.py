@@ -49,6 +49,8 @@ class Relay(http.server.ThreadingHTTPServer):
             `hangs` sends nothing until the relay is closed.
     """
 
+    request_queue_size = 64
+
     def __init__(self, target: Server) -> None:
         super().__init__((LOOPBACK, 0), _Relaying)
         self.target, self.trust = target, ssl.create_default_context(cafile=target.ca_file)
@@ -124,7 +126,7 @@ def proxy() -> Iterator[int]:
 class Link(socketserver.ThreadingTCPServer):
     """Passes TCP connections on to a port, and counts them. Each direction is delayed by half of `round_trip` seconds."""
 
-    daemon_threads = True
+    daemon_threads, request_queue_size = True, 64
 
     def __init__(self, target: int, round_trip: float) -> None:
         super().__init__((LOOPBACK, 0), socketserver.BaseRequestHandler)

@@ -6,9 +6,11 @@ The generic name is localhost. Nodes are given as 127.0.0.1, which no certificat
 from __future__ import annotations
 
 import json
+import re
 import signal
 import subprocess
 import sys
+import time
 from collections.abc import Iterator
 from contextlib import ExitStack
 from dataclasses import dataclass
@@ -16,11 +18,13 @@ from pathlib import Path
 
 import pytest
 
+from ansible_collections.egi.secrets.plugins.module_utils.api.server import Server as Client
+from ansible_collections.egi.secrets.plugins.module_utils.api.transport import Secret
 from tests.integration import broken_network as network
 from tests.integration.configured import Configured
 from tests.integration.fedcloud_client.user import COMMAND, PACKAGE
 from tests.integration.plugins import REPOSITORY
-from tests.integration.servers import LOOPBACK, Authority, Cluster, free_ports, wait_for
+from tests.integration.servers import LOOPBACK, Authority, Cluster, Server, free_ports, wait_for
 from tests.integration.test_delivery import ADA, PASSWORD, Vm, user_data
 
 pytestmark = pytest.mark.long
@@ -286,3 +290,56 @@ def test_clients_wait_for_the_election_when_the_active_node_hangs(user):
     finally:
         active.send_signal(signal.SIGCONT)
     assert [client for client in CLIENTS if not user.was_served(client, *results[client])] == [], results
+
+
+def active_node(service: Configured) -> tuple[Server, Client]:
+    """Wait for an election. Return the active node, and a client for it with the root token."""
+    nodes = [(each, Client(each.node, str(service.cluster.ca_file), 30.0, 4)) for each in service.cluster.servers]
+    for _, client in nodes:
+        client.act_with(Secret(service.root))
+    wait_for(lambda: any(service.is_active(client) for _, client in nodes), 120, service.cluster.journals)
+    return next(node for node in nodes if service.is_active(node[1]))
+
+
+def test_an_import_and_its_undo_lose_nothing_when_the_active_node_is_killed(user):
+    service, both = user.service, (name(user.ports[0]), nodes_at(*user.ports))
+    old = {f"{number:03}": {"k": f"old {number}"} for number in range(0, 300, 2)}
+    new = {f"{number:03}": {"k": f"new {number}"} for number in range(300)}
+    for file, secrets in (("old", old), ("new", new)):
+        (user.home / file).write_text(json.dumps({"format": 1, "secrets": secrets}))
+
+    def runs(*arguments):
+        code, output = user.run("fedcloud", *both, *arguments)
+        assert code == 0, output
+        return output
+
+    def stored():
+        runs("get", "-r", "many", "-o", str(user.home / "export"))
+        return json.loads((user.home / "export").read_text())["secrets"]
+
+    def survives_a_crash(command, before, after):
+        active, root = active_node(service)
+        with user.start(user.command("fedcloud", *both, *command), *both) as process:
+            wait_for(lambda: root.read(f"secrets/users/{ADA}/many/020") == after["020"], 60)
+            active.restart()
+            output = process.communicate(timeout=120)[0]
+        service.unseal(active)
+        active_node(service)
+        now = stored()
+        assert [path for path in new if now.get(path) not in (before.get(path), after.get(path))] == []
+        if process.returncode:  # a write was under way
+            certain, possible = re.search(r"changing (\d+) of 300 secrets(?:, and possibly (\d+))?", output).groups("0")
+            assert 0 <= sum(now.get(path) != before.get(path) for path in new) - int(certain) <= int(possible), output
+            runs(*command)
+        assert stored() == after
+
+    runs("put", "-r", "many", f"@{user.home}/old")
+    auth = active_node(service)[1].write("auth/jwt/login", {"jwt": service.provider.token(ADA)})["auth"]
+    login = user.home / ".config/fedcloud/logins/1.jsonl"
+    login.parent.mkdir(parents=True)
+    login.touch(0o600)
+    cached = {"service": both[0], "vo": "", "subject": ADA, "token": auth["client_token"]}
+    login.write_text(json.dumps(cached | {"until": time.time() + auth["lease_duration"]}))
+
+    survives_a_crash(["put", "-r", "many", f"@{user.home}/new", "--force"], old, new)
+    survives_a_crash(["undo", "-r", "many"], new, old)

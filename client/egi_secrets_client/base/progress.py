@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import sys
-from collections.abc import Iterable, Iterator, Sized
+from collections.abc import Iterator, Sequence
 from typing import TypeVar
 
 from .messages import is_at_terminal
@@ -11,15 +11,21 @@ from .messages import is_at_terminal
 Item = TypeVar("Item")
 
 
-def with_progress(activity: str, items: Iterable[Item]) -> Iterator[Item]:
-    """Yield the items, and count them on one line. The cursor stays at its start, so that a message overwrites it."""
-    if not is_at_terminal():
+def with_progress(activity: str, items: Sequence[Item], done: int = 0) -> Iterator[Item]:
+    """Yield the items, and count them on one line. The cursor stays at its start, so that a message overwrites it.
+
+    Args:
+        activity: the start of the line. If it is empty, nothing is shown.
+        items: what is still to do.
+        done: the number of items before these.
+    """
+    if not (activity and items and is_at_terminal()):
         yield from items
         return
-    line, total = "", f" of {len(items)}" if isinstance(items, Sized) else ""
+    line = ""
     try:
-        for number, item in enumerate(items, 1):
-            line = f"{activity} {number}{total}"
+        for number, item in enumerate(items, done + 1):
+            line = f"{activity} {number} of {done + len(items)}"
             print(line, end="\r", file=sys.stderr, flush=True)
             yield item
     finally:

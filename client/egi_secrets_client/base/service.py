@@ -117,14 +117,14 @@ class Service:
     Attributes:
         unlimited: the tokens that are known to have no limit of uses. Only their reads may be sent twice.
         temporary: the tokens that `close` revokes.
-        interval: the minimum time between two requests, in seconds.
+        interval: the average time between two requests, in seconds. It applies to all threads together.
     """
 
     def __init__(self, url: str, context: ssl.SSLContext | None = None, ca_advice: str = "") -> None:
         self.url, self.nodes = url, nodes_of(url)
         self.unlimited: set[str] = set()
         self.temporary: set[str] = set()
-        self.interval, self._next_request = 0.0, 0.0
+        self.interval, self._next_request, self._schedule = 0.0, 0.0, threading.Lock()
         self._retry = True
         self._route = Route(url, self.nodes, context or tls_context())
         self._ca_advice = ca_advice or f"Set {_first_set_variable(CA_VARIABLES) or 'SSL_CERT_FILE'} to the file of that CA"
@@ -145,9 +145,9 @@ class Service:
         data = None if body is None else as_compact_json(body)
         request = Request(method, path, {name: value for name, value in headers.items() if value}, data)
         is_plain_read = method in ("GET", "LIST") and not wrap_ttl
-        if self.interval:
-            time.sleep(max(0, self._next_request - time.monotonic()))
-            self._next_request = time.monotonic() + self.interval
+        delay = self._reserve_turn()
+        if is_plain_read:  # a write delays later reads instead, so that it directly follows the read that has checked it
+            time.sleep(delay)
         try:
             with self.errors_explained():
                 response = self._route.send(request, repeatable=is_plain_read and token in self.unlimited, retry=self._retry)
@@ -159,6 +159,14 @@ class Service:
             if len(data or "") > MAX_REQUEST and getattr(error, "status", 0) != HTTPStatus.FORBIDDEN:
                 raise ProblemError(f"{TOO_LARGE_MESSAGE}. {error}") from None
             raise
+
+    def _reserve_turn(self) -> float:
+        """Count a request, and return the seconds until its turn."""
+        with self._schedule:
+            now = time.monotonic()
+            turn = max(now, self._next_request)
+            self._next_request = turn + self.interval
+        return turn - now
 
     @contextmanager
     def without_retries(self) -> Iterator[None]:
@@ -210,7 +218,7 @@ class Service:
         return False
 
     def close(self) -> None:
-        """Revoke the temporary tokens, and close the connection. If that fails, the tokens expire by themselves."""
+        """Revoke the temporary tokens, and close the connections. If that fails, the tokens expire by themselves."""
 
         def revoke() -> None:
             while self.temporary:

@@ -1,4 +1,4 @@
-"""Sends requests to an available node over a persistent connection. See docs/client-failover.md."""
+"""Sends requests to an available node over persistent connections. See docs/client-failover.md."""
 
 from __future__ import annotations
 
@@ -19,6 +19,7 @@ from .version import VERSION
 
 HEAD_START = 0.5  # seconds to wait for the last working address before also trying the others
 PATIENCE = 15  # timeout in seconds for finding a working address; long enough for a leader election
+PROOF_LIFETIME = 0.05  # seconds for which a confirmed write takes the place of a ping
 TIMEOUT = 30  # seconds without data after which a request fails
 RATE_LIMIT_PAUSES = (0.5, 1, 1, 2, 2, 4, 4, 4)  # seconds; each is multiplied by a random factor of 0.5 to 1.5
 UNKNOWN_CA_CODES = (2, 18, 19, 20, 21)  # OpenSSL's codes for a certificate without a trusted issuer
@@ -62,6 +63,7 @@ class Connection:
         target = urlsplit(url)
         self.proxy = proxy = proxy_for(url)
         self.url, self._prefix, self._headers = url, target.path, {"User-Agent": f"egi-secrets-client/{VERSION}"}
+        self._proven_until = 0.0
         host = proxy.address if proxy else target.netloc
         if target.scheme == "https":
             self._http: http.client.HTTPConnection = http.client.HTTPSConnection(host, timeout=TIMEOUT, context=context)
@@ -77,6 +79,7 @@ class Connection:
 
         Raises OSError if sending fails, and LostResponseError if the connection fails afterwards.
         """
+        self._proven_until = 0.0
         if self._http.sock and select.select([self._http.sock], [], [], 0)[0]:  # the server closed the idle socket
             self.close()
         if self.proxy and not self._http.sock:
@@ -87,6 +90,15 @@ class Connection:
             return self._http.getresponse()
         except OSError as error:
             raise LostResponseError(str(error)) from None
+
+    def record_write(self) -> None:
+        """Remember that the active node has just confirmed a write over this connection."""
+        self._proven_until = time.monotonic() + PROOF_LIFETIME
+
+    @property
+    def is_proven(self) -> bool:
+        """Whether the last response has just shown what a ping would show."""
+        return bool(self._http.sock) and time.monotonic() < self._proven_until
 
     def _connect_through(self, proxy: Proxy) -> None:
         if proxy.problem:
@@ -113,7 +125,7 @@ class Attempt(NamedTuple):
 
 
 class Route:
-    """Chooses the node for each request, and keeps the connection to it.
+    """Chooses the node for each request, and keeps the connections to it. Several threads can send at the same time.
 
     Args:
         url: address of the service.
@@ -125,7 +137,7 @@ class Route:
         name = urlsplit(url).hostname
         vars(context)["wrap_socket"] = lambda sock, **_: ssl.SSLContext.wrap_socket(context, sock, server_hostname=name)
         self._addresses, self._context = [url, *nodes], context  # the last working address is first
-        self._idle: Connection | None = None
+        self._idle: list[Connection] = []
 
     def send(self, request: Request, *, repeatable: bool = False, retry: bool = True) -> Response:
         """Send a request, and return its response. A rate-limited request has no effect, so it is retried.
@@ -147,14 +159,22 @@ class Route:
         return self._send_once(request, repeatable)
 
     def close(self) -> None:
-        """Close the connection."""
-        if self._idle:
-            self._idle.close()
+        """Close the connections."""
+        for connection in self._idle:
+            connection.close()
+
+    def _take_connection(self) -> Connection:
+        """Return a connection to the last working address that no other thread uses."""
+        with suppress(IndexError):
+            while (connection := self._idle.pop()).url != self._addresses[0]:
+                connection.close()
+            return connection
+        return Connection(self._addresses[0], self._context)
 
     def _send_once(self, request: Request, repeatable: bool) -> Response:
         # After an error, the state of the connection is unknown. So it is kept only after a complete response.
-        connection, self._idle = self._idle or Connection(self._addresses[0], self._context), None
-        if len(self._addresses) == 1:
+        connection = self._take_connection()
+        if len(self._addresses) == 1 or (connection.is_proven and not repeatable):
             response = connection.start(request)
         else:
             connection, sent, response = self._find_node(connection, request if repeatable else PING)
@@ -168,7 +188,9 @@ class Route:
         # A standby may redirect a request that it has already forwarded, so the request may have taken effect.
         if response.status == HTTPStatus.TEMPORARY_REDIRECT:
             raise LostResponseError("the active node did not respond")
-        self._idle = connection
+        if request.method in ("POST", "DELETE") and response.status == HTTPStatus.NO_CONTENT:
+            connection.record_write()
+        self._idle.append(connection)
         return Response(response.status, body, response.headers.get("Date", ""))
 
     def _find_node(self, current: Connection, first: Request) -> Attempt:
@@ -178,6 +200,7 @@ class Route:
         second.
         """
         served: queue.Queue[Attempt] = queue.Queue()
+        addresses = self._addresses  # another thread may change their order
         problems: dict[str, Exception | str] = {}  # URL → network error, or HTTP status as a string
 
         def attempt(connection: Connection, request: Request) -> None:
@@ -199,17 +222,17 @@ class Route:
                 threading.Thread(target=attempt, args=arguments, daemon=True).start()
             with suppress(queue.Empty):
                 winner = served.get(timeout=seconds)
-                self._addresses.sort(key=winner.connection.url.__ne__)
+                self._addresses = sorted(addresses, key=winner.connection.url.__ne__)
                 return winner
-            failures = [problems.get(url) for url in self._addresses]
+            failures = [problems.get(url) for url in addresses]
             if seconds != HEAD_START and all(isinstance(failure, Exception) for failure in failures):
                 break  # no server is reachable, so waiting for an election is pointless
-            attempts, seconds = [(Connection(url, self._context), PING) for url in self._addresses], 1.0
+            attempts, seconds = [(Connection(url, self._context), PING) for url in addresses], 1.0
         untrusted = next(filter(has_unknown_ca, failures), None)
         if isinstance(untrusted, Exception) and not any(isinstance(failure, str) for failure in failures):
             raise untrusted  # an untrusted CA affects all nodes, so report only that
         if all(isinstance(failure, ProxyError) for failure in failures):
             raise ProxyError(str(failures[0]))
         through = f" through the proxy {current.proxy.address}" if current.proxy else ""
-        details = "; ".join(f"{url}: {problem or 'no response'}" for url, problem in zip(self._addresses, failures))
+        details = "; ".join(f"{url}: {problem or 'no response'}" for url, problem in zip(addresses, failures))
         raise OSError(f"no node is available{through} ({details})")

@@ -135,7 +135,7 @@ def list_(*, path: str | None, recursive: bool, **options: str | None) -> None:
         if not recursive:
             lines, older = folder.names(path), []
         else:
-            lines, older = list(folder.walk(path)), folder.older_paths(path)
+            lines, older = folder.walk(path), folder.older_paths(path)
         if not lines + older + folder.left_out:
             raise ProblemError(f"No secrets found in {redacted(path)}" if path else "No secrets found")
         output.write_lines(file, lines + older)

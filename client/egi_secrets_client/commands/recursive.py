@@ -22,7 +22,6 @@ from ..store.trees import Step, apply_steps, counted, plan_writes, read_tree
 from ..store.undo_copies import SavedCopy, UndoCopies
 from .options import connect, refuse_locker
 
-REQUESTS_PER_SECOND = 150  # the default rate limit is 200
 SAME_PLACE_HINT = "To copy to a VO, use --to-vo, and to copy from a VO, use --from-vo. --vo applies to both paths"
 
 
@@ -117,7 +116,7 @@ def undo_folder(folder: Folder, path: str, copies: UndoCopies, *, force: bool, d
             raise ProblemError("Nothing was changed")
         saved = save_copies(folder, copies, steps)
         _accept_gaps(saved, force=force)
-        steps = list(import_undo.recorded(reversals, apply_steps(folder, copies, steps, saved)))
+        steps = import_undo.apply_undo(folder, copies, reversals, saved)
     counts = Counter(step.outcome for step in steps)
     result = (
         f"{counts['deleted']} deleted, {counts['new'] + counts['replaced']} restored, {counts['unchanged']} already undone"
@@ -158,7 +157,7 @@ def _apply_as_import(
     folder: Folder, top: str, copies: UndoCopies, steps: Sequence[Step], saved: Mapping[str, SavedCopy]
 ) -> list[Step]:
     record = ImportRecord(folder, top, copies, steps)
-    results = list(apply_steps(folder, copies, steps, record.begin(saved)))
+    results = apply_steps(folder, copies, steps, record.begin(saved))
     if not any(step.why_kept for step in results):
         record.finish()
     return results
@@ -209,4 +208,3 @@ def _prepare(folder: Folder, path: str) -> None:
 def _expect_many_requests(folder: Folder) -> None:
     refuse_locker(folder, "--recursive")
     folder.expect_many_requests()
-    folder.login.service.interval = 1 / REQUESTS_PER_SECOND

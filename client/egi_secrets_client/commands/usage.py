@@ -5,6 +5,8 @@ It measures secrets by reading them, so it reveals nothing that the user cannot 
 
 from __future__ import annotations
 
+from functools import partial
+
 import click
 
 from ..base.messages import UsageError, inform
@@ -27,12 +29,9 @@ def usage(**options: str | None) -> None:
         if folder.login.is_locker:
             raise UsageError("`usage` does not work in a locker: each read spends a use. Unset FEDCLOUD_LOCKER_TOKEN")
         folder.expect_many_requests()
-        paths, older = list(folder.walk("")), folder.older_paths("")
-        sizes = {
-            path: _RECORD_OVERHEAD + stored_size(path, secret)
-            for path in paths + older
-            if (secret := folder.find(path)) is not None
-        }
+        paths, older = folder.walk(""), folder.older_paths("")
+        sizes = dict(zip(paths + older, folder.for_each(partial(_size_of, folder), paths + older)))
+        sizes = {path: size for path, size in sizes.items() if size}
         name = f"The folder of {folder.vo}" if folder.vo else "Your folder"
         text = f"{name} stores about {_format_size(sum(sizes.values()))} in {len(sizes)} secret{'s' * (len(sizes) != 1)}.\n"
         if older:
@@ -43,6 +42,12 @@ def usage(**options: str | None) -> None:
     if older:
         inform("Paths that begin with ../../ are in the folder of older clients. You can pass them to `get` and `delete`")
     folder.check_nothing_left_out()
+
+
+def _size_of(folder: Folder, path: str) -> int:
+    """Return the bytes that a secret occupies, or 0 if it has just been deleted."""
+    secret = folder.find(path)
+    return 0 if secret is None else _RECORD_OVERHEAD + stored_size(path, secret)
 
 
 def _format_size(size: int) -> str:

@@ -108,8 +108,7 @@ class Writer:
         saved, self._prepared = self._prepared or self._save_copy(before, after, problem), None
         journal, problem = saved.journal, saved.problem
         history = self.copies.history(self._full_path)
-        # Keep the timestamps increasing, even if the clock was set back.
-        now = max(time.time(), history[0][1].time + 0.001 if history else 0)
+        now = self.copies.new_time(after=history[0][1].time if history else 0)
         entry = {"time": now, "path": self._full_path, "pending": True, "undo": is_undo}
         if saved.import_id or saved.pack:
             entry |= {"import": saved.import_id, "pack": saved.pack}

@@ -5,20 +5,25 @@ from __future__ import annotations
 import os
 import posixpath
 import re
-from collections.abc import Iterator
+import threading
+from collections.abc import Callable, Sequence
 from contextlib import suppress
 from functools import cached_property
 from http import HTTPStatus
-from typing import Any, Literal
+from typing import Any, Literal, TypeVar
 
 from ..base.credentials import Options
 from ..base.logins import check_one_user, login_for_folder, look_up_login, owner_in, writers_advice
 from ..base.messages import MAX_SHOWN_NAMES, ProblemError, UsageError, redacted
+from ..base.progress import with_progress
 from ..base.service import RefusedError, Service
 from ..base.settings import setting
 from ..base.values import Values
 
 MAX_PATH_BYTES = 32768 - 45  # bytes: the maximum key size in Raft storage, minus the mount's prefix logical/<UUID>/
+
+Item = TypeVar("Item")
+Result = TypeVar("Result")
 
 
 class DeniedError(ProblemError):
@@ -58,6 +63,8 @@ class Folder:
         self.vo, self.login = options.get("vo") or "", login_for_folder(service, options)
         self.left_out: list[str] = []  # explains the secrets that a recursive command could not include
         self.older = ""  # the path of the user's folder in the older layout, secrets/<subject>/
+        self._reasons: dict[bool, str] = {}  # why writes (True) and other requests are denied, since the last success
+        self._explaining = threading.Lock()
         if self.login.is_locker:
             self._mount, self._home = setting("vault_locker_mount_point").strip("/").removeprefix("v1/"), ""
         elif self.vo:
@@ -107,8 +114,23 @@ class Folder:
             raise ProblemError(f"Some secrets are not included. {'. '.join(self.left_out[:MAX_SHOWN_NAMES])}")
 
     def expect_many_requests(self) -> None:
-        """Find out whether the token has unlimited uses. If so, reads skip the ping before each request."""
+        """Find out whether the token has unlimited uses. If so, requests run concurrently, and reads skip the ping."""
         _ = self.can_spare_requests
+
+    def for_each(
+        self, function: Callable[[Item], Result], items: Sequence[Item], activity: str = "", done: int = 0
+    ) -> list[Result]:
+        """Call a function that sends requests for each item, below the rate limit. Return the results in order.
+
+        A token that may have limited uses handles one item at a time, so that it spends no use after an error.
+        `activity` and `done` are as in `with_progress`.
+        """
+        from . import concurrency
+
+        self.login.service.interval = 1 / concurrency.REQUESTS_PER_SECOND
+        if len(items) > 1 and self.login.token in self.login.service.unlimited:
+            return concurrency.map_concurrently(function, items, lambda futures: with_progress(activity, futures, done))
+        return [function(item) for item in with_progress(activity, items, done)]
 
     def check_write_access(self, top: str, *, only_deletes: bool) -> None:
         """Raise DeniedError if a policy or a quota would deny a change below `top`. This changes nothing."""
@@ -142,18 +164,26 @@ class Folder:
         """Send one request. Return the data of the response, or None if there is nothing at the path."""
         reads, login = method in ("GET", "LIST"), self.login
         try:
-            return login.service.request(method, self.full_path(path), login.token, body, "data" * reads)
+            data = login.service.request(method, self.full_path(path), login.token, body, "data" * reads)
         except RefusedError as error:
             if error.status == HTTPStatus.NOT_FOUND and reads:
                 return None
             if error.status == HTTPStatus.FORBIDDEN:
-                from . import refusals
-
-                reason = refusals.explain_write(login, self.vo) if method == "POST" else refusals.explain_other(login)
-                raise DeniedError(
-                    f"{redacted(path) or 'The folder'}: permission denied. {writers_advice(self.vo) or reason}"
-                ) from None
+                reason = writers_advice(self.vo) or self._why_denied(is_write=method == "POST")
+                raise DeniedError(f"{redacted(path) or 'The folder'}: permission denied. {reason}") from None
             raise
+        self._reasons = {}
+        return data
+
+    def _why_denied(self, *, is_write: bool) -> str:
+        """Explain HTTP 403. Concurrent requests share the explanation, because it needs several requests itself."""
+        from . import refusals
+
+        with self._explaining:
+            reasons, login = self._reasons, self.login
+            if is_write not in reasons:
+                reasons[is_write] = refusals.explain_write(login, self.vo) if is_write else refusals.explain_other(login)
+            return reasons[is_write]
 
     def find(self, path: str) -> dict[str, Any] | None:
         """Return the values of a secret, or None if there is none."""
@@ -191,24 +221,40 @@ class Folder:
         """List the entries of a folder. Subfolders end with a slash."""
         return [str(name) for name in (self._request("LIST", path) or {}).get("keys") or ()]
 
-    def walk(self, path: str) -> Iterator[str]:
-        """Yield the path of each secret below a folder."""
-        stack = [f"{path.strip('/')}/"]  # no recursion, because a path can have thousands of levels
+    def walk(self, path: str, activity: str = "") -> list[str]:
+        """Return the path of each secret below a folder, with each subfolder at its place in the listing."""
+        top = f"{path.strip('/')}/"
+        entries: dict[str, list[str]] = {}
+        level = [top]  # no recursion, because a path can have thousands of levels
+        while level:
+            for parent, names in zip(level, self.for_each(self.names, [each[:-1] for each in level], activity)):
+                entries[parent] = self._reachable(parent.lstrip("/"), names)
+            level = [entry for parent in level for entry in entries[parent] if entry.endswith("/")]
+        paths, stack = [], [top]
         while stack:
-            entry = stack.pop()
-            if entry.endswith("/"):
-                for name in reversed(self.names(entry[:-1])):
-                    below = entry.lstrip("/") + name
-                    if name.rstrip("/") in ("", ".", ".."):  # `full_path` would turn it into another path
-                        self.left_out.append(f"{redacted(below)!r} has an extra slash or a dot. Move it with the HTTP API")
-                    else:
-                        stack.append(below)
+            if (entry := stack.pop()) in entries:
+                stack += reversed(entries[entry])
             else:
-                yield entry
+                paths.append(entry)
+        return paths
+
+    def _reachable(self, parent: str, names: Sequence[str]) -> list[str]:
+        """Return the paths of a folder's entries, except those that `full_path` would turn into another path."""
+        paths = []
+        for name in names:
+            if name.rstrip("/") in ("", ".", ".."):
+                self.left_out.append(f"{redacted(parent + name)!r} has an extra slash or a dot. Move it with the HTTP API")
+            else:
+                paths.append(parent + name)
+        return paths
+
+    def find_all(self, paths: Sequence[str], activity: str) -> dict[str, dict[str, Any] | None]:
+        """Return the result of `find` for each path."""
+        return dict(zip(paths, self.for_each(self.find, paths, activity)))
 
     def older_paths(self, path: str) -> list[str]:
         """Return the paths of the secrets below the same folder in the older layout."""
         if self.older and ".." not in path.split("/"):
             with suppress(DeniedError):  # the service does not allow that layout
-                return list(self.walk(f"{self.older}/{path.strip('/')}"))
+                return self.walk(f"{self.older}/{path.strip('/')}")
         return []

@@ -88,7 +88,7 @@ def _resumes(copies: UndoCopies, last: Import, wanted: Mapping[str, Step]) -> bo
         return False
     is_deletion = not any(step.after for step in wanted.values())  # it has no step for a secret that is already deleted
     for path, (journal, change) in changes_of(copies, last).items():
-        if not (path in wanted or is_deletion) or change.copy in journal.reverted:
+        if not (path in wanted or is_deletion) or journal.has(reverted=change.copy):
             return False
         try:
             copy = copies.load(journal, change)

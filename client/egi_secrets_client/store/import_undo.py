@@ -1,17 +1,17 @@
-"""Plans `undo --recursive`, which reverts the last import, copy or deletion of a folder."""
+"""Plans and applies `undo --recursive`, which reverts the last import, copy or deletion of a folder."""
 
 from __future__ import annotations
 
 import posixpath
-from collections.abc import Iterable, Iterator
+from collections.abc import Mapping
 from typing import NamedTuple
 
 from ..base.messages import ProblemError, format_time, quoted_names, redacted, warn
-from ..base.progress import with_progress
+from ..base.values import Values
 from .folder import Folder, tidy
 from .import_records import changes_of, has_failed_attempt, recorded_imports
-from .trees import Step
-from .undo_copies import UndoCopies, fingerprint
+from .trees import Step, apply_steps
+from .undo_copies import SavedCopy, UndoCopies, fingerprint
 from .undo_journal import Change, Import, Journal, record
 
 
@@ -24,13 +24,12 @@ class Reversal(NamedTuple):
     has_happened: bool
 
 
-def plan_reversal(folder: Folder, path: str, copies: UndoCopies, journal: Journal, change: Change) -> Reversal:
+def plan_reversal(path: str, current: Values | None, copies: UndoCopies, journal: Journal, change: Change) -> Reversal:
     """Compare a secret that an import has changed with its copy."""
-    current = folder.find(path)  # do this first: if the login was revoked, it fails before any request to the locker
     if not (copy := copies.load(journal, change)):
         return Reversal(Step(path, current, None, "it has no undo copy"), journal, change, has_happened=True)
     # A secret is reverted only once. If it has the imported values again, somebody has stored them on purpose.
-    is_changed = current != copy.before and (fingerprint(current) != copy.after or change.copy in journal.reverted)
+    is_changed = current != copy.before and (fingerprint(current) != copy.after or journal.has(reverted=change.copy))
     step = Step(path, current, copy.before, "it has changed since" * is_changed)
     return Reversal(step, journal, change, has_happened=not change.pending or current != copy.before)
 
@@ -42,10 +41,12 @@ def plan_undo(folder: Folder, top: str, copies: UndoCopies, *, force: bool) -> t
     """
     is_last = not has_failed_attempt(folder, top, copies)
     for run in _imports_into(folder, top, copies):
-        reversals = [
-            plan_reversal(folder, tidy(f"{top}/{path.removeprefix(run.folder)}"), copies, *entry)
-            for path, entry in with_progress("Checking", sorted(changes_of(copies, run).items()))
-        ]
+        changes = {
+            tidy(f"{top}/{path.removeprefix(run.folder)}"): entry for path, entry in sorted(changes_of(copies, run).items())
+        }
+        # Read the secrets first: if the login was revoked, this fails before any request to the locker.
+        current = folder.find_all([*changes], "Checking")
+        reversals = [plan_reversal(path, current[path], copies, *entry) for path, entry in changes.items()]
         if any(reversal.has_happened for reversal in reversals):
             which = f"your change of the folder {redacted(top)!r} of {format_time(run.time)}"
             if is_last or force:
@@ -75,14 +76,16 @@ def _imports_into(folder: Folder, top: str, copies: UndoCopies) -> list[Import]:
     return runs
 
 
-def recorded(reversals: list[Reversal], results: Iterable[Step]) -> Iterator[Step]:
-    """Yield the results of an undo while it runs, and record which secrets it has reverted."""
+def apply_undo(folder: Folder, copies: UndoCopies, reversals: list[Reversal], saved: Mapping[str, SavedCopy]) -> list[Step]:
+    """Carry out an undo, and record which secrets it has reverted. Return the result of every step."""
     for each in reversals:
         if each.change.pending and each.has_happened:  # after the undo, it would look like a write that has failed
             record(each.journal, confirm=each.change.time)
     by_path = {each.step.path: each for each in reversals}
-    for step in results:
+
+    def record_result(step: Step) -> None:
         _, journal, change, _ = by_path[step.path]
-        if not step.why_kept and change.copy not in journal.reverted:
+        if not step.why_kept and not journal.has(reverted=change.copy):
             record(journal, reverted=change.copy)
-        yield step
+
+    return apply_steps(folder, copies, [each.step for each in reversals], saved, record_result)

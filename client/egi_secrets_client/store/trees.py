@@ -3,19 +3,19 @@
 from __future__ import annotations
 
 import posixpath
-from collections.abc import Iterator, Mapping, Sequence
-from contextlib import contextmanager
+from collections.abc import Callable, Mapping, Sequence
 from http import HTTPStatus
 from typing import Literal, NamedTuple
 
 from ..base.messages import ProblemError, inform, redacted
-from ..base.progress import with_progress
 from ..base.service import TOO_LARGE_MESSAGE, UnreachableError
 from ..base.values import Values
 from .changes import ChangedError, Writer
 from .folder import DeniedError, Folder, tidy
 from .limits import MAX_STORED_SIZE, check_strings, stored_size
 from .undo_copies import NoCopyError, SavedCopy, UndoCopies, may_have_succeeded
+
+REPEAT = "To do the rest, repeat the command"
 
 Outcome = Literal["new", "replaced", "deleted", "unchanged", "kept"]
 
@@ -53,8 +53,8 @@ def counted(number: int) -> str:
 def read_tree(folder: Folder, top: str) -> dict[str, Values]:
     """Return the secrets below `top`, by their paths relative to it. `folder.left_out` explains what is missing."""
     prefix = f"{top.strip('/')}/".lstrip("/")
-    paths = list(with_progress("Listing", folder.walk(top)))
-    found = {path.removeprefix(prefix): folder.find(path) for path in with_progress("Reading", paths)}
+    paths = folder.walk(top, "Listing")
+    found = {path.removeprefix(prefix): secret for path, secret in folder.find_all(paths, "Reading").items()}
     if older := folder.older_paths(top):
         folder.left_out.append(
             f"The folder of older clients has {counted(len(older))}, which `list --recursive` shows. Its path is "
@@ -72,7 +72,7 @@ def plan_writes(folder: Folder, top: str, secrets: Mapping[str, Values]) -> list
         if stored_size(folder.full_path(path), secret) > MAX_STORED_SIZE:
             raise ProblemError(f"{redacted(path)!r}: {TOO_LARGE_MESSAGE}. Nothing was written")
     check_strings(folder.login, wanted)
-    return [Step(path, folder.find(path), secret) for path, secret in with_progress("Checking", wanted.items())]
+    return [Step(path, stored, wanted[path]) for path, stored in folder.find_all([*wanted], "Checking").items()]
 
 
 def apply_step(folder: Folder, copies: UndoCopies, step: Step, saved: SavedCopy) -> Step:
@@ -84,32 +84,61 @@ def apply_step(folder: Folder, copies: UndoCopies, step: Step, saved: SavedCopy)
     return step
 
 
-def apply_steps(folder: Folder, copies: UndoCopies, steps: Sequence[Step], saved: Mapping[str, SavedCopy]) -> Iterator[Step]:
-    """Carry out the steps that are due, and yield the result of every step. `saved` has the undo copies by path."""
-    yield from (step for step in steps if not step.is_due)
-    due = [step for step in steps if step.is_due]
-    for done, step in enumerate(with_progress("Writing", due)):
-        with _explained_stop(step.path, done, len(due)):
+def apply_steps(
+    folder: Folder,
+    copies: UndoCopies,
+    steps: Sequence[Step],
+    saved: Mapping[str, SavedCopy],
+    on_result: Callable[[Step], None] = lambda _: None,
+) -> list[Step]:
+    """Carry out the steps that are due, and return the result of every step.
+
+    `saved` has the undo copies by path. `on_result` gets each result as soon as it is known, in any thread.
+    """
+    results, due = [step for step in steps if not step.is_due], [step for step in steps if step.is_due]
+    for step in results:
+        on_result(step)
+    has_changed: dict[str, bool | None] = {}  # for each step that has begun. None: the result is not known
+
+    def apply(step: Step) -> Step:
+        has_changed[step.path] = None
+        try:
             result = apply_step(folder, copies, step, saved[step.path])
-        yield result
+        except ProblemError as error:
+            has_changed[step.path] = None if may_have_succeeded(error) else False
+            raise _StepError(step.path, error) from None
+        has_changed[step.path] = result.is_due
+        on_result(result)
+        return result
 
-
-@contextmanager
-def _explained_stop(path: str, done: int, total: int) -> Iterator[None]:
-    """If the change of `path` fails, say how far the command has come, and what the user must do to finish it."""
-    progress, name = f"Stopped after changing {done} of {counted(total)}", repr(redacted(path))
-    advice = "To do the rest, repeat the command"
     try:
-        yield
+        for step in due:  # the first write is sent alone, so that a missing permission causes only one refusal
+            results.append(apply(step))
+            if has_changed[step.path]:
+                break
+        done = len(has_changed)
+        return results + folder.for_each(apply, due[done:], "Writing", done)
     except KeyboardInterrupt:
-        inform(f"{progress}. {advice}")
+        inform(f"{_progress([*has_changed.values()], len(due))}. {REPEAT}")
         raise
-    except ProblemError as error:
-        problem, status = f"{name}: {error}", getattr(error, "status", 0)
-        if not (may_have_succeeded(error) or isinstance(error, UnreachableError) or status == HTTPStatus.TOO_MANY_REQUESTS):
-            advice = "Solve this problem before you repeat the command"
+    except _StepError as error:
+        raise ProblemError(f"{error}. {_progress([*has_changed.values()], len(due))}. {error.advice}") from None
+
+
+def _progress(has_changed: Sequence[bool | None], total: int) -> str:
+    unknown = has_changed.count(None)
+    text = f"Stopped after changing {has_changed.count(True)} of {counted(total)}"
+    return f"{text}, and possibly {unknown} more" if unknown else text
+
+
+class _StepError(Exception):
+    """The change of one secret has failed. `advice` says what the user must do to finish the command."""
+
+    def __init__(self, path: str, error: ProblemError) -> None:
+        name, status = repr(redacted(path)), getattr(error, "status", 0)
         if isinstance(error, NoCopyError):
-            problem = f"{name} was not changed, because {error.reason}"
-        elif isinstance(error, DeniedError):  # it names the path
-            problem = str(error)
-        raise ProblemError(f"{problem}. {progress}. {advice}") from None
+            super().__init__(f"{name} was not changed, because {error.reason}")
+        else:
+            super().__init__(str(error) if isinstance(error, DeniedError) else f"{name}: {error}")  # it names the path
+        may_pass = may_have_succeeded(error) or isinstance(error, UnreachableError) or status == HTTPStatus.TOO_MANY_REQUESTS
+        self.advice = REPEAT if may_pass else "Solve this problem before you repeat the command"

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import json
 import os
+import threading
 import time
 from collections.abc import Callable, Iterator
 from http import HTTPStatus
@@ -136,9 +137,12 @@ class UndoCopies:
         # may have limited uses, which undo must not consume.
         owner = (login.service.url.lower(), login.subject)
         self.journals = [Journal(cached) for cached in cached_logins() if (cached.service, cached.subject) == owner]
+        # Cached tokens have unlimited uses, so their check needs no ping.
+        self._service.unlimited.update(journal.login.token for journal in self.journals)
         # The command's own token needs no check, because it has already been used to read the secret.
         self._accepted = {login.token: True}
         self._retry_until = 0.0
+        self._last_time, self._clock = 0.0, threading.Lock()
         self._packs: dict[str, dict[str, Any]] = {}
         self.reported: set[str] = set()
         self.is_required, self.why_off = mode == "required", ""
@@ -250,6 +254,15 @@ class UndoCopies:
         """Return the recorded changes of a full path, the newest first."""
         changes = [(journal, change) for journal in self.journals for change in journal.changes_of(path)]
         return sorted(changes, key=lambda entry: -entry[1].time)
+
+    def new_time(self, after: float) -> float:
+        """Return the time of a new change. It is also the change's ID, so it is unique, even with a coarse clock.
+
+        It is later than `after`, even if the clock was set back.
+        """
+        with self._clock:
+            self._last_time = max(time.time(), after + 0.001, self._last_time + 1e-6)
+            return self._last_time
 
     def existing(self, path: str, prefix: str = "") -> Iterator[Copy]:
         """Yield the available undo copies for a full path, newest first.

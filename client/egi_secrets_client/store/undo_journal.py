@@ -8,7 +8,10 @@ from __future__ import annotations
 
 import json
 import os
+import re
+import threading
 import time
+from collections.abc import Iterable, Iterator
 from contextlib import suppress
 from typing import NamedTuple
 
@@ -19,6 +22,9 @@ from ..base.settings import CONFIG
 
 JOURNALS = CONFIG / "undo"
 MARGIN = 60  # stop using a locker this many seconds early, because using an expired token triggers a theft alert
+# An import leaves two lines for each secret, and `put` needs only those of its own. So these lines are kept unparsed.
+PATH_FIELD = re.compile(rb'"path": ("[^"\\]*(?:\\.[^"\\]*)*")')
+MARKS = (b'{"confirm": ', b'{"cancel": ', b'{"reverted": ')
 
 
 class Change(NamedTuple):
@@ -50,7 +56,7 @@ class Import(NamedTuple):
 
 
 class Journal:
-    """The journal of one cached login.
+    """The journal of one cached login. Several threads can append to it.
 
     Attributes:
         locker: the token of its undo locker. Empty if it has none yet.
@@ -59,24 +65,22 @@ class Journal:
         stopped: why the locker accepts no more copies, or an empty string.
         attempts: the folders, as `VO:PATH`, whose last import has not begun to write.
         finished: the IDs of the imports that have stored all their secrets.
-        reverted: the names of the copies that `undo --recursive` has restored.
     """
 
     def __init__(self, login: CachedLogin) -> None:
         self.login, self.file = login, JOURNALS / login.file.name
+        self._lock = threading.RLock()
         self._reset()
         self._load()
 
     def _reset(self) -> None:
         self.locker, self.size, self.stopped, self._until = "", 0, "", self.login.until
         self.entries = 0
-        self._changes: dict[str, list[Change]] = {}
+        self._changes: dict[bytes, list[bytes]] = {}  # the lines for each path, which is in JSON
         self._imports: list[Import] = []
         self.attempts: set[str | None] = set()
         self.finished: set[str | None] = set()
-        self.reverted: set[str | None] = set()
-        self._cancelled: set[float | None] = set()
-        self._confirmed: set[float | None] = set()
+        self._marks: set[bytes] = set()
         self._position, self._is_cut = 0, False
 
     def _load(self) -> None:
@@ -94,43 +98,58 @@ class Journal:
         self._position += len(content)
         self._is_cut = content[-1:] not in (b"", b"\n")
         for line in content.splitlines():
-            with suppress(ValueError, KeyError, TypeError):  # skip a line that was truncated, for example by a full disk
+            if line.startswith(MARKS):
+                self._marks.add(line)
+            elif path := PATH_FIELD.search(line):
+                self._changes.setdefault(path[1], []).append(line)
+            else:
+                self._parse(line)
+
+    def _parse(self, line: bytes) -> None:
+        with suppress(ValueError, KeyError, TypeError):  # skip a line that was truncated, for example by a full disk
+            event = dict(json.loads(line))
+            self.locker = self.locker or clean(event.get("locker", ""))
+            self.stopped = self.stopped or str(event.get("stopped", ""))
+            self.size += (size := int(event.get("size", 0)))
+            self.entries += size > 0
+            self._until = min(self._until, float(event.get("until", self._until)))
+            if "folder" in event:
+                self._imports.append(Import(float(event["time"]), str(event["import"]), str(event["folder"])))
+            self.attempts.add(event.get("attempt"))
+            self.attempts.discard(event.get("began"))
+            self.finished.add(event.get("finished"))
+
+    def has(self, **mark: object) -> bool:
+        """Return whether a mark is recorded.
+
+        `confirm` and `cancel` have the time of a change. `reverted` has the name of a copy that `undo --recursive` restored.
+        """
+        with self._lock:
+            return json.dumps(mark).encode() in self._marks
+
+    def _changes_in(self, lines: Iterable[bytes]) -> Iterator[Change]:
+        for line in lines:
+            with suppress(ValueError, KeyError, TypeError):  # a truncated line
                 event = dict(json.loads(line))
-                self.locker = self.locker or clean(event.get("locker", ""))
-                self.stopped = self.stopped or str(event.get("stopped", ""))
-                self.size += (size := int(event.get("size", 0)))
-                self.entries += size > 0
-                self._until = min(self._until, float(event.get("until", self._until)))
-                if "path" in event:
-                    flags = bool(event.get("pending")), bool(event.get("undo"))
+                if not self.has(cancel=event["time"]):
+                    flags = bool(event.get("pending")) and not self.has(confirm=event["time"]), bool(event.get("undo"))
                     names = str(event.get("pack", "")), str(event.get("import", ""))
-                    change = Change(float(event["time"]), str(event["path"]), str(event["copy"]), *flags, *names)
-                    self._changes.setdefault(change.path, []).append(change)
-                if "folder" in event:
-                    self._imports.append(Import(float(event["time"]), str(event["import"]), str(event["folder"])))
-                self.attempts.add(event.get("attempt"))
-                self.attempts.discard(event.get("began"))
-                self.finished.add(event.get("finished"))
-                self.reverted.add(event.get("reverted"))
-                self._cancelled.add(event.get("cancel"))
-                self._confirmed.add(event.get("confirm"))
+                    yield Change(float(event["time"]), str(event["path"]), str(event["copy"]), *flags, *names)
 
     def changes_of(self, path: str) -> list[Change]:
         """Return the recorded changes of a full path, oldest first."""
-        return [
-            change._replace(pending=False) if change.time in self._confirmed else change
-            for change in self._changes.get(path, ())
-            if change.time not in self._cancelled
-        ]
+        with self._lock:
+            return list(self._changes_in(self._changes.get(json.dumps(path).encode(), ())))
 
     def changes_of_import(self, import_id: str) -> list[Change]:
         """Return the recorded changes of an import."""
-        return [change for path in self._changes for change in self.changes_of(path) if change.import_id == import_id]
+        lines = (line for lines in self._changes.values() for line in lines)
+        return [change for change in self._changes_in(lines) if change.import_id == import_id]
 
     @property
     def imports(self) -> list[Import]:
         """The runs of imports, except those that are known to have changed nothing."""
-        return [run for run in self._imports if run.time not in self._cancelled]
+        return [run for run in self._imports if not self.has(cancel=run.time)]
 
     @property
     def usable_until(self) -> float:
@@ -145,9 +164,10 @@ class Journal:
     def append(self, **event: object) -> None:
         """Add a line, and read what other commands have added. Raises OSError."""
         JOURNALS.mkdir(0o700, exist_ok=True)
-        with os.fdopen(os.open(self.file, os.O_WRONLY | os.O_APPEND | os.O_CREAT, 0o600), "w") as file:
-            file.write("\n" * self._is_cut + f"{json.dumps(event)}\n")
-        self._load()
+        with self._lock:
+            with os.fdopen(os.open(self.file, os.O_WRONLY | os.O_APPEND | os.O_CREAT, 0o600), "w") as file:
+                file.write("\n" * self._is_cut + f"{json.dumps(event)}\n")
+            self._load()
 
 
 def record(journal: Journal | None, **event: object) -> None:

@@ -70,6 +70,30 @@ def test_the_ping_is_skipped_only_for_plain_reads_with_an_unlimited_token(user, 
     assert requests("get db", FEDCLOUD_VAULT_TOKEN=limited["client_token"]) == "ping lookup-self ping db"
 
 
+@pytest.mark.parametrize(
+    ("lifetime", "expected"),
+    [
+        (60, "ping auth secrets auth ping cubbyhole secrets auth"),
+        (0, "ping auth secrets auth ping cubbyhole ping secrets ping auth"),
+    ],
+)
+def test_only_a_write_that_has_just_succeeded_replaces_a_ping(user, no_failover, monkeypatch, lifetime, expected):
+    variables = variables_for_port(user.service.server.cluster.servers[0].port)
+    variables["OIDC_ACCESS_TOKEN"] = user.variables["OIDC_ACCESS_TOKEN"]
+    user.caches_login()
+    user.runs("put", "db", "k=1")  # creates the undo locker
+    start, sent = transport.Connection.start, []
+
+    def record(connection, request):
+        sent.append("ping" if request is transport.PING else request.path.partition("/")[0])
+        return start(connection, request)
+
+    monkeypatch.setattr(transport.Connection, "start", record)
+    monkeypatch.setattr(transport, "PROOF_LIFETIME", lifetime)
+    user.runs("put", "db", "k=2", FEDCLOUD_UNDO="required", **variables)
+    assert " ".join(sent) == expected
+
+
 @pytest.mark.parametrize("fault", ["lost", "redirect", "hangs"])
 def test_a_plain_read_is_sent_again_if_its_node_fails(user, relay, fault):
     relay.fault_on, relay.fault = "/db", fault

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import pytest
 from egi_secrets_client.commands import recursive
+from egi_secrets_client.store import concurrency
 
 from tests.integration.fedcloud_client.faults import COPY, failing
 from tests.integration.fedcloud_client.test_recursive import NEW, OLD, exported
@@ -62,7 +63,8 @@ def test_dry_run_lists_the_secrets(user):
 
 
 @pytest.mark.parametrize("applied", [False, True])
-def test_interrupted_deletion_is_finished_and_undone_as_one(user, applied):
+def test_interrupted_deletion_is_finished_and_undone_as_one(user, monkeypatch, applied):
+    monkeypatch.setattr(concurrency, "AT_ONCE", 1)
     user.caches_login()
     with failing((f"DELETE secrets/users/{user.subject}/app/db",), "interrupt", applied=applied):
         assert "Stopped after changing 1 of 3" in user.tries("delete", "-r", "app", "--force").stderr

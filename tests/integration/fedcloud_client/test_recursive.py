@@ -9,8 +9,7 @@ from types import SimpleNamespace
 
 import pytest
 from egi_secrets_client.base import transport
-from egi_secrets_client.commands import recursive
-from egi_secrets_client.store import refusals, undo_copies
+from egi_secrets_client.store import concurrency, refusals, undo_copies
 from egi_secrets_client.store.folder import Folder
 
 from shared.manual import Page
@@ -229,7 +228,7 @@ def test_import_waits_for_a_lower_rate_limit(user):
 @pytest.mark.long
 def test_export_stays_below_the_rate_limit(user, monkeypatch):
     monkeypatch.setattr(transport, "RATE_LIMIT_PAUSES", ())
-    monkeypatch.setattr(recursive, "REQUESTS_PER_SECOND", 0.3)
+    monkeypatch.setattr(concurrency, "REQUESTS_PER_SECOND", 0.3)
     with one_request_in(user, "1s", "requests-secrets"):
         assert len(exported(user, "app/web")) == 1
 
@@ -242,7 +241,7 @@ def test_document_can_be_much_larger_than_a_secret(user):
 
 
 @pytest.mark.long
-def test_2000_secrets_survive_an_export_and_an_import_over_one_connection_each(user, monkeypatch):
+def test_2000_secrets_survive_an_export_and_an_import_over_few_connections(user, monkeypatch):
     secrets = {f"{number % 40}/{number}": {"password": f"pé{number}\n", "more": [number]} for number in range(2000)}
     for path, values in secrets.items():
         user.store(f"many/{path}", values)
@@ -254,5 +253,5 @@ def test_2000_secrets_survive_an_export_and_an_import_over_one_connection_each(u
         result = user.tries("put", "-r", "new", "@file", **variables_for_port(link.port), FEDCLOUD_UNDO="required")
 
     assert result.stderr.endswith("Imported 2000 secrets: 2000 new, 0 replaced, 0 unchanged\n")
-    assert link.connections == 2
+    assert link.connections <= 2 * concurrency.AT_ONCE
     assert {path: user.stored(f"new/{path}") for path in secrets} == secrets

@@ -11,7 +11,7 @@ from unittest import mock
 
 import pytest
 from egi_secrets_client.commands import recursive
-from egi_secrets_client.store import undo_copies, undo_packs
+from egi_secrets_client.store import concurrency, undo_copies, undo_packs
 from egi_secrets_client.store.undo_copies import fingerprint
 
 from shared.manual import Page
@@ -215,7 +215,8 @@ def test_larger_import_does_not_resume_a_finished_one(user):
 
 @pytest.mark.parametrize("applied", [False, True])
 @pytest.mark.parametrize("fault", ["interrupt", "lost"])
-def test_interrupted_undo_is_finished_by_repeating_it(user, fault, applied):
+def test_interrupted_undo_is_finished_by_repeating_it(user, monkeypatch, fault, applied):
+    monkeypatch.setattr(concurrency, "AT_ONCE", 1)
     imports(user, DOCUMENT, "--force")
     with failing(write_of(user, "b"), fault, applied=applied):
         assert "Stopped after changing 1 of 3" in user.tries("undo", "-r", "app").stderr
