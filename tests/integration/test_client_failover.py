@@ -297,8 +297,12 @@ def active_node(service: Configured) -> tuple[Server, Client]:
     nodes = [(each, Client(each.node, str(service.cluster.ca_file), 30.0, 4)) for each in service.cluster.servers]
     for _, client in nodes:
         client.act_with(Secret(service.root))
-    wait_for(lambda: any(service.is_active(client) for _, client in nodes), 120, service.cluster.journals)
-    return next(node for node in nodes if service.is_active(node[1]))
+
+    def leaders():  # not sys/health, because the client would take a standby's HTTP 429 for the rate limit
+        return [node for node in nodes if node[1].request("GET", "sys/leader").get("is_self")]
+
+    wait_for(lambda: len(leaders()) == 1, 120, service.cluster.journals)
+    return leaders()[0]
 
 
 def test_an_import_and_its_undo_lose_nothing_when_the_active_node_is_killed(user):

@@ -44,7 +44,7 @@ def install(user, run, monkeypatch):
         del variables["PYTHONPATH"]
         run("BIN_DIR/fedcloud", "secret", "put", "app", "-", "-e", "phrase", input="pin: 012345", env=variables)
         assert run("BIN_DIR/fedcloud", "secret", "get", "app", "pin", "-d", "phrase", env=variables) == "012345"
-        assert "egi-secrets" in run("BIN_DIR/secrets-for-vm", "app", env=variables)
+        assert "egi-secrets" in run("BIN_DIR/secrets-for-vm", "app", "--allow-encrypted", env=variables)
         return variables
 
     monkeypatch.delenv("PYTHONPATH", raising=False)
