@@ -1,139 +1,188 @@
-"""Measure the client commands: their CPU time, their number of connections, and their duration over a slow link.
+"""Measure the client commands of this checkout and of a release: their CPU time, and their duration over a slow link.
 
-The baseline for CPU time is a Python process that only sets up TLS. The baseline for a duration is the same command without
-delay. Each client has its own virtual environment. As with EGI's service, it loads the system's CAs and has a fallback
-node. The slow link is a local proxy that delays TCP, so no lab is needed. Writes bench/results/client.json.
+Each client has its own virtual environment, and loads the system's CAs. The slow link is a proxy on loopback that delays
+TCP, so no lab is needed. This takes about five minutes, and writes bench/results/client.json.
 """
 
 from __future__ import annotations
 
 import argparse
-import compileall
+import base64
 import json
 import os
-import resource
-import shutil
 import ssl
 import statistics
-import subprocess
 import time
-import venv
 from collections.abc import Callable, Mapping
+from concurrent.futures import ThreadPoolExecutor
 from functools import partial
 from pathlib import Path
 
-import click
-
+from bench.client_users import Client, User, install, install_release
 from bench.rounds import Run, alternate
 from bench.service import PROJECT, Service, declaration, service
 from tests.integration.broken_network import link, silent
 
-SUBJECT = "bench@egi.eu"
-BASE = "a Python that sets up TLS"
-NO_DELAY = "without delay"
-SECRETS = 200
-Commands = dict[str, list[str]]
+SECRETS = {f"folder{number % 30}/secret{number}": {"password": f"bench {number}"} for number in range(300)}
+LARGE = {f"key{number}": base64.b64encode(os.urandom(1400)).decode() for number in range(450)}  # 850 kB
+JOURNAL_SECRETS = 20_000
+JOBS = {
+    "export": "get --recursive app",
+    "usage": "usage",
+    "copy": "copy --recursive app copy",
+    "import": "put --recursive new @export.json",
+    "undo": "undo --recursive new",
+    "delete": "delete --recursive app --force",  # release 1.7.0 does not have it
+}
+SETUPS = {"plain": False, "with a fallback node and undo": True}
+
+Clients = Mapping[str, Client]
+Table = dict[str, dict[str, float]]  # row → column → figure
 
 
-def install(source: Path, home: Path) -> Commands:
-    """Copy the client of a checkout into a new environment, and return its commands. They need no package but click."""
-    venv.create(home, symlinks=True)
-    (packages,) = home.glob("lib/python*/site-packages")
-    shutil.copytree(source / ("client" if (source / "client").exists() else "files/client"), packages, dirs_exist_ok=True)
-    shutil.copytree(Path(click.__file__).parent, packages / "click")
-    compileall.compile_dir(packages, quiet=1, force=True)
-    python = [str(home / "bin/python"), "-I"]
-    secret = [*python, "-m", "egi_secrets_client", "secret"]
-    return {
-        BASE: [*python, "-c", "import ssl; ssl.create_default_context()"],
-        "get": [*secret, "get", "app0", "password"],
-        "secrets-for-vm": [*python, str(source / "files/delivery/secrets-for-vm"), "app0"],
-        "usage": [*secret, "usage"],
+def port_of(server: Service) -> int:
+    """Return the port that has no delay."""
+    return int(server.url.rpartition(":")[2])
+
+
+def medians(cases: Mapping[str, Callable[[], Run]], rounds: int, figure: str) -> dict[str, float]:
+    """Run the cases in turns, and return the median of one figure for each."""
+    return {name: statistics.median(run[figure] for run in runs) for name, runs in alternate(cases, rounds).items()}
+
+
+def after_large_import(server: Service, client: Client) -> User:
+    """Return a user whose undo journal has the lines that an import of JOURNAL_SECRETS secrets leaves."""
+    user = User(server, port_of(server), port_of(server), undo=True)
+    user.run([*client.secret, "put", "app", "password=first"])
+    began, entry = time.time() - 600, {"pending": True, "undo": False} | dict.fromkeys(("import", "pack", "copy"), "0" * 32)
+    with (user.home / ".config/fedcloud/undo/1.jsonl").open("a") as journal:
+        for number in range(JOURNAL_SECRETS):
+            change = {"time": began + number / 50, "path": f"{user.folder}/folder{number % 30}/secret{number}"}
+            journal.write(f"{json.dumps(change | entry)}\n{json.dumps({'confirm': change['time']})}\n")
+    return user
+
+
+def rotate(user: User, client: Client) -> Run:
+    """Store a new value, so that the command needs an undo copy."""
+    return user.run([*client.secret, "put", "app", f"password={os.urandom(8).hex()}"])
+
+
+def cpu_times(server: Service, clients: Clients, rounds: int) -> Table:
+    """Return the CPU time of single commands in ms, and that of programs to compare them with."""
+    port, bao = port_of(server), os.environ["VAULT_TEST_BINARY"]
+    user, with_undo = User(server, port, port), User(server, port, port, undo=True)
+    with_journal = after_large_import(server, clients["checkout"])
+    user.store({"app": {"password": "bench"}, "large": LARGE})
+    (user.home / "large.yaml").write_text("".join(f"{key}: {value}\n" for key, value in LARGE.items()))
+    (user.home / "large.json").write_text(json.dumps(LARGE))
+
+    def run(words: str, client: Client) -> Run:
+        return user.run([*client.secret, *words.split()])
+
+    def run_bao(words: str) -> Run:
+        return user.run([bao, *words.split()], VAULT_TOKEN=user.token, VAULT_CACERT=str(server.ca_file))
+
+    rows: dict[str, tuple[Callable[[Client], Run], Callable[[], Run] | None]] = {
+        "get, against a Python that sets up TLS": (
+            partial(run, "get app password"),
+            partial(user.run, [*clients["checkout"].python, "-c", "import ssl; ssl.create_default_context()"]),
+        ),
+        "put with undo": (partial(rotate, with_undo), None),
+        "put with undo, after a large import": (partial(rotate, with_journal), None),
+        "put of large YAML, against bao with JSON": (
+            partial(run, "put large @large.yaml"),
+            partial(run_bao, f"write {user.folder}/large @large.json"),
+        ),
+        "get of large YAML, against bao": (
+            partial(run, "get large -f yaml"),
+            partial(run_bao, f"read -format=yaml {user.folder}/large"),
+        ),
     }
+    table = {}
+    for row, (measure, baseline) in rows.items():
+        cases: dict[str, Callable[[], Run]] = {name: partial(measure, client) for name, client in clients.items()}
+        table[row] = medians(cases | ({"baseline": baseline} if baseline else {}), rounds, "cpu_ms")
+    return table
 
 
-def run(server: Service, command: list[str], round_trip: float = 0, *, failover: bool = False) -> Run:
-    """Run and measure a command over a link whose round-trip time is `round_trip` ms.
-
-    With `failover`, the service's main address does not respond, so the client must fall back to a node.
-    """
-    with link(int(server.url.rpartition(":")[2]), round_trip / 1000) as slow, silent() as dead:
-        url = f"https://localhost:{dead if failover else slow.port}"
-        variables = {
-            "HOME": str(server.directory),
-            "PATH": os.defpath,
-            "SSL_CERT_FILE": str(server.directory / "all.crt"),
-            "VAULT_ADDR": url,
-            "EGI_SECRETS_NODES": f"{url}=https://localhost:{slow.port}",
-            "OIDC_ACCESS_TOKEN": server.configured.provider.token(SUBJECT),
+def single_secret(server: Service, clients: Clients, round_trip: float, rounds: int) -> Table:
+    """Return the seconds of commands for one secret, with a fallback node."""
+    with link(port_of(server), round_trip) as slow, silent() as dead:
+        user, cut_off = User(server, slow.port, slow.port), User(server, dead, slow.port)
+        for each in (user, cut_off):
+            each.store({"app": {"password": "bench"}})
+        rows: dict[str, Callable[[Client], Run]] = {
+            "get": lambda client: user.run([*client.secret, "get", "app", "password"]),
+            "get, with failover": lambda client: cut_off.run([*client.secret, "get", "app", "password"]),
+            "put with undo": partial(rotate, User(server, slow.port, slow.port, undo=True)),
+            "secrets-for-vm": lambda client: user.run([*client.secrets_for_vm, "app"]),
         }
-        before, began = resource.getrusage(resource.RUSAGE_CHILDREN), time.monotonic()
-        subprocess.run(command, env=variables, capture_output=True, check=True)
-        after, took = resource.getrusage(resource.RUSAGE_CHILDREN), time.monotonic() - began
-    cpu = after.ru_utime + after.ru_stime - before.ru_utime - before.ru_stime
-    return {"cpu_ms": 1000 * cpu, "seconds": took, "connections": slow.connections}
+        return {
+            row: medians({name: partial(measure, client) for name, client in clients.items()}, rounds, "seconds")
+            for row, measure in rows.items()
+        }
 
 
-def install_release(commit: str, directory: Path) -> Commands:
-    """Install the client of an earlier commit, and return its commands."""
-    archive = subprocess.check_output(["git", "archive", commit, "files/client", "files/delivery"], cwd=PROJECT)
-    subprocess.run(["tar", "--extract"], input=archive, cwd=directory, check=True)
-    return install(directory, directory / "old")
+def run_jobs(server: Service, round_trip: float, client: Client, setup: str, jobs: list[str]) -> dict[str, float]:
+    """Run jobs one after another as a new user, and return the round trips for each secret."""
+    is_full = SETUPS[setup]
+    with link(port_of(server), round_trip) as slow:
+        user = User(server, slow.port, slow.port if is_full else 0, undo=is_full)
+        user.store({f"app/{path}": values for path, values in SECRETS.items()})
+        (user.home / "export.json").write_text(json.dumps({"format": 1, "secrets": SECRETS}))
+        return {
+            f"{job}, {setup}": user.run([*client.secret, *JOBS[job].split()])["seconds"] / round_trip / len(SECRETS)
+            for job in jobs
+            if is_full or job != "undo"
+        }
 
 
-def medians(cases: Mapping[str, Callable[[], Run]], rounds: int) -> dict[str, Run]:
-    """Run the cases in turns, and return the median of each figure."""
-    return {
-        name: {key: round(statistics.median(run[key] for run in runs), 2) for key in runs[0]}
-        for name, runs in alternate(cases, rounds).items()
-    }
+def folders(server: Service, clients: Clients, round_trip: float) -> Table:
+    """Return the round trips for each secret of the commands for a folder."""
+    run = partial(run_jobs, server, round_trip)
+    table = {row: {"checkout": took} for setup in SETUPS for row, took in run(clients["checkout"], setup, [*JOBS]).items()}
+    with ThreadPoolExecutor() as pool:  # the release mostly waits, so these runs hardly slow each other down
+        parts = (["export", "usage", "copy"], ["import", "undo"])
+        for result in [pool.submit(run, clients["release"], setup, jobs) for setup in SETUPS for jobs in parts]:
+            for row, took in result.result().items():
+                table[row]["release"] = took
+    return table
+
+
+def show(title: str, table: Table) -> Table:
+    """Print a table, and return it."""
+    print(f"\n{title}")
+    for row, figures in table.items():
+        ratio = f"  ratio {figures['checkout'] / figures['release']:.2f}" if "release" in figures else ""
+        print(f"  {row:45}" + "".join(f"  {name} {figure:7.2f}" for name, figure in figures.items()) + ratio, flush=True)
+    return table
 
 
 def main() -> None:
     """Print the figures, and write them to a file."""
     parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("--runs", type=int, default=21, help="for each CPU time (default: %(default)s)")
-    parser.add_argument("--slow-runs", type=int, default=3, help="for each duration (default: %(default)s)")
-    parser.add_argument("--round-trip", type=float, default=27, help="in ms (default: 27, between the lab's nearest sites)")
-    parser.add_argument("--release", metavar="COMMIT", help="also measure the client of this commit")
-    parser.add_argument("--other", metavar="FEDCLOUD", help="also measure the CPU time of this command")
+    parser.add_argument("--runs", type=int, default=9, help="for each CPU time (default: %(default)s)")
+    parser.add_argument("--slow-runs", type=int, default=3, help="for each duration of one secret (default: %(default)s)")
+    parser.add_argument("--round-trip", type=float, default=45, help="in ms (default: %(default)s)")
+    parser.add_argument("--release", metavar="COMMIT", default="e3b25105", help="to compare with (default: release 1.7.0)")
     options = parser.parse_args()
     with service() as server:
         server.configured.run(declaration(server, 0)).succeeded()
-        root = server.configured.client()
-        for number in range(SECRETS):
-            root.write(f"secrets/users/{SUBJECT}/app{number}", {"password": "bench"})
         (server.directory / "all.crt").write_text(
             Path(ssl.get_default_verify_paths().cafile).read_text() + server.ca_file.read_text()
         )
-        new = install(PROJECT, server.directory / "new")
-        old = install_release(options.release, server.directory) if options.release else None
-
-        commands = {BASE: new[BASE], "get": new["get"], "get, as a table": new["get"][:-1]}
-        if old:
-            commands[f"get of {options.release}"] = old["get"]
-        if options.other:
-            commands[f"get of {options.other}"] = [options.other, "secret", "get", "app0", "password"]
-        cases = {name: partial(run, server, command) for name, command in commands.items()}
-        cpu = {name: round(figures["cpu_ms"]) for name, figures in medians(cases, options.runs).items()}
-        for name, took in cpu.items():
-            print(f"{took:6} ms of CPU{took / cpu[BASE]:6.2f} x  {name}")
-
-        slow = {}
-        for command, failover in (("get", False), ("get", True), ("secrets-for-vm", False), ("usage", False)):
-            name, measure = command + ", with failover" * failover, partial(run, server, failover=failover)
-            cases = {
-                NO_DELAY: partial(measure, new[command]),
-                "checkout": partial(measure, new[command], options.round_trip),
-            }
-            if old:
-                cases["release"] = partial(measure, old[command], options.round_trip)
-            slow[name] = medians(cases, options.slow_runs)
-            for case, figures in slow[name].items():
-                ratio = figures["seconds"] / slow[name][NO_DELAY]["seconds"]
-                print(f"{figures['seconds']:6.2f} s{ratio:6.1f} x{figures['connections']:5} connections  {name}: {case}")
+        clients = {
+            "checkout": install(PROJECT, server.directory / "checkout"),
+            "release": install_release(options.release, server.directory / "release"),
+        }
+        measurements = {
+            "CPU time in ms": partial(cpu_times, server, clients, options.runs),
+            "Seconds for one secret": partial(single_secret, server, clients, options.round_trip / 1000, options.slow_runs),
+            "Round trips for each secret of a folder": partial(folders, server, clients, options.round_trip / 1000),
+        }
+        results = {title: show(title, measure()) for title, measure in measurements.items()}
     (PROJECT / "bench/results").mkdir(exist_ok=True)
-    (PROJECT / "bench/results/client.json").write_text(json.dumps({**cpu, "slow link": slow}, indent=1) + "\n")
+    (PROJECT / "bench/results/client.json").write_text(json.dumps(results, indent=1) + "\n")
 
 
 if __name__ == "__main__":
