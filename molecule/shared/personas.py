@@ -9,7 +9,7 @@ from typing import Any
 from urllib.parse import parse_qs, urlsplit
 
 from shared.checkin import COMMAND_LINE, PORTAL, WITH_ENTITLEMENTS, Checkin
-from shared.lab import PROJECT, Lab, Response
+from shared.lab import PROJECT, Lab, Response, wait_for
 
 Request = tuple[str, str, Any, str]  # method, path, body, token
 
@@ -82,7 +82,14 @@ class Personas:
 
     def login(self, person: str, role: str = "", client: str = COMMAND_LINE) -> str:
         """Log a user in on the command line. Return the token."""
-        return _token(self.try_login(self.checkin.token(person, client), role))
+        jwt, responses = self.checkin.token(person, client), []
+
+        def is_admitted() -> bool:
+            responses.append(self.try_login(jwt, role))
+            return responses[-1].status != 429  # a fast machine exceeds vault_config_login_rate
+
+        wait_for(is_admitted, 60, "the rate limit of logins")
+        return _token(responses[-1])
 
     def try_device_login(self, person: str, role: str) -> Response:
         """Log a member of a VO in with a device code."""
