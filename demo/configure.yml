@@ -4,6 +4,12 @@
   hosts: vault
   gather_facts: false
   tasks:
+    - name: Validate the settings
+      ansible.builtin.import_role:
+        name: egi.secrets.vault_config
+        tasks_from: preflight
+        rolespec_validate: false  # the demo sets only the variables that the API needs
+
     - name: Configure auth methods, policies, VOs and quotas
       ansible.builtin.import_role:
         name: egi.secrets.vault_config

@@ -8,46 +8,112 @@
   ansible.builtin.import_playbook: deploy/check.yml
   vars: {__site_deploys: true}
 
-# With __site_checked, the playbooks and their roles do not repeat the checks of check.yml.
+# check.yml has run the preflight of each role, so the plays below call only deploy.yml of the roles.
 - name: Deploy the DNS servers
-  ansible.builtin.import_playbook: deploy/dns.yml
-  vars: {__site_checked: true}
+  hosts: "{{ lookup('egi.secrets.hosts', 'dns') }}"
+  strategy: linear
+  gather_facts: false
+  become: true
+  tasks:
+    - name: Check that the checkout is up to date, and record its commit
+      egi.secrets.applied_inventory:
+      run_once: true
+
+    - name: Deploy BIND
+      ansible.builtin.import_role:
+        name: dns_server
+        tasks_from: deploy
 
 - name: Deploy the DynDNS server
-  ansible.builtin.import_playbook: deploy/dyndns.yml
-  vars: {__site_checked: true}
+  hosts: "{{ lookup('egi.secrets.hosts', 'dyndns') }}"
+  strategy: linear
+  gather_facts: false
+  become: true
+  tasks:
+    - name: Check that the checkout is up to date, and record its commit
+      egi.secrets.applied_inventory:
+      run_once: true
+
+    - name: Deploy nsupdate.info
+      ansible.builtin.import_role:
+        name: dyndns_server
+        tasks_from: deploy
 
 - name: Deploy the nodes and the cluster
-  ansible.builtin.import_playbook: deploy/vault.yml
-  vars: {__site_checked: true}
+  ansible.builtin.import_playbook: deploy/parts/vault.yml
 
 - name: Configure auth methods, policies and VOs
-  ansible.builtin.import_playbook: deploy/config.yml
-  vars: {__site_checked: true}
+  ansible.builtin.import_playbook: deploy/parts/config.yml
 
 - name: Deploy the backups
-  ansible.builtin.import_playbook: deploy/backup.yml
-  vars: {__site_checked: true}
+  ansible.builtin.import_playbook: deploy/parts/backup.yml
 
 - name: Deploy the failover checkers
-  ansible.builtin.import_playbook: deploy/failover.yml
-  vars: {__site_checked: true}
+  ansible.builtin.import_playbook: deploy/parts/failover.yml
 
 - name: Deploy the Dynamic DNS for users
-  ansible.builtin.import_playbook: deploy/user_dns.yml
-  vars: {__site_checked: true}
+  hosts: "{{ lookup('egi.secrets.hosts', 'user_dns') }}"
+  strategy: linear
+  gather_facts: false
+  become: true
+  tasks:
+    - name: Check that the checkout is up to date, and record its commit
+      egi.secrets.applied_inventory:
+      run_once: true
 
-- name: Deploy the monitoring
-  ansible.builtin.import_playbook: deploy/monitoring.yml
-  vars: {__site_checked: true}
+    - name: Deploy nsupdate.info for users
+      ansible.builtin.import_role:
+        name: user_dns
+        tasks_from: deploy
 
-- name: Deploy the secrets of teams
-  ansible.builtin.import_playbook: deploy/teams.yml
-  vars: {__site_checked: true}
+- name: Check the checkout before the monitoring
+  hosts: "{{ lookup('egi.secrets.hosts', 'vault', 'backup', 'user_dns', 'monitoring') }}"
+  strategy: linear
+  gather_facts: false
+  tasks:
+    - name: Check that the checkout is up to date, and record its commit
+      egi.secrets.applied_inventory:
+      run_once: true
+
+- name: Publish the nodes' metrics
+  ansible.builtin.import_playbook: deploy/parts/exporters.yml
+
+- name: Install Prometheus
+  hosts: "{{ lookup('egi.secrets.hosts', 'monitoring') }}"
+  strategy: linear
+  gather_facts: false
+  become: true
+  tasks:
+    - name: Deploy Prometheus
+      ansible.builtin.import_role:
+        name: monitoring_server
+        tasks_from: deploy
+
+- name: Check the checkout before the teams
+  hosts: "{{ lookup('egi.secrets.hosts', 'vault', 'team_hosts') }}"
+  strategy: linear
+  gather_facts: false
+  tasks:
+    - name: Check that the checkout is up to date, and record its commit
+      egi.secrets.applied_inventory:
+      run_once: true
+
+- name: Deploy the monitoring of team secrets
+  ansible.builtin.import_playbook: deploy/parts/team_watch.yml
+
+- name: Deploy the root passwords and TLS keys of the teams' hosts
+  hosts: "{{ lookup('egi.secrets.hosts', 'team_hosts') }}"
+  strategy: linear
+  gather_facts: false
+  become: true
+  tasks:
+    - name: Deploy the program for the hosts of teams
+      ansible.builtin.import_role:
+        name: team_host
+        tasks_from: deploy
 
 - name: Verify the jobs and the services
-  ansible.builtin.import_playbook: deploy/verify.yml
-  vars: {__site_checked: true}
+  ansible.builtin.import_playbook: deploy/parts/verify.yml
 
 - name: End a run of the first key ceremony
   hosts: "{{ lookup('egi.secrets.hosts', 'vault') }}"

@@ -6,48 +6,35 @@
 #
 # Host down       Continues on the other hosts, and names the hosts that it has not reached.
 ---
-- name: Deploy the backups
+- name: Check the input and the hosts
   hosts: "{{ lookup('egi.secrets.hosts', 'vault', 'backup') }}"
   strategy: linear
   gather_facts: false
   become: true
-  vars:
-    vault_cluster_lock_required: false  # this playbook also works without a login or an active node
   tasks:
     - name: Check the options and the variables
       egi.secrets.check_input:
         applies_inventory: true
       run_once: true
-      when: not __site_checked | default(false)  # site.yml has already run this check
 
     - name: Continue without hosts that are down
       ansible.builtin.import_role:
         name: reachability
 
-    - name: Hold the lock while the service is changed
-      block:
-        - name: Take the lock
-          ansible.builtin.import_role:
-            name: vault_cluster
-            tasks_from: lock
-          run_once: true
+    - name: Check the hosts that store backups
+      ansible.builtin.import_role:
+        name: backup
+        tasks_from: preflight
 
-        - name: Check that the checkout is up to date, and record its commit
-          egi.secrets.applied_inventory:
-          run_once: true
+- name: Deploy the backups
+  ansible.builtin.import_playbook: parts/backup.yml
 
-        - name: Deploy the backups
-          ansible.builtin.import_role:
-            name: backup
-
-      always:
-        - name: Release the lock
-          ansible.builtin.import_role:
-            name: vault_cluster
-            tasks_from: unlock
-
+- name: End the deployment of the backups
+  hosts: "{{ lookup('egi.secrets.hosts', 'vault', 'backup') }}"
+  strategy: linear
+  gather_facts: false
+  tasks:
     - name: Report the hosts that have missed this run
       ansible.builtin.import_role:
         name: reachability
         tasks_from: report
-      when: not __site_checked | default(false)  # site.yml does this once, at its end

@@ -6,19 +6,16 @@
 #
 # Host down       Continues on the other hosts, and names the hosts that it has not reached.
 ---
-- name: Deploy the failover checkers
+- name: Check the input and the hosts
   hosts: "{{ lookup('egi.secrets.hosts', 'vault') }}"
   strategy: linear
   gather_facts: false
   become: true
-  vars:
-    vault_cluster_lock_required: false  # this playbook also works without a login or an active node
   tasks:
     - name: Check the options and the variables
       egi.secrets.check_input:
         applies_inventory: true
       run_once: true
-      when: not __site_checked | default(false)  # site.yml has already run this check
 
     - name: Continue without hosts that are down
       ansible.builtin.import_role:
@@ -30,30 +27,20 @@
         tasks_from: guard
       when: groups['old_vault'] | default([]) | length > 0
 
-    - name: Hold the lock while the service is changed
-      block:
-        - name: Take the lock
-          ansible.builtin.import_role:
-            name: vault_cluster
-            tasks_from: lock
-          run_once: true
+    - name: Check the generic names and their failover
+      ansible.builtin.import_role:
+        name: endpoint_failover
+        tasks_from: preflight
 
-        - name: Check that the checkout is up to date, and record its commit
-          egi.secrets.applied_inventory:
-          run_once: true
+- name: Deploy the failover checkers
+  ansible.builtin.import_playbook: parts/failover.yml
 
-        - name: Deploy the checkers
-          ansible.builtin.import_role:
-            name: endpoint_failover
-
-      always:
-        - name: Release the lock
-          ansible.builtin.import_role:
-            name: vault_cluster
-            tasks_from: unlock
-
+- name: End the deployment of the checkers
+  hosts: "{{ lookup('egi.secrets.hosts', 'vault') }}"
+  strategy: linear
+  gather_facts: false
+  tasks:
     - name: Report the hosts that have missed this run
       ansible.builtin.import_role:
         name: reachability
         tasks_from: report
-      when: not __site_checked | default(false)  # site.yml does this once, at its end

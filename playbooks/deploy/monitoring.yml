@@ -16,7 +16,6 @@
       egi.secrets.check_input:
         applies_inventory: true
       run_once: true
-      when: not __site_checked | default(false)  # site.yml has already run this check
 
     - name: Check that the checkout is up to date, and record its commit
       egi.secrets.applied_inventory:
@@ -26,41 +25,31 @@
       ansible.builtin.import_role:
         name: reachability
 
-- name: Publish the nodes' metrics
+- name: Check the hosts that publish metrics
   hosts: "{{ lookup('egi.secrets.hosts', 'vault', 'backup', 'user_dns') }}"
   strategy: linear
   gather_facts: false
   become: true
   tasks:
-    - name: Validate the host and the settings
-      ansible.builtin.include_role:
-        name: monitoring
-        tasks_from: preflight
-      when: not __site_checked | default(false)
-
-    - name: Install the health check of the users' auth methods, mounts and policies
-      ansible.builtin.include_role:
-        name: monitoring
-        tasks_from: users-path
-      when: "'vault' in group_names"
-
-    # An import, so that the conditions of this play see the role's defaults.
-    - name: Install the exporters
+    - name: Check the settings of the metrics
       ansible.builtin.import_role:
         name: monitoring
-      when: monitoring_clients | length > 0
+        tasks_from: preflight
 
-    - name: Enable or disable forwarding of the audit log to a central host
+- name: Publish the nodes' metrics
+  ansible.builtin.import_playbook: parts/exporters.yml
+
+- name: Test the heartbeat
+  hosts: vault
+  strategy: linear
+  gather_facts: false
+  become: true
+  tasks:
+    - name: Send a heartbeat
       ansible.builtin.include_role:
         name: monitoring
-        tasks_from: "{{ 'ship-audit' if monitoring_audit_host else 'stop-shipping-audit' }}"
-      when: "'vault' in group_names"
-
-    - name: Install the heartbeat
-      ansible.builtin.include_role:
-        name: monitoring
-        tasks_from: heartbeat
-      when: "'vault' in group_names and inventory_hostname in monitoring_heartbeat_urls"
+        tasks_from: test-heartbeat
+      when: inventory_hostname in monitoring_heartbeat_urls | default({})
 
 - name: Install Prometheus
   hosts: "{{ lookup('egi.secrets.hosts', 'monitoring') }}"
@@ -79,4 +68,3 @@
       ansible.builtin.import_role:
         name: reachability
         tasks_from: report
-      when: not __site_checked | default(false)  # site.yml does this once, at its end

@@ -15,38 +15,13 @@
       egi.secrets.check_input:
         applies_inventory: true
       run_once: true
-      when: not __site_checked | default(false)  # site.yml has already run this check
 
     - name: Check that the checkout is up to date, and record its commit
       egi.secrets.applied_inventory:
       run_once: true
 
 - name: Deploy the monitoring of team secrets
-  hosts: vault
-  strategy: linear
-  gather_facts: false
-  become: true
-  tasks:
-    - name: Continue without hosts that are down
-      ansible.builtin.import_role:
-        name: reachability
-
-    - name: Install team-watch
-      ansible.builtin.include_role:
-        name: team_secrets
-      when: team_secrets_teams | default([]) | length > 0
-
-    - name: Check whether team-watch is still installed although no team is declared
-      ansible.builtin.stat:
-        path: /etc/team-watch
-      register: team_secrets_installed
-      when: team_secrets_teams | default([]) | length == 0
-
-    - name: Remove team-watch
-      ansible.builtin.include_role:
-        name: team_secrets
-        tasks_from: remove
-      when: team_secrets_installed.stat.exists | default(false)
+  ansible.builtin.import_playbook: parts/team_watch.yml
 
 - name: Deploy the root passwords and TLS keys of the teams' hosts
   hosts: "{{ lookup('egi.secrets.hosts', 'team_hosts') }}"
@@ -65,4 +40,3 @@
       ansible.builtin.import_role:
         name: reachability
         tasks_from: report
-      when: not __site_checked | default(false)  # site.yml does this once, at its end

@@ -15,7 +15,6 @@
       egi.secrets.check_input:
         applies_inventory: true
       run_once: true
-      when: not __site_checked | default(false)  # site.yml has already run this check
 
     - name: Check that the checkout is up to date, and record its commit
       egi.secrets.applied_inventory:
@@ -29,4 +28,3 @@
       ansible.builtin.import_role:
         name: reachability
         tasks_from: report
-      when: not __site_checked | default(false)  # site.yml does this once, at its end

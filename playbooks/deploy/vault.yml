@@ -5,19 +5,16 @@
 #
 # Host down       Continues on the other hosts, and names the hosts that it has not reached. A first installation is refused.
 ---
-- name: Deploy the nodes and the cluster
+- name: Check the input and the hosts
   hosts: "{{ lookup('egi.secrets.hosts', 'vault') }}"
   strategy: linear
   gather_facts: false
   become: true
-  vars:
-    vault_cluster_lock_required: false  # before the first ceremony there is no login
   tasks:
     - name: Check the options and the variables
       egi.secrets.check_input:
         applies_inventory: true
       run_once: true
-      when: not __site_checked | default(false)  # site.yml has already run this check
 
     - name: Continue without hosts that are down
       ansible.builtin.import_role:
@@ -27,7 +24,7 @@
       ansible.builtin.include_role:
         name: vault_cluster
         tasks_from: require-cluster
-      when: not __site_checked | default(false) and __reachability_down | length > 0
+      when: __reachability_down | length > 0
 
     - name: Fail if the hosts are reserved for an unfinished migration
       ansible.builtin.include_role:
@@ -36,50 +33,35 @@
       when: groups['old_vault'] | default([]) | length > 0
 
     - name: Check the operators and their PGP keys
-      ansible.builtin.include_role:
+      ansible.builtin.import_role:
         name: vault_cluster
         tasks_from: preflight
-      when: not __site_checked | default(false)
 
-    - name: Hold the lock while the service is changed
-      block:
-        - name: Take the lock
-          ansible.builtin.import_role:
-            name: vault_cluster
-            tasks_from: lock
-          run_once: true
+    - name: Check the nodes, their TLS files and the release
+      ansible.builtin.import_role:
+        name: vault_server
+        tasks_from: preflight
 
-        - name: Check that the checkout is up to date, and record its commit
-          egi.secrets.applied_inventory:
-          run_once: true
+    - name: Check the settings of auto-unseal
+      ansible.builtin.include_role:
+        name: auto_unseal
+        tasks_from: preflight
+      when: auto_unseal_enabled | default(false) | egi.secrets.boolean
 
-        - name: Deploy the server on each node
-          ansible.builtin.import_role:
-            name: vault_server
+- name: Deploy the nodes and the cluster
+  ansible.builtin.import_playbook: parts/vault.yml
 
-        - name: Initialise, join and unseal the cluster
-          ansible.builtin.import_role:
-            name: vault_cluster
-
-        - name: Install auto-unseal
-          ansible.builtin.include_role:
-            name: auto_unseal
-          when: auto_unseal_enabled | default(false) | egi.secrets.boolean
-
-      always:
-        - name: Release the lock
-          ansible.builtin.import_role:
-            name: vault_cluster
-            tasks_from: unlock
-
+- name: End the deployment of the nodes
+  hosts: "{{ lookup('egi.secrets.hosts', 'vault') }}"
+  strategy: linear
+  gather_facts: false
+  tasks:
     - name: Print the next step of the first key ceremony
       ansible.builtin.import_role:
         name: vault_cluster
         tasks_from: next-step
-      when: not __site_checked | default(false)  # site.yml does this once, at its end
 
     - name: Report the hosts that have missed this run
       ansible.builtin.import_role:
         name: reachability
         tasks_from: report
-      when: not __site_checked | default(false)  # site.yml does this once, at its end

@@ -6,54 +6,24 @@
 #
 # Host down       Continues on the other hosts, and names the hosts that it has not reached.
 ---
-- name: Verify the jobs and the services
+- name: Check the input
   hosts: "{{ lookup('egi.secrets.hosts', 'vault', 'backup', 'dns', 'dyndns', 'user_dns', 'monitoring', 'team_hosts') }}"
   strategy: linear
   gather_facts: false
-  become: true
   tasks:
     - name: Check the options and the variables
       egi.secrets.check_input:
       run_once: true
-      when: not __site_checked | default(false)  # site.yml has already run this check
 
-    - name: Continue without hosts that are down
-      ansible.builtin.import_role:
-        name: reachability
+- name: Verify the jobs and the services
+  ansible.builtin.import_playbook: parts/verify.yml
 
-    - name: Warn if no notifications are configured
-      egi.secrets.check_notifications:
-      run_once: true
-
-    # The same problems can make a job fail on all hosts, and Ansible then ends the playbook before its last play.
-    - name: Report the problems that earlier steps have found
-      egi.secrets.show:
-        msg: "{{ ['This run will fail:'] + __reachability_failures }}"
-      run_once: true
-      when: not ansible_check_mode and __reachability_failures | length > 0
-
-    - name: Run each job once, and check all units (a job that hangs is stopped after at most 30 minutes)
-      egi.secrets.verify_jobs:
-        host: "{{ inventory_hostname }}"
-        socket: "{{ (vault_product | egi.secrets.product_profile).paths.socket if 'vault' in group_names else '' }}"
-        unless_worked: [dyndns-dump.service]  # each dump replaces the oldest one
-        last: [secrets-heartbeat.service]
-
-    # The role endpoint_failover has sent a test update in this run, and only warned. That is enough if the cause is a host that is down.
-    - name: Fail if a checker cannot use the DynDNS server
-      ansible.builtin.assert:
-        that: __verify_dyndns_errors | length == 0
-        fail_msg: "{{ __verify_dyndns_errors | join(' ') }}"
-        quiet: true
-      vars:
-        __verify_dyndns_errors: >-
-          {{ groups['vault'] | default([]) | map('extract', hostvars) | map(attribute='endpoint_failover_dyndns_trial', default={})
-             | selectattr('rc', 'defined') | selectattr('rc') | map(attribute='stderr') | unique }}
-      run_once: true
-      when: __reachability_down | intersect(groups['dns'] | default([]) + groups['dyndns'] | default([])) | length == 0
-
+- name: End the verification
+  hosts: "{{ lookup('egi.secrets.hosts', 'vault', 'backup', 'dns', 'dyndns', 'user_dns', 'monitoring', 'team_hosts') }}"
+  strategy: linear
+  gather_facts: false
+  tasks:
     - name: Report the hosts that have missed this run
       ansible.builtin.import_role:
         name: reachability
         tasks_from: report
-      when: not __site_checked | default(false)  # site.yml does this once, at its end

@@ -27,7 +27,7 @@ description:
   - Omits optional groups that the inventory does not define, because Ansible would warn about each of them.
 options:
   _terms: {description: Names of groups., type: list, elements: str, required: true}
-  expected: {description: "Warn if the groups have no host, except in C(site.yml).", type: bool, default: false}
+  expected: {description: Warn if the groups have no host., type: bool, default: false}
 author: EGI Cloud secret management
 """
 
@@ -58,7 +58,7 @@ class LookupModule(LookupBase):
                     "Name your inventory with -i. Nothing was changed."
                 )
             _check_command_line(terms, variables)
-            if not found and options.get("expected") and not variables.get("__site_checked"):
+            if not found and options.get("expected"):
                 Display().warning(f"The inventory has no hosts in the group {' or '.join(terms)}. Nothing was changed.")
         return [":".join(found) or "!all"]
 

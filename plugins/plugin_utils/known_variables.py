@@ -63,7 +63,7 @@ def load() -> KnownVariables:
     for file in ROOT.glob("roles/*/meta/argument_specs.yml"):
         for entry_point in yaml_load(file.read_text())["argument_specs"].values():
             specs |= entry_point.get("options") or {}
-    playbooks = (f"playbooks/{folder}/*.yml" for folder in ("deploy", "operate", "migrate"))
+    playbooks = (f"playbooks/{folder}/*.yml" for folder in ("deploy", "deploy/parts", "operate", "migrate"))
     patterns = ("roles/*/tasks/*.yml", "roles/*/vars/**/*.yml", *playbooks)
     code = "\n".join(file.read_text() for pattern in patterns for file in ROOT.glob(pattern))
     prefixes = ("vault_", "endpoint_", "egi_secrets_", *(f"{role.name}_" for role in ROOT.glob("roles/*")))

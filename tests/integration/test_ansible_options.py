@@ -64,7 +64,7 @@ def test_playbook_runs_if_ansible_strategy_is_set_to_free(tmp_path):
 
 
 def test_no_play_depends_on_the_default_strategy():
-    files = [*PLAYBOOKS.glob("*.yml"), *PLAYBOOKS.glob("*/*.yml")]
+    files = [*PLAYBOOKS.glob("*.yml"), *PLAYBOOKS.glob("*/*.yml"), *PLAYBOOKS.glob("deploy/parts/*.yml")]
     plays = [play for file in files for play in yaml.load(file.read_text(), yaml.CSafeLoader) if "hosts" in play]
 
     assert plays

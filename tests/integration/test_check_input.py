@@ -137,9 +137,14 @@ def test_an_option_with_two_values_stops_a_playbook_that_applies_the_inventory(t
     assert (code, output.count("TASK ["), set(re.findall(r"(\w+)= is given twice", output))) == (2, 1, {"remove"}), output
 
 
+def with_parts(file):
+    text = file.read_text()
+    return text + "".join((file.parent / part).read_text() for part in re.findall(r"import_playbook: (\S+)", text))
+
+
 def test_the_playbooks_that_record_the_inventory_stop_for_a_setting_that_has_no_effect():
     strict = {file for file in PLAYBOOKS if "applies_inventory: true" in file.read_text()}
-    recording = {file for file in PLAYBOOKS if re.search(r"secrets\.applied_inventory:(?!\s+state: read)", file.read_text())}
+    recording = {file for file in PLAYBOOKS if re.search(r"secrets\.applied_inventory:(?!\s+state: read)", with_parts(file))}
 
     assert (recording - strict, {file.stem for file in strict - recording}) == (set(), {"validate_inventory", "prepare"})
 
@@ -162,7 +167,8 @@ def test_our_inventories_pass_the_input_check(tmp_path, inventory):
 
 def test_first_remote_play_of_each_playbook_uses_the_hosts_lookup():
     for file in PLAYBOOKS:
-        patterns = [play["hosts"] for play in yaml.load(file.read_text(), yaml.CSafeLoader) if play["hosts"] != "localhost"]
+        plays = yaml.load(file.read_text(), yaml.CSafeLoader)
+        patterns = [play.get("hosts", "") for play in plays if play.get("hosts") != "localhost"]
         assert "egi.secrets.hosts" in patterns[0], file
 
 

@@ -109,7 +109,8 @@ def collections_in(files: list[Path]) -> set[str]:
 
 
 def test_every_collection_that_the_product_uses_is_declared() -> None:
-    files = [*PLAYBOOKS, *ROOT.glob("roles/**/*.yml"), *ROOT.glob("roles/**/*.j2"), *ROOT.glob("docs/runbooks/*.md")]
+    patterns = ("playbooks/deploy/parts/*.yml", "roles/**/*.yml", "roles/**/*.j2", "docs/runbooks/*.md")
+    files = [*PLAYBOOKS, *(file for pattern in patterns for file in ROOT.glob(pattern))]
 
     assert collections_in(files) == set(yaml.safe_load((ROOT / "galaxy.yml").read_text())["dependencies"])
 

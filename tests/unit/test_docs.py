@@ -80,12 +80,13 @@ def test_the_list_of_playbooks_that_take_the_lock_is_complete() -> None:
     }
     files = [
         *ROOT.glob("playbooks/operate/*.yml"),
-        *ROOT.glob("playbooks/deploy/*.yml"),
+        *ROOT.glob("playbooks/deploy/**/*.yml"),
         *ROOT.glob("playbooks/migrate/*.yml"),
     ]
     locking = {file.resolve() for file in files if "tasks_from: lock" in file.read_text()}
+    names = {f"{file.parent.name}.{file.stem}" for file in locking}
 
-    assert listed == {f"{file.parent.name}.{file.stem}".removeprefix("operate.") for file in locking}
+    assert listed == {name.removeprefix("operate.").replace("parts.", "deploy.") for name in names}
 
 
 def test_every_alert_is_listed_on_the_health_checks_page() -> None:

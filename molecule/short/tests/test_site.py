@@ -12,15 +12,23 @@ from shared.lab import PROJECT, Lab, wait_for
 from shared.upgrades import server_pids
 
 IMPORT = "ansible.builtin.import_playbook"
-# converge.yml and the earlier tests have run these playbooks. Repeating them would take three minutes.
-DEPLOYED = {f"deploy/{part}.yml" for part in ("dns", "dyndns", "vault", "config", "failover")}
+# converge.yml and the earlier tests have run these steps. Repeating them would take three minutes.
+DEPLOYED = {
+    "Deploy the DNS servers",
+    "Deploy the DynDNS server",
+    "Deploy the nodes and the cluster",
+    "Configure auth methods, policies and VOs",
+    "Deploy the failover checkers",
+    "End a run of the first key ceremony",
+}
 
 
 def test_the_rest_of_site_yml_adds_backups_and_monitoring_and_restarts_no_server(lab: Lab, jwt: str, tmp_path: Path) -> None:
     """The tests below depend on what this test deploys."""
-    site = [part for part in yaml.safe_load((PROJECT / "playbooks/site.yml").read_text()) if IMPORT in part]
-    # Keep the variables of each import, which prevent the playbooks from repeating the checks.
-    rest = [part | {IMPORT: str(PROJECT / "playbooks" / part[IMPORT])} for part in site if part[IMPORT] not in DEPLOYED]
+    *site, _ = yaml.safe_load((PROJECT / "playbooks/site.yml").read_text())  # the last play only reports
+    rest = [part for part in site if part["name"] not in DEPLOYED]
+    assert len(rest) == len(site) - len(DEPLOYED)
+    rest = [part | {IMPORT: str(PROJECT / "playbooks" / part[IMPORT])} if IMPORT in part else part for part in rest]
     (tmp_path / "rest.yml").write_text(yaml.safe_dump(rest))
     before = server_pids(lab)
 

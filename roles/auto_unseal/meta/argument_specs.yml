@@ -5,7 +5,7 @@ argument_specs:
     description:
       - Installs tang and the program C(auto-unseal), and gives the node a PGP key that it can decrypt only with the help of another
         member. The next rekey encrypts unseal key shares to that key. See docs/auto-unseal.md.
-    options:
+    options: &options
       auto_unseal_enabled:
         type: bool
         default: false
@@ -28,3 +28,6 @@ argument_specs:
         description: >-
           Seconds that a sealed node waits for an unresponsive member before it unseals itself. The node waits because that member may
           know that the quorum was recovered without this node.
+  preflight:
+    short_description: Validates the settings of auto-unseal without changing anything
+    options: *options

@@ -1,8 +1,5 @@
 ---
 argument_specs:
-  preflight:
-    short_description: Validates the host and the backup settings without changing anything
-    options: {}
   open:
     short_description: Restores a backup to a temporary server, and unseals it with the operators' shares
     options:
@@ -35,7 +32,7 @@ argument_specs:
         is encrypted to the PGP keys of the operators and of the receiving host, and sent to all other hosts of the groups C(vault) and
         C(backup).
       - A sender can only add new backups to the receiving host, which verifies each backup on a temporary server. See docs/backup.md.
-    options:
+    options: &options
       backup_interval:
         type: int
         default: 3600
@@ -93,3 +90,6 @@ argument_specs:
         description: >-
           Content of an rclone.conf that defines the remote in O(backup_copy_to). Encrypt it with C(ansible-vault), because it contains
           credentials.
+  preflight:
+    short_description: Validates the host and the backup settings without changing anything
+    options: *options

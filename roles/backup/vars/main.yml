@@ -59,6 +59,5 @@ __backup_former: >-
 __backup_outdated: >-
   WARNING: the backup recipients on {{ __backup_source }} are outdated. This backup can be decrypted with a PGP key of
   {{ __backup_former | join(' and ') }} that is no longer in the inventory.
-  {{ 'This run updates the recipients next. Afterwards,' if __site_checked | default(false)
-     else 'Run egi.secrets.deploy.backup. Then' }}
+  Update the recipients with egi.secrets.deploy.backup, which is also a step of egi.secrets.site. Then
   run egi.secrets.operate.take_backup.

@@ -1,8 +1,4 @@
 ---
-- name: Validate the settings, and read the declared audit devices
-  ansible.builtin.include_tasks: preflight.yml
-  when: not __site_checked | default(false)  # site.yml has already run this check
-
 - name: Require a login
   ansible.builtin.assert:
     # The agent's token is refused until the next task has created the operators' login.

@@ -188,10 +188,12 @@ def test_a_damaged_repository_is_reported(folder):
 
 
 def test_no_role_and_no_emergency_playbook_can_record_or_stop():
-    files = [*ROOT.glob("playbooks/*/*.yml"), *ROOT.glob("roles/*/tasks/*.yml")]
+    files = [*ROOT.glob("playbooks/*/**/*.yml"), *ROOT.glob("roles/*/tasks/*.yml")]
     operations = ("apply_config", "rekey", "replace_site", "rotate_tls", "upgrade_cluster", "update_hosts")
+    deployments = ["check", "client", "dns", "dyndns", "monitoring", "teams", "user_dns"]
+    deployments += [f"parts/{name}" for name in ("backup", "config", "failover", "vault")]
 
     assert {file for file in files if re.search(r"secrets\.applied_inventory:(?!\s+state: read)", file.read_text())} == {
-        *(file for file in ROOT.glob("playbooks/deploy/*.yml") if file.stem != "verify"),
+        *(ROOT / f"playbooks/deploy/{name}.yml" for name in deployments),
         *(ROOT / f"playbooks/operate/{name}.yml" for name in operations),
     }

@@ -1,0 +1,32 @@
+# A part of site.yml and deploy/backup.yml, which check the input first.
+---
+- name: Deploy the backups
+  hosts: "{{ lookup('egi.secrets.hosts', 'vault', 'backup') }}"
+  strategy: linear
+  gather_facts: false
+  become: true
+  vars:
+    vault_cluster_lock_required: false  # this playbook also works without a login or an active node
+  tasks:
+    - name: Hold the lock while the service is changed
+      block:
+        - name: Take the lock
+          ansible.builtin.import_role:
+            name: vault_cluster
+            tasks_from: lock
+          run_once: true
+
+        - name: Check that the checkout is up to date, and record its commit
+          egi.secrets.applied_inventory:
+          run_once: true
+
+        - name: Deploy the backups
+          ansible.builtin.import_role:
+            name: backup
+            tasks_from: deploy
+
+      always:
+        - name: Release the lock
+          ansible.builtin.import_role:
+            name: vault_cluster
+            tasks_from: unlock

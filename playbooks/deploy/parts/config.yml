@@ -1,0 +1,55 @@
+# A part of site.yml and deploy/config.yml, which check the input first.
+---
+- name: Configure the service
+  hosts: "{{ lookup('egi.secrets.hosts', 'vault') }}"
+  strategy: linear
+  gather_facts: false
+  become: true
+  vars:
+    vault_cluster_lock_required: false
+  tasks:
+    - name: Hold the lock while the service is changed
+      block:
+        - name: Take the lock
+          ansible.builtin.import_role:
+            name: vault_cluster
+            tasks_from: lock
+          run_once: true
+
+        - name: Check that the checkout is up to date, and record its commit
+          egi.secrets.applied_inventory:
+          run_once: true
+          register: __applied_inventory
+
+        - name: Stop encrypting backups to former operators
+          ansible.builtin.include_role:
+            name: backup
+            tasks_from: drop-recipients
+          when: __applied_inventory.summary | length > 0  # the checkout was compared
+
+        - name: Configure auth methods, policies, VOs and quotas
+          ansible.builtin.import_role:
+            name: vault_config
+            tasks_from: deploy
+
+      always:
+        - name: Release the lock
+          ansible.builtin.import_role:
+            name: vault_cluster
+            tasks_from: unlock
+
+    - name: Record legacy logins on nodes that have joined since the migration
+      ansible.builtin.include_role:
+        name: migration
+        tasks_from: watch-new-nodes
+      vars:
+        migration_moved: "{{ vault_config_outcome.moved }}"
+      when: vault_config_outcome.moved | default(0) > 0
+
+    - name: Take a backup, so that a restore does not bring back revoked access
+      ansible.builtin.include_role:
+        name: backup
+        tasks_from: after-revocation
+      when:
+        - not ansible_check_mode
+        - new_backup | default(vault_config_outcome.revokes | default(false)) | egi.secrets.boolean

@@ -1,0 +1,31 @@
+# A part of site.yml and deploy/monitoring.yml, which check the input first.
+---
+- name: Publish the nodes' metrics
+  hosts: "{{ lookup('egi.secrets.hosts', 'vault', 'backup', 'user_dns') }}"
+  strategy: linear
+  gather_facts: false
+  become: true
+  tasks:
+    - name: Install the health check of the users' auth methods, mounts and policies
+      ansible.builtin.include_role:
+        name: monitoring
+        tasks_from: users-path
+      when: "'vault' in group_names"
+
+    # An import, so that the conditions of this play see the role's defaults.
+    - name: Install the exporters
+      ansible.builtin.import_role:
+        name: monitoring
+      when: monitoring_clients | length > 0
+
+    - name: Enable or disable forwarding of the audit log to a central host
+      ansible.builtin.include_role:
+        name: monitoring
+        tasks_from: "{{ 'ship-audit' if monitoring_audit_host else 'stop-shipping-audit' }}"
+      when: "'vault' in group_names"
+
+    - name: Install the heartbeat
+      ansible.builtin.include_role:
+        name: monitoring
+        tasks_from: install-heartbeat
+      when: "'vault' in group_names and inventory_hostname in monitoring_heartbeat_urls"

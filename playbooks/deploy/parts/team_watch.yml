@@ -1,0 +1,28 @@
+# A part of site.yml and deploy/teams.yml, which check the input first.
+---
+- name: Deploy the monitoring of team secrets
+  hosts: vault
+  strategy: linear
+  gather_facts: false
+  become: true
+  tasks:
+    - name: Continue without hosts that are down
+      ansible.builtin.import_role:
+        name: reachability
+
+    - name: Install team-watch
+      ansible.builtin.include_role:
+        name: team_secrets
+      when: team_secrets_teams | default([]) | length > 0
+
+    - name: Check whether team-watch is still installed although no team is declared
+      ansible.builtin.stat:
+        path: /etc/team-watch
+      register: team_secrets_installed
+      when: team_secrets_teams | default([]) | length == 0
+
+    - name: Remove team-watch
+      ansible.builtin.include_role:
+        name: team_secrets
+        tasks_from: remove
+      when: team_secrets_installed.stat.exists | default(false)
