@@ -1,5 +1,33 @@
-- name: Install BIND
-  ansible.builtin.import_tasks: install.yml
+- name: Harden the unit before its first start
+  egi.secrets.host_files:
+    files:
+      - { path: /etc/egi-secrets-version, content: "{{ lookup('egi.secrets.version') }}\n" }
+      - { path: /etc/systemd/system/named.service.d, state: directory }
+      - path: /etc/systemd/system/named.service.d/hardening.conf
+        content: "{{ lookup('ansible.builtin.template', 'hardening.conf.j2') }}"
+
+- name: Install missing packages
+  egi.secrets.packages:
+    names: [bind9, bind9-dnsutils, python3-dnspython, time-daemon]
+  register: __dns_server_packages
+
+- name: Create the TSIG key for this role's own updates
+  ansible.builtin.command:
+    argv:
+      - sh
+      - -c
+      - umask 077 && head -c 32 /dev/urandom | base64 -w 0 > "$0.part" && mv "$0.part" "$0"
+      - /etc/bind/operator.key
+    creates: /etc/bind/operator.key
+  register: __dns_server_new_key
+  when: __dns_server_is_primary
+
+- name: Read this role's TSIG key
+  ansible.builtin.slurp:
+    src: /etc/bind/operator.key
+  register: __dns_server_key_file
+  no_log: "{{ hide_secrets }}"
+  when: __dns_server_is_primary and not (ansible_check_mode and __dns_server_new_key is changed)
 
 - name: Write the configuration
   egi.secrets.host_files:
@@ -18,8 +46,20 @@
   loop_control:
     loop_var: dns_zone
 
-- name: Start the server, and load the configuration
-  ansible.builtin.import_tasks: service.yml
+- name: Start the server, or restart it with a changed unit
+  egi.secrets.units:
+    units: [{ name: named.service, files: [/etc/systemd/system/named.service.d/hardening.conf] }]
+  throttle: 1  # one server at a time, so that the others answer
+
+# This always runs, because the times of the files do not show whether BIND has accepted them. It also waits until BIND responds.
+- name: Load the configuration
+  ansible.builtin.command:
+    argv: [rndc, reconfig]
+  changed_when: __dns_server_configured is changed or __dns_server_missing_zones | length > 0
+  register: __dns_server_reconfigured
+  until: __dns_server_reconfigured is succeeded
+  retries: 30
+  delay: 1
 
 - name: Limit connections for each client address
   ansible.builtin.include_role:

@@ -1,6 +1,9 @@
 # migration_given_snapshot: a file on the controller. Empty: one is taken of the old service.
 - name: Install the program
-  ansible.builtin.import_tasks: install-program.yml
+  ansible.builtin.include_role:
+    name: host_program
+  vars:
+    __host_program_spec: "{{ __migration_program | combine({'units': []}) }}"
 
 - name: Start the program that holds the old unseal keys
   when: inventory_hostname == __migration_first
