@@ -58,7 +58,13 @@ def problems(module, given):
 
 
 def test_each_call_has_the_options_of_its_module():
-    patterns = ("playbooks/site.yml", "playbooks/*/*.yml", "playbooks/deploy/parts/*.yml", "roles/*/tasks/*.yml", "roles/*/handlers/*.yml")
+    patterns = (
+        "playbooks/site.yml",
+        "playbooks/*/*.yml",
+        "playbooks/deploy/parts/*.yml",
+        "roles/*/tasks/*.yml",
+        "roles/*/handlers/*.yml",
+    )
     texts = {file: file.read_text() for pattern in patterns for file in ROOT.glob(pattern)}
     texts |= {file: block(file, "EXAMPLES") for file in ROOT.glob("plugins/modules/*.py")}
     found = [(file, *call) for file, text in texts.items() for call in calls(yaml.load(text, yaml.CSafeLoader))]
