@@ -29,7 +29,11 @@ _API_VARIABLES = ("vault_node_id", "vault_api_address", "vault_connect_address",
 
 
 class ActionModule(ActionBase):
-    """See plugins/modules/host_report.py. It takes the module's options from the variables of the role vault_server."""
+    """See plugins/modules/host_report.py. On a node, the task gives the options `node` and `member`.
+
+    The expected firewall table is in the task's variable `host_report_firewall`. As an option, it would fail the whole
+    task if it cannot be rendered.
+    """
 
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         """Collect a host's status over SSH, and query its API from the controller in parallel."""
@@ -44,14 +48,14 @@ class ActionModule(ActionBase):
                 node, url, address, ca_file = (str(self._variable(name)) for name in _API_VARIABLES)
                 api_query = pool.submit(_query_api, login, node, url, address, ca_file)
                 spares = spare_hosts.Probe(self.variables, ca_file)
-                options["node"] = dict(self._variable("__vault_server_state_options"))
+                options["node"] = dict(self._task.args["node"])
                 reachable = {
                     port: pool.submit(ports.is_reachable, urlsplit(url).hostname or "", address, port, ca_file, _TIMEOUT)
                     for port in map(int, options["node"]["ports"])
                 }
-                options["member"] = self._variable("__vault_server_member_options")
+                options["member"] = self._task.args["member"]
                 try:
-                    options["node"]["firewall_definition"] = self._variable("__vault_server_report_firewall")
+                    options["node"]["firewall_definition"] = self._variable("host_report_firewall")
                 except AnsibleError as error:  # such as a member whose name does not resolve
                     result["firewall_error"] = str(error)
             found = self._read(options)

@@ -6,7 +6,8 @@ from collections import ChainMap
 from collections.abc import Callable, Iterable, Mapping
 from typing import Any, cast
 
-from ansible_collections.egi.secrets.plugins.module_utils import products
+from ansible_collections.egi.secrets.plugins.module_utils import products, values
+from ansible_collections.egi.secrets.plugins.module_utils.cluster import decisions
 from ansible_collections.egi.secrets.plugins.module_utils.node import members, recoveries
 from ansible_collections.egi.secrets.plugins.module_utils.node.checker_reports import report_in
 from ansible_collections.egi.secrets.plugins.module_utils.node.members import Member
@@ -106,6 +107,10 @@ def checker_report(result: Mapping[str, Any]) -> dict[str, Any]:
     return dict(report_in(result) or {})
 
 
+def _api_ports(host: HostVars) -> list[int]:
+    return values.api_ports(host["vault_api_port"], host.get("vault_server_extra_ports", []))
+
+
 def tls_listeners(hosts: Iterable[HostVars]) -> list[dict[str, object]]:
     """Return the option `listeners` of the module tls_listeners, with the names that each certificate must have."""
     return [
@@ -116,7 +121,7 @@ def tls_listeners(hosts: Iterable[HostVars]) -> list[dict[str, object]]:
             "names": [host["vault_node_fqdn"], *host["vault_generic_names"]],
         }
         for host in hosts
-        for port in [host["vault_api_port"], *host.get("vault_server_extra_ports", [])]
+        for port in _api_ports(host)
     ]
 
 
@@ -130,8 +135,8 @@ def web_redirect_uris(hosts: Iterable[Mapping[str, Any]]) -> list[str]:
     """
     found = [_CLI_CALLBACK_URL]
     for host in hosts:
-        for port in (host["vault_api_port"], *host.get("vault_server_extra_ports", [])):
-            suffix = "" if int(port) == _HTTPS_PORT else f":{port}"
+        for port in _api_ports(host):
+            suffix = "" if port == _HTTPS_PORT else f":{port}"
             names = (host["vault_node_fqdn"], *host["vault_generic_names"], *(host.get("vault_node_extra_names") or ()))
             found += [f"https://{name.lower()}{suffix}{_WEB_CALLBACK_PATH}" for name in names]
     return list(dict.fromkeys(found))
@@ -154,7 +159,9 @@ class FilterModule:
         """Return the filters by name."""
         return {
             "checker_report": checker_report,
+            "deployment_decisions": decisions.for_deployment,
             "disks_of_members": disks_of_members,
+            "doubtful_members": decisions.doubtful_members,
             "first_candidate": first_candidate,
             "has_active_node": has_active_node,
             "mute_problems": mute_problems,
@@ -162,6 +169,7 @@ class FilterModule:
             "product_profile": products.profile,
             "raft_members": raft_members,
             "root_records": root_records,
+            "server_decisions": decisions.for_server,
             "tls_listeners": tls_listeners,
             "web_redirect_uris": web_redirect_uris,
         }

@@ -1,4 +1,4 @@
-"""Filters that parse booleans, numbers and durations. Variables that are set with `-e name=value` are always strings."""
+"""Filters that parse booleans, numbers, ports and durations. Values from `-e name=value` are always strings."""
 
 from __future__ import annotations
 
@@ -9,10 +9,10 @@ from ansible.errors import AnsibleFilterError
 from ansible_collections.egi.secrets.plugins.module_utils import values
 
 
-def _parser_as_filter(read: Callable[[object], object]) -> Callable[[object], object]:
-    def checked(value: object) -> object:
+def _parser_as_filter(read: Callable[..., object]) -> Callable[..., object]:
+    def checked(*given: object) -> object:
         try:
-            return read(value)
+            return read(*given)
         except ValueError as error:
             raise AnsibleFilterError(f"A value {error}") from None
 
@@ -25,6 +25,7 @@ class FilterModule:
     def filters(self) -> dict[str, Callable[..., object]]:
         """Return the filters by name."""
         return {
+            "api_ports": _parser_as_filter(values.api_ports),
             "boolean": _parser_as_filter(values.boolean),
             "integer": _parser_as_filter(values.integer),
             "number": _parser_as_filter(values.number),

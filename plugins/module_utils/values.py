@@ -13,6 +13,7 @@ import json
 import re
 import shlex
 import zoneinfo
+from collections.abc import Iterable
 
 SHORTENED = "…"  # marks a user's subject that a table has abbreviated to its first 8 digits
 _BOOLEANS = dict.fromkeys(("true", "yes", "on", "y", "t", "1"), True)  # as Ansible's modules read them
@@ -44,6 +45,11 @@ def integer(value: object) -> int:
     if not re.fullmatch(_INTEGER_PATTERN, text):
         raise ValueError(f"is {_quoted(value)}. Write a whole number, with digits only and no leading zero.")
     return int(text)
+
+
+def api_ports(port: object, extra_ports: Iterable[object] | None) -> list[int]:
+    """Return the ports of a node's API: vault_api_port first, and then vault_server_extra_ports."""
+    return [integer(each) for each in (port, *(extra_ports or ()))]
 
 
 def number(value: object) -> float:

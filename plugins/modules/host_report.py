@@ -17,7 +17,7 @@ short_description: Internal. Collect the facts that the status needs from a host
 description:
   - Internal to the playbook show_status.
   - It is one task, so that the run waits only once for a host that is down.
-  - Its action plugin sets the options. Meanwhile, that plugin reads the node's clock and the lock through the API.
+  - Its action plugin sets O(groups) and O(commands). It also reads the node's clock and the lock through the API.
 options:
   groups: {description: The host's groups., type: list, elements: str, required: true}
   node: {description: Options of M(egi.secrets.node_state)., type: dict, default: {}}

@@ -122,7 +122,7 @@ class Operation(ActionBase):
 
     def excluded_recoveries(self) -> dict[str, str]:
         """Return the text of the recovery record by node id, of the members that --limit excludes and SSH has reached."""
-        results = self.variables.get("__vault_cluster_excluded_records", {}).get("results", [])
+        results = self.variables.get("vault_cluster_excluded_records", {}).get("results", [])
         hostvars = self.variables["hostvars"]
         return {hostvars[each["item"]]["vault_node_id"]: each["stdout"] for each in results if each.get("rc") == 0}
 

@@ -36,7 +36,7 @@ def check(tmp_path):
         state = {"vault_server_state": {"binary": {"sha256": hashlib.sha256(running).hexdigest()}}}
         (tmp_path / "hosts.yml").write_text(json.dumps({"vault": {"hosts": {"one": settings | state | variables}}}))
         command = [Path(sys.executable).with_name("ansible-playbook"), "-i", tmp_path / "hosts.yml", tmp_path / "play.yml"]
-        command += ["-e", json.dumps({"__vault_server_runs_binary": True})]
+        command += ["-e", json.dumps({"__vault_server_decided": {"runs_binary": True}})]
         done = subprocess.run(command, capture_output=True, text=True, check=False)
         return done.returncode, " ".join((done.stdout + done.stderr).split())
 

@@ -11,6 +11,7 @@ from ansible.template import trust_as_template
 from ansible_collections.egi.secrets.plugins.plugin_utils import tls_rotation
 from tests.integration.servers import Authority
 from tests.inventories import Inventory
+from tests.unit.module_utils.cluster.test_decisions import STATE
 from tests.unit.test_role_variables import value
 from tests.unit.test_tls_rotation import host, listener_reports, new, old
 
@@ -65,9 +66,9 @@ def test_extra_names_are_in_the_settings_only_if_the_node_has_some() -> None:
 
 
 def test_the_inventory_needs_no_certificate_and_no_key() -> None:
-    state = {"running": True, "tls": {"served": {"sha256": "own"}, "error": None}}
-    facts: dict[str, Any] = ACME | {"vault_server_state": state, "vault_server_tls_key_file": "/missing"}
-    assert [value("vault_server", name, **facts) for name in ("key", "pair_deferred", "tls_installed")] == ["", False, False]
+    facts: dict[str, Any] = ACME | {"vault_server_state": STATE, "vault_server_tls_key_file": "/missing"}
+    key, deployment = (value("vault_server", name, **facts) for name in ("key", "deployment"))
+    assert (key, deployment["defer_certificate"], deployment["write_tls"]) == ("", False, True)
 
 
 def test_only_rotate_tls_gives_a_self_renewing_node_a_new_ca(old: Authority, new: Authority, tmp_path: Path) -> None:

@@ -35,7 +35,7 @@ def unread(node: nodes.Node, above: tuple[nodes.Node, ...] = ()) -> Iterator[str
     if isinstance(node, nodes.Name) and KINDS.get(node.name) in FILTERS:
         user = next(each for each in above if not (isinstance(each, nodes.Filter) and each.name == "default"))
         printed = isinstance(user, nodes.Output | nodes.Mod | nodes.Concat) and KINDS[node.name] != "bool"
-        if not printed and getattr(user, "name", "") != FILTERS[KINDS[node.name]]:
+        if not printed and getattr(user, "name", "") not in (FILTERS[KINDS[node.name]], "egi.secrets.api_ports"):
             yield node.name
     for child in node.iter_child_nodes():
         yield from unread(child, (node, *above))

@@ -7,8 +7,8 @@
   vars:
     __auto_unseal_hosts: "{{ __auto_unseal_others | map('extract', hostvars) }}"
     __auto_unseal_taken: >-
-      {{ ([vault_api_port | egi.secrets.integer, vault_cluster_port | egi.secrets.integer, 9100]
-          + vault_server_extra_ports | default([])) | map('egi.secrets.integer') }}
+      {{ vault_api_port | egi.secrets.api_ports(vault_server_extra_ports | default([]))
+         + [vault_cluster_port | egi.secrets.integer, 9100] }}
     __auto_unseal_shared: "{{ __auto_unseal_settings.peers.values() | flatten | intersect(vault_peer_addresses) }}"
     __auto_unseal_problems: >-
       {{ [

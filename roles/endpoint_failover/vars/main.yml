@@ -11,7 +11,7 @@ __endpoint_failover_enabled: "{{ __endpoint_failover_movable | length > 0 }}"
 __endpoint_failover_settings: "{{ lookup('ansible.builtin.template', 'settings.json.j2') | from_json }}"
 __endpoint_failover_listeners: >-
   {{ [vault_server_listen_address | default('[::]')]
-     | product([vault_api_port | egi.secrets.integer] + vault_server_extra_ports | default([]) | map('egi.secrets.integer') | list)
+     | product(vault_api_port | egi.secrets.api_ports(vault_server_extra_ports | default([])))
      | map('join', ':') | list }}
 __endpoint_failover_ca_files:
   - path: /etc/endpoint-failover/ca.crt

@@ -47,7 +47,7 @@ __migration_is_old: "{{ inventory_hostname in __migration_old }}"
 __migration_peers: "{{ groups['vault'] | map('extract', hostvars, 'vault_peer_addresses') | flatten }}"
 __migration_ports: >-
   {{ (migration_old_ports if __migration_is_old else __migration_api_ports) | map('egi.secrets.integer') | unique }}
-__migration_api_ports: "{{ [vault_api_port | egi.secrets.integer] + vault_server_extra_ports }}"
+__migration_api_ports: "{{ vault_api_port | egi.secrets.api_ports(vault_server_extra_ports) }}"
 
 # Files on an old host that update a name with a host secret of the inventory.
 __migration_secrets: "{{ endpoint_failover_secrets.values() | select | map('trim') | map('regex_escape') | join('|') }}"

@@ -41,7 +41,7 @@ __node_certificate_base_settings:
   own_key: "{{ node_certificate_key_file }}"
   ca_files: ["{{ __node_certificate_tls_dir }}/ca.crt", /etc/endpoint-failover/ca.crt]
   listen_address: "{{ vault_server_listen_address }}"
-  ports: "{{ [vault_api_port | egi.secrets.integer] + vault_server_extra_ports | map('egi.secrets.integer') | list }}"
+  ports: "{{ vault_api_port | egi.secrets.api_ports(vault_server_extra_ports) }}"
   reload: [systemctl, reload, "{{ __node_certificate_profile.unit }}"]
   state: "{{ __node_certificate_state_dir }}"
   acme:

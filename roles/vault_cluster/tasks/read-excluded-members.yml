@@ -16,7 +16,7 @@
   run_once: true
   vars: { ansible_ssh_timeout: 5 }
   timeout: 60
-  register: __vault_cluster_excluded_records
+  register: vault_cluster_excluded_records
   changed_when: false
   check_mode: false
   ignore_unreachable: true

@@ -11,4 +11,4 @@
       run this playbook again. No binary was replaced.
     quiet: true
   any_errors_fatal: true
-  when: __vault_server_runs_binary
+  when: __vault_server_decided.runs_binary

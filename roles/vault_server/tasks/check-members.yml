@@ -8,7 +8,7 @@
     tasks_from: read-excluded-members
   when:
     - ansible_limit is defined
-    - __vault_cluster_excluded_records is not defined  # site.yml runs this file twice
+    - vault_cluster_excluded_records is not defined  # site.yml runs this file twice
     - not vault_server_members_changing | egi.secrets.boolean
 
 - name: Check that no node has data from before a quorum recovery

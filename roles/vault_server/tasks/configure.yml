@@ -3,7 +3,7 @@
 - name: Fail if the CA would be replaced without a rotation
   egi.secrets.validate:
     what: ca
-  when: not __vault_server_tls_installed
+  when: __vault_server_deployment.write_tls
 
 # `file` would give missing parents to the server's user too, who could then replace a directory by a link.
 - name: Create the directories of the data and the audit log
@@ -47,7 +47,7 @@
       # to a missing release is corrected.
       - path: "{{ __vault_server_current }}"
         state: link
-        target: "{{ __vault_server_next_release }}"
+        target: "{{ __vault_server_decided.next_release }}"
       - path: "/usr/local/bin/{{ __vault_server_profile.binary }}"
         state: link
         target: "{{ __vault_server_current }}/{{ __vault_server_profile.binary }}"
@@ -65,8 +65,8 @@
     msg: >-
       {{ inventory_hostname }} serves a different certificate from the one in the inventory. To install the new one, run
       egi.secrets.operate.rotate_tls.
-  when: __vault_server_pair_deferred and vault_server_state.tls.served is not none
+  when: __vault_server_deployment.defer_certificate and vault_server_state.tls.served is not none
 
 - name: Write the TLS files
   ansible.builtin.include_tasks: write-tls.yml
-  when: not __vault_server_tls_installed
+  when: __vault_server_deployment.write_tls

@@ -16,7 +16,7 @@
     what: versions
     note: Nothing was changed.
   any_errors_fatal: true
-  when: vault_server_state.versions.current is none or __vault_server_kept_releases | length == 0
+  when: __vault_server_decided.new_host
 
 - name: Install the release
   ansible.builtin.import_tasks: install.yml
@@ -34,41 +34,18 @@
 - name: Check that the disk of a member is not empty
   ansible.builtin.import_tasks: refuse-empty-disk.yml
 
-# A node that switches back to certificate files keeps its renewal timer until egi.secrets.operate.rotate_tls installs them.
 - name: Enable or disable automatic certificate renewal
   ansible.builtin.include_role:
     name: node_certificate
-  when:
-    - __vault_server_some_own_pairs or vault_server_state.tls.renewal is not none
-    - not (__vault_server_timer_installed and __vault_server_pair_deferred)
-
-- name: Copy the record of the last quorum recovery to a new node
-  ansible.builtin.copy:
-    content: "{{ __vault_server_last_recovery }}"
-    dest: "{{ __vault_server_recovery_record }}"
-    owner: root
-    group: root
-    mode: "0644"
-  vars:
-    __vault_server_last_recovery: "{{ groups['vault'] | map('extract', hostvars) | egi.secrets.newest_recovery }}"
-  when: not vault_server_state.has_raft_data and __vault_server_last_recovery | length > 0
-
-# Otherwise the data that the node is about to receive would look like data that operators have put back.
-- name: Remove the record of a restore from a node that has lost that data
-  ansible.builtin.file:
-    path: "{{ __vault_server_paths.config_dir }}/restore.json"
-    state: absent
-  when:
-    - vault_server_allow_empty_disk | egi.secrets.boolean and not vault_server_state.has_raft_data
-    - vault_server_state.restore_ids.left_behind | default('') | length > 0
+  when: __vault_server_deployment.configure_renewal
 
 - name: Start the server, unless it runs and nothing has changed
   ansible.builtin.include_tasks: ensure-running.yml
-  when: not __vault_server_in_order
+  when: __vault_server_deployment.start or __vault_server_changed
 
 - name: Reload the certificate
   ansible.builtin.include_tasks: reload-certificate.yml
-  when: vault_server_state.reload_pending | length > 0 and not __vault_server_pair_deferred
+  when: __vault_server_deployment.reload_certificate
 
 - name: Report a pending restart
   ansible.builtin.debug:

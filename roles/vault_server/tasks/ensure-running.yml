@@ -1,4 +1,24 @@
-# Needs the results of install.yml. Updates vault_server_state.
+# Needs the results of install.yml. Updates vault_server_state. It always runs for a node without Raft data.
+- name: Copy the record of the last quorum recovery to a new node
+  ansible.builtin.copy:
+    content: "{{ __vault_server_last_recovery }}"
+    dest: "{{ __vault_server_recovery_record }}"
+    owner: root
+    group: root
+    mode: "0644"
+  vars:
+    __vault_server_last_recovery: "{{ groups['vault'] | map('extract', hostvars) | egi.secrets.newest_recovery }}"
+  when: not vault_server_state.has_raft_data and __vault_server_last_recovery | length > 0
+
+# Otherwise the data that the node is about to receive would look like data that operators have put back.
+- name: Remove the record of a restore from a node that has lost that data
+  ansible.builtin.file:
+    path: "{{ __vault_server_paths.config_dir }}/restore.json"
+    state: absent
+  when:
+    - vault_server_allow_empty_disk | egi.secrets.boolean and not vault_server_state.has_raft_data
+    - vault_server_state.restore_ids.left_behind | default('') | length > 0
+
 - name: Reset the count of failed starts
   ansible.builtin.command:
     argv: [systemctl, reset-failed, "{{ __vault_server_profile.unit }}"]
@@ -13,7 +33,7 @@
     daemon_reload: true
   register: __vault_server_started
   failed_when: false  # a later task fails, with the reason from the server
-  when: not __vault_server_unit_missing and not __vault_server_damaged
+  when: not __vault_server_unit_missing and not __vault_server_decided.damaged
 
 - name: Read the state of the node again
   ansible.builtin.import_tasks: read-state.yml
@@ -24,4 +44,4 @@
 - name: Fail if the server has not started, or cannot use its data
   ansible.builtin.fail:
     msg: "{{ __vault_server_damage if vault_server_state.damage else __vault_server_started.msg }}"
-  when: __vault_server_started.msg is defined or __vault_server_damaged
+  when: __vault_server_started.msg is defined or __vault_server_decided.damaged

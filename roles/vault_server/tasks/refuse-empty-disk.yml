@@ -8,7 +8,7 @@
   ansible.builtin.assert:
     that: vault_node_id not in __vault_server_empty_members
     fail_msg: >-
-      {% if __vault_server_damaged %}{{ __vault_server_damage }}{% else
+      {% if __vault_server_decided.damaged %}{{ __vault_server_damage }}{% else
       %}{{ vault_node_id }} is a member of Raft, but {{ vault_server_data_dir }} has no Raft data. Check that its filesystem is mounted. It
       must not vote again without its data. If that is lost, remove it and add it as a new member: run
       egi.secrets.operate.replace_site -e remove={{ vault_node_id }}{% endif %}

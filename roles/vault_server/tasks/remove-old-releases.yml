@@ -3,8 +3,8 @@
   ansible.builtin.file:
     path: "{{ __vault_server_paths.install_dir }}/{{ item }}"
     state: absent
-  loop: "{{ __vault_server_versions.installed | difference([vault_version]) | difference(__vault_server_earlier[-1:]) }}"
-  when: __vault_server_versions.running == vault_version and __vault_server_versions.current == vault_version
+  loop: "{{ vault_server_state.versions.installed | difference([vault_version]) | difference(__vault_server_earlier[-1:]) }}"
+  when: vault_server_state.versions.running == vault_version and vault_server_state.versions.current == vault_version
   vars:
     __vault_server_earlier: >-
-      {{ __vault_server_versions.installed | select('version', vault_version, '<') | community.general.version_sort }}
+      {{ vault_server_state.versions.installed | select('version', vault_version, '<') | community.general.version_sort }}

@@ -2,7 +2,7 @@
 # The first task is outside the block: if it fails, nothing was restarted, and there is nothing to restore.
 - name: Back up the running release and configuration, and select the new release
   egi.secrets.host_files:
-    files: "{{ (__vault_server_can_back_up | ternary(__vault_server_previous_files, [])) + [__new_release] }}"
+    files: "{{ (__vault_server_decided.can_back_up | ternary(__vault_server_previous_files, [])) + [__new_release] }}"
   vars:
     __new_release: {path: "{{ __vault_server_current }}", state: link, target: "{{ vault_version }}"}
 

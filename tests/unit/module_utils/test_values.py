@@ -144,3 +144,8 @@ def test_a_teams_folder_can_be_written_as_the_audit_log_has_it(typed, teams, mea
 )
 def test_a_misspelt_name_gets_a_suggestion(typed, meant):
     assert spelling.meant(typed, ["vault_config_vos", "vault_config_roles", "before", "for", "to"]) == meant
+
+
+def test_the_api_ports_are_numbers_and_begin_with_the_main_one():
+    assert values.api_ports("8200", ["443", 8443]) == [8200, 443, 8443]
+    assert values.api_ports(8200, None) == [8200]  # a variable without a value in YAML

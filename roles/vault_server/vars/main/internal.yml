@@ -10,22 +10,26 @@ __vault_server_firewall_file: "{{ __vault_server_paths.config_dir }}/firewall.nf
 __vault_server_recovery_record: "{{ __vault_server_paths.config_dir }}/recovery.json"
 __vault_server_tls_dir: "{{ __vault_server_paths.tls_dir }}"
 __vault_server_audit_files: "{{ vault_server_audit_devices | map(attribute='options.file_path', default='') | select | list }}"
-__vault_server_api_ports: "{{ [vault_api_port | egi.secrets.integer] + vault_server_extra_ports | map('egi.secrets.integer') | list }}"
+__vault_server_api_ports: "{{ vault_api_port | egi.secrets.api_ports(vault_server_extra_ports) }}"
 __vault_server_privileged: "{{ __vault_server_api_ports | min < 1024 }}"
+
+# The decisions, from plugins/module_utils/cluster/decisions.py. Each use decides again, from the state that was read last.
+__vault_server_decided: "{{ vault_server_state | egi.secrets.server_decisions(version=vault_version, binary=__vault_server_binary) }}"
+__vault_server_deployment: >-  # needs check-tls.yml
+  {{ vault_server_state | egi.secrets.deployment_decisions(
+       owns_pair=__vault_server_owns_pair,
+       some_own_pairs=__vault_server_some_own_pairs,
+       tls_files=[] if __vault_server_owns_pair else __vault_server_expected_tls_files,
+       certificate=vault_server_tls_checked.certificate.sha256 | default(none)) }}
+vault_server_certificate_pending: "{{ __vault_server_deployment.certificate_pending }}"  # for rotate_tls.yml
 
 # Releases are installed side by side. The link `current` selects the one for the next start.
 __vault_server_version_dir: "{{ __vault_server_paths.install_dir }}/{{ vault_version }}"
 __vault_server_binary: "{{ __vault_server_version_dir }}/{{ __vault_server_profile.binary }}"
 __vault_server_current: "{{ __vault_server_paths.install_dir }}/current"
-__vault_server_versions: "{{ vault_server_state.versions }}"
-__vault_server_current_if_installed: "{{ [__vault_server_versions.current] | intersect(__vault_server_versions.installed) }}"
-__vault_server_available: "{{ __vault_server_versions.installed + [vault_version] }}"  # after install.yml
-__vault_server_kept_releases: >-
-  {{ [__vault_server_versions.current, __vault_server_versions.running] | select('in', __vault_server_available) }}
-__vault_server_next_release: "{{ __vault_server_kept_releases[0] | default(vault_version) }}"
-# Commands that check a new configuration. Until the rolling restart, a crash starts the current release with it.
+# Commands that check a new configuration.
 __vault_server_validators: >-
-  {{ (__vault_server_current_if_installed + [vault_version]) | unique
+  {{ __vault_server_decided.validating_releases
      | map('regex_replace', '.+', __vault_server_paths.install_dir ~ '/\g<0>/' ~ __vault_server_profile.binary)
      | product([__vault_server_profile.validate]) | map('flatten')
      if __vault_server_profile.validate else [] }}
@@ -55,10 +59,6 @@ __vault_server_previous_files:
     source: "{{ __vault_server_paths.started_dir }}/{{ __vault_server_unit_file | basename }}"
     mode: "0600"
   - {path: "{{ __vault_server_previous_release }}", state: link, target: "{{ vault_server_state.versions.running }}"}
-# For a stopped server, an earlier run made the backup. Without the copies in /run, or the running release, none can be made.
-__vault_server_can_back_up: >-
-  {{ vault_server_state.running and vault_server_state.started_files_known
-     and __vault_server_versions.running in __vault_server_available }}
 
 # Members of the cluster
 __vault_server_other_members: "{{ groups['vault'] | reject('eq', inventory_hostname) | sort }}"
@@ -70,15 +70,11 @@ __vault_server_empty_members: "{{ (groups['vault'] | map('extract', hostvars) | 
 # Members of Raft that are not in the inventory.
 __vault_server_unlisted_members: "{{ (groups['vault'] | map('extract', hostvars) | egi.secrets.raft_members).unlisted }}"
 # Members in this node's autopilot gauges that may have been removed: see tasks/wait-for-members.yml.
-__vault_server_autopilot_nodes: >-
-  {{ (((__vault_server_answer.state | default({})).server | default({}, true)).autopilot | default({}, true)).nodes | default({}) }}
 __vault_server_doubtful_members: >-
-  {{ (__vault_server_autopilot_nodes | dict2items | selectattr('value') | map(attribute='key')
-      | difference(groups['vault'] | map('extract', hostvars, 'vault_node_id')))
-     + (__vault_server_autopilot_nodes | list | intersect(__vault_server_empty_members)) }}
+  {{ __vault_server_answer.state.server | default(none) | egi.secrets.doubtful_members(
+       members=groups['vault'] | map('extract', hostvars, 'vault_node_id'), empty=__vault_server_empty_members) }}
 
-# Whether the server cannot use its data; and the message for that, or for a crash.
-__vault_server_damaged: "{{ (vault_server_state.damage or {}).kind | default('') == 'damaged' }}"
+# The message for a server that cannot use its data, or crashes.
 __vault_server_damage: >-
   The server on {{ inventory_hostname }} {{ (vault_server_state.damage or {}).why | default('') }}. Follow docs/runbooks/damaged-node.md.
 
@@ -93,9 +89,6 @@ __vault_server_log_command:
 __vault_server_log_end: >-
   {{ (__vault_server_log.stdout_lines | reject('search', 'TLS handshake error') | list)[-8:] | join(' | ') }}
 
-# Comparisons of the node's state, as read before the changes, with the inventory.
-__vault_server_process: "{{ vault_server_state.process or {'exe': '', 'exe_deleted': false} }}"
-__vault_server_runs_binary: "{{ __vault_server_process.exe == __vault_server_binary and not __vault_server_process.exe_deleted }}"
 __vault_server_wanted_account:  # as the module node_state reports it
   comment: "{{ __vault_server_profile.title }} server"
   home: /nonexistent
@@ -103,14 +96,10 @@ __vault_server_wanted_account:  # as the module node_state reports it
   group: "{{ __vault_server_user }}"
   password: "!"
 
-# Whether the state shows a server that needs no start and no reload of systemd, and this run has changed nothing since it read that
-# state. The results of tasks alone are not enough, because an interrupted run may have written the files.
-__vault_server_in_order: >-
-  {{ vault_server_state.unit.active == 'active' and vault_server_state.starts_at_boot and not vault_server_state.daemon_reload_pending
-     and vault_server_state.has_raft_data and not vault_server_state.damage
-     and __vault_server_tls_installed and not __vault_server_some_own_pairs and vault_server_state.tls.renewal is none
-     and [__vault_server_packages, __vault_server_account, __vault_server_binary_copy, __vault_server_directories, __vault_server_files,
-          __vault_server_firewall] | select('changed') | length == 0 }}
+# Whether this run has changed the node since it read the state.
+__vault_server_changed: >-
+  {{ [__vault_server_packages, __vault_server_account, __vault_server_binary_copy, __vault_server_directories, __vault_server_files,
+      __vault_server_firewall] | select('changed') | length > 0 }}
 # In check mode, a new host has no unit that could be started.
 __vault_server_unit_missing: "{{ ansible_check_mode and vault_server_state.unit.load == 'not-found' }}"
 
@@ -119,7 +108,6 @@ __vault_server_owns_pair: "{{ vault_server_tls_source in ['acme', 'node'] }}"
 __vault_server_some_own_pairs: >-
   {{ __vault_server_owns_pair
      or groups['vault'] | map('extract', hostvars) | map(attribute='vault_server_tls_source', default='files') | unique != ['files'] }}
-__vault_server_timer_installed: "{{ (vault_server_state.tls.renewal or {}).source | default('files') != 'files' }}"
 
 # TLS files: contents from the inventory, and owner and mode on the node.
 __vault_server_ca: "{{ lookup('egi.secrets.pem', vault_server_tls_ca_file, variable='vault_server_tls_ca_file') }}"
@@ -132,12 +120,6 @@ __vault_server_expected_tls_files:
   - {sha256: "{{ __vault_server_ca | hash('sha256') }}", owner: root, group: root, mode: "0644"}
   - {sha256: "{{ __vault_server_certificate | hash('sha256') }}", owner: root, group: root, mode: "0644"}
   - {sha256: "{{ __vault_server_key | hash('sha256') }}", owner: root, group: "{{ __vault_server_user }}", mode: "0640"}
-__vault_server_tls_installed: "{{ not __vault_server_owns_pair and vault_server_state.tls_files == __vault_server_expected_tls_files }}"
-# For rotate_tls.yml: whether the node needs the certificate of the inventory, or must reload it.
-vault_server_certificate_pending: >-
-  {{ not __vault_server_owns_pair
-     and (vault_server_state.tls_files[1:] != __vault_server_expected_tls_files[1:] or vault_server_state.reload_pending | length > 0
-          or __vault_server_timer_installed) }}
 __vault_server_tls_dirs:
   - {path: "{{ __vault_server_paths.config_dir }}", state: directory}
   - {path: "{{ __vault_server_tls_dir }}", state: directory}
@@ -149,14 +131,8 @@ __vault_server_tls_pair:
     secret_content: "{{ __vault_server_key }}"
     group: "{{ __vault_server_user }}"
     mode: "0640"
-# Whether rotate_tls.yml has to install the new certificate, one node at a time: the node serves another one that clients accept, or its
-# server runs but did not respond.
-__vault_server_pair_deferred: >-
-  {{ false if __vault_server_owns_pair else
-     (not vault_server_state.tls.error and vault_server_state.tls.served.sha256 != vault_server_tls_checked.certificate.sha256)
-     if vault_server_state.tls.served else vault_server_state.running }}
 __vault_server_tls_to_write: >-
-  {{ __vault_server_tls_ca + ([] if __vault_server_owns_pair or __vault_server_pair_deferred else __vault_server_tls_pair) }}
+  {{ __vault_server_tls_ca + ([] if __vault_server_owns_pair or __vault_server_deployment.defer_certificate else __vault_server_tls_pair) }}
 
 # Options of the module node_state.
 __vault_server_state_options:
