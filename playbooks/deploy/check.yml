@@ -44,8 +44,8 @@
         msg: No command can be run on {{ broken | join(', ') }}. Correct the error above. Nothing was changed.
       vars:
         broken: >-
-          {{ __reachability_stopped | map('extract', hostvars) | selectattr('__reachability_contact', 'defined')
-             | selectattr('__reachability_contact', 'failed') | map(attribute='inventory_hostname') }}
+          {{ __reachability_stopped | map('extract', hostvars) | selectattr('reachability_contact', 'defined')
+             | selectattr('reachability_contact', 'failed') | map(attribute='inventory_hostname') }}
       run_once: true
       when: broken | length > 0
 

@@ -47,13 +47,13 @@
         - name: Check that the checkout is up to date, and record its commit
           egi.secrets.applied_inventory:
           run_once: true
-          register: __applied_inventory
+          register: vault_config_applied_inventory
 
         - name: Stop encrypting backups to former operators
           ansible.builtin.include_role:
             name: backup
             tasks_from: drop-recipients
-          when: __applied_inventory.summary | length > 0  # the checkout was compared
+          when: vault_config_applied_inventory.summary | length > 0  # the checkout was compared
 
         - name: Take a backup if the run will delete or convert secrets
           ansible.builtin.import_role:

@@ -73,7 +73,7 @@
       register: audit_log
       failed_when: false  # the report lists the nodes that could not be searched
       ignore_unreachable: true
-      when: __reachability_contact is reachable
+      when: reachability_contact is reachable
 
     - name: Combine the results of all nodes
       egi.secrets.audit_answer:

@@ -35,7 +35,7 @@
       egi.secrets.applied_inventory:
         state: read
       run_once: true
-      register: __applied_inventory
+      register: vault_config_applied_inventory
       when: __vault_config_login_role == 'operator'  # the CI job may not read the record
 
     - name: Write the plan to a file
@@ -52,7 +52,7 @@
       ansible.builtin.fail:
         msg: >-
           The service differs from the inventory.
-          {{ __applied_inventory.message if __applied_inventory.outdated | default(false)
+          {{ vault_config_applied_inventory.message if vault_config_applied_inventory.outdated | default(false)
              else 'See the plan above, and docs/runbooks/show-drift.md.' }}
       run_once: true
       when:

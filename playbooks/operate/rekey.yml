@@ -55,7 +55,7 @@
         - name: Check that the checkout is up to date, and record its commit
           egi.secrets.applied_inventory:
           run_once: true
-          register: __applied_inventory
+          register: vault_config_applied_inventory
 
         - name: Compare the unseal bundles, and check that a node can do the rekey
           ansible.builtin.import_role:
@@ -67,7 +67,7 @@
           ansible.builtin.include_role:
             name: backup
             tasks_from: drop-recipients
-          when: __applied_inventory.summary | length > 0  # the checkout was compared
+          when: vault_config_applied_inventory.summary | length > 0  # the checkout was compared
 
         - name: Install auto-unseal, and read the keys of the nodes
           ansible.builtin.include_role:

@@ -38,7 +38,7 @@
 
     - name: Check that the hosts are supported
       egi.secrets.platform:
-      when: __reachability_contact is reachable
+      when: reachability_contact is reachable
       any_errors_fatal: true
 
     - name: Read the state of the hosts
@@ -46,7 +46,7 @@
         name: vault_server
         tasks_from: read-state
         apply: { ignore_unreachable: true }
-      when: __reachability_contact is reachable
+      when: reachability_contact is reachable
 
     - name: Group the hosts that can be reached
       ansible.builtin.group_by:

@@ -30,7 +30,7 @@
 
     # The checkers report a damaged node only as sealed or stopped, so the run would wait for it in vain.
     - name: Check that the site's server can start and use its data
-      when: site_name == endpoint_failover_site and __reachability_contact.rc | default(1) == 0
+      when: site_name == endpoint_failover_site and reachability_contact.rc | default(1) == 0
       any_errors_fatal: true
       block:
         - name: Read the state of the site's node

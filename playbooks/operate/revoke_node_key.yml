@@ -45,7 +45,7 @@
         apply: { ignore_unreachable: true }  # the next task names such a host
       vars:
         auto_unseal_node: "{{ hostvars[node].vault_node_id }}"
-      when: __reachability_contact is reachable
+      when: reachability_contact is reachable
 
     - name: Check that every other member was reached
       ansible.builtin.assert:

@@ -28,7 +28,7 @@
       ansible.builtin.import_role:
         name: fedcloud_client
         tasks_from: read-trusted-cas
-      when: __reachability_contact is reachable
+      when: reachability_contact is reachable
 
 - name: Decide on the next step, and update the CA files of nodes and checkers
   hosts: "{{ lookup('egi.secrets.hosts', 'vault') }}"

@@ -45,7 +45,7 @@
           egi.secrets.applied_inventory:
             state: read
           run_once: true
-          register: __applied_inventory
+          register: vault_config_applied_inventory
 
         - name: Compare the configuration with the inventory
           ansible.builtin.import_role:

@@ -27,5 +27,5 @@ class ActionModule(Operation):
 
 
 def _search_result(host: Mapping[str, Any]) -> Mapping[str, Any]:
-    contact = host.get("__reachability_contact") or {}
+    contact = host.get("reachability_contact") or {}
     return contact if contact.get("unreachable") else host.get("audit_log") or {}

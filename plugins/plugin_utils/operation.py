@@ -53,7 +53,7 @@ VARIABLES = {
     "checker_settings": "endpoint_failover_check",
 }
 # Registered task results that show whether a host was reachable over SSH.
-_SSH_RESULT_VARIABLES = ("__reachability_contact", "vault_server_state_result", "vault_server_report")
+_SSH_RESULT_VARIABLES = ("reachability_contact", "vault_server_state_result", "vault_server_report")
 
 
 class Operation(ActionBase):

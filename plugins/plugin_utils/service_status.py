@@ -126,7 +126,8 @@ def _configured_by(hosts: list[HostVars]) -> str | None:
 
 def _inventory_facts(hosts: list[HostVars]) -> dict[str, Any]:
     """Convert the result of the module applied_inventory to `ServiceFacts` fields."""
-    result: Mapping[str, Any] = next((host["__applied_inventory"] for host in hosts if "__applied_inventory" in host), {})
+    name = "vault_config_applied_inventory"
+    result: Mapping[str, Any] = next((host[name] for host in hosts if name in host), {})
     return {
         "inventory": result.get("summary") or None,
         "outdated_checkout": result["message"] if result.get("outdated") else "",

@@ -5,7 +5,7 @@
     name: reachability
     tasks_from: find
     apply: { become: false, ignore_errors: true }  # ansible_become overrides become, and sudo may fail
-  when: __reachability_contact is undefined
+  when: reachability_contact is undefined
 
 - name: Take a backup before the deletion
   ansible.builtin.import_tasks: take-where-possible.yml

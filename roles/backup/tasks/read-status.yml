@@ -9,7 +9,7 @@
       check_mode: false
       ignore_unreachable: true
       timeout: 300  # the disk with the backups can hang while the rest of the host works
-      when: __reachability_contact | default({}) is reachable
+      when: reachability_contact | default({}) is reachable
   rescue:
     - name: Continue with the reports of the other hosts
       ansible.builtin.meta: noop

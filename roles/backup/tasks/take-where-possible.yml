@@ -8,7 +8,7 @@
   register: __backup_deployed
   ignore_unreachable: true
   ignore_errors: true  # failed_when does not apply if sudo fails
-  when: __reachability_contact | default({}) is reachable
+  when: reachability_contact | default({}) is reachable
 
 - name: Select the node that takes the backup
   ansible.builtin.set_fact:

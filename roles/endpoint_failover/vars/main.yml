@@ -3,7 +3,7 @@
 # For `raw`: this runs repeatedly, and `command` would start another Python on the host each time. `raw` needs
 # ansible_ssh_use_tty false, because with a terminal messages of sudo would be in front of the JSON.
 __endpoint_failover_status_command: runuser -u endpoint-failover -- /usr/local/bin/endpoint-failover status --json --now
-__endpoint_failover_reached: "{{ __reachability_contact | default({}) is reachable }}"
+__endpoint_failover_reached: "{{ reachability_contact | default({}) is reachable }}"
 
 # Settings.
 __endpoint_failover_movable: "{{ endpoint_failover_names | egi.secrets.movable_names(endpoint_failover_dyndns_url) }}"

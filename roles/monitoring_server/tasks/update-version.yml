@@ -11,7 +11,7 @@
       egi.secrets.host_files:
         files: ["{{ __monitoring_server_blackbox_file }}"]
       register: __monitoring_server_written
-      when: __reachability_contact is reachable
+      when: reachability_contact is reachable
 
     - name: Restart the blackbox exporter if its configuration has changed
       egi.secrets.units:
@@ -20,15 +20,15 @@
             state: current
             files: ["{{ __monitoring_server_blackbox_file.path }}"]
       register: __monitoring_server_restarted
-      when: __reachability_contact is reachable and __monitoring_server_written is reachable
+      when: reachability_contact is reachable and __monitoring_server_written is reachable
 
     - name: Report that the monitoring host is down
       egi.secrets.show:
         msg: >-
-          {{ __reachability_contact.broken | default('SSH cannot reach ' ~ inventory_hostname ~ '.') }}
+          {{ reachability_contact.broken | default('SSH cannot reach ' ~ inventory_hostname ~ '.') }}
           {{ __monitoring_server_version_advice }}
       when: >-
-        __reachability_contact is unreachable or __monitoring_server_written is unreachable or __monitoring_server_restarted is unreachable
+        reachability_contact is unreachable or __monitoring_server_written is unreachable or __monitoring_server_restarted is unreachable
   rescue:
     - name: Report that the monitoring host was not updated
       egi.secrets.show:

@@ -1,5 +1,5 @@
 - name: Test the SSH connection
   egi.secrets.connect:
-  register: __reachability_contact
+  register: reachability_contact
   any_errors_fatal: false
-  when: __reachability_contact is undefined or __reachability_contact is unreachable
+  when: reachability_contact is undefined or reachability_contact is unreachable

@@ -1,10 +1,10 @@
 # The hosts of the play that SSH has not reached.
 __reachability_down: >-
-  {{ ansible_play_hosts_all | map('extract', hostvars) | selectattr('__reachability_contact.unreachable', 'defined')
+  {{ ansible_play_hosts_all | map('extract', hostvars) | selectattr('reachability_contact.unreachable', 'defined')
      | map(attribute='inventory_hostname') }}
 # The cause for each of them that accepts SSH, but hangs or cannot write.
 __reachability_causes: >-
-  {{ __reachability_down | map('extract', hostvars, '__reachability_contact') | selectattr('broken', 'defined') | map(attribute='broken') }}
+  {{ __reachability_down | map('extract', hostvars, 'reachability_contact') | selectattr('broken', 'defined') | map(attribute='broken') }}
 # The hosts of the play that were reachable, and have failed or lost their connection since.
 __reachability_stopped: "{{ ansible_play_hosts_all | reject('in', ansible_play_hosts + __reachability_down) }}"
 # The members that --limit keeps out of a play for the nodes.

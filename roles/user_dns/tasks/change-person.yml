@@ -16,7 +16,7 @@
       changed_when: __user_dns_person.rc | default(1) == 0 and (__user_dns_person.stdout | from_json).changed | length > 0
       failed_when: false  # the message below says what is still open
       ignore_unreachable: true
-      when: __reachability_contact is reachable
+      when: reachability_contact is reachable
   rescue:
     # failed_when does not apply if sudo fails.
     - name: Save the error
@@ -36,7 +36,7 @@
       blocked: "{{ user_dns_person }} is NOT blocked in"
       unblocked: "{{ user_dns_person }} is NOT unblocked in"
       removed: "It is not known whether {{ user_dns_person }} has hosts in"
-    __user_dns_error: "{{ __reachability_contact if __user_dns_person is skipped else __user_dns_person }}"
+    __user_dns_error: "{{ reachability_contact if __user_dns_person is skipped else __user_dns_person }}"
     __user_dns_cause: "{{ __user_dns_error.stderr_lines | default([]) | last | default(__user_dns_error.msg, true) }}"
   when: __user_dns_person.rc | default(1) != 0
 

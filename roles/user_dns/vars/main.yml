@@ -68,4 +68,4 @@ __user_dns_locations: |
 # If this run has found a DNS server down, the rest of the deployment must still reach this host.
 __user_dns_outage: >-
   {{ groups['dns'] | default([]) | map('extract', hostvars)
-     | selectattr('__reachability_contact.unreachable', 'defined') | length > 0 }}
+     | selectattr('reachability_contact.unreachable', 'defined') | length > 0 }}

@@ -48,7 +48,8 @@ __vault_config_messages: >-
       if vault_config_outcome.foreign else [])
      + vault_config_outcome.kept + vault_config_outcome.notes + vault_config_outcome.not_compared }}
 __vault_config_drift_advice: >-
-  {{ __applied_inventory.message if __applied_inventory.outdated | default(false) else 'To correct these, run egi.secrets.site.' }}
+  {{ vault_config_applied_inventory.message if vault_config_applied_inventory.outdated | default(false)
+     else 'To correct these, run egi.secrets.site.' }}
 __vault_config_drift: >-
   {{ vault_config_outcome.plan | map(attribute='action') | zip(vault_config_outcome.plan | map(attribute='id')) | map('join', ' ') | list
      + (['update the ledger of managed objects'] if vault_config_outcome.changed and not vault_config_outcome.plan else [])
