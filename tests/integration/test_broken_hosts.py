@@ -56,8 +56,8 @@ def test_the_run_continues_without_hosts_that_cannot_write(play, step, exit_code
     code, output = play(steps(step, "report"), full=FULL, frozen=READ_ONLY)
 
     assert code == exit_code, output
-    for fragment in ("NOT REACHED: full, frozen.", "No space left on device", "Read-only file system"):
-        assert fragment in output.rpartition("TASK [")[2], output
+    (report,) = [task for task in output.split("TASK [") if "NOT REACHED: full, frozen." in task]
+    assert ("No space left on device" in report, "Read-only file system" in report) == (True, True), output
 
 
 def test_the_run_continues_without_a_host_that_hangs(play, tmp_path):
