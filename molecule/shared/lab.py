@@ -24,6 +24,8 @@ PROJECT = Path(__file__).resolve().parents[2]
 # The playbooks from site.yml that deploy and configure the nodes. Scenarios without DNS run only these.
 NODES = ("deploy/vault.yml", str(PROJECT / "playbooks/deploy/config.yml"))
 VAULT_PASSWORD = PROJECT / "playbooks/lab/files/vault-password"
+# One line for each run of a playbook: seconds, exit code, playbook and test.
+TIMES = PROJECT / "artefacts/playbook-times.tsv"
 RECAP = re.compile(r"^(?P<host>[\w.-]+)\s+: ok=(?P<ok>\d+)\s+changed=(?P<changed>\d+)\s+unreachable=(?P<unreachable>\d+)"
                    r"\s+failed=(?P<failed>\d+)", re.MULTILINE)  # fmt: skip
 ANSI = re.compile(r"\x1b\[[0-9;]*m")
@@ -145,9 +147,14 @@ class Lab:
         )
 
     def run(self, playbook: str, *arguments: str, operator: str = "alice", jwt: str = "", password: bool = True) -> Run:
-        """Run a playbook, which may fail."""
+        """Run a playbook, which may fail. Append its duration to TIMES."""
+        began = time.monotonic()
         process = self.start(playbook, *arguments, operator=operator, jwt=jwt, password=password)
         output, _ = process.communicate()
+        seconds, test = round(time.monotonic() - began, 1), os.environ.get("PYTEST_CURRENT_TEST", "")
+        TIMES.parent.mkdir(exist_ok=True)
+        with TIMES.open("a") as file:
+            print(seconds, process.returncode, Path(playbook).stem, test, sep="\t", file=file)
         return Run(process.returncode, ANSI.sub("", output))
 
     def play(self, playbook: str, *arguments: str, operator: str = "alice", jwt: str = "", password: bool = True) -> Run:
