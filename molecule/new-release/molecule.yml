@@ -4,7 +4,7 @@
 # Its version must be at least 1.7.0, and lower than today's.
 ansible:
   env:
-    LAB_HOSTS: vault,identity_provider,dns,dyndns,monitoring,clients
+    LAB_HOSTS: vault,identity_provider,dns,dyndns,monitoring,clients,jobs
   playbooks:
     create: ../shared/destroy.yml  # only removes the hosts of an earlier scenario: the tests create theirs
 scenario:

@@ -1,9 +1,10 @@
-"""A service that an earlier release deployed is upgraded by today's installed package, with its inventory unchanged."""
+"""A service that an earlier release deployed is upgraded by today's installed package, with the steps of the changelog."""
 
 from __future__ import annotations
 
 import json
 import os
+import re
 import subprocess
 import sys
 import time
@@ -15,7 +16,7 @@ from pathlib import Path
 import pytest
 import yaml
 
-from shared import backups, history
+from shared import backups, cloud_init, history
 from shared.alerts import Alerts
 from shared.checkin import WITH_ENTITLEMENTS, Checkin
 from shared.heartbeats import Receiver, receiving
@@ -23,6 +24,7 @@ from shared.lab import PROJECT, Lab, Run, wait_for
 from shared.personas import Personas
 from shared.upgrades import CHANGE_OF_CONFIGURATION, sealed_nodes, server_pids
 from shared.user_vm import Account
+from tests.clones import commit, git
 
 VERSION = yaml.safe_load((PROJECT / "galaxy.yml").read_text())["version"]
 RELEASE = os.environ.get("OLD_RELEASE") or history.LAST_RELEASE  # the release to upgrade from
@@ -34,6 +36,10 @@ NAME = "vault.services.lab.test"
 STATUS = "runuser -u endpoint-failover -- endpoint-failover status --json --now"
 # The user's VM has no resolver for the generic names.
 AT_A_NODE = {"FEDCLOUD_VAULT_ENDPOINT": "https://vault-ifca.lab.test:8200"}
+# The variables whose defaults have changed. The inventory of the release must not set them.
+CHANGED_DEFAULTS = re.compile(
+    r"^(vault_server_source|vault_config_operator_client_ids|egi_secrets_require_current_inventory):.*\n", re.MULTILINE
+)
 INSTALL_CLIENT = ("deploy/client.yml", "-e", json.dumps({"fedcloud_client_verify_service": False}))
 
 
@@ -48,6 +54,7 @@ class Before:
     bookings: list[dict]
     pids: dict[str, str]
     time: str
+    user_data: str
     new_alerts: set[str] = field(default_factory=set)
 
 
@@ -75,7 +82,7 @@ def play_release(lab: Lab, code: Path, playbook: str, *arguments: str, jwt: str 
     assert done.returncode == 0, f"{playbook} of {RELEASE} failed:\n{done.stdout[-6000:]}{done.stderr[-2000:]}"
 
 
-def play(lab: Lab, playbook: str, *arguments: str) -> Run:
+def play(lab: Lab, playbook: str, *arguments: str, fails: bool = False) -> Run:
     """Run a playbook of today's package as alice."""
     downloads, installed = json.dumps({"vault_cache_dir": str(PROJECT / ".cache")}), lab.state / "installed"
     collection = installed / "ansible_collections/egi/secrets"
@@ -87,7 +94,24 @@ def play(lab: Lab, playbook: str, *arguments: str) -> Run:
             package = next(lab.state.glob("egi-secrets-*.tar.gz"))
             subprocess.run(["ansible-galaxy", "collection", "install", "--no-deps", package], check=True)
         file = str(collection / "playbooks" / playbook)
-        return lab.play(file, "-e", downloads, *arguments, jwt=Checkin(lab).token("alice"))
+        run = lab.run(file, "-e", downloads, *arguments, jwt=Checkin(lab).token("alice"))
+    assert bool(run.returncode) == fails, f"{playbook}:\n{run.output[-6000:]}"
+    return run
+
+
+def follow_the_changelog(lab: Lab, release: Path) -> None:
+    """Do the "Upgrade steps for operators". `play` does step 1. Without steps 3 and 6, the playbooks refuse to run."""
+    added = release / "inventories/lab/group_vars/all/upgrade.yml"
+    added.write_text("vault_server_source: pypi\n")
+    assert "vault_config_operator_client_ids" in play(lab, "operate/validate_inventory.yml", fails=True).text
+    added.write_text(f"{added.read_text()}vault_config_operator_client_ids: [fedcloud-cli]\n")
+    play(lab, "operate/validate_inventory.yml")
+    play(lab, "operate/plan_config.yml")
+    uncommitted = play(lab, "site.yml", fails=True)
+    assert ("uncommitted changes" in uncommitted.text, uncommitted.recap("changed")) == (True, 0), uncommitted.text
+    commit(release, "Follow the upgrade steps")
+    play(lab, "site.yml", "--check", "--diff")  # as docs/upgrading.md advises
+    play(lab, "site.yml")
 
 
 def report(lab: Lab, node: str) -> dict:
@@ -138,6 +162,18 @@ def use_the_client(lab: Lab, release: Path) -> str:
     return locker
 
 
+def make_user_data(lab: Lab) -> str:
+    """Return user data that ben makes with the client of the release, for a VM that he starts after the upgrade."""
+    options = "--within 6h --service app --cloud-config own --ca-file /usr/local/share/ca-certificates/secret-*.crt"
+    script = f"""
+        fedcloud secret put vm/db password=for-the-vm
+        printf %s "$OWN" > own
+        secrets-for-vm vm/db {options} -o user-data 2> /dev/null
+        cat user-data
+    """
+    return Account(lab, "vm", "ben").run(script, AT_A_NODE | {"OWN": cloud_init.APPLICATION})
+
+
 @pytest.fixture(scope="module")
 def release(lab: Lab) -> Path:
     """The code of the release, after it has created its lab and deployed the service."""
@@ -146,6 +182,10 @@ def release(lab: Lab) -> Path:
     (PROJECT / ".cache").mkdir(exist_ok=True)
     (code / ".cache").symlink_to(PROJECT / ".cache")  # images and downloads
     (code / ".lab").symlink_to(lab.state.parent)  # inventory plugins do not see lab_state_dir of the command line
+    for file in (code / "inventories/lab/group_vars").rglob("*.yml"):
+        file.write_text(CHANGED_DEFAULTS.sub("", file.read_text()))
+    git(code, "init")
+    commit(code, "Describe the service")
     play_release(lab, code, "lab/create.yml")
     play_release(lab, code, "lab/checkin.yml")
     play_release(lab, code, "lab/outside.yml")
@@ -160,6 +200,7 @@ def receiver(lab: Lab, release: Path) -> Iterator[Receiver]:
     with receiving(f"{lab.subnet}.1", lab.nodes) as running:
         settings = yaml.safe_dump({"monitoring_heartbeat_urls": running.urls})
         (release / "inventories/lab/group_vars/all/heartbeats.yml").write_text(settings)
+        commit(release, "Add heartbeats")
         play_release(lab, release, "deploy/monitoring.yml")
         wait_for_heartbeats(lab, running)
         yield running
@@ -167,7 +208,7 @@ def receiver(lab: Lab, release: Path) -> Iterator[Receiver]:
 
 @pytest.fixture(scope="module")
 def before(lab: Lab, release: Path, receiver: Receiver) -> Before:
-    """Users work with the service of the release, and an operator drains a site. Then today's site.yml runs."""
+    """Users work with the service of the release, and an operator drains a site. Then the service is upgraded."""
     booking = f"site=iisas start={time.strftime('%Y-%m-%d', time.gmtime(time.time() + 30 * 86400))}T08:00Z for=4h by=bob"
     play_release(lab, release, "operate/drain_site.yml", "-e", booking, jwt=Checkin(lab).token("alice"))
     drain = ("-e", "site=infn", "-e", "by=alice", "-e", "why=disks")
@@ -185,13 +226,13 @@ def before(lab: Lab, release: Path, receiver: Receiver) -> Before:
     bookings = report(lab, node)["bookings"]
     assert len(bookings) == 1
     now = time.strftime("%Y-%m-%dT%H:%M:%S", time.gmtime())
-    found = Before(own_secret, tokens, lab.bundle(), kept_backups(lab), bookings, server_pids(lab), now)
+    found = Before(own_secret, tokens, lab.bundle(), kept_backups(lab), bookings, server_pids(lab), now, make_user_data(lab))
 
     lab.inventory = release / "inventories/lab"
     alerts = Alerts(lab)
     earlier = {alert["metric"]["alertname"] for alert in alerts.query("ALERTS")}
     with alerts.watched() as sent:
-        play(lab, "site.yml")
+        follow_the_changelog(lab, release)
         wait_for_heartbeats(lab, receiver)
     found.new_alerts = {alert for alert in sent if alert.split()[0] not in earlier}
     return found
@@ -251,6 +292,12 @@ def test_new_logins_read_personal_and_vo_secrets(lab: Lab, before: Before) -> No
 def test_a_locker_and_a_token_for_a_vm_can_be_opened(lab: Lab, before: Before) -> None:
     assert read(lab, "cubbyhole/job", before.tokens["locker"]) == SECRET
     assert lab.api(lab.active(), "POST", "sys/wrapping/unwrap", {}, token=before.tokens["wrapped"]).body["data"] == SECRET
+
+
+def test_a_new_vm_gets_its_secret_with_user_data_of_the_release(lab: Lab, before: Before) -> None:
+    cloud_init.install(lab)
+    assert cloud_init.first_boot(lab, before.user_data) == "active"
+    assert lab.ssh(cloud_init.VM, "cat /run/app-has") == "for-the-vm"
 
 
 def test_the_unseal_bundle_is_the_same_everywhere(lab: Lab, before: Before) -> None:
@@ -338,4 +385,8 @@ def test_a_cached_login_and_its_locker_work_with_the_old_and_the_new_client(lab:
     assert ben.run("fedcloud secret get replaced k", AT_A_NODE) == "first"
     ben.run("fedcloud secret delete app; fedcloud secret undo app", AT_A_NODE)
     assert values() == ["in-folder", "in-locker"]
+    assert "db: opened" in ben.run("secrets-for-vm --wait user-data", AT_A_NODE)
+    tokens = ben.run("fedcloud secret patch vm/db password=new && secrets-for-vm --tokens vm/db 2> /dev/null", AT_A_NODE)
+    lab.ssh(cloud_init.VM, "/usr/local/sbin/open-secrets - && systemctl restart app", stdin=tokens)  # the release's program
+    assert lab.ssh(cloud_init.VM, "cat /run/app-has") == "new"
     assert "deleted the locker" in ben.run("fedcloud secret logout", AT_A_NODE)
