@@ -659,6 +659,24 @@ def test_a_restore_continues_after_a_failed_secret_and_lists_it(service: Configu
     ]
 
 
+def test_a_restore_that_exceeds_the_rate_limit_writes_every_secret(service: Configured, opened_backup) -> None:
+    client, folder = service.client(), "vos/limited"
+    paths = sorted(f"{folder}/{number % 3}/{number}" for number in range(60))
+    for path in paths:
+        client.write(f"secrets/{path}", {"path": path})
+    ask = opened_backup(folder)
+    for path in paths:
+        client.delete(f"secrets/{path}")
+    client.write("sys/quotas/rate-limit/slow", {"path": f"secrets/{folder}/*", "rate": 10})
+    try:
+        state = restore(service, ask)
+    finally:
+        client.delete("sys/quotas/rate-limit/slow")
+
+    assert (state["written"], state["not_restored"]) == (paths, {})
+    assert [client.read(f"secrets/{path}")["path"] for path in paths] == paths
+
+
 def test_one_secret_is_restored_for_a_shortened_subject(service: Configured, opened_backup) -> None:
     client, own = service.client(), f"users/{'7d21c0aa' * 8}@egi.eu"
     for name in ("db", "db2"):

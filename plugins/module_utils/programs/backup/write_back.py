@@ -5,8 +5,10 @@ from __future__ import annotations
 import http.client
 import json
 import re
+import threading
 import time
 from collections.abc import Callable, Iterable, Mapping
+from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass, field
 from functools import partial
 
@@ -16,9 +18,10 @@ from ...node_api import cluster
 from ...node_api.settings import Settings
 from . import places
 
-_ATTEMPTS = 6  # per request; enough to outlast a rate limit or an election
+_RETRIES = 6  # per request; enough to outlast a rate limit or an election
+_THREADS = 16  # the active node is usually at another site, so each request mostly waits
 _JSON_TOKEN = re.compile(rb'"[^"\\]*(?:\\.[^"\\]*)*":?|[{}]')  # a JSON string, or a brace outside a string
-_RETRY_DELAY = 1.0  # seconds; grows with each attempt
+_RETRY_DELAY = 1.0  # seconds; the first retry is immediate, and each later one waits this much longer
 
 
 @dataclass
@@ -49,7 +52,8 @@ def create_missing(
         BackupError: no node is active, or the login was refused. Nothing was written.
     """
     writer, outcome = _Writer(settings, login), Outcome()
-    for path in paths:
+
+    def restore(path: str) -> None:
         try:
             for target in (path, path + suffix) if suffix else (path,):
                 if not writer.exists(target):
@@ -59,7 +63,10 @@ def create_missing(
                 outcome.kept.append(target)
         except BackupError as error:
             outcome.not_restored[path] = str(error)
-    return outcome
+
+    with ThreadPoolExecutor(_THREADS) as pool:
+        list(pool.map(restore, paths))
+    return Outcome(sorted(outcome.written), sorted(outcome.kept), dict(sorted(outcome.not_restored.items())))
 
 
 def data_of(response: bytes) -> bytes:
@@ -80,14 +87,15 @@ def data_of(response: bytes) -> bytes:
 
 
 class _Writer:
-    """A logged-in client of the active node. It switches when another node becomes active."""
+    """A logged-in client of the active node. It switches when another node becomes active. Threads can share it."""
 
     def __init__(self, settings: Settings, login: Mapping[str, str]) -> None:
         self._settings = settings
         self._member, _ = cluster.active(settings)
         self._token = approle.log_in(partial(cluster.ask, settings, self._member), login)
         self._folders: dict[str, set[str]] = {}
-        self._attempts = _ATTEMPTS
+        self._retries = _RETRIES
+        self._retrying = threading.Lock()
 
     def exists(self, path: str) -> bool:
         folder, _, name = path.rpartition("/")
@@ -107,13 +115,16 @@ class _Writer:
 
     def send(self, method: str, path: str, body: bytes | None = None) -> bytes:
         """Send a request with retries. Once a request has used up its retries, none is retried until the server recovers."""
+        with self._retrying:  # new requests wait for a retry, so that they cannot use up the rate limit before it
+            pass
         status, response = self._send_once(method, path, body)
-        for attempt in range(1, self._attempts):
-            if not _is_transient(status):
-                break
-            time.sleep(attempt * _RETRY_DELAY)
-            status, response = self._send_once(method, path, body, find_active=True)
-        self._attempts = 1 if _is_transient(status) else _ATTEMPTS
+        with self._retrying:
+            for attempt in range(self._retries):
+                if not _is_transient(status):
+                    break
+                time.sleep(attempt * _RETRY_DELAY)
+                status, response = self._send_once(method, path, body, find_active=True)
+            self._retries = 0 if _is_transient(status) else _RETRIES
         if status in (http.client.OK, http.client.NO_CONTENT) or (method, status) == ("LIST", http.client.NOT_FOUND):
             return response
         reason = " ".join(response.decode(errors="replace").split())[:200]
