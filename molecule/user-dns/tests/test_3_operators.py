@@ -221,6 +221,30 @@ def test_lost_zones_are_rebuilt_from_the_database(lab: Lab, ada: User) -> None:
     assert values(lab, host.fqdn, "AAAA") == values(lab, f"x.{host.fqdn}", "AAAA") == {"2001:db8::1"}
 
 
+def test_repair_writes_more_of_the_largest_hosts_than_fit_into_one_dns_message(lab: Lab) -> None:
+    create = f"""
+import time
+from user_dns.hosts import Entry, Host, User, config, locked_domain, rules, transaction
+with transaction.atomic():
+    owner, domain = User.objects.create(username="large"), locked_domain(config().zones["{DOMAIN}"])
+    for name in (f"{{number:x>63}}" for number in range(70)):
+        Entry.objects.create(
+            host=Host.objects.create(name=name, domain=domain, created_by=owner), shape=rules.shape(name), wildcard=True,
+            ipv4="192.0.2.1", ipv6="2001:db8::1", challenges={{str(digit) * 43: time.time() for digit in range(10)}},
+        )
+"""
+    names = [f"{number:x>63}.{DOMAIN}" for number in range(70)]
+    try:
+        django(lab, create)
+        lab.ssh(HOST, "user-dns repair")
+        assert [values(lab, f"www.{name}") for name in names] == [{"192.0.2.1"}] * 70
+        assert len(values(lab, f"_acme-challenge.{names[-1]}", "TXT")) == 10
+    finally:
+        django(lab, "from user_dns.hosts import User; User.objects.filter(username='large').delete()")
+        lab.ssh(HOST, "user-dns repair --remove-unknown")
+    assert values(lab, names[0]) == set()
+
+
 @pytest.fixture
 def damaged(lab: Lab, tmp_path: Path) -> Path:
     """A truncated dump on the controller."""

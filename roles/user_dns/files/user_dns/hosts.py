@@ -56,6 +56,15 @@ def locked(fqdn: str) -> Iterator[Entry | None]:
         yield find(fqdn) if rules.LABEL.fullmatch(name) and domain in config().zones and rows.first() else None
 
 
+@contextmanager
+def all_locked(candidates: Sequence[Entry]) -> Iterator[list[Entry]]:
+    """Lock several hosts as `locked` does, and yield those that still exist."""
+    keys = [entry.host_id for entry in candidates]
+    with transaction.atomic():
+        list(Host.objects.select_for_update().filter(pk__in=keys).order_by("pk"))  # one order prevents deadlocks
+        yield list(entries().filter(host__in=keys))
+
+
 def owned(fqdn: str, account: Account, missing: RefusedError | None = None) -> AbstractContextManager[Entry]:
     """Lock a user's host for a change. Another user's host is treated as missing."""
     refusal = missing or RefusedError("You have no host with this name.", 404, "nohost")
@@ -194,7 +203,7 @@ def set_challenge(entry: Entry, value: str, *, present: bool) -> None:
 
 def delete(entry: Entry) -> None:
     """Delete a host with its records and its certificate."""
-    zone.replace(entry.zone, entry.host.name, [])
+    zone.replace(entry.zone, {entry.host.name: []})
     transaction.on_commit(lambda: _check_secondaries(entry))
     log.info("%s of %s is deleted", entry.fqdn, entry.host.created_by.username)
     Host.objects.filter(pk=entry.pk).delete()
@@ -212,7 +221,7 @@ def records(entry: Entry) -> set[zone.Record]:
 
 def publish(entry: Entry) -> None:
     """Write the records of a locked host to DNS, and save it."""
-    zone.replace(entry.zone, entry.host.name, records(entry))
+    zone.replace(entry.zone, {entry.host.name: records(entry)})
     entry.save()
     transaction.on_commit(lambda: _check_secondaries(entry))
 

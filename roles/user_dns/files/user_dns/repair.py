@@ -4,8 +4,9 @@ from __future__ import annotations
 
 import datetime
 import time
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
+from typing import TypeVar
 
 from django.contrib.auth.hashers import is_password_usable, make_password
 from django.contrib.auth.models import User
@@ -22,6 +23,8 @@ from .models import Entry
 
 RESTORED = STATE / "restored"  # exists after a restore, while the database is older than the zones
 _CHALLENGE_MAX_AGE_SECONDS = 3600
+
+Item = TypeVar("Item")
 
 
 @dataclass
@@ -130,36 +133,48 @@ def _expire(dns_zone: Zone) -> Iterator[str]:
 
 def _repair_zone(dns_zone: Zone, report: Report, *, restored: bool, remove_unknown: bool) -> None:
     in_dns = zone.transfer(dns_zone)
-    for candidate in hosts.entries().filter(host__domain__name=dns_zone.name).defer("certificate"):
-        live_records = in_dns.pop(candidate.host.name, set())
-        if live_records == hosts.records(candidate):
-            continue
-        with hosts.locked(candidate.fqdn) as entry:  # read again: its owner may have changed it meanwhile
-            if entry is None or live_records == hosts.records(entry):
-                continue
-            if restored and live_records and not entry.blocked:
-                _copy_addresses_from_dns(entry)
-                message = f"{entry.fqdn} keeps its newer addresses from DNS. Its owner is restored from the dump."
-            elif hosts.records(entry):
-                message = f"The records of {entry.fqdn} are written again."
-            else:
-                message = f"The records of {entry.fqdn} are removed."
-            zone.replace(dns_zone, entry.host.name, hosts.records(entry))
-            report.changed.append(message)
-    reserved = {*rules.RESERVED, *config().reserved_names}
-    unknown = sorted(label for label in in_dns if label not in reserved)
+    known = list(hosts.entries().filter(host__domain__name=dns_zone.name).defer("certificate"))
+    differing = [entry for entry in known if in_dns.get(entry.host.name, set()) != hosts.records(entry)]
+    for candidates in _batches(differing):
+        report.changed += _write_again(dns_zone, candidates, in_dns, restored=restored)
+    unknown = sorted(in_dns.keys() - {entry.host.name for entry in known} - {*rules.RESERVED, *config().reserved_names})
     blocked = [label for label in unknown if f"{label}.{dns_zone.name}" in config().blocked_hosts]
-    for label in unknown if remove_unknown else blocked:
+    for labels in _batches(unknown if remove_unknown else blocked):
         with transaction.atomic():
             hosts.locked_domain(dns_zone)
-            if not hosts.find(f"{label}.{dns_zone.name}"):
-                zone.replace(dns_zone, label, [])
-                report.changed.append(f"The records of {label}.{dns_zone.name} are removed.")
+            if ownerless := [label for label in labels if not hosts.find(f"{label}.{dns_zone.name}")]:
+                zone.replace(dns_zone, dict.fromkeys(ownerless, ()))
+                report.changed += [f"The records of {label}.{dns_zone.name} are removed." for label in ownerless]
     if not remove_unknown and (kept := [label for label in unknown if label not in blocked]):
         report.notes.append(
             f"{dns_zone.name} has {len(kept)} names without an owner: {', '.join(kept[:10])}. Nobody can register them. "
             "If the database is complete, run `user-dns repair --remove-unknown`."
         )
+
+
+def _batches(items: Sequence[Item]) -> Iterator[Sequence[Item]]:
+    return (items[start : start + zone.MAX_HOSTS] for start in range(0, len(items), zone.MAX_HOSTS))
+
+
+def _write_again(
+    dns_zone: Zone, candidates: Sequence[Entry], in_dns: Mapping[str, set[zone.Record]], *, restored: bool
+) -> list[str]:
+    """Write the records of some hosts in one update, and return a message for each."""
+    messages, records = [], {}
+    with hosts.all_locked(candidates) as entries:  # read again: their owners may have changed them meanwhile
+        for entry in entries:
+            live_records = in_dns.get(entry.host.name, set())
+            if live_records == hosts.records(entry):
+                continue
+            if restored and live_records and not entry.blocked:
+                _copy_addresses_from_dns(entry)
+                messages.append(f"{entry.fqdn} keeps its newer addresses from DNS. Its owner is restored from the dump.")
+            else:
+                messages.append(f"The records of {entry.fqdn} are {'written again' if hosts.records(entry) else 'removed'}.")
+            records[entry.host.name] = hosts.records(entry)
+        if records:
+            zone.replace(dns_zone, records)
+    return messages
 
 
 def _copy_addresses_from_dns(entry: Entry) -> None:

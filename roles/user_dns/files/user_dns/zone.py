@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import time
 from collections import defaultdict
-from collections.abc import Iterable
+from collections.abc import Iterable, Mapping
 from contextlib import suppress
 
 import dns.exception
@@ -22,6 +22,8 @@ from .errors import DnsError
 
 CHALLENGE = "_acme-challenge"
 Record = tuple[str, str, str, int]  # name without the zone, type, value, TTL
+# A DNS message holds 64 kB. Beyond its first 16 kB, names are not compressed, and one host can then take 3 kB.
+MAX_HOSTS = 20
 
 _PRIMARY_TIMEOUT = 3.0  # seconds
 _SECONDARIES_TIMEOUT = 2.0  # seconds, for all of them together
@@ -33,13 +35,14 @@ def _record_keys(label: str) -> list[tuple[str, str]]:
     return [(label, "A"), (label, "AAAA"), (f"*.{label}", "A"), (f"*.{label}", "AAAA"), (f"{CHALLENGE}.{label}", "TXT")]
 
 
-def replace(zone: Zone, label: str, records: Iterable[Record]) -> None:
-    """Replace all records of a host, in one update."""
+def replace(zone: Zone, hosts: Mapping[str, Iterable[Record]]) -> None:
+    """Replace all records of some hosts, in one update. `hosts` maps at most MAX_HOSTS labels to their new records."""
     update = dns.update.UpdateMessage(zone.name)
-    for name, kind in _record_keys(label):
-        update.delete(name, kind)
-    for name, kind, value, ttl in records:
-        update.add(name, ttl, kind, value)
+    for label, records in hosts.items():
+        for name, kind in _record_keys(label):
+            update.delete(name, kind)
+        for name, kind, value, ttl in records:
+            update.add(name, ttl, kind, value)
     _send(zone, update)
 
 
