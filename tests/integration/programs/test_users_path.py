@@ -350,7 +350,7 @@ def test_a_deleted_mount_is_reported_until_it_is_restored(node):
     assert node.check()["lost_mounts"] == {"secrets": ""}
 
     for check_mode in (True, False, False):
-        assert "restore_cluster" in " ".join(node.configure(check_mode=check_mode).succeeded()["notes"])
+        assert "restore_cluster" in " ".join(node.configure(check_mode=check_mode).succeeded()["problems"])
     found = node.check()
     assert (list(found["lost_mounts"]), found["intact"]) == (["secrets"], intact)
     assert node.critical() == ["MountLost"]
@@ -360,7 +360,7 @@ def test_a_deleted_mount_is_reported_until_it_is_restored(node):
         pass
     wait_for(lambda: node.root.read(SECRET) is not None, 60)
     assert node.service.server.client(node.service.login("ada")).read(SECRET) == {"password": "1"}
-    assert (node.check()["lost_mounts"], node.configure().succeeded()["notes"]) == ({}, [])
+    assert (node.check()["lost_mounts"], node.configure().succeeded()["problems"]) == ({}, [])
     assert node.critical() == []
 
 
