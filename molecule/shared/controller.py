@@ -15,7 +15,7 @@ import pytest
 import yaml
 
 from shared import mirror
-from shared.lab import ANSI, PROJECT, Lab, Run
+from shared.lab import ANSI, PROJECT, Lab, Run, with_hosts_file
 from tests.clones import git
 from tests.server.versions import TESTED
 
@@ -158,10 +158,8 @@ class Controller:
         """Commit the copy of the example, and run a command in it. Only this run sees the lab's names in /etc/hosts."""
         git(self.service, "add", ".gitignore", "inventory", "pgp", "tls")
         git(self.service, "commit", "--allow-empty", "--message", "Edit the inventory")
-        private = ["unshare", "--mount", *(["--map-current-user", "--keep-caps"] if os.geteuid() else [])]
-        names = ["sh", "-c", 'mount --bind "$0" /etc/hosts && exec "$@"', str(self.home / "hosts")]
         done = subprocess.run(
-            [*private, *names, *command], cwd=self.service, text=True, check=False,
+            [*with_hosts_file(self.home / "hosts"), *command], cwd=self.service, text=True, check=False,
             input=typed, start_new_session=bool(typed),  # otherwise, passwords are read from the terminal
             stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
             env=self._environment | {"GNUPGHOME": str(self.lab.state / "gpg" / operator)} | variables,

@@ -24,7 +24,7 @@ PROJECT = Path(__file__).resolve().parents[2]
 # The playbooks from site.yml that deploy and configure the nodes. Scenarios without DNS run only these.
 NODES = ("deploy/vault.yml", str(PROJECT / "playbooks/deploy/config.yml"))
 VAULT_PASSWORD = PROJECT / "playbooks/lab/files/vault-password"
-# One line for each run of a playbook: seconds, exit code, playbook and test.
+# One line for each run of a playbook: seconds, exit code, name and test.
 TIMES = PROJECT / "artefacts/playbook-times.tsv"
 RECAP = re.compile(r"^(?P<host>[\w.-]+)\s+: ok=(?P<ok>\d+)\s+changed=(?P<changed>\d+)\s+unreachable=(?P<unreachable>\d+)"
                    r"\s+failed=(?P<failed>\d+)", re.MULTILINE)  # fmt: skip
@@ -103,6 +103,7 @@ class Lab:
         self.state = PROJECT / ".lab" / self.name
         self.inventory = PROJECT / "inventories/lab"
         self.callback = "ansible.builtin.default"  # it prints each task, which `Run.changes` and `Run.tasks` need
+        self.launcher: list[str] = []  # the command that starts ansible-playbook
         others = {"ns-iisas": 20, "ns-ifca": 21, "dyndns-iisas": 22, "checkin": 30, "vm": 40, "vm-job": 41, "monitor": 50}
         spare = {"vault-cesnet": 14, "vault-lip": 15}
         hosts = dict(zip(self.nodes, range(11, 14), strict=True)) | spare | others | {"names-iisas": 23, "vm-old": 42}
@@ -136,7 +137,7 @@ class Lab:
             del environment["ANSIBLE_VAULT_PASSWORD_FILE"]
         command: list[str | Path] = [Path(sys.executable).with_name("ansible-playbook"), "-i", self.inventory]
         return subprocess.Popen(
-            [*command, PROJECT / "playbooks" / playbook, *arguments],
+            [*self.launcher, *command, PROJECT / "playbooks" / playbook, *arguments],
             cwd=PROJECT,
             env=environment,
             text=True,
@@ -151,10 +152,7 @@ class Lab:
         began = time.monotonic()
         process = self.start(playbook, *arguments, operator=operator, jwt=jwt, password=password)
         output, _ = process.communicate()
-        seconds, test = round(time.monotonic() - began, 1), os.environ.get("PYTEST_CURRENT_TEST", "")
-        TIMES.parent.mkdir(exist_ok=True)
-        with TIMES.open("a") as file:
-            print(seconds, process.returncode, Path(playbook).stem, test, sep="\t", file=file)
+        record_time(Path(playbook).stem, began, process.returncode)
         return Run(process.returncode, ANSI.sub("", output))
 
     def play(self, playbook: str, *arguments: str, operator: str = "alice", jwt: str = "", password: bool = True) -> Run:
@@ -475,6 +473,20 @@ class Lab:
                 check=False,
             )
         (self.state / "unseal-bundle.json").unlink(missing_ok=True)
+
+
+def record_time(name: str, began: float, code: int = 0) -> None:
+    """Append the duration of a playbook or a command to TIMES. `began` is from `time.monotonic`."""
+    seconds, test = round(time.monotonic() - began, 1), os.environ.get("PYTEST_CURRENT_TEST", "")
+    TIMES.parent.mkdir(exist_ok=True)
+    with TIMES.open("a") as file:
+        print(seconds, code, name, test, sep="\t", file=file)
+
+
+def with_hosts_file(file: Path) -> list[str]:
+    """Return the start of a command line with which only that command sees a file as /etc/hosts."""
+    private = ["unshare", "--mount", *(["--map-current-user", "--keep-caps"] if os.geteuid() else [])]
+    return [*private, "sh", "-c", 'mount --bind "$0" /etc/hosts && exec "$@"', str(file)]
 
 
 def at_task(name: str) -> Callable[[str, int], bool]:

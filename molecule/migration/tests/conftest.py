@@ -4,13 +4,14 @@ from __future__ import annotations
 
 import json
 import os
+import time
 import uuid
 from contextlib import contextmanager
 from pathlib import Path
 
 import pytest
 
-from shared.lab import PROJECT, kill_tree, leaks, wait_for
+from shared.lab import PROJECT, kill_tree, leaks, record_time, wait_for
 from shared.old_cluster import NAMES, OldCluster
 
 OLD = {"old-iisas": 61, "old-infn": 62, "old-ifca": 63}
@@ -40,7 +41,12 @@ class Scenario(OldCluster):
         return run
 
     def give_keys(self, *numbers):
-        return [self.lab.ssh("vault-iisas", "secrets-migration key", stdin=self.keys[number]) for number in numbers]
+        replies = []
+        for number in numbers:
+            began = time.monotonic()
+            replies.append(self.lab.ssh("vault-iisas", "secrets-migration key", stdin=self.keys[number]))
+            record_time("secrets-migration key", began)
+        return replies
 
     @contextmanager
     def bob_submits_shares(self):

@@ -1,0 +1,62 @@
+"""Time each playbook, command, page and route with a small input, and with one that is ten times larger.
+
+Needs a new lab (`LAB_DELAY=1 make lab-full`), which it changes: run `make lab-down` afterwards. LAB_NAME and LAB_SUBNET
+select another one. Prints a Markdown table, and writes bench/results/features.json.
+"""
+
+from __future__ import annotations
+
+import argparse
+import json
+
+from bench.features import commands, inputs, playbooks, routes
+from bench.features.stopwatch import RESULTS, SCALES, Stopwatch
+from shared.lab import Lab
+
+CORE = (
+    inputs.fill,
+    playbooks.checks,
+    playbooks.configuration,
+    commands.users,
+    commands.operators,
+    routes.routes,
+    playbooks.users_and_backups,
+    playbooks.sites,
+    playbooks.keys,
+    playbooks.restarts,
+)
+# The optional parts come last, because they change what the other playbooks do.
+STEPS = [
+    *((scale, step) for scale in SCALES for step in CORE),
+    *((scale, commands.teams) for scale in SCALES),
+    (SCALES[-1], commands.auto_unseal),
+]
+
+
+def table(medians: dict[str, dict[int, float]]) -> str:
+    """Return the seconds of each feature as Markdown."""
+    rows = ["| Feature | Small | Large |", "| --- | ---: | ---: |"]
+    for name, seconds in medians.items():
+        rows.append(
+            " | ".join([f"| {name}", *(f"{seconds[scale]:.3g}" if scale in seconds else "" for scale in SCALES)]) + " |"
+        )
+    return "\n".join(rows)
+
+
+def main() -> None:
+    """Print the table, also after a failure."""
+    argparse.ArgumentParser(description=__doc__).parse_args()
+    watch = Stopwatch(Lab())
+    RESULTS.mkdir(exist_ok=True)
+    try:
+        with watch.lab.brief(), watch.lab.delayed() as round_trips:
+            print(f"Round trips in ms: {round_trips}", flush=True)
+            for watch.scale, step in STEPS:
+                step(watch)
+    finally:
+        print(table(watch.medians()))
+        (RESULTS / "features.json").write_text(json.dumps(watch.medians(), indent=1) + "\n")
+
+
+if __name__ == "__main__":
+    main()
