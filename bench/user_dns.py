@@ -98,11 +98,7 @@ def main() -> None:
     lab.ssh(HOST, "systemctl stop user-dns-repair.timer")
     try:
         django(lab, CREATE.format(domain=DOMAIN, secret=load.secret, count=options.hosts))
-        for what in ("rebuild of the zone, s", "comparison of the zone, s"):
-            began = time.monotonic()
-            lab.ssh(HOST, "user-dns repair")
-            figures[what] = round(time.monotonic() - began, 1)
-        lab.ssh(HOST, "systemctl start user-dns-repair.timer")
+        lab.ssh(HOST, "user-dns repair && systemctl start user-dns-repair.timer")
         with load.running() as times:
             time.sleep(60)
             figures["updates a second"] = round(len(times) / 60, 1)
