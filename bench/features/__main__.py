@@ -8,10 +8,11 @@ from __future__ import annotations
 
 import argparse
 import json
+from itertools import groupby
 
 from bench.features import commands, inputs, playbooks, routes
 from bench.features.stopwatch import RESULTS, SCALES, Stopwatch
-from shared.lab import Lab
+from shared.lab import PROJECT, Lab
 
 CORE = (
     inputs.fill,
@@ -34,13 +35,22 @@ STEPS = [
 
 
 def table(medians: dict[str, dict[int, float]]) -> str:
-    """Return the seconds of each feature as Markdown."""
-    rows = ["| Feature | Small | Large |", "| --- | ---: | ---: |"]
-    for name, seconds in medians.items():
-        rows.append(
-            " | ".join([f"| {name}", *(f"{seconds[scale]:.3g}" if scale in seconds else "" for scale in SCALES)]) + " |"
-        )
+    """Return the seconds of each feature as Markdown, and their ratio to the baseline of its interface."""
+    rows = ["| Feature | Small | Large | Large / baseline |", "| --- | ---: | ---: | ---: |"]
+    for baseline, features in groupby(sorted(medians, key=_baseline), _baseline):
+        for name in features:
+            seconds, reference = medians[name], medians.get(baseline, {}).get(SCALES[-1])
+            cells = [f"{seconds[scale]:.3g}" if scale in seconds else "" for scale in SCALES]
+            ratio = f"{seconds[SCALES[-1]] / reference:.1f}" if reference and SCALES[-1] in seconds else ""
+            rows.append(f"| {' | '.join([name, *cells, ratio])} |")
     return "\n".join(rows)
+
+
+def _baseline(feature: str) -> str:
+    if feature.startswith(("GET ", "POST ", "sign-in")):
+        return "GET /style.css"
+    is_playbook = (PROJECT / "playbooks/operate" / f"{feature.partition(',')[0]}.yml").exists()
+    return playbooks.BASELINE if is_playbook or feature == playbooks.BASELINE else commands.BASELINE
 
 
 def main() -> None:

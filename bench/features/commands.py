@@ -10,6 +10,7 @@ from shared.user_dns import DOMAIN
 from shared.user_dns import HOST as USER_DNS
 from shared.user_vm import Account
 
+BASELINE = "baseline: one request in Python"
 ROUNDS = 3
 TEAM_INVENTORY = ("-i", str(PROJECT / "molecule/teams/inventory/teams.yml"))
 TEAM_FILE_MB = 13  # in the small input
@@ -17,7 +18,7 @@ TEAM_PASSWORDS = 6  # the same
 
 _USER = """
 secret() { timed "fedcloud secret $1" fedcloud secret "${@:2}"; }
-timed 'baseline: one request in Python' python3 -c "import urllib.request as web; web.urlopen('$SERVICE/v1/sys/seal-status')"
+timed "$BASELINE" python3 -c "import urllib.request as web; web.urlopen('$SERVICE/v1/sys/seal-status')"
 secret put put one @one.json
 secret get get one -f json
 secret patch patch one key0=changed
@@ -96,7 +97,7 @@ def users(watch: Stopwatch) -> None:
     for _ in range(ROUNDS):
         done = ada.try_device_login("fedcloud secret login", "ada")
         assert done.code == 0, done.output
-        watch.shell("vm", _USER, {"SERVICE": "https://vault.services.lab.test:8200"}, user="ada")
+        watch.shell("vm", _USER, {"BASELINE": BASELINE, "SERVICE": "https://vault.services.lab.test:8200"}, user="ada")
 
 
 def operators(watch: Stopwatch) -> None:

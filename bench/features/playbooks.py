@@ -12,12 +12,14 @@ from bench.status import ping_playbook
 from shared.lab import wait_for, with_hosts_file
 from shared.user_dns import HOST as USER_DNS
 
+BASELINE = "baseline: Ansible's ping"
+
 
 def checks(watch: Stopwatch) -> None:
     """Time Ansible's `ping`, which is the baseline, and the playbooks that only read."""
     with tempfile.TemporaryDirectory() as place:
         Path(place, "ping.yml").write_text(ping_playbook())
-        with watch.timing("baseline: Ansible's ping"):
+        with watch.timing(BASELINE):
             watch.lab.play(f"{place}/ping.yml")
     for playbook in ("validate_inventory", "show_drift", "show_usage"):
         watch.play(playbook)
