@@ -35,7 +35,7 @@ SECRET = {"password": f"written with {RELEASE}"}
 NAME = "vault.services.lab.test"
 STATUS = "runuser -u endpoint-failover -- endpoint-failover status --json --now"
 # The user's VM has no resolver for the generic names.
-AT_A_NODE = {"FEDCLOUD_VAULT_ENDPOINT": "https://vault-ifca.lab.test:8200"}
+AT_A_NODE = dict.fromkeys(("FEDCLOUD_VAULT_ENDPOINT", "VAULT_ADDR"), "https://vault-ifca.lab.test:8200")
 # The variables whose defaults have changed. The inventory of the release must not set them.
 CHANGED_DEFAULTS = re.compile(
     r"^(vault_server_source|vault_config_operator_client_ids|egi_secrets_require_current_inventory):.*\n", re.MULTILINE
@@ -168,10 +168,11 @@ def make_user_data(lab: Lab) -> str:
     script = f"""
         fedcloud secret put vm/db password=for-the-vm
         printf %s "$OWN" > own
-        secrets-for-vm vm/db {options} -o user-data 2> /dev/null
-        cat user-data
+        secrets-for-vm vm/db {options} -o user-data
     """
-    return Account(lab, "vm", "ben").run(script, AT_A_NODE | {"OWN": cloud_init.APPLICATION})
+    ben = Account(lab, "vm", "ben")
+    ben.run(script, AT_A_NODE | {"OWN": cloud_init.APPLICATION})
+    return ben.run("cat user-data")
 
 
 @pytest.fixture(scope="module")
