@@ -58,8 +58,9 @@ def start(place: Path, *tasks: dict[str, Any], hosts: int = 1, launcher: tuple[s
     program = Path(sys.executable).with_name("ansible-playbook")
     (place / "hosts.yml").write_text(json.dumps({"all": {"children": {"vault": {"hosts": members}}}}))
     (place / "playbook.yml").write_text(json.dumps([{"hosts": "vault", "tasks": tasks}]))
+    with_signals = ("env", "--default-signal")  # pytest itself can run under nohup, or in the background
     return subprocess.Popen(
-        [*launcher, program, "-vvv", "--forks=2", "-i", place / "hosts.yml", place / "playbook.yml"],
+        [*with_signals, *launcher, program, "-vvv", "--forks=2", "-i", place / "hosts.yml", place / "playbook.yml"],
         env={
             **os.environ,
             "ANSIBLE_CONFIG": str(ROOT / "ansible.cfg"),
