@@ -22,8 +22,10 @@ def transfer(_zone):
     return {label: set(map(tuple, records)) for label, records in json.loads(ZONES.read_text()).items() if records}
 
 
-def replace(_zone, label, records):
-    ZONES.write_text(json.dumps(json.loads(ZONES.read_text()) | {label: sorted(records)}))
+def replace(_zone, hosts):
+    ZONES.write_text(
+        json.dumps(json.loads(ZONES.read_text()) | {label: sorted(records) for label, records in hosts.items()})
+    )
 
 
 def lookup(zone, name, kind):
