@@ -122,7 +122,7 @@ def test_a_user_is_served_while_two_others_flood_storage_and_the_audit_log(lab: 
         lambda: size(lab, active, "/var/log/openbao") < (LIMITS["audit"] + 3) * MB, 60, "the log to be within its limit"
     )
     assert size(lab, active, "/var/log/auth.log") < logged + MB
-    print(f"{report(lab, active, 'budgets')['stopped']}; lowest free space {min(lowest) / MB:.0f} MB")
+    print(f"{reported_blocks(lab, active)}; lowest free space {min(lowest) / MB:.0f} MB")
 
 
 def test_the_journal_stays_within_a_tenth_of_the_disk(lab: Lab, people: Personas) -> None:
