@@ -6,4 +6,4 @@
   become: true
   register: __backup_recipients
   ignore_unreachable: true
-  ignore_errors: true
+  ignore_errors: true  # a broken host must not hold back a revocation. failed_when does not apply if sudo fails
