@@ -9,6 +9,7 @@ import subprocess
 import sys
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import contextmanager
+from pathlib import Path
 
 # The tests may run in a background job, which ignores these signals.
 LOGIN = """
@@ -28,6 +29,10 @@ class Terminal:
 
     def type(self, text: str) -> None:
         os.write(self._descriptor, text.encode())
+
+    def job_is_waiting(self) -> bool:
+        """Return whether the foreground job sleeps in a system call."""
+        return "State:\tS" in Path(f"/proc/{os.tcgetpgrp(self._descriptor)}/status").read_text()
 
     def expect(self, pattern: str) -> re.Match[str]:
         """Wait for output that follows the previous match."""

@@ -13,6 +13,7 @@ import tty
 import pytest
 
 from tests.integration.fedcloud_client.user import COMMAND
+from tests.integration.servers import wait_for
 from tests.terminal import LOGIN, in_terminal
 
 DB = {"user": "ada", "password": "old"}
@@ -111,6 +112,7 @@ def test_input_stays_hidden_after_ctrl_z(user, start, resume):
             ("Repeat it: ", "horse\n"),
         ):
             terminal.expect(prompt)
+            wait_for(terminal.job_is_waiting, 60)  # before the read, Python would still run the handler of SIGCONT
             terminal.type(text)
         terminal.expect("shell> ")
     assert ("horse" in terminal.shown, user.stored("db")) == (False, {"key": "horse"}), terminal.shown
