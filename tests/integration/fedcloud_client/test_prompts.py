@@ -112,7 +112,7 @@ def test_input_stays_hidden_after_ctrl_z(user, start, resume):
             ("Repeat it: ", "horse\n"),
         ):
             terminal.expect(prompt)
-            wait_for(terminal.job_is_waiting, 60)  # before the read, Python would still run the handler of SIGCONT
+            wait_for(terminal.job_is_waiting, 60)  # an earlier Ctrl-Z would not test the blocked read
             terminal.type(text)
         terminal.expect("shell> ")
     assert ("horse" in terminal.shown, user.stored("db")) == (False, {"key": "horse"}), terminal.shown
