@@ -21,7 +21,8 @@ from typing import NoReturn
 from .base.addresses import as_url, undisputed_service_url
 from .base.device_login import log_in_with_code
 from .base.durations import DURATION_HELP, seconds_in
-from .base.messages import ProblemError, exit_interrupted, redacted, warn
+from .base.messages import ProblemError, UsageError, exit_interrupted, redacted, warn
+from .base.paths import SecretPath, parse_path
 from .base.private_files import expand_home
 from .base.service import Service, combined_tls_context
 from .base.text import decode
@@ -67,12 +68,15 @@ def check_size(service: Service, options: argparse.Namespace) -> None:
         raise ProblemError(f"The user data would have {size} bytes, and the limit is {options.max_size}. {advice}")
 
 
-def named(text: str) -> tuple[str, str]:
+def named(text: str) -> tuple[str, SecretPath]:
     """Parse a [NAME=]PATH argument, and return the name and the path."""
-    name, path = text.split("=", 1) if re.match("[^/=]*=", text) else ("", text)
-    path = path.strip("\r\n/")
-    name = name or path.rpartition("/")[2]
-    if {"", ".", ".."} & set(path.split("/")) or not path.isprintable() or not NAME.fullmatch(name):
+    text = text.strip("\r\n")
+    name, typed = text.split("=", 1) if re.match("[^/=]*=", text) else (text.rpartition("/")[2], text)
+    try:
+        path = parse_path(typed, may_leave=False)
+    except UsageError as error:
+        raise argparse.ArgumentTypeError(str(error)) from None
+    if not NAME.fullmatch(name):
         raise argparse.ArgumentTypeError("write NAME=PATH, with a NAME of letters, digits, '.', '_' and '-'")
     return name, path
 

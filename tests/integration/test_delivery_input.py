@@ -155,7 +155,7 @@ def test_a_pasted_token_and_url_are_normalised(service, token):
     [
         (["--within", "0"], {}, "not a duration"),
         (["--within", "1.5"], {}, "not a duration"),
-        (["app/../x"], {}, "NAME=PATH"),
+        (["app/../x"], {}, "Write it as app/db"),
         (["--ca-file", __file__], {}, "has no certificate"),
         (["--ca-file", certifi.where()], {}, "only the CA of the service"),
         ([], {"VAULT_ADDR": "https://localhost:port"}, "VAULT_ADDR is not a valid URL"),

@@ -12,15 +12,16 @@ import click
 
 from ..base import values
 from ..base.messages import ProblemError, UsageError, inform, redacted, warn
+from ..base.paths import TOP, SecretPath, parse_path
 from ..formats import output
 from ..formats.destination import destination
 from ..store import encryption
-from ..store.folder import Folder, check_path
+from ..store.folder import Folder
 from .options import connect, decrypt_options, folder_options, format_option, passphrase_of
 
 
 @click.command()
-@click.argument("path", required=False)
+@click.argument("typed", required=False, metavar="[PATH]")
 @click.argument("key", required=False)
 @click.option("--recursive", "-r", is_flag=True, help="Export the folder PATH as one JSON document. Default: all secrets")
 @format_option("env")
@@ -36,7 +37,7 @@ from .options import connect, decrypt_options, folder_options, format_option, pa
 @folder_options
 def get(
     *,
-    path: str | None,
+    typed: str | None,
     key: str | None,
     recursive: bool,
     output_format: str,
@@ -60,11 +61,11 @@ def get(
             raise UsageError(
                 "--recursive exports whole secrets as JSON, as they are stored. Omit KEY, -f, -b and the passphrase"
             )
-        export_folder("." if path is None else path, output_file, options)
+        export_folder(TOP if typed is None else parse_path(typed, "folder"), output_file, options)
         return
-    if path is None:
+    if typed is None:
         raise click.MissingParameter(param_hint="'PATH'", param_type="argument")
-    check_path(path)
+    path = parse_path(typed)
     if key == "":
         raise UsageError("KEY is empty. For all keys, omit it")
     if output_format == "env" and binary_file:
@@ -103,7 +104,7 @@ def _decrypted_if_possible(
     return secret
 
 
-def _write_variables(file: IO[bytes], path: str, secret: values.Values) -> None:
+def _write_variables(file: IO[bytes], path: SecretPath, secret: values.Values) -> None:
     from ..formats.variables import assignments
 
     lines = assignments(path, secret).split("\n")[:-1]
@@ -120,25 +121,20 @@ def _decode_base64(value: object, name: str) -> bytes:
 
 
 @click.command("list")
-@click.argument("path", required=False)
+@click.argument("typed", required=False, metavar="[PATH]")
 @click.option("--recursive", "-r", is_flag=True, help="Include subfolders. In a locker, each folder costs one use")
 @folder_options
-def list_(*, path: str | None, recursive: bool, **options: str | None) -> None:
+def list_(*, typed: str | None, recursive: bool, **options: str | None) -> None:
     """List the secrets and folders in a folder."""
-    if path == "":
-        raise UsageError("The path of the folder is empty. For the top folder, omit it")
-    path = path or ""
-    check_path(f"{path}/any")
+    path = TOP if typed is None else parse_path(typed, "folder" if recursive else "listing")
     with destination() as file:
         folder = Folder(connect(), options, read_only=True)
         folder.check_name(path)
-        if not recursive:
-            lines, older = folder.names(path), []
-        else:
-            lines, older = folder.walk(path), folder.older_paths(path)
-        if not lines + older + folder.left_out:
-            raise ProblemError(f"No secrets found in {redacted(path)}" if path else "No secrets found")
-        output.write_lines(file, lines + older)
+        names = folder.walk(path) if recursive else folder.names(path)
+        older = folder.older_paths(path) if recursive else []
+        if not (names or older or folder.left_out):
+            raise ProblemError(f"No secrets found in {redacted(path)}" if typed else "No secrets found")
+        output.write_lines(file, [*names, *older])
     if older:
         inform("Paths that begin with ../../ are in the folder of older clients. You can pass them to `get` and `delete`")
     folder.check_nothing_left_out()

@@ -8,13 +8,14 @@ from operator import attrgetter
 
 from ..base.credentials import Options
 from ..base.messages import ProblemError, UsageError, inform, quoted_names, redacted, warn
+from ..base.paths import SecretPath, joined
 from ..base.values import Values
 from ..formats import exports, output
 from ..formats.destination import destination
 from ..formats.prompts import can_confirm, confirm
 from ..store import import_undo
 from ..store.encryption import unencrypted_keys
-from ..store.folder import Folder, check_path, tidy
+from ..store.folder import Folder
 from ..store.import_copies import save_copies
 from ..store.import_records import ImportRecord
 from ..store.limits import keys_with_long_numbers
@@ -25,16 +26,8 @@ from .options import connect, refuse_locker
 SAME_PLACE_HINT = "To copy to a VO, use --to-vo, and to copy from a VO, use --from-vo. --vo applies to both paths"
 
 
-def check_folder_path(path: str) -> None:
-    """Refuse an invalid path of a folder. An empty one, or the slash of "$A/$B", comes from variables that are not set."""
-    if not path.strip("/"):
-        raise UsageError("The path of the folder is empty. For the top folder, write a dot")
-    check_path(f"{path}/any")
-
-
-def export_folder(path: str, output_file: str | None, options: Options) -> None:
+def export_folder(path: SecretPath, output_file: str | None, options: Options) -> None:
     """Write the secrets below `path` as one document. Nothing is written until all of them have been read."""
-    check_folder_path(path)
     with destination(output_file) as file:
         folder = Folder(connect(), options, read_only=True)
         _prepare(folder, path)
@@ -44,9 +37,8 @@ def export_folder(path: str, output_file: str | None, options: Options) -> None:
     folder.check_nothing_left_out()
 
 
-def import_folder(path: str, arguments: Sequence[str], options: Options, *, force: bool, dry_run: bool) -> None:
+def import_folder(path: SecretPath, arguments: Sequence[str], options: Options, *, force: bool, dry_run: bool) -> None:
     """Store the secrets of a document below `path`. `arguments` must be one @FILE or -."""
-    check_folder_path(path)
     if len(arguments) != 1 or not (arguments[0] == "-" or arguments[0].startswith("@")):
         raise UsageError("Write: fedcloud secret put --recursive FOLDER @FILE. For the top folder, write a dot")
     secrets = exports.read(arguments[0][1:])
@@ -59,7 +51,9 @@ def import_folder(path: str, arguments: Sequence[str], options: Options, *, forc
     _write("Imported", folder, path, secrets, force=force, dry_run=dry_run)
 
 
-def copy_folder(origin: Folder, source: str, folder: Folder, target: str, *, force: bool, dry_run: bool) -> None:
+def copy_folder(
+    origin: Folder, source: SecretPath, folder: Folder, target: SecretPath, *, force: bool, dry_run: bool
+) -> None:
     """Copy the secrets below `source` in the folder `origin` to `target` in `folder`."""
     if origin.full_path(source) == folder.full_path(target):
         raise ProblemError(f"Nothing was copied: SOURCE and TARGET are the same folder. {SAME_PLACE_HINT}")
@@ -68,21 +62,18 @@ def copy_folder(origin: Folder, source: str, folder: Folder, target: str, *, for
     secrets, inside = _read_source(origin, source), f"{origin.full_path(source)}/"
     exports.check_relative_paths(secrets)
     # The source must not change, because a repeated command would then give another result.
-    if any(folder.full_path(f"{target}/{name}").startswith(inside) for name in secrets):
+    if any(folder.full_path(joined(target, name)).startswith(inside) for name in secrets):
         raise ProblemError("Nothing was copied, because copies would be written inside SOURCE. Choose another TARGET")
     _write("Copied", folder, target, secrets, force=force, dry_run=dry_run)
     origin.check_nothing_left_out()
 
 
-def delete_folder(path: str, options: Options, *, force: bool, dry_run: bool) -> None:
+def delete_folder(path: SecretPath, options: Options, *, force: bool, dry_run: bool) -> None:
     """Delete the secrets below `path`."""
-    if path != "." and {"", ".", ".."} & set(path.split("/")):  # "$A/$B" with an empty variable would be another folder
-        raise UsageError("Write the folder as app/test, without empty parts, outer slashes or `..`. A dot is the top folder")
-    check_folder_path(path)
     folder = Folder(connect(), options)
     _prepare(folder, path)
     copies = UndoCopies(folder.login)
-    steps = [Step(tidy(f"{path}/{name}"), secret, None) for name, secret in read_tree(folder, path).items()]
+    steps = [Step(joined(path, name), secret, None) for name, secret in read_tree(folder, path).items()]
     _preview(folder, path, steps, dry_run=dry_run)
     gaps = _gaps(save_copies(folder, copies, steps, dry_run=True))
     if steps:
@@ -100,7 +91,7 @@ def delete_folder(path: str, options: Options, *, force: bool, dry_run: bool) ->
     folder.check_nothing_left_out()
 
 
-def undo_folder(folder: Folder, path: str, copies: UndoCopies, *, force: bool, dry_run: bool) -> None:
+def undo_folder(folder: Folder, path: SecretPath, copies: UndoCopies, *, force: bool, dry_run: bool) -> None:
     """Revert the last import, copy or deletion of the folder `path`."""
     _expect_many_requests(folder)
     which, reversals = import_undo.plan_undo(folder, path, copies, force=force)
@@ -124,7 +115,7 @@ def undo_folder(folder: Folder, path: str, copies: UndoCopies, *, force: bool, d
     _report(f"Undid {which}: {result}", steps, dry_run=dry_run)
 
 
-def _read_source(folder: Folder, path: str) -> dict[str, Values]:
+def _read_source(folder: Folder, path: SecretPath) -> dict[str, Values]:
     if not (secrets := read_tree(folder, path)):
         folder.check_nothing_left_out()
         raise ProblemError(f"No secrets found in {redacted(path)!r}")
@@ -133,7 +124,9 @@ def _read_source(folder: Folder, path: str) -> dict[str, Values]:
     return secrets
 
 
-def _write(action: str, folder: Folder, top: str, secrets: Mapping[str, Values], *, force: bool, dry_run: bool) -> None:
+def _write(
+    action: str, folder: Folder, top: SecretPath, secrets: Mapping[str, Values], *, force: bool, dry_run: bool
+) -> None:
     """Write secrets below `top`. Those that are already stored are skipped, so an interrupted command can be repeated."""
     copies, steps = UndoCopies(folder.login), plan_writes(folder, top, secrets)
     _preview(folder, top, steps, dry_run=dry_run)
@@ -154,7 +147,7 @@ def _write(action: str, folder: Folder, top: str, secrets: Mapping[str, Values],
 
 
 def _apply_as_import(
-    folder: Folder, top: str, copies: UndoCopies, steps: Sequence[Step], saved: Mapping[str, SavedCopy]
+    folder: Folder, top: SecretPath, copies: UndoCopies, steps: Sequence[Step], saved: Mapping[str, SavedCopy]
 ) -> list[Step]:
     record = ImportRecord(folder, top, copies, steps)
     results = apply_steps(folder, copies, steps, record.begin(saved))
@@ -177,7 +170,7 @@ def _accept_gaps(saved: Mapping[str, SavedCopy], *, force: bool) -> None:
         warn(f"This change cannot be undone for {gaps}")
 
 
-def _preview(folder: Folder, top: str, steps: Sequence[Step], *, dry_run: bool) -> None:
+def _preview(folder: Folder, top: SecretPath, steps: Sequence[Step], *, dry_run: bool) -> None:
     """In a dry run, list what would happen to each secret, and fail if the first write would be denied."""
     if dry_run:
         with destination() as file:
@@ -200,7 +193,7 @@ def _report(summary: str, steps: Sequence[Step], *, dry_run: bool) -> None:
         raise ProblemError(f"The result is incomplete. Check the {counted(len(kept))} above")
 
 
-def _prepare(folder: Folder, path: str) -> None:
+def _prepare(folder: Folder, path: SecretPath) -> None:
     _expect_many_requests(folder)
     folder.check_name(path)
 

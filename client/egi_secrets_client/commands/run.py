@@ -12,10 +12,11 @@ from typing import NoReturn
 import click
 
 from ..base.messages import UsageError, inform
+from ..base.paths import parse_path
 from ..base.settings import TOKEN_SETTINGS
 from ..formats.variables import Wanted, variables
 from ..store import encryption
-from ..store.folder import Folder, check_path
+from ..store.folder import Folder
 from .options import connect, decrypt_options, folder_options, passphrase_of
 
 TOKENS = {
@@ -107,10 +108,8 @@ def _exit_cannot_start(program: str, reason: str, code: int) -> NoReturn:
 
 
 def _parse_argument(argument: str) -> Wanted:
-    wanted = Wanted(argument)
-    if re.match("[^/]*=", argument):
-        if not (named := re.fullmatch(r"([A-Za-z_][A-Za-z0-9_]*)=(.+):([^:]+)", argument)):
-            raise UsageError("Write NAME=PATH:KEY, with letters, digits and _ in NAME. For a path with `=`, write ./PATH")
-        wanted = Wanted(path=named[2], name=named[1], key=named[3])
-    check_path(wanted.path)
-    return wanted
+    if not re.match("[^/]*=", argument):
+        return Wanted(parse_path(argument))
+    if not (named := re.fullmatch(r"([A-Za-z_][A-Za-z0-9_]*)=(.+):([^:]+)", argument)):
+        raise UsageError("Write NAME=PATH:KEY, with letters, digits and _ in NAME. For a path with `=`, write ./PATH")
+    return Wanted(path=parse_path(named[2]), name=named[1], key=named[3])

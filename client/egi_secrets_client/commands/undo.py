@@ -9,22 +9,22 @@ import click
 
 from ..base.credentials import Options
 from ..base.messages import ProblemError, UsageError, format_time, inform, redacted
+from ..base.paths import SecretPath, parse_path
 from ..base.settings import setting
 from ..base.values import Values
 from ..formats.destination import destination
 from ..store import encryption
 from ..store.changes import Writer
-from ..store.folder import Folder, check_path
+from ..store.folder import Folder
 from ..store.undo_copies import Copy, UndoCopies, fingerprint
 from .options import check_dry_run, connect, dry_run_option, folder_options
 
 ID_LENGTH = 8  # a copy's ID is a prefix of its name, because a list position would shift with each change
 ASK_OPERATORS_HINT = "The operators of the service can restore a secret from a backup"
-FOLDER_HINT = "is a folder. To undo your last import, copy or deletion of it, use --recursive"
 
 
 @click.command()
-@click.argument("path")
+@click.argument("typed", metavar="PATH")
 @click.option("--list", "only_list", is_flag=True, help="List the copies of the secret, without values, and change nothing")
 @click.option("--to", "copy_id", metavar="ID", help="Restore the copy with this ID from --list")
 @click.option("--force", is_flag=True, help="Undo even if the secret has changed again. With --recursive: see above")
@@ -32,7 +32,7 @@ FOLDER_HINT = "is a folder. To undo your last import, copy or deletion of it, us
 @dry_run_option
 @folder_options
 def undo(
-    *, path: str, only_list: bool, copy_id: str | None, force: bool, recursive: bool, dry_run: bool, **options: str | None
+    *, typed: str, only_list: bool, copy_id: str | None, force: bool, recursive: bool, dry_run: bool, **options: str | None
 ) -> None:
     """Undo your last change to a secret, or restore an older copy.
 
@@ -44,11 +44,11 @@ def undo(
     """
     check_dry_run(dry_run=dry_run, recursive=recursive)
     if not recursive:
-        _undo_secret(path, options, only_list=only_list, copy_id=copy_id, force=force)
+        _undo_secret(parse_path(typed), options, only_list=only_list, copy_id=copy_id, force=force)
         return
-    from .recursive import check_folder_path, undo_folder
+    from .recursive import undo_folder
 
-    check_folder_path(path)
+    path = parse_path(typed, "folder")
     if only_list or copy_id is not None:
         raise UsageError("--list and --to work only for a single secret. To see the paths, add --dry-run")
     folder = Folder(connect(), options)
@@ -62,10 +62,7 @@ def _copies_of(folder: Folder) -> UndoCopies:
     return copies
 
 
-def _undo_secret(path: str, options: Options, *, only_list: bool, copy_id: str | None, force: bool) -> None:
-    if path in (".", "./", "/"):
-        raise ProblemError(f"{path} {FOLDER_HINT}")
-    check_path(path)
+def _undo_secret(path: SecretPath, options: Options, *, only_list: bool, copy_id: str | None, force: bool) -> None:
     if only_list and copy_id is not None:
         raise UsageError("Give either --list or --to")
     if copy_id is not None and not re.fullmatch(f"[0-9a-f]{{{ID_LENGTH}}}", copy_id):
@@ -76,7 +73,7 @@ def _undo_secret(path: str, options: Options, *, only_list: bool, copy_id: str |
         folder.check_name(path)
     current = folder.find(path)  # do this first: if the login was revoked, it fails before any request to the undo locker
     if not copies.history(full_path) and folder.is_listed_as(path, "folder"):
-        raise ProblemError(f"{name} {FOLDER_HINT}")
+        raise ProblemError(f"{name} is a folder. To undo your last import, copy or deletion of it, use --recursive")
     if only_list:
         _print_list(name, list(copies.existing(full_path)))
         return

@@ -10,6 +10,7 @@ from functools import partial
 import click
 
 from ..base.messages import UsageError, inform
+from ..base.paths import TOP, SecretPath
 from ..formats import output
 from ..formats.destination import destination
 from ..store.folder import Folder
@@ -29,7 +30,7 @@ def usage(**options: str | None) -> None:
         if folder.login.is_locker:
             raise UsageError("`usage` does not work in a locker: each read spends a use. Unset FEDCLOUD_LOCKER_TOKEN")
         folder.expect_many_requests()
-        paths, older = folder.walk(""), folder.older_paths("")
+        paths, older = folder.walk(TOP), folder.older_paths(TOP)
         sizes = dict(zip(paths + older, folder.for_each(partial(_size_of, folder), paths + older)))
         sizes = {path: size for path, size in sizes.items() if size}
         name = f"The folder of {folder.vo}" if folder.vo else "Your folder"
@@ -44,7 +45,7 @@ def usage(**options: str | None) -> None:
     folder.check_nothing_left_out()
 
 
-def _size_of(folder: Folder, path: str) -> int:
+def _size_of(folder: Folder, path: SecretPath) -> int:
     """Return the bytes that a secret occupies, or 0 if it has just been deleted."""
     secret = folder.find(path)
     return 0 if secret is None else _RECORD_OVERHEAD + stored_size(path, secret)

@@ -14,10 +14,11 @@ from ..base.credentials import ACCESS_TOKEN, APPROLE, Options, claims_in, given_
 from ..base.durations import server_time
 from ..base.logins import Login, describes_locker, subject_in
 from ..base.messages import UsageError, inform, warn
+from ..base.paths import TOP, SecretPath, joined, parse_path
 from ..base.service import RefusedError
 from ..formats import output
 from ..formats.destination import destination
-from ..store.folder import Folder, check_path
+from ..store.folder import Folder
 from .options import connect, folder_options, format_option
 
 
@@ -41,18 +42,18 @@ class Identity(TypedDict):
 
 
 @click.command()
-@click.argument("path", default="", metavar="[SUBFOLDER]")
+@click.argument("typed", required=False, metavar="[SUBFOLDER]")
 @format_option()
 @folder_options
-def whoami(*, path: str, output_format: str, **options: str | None) -> None:
+def whoami(*, typed: str | None, output_format: str, **options: str | None) -> None:
     """Show which service, credential and folder your commands use.
 
     With --vo, also show whether you may read and write the VO's folder, or its SUBFOLDER.
     This consumes no use of the locker in FEDCLOUD_LOCKER_TOKEN.
     """
-    if path and not options["vo"]:
+    path = TOP if typed is None else parse_path(typed, "folder")
+    if typed and not options["vo"]:
         raise UsageError("A subfolder can be checked only with --vo")
-    check_path(f"{path}/any")
     with destination() as file:
         folder = Folder(connect(), options, read_only=True)
         identity = _identity(folder, path, options)
@@ -62,11 +63,11 @@ def whoami(*, path: str, output_format: str, **options: str | None) -> None:
             output.write_values(file, identity, output_format)
     if folder.vo and describes_locker(folder.token_info):
         warn("The token is that of a locker, which cannot access a VO. To use the locker, set FEDCLOUD_LOCKER_TOKEN")
-    elif not path and (access := identity["access"]) and not all(access.values()):
+    elif path == TOP and (access := identity["access"]) and not all(access.values()):
         inform(f"Only the top folder was checked. For a subfolder, run: fedcloud secret whoami --vo {folder.vo} SUBFOLDER")
 
 
-def _identity(folder: Folder, path: str, options: Options) -> Identity:
+def _identity(folder: Folder, path: SecretPath, options: Options) -> Identity:
     login = folder.login
     subject, access = login.subject, None
     end: object = None
@@ -100,15 +101,15 @@ def _ignored(login: Login, options: Options) -> Iterator[Ignored]:
             yield Ignored(credential=name, subject=cached.subject)
 
 
-def _access(folder: Folder, path: str, policies: set[str]) -> dict[str, bool] | None:
+def _access(folder: Folder, path: SecretPath, policies: set[str]) -> dict[str, bool] | None:
     """Return the permissions in a VO's folder or its subfolder. Tokens may not ask for their capabilities."""
     may_write = f"vo-{folder.vo}-write" in policies
-    if not path and (may_write or f"vo-{folder.vo}-read" in policies):
+    if path == TOP and (may_write or f"vo-{folder.vo}-read" in policies):
         return {"read": True, "write": may_write}
     if folder.login.token not in folder.login.service.unlimited:  # each probe would consume one of its uses
         return None
     # Service accounts and jobs have other policies. The server checks the permission before it rejects an empty secret.
-    probe = folder.full_path(f"{path}/egi-secrets-probe")
+    probe = folder.full_path(joined(path, "egi-secrets-probe"))
     return {"read": _is_allowed(folder.login, "GET", probe, None), "write": _is_allowed(folder.login, "POST", probe, {})}
 
 

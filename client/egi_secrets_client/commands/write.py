@@ -8,13 +8,14 @@ import click
 
 from ..base.credentials import Options
 from ..base.messages import ProblemError, UsageError, inform, quoted_names, redacted
+from ..base.paths import SecretPath, parse_path
 from ..base.settings import setting
 from ..base.values import Values
 from ..formats import reading
 from ..formats.exports import is_export
 from ..store import encryption
 from ..store.changes import Writer
-from ..store.folder import DeniedError, Folder, check_path
+from ..store.folder import DeniedError, Folder
 from ..store.import_records import record_attempt
 from ..store.losses import check_losses, check_numbers
 from .options import (
@@ -29,7 +30,7 @@ from .options import (
 )
 
 value_options = together(
-    click.argument("path"),
+    click.argument("typed", metavar="PATH"),
     click.argument("arguments", nargs=-1, metavar="[KEY=VALUE]..."),
     click.option("--ask", multiple=True, metavar="KEY", help="Read this key's value from a hidden prompt; can be repeated"),
     click.option("--encrypt-key", "-e", metavar="PASSPHRASE", help="Encrypt the values. Safer: --passphrase-file"),
@@ -40,14 +41,14 @@ value_options = together(
 )
 
 
-def _begin(path: str, vo: str | None, *, recursive: bool, dry_run: bool) -> None:
+def _begin(typed: str, vo: str | None, *, recursive: bool, dry_run: bool) -> None:
     """Start a command that can change a folder. Call this before anything else can fail."""
     check_dry_run(dry_run=dry_run, recursive=recursive)
     if recursive and not dry_run:
-        record_attempt(vo or "", path)
+        record_attempt(vo or "", typed)
 
 
-def _open(path: str, options: Options) -> Folder:
+def _open(path: SecretPath, options: Options) -> Folder:
     folder = Folder(connect(), options)
     folder.check_name(path)
     return folder
@@ -65,7 +66,7 @@ def _check_not_export(new: Values, old: Values | None) -> None:
 @folder_options
 def put(
     *,
-    path: str,
+    typed: str,
     arguments: tuple[str, ...],
     ask: tuple[str, ...],
     encrypt_key: str | None,
@@ -93,15 +94,15 @@ def put(
 
     With FEDCLOUD_UNDO=required, the secret is changed only if `undo` can restore it.
     """
-    _begin(path, options["vo"], recursive=recursive, dry_run=dry_run)
+    _begin(typed, options["vo"], recursive=recursive, dry_run=dry_run)
     if recursive:
         from .recursive import import_folder
 
         if ask or {encrypt_key, passphrase_file} != {None} or ask_passphrase or binary_file:
             raise UsageError("--recursive stores the values as they are in the document. Omit --ask, -b and the passphrase")
-        import_folder(path, arguments, options, force=force, dry_run=dry_run)
+        import_folder(parse_path(typed, "folder"), arguments, options, force=force, dry_run=dry_run)
         return
-    check_path(path)
+    path = parse_path(typed)
     new = reading.read(arguments, ask, binary=binary_file)
     has_document = any(argument == "-" or argument.startswith("@") for argument in arguments)
     passphrase = passphrase_of(encrypt_key, passphrase_file, ask=ask_passphrase, is_new=True)
@@ -126,7 +127,7 @@ def put(
 @folder_options
 def patch(
     *,
-    path: str,
+    typed: str,
     arguments: tuple[str, ...],
     ask: tuple[str, ...],
     remove: tuple[str, ...],
@@ -142,7 +143,7 @@ def patch(
 
     Give the values as for `put`. To set a value in an encrypted secret, give its passphrase.
     """
-    check_path(path)
+    path = parse_path(typed)
     new = {} if remove and not arguments and not ask else reading.read(arguments, ask, binary=binary_file)
     if both := new.keys() & set(remove):
         raise UsageError(f"The key {min(both)!r} is both set and removed")
@@ -173,23 +174,23 @@ def patch(
 
 
 @click.command()
-@click.argument("path")
+@click.argument("typed", metavar="PATH")
 @click.option("--recursive", "-r", is_flag=True, help="Delete all secrets below the folder PATH. Write . for the top folder")
 @click.option("--force", is_flag=True, help="With --recursive: do not ask. This is required without a terminal")
 @dry_run_option
 @folder_options
-def delete(*, path: str, recursive: bool, force: bool, dry_run: bool, **options: str | None) -> None:
+def delete(*, typed: str, recursive: bool, force: bool, dry_run: bool, **options: str | None) -> None:
     """Delete a secret or a folder."""
-    _begin(path, options["vo"], recursive=recursive, dry_run=dry_run)
+    _begin(typed, options["vo"], recursive=recursive, dry_run=dry_run)
     if recursive:
         from .recursive import delete_folder
 
-        delete_folder(path, options, force=force, dry_run=dry_run)
+        delete_folder(parse_path(typed, "folder", may_leave=False), options, force=force, dry_run=dry_run)
         return
-    check_path(path)
-    # The response to DELETE does not say what was there. "app/$UNSET" must not delete the secret `app`.
-    folder, kind = _open(path, options), "folder" if path.endswith("/") else "secret"
-    if kind == "secret" and folder.can_spare_requests:
+    path = parse_path(typed)
+    # The response to DELETE does not say what was there.
+    folder, kind = _open(path, options), "secret"
+    if folder.can_spare_requests:
         with suppress(DeniedError):
             kind = folder.kind_of(path)
     if kind == "folder":
@@ -200,8 +201,8 @@ def delete(*, path: str, recursive: bool, force: bool, dry_run: bool, **options:
 
 
 @click.command()
-@click.argument("source")
-@click.argument("target")
+@click.argument("typed_source", metavar="SOURCE")
+@click.argument("typed_target", metavar="TARGET")
 @click.option("--recursive", "-r", is_flag=True, help="Copy all secrets below the folder SOURCE. Write . for the top folder")
 @click.option("--from-vo", metavar="VO", help="Read SOURCE from the folder of this VO")
 @click.option("--to-vo", metavar="VO", help="Write TARGET to the folder of this VO")
@@ -210,8 +211,8 @@ def delete(*, path: str, recursive: bool, force: bool, dry_run: bool, **options:
 @folder_options
 def copy(
     *,
-    source: str,
-    target: str,
+    typed_source: str,
+    typed_target: str,
     recursive: bool,
     from_vo: str | None,
     to_vo: str | None,
@@ -224,14 +225,10 @@ def copy(
     An encrypted secret stays encrypted with the same passphrase.
     """
     from_vo, to_vo = (options["vo"] if vo is None else vo for vo in (from_vo, to_vo))
-    _begin(target, to_vo, recursive=recursive, dry_run=dry_run)
-    from .recursive import SAME_PLACE_HINT, check_folder_path, copy_folder
+    _begin(typed_target, to_vo, recursive=recursive, dry_run=dry_run)
+    from .recursive import SAME_PLACE_HINT, copy_folder
 
-    check = check_folder_path if recursive else check_path
-    check(source)
-    check(target)
-    if target.endswith("/") and not recursive:
-        raise UsageError("TARGET ends with a slash. Give the whole path of the new secret")
+    source, target = (parse_path(typed, "folder" if recursive else "secret") for typed in (typed_source, typed_target))
     service = connect()
     origin = Folder(service, options | {"vo": from_vo}, read_only=to_vo != from_vo)
     folder = origin if to_vo == from_vo else Folder(service, options | {"vo": to_vo})

@@ -8,6 +8,7 @@ from typing import NamedTuple
 
 from ..base import values
 from ..base.messages import ProblemError, redacted, shortened
+from ..base.paths import SecretPath
 
 PREFIX = "SECRET_"  # so that whoever can write a secret cannot set PATH or BASH_ENV
 
@@ -15,12 +16,12 @@ PREFIX = "SECRET_"  # so that whoever can write a secret cannot set PATH or BASH
 class Wanted(NamedTuple):
     """Selects what to export from the secret at `path`: all keys, or only `key` as the variable `name`."""
 
-    path: str
+    path: SecretPath
     name: str = ""
     key: str = ""
 
 
-def variables(wanted: list[Wanted], secrets: Mapping[str, Mapping[str, object]]) -> dict[str, str]:
+def variables(wanted: list[Wanted], secrets: Mapping[SecretPath, Mapping[str, object]]) -> dict[str, str]:
     """Return the environment variables that `wanted` selects. `secrets` maps each path to the secret's values."""
     environment: dict[str, str] = {}
     sources: dict[str, tuple[str, str]] = {}
@@ -48,7 +49,7 @@ def _describe(path: str, key: str) -> str:
     return f"{shortened(key)!r} of {redacted(path)}"
 
 
-def assignments(path: str, secret: Mapping[str, object]) -> str:
+def assignments(path: SecretPath, secret: Mapping[str, object]) -> str:
     """Return the variables of a secret as assignments for a POSIX shell and for systemd's EnvironmentFile.
 
     Neither expands anything in single quotes. An apostrophe is put in double quotes, because systemd stops

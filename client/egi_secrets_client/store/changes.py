@@ -11,6 +11,7 @@ from collections.abc import Callable, Iterator
 from contextlib import contextmanager, suppress
 
 from ..base.messages import ProblemError, format_time, redacted, warn
+from ..base.paths import SecretPath
 from ..base.values import Values
 from .folder import DeniedError, Folder
 from .undo_copies import LOG_IN_AGAIN, NoCopyError, SavedCopy, UndoCopies, may_have_succeeded, reason_of
@@ -38,7 +39,7 @@ class Writer:
     """
 
     def __init__(
-        self, folder: Folder, path: str, copies: UndoCopies | None = None, prepared: SavedCopy | None = None
+        self, folder: Folder, path: SecretPath, copies: UndoCopies | None = None, prepared: SavedCopy | None = None
     ) -> None:
         self._folder, self._path, self._full_path, self._prepared = folder, path, folder.full_path(path), prepared
         self.copies = copies or UndoCopies(folder.login)

@@ -10,11 +10,12 @@ from collections.abc import Callable, Sequence
 from contextlib import suppress
 from functools import cached_property
 from http import HTTPStatus
-from typing import Any, Literal, TypeVar
+from typing import Any, Literal, NamedTuple, TypeVar
 
 from ..base.credentials import Options
 from ..base.logins import check_one_user, login_for_folder, look_up_login, owner_in, writers_advice
 from ..base.messages import MAX_SHOWN_NAMES, ProblemError, UsageError, redacted
+from ..base.paths import TOP, SecretPath, joined
 from ..base.progress import with_progress
 from ..base.service import RefusedError, Service
 from ..base.settings import setting
@@ -30,23 +31,15 @@ class DeniedError(ProblemError):
     """The token has no permission for a path."""
 
 
+class _Entry(NamedTuple):
+    path: SecretPath
+    is_folder: bool
+
+
 def check_vo(vo: str | None) -> None:
     """Validate --vo. It becomes part of the path, so a value such as `..` would select a different folder."""
     if vo is not None and not re.fullmatch(r"\w[\w.-]*", vo, re.ASCII):
         raise UsageError(f"--vo is {redacted(vo)!r}. Give the name of a VO")
-
-
-def check_path(path: str) -> None:
-    """Refuse a secret path that is empty or contains unprintable characters."""
-    if not path.isprintable():
-        raise ProblemError("The path has a line break, another control character, or invalid UTF-8. Remove them")
-    if set(path.split("/")) <= {"", ".", ".."}:
-        raise ProblemError("The path of the secret is empty. Give a path such as app/db")
-
-
-def tidy(path: str) -> str:
-    """Return a path as `list --recursive` shows it."""
-    return posixpath.normpath(f"./{path}")
 
 
 class Folder:
@@ -80,7 +73,7 @@ class Folder:
         """The properties of the login's token. They are requested only once, because that may consume one of its uses."""
         return look_up_login(self.login)
 
-    def full_path(self, path: str) -> str:
+    def full_path(self, path: SecretPath) -> str:
         """Convert a path relative to this folder to a normalised API path."""
         normalised = posixpath.normpath(f"./{self._home}/{path}")
         if normalised.split("/")[0] == "..":
@@ -89,7 +82,12 @@ class Folder:
             raise ProblemError(f"The path is too long for the service. Shorten it by at least {excess} bytes")
         return f"{self._mount}/{'' if normalised == '.' else normalised}"
 
-    def check_name(self, path: str) -> None:
+    def is_personal(self, path: SecretPath) -> bool:
+        """Return whether a path stays in the user's own folder, in either layout. Nobody else can write there."""
+        homes = (f"{self.full_path(home)}/" for home in (TOP, joined(self.older)))
+        return bool(self.older) and self.full_path(path).startswith(tuple(homes))
+
+    def check_name(self, path: SecretPath) -> None:
         """Refuse a path that is probably a mistake, unless it exists or begins with `./`.
 
         A forgotten path makes KEY=VALUE the path, and the audit log would show it, so no request here contains that part.
@@ -98,14 +96,14 @@ class Folder:
         first = path.partition("/")[0]
         if "=" in first and not (self.can_spare_requests and {first, f"{first}/"} & set(self._top_names())):
             raise UsageError("The path is missing: the argument in its place has `=`. For such a path, write ./PATH")
-        match = None if self.login.is_locker else re.match("/*secrets/(vos|users)/([^/]+)/?(.*)", path)
+        match = None if self.login.is_locker else re.match("secrets/(vos|users)/([^/]+)/?(.*)", path)
         if match and not (self.can_spare_requests and self.kind_of(path) != "nothing"):
             meant = f"--vo {match[2]} {match[3]}" if match[1] == "vos" else match[3]
             raise UsageError(f"{redacted(path)} is a full path, as for `bao`. Write: {redacted(meant).strip() or '.'}")
 
     def _top_names(self) -> list[str]:
         with suppress(DeniedError):  # a job may have access only to a subfolder
-            return self.names("")
+            return self.names(TOP)
         return []
 
     def check_nothing_left_out(self) -> None:
@@ -132,12 +130,12 @@ class Folder:
             return concurrency.map_concurrently(function, items, lambda futures: with_progress(activity, futures, done))
         return [function(item) for item in with_progress(activity, items, done)]
 
-    def check_write_access(self, top: str, *, only_deletes: bool) -> None:
+    def check_write_access(self, top: SecretPath, *, only_deletes: bool) -> None:
         """Raise DeniedError if a policy or a quota would deny a change below `top`. This changes nothing."""
         from . import quotas
 
         if self.can_spare_requests and (self.vo or quotas.blocks_own_folder(self.token_info)):
-            probe = tidy(f"{top}/egi-secrets-probe-{os.urandom(16).hex()}")
+            probe = joined(top, f"egi-secrets-probe-{os.urandom(16).hex()}")
             with suppress(RefusedError):  # the server checks the permission before it rejects an empty secret
                 self.store(probe, None if only_deletes else {})
 
@@ -154,13 +152,13 @@ class Folder:
                 return True
         return login.token in login.service.unlimited
 
-    def is_listed_as(self, path: str, kind: str) -> bool:
+    def is_listed_as(self, path: SecretPath, kind: str) -> bool:
         """Return whether `kind_of` gives this result. Errors are ignored, so use this only to improve a message."""
         with suppress(ProblemError):
             return self.kind_of(path) == kind
         return False
 
-    def _request(self, method: str, path: str, body: object = None) -> dict[str, Any] | None:
+    def _request(self, method: str, path: SecretPath, body: object = None) -> dict[str, Any] | None:
         """Send one request. Return the data of the response, or None if there is nothing at the path."""
         reads, login = method in ("GET", "LIST"), self.login
         try:
@@ -170,7 +168,9 @@ class Folder:
                 return None
             if error.status == HTTPStatus.FORBIDDEN:
                 reason = writers_advice(self.vo) or self._why_denied(is_write=method == "POST")
-                raise DeniedError(f"{redacted(path) or 'The folder'}: permission denied. {reason}") from None
+                raise DeniedError(
+                    f"{'The folder' if path == TOP else redacted(path)}: permission denied. {reason}"
+                ) from None
             raise
         self._reasons = {}
         return data
@@ -185,11 +185,11 @@ class Folder:
                 reasons[is_write] = refusals.explain_write(login, self.vo) if is_write else refusals.explain_other(login)
             return reasons[is_write]
 
-    def find(self, path: str) -> dict[str, Any] | None:
+    def find(self, path: SecretPath) -> dict[str, Any] | None:
         """Return the values of a secret, or None if there is none."""
         return self._request("GET", path)
 
-    def read(self, path: str, advice: str = "", *, may_list: bool = False) -> dict[str, Any]:
+    def read(self, path: SecretPath, advice: str = "", *, may_list: bool = False) -> dict[str, Any]:
         """Return the values of a secret. If it does not exist, raise an error that ends with `advice`.
 
         `may_list` allows an extra request to check whether the path is a folder, even if the token has limited uses.
@@ -204,57 +204,57 @@ class Folder:
             )
         raise ProblemError(f"{redacted(path)}: there is no such secret{advice}")
 
-    def store(self, path: str, values: Values | None) -> None:
+    def store(self, path: SecretPath, values: Values | None) -> None:
         """Write a secret, or delete it if `values` is None.
 
         Commands must use changes.py instead, which saves an undo copy.
         """
         self._request("DELETE" if values is None else "POST", path, values)
 
-    def kind_of(self, path: str) -> Literal["secret", "folder", "nothing"]:
+    def kind_of(self, path: SecretPath) -> Literal["secret", "folder", "nothing"]:
         """Return whether a path is a secret, a folder or nothing. This only lists the parent folder."""
-        parent, name = posixpath.split(tidy(path))
-        names = self.names(parent)
+        parent, name = posixpath.split(joined(path))
+        names = self.names(joined(parent))
         return "secret" if name in names else "folder" if f"{name}/" in names else "nothing"
 
-    def names(self, path: str) -> list[str]:
+    def names(self, path: SecretPath) -> list[str]:
         """List the entries of a folder. Subfolders end with a slash."""
         return [str(name) for name in (self._request("LIST", path) or {}).get("keys") or ()]
 
-    def walk(self, path: str, activity: str = "") -> list[str]:
+    def walk(self, top: SecretPath, activity: str = "") -> list[SecretPath]:
         """Return the path of each secret below a folder, with each subfolder at its place in the listing."""
-        top = f"{path.strip('/')}/"
-        entries: dict[str, list[str]] = {}
+        entries: dict[SecretPath, list[_Entry]] = {}
         level = [top]  # no recursion, because a path can have thousands of levels
         while level:
-            for parent, names in zip(level, self.for_each(self.names, [each[:-1] for each in level], activity)):
-                entries[parent] = self._reachable(parent.lstrip("/"), names)
-            level = [entry for parent in level for entry in entries[parent] if entry.endswith("/")]
-        paths, stack = [], [top]
+            for parent, names in zip(level, self.for_each(self.names, level, activity)):
+                entries[parent] = self._reachable(parent, names)
+            level = [entry.path for parent in level for entry in entries[parent] if entry.is_folder]
+        paths, stack = [], [_Entry(top, is_folder=True)]
         while stack:
-            if (entry := stack.pop()) in entries:
-                stack += reversed(entries[entry])
+            if (entry := stack.pop()).is_folder:
+                stack += reversed(entries[entry.path])
             else:
-                paths.append(entry)
+                paths.append(entry.path)
         return paths
 
-    def _reachable(self, parent: str, names: Sequence[str]) -> list[str]:
-        """Return the paths of a folder's entries, except those that `full_path` would turn into another path."""
-        paths = []
+    def _reachable(self, parent: SecretPath, names: Sequence[str]) -> list[_Entry]:
+        """Return a folder's entries, except those that `full_path` would turn into another path."""
+        entries = []
         for name in names:
             if name.rstrip("/") in ("", ".", ".."):
-                self.left_out.append(f"{redacted(parent + name)!r} has an extra slash or a dot. Move it with the HTTP API")
+                shown = redacted(f"{parent}/{name}".removeprefix("./"))
+                self.left_out.append(f"{shown!r} has an extra slash or a dot. Move it with the HTTP API")
             else:
-                paths.append(parent + name)
-        return paths
+                entries.append(_Entry(joined(parent, name), name.endswith("/")))
+        return entries
 
-    def find_all(self, paths: Sequence[str], activity: str) -> dict[str, dict[str, Any] | None]:
+    def find_all(self, paths: Sequence[SecretPath], activity: str) -> dict[SecretPath, dict[str, Any] | None]:
         """Return the result of `find` for each path."""
         return dict(zip(paths, self.for_each(self.find, paths, activity)))
 
-    def older_paths(self, path: str) -> list[str]:
+    def older_paths(self, path: SecretPath) -> list[SecretPath]:
         """Return the paths of the secrets below the same folder in the older layout."""
         if self.older and ".." not in path.split("/"):
             with suppress(DeniedError):  # the service does not allow that layout
-                return self.walk(f"{self.older}/{path.strip('/')}")
+                return self.walk(joined(self.older, path))
         return []

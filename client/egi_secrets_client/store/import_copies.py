@@ -32,7 +32,7 @@ def save_copies(folder: Folder, copies: UndoCopies, steps: Iterable[Step], *, dr
     that is too large uses no space. A dry run stops after that.
     """
     changes = {folder.full_path(step.path): step for step in steps if step.is_due}
-    saved = {step.path: SavedCopy() for step in changes.values()}
+    saved: dict[str, SavedCopy] = {step.path: SavedCopy() for step in changes.values()}
 
     def give_up(paths: Iterable[str], problem: str) -> None:
         if copies.is_required:

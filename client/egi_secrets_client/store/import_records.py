@@ -7,27 +7,29 @@ from collections.abc import Iterable, Mapping, Sequence
 
 from ..base.cached_logins import cached_logins
 from ..base.messages import ProblemError, redacted
-from .folder import Folder, tidy
+from ..base.paths import SecretPath, joined
+from .folder import Folder
 from .trees import Step
 from .undo_copies import SavedCopy, UndoCopies, fingerprint, new_name
 from .undo_journal import Change, Import, Journal, record
 
 
 def _attempt_name(vo: str, top: str) -> str:
-    return f"{vo}:{redacted(tidy(top))}"
+    return f"{vo}:{redacted(joined(top))}"
 
 
 def record_attempt(vo: str, top: str) -> None:
     """Record that an import has started, so that `undo --recursive` does not take an earlier one for it.
 
-    Call this before anything can fail. The user is not known until the login, so every journal with imports gets the line.
+    Call this before anything can fail. That includes `parse_path`, so `top` is the text that the user has typed. The user
+    is not known until the login, so every journal with imports gets the line.
     """
     for journal in map(Journal, cached_logins()):
         if journal.imports:
             record(journal, attempt=_attempt_name(vo, top))
 
 
-def has_failed_attempt(folder: Folder, top: str, copies: UndoCopies) -> bool:
+def has_failed_attempt(folder: Folder, top: SecretPath, copies: UndoCopies) -> bool:
     """Return whether the last import into `top` has ended before it began to write."""
     return any(_attempt_name(folder.vo, top) in each.attempts for each in _journals_of(copies, folder.full_path(top)))
 
@@ -54,7 +56,7 @@ class ImportRecord:
     take that one for the last, even if this run saves no copies or its own login expires first.
     """
 
-    def __init__(self, folder: Folder, top: str, copies: UndoCopies, steps: Sequence[Step]) -> None:
+    def __init__(self, folder: Folder, top: SecretPath, copies: UndoCopies, steps: Sequence[Step]) -> None:
         target = folder.full_path(top)
         last = next((run for run in recorded_imports(copies) if run.folder == target), None)
         wanted = {folder.full_path(step.path): step for step in steps}

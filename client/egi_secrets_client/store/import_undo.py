@@ -7,8 +7,9 @@ from collections.abc import Mapping
 from typing import NamedTuple
 
 from ..base.messages import ProblemError, format_time, quoted_names, redacted, warn
+from ..base.paths import TOP, SecretPath, joined
 from ..base.values import Values
-from .folder import Folder, tidy
+from .folder import Folder
 from .import_records import changes_of, has_failed_attempt, recorded_imports
 from .trees import Step, apply_steps
 from .undo_copies import SavedCopy, UndoCopies, fingerprint
@@ -24,7 +25,9 @@ class Reversal(NamedTuple):
     has_happened: bool
 
 
-def plan_reversal(path: str, current: Values | None, copies: UndoCopies, journal: Journal, change: Change) -> Reversal:
+def plan_reversal(
+    path: SecretPath, current: Values | None, copies: UndoCopies, journal: Journal, change: Change
+) -> Reversal:
     """Compare a secret that an import has changed with its copy."""
     if not (copy := copies.load(journal, change)):
         return Reversal(Step(path, current, None, "it has no undo copy"), journal, change, has_happened=True)
@@ -34,7 +37,7 @@ def plan_reversal(path: str, current: Values | None, copies: UndoCopies, journal
     return Reversal(step, journal, change, has_happened=not change.pending or current != copy.before)
 
 
-def plan_undo(folder: Folder, top: str, copies: UndoCopies, *, force: bool) -> tuple[str, list[Reversal]]:
+def plan_undo(folder: Folder, top: SecretPath, copies: UndoCopies, *, force: bool) -> tuple[str, list[Reversal]]:
     """Return a description of the last import into `top` that has changed something, and the steps that revert it.
 
     If a later import has changed nothing, this needs `force`, because the user probably means the later one.
@@ -42,7 +45,7 @@ def plan_undo(folder: Folder, top: str, copies: UndoCopies, *, force: bool) -> t
     is_last = not has_failed_attempt(folder, top, copies)
     for run in _imports_into(folder, top, copies):
         changes = {
-            tidy(f"{top}/{path.removeprefix(run.folder)}"): entry for path, entry in sorted(changes_of(copies, run).items())
+            joined(top, path.removeprefix(run.folder)): entry for path, entry in sorted(changes_of(copies, run).items())
         }
         # Read the secrets first: if the login was revoked, this fails before any request to the locker.
         current = folder.find_all([*changes], "Checking")
@@ -59,12 +62,12 @@ def plan_undo(folder: Folder, top: str, copies: UndoCopies, *, force: bool) -> t
     raise ProblemError(f"Your commands for {redacted(top)!r} have written nothing, or this machine has no undo copies")
 
 
-def _imports_into(folder: Folder, top: str, copies: UndoCopies) -> list[Import]:
+def _imports_into(folder: Folder, top: SecretPath, copies: UndoCopies) -> list[Import]:
     """Return the imports into exactly this folder. Name later imports above or below it, which the user may mean."""
     imports, target = recorded_imports(copies), folder.full_path(top)
     runs = [run for run in imports if run.folder == target]
     others = {
-        posixpath.relpath(f"/{run.folder}", f"/{folder.full_path('')}")
+        posixpath.relpath(f"/{run.folder}", f"/{folder.full_path(TOP)}")
         for run in imports
         if posixpath.commonpath([run.folder, target]) in (run.folder, target) and (not runs or run.time > runs[0].time)
     }

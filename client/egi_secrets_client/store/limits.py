@@ -8,6 +8,7 @@ from itertools import zip_longest
 
 from ..base.logins import Login
 from ..base.messages import ProblemError, redacted
+from ..base.paths import SecretPath
 from ..base.service import MAX_STRINGS, RefusedError
 from ..base.values import Number, Values, as_compact_json, scalars
 
@@ -32,7 +33,7 @@ def has_too_many_strings(secret: Values) -> bool:
     return _count_strings(secret) > MAX_STRINGS
 
 
-def check_strings(login: Login, secrets: Mapping[str, Values]) -> None:
+def check_strings(login: Login, secrets: Mapping[SecretPath, Values]) -> None:
     """Refuse secrets if one has too many strings. Only the server knows its limit, and applies it to any request."""
     path = max(secrets, key=lambda path: _count_strings(secrets[path]))
     if has_too_many_strings(secrets[path]):

@@ -2,16 +2,16 @@
 
 from __future__ import annotations
 
-import posixpath
 from collections.abc import Callable, Mapping, Sequence
 from http import HTTPStatus
 from typing import Literal, NamedTuple
 
 from ..base.messages import ProblemError, inform, redacted
+from ..base.paths import SecretPath, joined
 from ..base.service import TOO_LARGE_MESSAGE, UnreachableError
 from ..base.values import Values
 from .changes import ChangedError, Writer
-from .folder import DeniedError, Folder, tidy
+from .folder import DeniedError, Folder
 from .limits import MAX_STORED_SIZE, check_strings, stored_size
 from .undo_copies import NoCopyError, SavedCopy, UndoCopies, may_have_succeeded
 
@@ -27,7 +27,7 @@ class Step(NamedTuple):
         why_kept: why the secret stays as it is, although the command should change it. Usually empty.
     """
 
-    path: str
+    path: SecretPath
     before: Values | None
     after: Values | None
     why_kept: str = ""
@@ -50,24 +50,24 @@ def counted(number: int) -> str:
     return f"{number} secret{'s' * (number != 1)}"
 
 
-def read_tree(folder: Folder, top: str) -> dict[str, Values]:
+def read_tree(folder: Folder, top: SecretPath) -> dict[str, Values]:
     """Return the secrets below `top`, by their paths relative to it. `folder.left_out` explains what is missing."""
-    prefix = f"{top.strip('/')}/".lstrip("/")
+    prefix = f"{joined(top)}/"
     paths = folder.walk(top, "Listing")
     found = {path.removeprefix(prefix): secret for path, secret in folder.find_all(paths, "Reading").items()}
     if older := folder.older_paths(top):
         folder.left_out.append(
             f"The folder of older clients has {counted(len(older))}, which `list --recursive` shows. Its path is "
-            + redacted(posixpath.normpath(f"{folder.older}/{top}"))
+            + redacted(joined(folder.older, top))
         )
     if not found and folder.is_listed_as(top, "secret"):
         raise ProblemError(f"{redacted(top)} is a secret, not a folder. Omit --recursive")
     return {name: secret for name, secret in found.items() if secret is not None}  # None: it has just been deleted
 
 
-def plan_writes(folder: Folder, top: str, secrets: Mapping[str, Values]) -> list[Step]:
+def plan_writes(folder: Folder, top: SecretPath, secrets: Mapping[str, Values]) -> list[Step]:
     """Check that the service can store these secrets below `top`, and compare each with the secret that is there."""
-    wanted = {tidy(f"{top}/{name}"): secret for name, secret in secrets.items()}
+    wanted = {joined(top, name): secret for name, secret in secrets.items()}
     for path, secret in wanted.items():
         if stored_size(folder.full_path(path), secret) > MAX_STORED_SIZE:
             raise ProblemError(f"{redacted(path)!r}: {TOO_LARGE_MESSAGE}. Nothing was written")

@@ -13,6 +13,7 @@ from ..base.credentials import Options
 from ..base.durations import server_time
 from ..base.logins import Login, check_one_user, login_for_vm, subject_of
 from ..base.messages import ProblemError, inform, redacted
+from ..base.paths import SecretPath, joined
 from ..base.service import LOCKER_QUOTA, SUSPENDED, RefusedError, Service
 from ..base.settings import setting
 from ..base.values import as_text
@@ -37,14 +38,14 @@ class Wrapper:
         self._logins: dict[str, Login] = {}
         self._subject = ""
 
-    def _resolve_path_and_login(self, path: str) -> tuple[str, Login]:
+    def _resolve_path_and_login(self, path: SecretPath) -> tuple[str, Login]:
         """Return the full path of a secret, and the login that can read it."""
         vo = match[1] if (match := re.match("secrets/vos/([^/]+)/", path)) else ""
         if vo not in self._logins:
             self._logins[vo] = login_for_vm(self._service, self._options, vo)
         login = self._logins[vo]
         if login.is_locker:
-            return f"cubbyhole/{path.removeprefix('cubbyhole/')}", login
+            return f"cubbyhole/{joined(path.removeprefix('cubbyhole/'))}", login
         abbreviated = re.match(r"secrets/users/([0-9a-f]+)(?:…|\.\.\.)[^/]*/(.*)", path)
         if path.startswith("secrets/") and not abbreviated:
             return path, login
@@ -53,9 +54,9 @@ class Wrapper:
             check_one_user(login, self._subject, read_only=True)
         if abbreviated and not self._subject.startswith(abbreviated[1]):
             return path, login
-        return f"secrets/users/{self._subject}/{abbreviated[2] if abbreviated else path}", login
+        return f"secrets/users/{self._subject}/{joined(abbreviated[2] if abbreviated else path)}", login
 
-    def sizes(self, name: str, path: str) -> dict[str, int]:
+    def sizes(self, name: str, path: SecretPath) -> dict[str, int]:
         """Return the size in bytes of each value of a secret. Empty if the login may wrap the secret but not read it."""
         full_path, login = self._resolve_path_and_login(path)
         label = _label(name, path)
@@ -75,7 +76,7 @@ class Wrapper:
         except RecursionError:
             raise ProblemError(f"{label}: a value is nested too deeply. Store it as text") from None
 
-    def wrap(self, name: str, path: str, within: str) -> Secret:
+    def wrap(self, name: str, path: SecretPath, within: str) -> Secret:
         """Create a single-use token for a copy of a secret."""
         full_path, login = self._resolve_path_and_login(path)
         label = _label(name, path)

@@ -52,7 +52,7 @@ def test_patching_an_encrypted_secret_needs_the_passphrase_except_to_remove_keys
         ("patch db --remove password=horse", 0, "has no key 'password=…'"),
         ("put db --ask password=horse", 2, "only a key"),
         ("copy none db --force", 1, "no such secret"),
-        ("copy db folder/", 2, "whole path"),
+        ("copy db folder/", 2, "outer slash"),
         ("get password=horse", 2, "path is missing"),
         ("get secrets/vos/password=horse", 2, "password=…"),
         ("list password=horse", 2, "path is missing"),
@@ -165,7 +165,7 @@ def test_systemd_can_parse_env_output(user):
     assert list(takewhile(bool, found)) == [f"SECRET_{number}={text}".encode() for number, text in enumerate(texts)]
 
 
-@pytest.mark.parametrize("command", ["copy app new", "copy app/ db --force", "get app", "patch app k=v"])
+@pytest.mark.parametrize("command", ["copy app new", "copy app db --force", "get app", "patch app k=v"])
 def test_a_folder_is_not_reported_as_a_missing_secret(user, command):
     user.store("app/db", DB)
     result = user.tries(*command.split())

@@ -190,7 +190,7 @@ def test_exported_folder_is_not_stored_as_one_secret(user, command):
 def test_delete_refuses_a_folder_and_can_be_repeated(user):
     user.store("app/db", DB)
     codes = [user.tries("delete", path).code for path in ("app", "db/", "app/db", "app/db")]
-    assert (codes, user.runs("list", "-r")) == ([1, 1, 0, 0], "db\n")
+    assert (codes, user.runs("list", "-r")) == ([1, 2, 0, 0], "db\n")
 
 
 @pytest.mark.parametrize("command", ["put", "patch"])

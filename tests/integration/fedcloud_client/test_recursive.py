@@ -46,7 +46,7 @@ def test_values_survive_an_export_and_an_import(user):
     awkward = {text: text for text in (*AWKWARD_TEXTS.values(), "\0🔑", "")}
     user.store("app/awkward", awkward)
 
-    assert user.tries("get", "-r", "app/", "-o", "file").stderr == "Exported 5 secrets\n"
+    assert user.tries("get", "-r", "app", "-o", "file").stderr == "Exported 5 secrets\n"
     result = user.tries("put", "-r", "new", "@file")
 
     assert result.stderr.endswith("Imported 5 secrets: 5 new, 0 replaced, 0 unchanged\n")
@@ -172,12 +172,12 @@ def test_missing_undo_copy_is_reported_before_the_first_write(user, monkeypatch,
 @pytest.mark.parametrize(
     ("line", "code", "expected"),
     [
-        ("copy -r app /app/ --force", 1, "--to-vo"),
+        ("copy -r app ./app --force", 1, "--to-vo"),
         ("copy -r . backup", 1, "inside SOURCE"),
         ("copy -r app/db new", 1, "not a folder"),
         ("copy -r app ''", 2, "is empty"),
         ("get -r nothing", 1, "No secrets found"),
-        ("copy -r app /", 2, "is empty"),
+        ("copy -r app /", 2, "empty part"),
         ("get -r app -d phrase", 2, "as they are stored"),
         ("put -r app - -e phrase", 2, "as they are in the document"),
         ("put -r @file", 2, "FOLDER @FILE"),

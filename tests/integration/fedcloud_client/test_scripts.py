@@ -61,7 +61,7 @@ LOCKERS = {
     "fedcloud secret locker check $(cat locker) || echo $?": "1\n",
 }
 OPTIONS = {
-    """echo '{"a": {"b": [1, 2.5, {}]}, "c": true, "d": null, "e": []}' | fedcloud secret put /deep//er/ -""": "",
+    """echo '{"a": {"b": [1, 2.5, {}]}, "c": true, "d": null, "e": []}' | fedcloud secret put deep/er -""": "",
     "fedcloud secret list deep": "er\n",
     "fedcloud secret get deep/er | tail -n +3": "a      {'b': [1, 2.5, {}]}\nc      True\nd\ne      []\n",
     "fedcloud secret get -fJSON deep/er | tr -d ' \n'": '{"a":{"b":[1,2.5,{}]},"c":true,"d":null,"e":[]}',

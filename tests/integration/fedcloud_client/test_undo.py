@@ -155,7 +155,7 @@ def test_any_mix_of_changes_failures_and_undo_agrees_with_a_model(user, examples
 def test_one_undo_reverts_two_identical_puts(user):
     for _ in range(2):
         user.runs("put", "db", "password=new", "--force")
-    user.runs("undo", "/db/")
+    user.runs("undo", "./db")
     assert user.stored("db") == DB
 
 

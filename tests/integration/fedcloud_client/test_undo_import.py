@@ -48,14 +48,14 @@ def test_only_the_last_import_is_reverted_however_often_the_undo_is_repeated(use
 
     first, again = "1 deleted, 1 restored, 0 already undone\n", "0 deleted, 0 restored, 2 already undone\n"
     for counts, more in ((first, []), (again, []), (again, ["--force"])):
-        result = user.tries("undo", "-r", "/app/", *more)
+        result = user.tries("undo", "-r", "./app", *more)
         assert (result.code, result.stderr.endswith(counts), exported(user, "app")) == (0, True, before), result.stderr
 
 
-@pytest.mark.parametrize("folder", ["app", "app/", "."])
-def test_undo_of_a_folder_names_the_option(user, folder):
+@pytest.mark.parametrize(("folder", "code"), [("app", 1), (".", 2)])
+def test_undo_of_a_folder_names_the_option(user, folder, code):
     result = user.tries("undo", folder)
-    assert (result.code, "--recursive" in result.stderr, "operators" in result.stderr) == (1, True, False)
+    assert (result.code, "--recursive" in result.stderr, "operators" in result.stderr) == (code, True, False)
 
 
 def test_copy_to_a_vo_is_reverted(user):

@@ -146,10 +146,10 @@ def test_numbers_of_json_keep_their_digits(call):
     assert b'"a": 1.10,' in call("get", "x", "-f", "json")
 
 
-@pytest.mark.parametrize("path", ["a b/é", "a#b", "./a?list=true", "a%20b", "/a//b/", "./a"])
+@pytest.mark.parametrize("path", ["a b/é", "a#b", "./a?list=true", "a%20b", "./a"])
 def test_a_path_can_contain_special_characters(call, path):
     call("put", path, "k=v")
-    assert (call("get", path, "k"), call("list", "-r").decode()) == (b"v", path.strip("./").replace("//", "/") + "\n")
+    assert (call("get", path, "k"), call("list", "-r").decode()) == (b"v", path.removeprefix("./") + "\n")
 
 
 @pytest.mark.parametrize(
@@ -216,7 +216,7 @@ def test_the_recursive_list_prints_legacy_paths_that_get_and_delete_accept(user)
     older = f"../../{user.subject}/a/old"
 
     assert user.runs("list", "--recursive").split() == ["a", "a/b/c", "d", older]
-    assert user.runs("list", "-r", "a/").split() == ["a/b/c", older]
+    assert user.runs("list", "-r", "a").split() == ["a/b/c", older]
     assert (user.runs("get", older, "k"), user.tries("delete", older).stderr) == ("older", "")
     assert older not in user.runs("list", "-r")
 

@@ -100,7 +100,7 @@ def test_access_of_a_job_to_a_subfolder(ada):
     login = root.write("auth/approle/login", {**root.read("auth/approle/role/ci/role-id"), "secret_id": secret_id})
     ada.variables["VAULT_TOKEN"] = login["auth"]["client_token"]
 
-    top, below = (ada.tries("whoami", "--vo", VO, *path) for path in ([], ["ci/"]))
+    top, below = (ada.tries("whoami", "--vo", VO, *path) for path in ([], ["ci"]))
 
     assert (top.out.endswith(b"none\n"), "Only the top folder was checked" in top.stderr) == (True, True)
     assert (below.out.decode().endswith(f"/{VO}/ci/\nAccess:     read only\n"), below.stderr) == (True, "")
