@@ -5,6 +5,7 @@ from __future__ import annotations
 import io
 import json
 import os
+from contextlib import nullcontext
 from pathlib import Path
 
 import pytest
@@ -90,3 +91,19 @@ def test_sample_of_format_1():
     secrets = exports.read(str(Path(__file__).parents[1] / "samples/9b729da3/export.json"))
     assert decrypted(secrets.pop("web/sealed"), "phrase", "") == {"k": "horse"}
     assert as_json(secrets) == r'{"db": {"more": [true, null], "password": "p\u00e9\r\n", "ratio": 1.10}}'
+
+
+def test_document_with_too_many_secrets_is_refused_before_its_end_is_parsed(read):
+    lines = "".join(f'"{number}": {{"k": "v"}},' for number in range(exports.MAX_OBJECTS + 3))
+    with pytest.raises(ProblemError, match="250,000 secrets"):
+        read(DOCUMENT % f"{{{lines} not JSON")
+
+
+@pytest.mark.parametrize(("limit", "fits"), [(3, True), (2, False)])
+def test_export_warns_exactly_if_the_import_would_refuse_its_objects(read, monkeypatch, capsys, limit, fits):
+    monkeypatch.setattr(exports, "MAX_OBJECTS", limit)
+    file = io.BytesIO()
+    exports.write(file, {"a": {"k": [{}]}, "b": {"k": "v"}})
+    assert ("cannot be imported" not in capsys.readouterr().err) == fits
+    with nullcontext() if fits else pytest.raises(ProblemError, match="limited to"):
+        read(file.getvalue().decode())

@@ -2,14 +2,19 @@
 
 from __future__ import annotations
 
+import base64
+import hashlib
 import json
 import os
+import textwrap
 from types import SimpleNamespace
 
 import pytest
 from egi_secrets_client.base import values
 from egi_secrets_client.base.messages import ProblemError
 from egi_secrets_client.formats import output, reading, yaml_values
+from hypothesis import HealthCheck, given, settings
+from hypothesis import strategies as st
 
 
 @pytest.fixture
@@ -94,12 +99,15 @@ def test_the_suffix_or_the_first_entry_selects_the_format(read, name, text, expe
         ('{"a": {"k": "1", "k": "2"}}', "twice"),
         ("k: a\n'k': b", "twice"),
         ("a: {<<: {k: 1, k: 2}}", "twice"),
-        ("k=1\nk=2", "twice"),
         ('{"k": 1e400}', "beyond 1.8e308"),
         ('{"k": [NaN]}', "NaN"),
         (f"k: {'9' * 400}", "beyond 1.8e308"),
-        ("k: TRUE", "text, a boolean or null"),
-        ("k: ~", "text, a boolean or null"),
+        ("# c\nexport A=x B=y", "line 2 exports several variables"),
+        ("A='1\n2'\nB=one\\\nC=two", "line 3 has a backslash"),
+        (r"A=pa\$\$word", "line 1 has a backslash"),
+        (r"A=two\ words", "line 1 has a backslash"),
+        ('{"request_id": "1", "lease_duration": 0, "data": {"k": "v"}}', "-field=data"),
+        ("data: {k: v}\nlease_duration: 0\nrequest_id: a", "-field=data"),
         ("a:\n\tb: c", "not tabs"),
         ("MY KEY=abc: def", "line 1 is not KEY=VALUE"),
         ("k=`x` # a `note`", "backticks"),
@@ -130,6 +138,7 @@ def doubling(entry):
         pytest.param("a: &a [*a]", "1 MiB, with all aliases", id="cycle"),
         pytest.param("a: " + "[" * 100_000, "100 levels", id="depth"),
         pytest.param(f'A="{"x" * 15_000_000}"\n', "2 MiB", id="env"),
+        pytest.param(f'{{"k": [{"0," * 8_000_000}0]}}', "1 MiB", id="json"),
     ],
 )
 def test_input_that_would_exhaust_the_machine_is_refused_with_its_limit(read, text, limit):
@@ -202,3 +211,80 @@ def test_huge_yaml_is_refused_before_it_is_parsed(read, monkeypatch):
 def test_env_file_has_escapes_only_in_double_quotes(read):
     lines = [r'A="\n\r\t\"\\\$\x"', r"B='EGI\tom'", r"C=EGI\tom"]
     assert read(".env", "\n".join(lines)) == {"A": '\n\r\t"\\$\\x', "B": r"EGI\tom", "C": r"EGI\tom"}
+
+
+def test_yaml_has_the_booleans_and_null_of_version_1_2(read):
+    assert read("f.yaml", "k: [True, TRUE, False, FALSE, Null, NULL, ~, 'False', tRUE, yes, Off]") == {
+        "k": [True, True, False, False, None, None, None, "False", "tRUE", "yes", "Off"]
+    }
+
+
+def test_the_last_value_of_a_key_in_an_env_file_wins(read):
+    assert read(".env", "DEBUG=true\nA=1\nDEBUG=false\n") == {"DEBUG": "false", "A": "1"}
+
+
+@pytest.mark.parametrize(
+    "value",
+    ["C:\\data\\", r"c:\$Recycle.Bin", r"\\server\c$\(x)", r"^a\.b$", "host=db user=ada", "-Xmx1g -Da=b", "pa$$word"],
+)
+def test_unquoted_value_stays_as_it_is(read, value):
+    assert read(".env", f"A={value}\nexport B=x # C=y\n") == {"A": value, "B": "x"}
+
+
+def refusal(read, *arguments):
+    with pytest.raises(ProblemError) as refused:
+        read(*arguments)
+    return str(refused.value)
+
+
+def from_arguments(*arguments):
+    return reading.read(arguments, binary=False)
+
+
+@settings(deadline=None, database=None, derandomize=True, suppress_health_check=list(HealthCheck))
+@given(data=st.binary(min_size=16, max_size=100), encode=st.sampled_from([base64.b64encode, base64.b32encode]))
+def test_encoded_secret_never_becomes_a_key(read, data, encode):
+    text = encode(data).decode()
+    for message, place in [
+        (refusal(read, "f", f"{text}\n"), "Nothing was stored"),
+        (refusal(read, "f", f"A=1\n{text}\n"), "line 2"),
+        (refusal(from_arguments, "key=ssh-rsa", text), "Argument 2"),
+    ]:
+        assert (place in message, text[:8] in message) == (True, False)
+
+
+def test_url_safe_secret_does_not_become_a_key(read):
+    for seed in range(50):
+        assert "line 1" in refusal(read, "f", base64.urlsafe_b64encode(hashlib.shake_128(bytes([seed])).digest(32)))
+
+
+@pytest.mark.parametrize(("encode", "width"), [(base64.b64encode, 64), (base64.b64encode, 76), (base64.b32encode, 76)])
+def test_wrapped_value_is_not_cut(read, encode, width):
+    for size in range(58 if width == 76 else 49, 130):
+        lines = textwrap.wrap(encode(hashlib.shake_128(bytes([size])).digest(size)).decode(), width)
+        assert "line 2" in refusal(read, ".env", "KEY=" + "\n".join(lines))
+        assert "Argument 2" in refusal(from_arguments, f"KEY={lines[0]}", *lines[1:])
+
+
+def test_empty_values_of_ordinary_keys_are_accepted(read):
+    keys = [
+        "URL",
+        "PGPASSWORD",
+        "AWS_SECRET_ACCESS_KEY",
+        "ConnectionStrings__DefaultConnection",
+        "spring.datasource.password",
+    ]
+    text = f"HEX={'0f' * 32}\n" + "".join(f"{key}=\n" for key in keys) + "averylongnamewithoutanyseparator=''\nSIGN='='"
+    others = {"HEX": "0f" * 32, "averylongnamewithoutanyseparator": "", "SIGN": "="}
+    assert read(".env.example", text) == dict.fromkeys(keys, "") | others
+
+
+def test_json_that_is_large_only_through_its_spaces_and_escapes_is_accepted(read):
+    secret = {"text": "é" * 400_000, "list": [[[0] * 50_000]]}
+    assert read("f.json", json.dumps(secret, indent=8)) == secret
+
+
+def test_a_variable_that_the_file_defines_gives_a_warning_and_is_not_expanded(read, capsys):
+    text = 'A=horse\nB=${A}/x\nC="${A:-y}"\nD=\'${A}\'\nE="\\${A}"\nF=${HOME}\n'
+    assert read(".env", text)["B"] == "${A}/x"
+    assert capsys.readouterr().err.startswith("Warning: ${NAME} is not expanded in the value of 'B', 'C'. ")

@@ -5,6 +5,7 @@ from __future__ import annotations
 import json
 from collections import Counter
 from collections.abc import Iterable, Mapping
+from itertools import count
 from typing import IO, Any
 
 from ..base.messages import ProblemError, redacted, warn
@@ -14,7 +15,11 @@ from .reading import read_file_or_stdin
 
 FORMAT = 1
 MAX_SIZE = 500_000_000  # bytes: a VO's default quota. An import needs several times this much memory.
-TOO_LARGE = "A document is limited to 500 MB. Export each subfolder separately, or split its lines into several documents"
+MAX_OBJECTS = 250_000  # secrets, and the JSON objects in their values. An import of so many takes over an hour.
+TOO_LARGE = (
+    "A document is limited to 500 MB and 250,000 secrets, including the JSON objects in their values. Export each subfolder "
+    "separately, or split its lines into several documents"
+)
 
 
 def write(file: IO[bytes], secrets: Mapping[str, Values]) -> None:
@@ -22,12 +27,18 @@ def write(file: IO[bytes], secrets: Mapping[str, Values]) -> None:
     size = file.write(f'{{"format": {FORMAT}, "secrets": {{'.encode())
     for number, path in enumerate(sorted(secrets)):
         size += file.write(f"{',' * bool(number)}\n  {as_json(path)}: {as_json(secrets[path])}".encode())
-    if size + file.write(b"\n}}\n") > MAX_SIZE:
+    if size + file.write(b"\n}}\n") > MAX_SIZE or sum(map(_count_objects, secrets.values())) > MAX_OBJECTS:
         warn(f"This export cannot be imported. {TOO_LARGE}")
     try:
         check_relative_paths(secrets)
     except ProblemError as error:  # other clients can write characters that this Python does not know
         warn(f"This export cannot be imported until you rename a secret in it. {error}")
+
+
+def _count_objects(value: object) -> int:
+    if isinstance(value, dict):
+        return 1 + sum(map(_count_objects, value.values()))
+    return sum(map(_count_objects, value)) if isinstance(value, list) else 0
 
 
 def is_export(content: Values) -> bool:
@@ -40,7 +51,7 @@ def read(name: str) -> dict[str, Values]:
     try:
         if not (text := decode(read_file_or_stdin(name, MAX_SIZE, TOO_LARGE))):
             raise ProblemError("It is empty")
-        return _secrets_in(from_json(text, _without_duplicates))
+        return _secrets_in(_parse(text))
     except OSError as error:
         problem = error.strerror
     except UnicodeError:
@@ -60,6 +71,18 @@ def check_relative_paths(paths: Iterable[str]) -> None:
                 f"The path {redacted(path)!r} is not valid. It must have the form app/db, without `.`, `..`, "
                 "extra slashes or invisible characters"
             )
+
+
+def _parse(text: str) -> object:
+    """Parse JSON, and stop as soon as it has too many objects."""
+    objects = count(-1)  # the document and its field `secrets` do not count
+
+    def within_limit(pairs: list[tuple[str, Any]]) -> dict[str, Any]:
+        if next(objects) > MAX_OBJECTS:
+            raise ProblemError(TOO_LARGE)
+        return _without_duplicates(pairs)
+
+    return from_json(text, within_limit)
 
 
 def _without_duplicates(pairs: list[tuple[str, Any]]) -> dict[str, Any]:

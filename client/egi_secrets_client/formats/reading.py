@@ -8,16 +8,18 @@ import os
 import re
 import select
 import sys
-from collections.abc import Iterable, Sequence
+from collections.abc import Callable, Iterable, Sequence
 from pathlib import Path
-from typing import IO, Any
+from typing import IO, Any, TypeVar
 
 from ..base import values
-from ..base.messages import ProblemError, UsageError, inform, is_at_terminal
+from ..base.messages import ProblemError, UsageError, inform, is_at_terminal, quoted_names, warn
 from ..base.private_files import expand_home
 from ..base.service import MAX_REQUEST
 from ..base.settings import setting
 from ..base.text import decode
+from . import env_files
+from .env_files import FormatError
 from .prompts import MAX_LINE, ask_hidden
 
 MAX_FILE_SIZE = 16 << 20  # bytes; far more than the service accepts, but it stops an endless file such as /dev/zero
@@ -26,27 +28,12 @@ FILE_TOO_LARGE = "It is too large. A secret is limited to 1 MiB"
 LEADING_AT_HINT = (
     "To store a value that begins with @, give it on standard input: printf %s '@…' | fedcloud secret put PATH KEY=-"
 )
-APOSTROPHE = r"""'(?:"'"|\\')'"""  # the two shell idioms for an apostrophe inside a single-quoted string
-SINGLE_QUOTED_PATTERN = rf"[^']*(?:{APOSTROPHE}[^']*)*"
-# Matches the output of `get -f env`, with optional comment lines.
-ENV_OUTPUT_RE = re.compile(rf"(?:(?:\w+='{SINGLE_QUOTED_PATTERN}'|#[^\r\n]*|)\n)+")
-# Matches one entry of a .env file: KEY=VALUE, a comment, or a blank line. Apart from APOSTROPHE, this is the syntax on which
-# dotenv libraries and Docker Compose agree.
-ENV_ENTRY_RE = re.compile(
-    rf"""[ \t]*(?:(?:export[ \t]+)?(?P<key>[\w.-]+)[ \t]*=
-          (?:[ \t]*(?:'(?P<single>{SINGLE_QUOTED_PATTERN})'|"(?P<double>[^"\\]*(?:\\.[^"\\]*)*)")[ \t]*(?:\#[^\n]*)?
-          |(?![ \t]*['"])(?P<plain>[^\n]*))
-        |\#[^\n]*|)(?:\n|\Z)""",
-    re.VERBOSE | re.DOTALL,
-)
 # Matches a first entry with an `=` before any sign of JSON or YAML.
 ENV_START_RE = re.compile(r"""[^'"{\[:=]+=""")
 PIPE = "-|@|@/dev/stdin|@/(dev|proc/self)/fd/[0-9]+"
-ENV_ESCAPES = {"n": "\n", "r": "\r", "t": "\t", '"': '"', "\\": "\\", "$": "$"}
+RESPONSE_FIELDS = {"request_id", "lease_duration", "data"}  # what `bao` and the HTTP API put around the values
 
-
-class FormatError(Exception):
-    """A file has an error. The message gives the position or the key, but no value."""
+Content = TypeVar("Content")
 
 
 def read(arguments: Sequence[str], asked: Sequence[str] = (), *, binary: bool) -> dict[str, Any]:
@@ -77,6 +64,11 @@ def read(arguments: Sequence[str], asked: Sequence[str] = (), *, binary: bool) -
             )
         elif value == "-" or value.startswith("@"):
             secret[key] = _read_file_as_value(key, value, binary=binary)
+        elif env_files.is_encoded_value(key, value, arguments[number - 2].partition("=")[2] if number > 1 else ""):
+            raise ProblemError(
+                f"Argument {number} after the path looks like an encoded value, or the end of one, and not like KEY=VALUE. "
+                'Write KEY="VALUE" with the quotes. If the argument is right, give it in a JSON file'
+            )
         else:
             secret[key] = value
     secret |= {
@@ -155,22 +147,28 @@ def _parse_values_file(name: str, number: int) -> dict[str, Any]:
         is_name = re.search(r"\.(json|ya?ml|env(\.[^/]*)?)$", name, re.IGNORECASE)
         shown = name if is_name else f"The file in argument {number} after the path"
         raise ProblemError(f"{shown} cannot be read: {error.strerror}") from None
-    source = name or "Standard input"
+    return _parse_file(name or "Standard input", data, lambda text: _parse(text, Path(name).suffix.lower()), "stored")
+
+
+def _parse_file(source: str, data: bytearray, parse: Callable[[str], Content], action: str) -> Content:
+    """Decode a file and parse it. An error says that nothing was `action`."""
     try:
-        return _parse(decode(data), Path(name).suffix.lower())
+        if not (text := decode(data)).strip():
+            raise FormatError("it is empty")
+        if "\0" in text:  # as in UTF-16 without a byte order mark
+            raise UnicodeError
+        return parse(text)
     except UnicodeError:
         problem = "it is not valid UTF-8. Save it as UTF-8. To store a whole file as one value, write KEY=@FILE -b"
     except FormatError as error:
         problem = str(error)
-    raise ProblemError(f"{source}: {problem}. Nothing was stored")
+    raise ProblemError(f"{source}: {problem}. Nothing was {action}")
 
 
 def _parse(text: str, suffix: str) -> dict[str, Any]:
     """Parse JSON, YAML or .env. Unless the file's suffix names the format, the first entry decides."""
-    if not text.strip():
-        raise FormatError("it is empty")
-    if "\0" in text:  # as in UTF-16 without a byte order mark
-        raise UnicodeError
+    if re.match(r"\s*[\[{]", text) and _least_json_size(text) > MAX_REQUEST:
+        raise FormatError("it is too large. A secret is limited to 1 MiB")
     try:  # JSON is also YAML, but the YAML parser interprets some of its numbers and escapes differently
         return _require_mapping(values.from_json(text, _dict_from_pairs))
     except json.JSONDecodeError as error:
@@ -178,10 +176,16 @@ def _parse(text: str, suffix: str) -> dict[str, Any]:
             raise FormatError(f"line {error.lineno}, column {error.colno} is not valid JSON") from None
     if len(text) > MAX_TEXT_LENGTH:
         raise FormatError("it is too large. A secret is limited to 1 MiB, and its YAML or .env file to 2 MiB")
-    if not ENV_OUTPUT_RE.fullmatch(text):  # in the output of `get -f env`, a quoted carriage return is part of the value
-        text = re.sub("\r\n?", "\n", text)
+    text = env_files.with_linux_line_ends(text)
     first = next((line for line in map(str.strip, text.split("\n")) if line and not line.startswith("#")), "")
-    return _parse_env(text) if ENV_START_RE.match(first) and suffix not in (".yaml", ".yml") else _parse_yaml(text)
+    if ENV_START_RE.match(first) and suffix not in (".yaml", ".yml"):
+        return {key: entry.value for key, entry in _parse_env(text).items()}
+    return _parse_yaml(text)
+
+
+def _least_json_size(text: str) -> int:
+    """Return the bytes that JSON has at least without its spaces and optional escapes. This is far quicker than parsing."""
+    return len(text) - sum(map(text.count, (" ", "\t", "\r", "\n", "\\/"))) - 5 * text.count("\\u")
 
 
 def _dict_from_pairs(pairs: Iterable[tuple[str, Any]]) -> dict[str, Any]:
@@ -199,6 +203,11 @@ def _require_mapping(content: object) -> dict[str, Any]:
         content = _dict_from_pairs((values.as_text(key), value) for key, value in content)
     if not isinstance(content, dict):
         raise FormatError("it has no key-value pairs. To store a whole file as one value, write KEY=@FILE")
+    if content.keys() >= RESPONSE_FIELDS:
+        raise FormatError(
+            "it is a whole response of the service, with the values inside `data`. Add -field=data to the command of "
+            "`bao` or `vault`, or pipe the response through `jq .data`"
+        )
     return content
 
 
@@ -211,26 +220,11 @@ def _parse_yaml(text: str) -> dict[str, Any]:
         raise FormatError(str(error)) from None
 
 
-def _parse_env(text: str) -> dict[str, Any]:
-    pairs, position = [], 0
-    while position < len(text):
-        if not (entry := ENV_ENTRY_RE.match(text, position)):
-            line = text.count("\n", 0, position) + 1
-            raise FormatError(f"line {line} is not KEY=VALUE, or its quotes do not enclose the whole value")
-        position = entry.end()
-        if entry["double"] is not None:
-            pairs.append(
-                (entry["key"], re.sub(r"\\(.)", lambda match: ENV_ESCAPES.get(match[1], match[0]), entry["double"]))
-            )
-        elif entry["single"] is not None:
-            pairs.append((entry["key"], re.sub(APOSTROPHE, "'", entry["single"])))
-        elif entry["key"]:
-            pairs.append((entry["key"], _unquoted(entry["key"], entry["plain"])))
-    return _dict_from_pairs(pairs)
-
-
-def _unquoted(key: str, rest: str) -> str:
-    """Return an unquoted .env value without its trailing comment."""
-    if re.match(r"[ \t]*(`.*`|[\u201c\u201e\u2018].*[\u201c\u201d\u2019])[ \t]*(#|$)", rest):
-        raise FormatError(f"the value of {key!r} is in backticks or typographic quotes. Put it in single quotes")
-    return re.split("[ \t]#", rest)[0].strip(" \t")
+def _parse_env(text: str) -> dict[str, env_files.Entry]:
+    entries = env_files.parse(text)
+    if keys := [key for key, entry in entries.items() if any(name in entries for name in entry.variables)]:
+        warn(
+            f"${{NAME}} is not expanded in the value of {quoted_names(keys)}. Write the full value. If you want the text as "
+            "it is, put it in single quotes"
+        )
+    return entries

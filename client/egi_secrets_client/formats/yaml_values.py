@@ -17,8 +17,11 @@ TAG_PREFIX = "tag:yaml.org,2002:"
 INTEGER = re.compile("0|-?[1-9][0-9]*")
 NUMBER = re.compile(r"-?(0|[1-9][0-9]*)(\.[0-9]+)?([eE][-+]?[0-9]+)?")  # JSON's number syntax
 VALUE_AS_COMMENT = re.compile(r"[ \t]+#[^\s#]")
-KEYWORD_VALUES = {("bool", "true"): True, ("bool", "false"): False, ("null", "null"): None}
-AMBIGUOUS_KEYWORDS = ("True", "TRUE", "False", "FALSE", "Null", "NULL", "~")  # their type would lose their spelling
+KEYWORD_VALUES = {  # of YAML 1.2, in which yes, no, on and off are text
+    **{("bool", text): True for text in ("true", "True", "TRUE")},
+    **{("bool", text): False for text in ("false", "False", "FALSE")},
+    **{("null", text): None for text in ("null", "Null", "NULL", "~")},
+}
 TEXTS = ("str", "int", "float", "bool", "null", "timestamp", "value", "merge", "yaml")  # the types that PyYAML guesses
 QUOTING_HINT = "Put the value in single quotes"
 INVALID_MESSAGE = (
@@ -82,7 +85,7 @@ class _Loader(yaml.SafeLoader):
 
 
 def _construct_scalar(_: yaml.SafeLoader, node: Any) -> object:  # noqa: ANN401 - any node can have any tag
-    """Construct a scalar. It becomes a number, boolean or null only if that round-trips exactly, and a string otherwise."""
+    """Construct a scalar. It becomes a number only if that round-trips exactly."""
     kind, text = node.tag.removeprefix(TAG_PREFIX), node.value
     if not isinstance(text, str):
         raise YamlError(node.start_mark.line, "has a tag that does not fit its value")
@@ -92,8 +95,6 @@ def _construct_scalar(_: yaml.SafeLoader, node: Any) -> object:  # noqa: ANN401 
         has_tag = bool(node.style)  # a quoted number has an explicit tag: `dump` writes 1e5 as !!float '1e5'
         if has_tag or INTEGER.fullmatch(text) or repr(float(text)) == text:
             return number(text)
-    if kind in ("bool", "null") and text in AMBIGUOUS_KEYWORDS:
-        raise YamlError(node.start_mark.line, "can be text, a boolean or null. Use quotes, or write true, false or null")
     return KEYWORD_VALUES.get((kind, text), text)
 
 

@@ -77,7 +77,7 @@ def test_any_text_survives_each_input_method(call, user, text, encrypted):
     escaped = text.replace("\\", "\\\\").replace('"', '\\"').replace("\r", "\\r")
     (user.home / ".env").write_text(f'env="{escaped}"\n')
     env = [] if "\0" in text else ["@.env"]  # a zero byte is taken for a wrong encoding
-    word = [] if text[:1] == "@" or text == "-" else [f"word={text}"]
+    word = [] if text[:1] == "@" or text == "-" or set(text) == {"="} else [f"word={text}"]
     piped = "stdin=-" if text.strip("\r\n") else "stdin=@text"  # an empty pipe is an error
     keys = ["file", "stdin", "json", "yaml", *["env"] * len(env), *["word"] * len(word)]
     into, out = (["-e", f"-{text}"], ["-d", f"-{text}"]) if encrypted else ([], [])
