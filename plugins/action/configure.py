@@ -25,6 +25,7 @@ from ansible_collections.egi.secrets.plugins.module_utils.reconcile import (
     operator_clients,
     policies,
     postponed,
+    refusals,
     review,
     secret_settings,
     users_path,
@@ -62,6 +63,8 @@ class ActionModule(Operation):
         "prefer_access_token": {"type": "bool", "default": False},
         # Only validate `declared` and the policies. This needs no server and no login.
         "validate_only": {"type": "bool", "default": False},
+        # With `validate_only`, also refuse what a run accepts until its end if the server already has it (refusals.py).
+        "strict": {"type": "bool", "default": False},
         # With `validate_only`, refuse roles that give the policy of operators to access tokens of other clients.
         "operator_client_ids": {"type": "list", "elements": "str", "default": []},
         # Write only the objects with `access`, which operators need to log in. Remove nothing.
@@ -119,15 +122,7 @@ class ActionModule(Operation):
                 "The option `isolated` skips the test of the operators' login, so `bundle` must contain the root token."
             )
         if options["validate_only"]:
-            problems = [*declaration.policy_problems(), *operator_clients.problems(declared, options["operator_client_ids"])]
-            if problems:
-                raise DeclarationError("\n".join(problems))
-            shown = ("type", "auth", "alias", "policy", "token_policies", "default_role", "oidc_client_id")
-            objects = {
-                str(each.ident): {key: each.content[key] for key in shown if key in each.content}
-                for each in declaration.all_objects({})
-            }
-            return {"changed": False, "objects": objects}
+            return _validated(declared, declaration, options)
         outside: dict[str, Any] = {"grants": [], "blocked": [], "open_blocks": []}
         old = postponed.Postponed()
         devices, audited = declared["audit"], audit.AuditChanges()
@@ -196,6 +191,21 @@ class ActionModule(Operation):
         problems = [*(f"CRITICAL: {MOUNT.found(lost_mount(*each))}" for each in lost.items()), *result.problems]
         notes = [f"The new mount {path}/ is accepted in place of the deleted one." for path in accepted]
         return replace(result, changed=result.changed or bool(accepted), notes=[*notes, *result.notes], problems=problems)
+
+
+def _validated(declared: dict[str, Any], declaration: declare.Declaration, options: dict[str, Any]) -> dict[str, Any]:
+    """Return the result of `validate_only`, or raise DeclarationError."""
+    problems = [*declaration.policy_problems(), *operator_clients.problems(declared, options["operator_client_ids"])]
+    if options["strict"]:
+        problems += [message for messages in refusals.find(declaration).values() for message in messages]
+    if problems:
+        raise DeclarationError("\n".join(problems))
+    shown = ("type", "auth", "alias", "policy", "token_policies", "default_role", "oidc_client_id")
+    objects = {
+        str(each.ident): {key: each.content[key] for key in shown if key in each.content}
+        for each in declaration.all_objects({})
+    }
+    return {"changed": False, "objects": objects}
 
 
 def _unmanaged_access(

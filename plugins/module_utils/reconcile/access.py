@@ -28,7 +28,7 @@ EVERY_TOKEN = "every token and locker"  # noqa: S105
 ROLES_OF_OPERATORS = tuple(Ident("role", f"{OPERATORS_AUTH}/{name}") for name in OPERATORS_ROLES)
 _CHECK_IN_AUTH_PATHS = ("jwt", "oidc", "vo")  # a subject is the same user at each of these auth methods
 _USERS_ROLE = Ident("role", "jwt/personal")
-_SUBJECT_TEMPLATE_RE = re.compile(r"\{\{identity\.entity\.aliases\.[^}]*\.name\}\}")
+_SUBJECT_TEMPLATE_RE = re.compile(r"\{\{identity\.entity\.aliases\.[^{}/]*\.name\}\}")
 # Matches the policy template that restricts a path to one service account's group. See programs.py.
 _GROUP_TEMPLATE_RE = re.compile(r"\{\{identity\.groups\.names\.([^.}]+)\.metadata\.(folder|auth)\}\}")
 _GROUP_METADATA = {"folder": "vos", "auth": approles.AUTH}
@@ -263,8 +263,8 @@ def _permissions(texts: Texts, baseline: Texts) -> dict[tuple[str, str], str]:
 @cache
 def _parse_policy(name: str, text: str) -> set[tuple[str, str]]:
     try:
-        found = policies.capabilities(name, _SUBJECT_TEMPLATE_RE.sub("<own ID>", text))
-    except DeclarationError:  # written on the server, in another syntax
+        found = {(_SUBJECT_TEMPLATE_RE.sub("<own ID>", path), each) for path, each in policies.capabilities(name, text)}
+    except DeclarationError:  # the server has it in a syntax that we refuse
         found = set()
     return found or {(f"the paths of the policy {name}", "unknown permissions")}
 

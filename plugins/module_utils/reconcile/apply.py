@@ -10,7 +10,7 @@ from ..api.server import Server
 from ..api.transport import Secret
 from ..common.polling import retry
 from ..errors import DeclarationError, ReconcileError, RefusedError, SecretsError
-from . import access, budgets, guards, leftovers, mounts, operator_tokens, policies
+from . import access, budgets, guards, leftovers, mounts, operator_tokens, policies, refusals
 from . import ledger as ledgers
 from . import live as lives
 from . import plan as plans
@@ -88,7 +88,7 @@ class Run:
         """Plan the changes, and apply them unless in check mode.
 
         Raises:
-            DeclarationError: a policy is not valid.
+            DeclarationError: the run would write an object that is not valid.
             ReconcileError: the server refused a write, or a change of the operators' login is untested or failed its test.
             NodeError: the server refused a read or did not respond.
         """
@@ -118,12 +118,14 @@ class Run:
             notes.append(reason)
         everything = [] if self.access_only else self.declaration.all_objects(live.accessors)
         contents = Contents(self.server, everything, stored, live)
+        written = refusals.written_by(contents.added_to(plan).steps)
+        refused = refusals.enforce(refusals.find(self.declaration, written), written)
         plan = self._with_removed_content(keeping_secrets(plan, live) if self.keep_secrets else plan)
         open_methods = leftovers.open_methods(plan, live)
         plan = replace(plan, kept=[each for each in plan.kept if each not in open_methods])
         field_notes, field_problems = leftovers.undeclared_fields(declared, live)
         notes += [*field_notes, *self._unknown_removals(live, stored)]
-        problems = [*open_methods.values(), *field_problems]
+        problems = [*refused, *open_methods.values(), *field_problems]
         managed = plans.with_names(ledger.managed, [each.ident for each in declared], vos) | contents.managed()
         changed = contents.added_to(plan).changes or plans.without_removed(managed, plan) != stored.managed
         revokes = not self.access_only and (access.removes_an_operator(plan) or operator_tokens.is_pending(self.server))

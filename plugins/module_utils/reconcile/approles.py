@@ -149,7 +149,11 @@ def _is_periodic(role: Json) -> bool:
 
 def _writable_access_control(name: str, text: str) -> str:
     """Return a path of a policy through which a token could create credentials or permissions, or "" if there is none."""
-    for rule, capability in sorted(policies.capabilities(name, text)):
+    try:
+        rules = policies.capabilities(name, text)
+    except policies.UnreadableError:  # the run is refused, or fails at its end: refusals.py
+        return ""
+    for rule, capability in sorted(rules):
         path = rule.partition(" (")[0].lstrip("/")
         top = re.sub(r"\+|\{\{.*", "*", path.partition("/")[0])
         if (

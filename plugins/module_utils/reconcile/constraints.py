@@ -5,7 +5,7 @@ Source: the jwt and approle auth methods of OpenBao, and its handlers for tuning
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Collection, Iterable, Iterator, Mapping
 from ipaddress import collapse_addresses, ip_network
 from typing import Any
 
@@ -16,6 +16,9 @@ from .objects import MOUNTED, DeclaredObject, Ident, about, quota_target
 
 LOWEST_RATE = 5  # requests a second; a login and the first requests after it must fit into one second
 _OPERATORS_PATHS = ("sys", "identity", MOUNT)  # a run needs these to remove a rate limit; limits also apply to root tokens
+# The mounts and auth methods of the service itself.
+_SERVICE_PATHS: tuple[str, ...] = ("secrets", "cubbyhole", "teams", "team_keys")
+_SERVICE_PATHS += tuple(f"auth/{name}" for name in ("token", "jwt", "approle", "oidc", "vo", "team", "egi_secrets_review"))
 _COMMON_CLAIMS = {"aud", "iss"}  # a job chooses its own audience, and all tokens have the same issuer
 _KV_OPTIONS = {"version", "leased_passthrough"}
 _WITHOUT_ROLES = ("cert", "github", "kerberos", "ldap", "okta", "radius", "userpass")  # they have users or certificates
@@ -26,12 +29,17 @@ _KEY_SOURCES = ("oidc_discovery_url", "jwks_url", "jwks_pairs", "jwt_validation_
 Json = Mapping[str, Any]
 
 
-def problems(objects: list[DeclaredObject]) -> Iterator[str]:
-    """Return a message for each object that must be refused. The objects must be normalised."""
+def problems(objects: list[DeclaredObject], paths_of_runs: Collection[str]) -> Iterator[str]:
+    """Return a message for each object that must be refused.
+
+    Args:
+        objects: the normalised objects.
+        paths_of_runs: the API paths that a run reads or writes.
+    """
     types = {each.ident.name: each.content["type"] for each in objects if each.ident.kind == "auth"}
     for each in objects:
         auth_type = types.get(each.ident.name.partition("/")[0], "")
-        yield from (about(each.ident, problem) for problem in _of_object(each, auth_type))
+        yield from (about(each.ident, problem) for problem in _of_object(each, auth_type, paths_of_runs))
     quotas = (each for each in objects if each.ident.kind == "quota")
     for first, second in _sharing((each.ident, quota_target(each.content)) for each in quotas):
         yield about(second, f"it has the same path and role as {first}, but the server allows one limit. Remove one.")
@@ -40,14 +48,14 @@ def problems(objects: list[DeclaredObject]) -> Iterator[str]:
         yield about(second, f"it has the same {ROLE_ID} as {first}. Change one of them.")
 
 
-def _of_object(item: DeclaredObject, auth_type: str) -> Iterator[str]:
+def _of_object(item: DeclaredObject, auth_type: str, paths_of_runs: Collection[str]) -> Iterator[str]:
     kind, content = item.ident.kind, item.content
     if kind in ("role", "quota") and item.ident.name.endswith(("-", ".")):
         yield "the server refuses a name that ends in a dash or a dot. Rename it."
     if kind in MOUNTED:
         yield from _of_mount(kind, content)
     elif kind == "quota":
-        yield from _of_quota(content)
+        yield from _of_quota(content, paths_of_runs)
     elif kind == "role" and auth_type in _WITHOUT_ROLES:
         yield f"an auth method of the type {auth_type} has no roles. Remove this one. See docs/declarations.md."
     elif kind == "config" and auth_type in _WITHOUT_SETTINGS:
@@ -81,7 +89,7 @@ def _of_kv(options: Json) -> Iterator[str]:
         )
 
 
-def _of_quota(settings: Json) -> Iterator[str]:
+def _of_quota(settings: Json, paths_of_runs: Collection[str]) -> Iterator[str]:
     path, role = quota_target(settings)
     if not path:
         yield "it has no path, so it would also limit operators. Set the path to limit."
@@ -90,11 +98,20 @@ def _of_quota(settings: Json) -> Iterator[str]:
     elif role and (not path.startswith("auth/") or path.removeprefix("auth/").endswith("/login")):
         yield f"a limit with a role needs the path of an auth method, such as auth/jwt/, but has {path}. Correct the path."
     interval: Any = INTERVAL.key(settings.get("interval", 0))
-    if settings.get("rate", 0) < LOWEST_RATE * interval:
+    if settings.get("rate", 0) < LOWEST_RATE * interval and _limits_the_service(path, paths_of_runs):
         yield (
-            f"it has the rate {settings.get('rate')} in {interval} s, but a login needs {LOWEST_RATE} requests a second. "
-            f"Set the rate to {LOWEST_RATE * interval} or more."
+            f"it has the rate {settings.get('rate')} in {interval} s, but the service or its operators need {LOWEST_RATE} "
+            f"requests a second at {path}. Set the rate to {LOWEST_RATE * interval} or more, or limit another path."
         )
+    elif settings.get("rate", 0) < 1:
+        yield "its rate is missing or less than 1. Set it to the number of requests in each interval."
+
+
+def _limits_the_service(path: str, paths_of_runs: Collection[str]) -> bool:
+    """A limit applies to a whole mount, to one path, or with a final * to all paths that begin with it."""
+    start = path.removesuffix("*") if path.endswith("*") else f"{path}/"
+    inside = any(start.startswith(f"{each}/") for each in _SERVICE_PATHS)
+    return inside or any(f"{each}/".startswith(start) for each in (*_SERVICE_PATHS, *paths_of_runs))
 
 
 def of_token(role: Json) -> Iterator[str]:

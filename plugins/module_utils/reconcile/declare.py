@@ -13,7 +13,7 @@ from ..errors import DeclarationError
 from . import constraints, fields, mounts, policies
 from .candidate import CANDIDATE_AUTH, CANDIDATE_POLICY
 from .engines import declared as engines
-from .engines.paths import declared_places, with_rights
+from .engines.paths import declared_places, paths_of_runs, with_rights
 from .ledger import MOUNT
 from .objects import MOUNTED, DeclaredObject, Ident, about, policies_of
 
@@ -69,7 +69,7 @@ class Declaration:
         remove: objects with users' data or logins that may be removed, as `kind:name`.
         templates: text of each policy file by its name.
         program_clients: clients that only portals and service accounts use.
-        of_vos: the roles and groups that are generated for the VOs.
+        of_vos: the roles, groups and policies that are generated for the VOs.
         incomplete: objects with a secret that cannot be decrypted. Writing such an object would delete that secret.
     """
 
@@ -88,11 +88,15 @@ class Declaration:
         """Paths of the auth methods."""
         return [each.ident.name for each in self.objects if each.ident.kind == "auth"]
 
+    def distinct_policies(self) -> list[Ident]:
+        """Return the policies to validate. Those of VOs differ only in the VO's name, so one stands for each file."""
+        files = {Ident("policy", each.name): each.file for each in self.policies}
+        return list({file if ident in self.of_vos else ident: ident for ident, file in files.items()}.values())
+
     def policy_problems(self) -> list[str]:
-        """Return a message for each error in the policies. A file that several policies share is checked once."""
-        names = {each.file: each.name for each in self.policies}.values()
-        texts = {each.ident.name: each.content["policy"] for each in self.all_objects({}) if each.ident.kind == "policy"}
-        return [problem for name in names for problem in policies.problems(name, texts[name])]
+        """Return a message for each error in the policies."""
+        texts = {each.ident: each.content.get("policy", "") for each in self.all_objects({})}
+        return [problem for each in self.distinct_policies() for problem in policies.problems(each.name, texts[each])]
 
     def all_objects(self, accessors: Mapping[str, str]) -> list[DeclaredObject]:
         """Return all objects, including the policies with their texts.
@@ -136,13 +140,14 @@ def read(declared: Mapping[str, Any], policy_dir: Path, remove: Iterable[str]) -
     normalised = [_normalised(each, types) for each in (*_listed_objects(declared), *_vo_objects(vos, template))]
     objects, removals = [each for each, _ in normalised], frozenset(remove)
     problems = [about(each.ident, problem) for each, found in normalised for problem in found]
-    problems += constraints.problems([each for each, found in normalised if not found])
+    valid = [each for each, found in normalised if not found]
     mounted = [each for each in objects if each.ident.kind in MOUNTED]
     for mount, given in zip(mounted, (*declared["mounts"], *declared["auth"]), strict=True):
         inner, found = engines.read(mount, given.get("objects") or {})
         objects += inner
         problems += found
     problems += [
+        *constraints.problems(valid, paths_of_runs(objects)),
         *_duplicates([each.ident for each in objects] + [Ident("policy", each.name) for each in texts]),
         *_unknown_policies(objects, {each.name for each in texts}),
         *_unknown_auth(objects),
@@ -163,7 +168,9 @@ def read(declared: Mapping[str, Any], policy_dir: Path, remove: Iterable[str]) -
     clients = tuple(declared.get("program_clients", ()))
     declaration = Declaration(objects, texts, [vo.name for vo in vos], template["folder"], removals, templates, clients)
     declaration.all_objects({})  # validates the policies' variables
-    return replace(declaration, of_vos=frozenset(each.ident for each in _vo_objects(vos, template)))
+    of_vos = {each.ident for each in _vo_objects(vos, template)}
+    of_vos |= {Ident("policy", each.name) for each in _vo_policies(vos, template)}
+    return replace(declaration, of_vos=frozenset(of_vos))
 
 
 def _listed_objects(declared: Mapping[str, Any]) -> Iterator[DeclaredObject]:
@@ -268,6 +275,8 @@ def _path_problems(kind: str, path: str) -> Iterator[str]:
         yield f"{kind}: {path!r} ends in {CANDIDATE_AUTH}, which is reserved for tests of the login. Rename it."
     elif path.split("/", maxsplit=1)[0] in BUILT_IN_MOUNTS:
         yield f"{kind}: {path!r} is built in and cannot be changed here. Remove it from the list."
+    elif kind == "mounts" and path.partition("/")[0] in ("auth", "audit"):
+        yield f"mounts: the server reserves the paths auth/ and audit/, so it refuses {path!r}. Use another path."
 
 
 def _shared_variables(auth_paths: Iterable[str]) -> Iterator[str]:

@@ -18,6 +18,8 @@ from hcl.ply import yacc
 class _Lexer(Lexer):  # type: ignore[misc]
     """The library splits a name that begins with `true`, and misses the end of a text that ends in a backslash."""
 
+    t_ignore = " \t\r"  # the library also skips form feeds and vertical tabs, which the server refuses
+
     def t_BOOL(self, token: Any) -> Any:  # noqa: N802
         r"""(true|false)(?![\w.-])"""
         token.value = token.value == "true"
@@ -27,6 +29,10 @@ class _Lexer(Lexer):  # type: ignore[misc]
         r"""["](\$\{[^{}"]*\}|\$(?!\{)|\\.|[^"\\\n$])*["]"""
         token.type, token.value = "STRING", json.loads(token.value, strict=False)
         return token
+
+    def _init_heredoc(self, token: Any) -> None:
+        """Refuse a heredoc. The library ends it at any line that ends in its marker, but the server does not."""
+        raise ValueError(f"Line {token.lineno}: a heredoc")
 
 
 class Parser(HclParser):  # type: ignore[misc]
@@ -53,6 +59,10 @@ class Parser(HclParser):  # type: ignore[misc]
     def p_objectitem_0(self, p: Any) -> None:
         """objectitem : objectkey EQUAL listitem"""
         p[0] = (p[1], p[3])
+
+    def p_list_1(self, p: Any) -> None:
+        """list : LEFTBRACKET RIGHTBRACKET"""
+        p[0] = []
 
     def p_listitems_0(self, p: Any) -> None:
         """listitems : listitem"""

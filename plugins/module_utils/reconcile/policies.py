@@ -12,15 +12,28 @@ from typing import Any
 
 from .. import values
 from ..errors import DeclarationError, install_advice
+from . import policy_values
 
 CAPABILITIES = {"create", "read", "update", "patch", "delete", "list", "scan", "sudo", "deny"}
 FIELDS = {
     "capabilities", "allowed_parameters", "denied_parameters", "required_parameters", "min_wrapping_ttl", "max_wrapping_ttl",
-    "comment", "expiration", "pagination_limit", "list_scan_response_keys_filter_path", "response_keys_filter_path",
+    "comment", "expiration", "pagination_limit", "list_scan_response_keys_filter_path",
 }  # fmt: skip
 UNKNOWN_ACCESSOR = "(known after apply)"
 BUILT_IN = Path(__file__).resolve().parents[3] / "files/policies"
 _FORM = 'Write each rule in the form: path "secrets/example/*" { capabilities = ["read"] }'
+LARGEST = 500_000  # bytes. With the escapes of JSON, a policy must fit into a request of 1 MiB.
+DEEPEST = 20  # levels of brackets and braces
+# Finds these from left to right, so that a # in a text begins no comment, and a quote in a comment begins no text.
+_TOKEN_RE = re.compile(
+    r'(?P<text>"(?:\$\{[^{}"]*\}|\\.|[^"\\\n])*+")'
+    r"|(?P<comment>(?:#|//).*|/\*(?s:.*?)(?:\*/|\Z))"
+    r"|(?P<heredoc><<)|[\[\]{}]"
+)
+
+
+class UnreadableError(DeclarationError):
+    """The server may accept this policy, but could find other rules in it than we do."""
 
 
 def accessor_variable(path: str) -> str:
@@ -33,7 +46,7 @@ def fill_in(name: str, template: str, variables: Mapping[str, str], accessors: M
 
     Args:
         name: name of the policy, for messages.
-        template: text with `${variable}`. The server fills in `{{identity…}}`.
+        template: text with `${variable}`. In a comment, any other $ stays. The server fills in `{{identity…}}`.
         variables: the policy's variables; all of them must be used.
         accessors: accessors of the auth methods, by `accessor_variable`.
 
@@ -41,19 +54,19 @@ def fill_in(name: str, template: str, variables: Mapping[str, str], accessors: M
         DeclarationError: a variable is missing or not used.
     """
     text = Template(template)
-    if not text.is_valid():
+    rules = Template(_TOKEN_RE.sub(lambda token: " " if token["comment"] else token[0], template))
+    if not rules.is_valid():
         raise DeclarationError(f"Policy {name} has a single $. Write ${{name}} for a variable, and $$ for a dollar sign.")
-    used = set(text.get_identifiers())
-    unknown = sorted(used - variables.keys() - accessors.keys())
+    unknown = sorted(set(rules.get_identifiers()) - variables.keys() - accessors.keys())
     if unknown:
         raise DeclarationError(
             f"Policy {name} uses ${{{unknown[0]}}}, which has no value. Set it in `variables`. The auth methods provide "
             f"{', '.join(sorted(accessors)) or 'none'}."
         )
-    unused = sorted(variables.keys() - used)
+    unused = sorted(variables.keys() - set(text.get_identifiers()))
     if unused:
         raise DeclarationError(f"Policy {name} does not use its variable {unused[0]}. Correct the name, or remove it.")
-    return text.substitute({**accessors, **variables})
+    return text.safe_substitute({**accessors, **variables})
 
 
 def read_template(directory: Path, name: str, file: str) -> str:
@@ -99,7 +112,7 @@ def _words(text: str) -> list[str]:
 
 
 def problems(name: str, text: str) -> list[str]:
-    """Return a message for each error in a policy.
+    """Return a message for each error in a policy, except for those of `refusals`.
 
     Args:
         name: name of the policy.
@@ -111,8 +124,24 @@ def problems(name: str, text: str) -> list[str]:
         return ["Policy default is in JSON, but storage quotas append rules in HCL to it. Write it in HCL."]
     try:
         return [problem for path, fields in _rules(name, text) for problem in _path_problems(name, path, fields)]
+    except UnreadableError:
+        return []
     except DeclarationError as error:
         return [str(error)]
+
+
+def refusals(name: str, text: str) -> list[str]:
+    """Return a message for each error that the server's copy of a policy can have too. See refusals.py."""
+    try:
+        return [
+            f"Policy {name}, path {path!r}: {problem}"
+            for path, fields in _rules(name, text)
+            for problem in policy_values.problems(path, fields)
+        ]
+    except UnreadableError as error:
+        return [str(error)]
+    except DeclarationError:  # `problems` has it
+        return []
 
 
 def capabilities(name: str, text: str) -> set[tuple[str, str]]:
@@ -142,7 +171,11 @@ def _rules(name: str, text: str) -> Iterator[tuple[str, dict[str, Any]]]:
             if not (isinstance(block, tuple) if _is_json(text) else block and isinstance(value, dict)):
                 raise DeclarationError(f"Policy {name} has a rule without a path. {_FORM}")
             for path, fields in block.items() if isinstance(block, dict) else block:
-                yield path, _fields(name, path, fields)
+                found = _fields(name, path, fields)
+                # If all values of a rule are objects, the server takes the fields inside them for those of the rule.
+                if _is_json(text) and "denied_parameters" in found and "capabilities" not in found:
+                    raise UnreadableError(f'Policy {name}, path {path!r} has no capabilities. Add "capabilities": [].')
+                yield path, found
 
 
 def _fields(name: str, path: str, pairs: object) -> dict[str, Any]:
@@ -163,8 +196,11 @@ def _is_json(text: str) -> bool:
     return text.lstrip().startswith("{")
 
 
+@cache
 def _parse(name: str, text: str) -> Any:  # noqa: ANN401
     """Return a policy with each object as a tuple of (key, value) pairs."""
+    if reason := next(_obstacles(text), ""):
+        raise UnreadableError(f"Policy {name} {reason}")
     try:
         return json.loads(text, object_pairs_hook=tuple) if _is_json(text) else _hcl_parser().parse(text + "\n")
     except ValueError as error:
@@ -173,10 +209,36 @@ def _parse(name: str, text: str) -> Any:  # noqa: ANN401
         raise DeclarationError(f"Policy {name} is not valid {'JSON' if _is_json(text) else 'HCL'}{place}. {_FORM}") from None
 
 
+def _obstacles(text: str) -> Iterator[str]:
+    """Yield the reasons not to parse a policy."""
+    if (size := len(text.encode(errors="replace"))) > LARGEST:
+        yield f"has {size:,} bytes, but the limit is {LARGEST:,}. Split it into several policies."
+    if character := re.search("[\0\ue123\ud800-\udfff]", text):  # HCL reserves U+E123
+        yield f"has the character {character[0]!a} at line {_line(character)}. Remove it."
+    depth = 0
+    for token in _TOKEN_RE.finditer(text):
+        depth += (token[0] in ("[", "{")) - (token[0] in ("]", "}"))
+        if depth > DEEPEST:
+            yield f"has more than {DEEPEST} levels of brackets at line {_line(token)}. {_FORM}"
+        elif token["heredoc"]:
+            yield f"has a heredoc (<<) at line {_line(token)}, which can hide rules from a plan. Write a text in quotes."
+        elif token["text"] and _has_odd_escape(token["text"]):
+            yield f"has an escape at line {_line(token)} that the server reads differently. Write the character itself."
+
+
+def _has_odd_escape(quoted: str) -> bool:
+    """Unlike JSON, HCL has no escaped slash and no surrogate pairs, and keeps the escapes inside ${…}."""
+    return bool(re.search(r"\\/|\\u[dD][89a-fA-F]", quoted.replace("\\\\", "")) or re.search(r"\$\{[^}]*\\", quoted))
+
+
+def _line(found: re.Match[str]) -> int:
+    return found.string.count("\n", 0, found.start()) + 1
+
+
 @cache
 def _hcl_parser() -> Any:  # noqa: ANN401
     try:
-        from .hcl_parser import Parser  # noqa: PLC0415 - not needed to compare
+        from .hcl_parser import Parser  # noqa: PLC0415 - so that a missing package gets advice
     except ImportError as missing:
         raise ImportError(f"{missing}. {install_advice()}") from missing
     return Parser()

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import json
 import re
-from collections.abc import Iterable, Mapping
+from collections.abc import Collection, Iterable, Mapping
 from dataclasses import dataclass
 from typing import Any
 
@@ -103,6 +103,15 @@ def declared_places(objects: Iterable[DeclaredObject]) -> dict[Ident, Place]:
     """Return the place of each object that is declared inside a mount or an auth method."""
     contents = {each.ident: each.content for each in objects}
     return locate(contents, contents)
+
+
+def paths_of_runs(objects: Collection[DeclaredObject]) -> set[str]:
+    """Return the API paths that runs and health checks use to compare these objects."""
+    found = {api_path(each.ident) for each in objects}
+    for place in declared_places(objects).values():
+        further = (place.form.folder, *place.form.reads, *(["cert/ca"] if place.form.engine == "pki" else []))
+        found |= {place.prefix + path.rstrip("/") for path in further if path}
+    return found
 
 
 def with_rights(name: str, text: str, places: Iterable[Place]) -> str:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import copy
 from collections.abc import Callable
+from contextlib import nullcontext
 from pathlib import Path
 from typing import Any
 
@@ -217,6 +218,9 @@ def second_quota(declared: Declared) -> None:
         (role_of("kubernetes", token_policies="personal", policies=[]), "older name policies"),
         (role_of("kubernetes", ttl="2h", max_ttl="1h"), "longer than token_max_ttl"),
         (change("quotas.0.settings", {"rate": 10, "interval": "1h", "path": "secrets/"}), "Set the rate to 18000 or more"),
+        (change("quotas.0.settings", {"rate": 1, "path": "auth/jwt/login"}), "Set the rate to 5 or more"),
+        (change("quotas.0.settings", {"path": "pki/issue/web"}), "its rate is missing"),
+        (change("mounts.1.path", "auth/x"), "the server reserves the paths auth/"),
         (change("quotas.0.settings.path", "sys/"), "would limit operators"),
         (change("quotas.0.settings.path", "/sys/policies/acl"), "would limit operators"),
         (change("quotas.0.settings.path", "identity"), "would limit operators"),
@@ -268,7 +272,30 @@ def test_policies_of_this_project_are_valid(file: Path) -> None:
     variables |= {"team": "infra", "folder": "infra/a", "key": "a", "host": "web1", "ttl": "15m", "approvers": '["a"]'}
     used = {name: value for name, value in variables.items() if f"${{{name}}}" in file.read_text()}
     name = file.stem.replace("team-", "team.")  # only such policies may have a control group
-    assert policies.problems(name, policies.fill_in(name, file.read_text(), used, {})) == []
+    text = policies.fill_in(name, file.read_text(), used, {})
+    assert policies.problems(name, text) + policies.refusals(name, text) == []
+
+
+@pytest.mark.parametrize("comment", ["# bao -address=$VAULT_ADDR", "// ${HOME} costs 5 $", '/* "$A"\n$B */'])
+def test_a_comment_can_have_a_dollar_sign(comment: str) -> None:
+    template = comment + '\npath "a#${vo}" {} # of ${vo}, $$'
+
+    assert policies.fill_in("test", template, {"vo": "one"}, {}) == comment + '\npath "a#one" {} # of one, $'
+    with pytest.raises(DeclarationError, match="which has no value"):
+        policies.fill_in("test", template, {}, {})
+
+
+@pytest.mark.parametrize(
+    ("path", "is_needed"),
+    [("pki/issue/web", False), ("pki/issue/*", False), ("pki/", True), ("pki/roles/web", True), ("pki/ro*", True)],
+)
+def test_a_low_rate_is_refused_only_where_a_run_or_the_service_needs_more(path: str, is_needed: bool) -> None:
+    declared = valid()
+    declared["mounts"].append(declared["mounts"][0] | {"path": "pki", "type": "pki", "objects": {"roles/web": {}}})
+    declared["quotas"][0]["settings"] = {"path": path, "rate": 60, "interval": "1m"}
+
+    with pytest.raises(DeclarationError, match="Set the rate to 300") if is_needed else nullcontext():
+        assert Ident("quota", "logins") in {each.ident for each in read(declared).objects}
 
 
 def test_two_auth_methods_cannot_share_a_policy_variable() -> None:

@@ -1,0 +1,77 @@
+"""A declaration that an earlier release has accepted is refused, but delays no revocation if the server has it."""
+
+import shutil
+
+import pytest
+
+from tests.integration.configured import Configured, declared
+from tests.integration.plugins import REPOSITORY
+from tests.integration.reconcile.declarations import role
+from tests.integration.servers import Cluster
+
+HEREDOC = 'path "a" {\n  capabilities = ["read"]\n  comment = <<EOT\ntext\nEOT\n}\n'
+
+
+@pytest.fixture(scope="module")
+def service(tmp_path_factory, authority):
+    directory = tmp_path_factory.mktemp("refusals")
+    cluster = Cluster(directory, ["one"], authority)
+    folder = shutil.copytree(REPOSITORY / "files/policies", directory / "policies")
+    (folder / "own.hcl").write_text(HEREDOC)
+    try:
+        yield Configured.start(cluster, folder)
+    finally:
+        cluster.stop()
+
+
+def with_more(service, **more):
+    base = declared(service.provider)
+    return base | {kind: [*base[kind], *objects] for kind, objects in more.items()}
+
+
+@pytest.fixture
+def root(service):
+    """A client of a server that has the AppRole `leaked`, which the tests no longer declare."""
+    service.run(with_more(service, roles=[role("approle", "leaked")])).succeeded()
+    return service.client()
+
+
+OWN = [{"name": "own", "file": "own.hcl"}]
+
+
+@pytest.mark.parametrize("check_mode", [True, False])
+@pytest.mark.parametrize("stored", [None, 'path "a" { capabilities = ["read"] }'])
+def test_a_refused_policy_is_not_written_and_nothing_changes(service, root, stored, check_mode):
+    root.write("sys/policies/acl/own", {"policy": stored}) if stored else root.delete("sys/policies/acl/own")
+
+    message = service.run(with_more(service, policies=OWN), check_mode=check_mode).refused()
+
+    assert "Policy own has a heredoc (<<) at line 3" in message
+    assert root.read("auth/approle/role/leaked")
+
+
+def test_a_refused_policy_that_the_server_has_does_not_delay_a_revocation(service, root):
+    root.write("sys/policies/acl/own", {"policy": HEREDOC})
+    wanted = with_more(service, policies=OWN)
+
+    service.run(wanted, validate_only=True).succeeded()
+    plan = service.run(wanted, check_mode=True, review=True).succeeded()
+    result = service.run(wanted).succeeded()
+
+    assert "A run fails at its end: Policy own has a heredoc" in plan["markdown"]
+    assert (root.read("auth/approle/role/leaked"), result["revokes"]) == (None, True)
+    assert [each.partition(" (")[0] for each in result["problems"]] == ["Policy own has a heredoc"]
+
+
+def test_the_validation_of_an_inventory_finds_a_refused_policy_without_a_server(service):
+    assert "has a heredoc" in service.run(with_more(service, policies=OWN), validate_only=True, strict=True).refused()
+
+
+def test_a_template_in_a_comment_hides_no_rule_from_a_plan(service, root):
+    hidden = '/* {{identity.entity.aliases. */ # .name}}\npath "hidden" { capabilities = ["read"] } # */\n'
+    (service.policy_dir / "odd.hcl").write_text(hidden + 'path "a" { capabilities = ["read"] }')
+    more = {"policies": [{"name": "odd", "file": "odd.hcl"}], "roles": [role("approle", "odd", token_policies=["odd"])]}
+
+    plan = service.run(with_more(service, **more), check_mode=True, review=True).succeeded()
+
+    assert "`hidden`" in plan["markdown"]
