@@ -92,7 +92,7 @@ ansible-lint: $(VENV)/ready  ## lint the roles and playbooks, which `make test` 
 HOSTS_NEED := $(CACHE)/packages $(VENV)/ready
 
 .PHONY: test-programs test-on-hosts test-image
-test-programs: $(addprefix $(CACHE)/,packages monitoring seaweedfs vault actionlint)  ## install the system programs without which `make test` skips some tests; needs sudo
+test-programs: $(addprefix $(CACHE)/,packages monitoring sshd seaweedfs vault actionlint)  ## install the system programs without which `make test` skips some tests; needs sudo
 	@command -v micromamba > /dev/null || echo "Install micromamba to get vault, weed and actionlint too." >&2
 test-image: $(CACHE)/packages
 	@build=playbooks/lab/files/build-host-image
@@ -294,13 +294,15 @@ $(CACHE)/monitoring: | $(CACHE)/packages
 	for package in *.deb; do dpkg-deb --extract "$$package" .; done
 	mv $@.new $@
 
-# The same for tests of ACME, with the packages that they need and this machine does not have.
-$(CACHE)/acme: | $(CACHE)/monitoring
+# The same for tests of ACME and of SSH, with the packages that they need and this machine does not have.
+$(CACHE)/acme: SERVERS := certbot nginx pebble
+$(CACHE)/sshd: SERVERS := openssh-server
+$(CACHE)/acme $(CACHE)/sshd: | $(CACHE)/monitoring
 	@$(ONE_APT)
 	rm -rf $@.new
 	mkdir $@.new
 	cd $@.new
-	apt-get install --simulate --reinstall --no-install-recommends certbot nginx pebble | awk '$$1 == "Inst" {print $$2}' |
+	apt-get install --simulate --reinstall --no-install-recommends $(SERVERS) | awk '$$1 == "Inst" {print $$2}' |
 	  xargs apt-get download --quiet=2 --option APT::Sandbox::User=root
 	for package in *.deb; do dpkg-deb --extract "$$package" .; done
 	mv $@.new $@
