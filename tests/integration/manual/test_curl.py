@@ -82,16 +82,21 @@ def test_an_orchestrator_gets_its_credentials_once_and_notices_each_failure(serv
     wrap = f"curl -X POST -H 'X-Vault-Wrap-TTL: 1h' -H 'X-Vault-Token: {service.root}' {PRODUCTION}/v1/{role}/secret-id"
     token = json.loads(at_standby(wrap).stdout)["wrap_info"]["token"]
     values = {"<role id>": service.client().read(f"{role}/role-id")["role_id"], "/etc/secrets-login": file}
-    steps = filled_in(ORCHESTRATORS.block("read -rs") + ORCHESTRATORS.block("wrapping/unwrap"), values)
+    steps = ORCHESTRATORS.block("wrapping/unwrap", values)
 
-    assert at_standby(ELECTION + steps, token).returncode == REDIRECTED
-    assert at_standby(steps, token).returncode == 0
-    credentials = {name.lower(): value for name, value in re.findall(r"VAULT_(\w+)=(.*)", file.read_text())}
+    assert at_standby(ELECTION + steps, f"{token}\n").returncode == REDIRECTED
+    assert at_standby(steps, f"{token}\n").returncode == 0
+    login = file.read_text()
+    credentials = {name.lower(): value for name, value in re.findall(r"VAULT_(\w+)=(.*)", login)}
     assert service.client("none").write("auth/approle/login", credentials)["auth"]["client_token"]
     assert file.stat().st_mode & 0o777 == 0o600
-    again = at_standby(steps, token)
-    assert again.returncode != 0
-    assert "400" in again.stderr
+
+    other = json.loads(at_standby(wrap.replace(f"{role}/secret-id", "sys/tools/random")).stdout)["wrap_info"]["token"]
+    for wrong, error in ((token, "400"), (other, "no secret ID")):
+        again = at_standby(steps, f"{wrong}\n")
+        assert again.returncode != 0
+        assert error in again.stderr
+        assert {each: each.read_text() for each in tmp_path.glob("secrets-login*")} == {file: login}
 
 
 def test_the_redirected_login_of_the_demo_fails(at_standby):

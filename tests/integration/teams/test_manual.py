@@ -1,0 +1,121 @@
+"""The recipes of docs/teams.md work, and change nothing if one of their steps fails."""
+
+import json
+import subprocess
+import tarfile
+
+import pytest
+
+from shared.manual import Page
+from tests.integration.manual.terminal import PRODUCTION, environment, run, terminal
+from tests.integration.teams.service import accessors
+from tests.system_programs import need
+
+pytestmark = pytest.mark.long
+
+PAGE = Page("docs/teams.md")
+CLOUD = "teams/data/infra/portals/recipe"
+ROTATE = PAGE.block("kv patch", {"portals/cloud": "portals/recipe"})
+
+
+@pytest.fixture
+def ada(teams):
+    return teams.environment(teams.token("ada"))
+
+
+@pytest.fixture
+def expired(teams):
+    return teams.environment("s.expired")
+
+
+@pytest.fixture
+def back_up(ada, tmp_path):
+    """Export the public key, and return the recipe that archives the directory srv."""
+    (tmp_path / "srv").mkdir()
+    (tmp_path / "srv/file").write_text("content")
+    assert run(PAGE.block("public-key"), tmp_path, ada).returncode == 0
+    return PAGE.block("tar -c", {"/srv": "srv"})
+
+
+def files(directory):
+    return {file.name: file.read_bytes() for file in directory.iterdir() if file.is_file()}
+
+
+def test_a_failed_login_keeps_the_previous_one(teams, expired, tmp_path):
+    teams.member("ada").write(CLOUD, {"data": {"password": "old"}})
+    login = PAGE.block("auth/team/login", {PRODUCTION: expired["VAULT_ADDR"]})
+
+    def log_in(agent, **more):
+        variables = expired | environment(tmp_path, **{"oidc-token": agent}) | more
+        return run(f'{login}echo "$? $BAO_TOKEN"', tmp_path, variables).stdout.split()
+
+    *listed, code, token = log_in(f"echo {teams.service.checkin.token('ada@egi.eu')}")
+
+    assert (code, "portals/" in listed) == ("0", True)
+    assert log_in("false", BAO_TOKEN=token) == ["2", token]
+
+
+def test_a_password_is_rotated_but_an_empty_one_changes_nothing(teams, ada, tmp_path):
+    teams.member("ada").write(CLOUD, {"data": {"password": "old", "notes": "kept"}})
+    before = teams.root.read(CLOUD)
+
+    assert run(ROTATE, tmp_path, ada).returncode != 0
+    with terminal(tmp_path, ada) as shell:
+        shell.enter(f"{{ echo START=$?\n{ROTATE}}}", until=r"(?s)START=0.*hidden\): \Z")
+        assert "must not be empty" in shell.enter("")
+        assert teams.root.read(CLOUD) == before
+        shell.paste(ROTATE, hidden=" new \\ one")
+
+    after = teams.root.read(CLOUD)
+    assert after["data"] == {"password": " new \\ one", "notes": "kept"}
+    assert after["metadata"]["custom_metadata"] == {"owner": "ada", "rotate_by": "2027-06-30"}
+    teams.root.delete(CLOUD.replace("/data/", "/metadata/"))
+
+
+def test_an_approver_sees_the_request_or_an_error(teams, tmp_path):
+    need("jq")
+    teams.member("ada").write("teams/data/infra/master/cloud", {"data": {"password": "master"}})
+    request = json.loads(teams.ok(teams.token("ada"), "bao read -format=json teams/data/infra/master/cloud"))
+    known, unknown = (
+        run(PAGE.block("control-group/request", {"…": accessor}), tmp_path, teams.environment(teams.token("ben")))
+        for accessor in (request["wrap_info"]["accessor"], "unknown")
+    )
+
+    assert json.loads(known.stdout)["member"] == ["ada"]
+    assert unknown.returncode != 0
+
+
+@pytest.mark.parametrize(("words", "name"), [("team-secrets certify", "releases.asc"), ("public-key", "backups.pem")])
+def test_a_public_key_is_not_replaced_after_the_login_has_expired(ada, expired, tmp_path, words, name):
+    assert run(PAGE.block(words), tmp_path, ada).returncode == 0
+    before = files(tmp_path)
+    assert b"PUBLIC KEY" in before[name]
+    assert (tmp_path / name).stat().st_mode & 0o777 == 0o644
+
+    assert run(PAGE.block(words), tmp_path, expired).returncode != 0
+    assert files(tmp_path) == before
+
+
+def test_the_last_backup_stays_if_tar_fails(back_up, expired, tmp_path):
+    assert run(back_up, tmp_path, expired).returncode == 0
+    before = files(tmp_path)
+    (tmp_path / "srv").rename(tmp_path / "unmounted")
+
+    assert run(back_up, tmp_path, expired).returncode != 0
+    assert files(tmp_path) == before
+
+
+def test_a_backup_is_decrypted_and_the_archive_stays_if_that_fails_later(teams, back_up, ada, expired, tmp_path):
+    decrypt = PAGE.block("team-secrets decrypt")
+    assert run(back_up, tmp_path, expired).returncode == 0
+
+    with subprocess.Popen(["bash", "-c", decrypt], cwd=tmp_path, env=ada, stderr=subprocess.PIPE, text=True) as asking:
+        teams.ok(teams.token("ben"), f"echo yes | team-secrets approve {accessors(asking)}")
+
+    assert asking.returncode == 0
+    with tarfile.open(tmp_path / "srv.tar") as archive:
+        assert archive.extractfile("srv/file").read() == b"content"
+    assert (tmp_path / "srv.tar").stat().st_mode & 0o777 == 0o600
+    before = files(tmp_path)
+    assert run(decrypt, tmp_path, expired).returncode != 0
+    assert files(tmp_path) == before
