@@ -8,8 +8,10 @@ import re
 from pathlib import Path
 
 import pytest
+import yaml
 
 from ansible_collections.egi.secrets.plugins.module_utils.cluster import newest_release
+from shared.manual import Page
 from tests.tls_services import serving
 
 RELEASES = [
@@ -59,5 +61,9 @@ def test_the_alert_pattern_ignores_backports_prereleases_and_free_text(version, 
     assert bool(re.search(newest_release.newer_pattern(version), json.dumps(RELEASES, indent=2))) == is_behind
 
 
-def test_manual_contains_the_alert_pattern():
-    assert newest_release.newer_pattern("2.7.2") in (Path(__file__).parents[4] / "docs/prometheus.md").read_text()
+def test_the_manual_has_the_alert_pattern_for_the_version_of_the_example():
+    example = (Path(__file__).parents[4] / "example/inventory/group_vars/all.yml").read_text()
+    version = re.search(r"(?m)^vault_version: (\S+)", example)[1]
+    probe = yaml.safe_load(Page("docs/prometheus.md").block("newest_release:"))["newest_release"]["http"]
+
+    assert probe["fail_if_body_matches_regexp"] == [newest_release.newer_pattern(version)]
