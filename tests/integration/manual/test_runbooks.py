@@ -13,7 +13,8 @@ from tests.integration.fedcloud_client.user import COMMAND, User
 from tests.integration.manual.terminal import PRODUCTION, ansible_environment, environment, output_of, run
 from tests.integration.plugins import REPOSITORY
 from tests.integration.programs.test_users_path import started
-from tests.integration.servers import free_ports
+from tests.integration.servers import free_ports, server_binary
+from tests.integration.test_access import READER
 from tests.system_programs import need
 
 pytestmark = pytest.mark.long
@@ -21,6 +22,7 @@ pytestmark = pytest.mark.long
 IDENTITY = Page("docs/runbooks/identity-changes.md")
 LOST_MOUNT = Page("docs/runbooks/lost-mount.md")
 REVOKE_ROOT = Page("docs/runbooks/revoke-root.md")
+VO_FOLDER = Page("docs/runbooks/vo-folder.md")
 VALUES = {"password": "@ä\n-", "data": 5432, "id": 2**70 + 1, "more": {"on": True, "list": [None, 0.5]}}
 
 
@@ -46,10 +48,11 @@ def test_a_user_copies_a_secret_to_their_new_account(node, tmp_path):
     old, new = (User(node.service, tmp_path, f"{name}@egi.eu") for name in ("earlier", "later"))
     old.store("app/db", VALUES)
     programs = environment(tmp_path, fedcloud=f'exec {shlex.join(COMMAND)} "$@"')
-    first_login, get, second_login, put = IDENTITY.section("If the old account still works").block().splitlines()
+    lines = IDENTITY.section("If the old account still works").block().splitlines()
+    first_login, get, second_login, put = (line.partition("#")[0].rstrip("& ") for line in lines)
 
     for user, login, command in ((old, first_login, get), (new, second_login, put)):
-        assert shlex.split(login, comments=True) == ["fedcloud", "secret", "login"]
+        assert login.split() == ["fedcloud", "secret", "login"]
         assert user.logs_in().code == 0
         output_of(command, tmp_path, user.variables | programs)
 
@@ -99,6 +102,90 @@ def test_the_deletion_of_a_mount_is_found_and_the_new_mount_is_accepted(node, tm
     assert node.check()["lost_mounts"] == {}
 
 
+def listed_tokens(result):
+    *lines, last = result.stdout.splitlines()
+    assert (result.returncode, last) == (0, "The list is complete."), result.stderr
+    return {token["accessor"]: token for token in map(json.loads, lines)}
+
+
+def test_an_orphan_token_is_listed_and_revoked_but_logins_and_lockers_are_not(node, tmp_path, address, as_root):
+    need("jq")
+    search = REVOKE_ROOT.block("token/accessors", address)
+    before = listed_tokens(run(search, tmp_path, as_root))
+    node.service.locker(node.service.login("ada"))
+    orphan = node.root.write("auth/token/create-orphan", {"policies": ["configurator"]})["auth"]["accessor"]
+
+    assert listed_tokens(run(search, tmp_path, as_root)).keys() - before.keys() == {orphan}
+    assert run(search + REVOKE_ROOT.block("token revoke", {"<accessor>": orphan}), tmp_path, as_root).returncode == 0
+    assert listed_tokens(run(search, tmp_path, as_root)) == before
+
+
+def revoking_after_the_list(home, revoke):
+    """Return an environment whose `bao list` revokes a token afterwards, as if that token had expired."""
+    bao = server_binary()
+    return environment(home, bao=f'{bao} "$@" || exit; [ "$1" != list ] || {bao} token revoke {revoke} >&2')
+
+
+def test_the_list_of_tokens_skips_one_that_expires_meanwhile(node, tmp_path, address, as_root):
+    need("jq")
+    gone = node.root.write("auth/token/create-orphan", {"policies": ["configurator"]})["auth"]["accessor"]
+    variables = as_root | revoking_after_the_list(tmp_path, f"-accessor {gone}")
+
+    assert gone not in listed_tokens(run(REVOKE_ROOT.block("token/accessors", address), tmp_path, variables))
+
+
+def test_the_list_of_tokens_fails_if_the_root_token_expires(tmp_path, address, as_root):
+    need("jq")
+    variables = as_root | revoking_after_the_list(tmp_path, "-self")
+
+    during, before = (run(REVOKE_ROOT.block("token/accessors", address), tmp_path, variables) for _ in range(2))
+
+    for result in (during, before):
+        assert (result.returncode != 0, result.stdout) == (True, "")
+        assert "permission denied" in result.stderr
+
+
+def test_a_generated_root_token_is_used_despite_the_login_of_a_team(node, tmp_path, address, as_root):
+    steps = Page("docs/runbooks/generate-root.md").block("gpg --decrypt", address)
+    variables = as_root | environment(tmp_path, gpg="true") | {"VAULT_TOKEN": "", "BAO_TOKEN": node.service.login("ada")}
+    steps += "bao read -field=policies auth/token/lookup-self"
+
+    assert run(steps, tmp_path, variables, f"{as_root['VAULT_TOKEN']}\n").stdout.strip() == "[root]"
+
+
+def test_a_member_sees_their_entitlements_or_an_error(node, tmp_path):
+    need("curl")
+    need("jq")
+    checkin = node.service.checkin
+    checkin.userinfo["valid"] = {"entitlements": [READER]}
+    steps = VO_FOLDER.block("userinfo", {"https://aai.egi.eu/auth/realms/egi/protocol/openid-connect": checkin.issuer})
+
+    def ask(agent):
+        trust = {"CURL_CA_BUNDLE": str(node.service.server.cluster.ca_file)}
+        return run(steps, tmp_path, environment(tmp_path, **{"oidc-token": agent}) | trust)
+
+    assert json.loads(ask("echo valid").stdout) == {"entitlements": [READER]}
+    assert ask("false").returncode != 0
+    with checkin.away():
+        assert ask("echo valid").returncode != 0
+
+
+def test_the_check_of_a_vo_folder_uses_only_the_logins_for_that_vo(node, tmp_path, address, as_root):
+    vo = "vo.reading.egi.eu"
+    section = VO_FOLDER.section("Check who can read and write")
+    write, read = (section.block(words, address | {"vo.example.egi.eu": vo}) for words in ("a=1", "a=2"))
+    (tmp_path / ".vault-token").write_text(as_root["VAULT_TOKEN"])
+
+    def check(steps, login):
+        return run(steps, tmp_path, as_root | environment(tmp_path, **{"secrets-for-vm": login}))
+
+    assert [check(steps, "false").returncode for steps in (write, read)] == [1, 1]
+    assert node.root.read(f"secrets/vos/{vo}/test") is None
+    assert check(write, f"echo {node.service.login('ada', f'{vo}.writers')}").returncode == 0
+    reader = check(read, f"echo {node.service.login('ben', vo)}")
+    assert (reader.stdout, "permission denied" in reader.stderr) == ("1", True)
+
+
 def test_the_first_root_token_is_found_and_revoked_with_another_one(node, tmp_path, address, as_root):
     need("jq")
     server = node.service.server
@@ -106,8 +193,9 @@ def test_the_first_root_token_is_found_and_revoked_with_another_one(node, tmp_pa
     server.root = as_root["VAULT_TOKEN"]  # for the other tests
     search = REVOKE_ROOT.block("token/accessors", address)
 
-    (line,) = output_of(search, tmp_path, as_root).splitlines()
-    output_of(search + REVOKE_ROOT.block("token revoke", {"<accessor>": line.split()[0]}), tmp_path, as_root)
+    tokens = listed_tokens(run(search, tmp_path, as_root))
+    (accessor,) = (name for name, token in tokens.items() if (token["policies"], token["expires"]) == (["root"], None))
+    run(search + REVOKE_ROOT.block("token revoke", {"<accessor>": accessor}), tmp_path, as_root)
 
     with pytest.raises(RefusedError, match="403"):
         first.read("auth/token/lookup-self")

@@ -96,7 +96,7 @@ def test_a_number_that_is_stored_as_a_string_is_hashed(logs: dict[str, Path]) ->
 def test_the_manuals_command_lists_the_keys_of_logged_numbers(logs: dict[str, Path], tmp_path: Path) -> None:
     need("jq")
     (tmp_path / "audit.log").write_bytes(b"\0\0\n" + logs["plain"].read_bytes())  # a power cut can leave zeros
-    (command,) = (block for block in Page("docs/audit.md").blocks() if block.startswith("zcat --force"))
-    output = subprocess.check_output(["sh", "-c", command.replace("/var/log/openbao", str(tmp_path))], text=True)
+    command = Page("docs/audit.md").block("paths(numbers)", {"/var/log/openbao": tmp_path})
+    output = subprocess.check_output(["bash", "-c", command], text=True)
     expected = [["cubbyhole/job", "pin"], [f"{FOLDER}/web", "pin"]] if "48151623" in logs["plain"].read_text() else []
     assert list(map(json.loads, output.splitlines())) == expected

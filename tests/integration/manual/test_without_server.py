@@ -1,0 +1,134 @@
+"""Recipes that need no server work, and stop at their first failure."""
+
+import json
+import shutil
+
+import pytest
+
+from shared.manual import Page
+from tests.integration.manual.terminal import ansible_environment, environment, run
+from tests.integration.plugins import REPOSITORY
+from tests.pgp_homes import PgpHome
+from tests.system_programs import need
+
+README = Page("README.md")
+STATUS = Page("docs/runbooks/show-status.md").block("output=json")
+RELEASE = {"<URL of this repository>": "file:///collection"}
+
+
+@pytest.fixture
+def keyring():
+    home = PgpHome.create()
+    yield home
+    home.destroy()
+
+
+@pytest.mark.parametrize(
+    ("recipe", "programs"),
+    [
+        (README.block("python3 -m venv", RELEASE), ["python3", "pip", "ansible-galaxy", "pip"]),
+        (Page("docs/upgrading.md").block("ansible-galaxy", RELEASE), ["ansible-galaxy", "pip"]),
+        (Page("docs/runbooks/pull-request.md").block("git switch main"), ["git", "git", "ansible-playbook"]),
+        (Page("docs/runbooks/identity-changes.md").block("secret logout"), ["fedcloud"] * 5 + ["rm"]),
+    ],
+    ids=["install", "upgrade", "apply", "new-account"],
+)
+def test_no_command_runs_after_one_has_failed(tmp_path, recipe, programs):
+    """Each program only records its name, and the call with the number $FAILS fails."""
+    script = 'basename "$0" >> calls; [ "$(wc -l < calls)" != "$FAILS" ]'
+    variables = environment(tmp_path, **dict.fromkeys(programs, script))
+    (tmp_path / "ansible/bin").mkdir(parents=True)
+    (tmp_path / "ansible/bin/activate").touch()
+
+    for failing in range(1, len(programs) + 2):
+        (tmp_path / "calls").write_text("")
+        code = run(recipe, tmp_path, variables | {"FAILS": str(failing)}).returncode
+
+        assert (tmp_path / "calls").read_text().split() == programs[:failing]
+        assert (code == 0) == (failing > len(programs))
+
+
+def test_a_repository_is_created_only_in_the_copy_of_the_example(tmp_path):
+    recipe = README.block("git init")
+
+    assert run(recipe, tmp_path, environment(tmp_path)).returncode != 0
+    assert not list(tmp_path.rglob(".git"))
+
+    shutil.copytree(REPOSITORY / "example", tmp_path / ".ansible/collections/ansible_collections/egi/secrets/example")
+    assert run(recipe, tmp_path, environment(tmp_path)).returncode == 0
+    assert list(tmp_path.rglob(".git")) == [tmp_path / "my-secrets/.git"]
+    assert (tmp_path / "my-secrets/inventory/hosts.yml").exists()
+
+
+@pytest.mark.parametrize("failing", ["", "vault", "secrets-migration-fence"])
+def test_the_data_of_the_old_vault_is_moved_only_after_it_has_stopped(tmp_path, failing):
+    old = {path: tmp_path / path[1:] for path in ("/etc/vault.d", "/opt/vault", "/usr/lib/systemd/system/vault.service")}
+    fence = {"/etc/secrets-migration-fence.nft": tmp_path / "fence"}
+    for path in (old | fence).values():
+        path.mkdir(parents=True)
+    recipe = Page("docs/migration.md").block("/root/old-vault", old | fence | {"/root/old-vault": tmp_path / "kept"})
+
+    result = run(recipe, tmp_path, environment(tmp_path, systemctl=f'[ "$*" != "disable --now {failing}" ]'))
+
+    assert (result.returncode != 0) == bool(failing)
+    assert [path.exists() for path in old.values()] == [bool(failing)] * 3
+
+
+@pytest.mark.parametrize("problems", [[], ["vault-ifca is sealed"]])
+def test_a_script_prints_the_problems_and_succeeds_only_without_any(tmp_path, problems):
+    need("jq")
+    status = json.dumps({"todo": [{"what": each} for each in problems]})
+    playbook = f"echo '{status}' > status.json; exit {2 if problems else 0}"
+
+    result = run(STATUS, tmp_path, environment(tmp_path, **{"ansible-playbook": playbook}))
+
+    assert (result.stdout.splitlines(), result.returncode != 0) == (problems, bool(problems))
+
+
+@pytest.mark.long
+def test_a_script_does_not_get_the_previous_status_if_the_inventory_is_missing(tmp_path):
+    need("jq")
+    (tmp_path / "status.json").write_text('{"todo": [{"what": "of yesterday"}]}')
+
+    result = run(STATUS, tmp_path, ansible_environment(tmp_path), "password\n")
+
+    assert (result.returncode != 0, result.stdout) == (True, "")
+
+
+def test_the_search_for_logged_numbers_fails_only_if_a_log_cannot_be_read(tmp_path):
+    need("jq")
+    recipe = Page("docs/audit.md").block("paths(numbers)", {"/var/log/openbao": tmp_path})
+
+    assert run(recipe, tmp_path, environment(tmp_path)).returncode != 0
+    (tmp_path / "audit.log").write_text('{"request": {"path": "sys/health"}}\n')
+    assert run(recipe, tmp_path, environment(tmp_path)).returncode == 0
+
+
+def test_a_mistyped_fingerprint_does_not_replace_the_public_key(tmp_path, keyring):
+    page, variables = Page("example/pgp/README.md"), environment(tmp_path) | {"GNUPGHOME": str(keyring.path)}
+    (keyring.path / "gpg.conf").write_text("batch\npinentry-mode loopback\npassphrase-file /dev/null\n")
+    (tmp_path / "pgp").mkdir()
+
+    def export(fingerprint):
+        return run(page.block("--export", {"<fingerprint>": fingerprint, "<name>": "jo"}), tmp_path, variables).returncode
+
+    assert run(page.block("--quick-generate-key"), tmp_path, variables).returncode == 0
+    assert export(*keyring.fingerprints()) == 0
+    assert export("0" * 40) != 0
+    assert b"cv25519" in keyring.gpg("--show-keys", str(tmp_path / "pgp/jo.asc"))
+
+
+def test_a_new_controller_can_decrypt_with_a_smart_card(tmp_path, keyring):
+    """As with a card, the agent has the private key, and the keyring lacks the public one."""
+    fingerprint = keyring.make_key("jo")
+    message = keyring.gpg("--encrypt", "--recipient", fingerprint, stdin=b"share")
+    (tmp_path / "origin/pgp").mkdir(parents=True)
+    keyring.export(tmp_path / "origin/pgp/jo.asc", fingerprint)
+    keyring.gpg("--expert", "--delete-keys", fingerprint)
+    variables = environment(tmp_path) | {"GNUPGHOME": str(keyring.path)}
+    run("git init && git add . && git -c user.name=Jo -c user.email=jo@test commit -m key", tmp_path / "origin", variables)
+    recipe = Page("docs/runbooks/lost-controller.md").block("git clone", {"<URL of your repository>": "origin"})
+    assert keyring.fingerprints() == []
+
+    assert run(recipe, tmp_path, variables).returncode == 0
+    assert keyring.gpg("--decrypt", stdin=message) == b"share"
