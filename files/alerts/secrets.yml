@@ -942,6 +942,20 @@ groups:
           summary: '{{ with $labels.instance }}{{ . }}: {{ end }}The server runs
             with an old configuration or release.'
           runbook: docs/health-checks.md#restartpending
+      - alert: SecretsPkiIssuerExpires
+        expr: max by (mount) (secrets_health_check{job="secrets", check="PkiIssuerExpires"})
+          == 1
+        for: 5m
+        labels:
+          severity: warning
+          check: PkiIssuerExpires
+          check_severity: warning
+        annotations:
+          summary: '{{ with $labels.instance }}{{ . }}: {{ end }}The CA (default
+            issuer) of a declared pki mount expires within 60 days and is in the
+            last third of its lifetime, or it has expired, or its certificate
+            cannot be read.{{ with $labels.mount }} ({{ . }}){{ end }}'
+          runbook: docs/health-checks.md#pkiissuerexpires
       - alert: SecretsInodesLow
         expr: node_filesystem_files_free{job=~"secrets|secrets-backup|secrets-user-dns"}
           / node_filesystem_files{job=~"secrets|secrets-backup|secrets-user-dns"}

@@ -289,6 +289,22 @@ def test_a_misspelt_mute_is_refused(service: Service) -> None:
         assert (run.returncode, "Did you mean UnitFailed?" in run.text, run.recap("changed")) == (2, True, 0), run.output
 
 
+def test_an_expired_ca_stops_a_heartbeat_until_its_mount_is_removed(service: Service, undo: ExitStack) -> None:
+    """The job reads the CA from inside the sandbox of its systemd unit."""
+
+    def configure(**variables: object) -> None:
+        service.play("deploy.config", "-e", json.dumps(variables | {"new_backup": False}))
+
+    root = {"common_name": "Short-lived CA", "ttl": "10s", "key_type": "ec"}
+    mount = {"path": "pki", "type": "pki", "tune": {"max_lease_ttl": "1h"}, "objects": {"root/generate/internal": root}}
+    undo.callback(configure, vault_config_remove=["mount:pki"])
+    configure(vault_config_mounts=[mount])
+
+    service.expect_silence_of(service.order[-1])
+    assert "PkiIssuerExpires" in service.receiver.reasons[service.order[-1]]
+    assert "The CA of the mount pki/ expired" in service.controller.run("operate.show_status").text
+
+
 def test_a_quota_warning_does_not_mask_the_alarm_for_stopped_backups(lab: Lab, service: Service, undo: ExitStack) -> None:
     shared = undo.enter_context(receiving(f"{lab.subnet}.1", ["service", "warning"]))
     undo.callback(service.play, "deploy.monitoring")

@@ -76,28 +76,28 @@ def age(facts: Facts) -> Iterator[Finding | NotChecked]:
         why = next(filter(None, (reports[node].get("error") for node in old)), "the job does not run on each node")
         message = f"There is no recent check of {_SUBJECT} on {', '.join(old)}: {why}. Run egi.secrets.site."
         yield OLD.found(message, ", ".join(old))
-    if reports and not _newest_result(facts):
+    if reports and not newest_result(facts):
         yield NotChecked(_SUBJECT)
 
 
 @rule(MOUNT, POLICY)
 def secrets(facts: Facts) -> Iterator[Finding]:
     """Yield the lost mounts and missing policies in the newest result."""
-    if newest := _newest_result(facts):
+    if newest := newest_result(facts):
         yield from _mount_and_policy_findings(newest)
 
 
 @rule(LOGIN, REDIRECT)
 def logins(facts: Facts) -> Iterator[Finding | Note | NotChecked]:
     """Yield the failed login probes in the newest result of secrets-users-path."""
-    if newest := _newest_result(facts):
+    if newest := newest_result(facts):
         yield from _login_results(newest["logins"])
 
 
 @rule(BLOCKED, CHANGED)
 def access(facts: Facts) -> Iterator[Finding | Note | NotChecked]:
     """Yield the policies and rate limits that differ from what was last applied."""
-    newest = _newest_result(facts)
+    newest = newest_result(facts)
     if not newest or "access" not in newest:
         return
     if error := newest["access"]["error"]:
@@ -125,12 +125,12 @@ def _is_reportable(change: Change, result: PathResult) -> bool:
 
 def last_checked(facts: Facts) -> float:
     """Return the time of the newest result, in seconds since the epoch; 0 without one."""
-    return newest["time"] if (newest := _newest_result(facts)) else 0
+    return newest["time"] if (newest := newest_result(facts)) else 0
 
 
 def without_symptoms(facts: Facts) -> Facts:
     """Remove the drift and the login error that this module's checks already report, with better advice, from the facts."""
-    if not (newest := _newest_result(facts)):
+    if not (newest := newest_result(facts)):
         return facts
     deleted = {Difference("create", f"mount:{path}") for path in newest["lost_mounts"]}
     deleted |= {Difference("create", f"policy:{name}") for name in newest["missing_policies"]}
@@ -149,7 +149,7 @@ def _reports(facts: Facts) -> dict[str, PathReport]:
     return {node: report or never_run for node, report in facts.printed(SOURCE).items() if not facts.members[node].sealed}
 
 
-def _newest_result(facts: Facts) -> PathResult | None:
+def newest_result(facts: Facts) -> PathResult | None:
     """Return the newest result of secrets-users-path on any node; None if there is none.
 
     If the drift shows that `secrets/` was deleted, add it to the lost mounts, because the job may not have noticed yet.

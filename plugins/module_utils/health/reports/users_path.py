@@ -41,8 +41,22 @@ class Comparison(TypedDict):
     error: str  # why the comparison was not possible
 
 
+class Validity(TypedDict):
+    """The period in which a certificate is valid."""
+
+    not_before: float
+    not_after: float
+
+
+class Issuers(TypedDict):
+    """The default issuers of the declared `pki` mounts, by the path of the mount."""
+
+    validity: dict[str, Validity]
+    errors: dict[str, str]  # why the certificate could not be read
+
+
 class PathResult(TypedDict):
-    """The result of the active node's check of logins, mounts and policies."""
+    """The result of the active node's check of logins, mounts, policies and CAs."""
 
     time: float
     node: str
@@ -51,6 +65,7 @@ class PathResult(TypedDict):
     missing_policies: list[str]
     logins: Logins
     access: NotRequired[Comparison]
+    issuers: NotRequired[Issuers]
 
 
 class PathReport(TypedDict):

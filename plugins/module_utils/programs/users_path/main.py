@@ -1,5 +1,6 @@
 """Check that users can log in, and that the mounts and policies of their secrets exist and are unchanged.
 
+It also reads when the CAs of the declared `pki` mounts expire.
 The active node checks, and stores the result in the cluster. Each node copies that result into its report.
 """
 
@@ -19,7 +20,7 @@ from ...common.backup_errors import BackupError
 from ...health.reports.users_path import Comparison, Logins, PathResult
 from ...node_api import settings
 from ...node_api.api import Api
-from . import access, logins, revisions, standby
+from . import access, issuers, logins, revisions, standby
 from .records import EXPECTED, RESULT, Expected
 
 REPORT = Path("/var/lib/secrets-users-path/report.json")
@@ -49,6 +50,7 @@ def check(api: Api, interval: float) -> dict[str, Any]:
     present = {path: mounts.get(f"{path}/", {}).get("accessor", "") for path in expected["mounts"]}
     lost = {path: accessor for path, accessor in present.items() if accessor != expected["mounts"][path]}
     policies = {name: found["policy"] for name in expected["policies"] if (found := api.read(f"sys/policies/acl/{name}"))}
+    pki_mounts = [path for path in expected["mounts"] if mounts.get(f"{path}/", {}).get("type") == "pki"]
     result = {
         "time": now,
         "node": api.node,
@@ -56,6 +58,7 @@ def check(api: Api, interval: float) -> dict[str, Any]:
         "intact": (last["intact"] if last else None) if lost else now,
         "missing_policies": [name for name in expected["policies"] if name not in policies],
         "access": _compare_access(api, expected, policies, last.get("access") if last else None, now),
+        "issuers": issuers.read(api, pki_mounts),
         "logins": _probe_logins(api, expected, last["logins"] if last else None, interval),
     }
     if api.active_since() != active_since:  # a probe that an election interrupts is not a failure

@@ -22,7 +22,13 @@ def changed(ident, seconds, *, blocks=False):
     return reported(access={"changes": {ident: {"since": NOW - seconds, "blocks": blocks}}, "error": ""})
 
 
+def issuer(days_left, lifetime=3650):
+    end = NOW + days_left * 86_400
+    return reported(issuers={"validity": {"pki": {"not_before": end - lifetime * 86_400, "not_after": end}}, "errors": {}})
+
+
 CASES = {
+    "PkiIssuerExpires": issuer(59),
     "UsersAccessBlocked": changed("policy:personal", 0, blocks=True),
     "UsersAccessChanged": changed("quota:requests-secrets", 300),
     "LoginMethodFails": reported(failed=2),
