@@ -42,6 +42,7 @@ def beat(facts: Facts, settings: Mapping[str, Any], report_file: Path) -> int:
     record = state["record"] = routing.record_of(node, findings, state["record"], now)
     due = _exchange_and_route(facts, settings, urls, record, state)
     is_healthy = facts.has_leader and not any(finding.check.channel == NODE for finding in findings)
+    began = _track_warnings(due, record, state)
     silent_before, state["silent_since"] = state["silent_since"], {}
     reported_before, state["reported_down"] = state["reported_down"], []
     for url, reasons in due.items():
@@ -49,7 +50,11 @@ def beat(facts: Facts, settings: Mapping[str, Any], report_file: Path) -> int:
         # Call a new URL once even if it has alarms, because the monitoring service only watches it after the first
         # heartbeat.
         is_new = key not in state["known_urls"] and is_healthy and (url == node_urls[node] or url not in node_urls.values())
-        if reasons and not is_new:
+        # A receiver notifies only when a URL goes silent, so a further warning needs one heartbeat before the next silence.
+        # If that call fails, the silence continues, and the next run tries again.
+        if routing.has_further_warning(reasons, began, silent_before.get(key, now), now) and not calls.call(url, proxy):
+            print(f"The heartbeat of {names[url]} was sent once, to raise a new alarm for: {'; '.join(reasons)}.")
+        elif reasons and not is_new:
             print(f"The heartbeat of {names[url]} is silent: {'; '.join(reasons)}.")
             since = state["silent_since"][key] = silent_before.get(key, now)
             calls.log_reason(url, "; ".join(reasons), proxy)
@@ -99,6 +104,14 @@ def _exchange_and_route(
     members = {name: other for name, other in state["others"].items() if name in urls.nodes}
     records, checked = routing.without_muted(members | {node: record}, muted), users_path.last_checked(facts)
     return routing.due(node, records, urls, held=held, away=facts.away, interval=interval, path_checked=checked)
+
+
+def _track_warnings(due: Mapping[str, list[str]], record: routing.Record, state: HeartbeatReport) -> dict[str, float]:
+    """Update `warned_since` in `state`, and return that time for each reason in `due` that is a warning."""
+    warnings = routing.warnings_by_reason(record, *state["others"].values())
+    checks = {reason: warnings[reason] for reasons in due.values() for reason in reasons if reason in warnings}
+    state["warned_since"] = {check: state["warned_since"].get(check, record["time"]) for check in checks.values()}
+    return {reason: state["warned_since"][check] for reason, check in checks.items()}
 
 
 def _messages(reasons: list[str], checks: Mapping[str, str], findings: list[Finding]) -> list[str]:

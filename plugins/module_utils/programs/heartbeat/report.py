@@ -18,6 +18,7 @@ class HeartbeatReport(TypedDict):
     refused: list[str]
     known_urls: list[str]  # URLs that were called at least once
     silent_since: dict[str, float]
+    warned_since: dict[str, float]  # name of a warning's health check → when it began to stop a heartbeat
     reported_down: list[str]  # URLs whose outage needs no further `down` message to Uptime Kuma
     record: Record | None
     others: dict[str, Record]
@@ -35,6 +36,7 @@ def read(file: Path) -> HeartbeatReport:
         refused=[],
         known_urls=[],
         silent_since={},
+        warned_since={},
         reported_down=[],
         record=None,
         others={},

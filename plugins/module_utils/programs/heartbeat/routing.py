@@ -11,7 +11,7 @@ from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from typing import NotRequired, TypedDict
 
-from ...health.checks import backups_stopped, users_path
+from ...health.checks import backups_stopped, pki, users_path
 from ...health.model import HOST, NODE, ROUTINE, SERVICE, WARNING, Finding
 from ...health.mutes import Mute
 
@@ -21,6 +21,11 @@ DEAD_NODE_ALARM_SECONDS = 3600
 # A newer check result can clear a dead node's alarm early. But if that alarm had stopped the node's own heartbeat, keep it
 # for at least this long, so that the URL that inherits it is silent for longer than the recommended grace time.
 ALARM_HANDOVER_SECONDS = 1500
+# How long a further warning must last before it renews the alarm of a silent URL. It is longer than the recommended grace
+# time, so that the earlier alarm has been raised, and warnings that come and go cannot keep the URL alive.
+FURTHER_WARNING_SECONDS = 3600
+_FIRST_NOTIFICATION_SECONDS = 600  # a warning that begins this early in a silence is in the notification of that silence
+_SHARED_CHECKS = (*users_path.SHARED_CHECKS, pki.EXPIRES)  # derived from the result of secrets-users-path
 _NOT_SHARED_REASON = "{} does not share its results"
 _UNITS = {"m": 60, "h": 3600, "d": 86400}
 
@@ -76,6 +81,26 @@ def checks_by_reason(*records: Record) -> dict[str, str]:
     }
 
 
+def warnings_by_reason(*records: Record) -> dict[str, str]:
+    """Like `checks_by_reason`, but only for alarms that are not critical."""
+    channels = {reason: alarm["channel"] for record in records for reason, alarm in record["alarms"].items()}
+    return {reason: check for reason, check in checks_by_reason(*records).items() if channels[reason] in (WARNING, ROUTINE)}
+
+
+def has_further_warning(reasons: Sequence[str], began: Mapping[str, float], silent_since: float, now: float) -> bool:
+    """Return whether a silent URL needs one heartbeat, so that the receiver raises a new alarm for a further warning.
+
+    Args:
+        reasons: why its heartbeat is withheld. If one of them is not a warning, the URL stays silent.
+        began: the reason of each warning → when its health check began to stop a heartbeat.
+        silent_since: when this node began to withhold the heartbeat.
+        now: seconds since the epoch, like the other times.
+    """
+    return all(reason in began for reason in reasons) and any(
+        silent_since + _FIRST_NOTIFICATION_SECONDS < began[reason] <= now - FURTHER_WARNING_SECONDS for reason in reasons
+    )
+
+
 def without_muted(records: Mapping[str, Record], mutes: Sequence[Mute]) -> dict[str, Record]:
     """Remove muted warnings from health records. Nodes still share these warnings, so they apply as soon as a mute ends."""
     return {
@@ -124,9 +149,7 @@ def due(
         resolved = _checks_without_consensus(records[other] for other in fresh)
         if name not in fresh and record["time"] < path_checked:
             previous_urls = _shared_urls(urls, [*healthy, name]) if now - record["time"] < ALARM_HANDOVER_SECONDS else {}
-            resolved += [
-                check.name for check in users_path.SHARED_CHECKS if previous_urls.get(check.channel) != urls.nodes[name]
-            ]
+            resolved += [check.name for check in _SHARED_CHECKS if previous_urls.get(check.channel) != urls.nodes[name]]
         alarms[name] = _active_alarms(_without(record, resolved), now, interval)
 
     def reasons(channel: str, nodes: Iterable[str] = alarms) -> list[str]:

@@ -45,6 +45,38 @@ def test_a_warning_that_all_nodes_see_does_not_hide_a_crash(nodes, name):
     assert nodes.silent() == {url_of("warning", nodes), FIRST}
 
 
+def calls_within(nodes, minutes, url):
+    """Let time pass in steps of three minutes, and return in how many of them a URL was called."""
+    called = 0
+    for _ in range(minutes // 3):
+        nodes.now += 120
+        called += url not in nodes.silent(1)
+    return called
+
+
+def test_a_further_warning_raises_one_new_alarm_after_an_hour(nodes):
+    url, nodes.everywhere = url_of("warning", nodes), WARNING
+    assert nodes.silent(2) == {url}
+    assert calls_within(nodes, 75, url) == 0
+
+    nodes.everywhere = WARNING | CASES["PkiIssuerExpires"]
+
+    assert [calls_within(nodes, minutes, url) for minutes in (57, 12, 75)] == [0, 1, 0]
+    assert "PkiIssuerExpires" in nodes.receiver.reasons[url]
+
+
+def test_a_further_warning_does_not_clear_the_alarm_of_a_critical_problem(nodes):
+    nodes.changes[LAST] = CASES["DiskFull"]
+    nodes.changes[SECOND], nodes.everywhere = CASES["DiskFull"], SERVICE_PROBLEM  # with three URLs, one is left for the rest
+    url = url_of("service", nodes)
+    assert url in nodes.silent(2)
+    assert calls_within(nodes, 15, url) == 0
+
+    nodes.everywhere = SERVICE_PROBLEM | WARNING
+
+    assert calls_within(nodes, 75, url) == 0
+
+
 def test_the_alarms_of_a_dead_node_end_after_an_hour(nodes):
     nodes.changes[LAST] = SERVICE_PROBLEM
     nodes.silent(3)

@@ -1,0 +1,28 @@
+"""When the CA of a mount is reported. tests/integration/manual/test_replace_ca.py lets a real CA expire."""
+
+import pytest
+
+from tests.unit.module_utils.health.cases.users_path import issuer, reported
+from tests.unit.module_utils.health.service import FIRST, LAST, status, url_of
+
+
+@pytest.mark.parametrize(
+    ("days_left", "lifetime", "is_reported"),
+    [(61, 3650, False), (60, 3650, True), (31, 90, False), (29, 90, True), (-4000, 90, True)],
+)
+def test_the_warning_begins_60_days_or_a_third_of_the_lifetime_before_the_end(days_left, lifetime, is_reported):
+    findings = status({FIRST: issuer(days_left, lifetime)}).todo
+    assert [(each.check.name, each.check.severity) for each in findings] == [("PkiIssuerExpires", "warning")] * is_reported
+
+
+def test_the_result_of_a_node_that_does_not_read_issuers_gives_nothing():
+    assert status({FIRST: reported()}).todo == []
+
+
+def test_a_newer_result_ends_the_warning_of_a_dead_node(nodes):
+    nodes.everywhere = issuer(1)
+    assert nodes.silent(2) == {url_of("warning", nodes)}
+    nodes.dead.add(FIRST)
+    nodes.now += 300
+    nodes.everywhere = reported(time=nodes.now, node=LAST) | {"state": {"time": nodes.now}}
+    assert nodes.silent(2) == {FIRST}
