@@ -40,6 +40,7 @@ SOURCES = {
     "rclone": Source("rclone"),
     "shellcheck": Source("shellcheck"),
     "ssh": Source("openssh-client"),
+    "sshd": Source("openssh-server", folder="sshd/usr/sbin"),
     "vault": Source("vault", folder="vault/bin"),
     "weed": Source("seaweedfs", folder="seaweedfs/bin"),
 }

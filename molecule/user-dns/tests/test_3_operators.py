@@ -124,7 +124,7 @@ def test_other_failures_show_in_the_status(lab: Lab, ada: User, undo) -> None:
     order = ada.ask(f"/api/hosts/{host.fqdn}/certificate", "POST", json={"csr": request_for(host.fqdn, host.fqdn)})
     assert order.status_code == 502
     lab.ssh("checkin", "systemctl stop checkin lab-store")
-    lab.ssh(HOST, "touch --date '4 hours ago' /var/lib/dyndns/copied; ! systemctl start dyndns-dump")
+    lab.ssh(HOST, "touch --date '4 hours ago' /var/lib/dyndns/copied; systemctl start dyndns-dump")
     assert (ada.nic("hosts").status_code, host.update("192.0.2.1")) == (503, "good 192.0.2.1")
     wait_for(lambda: [each.split()[0] for each in problems(lab)] == ["Check-in", "No"], 60, "only these two problems")
     undo.callback(lab.ssh, HOST, "systemctl start dyndns")

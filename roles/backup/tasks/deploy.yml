@@ -80,18 +80,15 @@
         content: "{{ lookup('ansible.builtin.template', 'settings.json.j2') }}"
       - path: "{{ __backup_config_dir }}/rclone.conf"  # credentials of the remote for further copies
         state: "{{ 'file' if backup_copy_to else 'absent' }}"
-        secret_content: "{{ (backup_rclone_config | egi.secrets.rclone_config).text }}"
+        secret_content: "{{ backup_rclone_config | egi.secrets.rclone_config }}"
         owner: "{{ __backup_user }}"
         mode: "0400"
 
-- name: Check the host keys of SFTP servers
-  ansible.builtin.include_tasks: check-host-keys.yml
+- name: Test the copy to S3 or SFTP
+  ansible.builtin.include_tasks: test-copy.yml
   vars:
-    __backup_rclone:
-      user: "{{ __backup_user }}"
-      file: "{{ __backup_config_dir }}/rclone.conf"
-      sftp: "{{ (backup_rclone_config | egi.secrets.rclone_config).sftp }}"
-  when: backup_copy_to | length > 0
+    __backup_copy: {command: [secrets-backup, test-copy], destination: "{{ backup_copy_to }}"}
+  when: backup_copy_to | length > 0 and not ansible_check_mode
 
 - name: Log in at each host that stores backups
   ansible.builtin.command: secrets-backup reach

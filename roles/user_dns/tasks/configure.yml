@@ -26,6 +26,7 @@
       - path: /etc/dyndns/dump.conf  # before the command that reads it
         content: |
           copy_to={{ user_dns_copy_to | quote }}
+      - "{{ 'plugins/module_utils/programs/backup' | egi.secrets.package_files('/usr/local/lib/dyndns', ['rclone.py']) | first }}"
       - path: /usr/local/sbin/user-dns-dump
         content: "{{ lookup('ansible.builtin.file', 'user-dns-dump', rstrip=false) }}"
         mode: "0755"
@@ -35,7 +36,7 @@
     __user_dns_configuration:
       - { path: /etc/dyndns/settings.json, secret_content: "{{ __user_dns_settings | to_nice_json }}", group: dyndns, mode: "0640" }
       - path: /etc/dyndns/rclone.conf
-        secret_content: "{{ (user_dns_rclone_config | egi.secrets.rclone_config).text }}"
+        secret_content: "{{ user_dns_rclone_config | egi.secrets.rclone_config }}"
         group: dyndns
         mode: "0640"
       - >-

@@ -59,20 +59,20 @@
 - name: Apply the user blocks, and write missing records to DNS
   ansible.builtin.import_tasks: repair.yml
 
-- name: Check the host keys of SFTP servers
+- name: Test the copy of the dumps
   ansible.builtin.include_role:
     name: backup
-    tasks_from: check-host-keys
+    tasks_from: test-copy
   vars:
-    __backup_rclone:  # noqa: var-naming[no-role-prefix] - for the role that this task includes
-      user: dyndns
-      file: /etc/dyndns/rclone.conf
-      sftp: "{{ (user_dns_rclone_config | egi.secrets.rclone_config).sftp }}"
+    __backup_copy:  # noqa: var-naming[no-role-prefix] - for the role that this task includes
+      command: [/usr/local/sbin/user-dns-dump, --test-copy]
+      destination: "{{ user_dns_copy_to }}"
+  when: not ansible_check_mode
 
-# This runs each time, so that a wrong user_dns_copy_to is noticed immediately.
+# The dump runs each time, so that the status is correct as soon as a broken destination is repaired.
 - name: Copy a dump off the host, and run the other jobs
   egi.secrets.units:
     units:
-      - { name: dyndns-dump.timer, run: "{{ 'never' if __backup_unknown_keys else 'always' }}" }
+      - { name: dyndns-dump.timer, run: always }
       - { name: user-dns-repair.timer, run: "{{ 'never' if __user_dns_outage else 'once' }}" }
       - { name: user-dns-status.timer, run: always }

@@ -307,6 +307,7 @@ def remote(request: pytest.FixtureRequest, tmp_path: Path, monkeypatch: pytest.M
         command = f"rclone serve sftp {place} --addr {LOOPBACK}:{port} --user egi --pass x"
         password = subprocess.run(["rclone", "obscure", "x"], capture_output=True, text=True, check=True).stdout
         config = f"[remote]\ntype = sftp\nhost = {LOOPBACK}\nport = {port}\nuser = egi\npass = {password}"
+        config += "shell_type = none\n"  # or rclone would add it to the file, which it cannot write on a host
     else:
         weed = need("weed")
         rights = {"egi": ["Write:backups"], "admin": ["Admin"]}
@@ -331,7 +332,7 @@ def test_verified_backups_are_copied_once_and_can_be_opened(sites: Sites, remote
     ifca.settings = replace(ifca.settings, copy_to="remote:backups")
     config.write_text("")
     assert sites.send() == ""
-    (failed,) = copies.run(ifca.settings, sites.stored())
+    (failed,) = copies.run(ifca.settings, ifca.state, sites.stored())
     assert (failed.copied_to, "didn't find section" in failed.problem) == ("", True), failed.problem
     config.write_text(remote)
     (tmp_path / "admin.conf").write_text(remote.replace("access_key_id = egi", "access_key_id = admin"))
@@ -340,14 +341,20 @@ def test_verified_backups_are_copied_once_and_can_be_opened(sites: Sites, remote
     results: list[storage.Stored] = []
 
     def copied() -> bool:
-        results[:] = copies.run(ifca.settings, sites.stored())
+        results[:] = copies.run(ifca.settings, ifca.state, sites.stored())
         return results[0].copied_to == "remote:backups"
 
     wait_for(copied, 60, lambda: results[0].problem)  # the server has just started
-    assert copies.run(ifca.settings, sites.stored()) == []
+    assert copies.run(ifca.settings, ifca.state, sites.stored()) == []
     rclone = [*admin, "copy", f"remote:backups/ifca/{results[0].name}", str(tmp_path / "back")]
     subprocess.run(rclone, check=True)
     package.unpack(tmp_path / "back" / results[0].name, tmp_path, sites.operator.path)
+
+    assert copies.test(ifca.settings, ifca.state) == "", "the copy has proved the settings"
+    assert copies.test(replace(ifca.settings, copy_to="remote:backups/new"), ifca.state).startswith("Uploaded")
+    config.write_text(remote.replace("= egi", "= somebody-else"))
+    with pytest.raises(BackupError, match=r"InvalidAccessKeyId|unable to authenticate"):
+        copies.test(ifca.settings, ifca.state)
 
 
 def test_backups_continue_while_one_key_of_an_operator_is_usable(sites: Sites, tmp_path: Path) -> None:

@@ -2,63 +2,79 @@
 
 from __future__ import annotations
 
-import re
 import time
 from collections.abc import Iterable
+from contextlib import suppress
 from dataclasses import replace
+from pathlib import Path
 
-from ...common import commands
+from ...common.backup_errors import BackupError
 from ...node_api.settings import Settings
 from . import storage
+from .rclone import TIME_LIMIT, RcloneError, Remote
 from .storage import Stored
 
 RCLONE_CONFIG = "rclone.conf"  # in the settings' directory
-# Seconds per run; limited because copying delays the next backup, and the systemd unit times out after 30 minutes.
-_TIME_LIMIT = 900.0
+_RECORD = "upload-worked"  # in the state directory
 
 
-def run(settings: Settings, backups: Iterable[Stored]) -> list[Stored]:
+def run(settings: Settings, state: Path, backups: Iterable[Stored]) -> list[Stored]:
     """Copy all verified backups that were not copied yet, the newest first. Stop at the first failure.
 
     Args:
         settings: the settings of this host.
+        state: its state directory.
         backups: the backups on this host.
 
     Returns:
         The backups that were tried. The last one has a `problem` if it was not copied.
     """
+    if not settings.copy_to:
+        return []
     tried: list[Stored] = []
-    deadline = time.monotonic() + _TIME_LIMIT
-    waiting = (
-        [stored for stored in backups if stored.verified and stored.copied_to != settings.copy_to]
-        if settings.copy_to
-        else []
-    )
+    remote, deadline = _remote(settings, state), time.monotonic() + TIME_LIMIT
+    waiting = [stored for stored in backups if stored.verified and stored.copied_to != settings.copy_to]
+    _clean_problems(settings, remote, waiting)
     for backup in sorted(waiting, key=lambda stored: stored.received, reverse=True):
         seconds_left = deadline - time.monotonic()
-        if seconds_left < _TIME_LIMIT / 2 and tried:  # leave the remaining backups for the next run
+        if seconds_left < TIME_LIMIT / 2 and tried:  # leave the remaining backups for the next run
             break
-        problem = _copy(settings, backup, seconds_left)
-        tried.append(replace(backup, copied_to="" if problem else settings.copy_to, problem=problem))
+        try:
+            remote.upload(settings.storage / backup.name, _folder(settings), seconds_left)
+            tried.append(replace(backup, copied_to=settings.copy_to, problem=""))
+        except (RcloneError, OSError) as error:
+            tried.append(replace(backup, copied_to="", problem=str(error)))
         storage.record(settings.storage, tried[-1])
-        if problem:
+        if tried[-1].problem:
             break
     return tried
 
 
-def _copy(settings: Settings, backup: Stored, seconds: float) -> str:
-    """Copy a backup within a time limit. Return the error message; empty on success."""
-    # A folder for each host, since two hosts may receive backups of the same name, encrypted with different keys.
-    separator = "" if settings.copy_to.endswith((":", "/")) else "/"  # `sftp:` is the account's home, and `sftp:/` the root
-    target = f"{settings.copy_to}{separator}{settings.host}/{backup.name}"
-    command = ["rclone", "--config", str(settings.directory / RCLONE_CONFIG), "--log-level", "ERROR"]
-    # Support write-only credentials: by default, rclone creates the bucket, and reads the object before and after.
-    command += ["--s3-no-check-bucket", "--no-check-dest", "--s3-no-head"]
+def test(settings: Settings, state: Path) -> str:
+    """Upload a small file, unless an upload with these settings has succeeded. Return what was uploaded.
+
+    Raises:
+        BackupError: the upload has failed.
+        OSError: rclone.conf or the state directory cannot be used.
+    """
     try:
-        result = commands.run([*command, "copyto", settings.storage / backup.name, target], seconds)
-    except TimeoutError:
-        return f"The upload to {settings.copy_to} did not finish within {seconds:.0f} s"
-    except OSError as error:
-        return f"rclone cannot be started: {error.strerror}"
-    # Return only the last error, because rclone prints one for each retry.
-    return " ".join(re.split(r"Failed to [^:]+: ", result.stderr)[-1].split()) if result.returncode else ""
+        return _remote(settings, state).test(_folder(settings)) if settings.copy_to else ""
+    except RcloneError as error:
+        raise BackupError(str(error)) from None
+
+
+def _remote(settings: Settings, state: Path) -> Remote:
+    return Remote(settings.directory / RCLONE_CONFIG, settings.copy_to, state / _RECORD)
+
+
+def _folder(settings: Settings) -> str:
+    """Each host has a folder, because two hosts may receive backups of the same name, encrypted with different keys."""
+    return f"{settings.host}/"
+
+
+def _clean_problems(settings: Settings, remote: Remote, waiting: Iterable[Stored]) -> None:
+    """Remove rclone.conf from the errors that release 2.0.0 or an earlier one has stored, because the status shows them."""
+    with suppress(OSError):  # the upload reports a file that cannot be read
+        for backup in waiting:
+            if backup.problem and (cleaned := remote.without_config(backup.problem)) != backup.problem:
+                storage.record(settings.storage, replace(backup, problem=cleaned))

@@ -33,6 +33,7 @@ def main() -> int:
     commands.add_parser("run", help="send a backup if one is due, verify received ones, and copy them if a remote is set")
     commands.add_parser("status", help="print the state of the backups as JSON")
     commands.add_parser("reach", help="test the SSH login at each host that stores backups, and print any failures")
+    commands.add_parser("test-copy", help="upload a small file to the remote, unless an upload has succeeded")
     commands.add_parser("budgets", help="for systemd: enforce the storage quotas by blocking and unblocking writes")
     commands.add_parser("limit-audit", help="for systemd: keep the audit files within their disk space limit")
     commands.add_parser("receive", help="for sshd: receive a backup from another node").add_argument("sender")
@@ -61,6 +62,8 @@ def main() -> int:
         elif options.command == "reach":
             for name, reason in send.reach(config, STATE).items():
                 print(f"{config.host} cannot send backups to {name}: {reason}.")
+        elif options.command == "test-copy":
+            print(copies.test(config, STATE))
         elif options.command == "open":
             signal.signal(signal.SIGTERM, lambda *_: sys.exit(1))  # so that the decrypted backup is removed
             with opened.opened(config, STATE, options.backup, options.folder) as copy_of_cluster:
@@ -105,9 +108,9 @@ def work(config: settings.Settings, state: Path) -> int:
             if backup.name not in already_checked:
                 print(f"{backup.name}: {backup.problem or 'verified'}", flush=True)
                 problems.append(backup.problem)
-        for backup in copies.run(config, backups):
+        # A failed copy does not fail the job, because that would fail `site` too. The check BackupNotCopied reports it.
+        for backup in copies.run(config, state, backups):
             print(f"{backup.name}: {backup.problem or f'copied to {config.copy_to}'}", flush=True)
-            problems.append(backup.problem)
         unreadable = verify.unreadable_state(config, state)
         for problem in unreadable:
             print(problem, flush=True)

@@ -189,6 +189,21 @@ def test_the_documented_commands_extend_a_key_and_its_expired_subkey(home: PgpHo
     assert "docs/backup.md#when-an-operators-pgp-key-expires" in refusal(file)
     script = Page("docs/backup.md").block("--quick-set-expire", {"<fingerprint>": fingerprint, "<pgp_key_file>": file})
 
-    subprocess.run(["sh", "-ec", script], env=os.environ | {"GNUPGHOME": str(home.path)}, check=True)
+    subprocess.run(["bash", "-c", script], env=os.environ | {"GNUPGHOME": str(home.path)}, check=True)
 
     assert (load_public_key(str(file), NOW).days_left(NOW) or 0) > 700
+
+
+@pytest.mark.parametrize(("step", "code"), [("--quick-set-expire", 2), ("--export", 2), ("--export", 0)])
+def test_the_documented_commands_keep_the_file_if_a_step_fails(home: PgpHome, tmp_path: Path, step: str, code: int) -> None:
+    """Without a matching key, gpg exports nothing, and exits with 0."""
+    fingerprint, file = home.make_key("alice"), tmp_path / "alice.asc"
+    file.write_text("the good key")
+    script = Page("docs/backup.md").block("--quick-set-expire", {"<fingerprint>": fingerprint, "<pgp_key_file>": file})
+    failing = f'gpg() {{ [[ " $* " != *" {step} "* ]] || return {code}; command gpg "$@"; }}'
+
+    output = subprocess.check_output(
+        ["bash", "-c", f'{failing}\n{script}echo "status $?"'], env=os.environ | {"GNUPGHOME": str(home.path)}, text=True
+    )
+
+    assert (output.splitlines()[-1], [each.read_text() for each in tmp_path.iterdir()]) == ("status 2", ["the good key"])

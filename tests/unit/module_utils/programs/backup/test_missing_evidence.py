@@ -262,9 +262,26 @@ def test_a_damaged_state_file_is_reported_and_new_backups_are_still_verified(hos
 
 def test_a_missing_rclone_is_reported_and_the_metrics_are_still_written(host, capsys):
     new = host.store(1)
-    assert main.work(replace(host.settings, turns=0, copy_to="remote:bucket"), host.home) == 1
+    (host.settings.directory / "rclone.conf").write_text("[remote]\n")
+    assert main.work(replace(host.settings, turns=0, copy_to="remote:bucket"), host.home) == 0, "or `site` would fail"
     assert f"{new}: rclone cannot be started: No such file or directory" in capsys.readouterr().out
     assert (host.results(), (host.home / "metrics").exists()) == ({new: True}, True)
+
+
+def test_a_line_of_rclone_conf_is_removed_from_the_errors_of_an_earlier_release(host):
+    host.store(1)
+    host.store(2)
+    main.work(replace(host.settings, turns=0), host.home)
+    for backup in storage.stored(host.settings.storage):
+        storage.record(host.settings.storage, replace(backup, problem="could not parse line: c2VjcmV0IGtleQ"))
+    (host.settings.directory / "rclone.conf").write_text("[remote]\nkey_pem = BEGIN\\nc2VjcmV0IGtleQ\\nEND\n")
+
+    main.work(replace(host.settings, turns=0, copy_to="remote:bucket"), host.home)
+
+    assert [backup.problem.split(":")[-1] for backup in storage.stored(host.settings.storage)] == [
+        " ***",
+        " No such file or directory",
+    ]
 
 
 def test_a_host_that_cannot_list_its_backups_still_sends_one(host):

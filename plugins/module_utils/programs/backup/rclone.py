@@ -1,0 +1,146 @@
+"""Runs rclone for the copies of backups, and of the dumps of the users' DNS. Its errors do not quote rclone.conf.
+
+`user-dns-dump` runs this file as a script, so it imports only the standard library.
+"""
+
+from __future__ import annotations
+
+import argparse
+import hashlib
+import re
+import subprocess
+import sys
+import tempfile
+import time
+from contextlib import suppress
+from dataclasses import dataclass
+from pathlib import Path
+
+TIME_LIMIT = 900.0  # seconds; copying delays the next backup, and the systemd units time out after 30 minutes
+TEST_TIME_LIMIT = 60.0  # seconds; an operator waits for the test
+# The next run of the job repeats a failed copy. With more retries, the time limit would end rclone before it gives a reason.
+_OPTIONS = ("--log-level=ERROR", "--retries=1", "--low-level-retries=2", "--contimeout=10s", "--timeout=60s")
+# By default, rclone creates the bucket, and reads the object before and after the upload.
+_WRITE_ONLY = ("--s3-no-check-bucket", "--no-check-dest", "--s3-no-head")
+# An error may name the values of these options, because it would be useless without them.
+_PUBLIC = ("type", "provider", "region", "endpoint", "host", "port", "user", "known_hosts_file", "key_file", "shell_type")
+_SECRET_WORD = re.compile(r"[\w+/=-]{8,}")
+
+
+class RcloneError(Exception):
+    """rclone has failed. The message is safe to show."""
+
+
+@dataclass(frozen=True)
+class Remote:
+    """The destination of copies.
+
+    Attributes:
+        config: the path of rclone.conf.
+        destination: a folder of a remote, such as `s3:backups`.
+        record: the file that records with which configuration and destination an upload has succeeded.
+    """
+
+    config: Path
+    destination: str
+    record: Path
+
+    def upload(self, file: Path, folder: str = "", seconds: float = TIME_LIMIT) -> None:
+        """Upload a file into a folder below the destination, which is empty or ends with a slash.
+
+        Raises:
+            RcloneError: the upload has failed, or has not finished within `seconds`.
+            OSError: rclone.conf cannot be read, or the record cannot be written.
+        """
+        digest = self._digest()
+        self._run("copyto", *_WRITE_ONLY, str(file), self._path(folder + file.name), seconds=seconds)
+        self.record.touch(0o600)  # with the digest, a weak password could be guessed
+        self.record.write_bytes(digest)
+
+    def test(self, folder: str = "") -> str:
+        """Upload a small file, unless an upload with this configuration and destination has succeeded.
+
+        Returns:
+            What was uploaded; empty if no test was needed. The errors are those of `upload`.
+        """
+        with suppress(FileNotFoundError):
+            if self.record.read_bytes() == self._digest():
+                return ""
+        with tempfile.TemporaryDirectory() as directory:
+            file = Path(directory, f"test-{time.time_ns()}.txt")  # a new name, because a server may refuse to overwrite
+            file.write_text("egi.secrets has tested the upload with this file. You can delete it.\n")
+            self.upload(file, folder, TEST_TIME_LIMIT)
+        return f"Uploaded {self._path(folder + file.name)}."
+
+    def names(self) -> str:
+        """Return the names of the files at the destination, one on each line."""
+        return self._run("lsf", self._path(""))
+
+    def download(self, file: Path) -> None:
+        """Download the file of this name from the destination."""
+        self._run("copyto", self._path(file.name), str(file.absolute()))
+
+    def without_config(self, message: str) -> str:
+        """Return a message without the lines of rclone.conf, and without the values that can be secret."""
+        parts = set()
+        for line in map(str.strip, self.config.read_text(encoding="utf-8", errors="replace").splitlines()):
+            option = re.fullmatch(r"([a-z0-9_]+)\s*[=:]\s*(.*)", line)
+            parts.add(line)
+            if not option or option[1] not in _PUBLIC:
+                value = option[2] if option else line
+                parts.update([value, *_SECRET_WORD.findall(value.replace(r"\n", " "))])
+        for part in sorted(filter(None, parts), key=len, reverse=True):
+            # A short value, such as `1`, is also a part of unrelated words.
+            pattern = re.escape(part) if _SECRET_WORD.search(part) else rf"(?<![\w.]){re.escape(part)}(?!\w)"
+            message = re.sub(pattern, "***", message)
+        return message
+
+    def _digest(self) -> bytes:
+        return hashlib.sha256(f"{self.destination}\n".encode() + self.config.read_bytes()).hexdigest().encode()
+
+    def _path(self, name: str) -> str:
+        # `sftp:` is the account's home, and `sftp:/` the root.
+        return f"{self.destination}{'' if self.destination.endswith((':', '/')) else '/'}{name}"
+
+    def _run(self, *arguments: str, seconds: float = TIME_LIMIT) -> str:
+        command = ["rclone", f"--config={self.config}", *_OPTIONS, *arguments]
+        try:
+            result = subprocess.run(
+                command, input="", capture_output=True, encoding="utf-8", errors="replace", timeout=seconds, check=False
+            )
+        except subprocess.TimeoutExpired:
+            raise RcloneError(f"The transfer did not finish within {seconds:.0f} s") from None
+        except OSError as error:
+            raise RcloneError(f"rclone cannot be started: {error.strerror}") from None
+        if result.returncode:
+            # Keep only the last error, because rclone prints one for each attempt.
+            reason = re.split(r'Failed to (?:"[^"]*"|[^:"])+: ', self.without_config(result.stderr))[-1]
+            raise RcloneError(" ".join(reason.split()) or f"rclone has ended with the status {result.returncode}")
+        return result.stdout
+
+
+def main() -> int:
+    """Run one command for `user-dns-dump`, and return its exit code."""
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("config", type=Path)
+    parser.add_argument("destination")
+    parser.add_argument("record", type=Path)
+    parser.add_argument("command", choices=["upload", "test", "list", "download"])
+    parser.add_argument("file", type=Path, nargs="?")
+    options = parser.parse_args()
+    remote = Remote(options.config, options.destination, options.record)
+    try:
+        if options.command == "upload":
+            remote.upload(options.file.absolute())
+        elif options.command == "download":
+            remote.download(options.file)
+        else:
+            print(remote.test() if options.command == "test" else remote.names())
+    except (RcloneError, OSError) as error:
+        print(error, file=sys.stderr)
+        return 1
+    return 0
+
+
+if __name__ == "__main__":
+    sys.exit(main())

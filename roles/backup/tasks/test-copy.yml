@@ -1,0 +1,20 @@
+# The role user_dns uses this too. __backup_copy has the `command` that tests the upload, and its `destination`.
+# The command uploads nothing once an upload with these settings has succeeded. The status reports later failures.
+- name: Upload a test file, unless an upload has succeeded (at most 60 s)
+  ansible.builtin.command:
+    argv: "{{ __backup_copy.command }}"
+    chdir: /
+  register: __backup_upload
+  changed_when: __backup_upload.stdout | default('') | trim | length > 0
+  failed_when: false  # the next task fails the run at its end
+
+- name: Fail at the end of the run if the upload has failed
+  ansible.builtin.import_role:
+    name: reachability
+    tasks_from: fail-later
+  vars:
+    __reachability_problems: "{{ [] if __backup_upload.rc | default(1) == 0 else [__backup_failure] }}"  # noqa: var-naming[no-role-prefix]
+    __backup_failure: >-
+      {{ inventory_hostname }} cannot copy to {{ __backup_copy.destination }}:
+      {{ __backup_upload.stderr | default(__backup_upload.msg | default(''), true) | trim | regex_replace('[.]$', '') }}.
+      Correct that, and run this playbook again. See docs/backup.md#if-the-upload-fails.
