@@ -339,3 +339,15 @@
   new: 'if False}'
   test: >-
     tests/unit/module_utils/programs/backup/test_missing_evidence.py::test_a_restore_that_another_host_invents_does_not_expire_the_backup_before_the_real_one
+- fault: An error of rclone quotes a line of rclone.conf
+  promise: docs/backup.md, "If the upload fails"
+  file: plugins/module_utils/programs/backup/rclone.py
+  old: self.without_config(result.stderr)
+  new: result.stderr
+  test: tests/integration/programs/test_sftp_copies.py::test_an_error_quotes_no_line_of_the_configuration
+- fault: The upload is not tested again after rclone.conf has changed
+  promise: docs/backup.md, "Copy the backups to S3 or SFTP"
+  file: plugins/module_utils/programs/backup/rclone.py
+  old: .encode() + self.config.read_bytes())
+  new: .encode())
+  test: tests/integration/programs/test_sftp_copies.py::test_the_upload_is_tested_until_it_has_worked_with_these_settings
