@@ -13,7 +13,7 @@ import os
 import stat
 import tempfile
 import time
-from collections.abc import Iterable, Mapping
+from collections.abc import Collection, Iterable, Mapping
 from dataclasses import asdict, dataclass, replace
 from pathlib import Path
 from typing import Any
@@ -231,16 +231,17 @@ def _parse_root_token(content: dict[str, Any]) -> RootToken:
     )
 
 
-def reconcile(copies: Mapping[str, Bundle]) -> Bundle:
+def reconcile(copies: Mapping[str, Bundle], nodes: Collection[str] = ()) -> Bundle:
     """Return the newest of all copies. If any copy records that the first root token was revoked, the result does too.
 
     Args:
         copies: location → bundle; at least one.
+        nodes: the locations that are nodes.
 
     Raises:
         BundleError: they belong to different clusters or have unrelated keys. The message lists them.
     """
-    newest = max(copies.values(), key=_recency)
+    newest = copies[max(copies, key=lambda place: _recency(copies[place], on_node=place in nodes))]
     older = newest.known_ids
     kinds: dict[str, list[str]] = {}
     for place, bundle in copies.items():
@@ -261,10 +262,14 @@ def reconcile(copies: Mapping[str, Bundle]) -> Bundle:
     return mark_revoked(newest, min(revocations)) if revocations else newest
 
 
-def _recency(bundle: Bundle) -> tuple[int, int, bool, str]:
-    """Return a sort key that puts the newest copy last. It breaks ties, because interrupted runs can reuse a serial."""
+def _recency(bundle: Bundle, *, on_node: bool) -> tuple[int, int, bool, bool, str]:
+    """Return a sort key that puts the newest copy last.
+
+    A killed run can leave a serial only on its controller. The next operator's run then uses that serial again, and writes
+    it to the nodes. So of two copies with the same serial, that of a node is newer.
+    """
     pending = bundle.pending
-    return len(bundle.replaces), bundle.serial, pending is not None and pending.closing, bundle.render()
+    return len(bundle.replaces), bundle.serial, pending is not None and pending.closing, on_node, bundle.render()
 
 
 def _root_token_id(bundle: Bundle) -> tuple[str, str, str]:

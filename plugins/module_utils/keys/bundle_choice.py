@@ -145,9 +145,8 @@ def _vote(copies: Mapping[str, Bundle], with_data: Collection[str]) -> Bundle:
     history = max(votes, key=lambda each: (votes[each], -len(each)))
     valid = reconcile({place: copy for place, copy in deciding.items() if _until_last_restore(copy) == history})
     # Copies of another cluster are passed on, so that they are refused.
-    return reconcile(
-        {place: copy for place, copy in copies.items() if _agrees(copy, valid) or not copy.is_of_same_cluster(valid)}
-    )
+    agreeing = {place: copy for place, copy in copies.items() if _agrees(copy, valid) or not copy.is_of_same_cluster(valid)}
+    return reconcile(agreeing, deciding)
 
 
 def _agrees(copy: Bundle, valid: Bundle) -> bool:

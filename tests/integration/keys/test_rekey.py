@@ -251,6 +251,22 @@ def test_the_next_operator_continues_after_an_interrupted_step(rekey: Rekey, aft
     assert rekey.unseals(next(name for name in rekey.names if name != rekey.leader()), "alice", "carol")
 
 
+def test_an_operator_whose_run_was_killed_continues_the_rekey_that_another_has_started_since(rekey: Rekey) -> None:
+    file = rekey.ceremony.bundle_file
+    rekey.run("alice", anew=True)
+    of_alice = file.read_text()
+    rekey.step("give", "bob").succeeded()  # killed before the nodes get the new shares
+    of_bob = file.read_text()
+    file.write_text(of_alice)
+    assert "The response with the new shares was lost" in rekey.run("alice")
+    file.write_text(of_bob)
+
+    messages = rekey.run("bob")
+
+    assert "unknown rekey" not in messages
+    assert "The new shares are valid" in rekey.run("alice")
+
+
 def test_the_rekey_restarts_when_another_node_becomes_active(rekey: Rekey) -> None:
     old = rekey.bundle["bundle_id"]
     rekey.run("alice", anew=True)

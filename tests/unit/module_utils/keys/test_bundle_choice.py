@@ -14,7 +14,7 @@ from ansible_collections.egi.secrets.plugins.module_utils.api.transport import N
 from ansible_collections.egi.secrets.plugins.module_utils.errors import BundleError, SecretsError
 from ansible_collections.egi.secrets.plugins.module_utils.keys import bundle as bundles
 from ansible_collections.egi.secrets.plugins.module_utils.keys import initialise
-from ansible_collections.egi.secrets.plugins.module_utils.keys.shares import Retired
+from ansible_collections.egi.secrets.plugins.module_utils.keys.shares import Holder, Pending, RecordedAttempt, Retired
 from tests.failing_reads import losses
 from tests.integration.servers import Authority
 from tests.unit.module_utils.keys.test_abandoned_data import ids
@@ -77,6 +77,19 @@ def test_the_keys_of_the_nodes_data_win(controller, nodes, expected):
     states = [node(f"n{number}", "sealed", threshold=2) for number in range(3)]
 
     assert initialise.decide(states, copies, "/b", hosts=hosts) == expected
+
+
+@pytest.mark.parametrize("count", [1, 3])
+@pytest.mark.parametrize(("killed", "later"), ["ab", "ba"])
+def test_a_rekey_on_the_nodes_wins_over_one_that_a_killed_run_has_left_on_its_controller(killed, later, count):
+    def rekeying(nonce):
+        holders = tuple(Holder(share.operator, share.fingerprint) for share in OLD.shares)
+        return replace(OLD, serial=2, pending=Pending(RecordedAttempt(nonce, 2, holders), "2027-01-05T12:00:00Z"))
+
+    states = [node(f"n{number}", "sealed", threshold=2) for number in range(count)]
+    copies = {"controller": rekeying(killed)} | {state.name: rekeying(later) for state in states}
+
+    assert initialise.decide(states, copies, "/b") == rekeying(later)
 
 
 @pytest.fixture

@@ -188,7 +188,8 @@ class Model:
         path = self.controllers[controller]
         own = bundles.read(path)
         found = {node: bundles.parse(text, node) for node, text in self.copies.items()}
-        bundle, _, _ = rekey_progress.check(bundles.reconcile(found | ({"own": own.bundle} if own else {})), self.apis())
+        newest = bundles.reconcile(found | ({"own": own.bundle} if own else {}), NODES)
+        bundle, _, _ = rekey_progress.check(newest, self.apis())
         bundles.write(path, bundle.render())
         self.keep("", bundle.render(), -1)
         operators = [Operator(name, "", 1) for name in PEOPLE]
