@@ -8,6 +8,7 @@ from typing import Any, ClassVar
 
 from ansible_collections.egi.secrets.plugins.module_utils.common.backup_errors import BackupError
 from ansible_collections.egi.secrets.plugins.module_utils.keys import bundle as bundles
+from ansible_collections.egi.secrets.plugins.module_utils.keys import pgp
 from ansible_collections.egi.secrets.plugins.module_utils.programs.backup import package
 from ansible_collections.egi.secrets.plugins.module_utils.recovery import plain_snapshot, restore_plan, survivors
 from ansible_collections.egi.secrets.plugins.module_utils.snapshots import snapshots
@@ -91,4 +92,5 @@ def _unpack(backup: Path, directory: Path, homes: list[str]) -> dict[str, Any]:
             return package.unpack(backup, directory, Path(home) if home else None)
         except BackupError as error:
             problems.append(str(error))
-    raise BackupError(" ".join(problems))
+    reasons = " ".join(problems)
+    raise BackupError(f"{reasons}. {advice}" if (advice := pgp.loopback_advice(reasons)) else reasons)

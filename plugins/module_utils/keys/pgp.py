@@ -290,11 +290,17 @@ class Keyrings:
                 f"key before the run. {_TTY_HINT}"
             ) from None
         if done.returncode != 0 or b"DECRYPTION_OKAY" not in done.stderr or not done.stdout:
-            raise PgpError(
-                f"gpg could not decrypt {what} with key {fingerprint} ({_last_line(done.stderr)}). Insert the smart card, "
-                f"or enter the correct passphrase or PIN. {_TTY_HINT}"
-            )
+            reason = _last_line(done.stderr)
+            advice = loopback_advice(reason) or f"Insert the smart card, or enter the correct passphrase or PIN. {_TTY_HINT}"
+            raise PgpError(f"gpg could not decrypt {what} with key {fingerprint} ({reason}). {advice}")
         return Secret(done.stdout.decode("ascii", errors="replace").strip())
+
+
+def loopback_advice(error: str) -> str:
+    """Return the remedy if this error of gpg says that it may not ask for the passphrase; otherwise an empty string."""
+    if "batchmode" not in error:
+        return ""
+    return f"Remove the line `pinentry-mode loopback` from your gpg.conf, so that gpg can use pinentry. {_TTY_HINT}"
 
 
 class _GpgTimeoutError(PgpError):

@@ -10,6 +10,8 @@ from pathlib import Path
 
 import pytest
 
+from ansible_collections.egi.secrets.plugins.action import open_backup
+from ansible_collections.egi.secrets.plugins.module_utils.common.backup_errors import BackupError
 from ansible_collections.egi.secrets.plugins.module_utils.errors import PgpError
 from ansible_collections.egi.secrets.plugins.module_utils.keys.pgp import Keyrings, load_public_key
 from ansible_collections.egi.secrets.plugins.module_utils.keys.preflight import Operator, check_keys
@@ -167,6 +169,24 @@ def test_pinentry_asks_for_the_passphrase_on_the_operators_terminal(home: PgpHom
     pinentry(home, "echo 'D open sesame'; echo OK")
     assert keyrings.decrypt(message, fingerprint, "share 1").reveal() == "abc"
     assert "/dev/pts/77" in (home.path / "tty").read_text()
+
+
+def test_a_setting_that_keeps_gpg_from_asking_for_the_passphrase_is_named(home: PgpHome, tmp_path: Path) -> None:
+    fingerprint = home.make_key("alice", passphrase="open sesame")
+    message = home.gpg("--trust-model", "always", "--recipient", fingerprint, "--encrypt", stdin=b"abc")
+    (tmp_path / "backup").write_bytes(message)
+    home.stop_agent()
+    pinentry(home, "echo 'D open sesame'; echo OK")
+    (home.path / "gpg.conf").write_text("pinentry-mode loopback\n")
+    keyrings = Keyrings.open([str(home.path)])
+
+    with pytest.raises(PgpError, match="Remove the line `pinentry-mode loopback`"):
+        keyrings.decrypt(message, fingerprint, "share 1")
+    with pytest.raises(BackupError, match="Remove the line `pinentry-mode loopback`"):
+        open_backup._unpack(tmp_path / "backup", tmp_path, [str(home.path)])
+
+    (home.path / "gpg.conf").write_text("")
+    assert keyrings.decrypt(message, fingerprint, "share 1").reveal() == "abc"
 
 
 def test_waiting_for_pinentry_has_a_time_limit(home: PgpHome) -> None:
