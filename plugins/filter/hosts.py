@@ -11,6 +11,7 @@ from ansible_collections.egi.secrets.plugins.module_utils.cluster import decisio
 from ansible_collections.egi.secrets.plugins.module_utils.node import members, recoveries
 from ansible_collections.egi.secrets.plugins.module_utils.node.checker_reports import report_in
 from ansible_collections.egi.secrets.plugins.module_utils.node.members import Member
+from ansible_collections.egi.secrets.plugins.plugin_utils.host_results import failure_of
 
 HostVars = Mapping[str, Any]
 
@@ -97,7 +98,7 @@ def with_report(host: HostVars) -> HostVars:
     if "state" in parts:
         found["vault_cluster_member"] = {**parts["member"], "server": parts["state"]["server"]}
     found["vault_server_firewall_error"] = report.get("firewall_error")
-    if error := parts.get("member", {}).get("error") if parts else report.get("msg", "no reason given"):
+    if error := parts.get("member", {}).get("error") if parts else failure_of(report):
         found["vault_cluster_read_error"] = error
     return ChainMap(found, cast("dict[str, Any]", host))
 

@@ -26,6 +26,12 @@ def read_error(host: HostVars) -> dict[str, str]:
     return {} if results else {"missing": "not asked"}
 
 
+def failure_of(result: Mapping[str, Any]) -> str:
+    """Return why a task has failed. If its module did not start, only the end of its output has the cause."""
+    printed = (str(result.get(stream) or "").strip() for stream in ("module_stdout", "module_stderr"))
+    return " ".join(text.splitlines()[-1] for text in printed if text) or str(result.get("msg") or "no reason given")
+
+
 def one_line(text: str) -> str:
     """Return an error message on one line, without its full stop."""
     return " ".join(text.split()).rstrip(".")

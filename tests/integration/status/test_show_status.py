@@ -51,6 +51,23 @@ def test_json_is_written_to_the_given_file(tmp_path: Path) -> None:
 
 
 @pytest.mark.long
+def test_the_error_of_sudo_is_shown_with_its_remedy(tmp_path: Path) -> None:
+    refusal = "sudo: sorry, you must have a tty to run sudo"
+    for name, script in {"ssh": 'exec sh -c "${@: -1}"', "sudo": f"echo '{refusal}' >&2; exit 1"}.items():
+        (tmp_path / name).write_text(f"#!/bin/bash\n{script}\n")
+        (tmp_path / name).chmod(0o755)
+    programs = f"ansible_ssh_executable={tmp_path}/ssh ansible_become_exe={tmp_path}/sudo"
+
+    run = show(tmp_path, "-e", f"output=json {programs}", "--limit", "vault-infn")
+
+    assert run.returncode == 2, run.stdout + run.stderr
+    todo = json.loads((tmp_path / "status.json").read_text())["todo"]
+    (finding,) = [each["what"] for each in todo if each["check"] == "NodeNotRead"]
+    assert refusal in finding
+    assert "!requiretty" in finding
+
+
+@pytest.mark.long
 def test_unknown_addresses_do_not_prevent_the_rest_of_the_status(tmp_path: Path) -> None:
     here = {
         "ansible_connection": "local",

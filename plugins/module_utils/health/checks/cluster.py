@@ -213,10 +213,12 @@ def _down_message(node: NodeStatus) -> str:
             f"Its API responds: it is {node.api_role}. Repair SSH or the host. "
             "On a slow link, add -e ansible_ssh_timeout=20."
         )
+    sudo_advice = "If this is about sudo, add --ask-become-pass."
+    if "must have a tty" in node.why:
+        sudo_advice = "Run visudo on that host, and add the line `Defaults:<your login> !requiretty` at the end."
     return {
         "unreachable": f"{node.node} cannot be reached by SSH{f' ({node.why})' if node.why else ''}. {advice}",
-        "failed": f"The state of {node.node} could not be read: {node.why or 'no reason given'}. If this is about sudo, add "
-        "--ask-become-pass.",
+        "failed": f"The state of {node.node} could not be read: {node.why or 'no reason given'}. {sudo_advice}",
         "stopped": f"The server on {node.node} is stopped. Start it (systemctl start on that host), then unseal it.",
         damage.CRASHED: f"The server on {node.node} {node.why}.",
         damage.DAMAGED: f"The server on {node.node} {node.why}. Do not unseal it.",
