@@ -6,9 +6,9 @@
 #                 If a step fails, it completes the other steps, and then fails with a list of what remains.
 # Requirements    Run egi.secrets.site first. You need an operator's login (docs/playbooks.md).
 # Safety checks   The run fails if it would lock out clients that have logged in since the cutover, or the owners of folders in the
-#                 older layout. To accept that, add -e shut_out=true.
-# Host down       Continues on the other hosts, and names the hosts that it has not reached. Before the change, it warns
-#                 that the logins at such a node are unknown.
+#                 older layout. It also fails if a node's record of logins cannot be read. To accept that, add -e shut_out=true.
+# Host down       Continues on the other hosts only with -e shut_out=true, because the logins at that node are unknown. It names the
+#                 hosts that it has not reached.
 # If interrupted  Run the playbook again.
 ---
 - name: Disable legacy access after the migration

@@ -26,7 +26,7 @@ class ActionModule(migration_step.MigrationStep):
         **specs.CLUSTER,
         **specs.GNUPG,
         "uses": {"type": "list", "elements": "dict", "default": []},  # Each node's record of when old logins were last used.
-        # The nodes whose record is not in `uses`. They cause a warning before the change.
+        # The nodes whose record is not in `uses`. They count as a lockout.
         "unread_nodes": {"type": "list", "elements": "str", "default": []},
         "shut_out": {"type": "bool", "default": False},  # Close the old access even if users still need it.
         "copy_bundle": {"type": "str"},  # For the rehearsal: the copy's unseal bundle, whose root token is used.
@@ -42,13 +42,13 @@ class ActionModule(migration_step.MigrationStep):
             if record == old_access.Record():
                 return {"changed": False, "message": "No legacy access is enabled."}
             closing.require_declared_logins(server)
-            if options["unread_nodes"]:
-                self.warn(
-                    f"The record of old logins on {', '.join(options['unread_nodes'])} could not be read. Clients that "
-                    "have logged in only there are not listed, and the closing locks them out. If the node is down, wait "
-                    "for it if you can."
-                )
             losses = closing.losses(server, record, options["uses"])
+            if options["unread_nodes"]:
+                losses.append(
+                    f"The record of old logins on {', '.join(options['unread_nodes'])} could not be read, so the closing "
+                    "may lock out clients that have logged in only there. If the node is down, wait for it. Otherwise run "
+                    "egi.secrets.site, which starts the recording."
+                )
             if losses and not (self.check_mode or options["shut_out"]):
                 raise MigrationError(
                     "\n".join([*losses, "To remove their access anyway, add -e shut_out=true. Nothing was changed."])

@@ -121,13 +121,16 @@ def test_a_used_auth_method_without_roles_counts_as_a_lockout(service):
     assert "auth:userpass, last" in lines[1]
 
 
-@pytest.mark.parametrize("check_mode", [True, False])
-def test_a_node_with_unknown_logins_causes_a_warning_before_the_change(service, check_mode):
-    # Without check mode, the used role stops the run before its first change.
-    result = run_action(service, uses=[{"role:approle/job": 60}], unread_nodes=["n3"], check_mode=check_mode)
+def test_a_node_with_unknown_logins_needs_shut_out(service, saved):
+    assert "old logins on n3 could not be read" in run_action(service, unread_nodes=["n3"], check_mode=True)["message"]
 
-    assert "old logins on n3 could not be read" in result["warnings"][0]
-    assert old_access.as_stored(service.client()) == RECORD
+    refusal = run_action(service, unread_nodes=["n3"]).refused()
+
+    assert "old logins on n3 could not be read" in refusal
+    assert "-e shut_out=true" in refusal
+    assert old_access.as_stored(saved.server) == RECORD
+    run_action(service, unread_nodes=["n3"], shut_out=True).succeeded()
+    assert saved.server.read("auth/approle/role/job") is None
 
 
 def test_a_missing_list_of_mounts_does_not_prove_that_nobody_has_written(service, monkeypatch, tmp_path):
