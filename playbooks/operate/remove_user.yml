@@ -9,7 +9,7 @@
 #                 -e new_backup=false skips both backups, and relies on the newest verified backup.
 # Safety checks   Nothing is deleted without a verified backup. A shortened subject is rejected, and you cannot remove yourself.
 # Host down       Continues on the other hosts, and names the hosts that it has not reached.
-# If interrupted  Run the playbook again. Until then, the user may be blocked.
+# If interrupted  Run the playbook again. It names the backup of the first run. Until then, the user may be blocked.
 ---
 - name: Remove a user
   hosts: "{{ lookup('egi.secrets.hosts', 'vault', 'backup') }}"
@@ -65,17 +65,13 @@
           ansible.builtin.import_role:
             name: vault_config
             tasks_from: change-person
-
-        - name: Report the result
-          egi.secrets.show:
-            msg: "{{ vault_config_person_changed.messages + ([undo, space] if vault_config_person_changed is changed else []) }}"
           vars:
-            undo: >-
-              The backup of {{ '%Y-%m-%d %H:%M:%S' | strftime(backup_taken.taken, utc=true) }} UTC ({{ backup_taken.name }})
-              has the secrets of that time.
-              Later ones are lost. To get those of the backup back, run this within a day, before that backup expires:
-              egi.secrets.operate.restore_secrets -e folder=users/{{ vault_config_person_changed.subject }}
-              -e before={{ '%Y-%m-%dT%H:%M:%S' | strftime(backup_taken.received + 1, utc=true) }}
+            vault_config_person_backup: "{{ backup_taken }}"
+
+        - name: Report the result, and how to undo it
+          egi.secrets.show:
+            msg: "{{ vault_config_person_changed.messages + ([space] if vault_config_person_changed is changed else []) }}"
+          vars:
             space: The database uses the free space again, but does not shrink. See docs/runbooks/remove-user.md.
           run_once: true
 

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import json
+import sys
 from collections.abc import Iterator
 from datetime import UTC, datetime
 from typing import Any, ClassVar
@@ -41,6 +43,8 @@ class ActionModule(Operation):
         "why": {"type": "str", "default": ""},  # Reason for a block, which the status shows.
         # Also revoke wrapped responses that may or may not belong to the user, such as those from the folders of VOs.
         "all_wrapped": {"type": "bool", "default": False},
+        # For a removal: `name`, `taken` and `received` of the newest verified backup, as `secrets-backup status` lists them.
+        "backup": {"type": "dict", "default": {}},
         "subjects": {"type": "list", "elements": "str", "default": ["*"]},  # Patterns of the subjects that can log in.
         "people": {"type": "list", "elements": "dict", "default": []},  # `name` and `subject` of each operator.
         "login_role": {"type": "str", "default": "configurator"},
@@ -130,16 +134,28 @@ class ActionModule(Operation):
         """Delete the user's folder and entities. The user is blocked during the removal, to prevent new writes."""
         subject, entities = self.subject, blocks.entities_of(server, self.subject)
         of_approles = approles.notes_for_user(server, subject)
-        if folders.is_empty(server, subject) and not entities:
+        is_empty = folders.is_empty(server, subject)
+        if is_empty and not entities:
             nothing = f"{subject} has no secret and no login. Nothing was removed."
             return {"changed": False, "messages": [nothing, *of_approles]}
         by_hand = any(each["disabled"] for each in entities.values())
-        block = blocks.block(server, subject, self.reason | {"why": "blocked earlier" if by_hand else blocks.REMOVAL})
+        reason = self.reason | {"why": "blocked earlier" if by_hand else blocks.REMOVAL}
+        if (backup := self.options["backup"]) and not is_empty:
+            reason[blocks.BACKUP] = json.dumps({key: backup[key] for key in ("name", "taken", "received")})
+        block = blocks.block(server, subject, reason)
+        # An interrupted run may have recorded its backup. Later backups lack the secrets that it has deleted.
+        recorded = blocks.record_of(server, subject)["metadata"].get(blocks.BACKUP)
+        first = json.loads(recorded) if recorded else {}
+        if first:
+            sys.stderr.write(f"Deleting the secrets of {subject}. {_backup_name(first)} is from before the removal.\n")
         ended = tokens.revoke_all(server, subject, block.entities, all_wrapped=False)
         count = folders.remove(server, subject)
-        stays = blocks.record_of(server, subject)["metadata"]["why"] != blocks.REMOVAL
+        record = blocks.record_of(server, subject)
+        stays = record["metadata"]["why"] != blocks.REMOVAL
         if not stays:
             blocks.unblock(server, subject)
+        elif first:
+            blocks.forget_backup(server, record)
         messages = [
             f"{subject} is removed. Deleted secrets: {count}, logins: {ended.logins}, lockers: {ended.lockers}.",
             f"The user stays blocked, until you run {_UNBLOCK}."
@@ -147,6 +163,20 @@ class ActionModule(Operation):
             else f"The user can log in again. To prevent that, run {blocks.PLAYBOOK}.",
             *ended.warnings,
             *of_approles,
+            *([_undo_advice(subject, first)] if first else []),
         ]
-        changed = bool(count) or block.changed or not stays
+        changed = bool(count or first) or block.changed or not stays
         return {"changed": changed, "state": "blocked" if stays else "removed", "messages": messages}
+
+
+def _backup_name(backup: Result) -> str:
+    return f"The backup of {datetime.fromtimestamp(backup['taken'], UTC):%Y-%m-%d %H:%M:%S} UTC ({backup['name']})"
+
+
+def _undo_advice(subject: str, backup: Result) -> str:
+    before = datetime.fromtimestamp(backup["received"] + 1, UTC)
+    return (
+        f"{_backup_name(backup)} has the secrets of that time. Later ones are lost. To get those of the backup back, run "
+        "this within a day of that time, before that backup expires: egi.secrets.operate.restore_secrets "
+        f"-e folder=users/{subject} -e before={before:%Y-%m-%dT%H:%M:%S}"
+    )

@@ -23,6 +23,7 @@ from ..errors import NodeError, UserError
 PLAYBOOK = "egi.secrets.operate.block_user"
 PREFIX = "blocked-"  # the disabled entity is named PREFIX + subject
 REMOVAL = "the folder is being removed"  # reason that is recorded for the temporary block while a user is being removed
+BACKUP = "backup"  # key in the metadata, while a removal is unfinished: the backup from before its first deletion, as JSON
 POLICY = """
 path "sys/auth" { capabilities = ["read"] }
 path "identity/entity" { capabilities = ["update"] }
@@ -157,7 +158,7 @@ def block(server: Server, subject: str, reason: Mapping[str, str], replaces: str
     Args:
         server: the API, with `POLICY`.
         subject: the user.
-        reason: `by`, `since` and `why`. If the user is already blocked, the earlier values are kept.
+        reason: `by`, `since` and `why`, and `BACKUP` in a removal. Values that an earlier block has recorded are kept.
         replaces: overwrite the earlier values if their `why` is this text.
 
     Raises:
@@ -193,6 +194,12 @@ def block(server: Server, subject: str, reason: Mapping[str, str], replaces: str
 def unblock(server: Server, subject: str) -> bool:
     """Delete a user's disabled entities, so that the next login creates new ones. Return whether there were any."""
     return _delete(server, _blocked_entity_ids(server, subject))
+
+
+def forget_backup(server: Server, record: Entity) -> None:
+    """Remove `BACKUP` from the record of a user who stays blocked, so that a later removal records its own backup."""
+    metadata = {key: value for key, value in record["metadata"].items() if key != BACKUP}
+    server.write("identity/entity", {"name": record["name"], "disabled": True, "metadata": metadata})
 
 
 def is_blocked(server: Server, subject: str) -> bool:

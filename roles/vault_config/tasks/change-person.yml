@@ -1,10 +1,12 @@
 # vault_config_person: the user. vault_config_person_state: blocked, unblocked or removed. Sets vault_config_person_changed.
+# vault_config_person_backup: for a removal, the verified backup that can undo it.
 - name: Block, unblock or remove the user
   egi.secrets.person:
     person: "{{ vault_config_person }}"
     state: "{{ vault_config_person_state }}"
     why: "{{ vault_config_person_why | default('') }}"
     all_wrapped: "{{ vault_config_person_all_wrapped | default(false) }}"
+    backup: "{{ vault_config_person_backup | default({}) }}"
     subjects: "{{ __vault_config_all_subjects }}"
     people: "{{ vault_config_operators }}"
   run_once: true

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 import secrets
+import sys
 import time
 from types import SimpleNamespace
 
@@ -317,6 +318,34 @@ def test_a_blocked_user_stays_blocked_after_a_removal(person):
     assert person.open_logins() == []
 
 
+@pytest.mark.parametrize("blocked", [False, True])
+def test_a_resumed_removal_names_the_backup_from_before_the_first_deletion(person, service, monkeypatch, blocked):
+    first, second, third = ({"name": f"{time}.backup", "taken": time, "received": time + 0.5} for time in (60, 120, 180))
+    root = service.server.client()
+    person.use("jwt")
+    root.write(f"{person.secret}2", {"a": "b"})
+    if blocked:
+        person.change("blocked").succeeded()
+
+    def delete_one(server, _subject):
+        server.delete(person.secret)
+        raise UnreachableError("n1", "the run ends here")
+
+    with monkeypatch.context() as patch:
+        patch.setattr(folders, "remove", delete_one)
+        interrupted = person.change("removed", backup=first)
+    assert interrupted.failed
+    assert "(60.backup)" in interrupted.output
+
+    resumed = person.change("removed", backup=second).succeeded()
+
+    assert " ".join(resumed["messages"]) == Mentions("Deleted secrets: 1", "(60.backup)", "-e before=1970-01-01T00:01:01")
+    assert "120.backup" not in resumed.output
+    root.write(person.secret, {"a": "restored"})
+    assert "(180.backup)" in " ".join(person.change("removed", backup=third)["messages"]), "a new removal"
+    assert person.change("removed", backup=third)["changed"] is False
+
+
 def test_the_largest_folders_are_named(person, service):
     token, locker = person.use("jwt")
     for number in range(6):
@@ -357,6 +386,26 @@ def test_the_playbooks_for_managing_users_work(person, service, monkeypatch):
         assert len(result.stdout.splitlines()) < 20
         assert ("no verified backup has it yet" in result.stdout) == (playbook == "block_user")
     assert list(filter(person.works, tokens)) == []
+
+
+def test_the_playbook_names_the_backup_before_it_deletes_a_secret(person, service, tmp_path):
+    backup = {"name": "first.backup", "verified": True, "taken": 60, "received": 60.5}
+    report = json.dumps({"host": "store", "now": 100, "sent": {}, "backups": [backup]})
+    scripts = {"secrets-backup": f"echo '{report}'", "python": f'PATH={tmp_path}:$PATH exec {sys.executable} "$@"'}
+    for name, script in scripts.items():
+        (tmp_path / name).write_text(f"#!/bin/sh\n{script}\n")
+        (tmp_path / name).chmod(0o755)
+    here = f"ansible_connection=local ansible_become=false ansible_python_interpreter={tmp_path}/python"
+    options = f"{here} person={person.subject} new_backup=false"
+    person.use("jwt")
+
+    result = play(service, "egi.secrets.operate.remove_user", "-e", options, LAB_HOSTS="vault")
+
+    output = " ".join(result.stdout.split())
+    assert result.returncode == 0, result.stdout + result.stderr
+    before, _, after = output.partition("Deleted secrets: 1")
+    assert "(first.backup) is from before the removal" in before
+    assert f"restore_secrets -e folder=users/{person.subject} -e before=1970-01-01T00:01:01" in after
 
 
 def test_a_block_with_new_backup_false_attempts_no_backup(person, service, monkeypatch):
