@@ -12,8 +12,8 @@
 #                 -e tokens=true shows lockers and wrapped responses that were opened twice, too late or never.
 #                 -e since=2026-12-01 -e before=2026-12-02T12:00 set the period, in UTC. The default is the last 24 hours.
 #                 -e lines=200 shows more than the newest 15 entries, and -e page=2 shows the entries before them.
-# Safety checks   The run fails if the query is missing, a time is invalid, or a log cannot be parsed. An unreachable node is
-#                 reported, but is not an error.
+# Safety checks   The run fails if the query is missing, a time is invalid, or a log cannot be read or parsed. An unreachable
+#                 node is reported, but is not an error.
 # Host down       Reports in its result what is missing because of that host.
 ---
 - name: Search the audit logs

@@ -7,6 +7,7 @@ from typing import Any, ClassVar
 
 from ansible_collections.egi.secrets.plugins.module_utils.status import audit_answer
 from ansible_collections.egi.secrets.plugins.plugin_utils import specs
+from ansible_collections.egi.secrets.plugins.plugin_utils.host_results import failure_of
 from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Operation
 
 
@@ -28,4 +29,5 @@ class ActionModule(Operation):
 
 def _search_result(host: Mapping[str, Any]) -> Mapping[str, Any]:
     contact = host.get("reachability_contact") or {}
-    return contact if contact.get("unreachable") else host.get("audit_log") or {}
+    result = contact if contact.get("unreachable") else host.get("audit_log") or {}
+    return {**result, "msg": failure_of(result)} if "msg" in result else result

@@ -81,10 +81,6 @@ damaged:
   returned: success
   type: list
   elements: str
-unreadable:
-  description: Whether the log could not be read or parsed.
-  returned: failure
-  type: bool
 token_uses:
   description: Uses of lockers and wrapping tokens, with O(tokens=true).
   returned: success
@@ -125,7 +121,7 @@ def main() -> None:
             search = audit_log.Search(tuple(options["paths"]), options["person"], methods=tuple(options["methods"]), **only)
             requests, count = audit_log.requests(log, search, options["limit"], totals)
     except (OSError, EOFError, ValueError, zlib.error) as error:
-        module.fail_json(msg=f"The audit log could not be read: {error}", unreadable=True)
+        module.fail_json(msg=f"The audit log could not be read: {error}")
     module.exit_json(
         changed=False,
         count=count,

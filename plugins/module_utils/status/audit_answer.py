@@ -241,7 +241,7 @@ def _search_description(search: Mapping[str, Any]) -> str:
 
 def error(results: Mapping[str, Mapping[str, Any]]) -> str:
     """Return why the result cannot be trusted, or an empty string. It is not an error if only some nodes are down."""
-    unread = [node for node, result in results.items() if result.get("unreadable")]
+    unread = [node for node, result in results.items() if result and not ("count" in result or result.get("unreachable"))]
     if unread:
         return f"The audit log of {', '.join(unread)} could not be read, so the result is incomplete."
     return "" if any("count" in result for result in results.values()) else "No node could be searched."

@@ -148,6 +148,26 @@ def test_search_shows_who_changed_a_policy(log_dir: Path) -> None:
     assert rows == [["root", "update", "127.0.0.1", "ok", "sys/policies/acl/extra"]]
 
 
+def test_the_search_fails_if_a_node_that_is_up_was_not_searched(log_dir: Path, tmp_path: Path) -> None:
+    (tmp_path / "python").write_text("#!/bin/sh\necho 'Python is broken' >&2; exit 1\n")
+    (tmp_path / "python").chmod(0o755)
+    here = {"ansible_connection": "local", "ansible_become": False, "vault_server_log_dir": str(log_dir)}
+    hosts = {"vault-infn": {}, "vault-ifca": {"ansible_python_interpreter": str(tmp_path / "python")}}
+    (tmp_path / "here.yml").write_text(json.dumps({"vault": {"hosts": hosts}}))
+    result = subprocess.run(
+        [Path(sys.executable).with_name("ansible-playbook"), "-i", REPOSITORY / "inventories/lab", "-i", "here.yml",
+         REPOSITORY / "playbooks/operate/ask_audit.yml", "-e", json.dumps(here), "-e", "policy=extra",
+         "--limit", "vault-infn:vault-ifca"],
+        cwd=tmp_path, capture_output=True, text=True, check=False,
+        env={**os.environ, "ANSIBLE_CONFIG": str(REPOSITORY / "ansible.cfg")},
+    )  # fmt: skip
+    output = " ".join(result.stdout.split())
+    assert result.returncode == 2, output
+    assert "sys/policies/acl/extra" in output
+    assert "vault-ifca is missing from this result: Python is broken" in output
+    assert "The audit log of vault-ifca could not be read" in output
+
+
 def test_token_search_lists_tokens_that_may_be_stolen(log_dir: Path) -> None:
     """Run the playbook, when one node can be searched and two cannot be reached."""
     nowhere = {"ansible_host": "127.0.0.1", "ansible_port": 1, "vault_server_log_dir": str(log_dir)}

@@ -42,7 +42,9 @@ def search_output(*lines: bytes, **options: Any) -> str:
     )
     uses = audit_log.token_uses(lines) if search["tokens"] else []
     result = {"count": count, "requests": map(dataclasses.asdict, found), "token_uses": map(dataclasses.asdict, uses)}
-    return audit_answer.screen({"a": result, "b": {"msg": "timed out"}}, search, OPERATORS, options.get("lines", 200))
+    return audit_answer.screen(
+        {"a": result, "b": {"unreachable": True, "msg": "timed out"}}, search, OPERATORS, options.get("lines", 200)
+    )
 
 
 def test_only_the_list_of_secrets_to_rotate_shows_a_long_path_in_full() -> None:
