@@ -79,10 +79,10 @@ def _verified_after(time: float, reports: Reports) -> list[tuple[float, int, str
 
 def unread_warning(hosts: Iterable[str], reports: Reports) -> str:
     """Return a warning that names those of the backup hosts that this run has not read; empty if it has read all."""
-    unread = [host for host in hosts if host not in reports]
+    unread = [host for host in hosts if not reports.get(host)]
     if not unread:
         return ""
     return (
         f"The backups on {', '.join(unread)} were NOT compared, and may have later data. A host is not read if it is down, "
-        "or if --limit leaves it out."
+        "if `sudo secrets-backup status` fails there, or if --limit leaves it out."
     )

@@ -17,6 +17,7 @@
   ansible.builtin.uri: &health
     url: "https://{{ '[' ~ address ~ ']' if ':' in address else address }}:{{ vault_api_port }}/v1/sys/seal-status"
     validate_certs: false  # any response counts, also one with a bad certificate. No token or share is sent
+    use_proxy: false  # the error of a proxy would look like a lost server
     timeout: 10
   vars: &address
     address: "{{ hostvars[item].vault_connect_address or hostvars[item].vault_node_fqdn }}"
