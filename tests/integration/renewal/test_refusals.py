@@ -31,7 +31,8 @@ def play(directory: Path, entry_point: str, variables: dict[str, object], *befor
     task = {"ansible.builtin.include_role": {"name": "egi.secrets.node_certificate", "tasks_from": entry_point}}
     host = {"ansible_connection": "local", "ansible_python_interpreter": sys.executable, "site_name": "here"}
     (directory / "hosts.yml").write_text(json.dumps({"vault": {"hosts": {"here": host | variables}}}))
-    (directory / "play.yml").write_text(json.dumps([{"hosts": "vault", "gather_facts": False, "tasks": [task]}]))
+    end = {"ansible.builtin.include_role": {"name": "egi.secrets.reachability", "tasks_from": "fail-at-end"}}
+    (directory / "play.yml").write_text(json.dumps([{"hosts": "vault", "gather_facts": False, "tasks": [task, end]}]))
     environment = {name: value for name, value in os.environ.items() if not name.startswith("ANSIBLE_")}
     environment |= {"ANSIBLE_COLLECTIONS_PATH": str(ROOT / "collections"), "HOME": str(directory)}
     command = [*before, str(Path(sys.executable).with_name("ansible-playbook")), "-i", "hosts.yml", "play.yml"]
@@ -79,3 +80,20 @@ def test_a_new_cluster_does_not_take_a_generic_name_from_a_running_host(
     assert "failed=0" in output, output
     assert ("endpoint_failover : Point the generic names at the node" in output) is moved
     assert ("A host responds at localhost" in output) is not moved
+
+
+def test_the_run_fails_at_its_end_if_the_names_cannot_be_taken(tmp_path: Path) -> None:
+    Authority(tmp_path)
+    (closed,) = free_ports(1)
+    variables: dict[str, object] = {
+        "endpoint_failover_names": [{"name": "a.test"}],
+        "endpoint_failover_dyndns_url": f"https://{LOOPBACK}:{closed}/nic/update",
+        "endpoint_failover_dns_servers": [{"name": "ns", "address": LOOPBACK, "port": closed}],
+        "endpoint_secrets": {"a.test": "secret"},
+        "endpoint_address": LOOPBACK,
+        "vault_api_port": 8200,
+        "vault_cluster_ca_file": str(tmp_path / "ca.crt"),
+        "node_certificate_take_names": True,
+    }
+    output = play(tmp_path, "point-names", variables)
+    assert output == Mentions("The generic names were NOT taken. a.test was not moved", "failed=1"), output
