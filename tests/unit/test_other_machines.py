@@ -71,6 +71,6 @@ def test_make_check_needs_no_user_namespaces():
 def test_make_installs_the_package_of_each_program(program):
     dry_run = ["make", "--dry-run", "--always-make", "SHELL=true"]  # even a dry run executes the recipes that call make
     commands = subprocess.check_output([*dry_run, SOURCES[program].target], cwd=ROOT, text=True)
-    installed = re.findall(r"(?:dpkg-query --show|apt-get download|--channel conda-forge) (.*)", commands)
+    installed = re.findall(r"(?:dpkg-query --show|apt-get download|--simulate|--channel conda-forge) (.*)", commands)
 
     assert SOURCES[program].package in re.split("[ =;]", " ".join(installed))
