@@ -297,6 +297,7 @@ def test_a_report_with_wrong_fields_is_replaced(new, content):
     assert new.beat(FIRST) == 0
 
 
-def test_the_sample_report_with_a_mute_is_read_completely():
-    sample = SAMPLES / "3bcad51f/heartbeat-report.json"
+@pytest.mark.parametrize("commit", ["3bcad51f", "6f21391b"])
+def test_a_sample_report_is_read_completely(commit):
+    sample = SAMPLES / commit / "heartbeat-report.json"
     assert report.read(sample).items() >= json.loads(sample.read_text()).items()

@@ -1,7 +1,10 @@
 """When the CA of a mount is reported. tests/integration/manual/test_replace_ca.py lets a real CA expire."""
 
+import json
+
 import pytest
 
+from tests.inventories import ROOT
 from tests.unit.module_utils.health.cases.users_path import issuer, reported
 from tests.unit.module_utils.health.service import FIRST, LAST, status, url_of
 
@@ -17,6 +20,12 @@ def test_the_warning_begins_60_days_or_a_third_of_the_lifetime_before_the_end(da
 
 def test_the_result_of_a_node_that_does_not_read_issuers_gives_nothing():
     assert status({FIRST: reported()}).todo == []
+
+
+def test_the_sample_report_with_an_expired_ca_is_readable():
+    report = json.loads((ROOT / "tests/samples/6f21391b/users-path-report.json").read_text())
+    (finding,) = status({FIRST: {"users_path": report, "state": {"time": report["result"]["time"]}}}).todo
+    assert finding.what.startswith("The CA of the mount pki/ expired at 2027-01-05 15:31 UTC")
 
 
 def test_a_newer_result_ends_the_warning_of_a_dead_node(nodes):
