@@ -24,6 +24,7 @@ def read(query, action="update", caller=CALLER, agent=""):
         *[(each, [CALLER]) for each in ("", "myip=", "myip=&myipv6=", "system=dyndns&mx=NOCHG", f"comment=was {FOUR}")],
         *[(f"myip={FOUR}{more}", [FOUR]) for more in ("", ",", "/24", "/255.255.255.0", "&myipv6=", "&myip=")],
         (f"ip={FOUR}", [FOUR]),
+        *[(f"myip=192.0.2.0{length}", ["192.0.2.0"]) for length in ("", "/16", "/31", "/32")],
         (f"myip=&myipv6={SIX}/64", [SIX]),
         *[(f"myip={FOUR}{between}{SIX}", [FOUR, SIX]) for between in (",", ", ", "&myip=", "&ip=", "&myipv6=")],
         *[(f"myip={each}", [each]) for each in ("10.0.0.1", "127.0.0.1", "fd00::1")],
@@ -43,6 +44,8 @@ def test_addresses_are_parsed_from_all_supported_query_forms(action, query, mean
         *[(f"myipv6={each}", "not an IPv6") for each in (FOUR, f"::ffff:{FOUR}")],
         *[(f"myip={each}", "multicast") for each in ("224.0.0.1", "::ffff:224.0.0.1", "ff02::", "255.255.255.255")],
         ("myip=0.0.0.0", "placeholder address"),
+        *[(f"myip={each}", "is a network") for each in ("192.0.2.0/24", "192.0.2.64/255.255.255.192", "2001:db8::100/120")],
+        ("myip=192.0.2.255/24", "broadcast address"),
         (f"myip={FOUR}&ip=192.0.2.8", "one IPv4"),
         *[(each + FOUR, f"Write myip={FOUR}") for each in ("ipv4=", "MYIP=", "amp;myip=", "")],
     ],
@@ -73,13 +76,15 @@ def test_the_address_of_a_host_is_not_taken_for_a_prefix(query):
 
 
 @pytest.mark.parametrize(
-    ("typed", "meant"), [("", ""), (f"{FOUR}/24", FOUR), (f"{SIX}/64", SIX), ("2001:db8::/64", "2001:db8::")]
+    ("typed", "meant"), [("", ""), (f"{FOUR}/24", FOUR), (f"{SIX}/64", SIX), ("2001:db8::", "2001:db8::")]
 )
 def test_a_form_ignores_the_prefix_length(typed, meant):
     assert addresses.from_form(typed) == meant
 
 
-@pytest.mark.parametrize("typed", ["/24", f"{FOUR}/33", "0.0.0.0/0", "::"])
+@pytest.mark.parametrize(
+    "typed", ["/24", f"{FOUR}/33", "0.0.0.0/0", "::", "192.0.2.0/24", "2001:db8::/64", "2001:db8:0:1::/48"]
+)
 def test_a_form_takes_no_invalid_address_for_an_empty_field(typed):
     with pytest.raises(RefusedError, match="address"):
         addresses.from_form(typed)

@@ -20,6 +20,7 @@ from shared.manual import Page
 from shared.sign_in import Form
 from shared.user_dns import DOMAIN, HOST, URL, Host, User, connect, values
 
+MANUAL = Page("docs/user-dns.md")
 CA = "https://checkin.lab.test:14000/dir"
 WIDTH = "return document.documentElement.scrollWidth"
 CUT_OFF = "return [...document.querySelectorAll('pre')].some(each => each.scrollWidth > each.clientWidth)"
@@ -32,17 +33,9 @@ def register_in_web_ui(user: User, name: str) -> dict[str, str]:
     return {key: html.unescape(text) for key, text in re.findall(r'<pre id="(.+?)".*?>(.*?)</pre>', page, re.DOTALL)}
 
 
-def documented_commands(beginning: str, host: Host) -> str:
-    """Return a code block of docs/user-dns.md, with the names and the secret of a lab host."""
-    blocks = Page("docs/user-dns.md").blocks()
-    (block,) = (each for each in blocks if each.startswith(beginning))
-    for theirs, ours in (
-        ("names.example.org", f"{HOST}.lab.test"),
-        ("web.vm.example.net", host.fqdn),
-        ("SECRET", host.secret),
-    ):
-        block = block.replace(theirs, ours)
-    return block
+def values_of(host: Host) -> dict[str, str]:
+    """Return the names and the secret of a lab host, for the placeholders in docs/user-dns.md."""
+    return {"names.example.org": f"{HOST}.lab.test", "web.vm.example.net": host.fqdn, "SECRET": host.secret}
 
 
 def press_keys(driver: Chrome, *keys: str) -> None:
@@ -135,7 +128,8 @@ def test_the_web_uis_examples_for_routers_and_certificates_work(lab: Lab, ada: U
     responses = [connect(lab).get(each, auth=(fqdn, shown["secret"])).text for each in urls]
     assert responses == [f"good {lab.subnet}.1", "good 192.0.2.7"]
     script = shown["certificate"].replace("$(oidc-token egi)", ada.token)
-    assert names_in(lab.ssh("vm", "bash -eo pipefail", stdin=script)) == {fqdn}
+    lab.ssh("vm", "rm -f host.key host.crt; bash", stdin=script)
+    assert names_in(lab.ssh("vm", "cat host.crt")) == {fqdn}
 
 
 def test_the_curl_and_cloud_init_examples_update_a_host(lab: Lab, ada: User) -> None:
@@ -161,7 +155,7 @@ def test_a_stale_form_does_not_undo_newer_changes(lab: Lab, ada: User) -> None:
 def test_inadyn_updates_a_host_with_the_documented_settings(lab: Lab, ada: User) -> None:
     host = ada.register("by-inadyn", ip="192.0.2.1")
     command = "cat > /etc/inadyn.conf && inadyn --once --force --foreground --cache-dir $(mktemp -d)"
-    lab.ssh("vm", command, stdin=documented_commands("custom", host))
+    lab.ssh("vm", command, stdin=MANUAL.block("custom egi", values_of(host)))
     assert values(lab, host.fqdn) == {lab.addresses["vm"]}
 
 
@@ -271,9 +265,9 @@ def test_acme_clients_get_a_certificate_for_a_name_and_its_wildcard(
     lab: Lab, ada: User, *, vm: str, program: str, options: str, file: str
 ) -> None:
     host = ada.register(f"by-{program.replace('.', '-')}")
-    script, count = re.subn(rf"(?m)^{program} ", f"{program} {options} ", documented_commands(f"# {program}", host))
+    script, count = re.subn(rf"(?m)^{program} ", f"{program} {options} ", MANUAL.block(f"# {program}", values_of(host)))
     assert count == 1, "without these options, it would ask a public CA"
-    lab.ssh(vm, "rm -rf .lego .acme.sh /etc/letsencrypt/{accounts,live,archive,renewal}; bash -e", stdin=script)
+    lab.ssh(vm, "rm -rf .lego .acme.sh /etc/letsencrypt/{accounts,live,archive,renewal}; bash", stdin=script)
     assert names_in(lab.ssh(vm, f"cat {file.format(host.fqdn)}")) == {host.fqdn, f"*.{host.fqdn}"}
     assert values(lab, f"_acme-challenge.{host.fqdn}", "TXT") == set()
 

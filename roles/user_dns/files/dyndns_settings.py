@@ -31,7 +31,7 @@ MIDDLEWARE = (
     "django.middleware.csrf.CsrfViewMiddleware",
     "django.contrib.auth.middleware.AuthenticationMiddleware",
     "django.contrib.messages.middleware.MessageMiddleware",
-    "social_django.middleware.SocialAuthExceptionMiddleware",
+    "user_dns.middleware.FailedSignIn",
     "django.middleware.clickjacking.XFrameOptionsMiddleware",
 )
 TEMPLATES = [

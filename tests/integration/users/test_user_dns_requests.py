@@ -91,11 +91,13 @@ def spellings(kind, network, *forms):
 
 # Tuples of (address parameter as sent, DNS record type, normalised value).
 VALUES = st.one_of(
-    spellings("A", "10.0.0.0/8", "{}", " {} ", "{}/24", "::ffff:{}"),
+    spellings("A", "10.0.0.0/8", "{}", " {} ", "::ffff:{}"),
+    spellings("A", "10.0.0.64/26", "{}/24"),
     spellings("AAAA", "2001:db8::1:0:0/96", "{}", "{.exploded}", "{}/64"),
     st.sampled_from([("", "empty", ""), ("2001:db8:1:2::/64", "AAAA", None)]),
     st.one_of(
         st.ip_addresses(network="224.0.0.0/4").map(str),
+        st.just("10.0.0.0/24"),
         st.builds("{}{}x".format, st.sampled_from(["", "10.0.0.1", "10.0.0.1/", "2001:db8::/64"]), st.text(max_size=6)),
     ).map(lambda text: (text, "wrong", "")),
 )

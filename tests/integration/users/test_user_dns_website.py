@@ -5,6 +5,7 @@ from __future__ import annotations
 import html
 import json
 import re
+import subprocess
 import threading
 from contextlib import ExitStack
 from types import SimpleNamespace
@@ -16,6 +17,7 @@ from shared.sign_in import Form
 from tests.integration.checkin import checkin
 from tests.integration.servers import free_ports
 from tests.integration.users.test_user_dns import DOMAIN, NAME, Dns, User, python
+from tests.integration.users.test_user_dns_recipes import MANUAL, WORKING, Shell
 from tests.integration.users.user_dns_servers import Primary, SlowLink, front, postgresql
 from tests.system_programs import need
 from tests.tls_services import serving
@@ -36,7 +38,7 @@ button.click();
 
 @pytest.fixture(scope="module")
 def dns(authority, python, tmp_path_factory):
-    home, (checkin_port, port) = tmp_path_factory.mktemp("dns"), free_ports(2)
+    home, (checkin_port, port, closed_port) = tmp_path_factory.mktemp("dns"), free_ports(3)
     with ExitStack() as stack:
         servers = SimpleNamespace(
             checkin=stack.enter_context(checkin(authority, checkin_port)),
@@ -47,7 +49,8 @@ def dns(authority, python, tmp_path_factory):
         places = {"postgresql": servers.database.directory, "primary": servers.primary.server_address[1]}
         (home / "servers.json").write_text(json.dumps(places))
         app = Dns(servers, python, home, authority.ca_file)
-        app.configure(url=servers.url)
+        subprocess.run([need("openssl"), "genrsa", "-out", home / "acme-account.key", "2048"], check=True)
+        app.configure(url=servers.url, acme_directory=f"https://127.0.0.1:{closed_port}/dir")  # the CA is down
         servers.front = stack.enter_context(front(app, authority, NAME, port))
         yield stack.enter_context(app.serving())
 
@@ -89,6 +92,10 @@ def sign_in(browser, user):
 def click_twice(browser, dns, selector):
     dns.service.front.slow_link = SlowLink()
     browser.driver.execute_script(CLICK_TWICE, selector, SlowLink.PROCESSED)
+
+
+def messages(browser):
+    return [each.text for each in browser.driver.find_elements("css selector", "[role=status], [role=alert]")]
 
 
 def update(user, myip, **more):
@@ -208,6 +215,130 @@ def test_an_older_tab_writes_only_its_own_changes_also_after_a_typing_mistake(br
     assert "kept: comment, wildcard" in browser.text()
 
 
+def test_the_back_button_does_not_bring_back_a_saved_address(browser, user, primary):
+    browser.open(f"/hosts/{user.fqdn}")
+    browser.type("#ipv4", "192.0.2.2")
+    browser.click_words("Save")
+    browser.wait_for_text("The changes are saved")
+    update(user, "192.0.2.3")
+
+    browser.driver.back()
+    assert messages(browser) == []
+    browser.type("#comment", "new")
+    browser.click_words("Save")
+
+    browser.wait_for_text("The changes are saved")
+    assert (primary.records[user.fqdn, "A"], stored(user)[user.fqdn]["comment"]) == ("192.0.2.3", "new")
+
+
+@pytest.mark.parametrize(("field", "network"), [("#ipv4", "192.0.2.0/24"), ("#ipv6", "2001:db8::/64")])
+def test_a_network_is_refused_by_both_forms_and_by_the_api(browser, user, field, network):
+    before, refusal = stored(user), f"{network} is a network"
+    browser.type("#name", f"{user.label}-2")
+    browser.type("#address", network)
+    browser.click_words("Register")
+    assert browser.wait_for_text(refusal, "is registered") == refusal
+
+    browser.open(f"/hosts/{user.fqdn}")
+    browser.type(field, network)
+    browser.click_words("Save")
+    assert browser.wait_for_text(refusal, "are saved") == refusal
+
+    assert refusal in user.ask(f"/nic/register?fqdn={user.label}-2.{DOMAIN}&ip={network}").json()["detail"]
+    assert stored(user) == before
+
+
+@pytest.mark.parametrize(
+    ("name", "message"),
+    [
+        (f"https://myvm.{DOMAIN}/", "This is a URL, not a name. Write myvm."),
+        ("192.0.2.7", "This is an IP address, not a name. Choose a name, such as myvm, and enter the address separately."),
+    ],
+)
+def test_a_url_or_an_address_as_the_name_is_explained(browser, name, message):
+    browser.type("#name", name)
+    browser.click_words("Register")
+
+    assert browser.wait_for(".error").text == message
+
+
+def test_a_registration_while_the_primary_is_down_can_be_repeated(browser, user, primary):
+    browser.type("#name", f"{user.label}-2")
+    with primary.failing("down"):
+        browser.click_words("Register")
+        message = browser.wait_for(".error").text
+
+    assert re.fullmatch(rf"{PRIMARY_FAILED}: Connection [a-z ]+\. The name is not registered\. Try again later\.", message)
+    browser.click_words("Register")
+    browser.wait_for_text(f"{user.label}-2.{DOMAIN} is registered")
+
+
+def test_a_delete_that_times_out_says_that_the_host_remains_and_can_be_repeated(browser, user, primary):
+    browser.open(f"/hosts/{user.fqdn}/delete")
+    with primary.failing("late"):
+        browser.click_words("Delete")
+        message = browser.wait_for(".error").text
+
+    assert "timed out. The host is not deleted, but its name may not resolve" in message
+    assert list(stored(user)) == [user.fqdn]
+    browser.click_words("Delete")
+    browser.wait_for_text("You have no hosts yet")
+    assert messages(browser) == [f"{user.fqdn} is deleted."]
+
+
+def test_a_double_click_on_delete_gives_one_message(dns, browser, user):
+    browser.open(f"/hosts/{user.fqdn}/delete")
+    click_twice(browser, dns, "main button")
+
+    browser.wait_for("[role=status]")
+    assert messages(browser) == [f"{user.fqdn} is deleted."]
+    assert stored(user) == {}
+
+
+def test_a_delete_of_another_users_host_is_not_called_done(dns, user):
+    tab, other = Tab(user, f"/hosts/{user.fqdn}/delete"), User(dns)
+    tab.path = f"/hosts/{other.fqdn}/delete"
+
+    assert "You have no host with this name" in tab.submit()
+    assert list(stored(other)) == [other.fqdn]
+
+
+def test_a_sign_in_while_checkin_is_down_can_be_repeated(dns, browser, user):
+    browser.click_words("Sign out")
+    browser.click_words("Sign in with EGI Check-in")
+    browser.wait_for("body > h1")
+    back = dns.service.checkin.authorize(browser.driver.current_url, user.subject)
+    with dns.service.checkin.away():
+        browser.open(f"/complete/egi-checkin/?{back}")
+
+    assert messages(browser) == ["Check-in does not respond, so the sign-in has failed. Try again later."]
+    sign_in(browser, user)
+    browser.wait_for_text("Your hosts")
+
+
+def test_a_cancelled_sign_in_says_what_to_do(dns):
+    page = dns.ask("/")
+    begun = dns.ask("/login/egi-checkin/", "POST", data=Form(page.text).fields, cookies=page.cookies.get_dict())
+    state, cookies = re.findall(r"state=\w+", begun.headers["Location"])[0], begun.cookies.get_dict()
+
+    dns.ask(f"/complete/egi-checkin/?{state}&error=access_denied", cookies=cookies)
+
+    assert "canceled). Sign in again." in dns.ask("/", cookies=cookies).text
+
+
+@pytest.mark.parametrize("source", ["manual", "host's page"])
+def test_an_order_while_the_ca_is_down_keeps_the_key_and_the_certificate(browser, user, tmp_path, source):
+    shell = Shell(user, tmp_path)
+    browser.open(f"/hosts/{user.fqdn}")
+    commands = MANUAL.block("openssl req", shell.values) if source == "manual" else browser.wait_for("#certificate").text
+
+    done = shell.paste(commands)
+
+    assert shell.files() == WORKING
+    assert done.returncode != 0
+    assert json.loads(done.stdout) == {"detail": "The CA is not available, so you have no new certificate. Try again later."}
+
+
 def test_a_retyped_address_is_not_called_saved_if_a_client_has_changed_it(user, primary):
     tab = Tab(user)
     update(user, "192.0.2.2")
@@ -232,10 +363,10 @@ def test_emptied_fields_are_removed(user, primary):
 
 
 def test_the_forms_ignore_a_prefix_length_and_delete_no_address(user, primary):
-    Tab(user).submit(ipv4="192.0.2.7/24", ipv6="2001:db8:1::/64")
+    Tab(user).submit(ipv4="192.0.2.7/24", ipv6="2001:db8:1::7/64")
     Tab(user, "/").submit(name=f"{user.label}-2", domain=DOMAIN, address="192.0.2.8/24")
 
-    assert [primary.records.get((user.fqdn, kind)) for kind in ("A", "AAAA")] == ["192.0.2.7", "2001:db8:1::"]
+    assert [primary.records.get((user.fqdn, kind)) for kind in ("A", "AAAA")] == ["192.0.2.7", "2001:db8:1::7"]
     assert primary.records[f"{user.label}-2.{DOMAIN}", "A"] == "192.0.2.8"
 
 
@@ -276,7 +407,9 @@ def test_the_pages_report_a_failure_of_the_primary(user, primary, fault):
     with primary.failing(fault):
         pages = [Tab(user).submit(ipv4="192.0.2.2", comment="new"), Tab(user, f"/hosts/{user.fqdn}/delete").submit()]
 
-    assert all(PRIMARY_FAILED in page and "The change is not saved" in page for page in pages)
+    assert all(PRIMARY_FAILED in page for page in pages)
+    assert "The change is not saved" in pages[0]
+    assert "The host is not deleted" in pages[1]
     assert stored(user) == before
     Tab(user).submit()
     assert primary.records[user.fqdn, "A"] == FIRST
@@ -295,7 +428,7 @@ def test_a_primary_that_is_down_is_named_in_the_response_and_on_the_page(user, p
         responses = [update(user, "192.0.2.2,2001:db8::2"), user.ask(f"/nic/delete?hostname={user.fqdn}")]
 
     assert [(each.status_code, each.text) for each in responses] == [(200, "dnserr"), (502, "dnserr")]
-    assert all(PRIMARY_FAILED in each.headers["X-Reason"] for each in responses)
+    assert all(re.fullmatch(f"{PRIMARY_FAILED}.* Try again later.", each.headers["X-Reason"]) for each in responses)
     assert PRIMARY_FAILED in Tab(user).text
     assert [stored(user)[user.fqdn][each] for each in ("ipv4", "client_faults", "server_faults")] == [FIRST, 0, 2]
 

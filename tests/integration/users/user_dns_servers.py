@@ -69,7 +69,10 @@ class Primary(socketserver.TCPServer):
 
     @contextmanager
     def failing(self, fault):
-        """`down` closes each connection unread. `mute` applies updates, but does not answer them."""
+        """`down` closes each connection unread. `mute` applies updates, and closes without an answer.
+
+        `late` applies updates, and lets the client time out.
+        """
         self._fault = fault
         try:
             yield
@@ -83,7 +86,9 @@ class Primary(socketserver.TCPServer):
         response = dns.message.make_response(message)
         if isinstance(message, dns.update.UpdateMessage):
             self._apply(message)
-            if self._fault == "mute":
+            if self._fault == "late":
+                request.recv(1)  # returns when the client closes the connection
+            if self._fault:
                 return
         else:
             name, kind = self._key_of(message.question[0])

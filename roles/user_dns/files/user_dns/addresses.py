@@ -13,6 +13,7 @@ from .errors import RefusedError
 Parameters = Mapping[str, Sequence[str]]
 
 _ADDRESS_PARAMETERS = {"myip": ("ipv4", "ipv6"), "ip": ("ipv4", "ipv6"), "myipv6": ("ipv6",)}  # name → address families
+_POINT_TO_POINT = 2  # addresses in a /31 or a /127. Both belong to hosts (RFC 3021, RFC 6164)
 
 
 def read(parameters: Parameters, action: str, caller: str, agent: str = "") -> list[str]:
@@ -48,7 +49,25 @@ def read(parameters: Parameters, action: str, caller: str, agent: str = "") -> l
 
 def from_form(text: str) -> str:
     """Return the address in a field of the web UI, without its prefix length; empty if the field is."""
-    return text and rules.host_address(_split(text)[0])
+    return text and _host_address(text)
+
+
+def _host_address(text: str) -> str:
+    """Return an address without its prefix length. Refuse it if the prefix length shows that no host can have it."""
+    address, network = _split(text)
+    parsed = ipaddress.ip_address(rules.host_address(address))
+    if network.num_addresses > _POINT_TO_POINT:
+        if parsed == network.network_address or _is_router_prefix(address):
+            raise RefusedError(f"{text} is a network. Give the address of the host.")
+        if rules.family(address) == "ipv4" and parsed == network.broadcast_address:
+            raise RefusedError(f"{text} is a broadcast address. Give the address of the host.")
+    return address
+
+
+def _is_router_prefix(address: str) -> bool:
+    """Return whether the last 64 bits of an IPv6 address are zero."""
+    parsed = ipaddress.ip_address(address)
+    return parsed.packed[8:] == bytes(8) and not parsed.is_multicast
 
 
 def _split(text: str) -> tuple[str, ipaddress.IPv4Network | ipaddress.IPv6Network]:
@@ -67,16 +86,12 @@ def _address(parameter: str, text: str, action: str) -> str:
         raise RefusedError(f"{parameter} has {text}, which is not an IPv6 address.")
     if action == "delete":  # only the address family matters
         return address
-    parsed = ipaddress.ip_address(address)
-    # A bare IPv6 prefix. nsupdate.info treats an update to such an address as a request to delete the record.
-    if parsed.packed[8:] == bytes(8) and not parsed.is_multicast:
-        if action == "update" and "/" in text and network.num_addresses == 1 and not parsed.is_unspecified:
+    # nsupdate.info treats an update to a router's prefix as a request to delete the record.
+    if action == "update" and _is_router_prefix(address):
+        if "/" in text and network.num_addresses == 1 and address != "::":
             raise RefusedError(f"{address} looks like a router's prefix. Set this address in the web UI.")
-        if action == "update":
-            return address
-        if network.num_addresses > 1:
-            raise RefusedError(f"{text} is a network. Send the address of the host.")
-    return rules.host_address(address)
+        return address
+    return _host_address(text)
 
 
 def _refuse_unknown_parameters(parameters: Parameters) -> None:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import datetime
+import logging
 from collections.abc import Callable
 from pathlib import Path
 
@@ -14,6 +15,9 @@ from . import csr
 from .config import config
 from .errors import RefusedError
 
+log = logging.getLogger(__name__)
+
+_TRY_AGAIN = "Try again later. If it fails again, send this message to the operators."
 _KEY = Path("/etc/dyndns/acme-account.key")
 _ORDER_TIMEOUT = datetime.timedelta(seconds=50)  # EGI's Infrastructure Manager, a client, times out after 60 s
 
@@ -42,9 +46,17 @@ def issue(request: bytes, present: Callable[[str], None]) -> str:
         return _finalize_order(authority, authority.poll_authorizations(order, deadline), deadline)
     except messages.Error as error:
         status = {"badCSR": 400, "rateLimited": 429}.get(error.code or "", 502)
-        raise RefusedError(f"The CA has refused the request: {error.detail or error}", status) from None
+        advice = "Correct the certificate request." if error.code == "badCSR" else _TRY_AGAIN
+        raise RefusedError(f"The CA has refused the request ({error.detail or error}). {advice}", status) from None
+    except errors.IssuanceError as error:
+        raise RefusedError(f"The CA has not issued the certificate ({error.error.detail}). {_TRY_AGAIN}", 502) from None
+    except errors.ValidationError as error:
+        raise RefusedError(
+            f"The CA could not validate the name ({' '.join(str(error).split())}). {_TRY_AGAIN}", 502
+        ) from None
     except (errors.Error, requests.RequestException, ValueError) as error:
-        raise RefusedError(f"The CA has not issued the certificate: {str(error) or type(error).__name__}", 502) from None
+        log.warning("A request to the CA has failed: %r", error)
+        raise RefusedError("The CA is not available, so you have no new certificate. Try again later.", 502) from None
 
 
 def _finalize_order(authority: client.ClientV2, order: messages.OrderResource, deadline: datetime.datetime) -> str:

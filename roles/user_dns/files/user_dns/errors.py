@@ -18,10 +18,16 @@ class RefusedError(Exception):
 
 
 class DnsError(RefusedError):
-    """The primary DNS server does not respond, or refuses the request."""
+    """The primary DNS server does not respond, or refuses the request.
 
-    def __init__(self, text: str) -> None:
-        super().__init__(text, 502, "dnserr")
+    Args:
+        problem: what has failed. Operators get only this part.
+        advice: what this means for the user, and what they can do.
+    """
+
+    def __init__(self, problem: str, advice: str = "Try again later.") -> None:
+        super().__init__(f"{problem} {advice}", 502, "dnserr")
+        self.problem = problem
 
 
 class OwnHostError(RefusedError):

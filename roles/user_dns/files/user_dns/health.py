@@ -44,7 +44,7 @@ def _dns_problem(dns_zone: Zone) -> str:
     try:
         behind = zone.behind(dns_zone)
     except DnsError as error:
-        return f"{error} Users cannot change names there."
+        return f"{error.problem} Users cannot change names there."
     return f"The secondary {', '.join(behind)} is down, or has an old copy of {dns_zone.name}." if behind else ""
 
 

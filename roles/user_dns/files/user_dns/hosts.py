@@ -117,8 +117,11 @@ def register(
     rules.check_name(name, dns_zone.name, config().reserved_names)
     rules.check_comment(comment)
     by_family = {rules.family(address): address for address in map(rules.host_address, addresses)}
-    with turns.at_most(_MAX_CONCURRENT_REQUESTS, account.user.pk):
-        in_dns = zone.is_in_use(dns_zone, name)
+    try:
+        with turns.at_most(_MAX_CONCURRENT_REQUESTS, account.user.pk):
+            in_dns = zone.is_in_use(dns_zone, name)
+    except DnsError as error:
+        raise DnsError(error.problem, "The name is not registered. Try again later.") from None
     # Commit the database row before updating DNS. Otherwise a crash could leave a DNS record without an owner, whose name
     # nobody could register.
     with transaction.atomic():
@@ -137,7 +140,8 @@ def register(
                 for family in by_family:
                     entry.host.poke(family, True)
         except RefusedError as error:
-            text = f"{error} {entry.fqdn} is registered without an address. Set it, and create a new secret."
+            problem = error.problem if isinstance(error, DnsError) else str(error)
+            text = f"{problem} {entry.fqdn} is registered without an address. Set it, and create a new secret."
             raise OwnHostError(entry.fqdn, text, error.status, error.code) from None
     return entry, secret
 
@@ -203,7 +207,12 @@ def set_challenge(entry: Entry, value: str, *, present: bool) -> None:
 
 def delete(entry: Entry) -> None:
     """Delete a host with its records and its certificate."""
-    zone.replace(entry.zone, {entry.host.name: []})
+    try:
+        zone.replace(entry.zone, {entry.host.name: []})
+    except DnsError as error:
+        # If only the primary's answer was lost, the records are missing until the next run of repair.py.
+        advice = "The host is not deleted, but its name may not resolve for ten minutes. Try again later."
+        raise DnsError(error.problem, advice) from None
     transaction.on_commit(lambda: _check_secondaries(entry))
     log.info("%s of %s is deleted", entry.fqdn, entry.host.created_by.username)
     Host.objects.filter(pk=entry.pk).delete()

@@ -1,8 +1,10 @@
-"""Checks and headers that apply to all requests."""
+"""Checks, headers and error handling that apply to all requests."""
 
 from __future__ import annotations
 
 from django.http import HttpRequest, HttpResponse
+from social_core.exceptions import SocialAuthBaseException
+from social_django.middleware import SocialAuthExceptionMiddleware
 
 from .answers import View, refusal
 from .errors import RefusedError
@@ -23,3 +25,14 @@ def from_nginx(view: View) -> View:
         return response
 
     return middleware
+
+
+class FailedSignIn(SocialAuthExceptionMiddleware):
+    """Shows a failed sign-in on the start page. The library's own messages do not say what to do."""
+
+    def get_message(self, _: HttpRequest, exception: SocialAuthBaseException) -> str:
+        """Return what has happened, and what to do."""
+        if exception.recovery == "retry_later":
+            return "Check-in does not respond, so the sign-in has failed. Try again later."
+        cause = str(exception).removesuffix(".")
+        return f"The sign-in has failed ({cause}). Sign in again. If it fails again, send this message to the operators."

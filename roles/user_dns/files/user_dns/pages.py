@@ -6,6 +6,7 @@ import datetime
 import hashlib
 from collections.abc import Callable, Mapping
 from functools import wraps
+from http import HTTPStatus
 from typing import Any
 
 from django.contrib import auth, messages
@@ -24,7 +25,7 @@ from .models import Entry
 
 _get_or_post = require_http_methods(["GET", "POST"])
 # If only the primary's answer was lost, DNS has the change until the next run of repair.py.
-_NOT_SAVED = "The change is not saved, although DNS may serve it for ten minutes. Try again."
+_NOT_SAVED = "The change is not saved, although DNS may serve it for ten minutes. Try again later."
 
 
 def _require_host_owner(page: Callable[[HttpRequest, Entry], HttpResponse]) -> View:
@@ -34,6 +35,8 @@ def _require_host_owner(page: Callable[[HttpRequest, Entry], HttpResponse]) -> V
     def view(request: HttpRequest, fqdn: str) -> HttpResponse:
         if (account := logins.by_session(request)) is None:
             return _ask_to_sign_in(request, reverse("host", args=[fqdn]))
+        if request.method == "POST":
+            list(messages.get_messages(request))  # discard the outdated result of the first click of a double click
         try:
             with hosts.owned(fqdn, account) as entry:
                 return page(request, entry)
@@ -87,7 +90,7 @@ def host(request: HttpRequest, entry: Entry) -> HttpResponse:
         _save(entry, {name: form.cleaned_data[name] for name in form.changed_data})
     except DnsError as error:
         entry.refresh_from_db()
-        form.add_error(None, f"{error} {_NOT_SAVED}")
+        form.add_error(None, f"{error.problem} {_NOT_SAVED}")
         return _render_host(request, entry, form, error.status)
     if form.has_changed():
         messages.success(request, "The changes are saved.")
@@ -113,17 +116,27 @@ def secret(request: HttpRequest, entry: Entry) -> HttpResponse:
 
 
 @_get_or_post
+def delete(request: HttpRequest, fqdn: str) -> HttpResponse:
+    """Ask for confirmation, and delete a host. The second click of a double click has the same result as the first."""
+    response = _delete(request, fqdn)
+    if request.method == "POST" and response.status_code == HTTPStatus.NOT_FOUND and hosts.find(fqdn) is None:
+        return _report_deleted(request, fqdn)
+    return response
+
+
 @_require_host_owner
-def delete(request: HttpRequest, entry: Entry) -> HttpResponse:
-    """Ask for confirmation, and delete a host."""
+def _delete(request: HttpRequest, entry: Entry) -> HttpResponse:
     if request.method == "GET":
         return render(request, "user_dns/delete.html", {"entry": entry})
     try:
         hosts.delete(entry)
     except DnsError as error:
-        messages.error(request, f"{error} {_NOT_SAVED}")
-        return redirect("host", entry.fqdn)
-    messages.success(request, f"{entry.fqdn} is deleted.")
+        return render(request, "user_dns/delete.html", {"entry": entry, "error": error}, status=error.status)
+    return _report_deleted(request, entry.fqdn)
+
+
+def _report_deleted(request: HttpRequest, fqdn: str) -> HttpResponse:
+    messages.success(request, f"{fqdn} is deleted.")
     return redirect("/")
 
 

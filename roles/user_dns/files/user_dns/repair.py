@@ -58,7 +58,7 @@ def repair(*, remove_unknown: bool = False) -> Report:
                 )
             _repair_zone(dns_zone, report, restored=restored, remove_unknown=remove_unknown)
         except DnsError as error:
-            report.errors.append(str(error))
+            report.errors.append(error.problem)
     if not report.errors:
         if restored:
             RESTORED.unlink()

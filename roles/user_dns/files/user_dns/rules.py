@@ -17,6 +17,8 @@ RESERVED = (
     *("security", "support", "login", "aai", "checkin", "egi", "nsupdate", "vault", "secrets"),
 )
 LABEL = re.compile(r"[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?")
+_URL = re.compile(r"\w+://([^/]*@)?(?P<host>[^/?#]*)")
+_LIKE_AN_ADDRESS = re.compile(r"\d+(\.\d+){3}([:/]\d+)?|\[?[0-9a-fA-F]*:[0-9a-fA-F]*:.*")
 _MAX_LABEL_LENGTH = 63
 _MAX_NAME_LENGTH = 253 - len("_acme-challenge.")
 _MAX_COMMENT_LENGTH = 255
@@ -55,6 +57,12 @@ def check_name(name: str, domain: str, reserved: Iterable[str]) -> None:
 
 def _correction(name: str) -> tuple[str, str]:
     """Return the rule that an invalid name breaks, and the name that the user has probably meant."""
+    url = _URL.match(name)
+    if _LIKE_AN_ADDRESS.fullmatch(url["host"] if url else name):
+        return "This is an IP address, not a name. Choose a name, such as myvm, and enter the address separately.", ""
+    if url:
+        label = canonical(re.split(r"[.:]", url["host"])[0])
+        return "This is a URL, not a name." + ("" if LABEL.fullmatch(label) else " Choose a name, such as myvm."), label
     label = name.partition(".")[0]
     proposal = re.sub(r"[\s_]+", "-", label.lower()).strip("-")
     if len(label) > _MAX_LABEL_LENGTH:

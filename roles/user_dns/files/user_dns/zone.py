@@ -80,7 +80,7 @@ def transfer(zone: Zone) -> dict[str, set[Record]]:
                 if name != "@" and (name, kind) in _record_keys(label):
                     records[label] |= {(name, kind, str(value).strip('"'), rrset.ttl) for value in rrset}
     except _FAILURES as error:
-        raise DnsError(f"The DNS server {zone.primary} does not transfer {zone.name}: {error}") from None
+        raise DnsError(f"The DNS server {zone.primary} does not transfer {zone.name}: {_cause(error)}.") from None
     return dict(records)
 
 
@@ -94,10 +94,17 @@ def _send(zone: Zone, message: dns.message.Message) -> dns.message.Message:
     try:
         response = dns.query.tcp(message, zone.primary, timeout=_PRIMARY_TIMEOUT)
     except _FAILURES as error:
-        raise DnsError(f"A request to the primary DNS server of {zone.name} has failed: {str(error).rstrip('.')}.") from None
+        raise DnsError(f"A request to the primary DNS server of {zone.name} has failed: {_cause(error)}.") from None
     if response.rcode() not in (dns.rcode.NOERROR, dns.rcode.NXDOMAIN):
         raise DnsError(f"The primary DNS server of {zone.name} answers {dns.rcode.to_text(response.rcode())}.")
     return response
+
+
+def _cause(error: Exception) -> str:
+    """Return the cause of one of _FAILURES in words, without an error number."""
+    if isinstance(error, EOFError):
+        return "Connection closed"
+    return str(getattr(error, "strerror", None) or error).rstrip(".")
 
 
 def _has_serial(zone: Zone, secondary: str, serial: dns.serial.Serial) -> bool:
