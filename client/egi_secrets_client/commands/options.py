@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Callable
 from contextlib import closing
 from typing import Any, TypeVar
@@ -74,6 +75,11 @@ def passphrase_of(given: str | None, file: str | None, *, ask: bool, is_new: boo
         return ask_hidden("Passphrase", twice=is_new)
     if file:
         given = _read_passphrase(file)
+        if is_new and re.search("[\0-\b]", given):  # only for a new one, so that what is encrypted with it still opens
+            raise ProblemError(
+                "The file of --passphrase-file has control characters, as UTF-16 without a byte order mark does. "
+                "Save it as UTF-8. Nothing was changed"
+            )
     if "" in (given, file):
         raise ProblemError("The passphrase or the name of its file is empty. Nothing was changed")
     return given

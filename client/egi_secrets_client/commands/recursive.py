@@ -18,7 +18,7 @@ from ..store.encryption import unencrypted_keys
 from ..store.folder import Folder
 from ..store.import_copies import save_copies
 from ..store.import_records import ImportRecord
-from ..store.limits import keys_with_long_numbers
+from ..store.losses import check_numbers
 from ..store.trees import Step, apply_steps, counted, plan_writes, read_tree
 from ..store.undo_copies import SavedCopy, UndoCopies
 from .options import connect, refuse_locker
@@ -37,18 +37,21 @@ def export_folder(path: SecretPath, output_file: str | None, options: Options) -
     folder.check_nothing_left_out()
 
 
-def import_folder(path: SecretPath, arguments: Sequence[str], options: Options, *, force: bool, dry_run: bool) -> None:
+def import_folder(
+    path: SecretPath, arguments: Sequence[str], options: Options, *, force: bool, dry_run: bool, allow_numbers: bool
+) -> None:
     """Store the secrets of a document below `path`. `arguments` must be one @FILE or -."""
     if len(arguments) != 1 or not (arguments[0] == "-" or arguments[0].startswith("@")):
         raise UsageError("Write: fedcloud secret put --recursive FOLDER @FILE. For the top folder, write a dot")
     secrets = exports.read(arguments[0][1:])
     if mixed := [name for name, secret in secrets.items() if unencrypted_keys(secret)]:
         warn(f"These secrets have both encrypted and plain values, so they cannot be decrypted: {quoted_names(mixed)}")
-    if keys := {key for secret in secrets.values() for key in keys_with_long_numbers(secret, None)}:
-        warn(f"The audit log of the service shows numbers in plain text. This affects {quoted_names(sorted(keys))}")
     folder = Folder(connect(), options)
     _prepare(folder, path)
-    _write("Imported", folder, path, secrets, force=force, dry_run=dry_run)
+    steps = plan_writes(folder, path, secrets)
+    if not allow_numbers:
+        check_numbers((step.before, step.after) for step in steps)
+    _write("Imported", folder, path, steps, force=force, dry_run=dry_run)
 
 
 def copy_folder(
@@ -64,7 +67,7 @@ def copy_folder(
     # The source must not change, because a repeated command would then give another result.
     if any(folder.full_path(joined(target, name)).startswith(inside) for name in secrets):
         raise ProblemError("Nothing was copied, because copies would be written inside SOURCE. Choose another TARGET")
-    _write("Copied", folder, target, secrets, force=force, dry_run=dry_run)
+    _write("Copied", folder, target, plan_writes(folder, target, secrets), force=force, dry_run=dry_run)
     origin.check_nothing_left_out()
 
 
@@ -124,11 +127,9 @@ def _read_source(folder: Folder, path: SecretPath) -> dict[str, Values]:
     return secrets
 
 
-def _write(
-    action: str, folder: Folder, top: SecretPath, secrets: Mapping[str, Values], *, force: bool, dry_run: bool
-) -> None:
+def _write(action: str, folder: Folder, top: SecretPath, steps: list[Step], *, force: bool, dry_run: bool) -> None:
     """Write secrets below `top`. Those that are already stored are skipped, so an interrupted command can be repeated."""
-    copies, steps = UndoCopies(folder.login), plan_writes(folder, top, secrets)
+    copies = UndoCopies(folder.login)
     _preview(folder, top, steps, dry_run=dry_run)
     if (replaced := [step.path for step in steps if step.outcome == "replaced"]) and not force:
         raise ProblemError(

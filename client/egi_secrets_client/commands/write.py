@@ -37,7 +37,9 @@ value_options = together(
     passphrase_options,
     click.option("--binary-file", "-b", is_flag=True, help="Store KEY=@FILE and KEY=- as base64"),
     click.option("--allow-numbers", is_flag=True, help="Store long numbers, although the audit log shows them"),
-    click.option("--force", is_flag=True, help="Write even if that drops keys, empties values or removes the encryption"),
+    click.option(
+        "--force", is_flag=True, help="Write even if that drops keys, stores empty values or removes the encryption"
+    ),
 )
 
 
@@ -52,6 +54,14 @@ def _open(path: SecretPath, options: Options) -> Folder:
     folder = Folder(connect(), options)
     folder.check_name(path)
     return folder
+
+
+def _is_document(argument: str) -> bool:
+    return argument == "-" or argument.startswith("@")
+
+
+def _named_keys(arguments: tuple[str, ...], ask: tuple[str, ...]) -> set[str]:
+    return {*ask, *(argument.partition("=")[0] for argument in arguments if not _is_document(argument))}
 
 
 def _check_not_export(new: Values, old: Values | None) -> None:
@@ -100,11 +110,12 @@ def put(
 
         if ask or {encrypt_key, passphrase_file} != {None} or ask_passphrase or binary_file:
             raise UsageError("--recursive stores the values as they are in the document. Omit --ask, -b and the passphrase")
-        import_folder(parse_path(typed, "folder"), arguments, options, force=force, dry_run=dry_run)
+        import_folder(
+            parse_path(typed, "folder"), arguments, options, force=force, dry_run=dry_run, allow_numbers=allow_numbers
+        )
         return
     path = parse_path(typed)
     new = reading.read(arguments, ask, binary=binary_file)
-    has_document = any(argument == "-" or argument.startswith("@") for argument in arguments)
     passphrase = passphrase_of(encrypt_key, passphrase_file, ask=ask_passphrase, is_new=True)
     stored = encryption.encrypted(new, passphrase) if passphrase else new
     if not force:
@@ -113,11 +124,9 @@ def put(
     old = writer.read()
     _check_not_export(new, old)
     if not force:
-        # If the secret cannot be read, assume that each KEY=VALUE replaces a value.
-        assumed = dict.fromkeys(new, "unknown") if old is None and not has_document else old
-        check_losses(assumed or {}, new, passphrase, may_drop=has_document)
+        check_losses(old or {}, new, passphrase, _named_keys(arguments, ask), may_drop=any(map(_is_document, arguments)))
     if not allow_numbers:
-        check_numbers(old, stored)
+        check_numbers([(old, stored)])
     writer.overwrite(stored)
 
 
@@ -165,9 +174,10 @@ def patch(
             raise ProblemError(f"{redacted(path)} would have no key left. To remove the whole secret, use `delete`")
         changed = encryption.encrypted_like(stored, new, passphrase, path)
         if new and not force:
-            check_losses({key: stored[key] for key in (*new, salt) if key in stored}, new, passphrase, may_drop=False)
+            replaced = {key: stored[key] for key in (*new, salt) if key in stored}
+            check_losses(replaced, new, passphrase, _named_keys(arguments, ask), may_drop=False)
         if not allow_numbers:
-            check_numbers(stored, changed)
+            check_numbers([(stored, changed)])
         return rest | changed
 
     Writer(folder, path).update(current, patched)

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterator, Mapping
 from http import HTTPStatus
 from itertools import zip_longest
@@ -15,6 +16,15 @@ from ..base.values import Number, Values, as_compact_json, scalars
 MAX_STORED_SIZE = (1 << 20) - 85  # bytes: a Raft entry, minus what the server adds to the API path and the values
 ESCAPED_CHARS = "<>&\u2028\u2029"  # the server stores these as six-byte JSON escapes
 PIN_DIGITS = 4  # a number with at least this many digits may be a secret
+SECRET_KEY = re.compile("secret|pin|pass")
+# The last words of the keys whose numbers are no secrets.
+ORDINARY_KEY = re.compile(
+    r"ports?$|(^|_)("
+    r"p?[ug]id|[ug]id_number|(user|group)(_id)?"
+    r"|size|bytes|length|limit"
+    r"|time|timestamp|timeout|lifetime|interval|ttl|age|seconds|ms|at|iat|exp|(expires|expiry)(_in|_on|_date)?"
+    r")s?$"
+)
 
 
 def stored_size(path: str, secret: Values) -> int:
@@ -47,7 +57,7 @@ def check_strings(login: Login, secrets: Mapping[SecretPath, Values]) -> None:
 
 
 def keys_with_long_numbers(new: object, old: object, key: str = "") -> Iterator[str]:
-    """Yield the key of each long number that is not a port, and not at the same place in `old`.
+    """Yield the key of each number that may be a secret, and is not at the same place in `old`.
 
     The audit log of the server hashes only strings.
     """
@@ -57,10 +67,11 @@ def keys_with_long_numbers(new: object, old: object, key: str = "") -> Iterator[
     elif isinstance(new, list):
         for item, stored in zip_longest(new, old if isinstance(old, list) else ()):
             yield from keys_with_long_numbers(item, stored, key)
-    elif (
-        isinstance(new, Number)
-        and new != old
-        and not key.lower().endswith("port")
-        and sum(map(str.isdigit, str(new))) >= PIN_DIGITS
-    ):
+    elif isinstance(new, Number) and new != old and _may_be_secret(key, str(new)):
         yield key
+
+
+def _may_be_secret(key: str, number: str) -> bool:
+    words = re.sub("[^A-Za-z0-9]|(?<=[a-z])(?=[A-Z])", "_", key).lower()  # max-age and maxAge become max_age
+    is_ordinary = ("." in number or ORDINARY_KEY.search(words)) and not SECRET_KEY.search(key.lower())
+    return sum(map(str.isdigit, number)) >= PIN_DIGITS and not is_ordinary

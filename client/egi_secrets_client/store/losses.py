@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Collection, Iterable, Iterator
 from contextlib import suppress
 
 from ..base.messages import ProblemError, quoted_names, redacted
@@ -37,9 +37,13 @@ def _in_clear(old: Values, new: Values, passphrase: str | None) -> Values:
     return clear
 
 
-def check_losses(old: Values, new: Values, passphrase: str | None, *, may_drop: bool) -> None:
-    """Refuse to replace `old` with the plain values `new` if that drops keys, blanks values, or removes the encryption."""
+def check_losses(old: Values, new: Values, passphrase: str | None, named: Collection[str], *, may_drop: bool) -> None:
+    """Refuse to replace `old` with the plain values `new` if that drops keys, blanks values, or removes the encryption.
+
+    `named` has the keys of the KEY=VALUE arguments. Unlike those of a document, they must not be blank even if they are new.
+    """
     pairs = list(_pairs(_in_clear(old, new, passphrase), new))
+    pairs += [(redacted(key), ..., value) for key, value in new.items() if key in named and key not in old]
     if encryption.is_encrypted(old) and not passphrase and not encryption.is_encrypted(new):
         loss, advice = "replace an encrypted secret with plain text", "Add --ask-passphrase or --passphrase-file"
     elif not may_drop and (dropped := [name for name, _, value in pairs if value is ...]):
@@ -51,9 +55,9 @@ def check_losses(old: Values, new: Values, passphrase: str | None, *, may_drop: 
     raise ProblemError(f"Nothing was changed, because this would {loss}. {advice}. If it is intended, add --force")
 
 
-def check_numbers(old: Values | None, new: Values) -> None:
-    """Refuse a new number that may be a PIN."""
-    if keys := sorted(set(keys_with_long_numbers(new, old))):
+def check_numbers(changes: Iterable[tuple[Values | None, Values | None]]) -> None:
+    """Refuse a new number that may be a PIN. Each change has the old and the new values of a secret."""
+    if keys := sorted({key for old, new in changes for key in keys_with_long_numbers(new, old)}):
         raise ProblemError(
             f"Nothing was changed, because the audit log of the service would show the number in {quoted_names(keys)}. "
             "Put it in quotes. If it is not secret, add --allow-numbers"

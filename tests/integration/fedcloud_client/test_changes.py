@@ -133,7 +133,7 @@ def test_overwrite_checks_consume_no_locker_use(user):
 
 def test_get_warns_about_ciphertext_and_put_accepts_it_only_unmodified(user):
     for path, value in (("enc", "a="), ("other", "b=2")):
-        user.runs("put", path, value, "-e", "phrase")
+        user.runs("put", path, value, "-e", "phrase", "--force")
     user.runs("get", "other", "-f", "json", "-o", "other.json")
     got = user.tries("get", "enc", "-f", "json")
 

@@ -6,6 +6,7 @@ import json
 import shlex
 
 import pytest
+from egi_secrets_client.store import encryption
 
 from tests.integration.fedcloud_client.faults import failing
 from tests.integration.fedcloud_client.test_undo import pauses  # noqa: F401
@@ -33,6 +34,9 @@ def user(quick_user):
         ("put db -", b'{"password": null}', "leave 'password' empty"),
         ("patch db password=@line -b", b"", "leave 'password' empty"),
         ("patch db password=", b"", "leave 'password' empty"),
+        ("patch db new=", b"", "leave 'new' empty"),
+        ("put db user=ada password=horse new=@empty", b"", "leave 'new' empty"),
+        ("put db - new= -e phrase", b"user: ada", "leave 'new' empty"),
     ],
 )
 def test_dropping_a_key_or_blanking_a_value_needs_force_only_once(user, line, stdin, expected):
@@ -46,10 +50,16 @@ def test_dropping_a_key_or_blanking_a_value_needs_force_only_once(user, line, st
 
 
 def test_new_values_new_keys_and_a_whole_document_need_no_force(user):
-    user.runs("put", "db", "user=ben", "password=new", "note=")
-    assert user.stored("db") == {"user": "ben", "password": "new", "note": ""}
-    user.runs("put", "db", "-", "b=2", stdin=b"a: x")
-    assert user.stored("db") == {"a": "x", "b": "2"}
+    user.runs("put", "db", "user=ben", "password=new", "note=x")
+    assert user.stored("db") == {"user": "ben", "password": "new", "note": "x"}
+    user.runs("put", "db", "-", "b=2", stdin=b"a: x\nempty: ''")
+    assert user.stored("db") == {"a": "x", "empty": "", "b": "2"}
+
+
+@pytest.mark.parametrize("argument", ["password=", "key=@empty"])
+def test_new_secret_with_an_empty_argument_needs_force(user, argument):
+    result = user.tries("put", "new", argument)
+    assert (result.code, "--force" in result.stderr, user.stored("new")) == (1, True, None)
 
 
 @pytest.mark.parametrize("more", [[], ["-e", "phrase"]])
@@ -140,6 +150,16 @@ def test_passphrase_from_a_file_is_the_same_as_on_the_command_line(user, encodin
     assert (result.code, "horse" in result.stderr) == (1, False)
 
 
+@pytest.mark.parametrize(("phrase", "encoding"), [("horse\r\n", "utf-16-le"), ("horse", "utf-16-be"), ("кон", "utf-16-le")])
+def test_passphrase_in_utf_16_without_a_byte_order_mark_only_decrypts(user, phrase, encoding):
+    (user.home / "phrase").write_bytes(phrase.encode(encoding))
+    result = user.tries("put", "x", "k=v", "--passphrase-file", "phrase")
+    assert (result.code, "Save it as UTF-8" in result.stderr, user.stored("x")) == (1, True, None)
+
+    user.store("x", dict(encryption.encrypted({"k": "v"}, phrase.encode(encoding).decode())))
+    assert user.runs("get", "x", "k", "--passphrase-file", "phrase") == "v"
+
+
 def test_single_value_is_printed_as_ciphertext_only_to_a_terminal(user):
     user.runs("put", "x", "k=v", "-e", "phrase")
     (user.home / "key.pem").write_text("good")
@@ -203,10 +223,33 @@ def test_long_number_needs_permission_until_it_is_stored(user, command, document
     assert user.tries(command, "db", "-", stdin=document.replace(b"15", b"16")).code == 1
 
 
-def test_harmless_numbers_copies_and_imports_keep_their_types(user):
-    values = {"DB_PORT": 5432, "db": {"port": 5432}, "retries": 999, "text": "4815", "on": True}
+def test_ordinary_numbers_and_copies_keep_their_types(user):
+    values = {"PGPORT": 5432, "db": {"ports": [8080]}, "retries": 999, "text": "4815", "on": True, "lat": 48.15}
+    values |= dict.fromkeys(["expires_in", "expires_at", "expiry_date", "uid", "runAsGroup", "max-size", "TIMEOUT_MS"], 3600)
     user.runs("put", "x", "-", stdin=json.dumps(values).encode())
     user.runs("put", "sealed", "-", "-e", "phrase", stdin=b"pin: 4815")
-    user.runs("put", "-r", "app", "-", stdin=b'{"format": 1, "secrets": {"a": {"pin": 4815}}}')
+    user.store("app/a", {"pin": 4815})
     user.runs("copy", "app/a", "b")
-    assert (user.stored("x"), user.stored("b")) == (values, {"pin": 4815})
+    user.runs("copy", "-r", "app", "c")
+    assert (user.stored("x"), user.stored("b"), user.stored("c/a")) == (values, {"pin": 4815}, {"pin": 4815})
+
+
+@pytest.mark.parametrize("key", ["passport", "secret_size", "PIN_uid", "one_time_code", "format", "user_code", "id"])
+def test_key_that_only_resembles_an_ordinary_one_needs_permission(user, key):
+    result = user.tries("put", "x", "-", stdin=json.dumps({key: 4815}).encode())
+    assert (result.code, "--allow-numbers" in result.stderr, user.stored("x")) == (1, True, None)
+
+
+def test_import_has_the_rule_of_put_for_numbers(user):
+    document = b'{"format": 1, "secrets": {"a": {"uid": 1000}, "b": {"pin": 4815}}}'
+    for more in ([], ["--force"], ["--dry-run"]):
+        result = user.tries("put", "-r", "app", "-", *more, stdin=document)
+        assert (result.code, "'pin'" in result.stderr, "4815" in result.stderr, user.stored("app/a")) == (
+            1,
+            True,
+            False,
+            None,
+        )
+    user.runs("put", "-r", "app", "-", "--allow-numbers", stdin=document)
+    user.runs("put", "-r", "app", "-", stdin=document)
+    assert user.stored("app/b") == {"pin": 4815}

@@ -47,7 +47,7 @@ def test_values_survive_an_export_and_an_import(user):
     user.store("app/awkward", awkward)
 
     assert user.tries("get", "-r", "app", "-o", "file").stderr == "Exported 5 secrets\n"
-    result = user.tries("put", "-r", "new", "@file")
+    result = user.tries("put", "-r", "new", "@file", "--allow-numbers")
 
     assert result.stderr.endswith("Imported 5 secrets: 5 new, 0 replaced, 0 unchanged\n")
     assert (user.runs("get", "new/a=b ?#%41é", "k"), user.stored("new/awkward")) == (numbers, awkward)
@@ -250,7 +250,9 @@ def test_2000_secrets_survive_an_export_and_an_import_over_few_connections(user,
     with network.link(user.service.server.cluster.servers[0].port) as link:
         user.caches_login(service=f"https://localhost:{link.port}")
         user.runs("get", "-r", "many", "-o", "file", **variables_for_port(link.port))
-        result = user.tries("put", "-r", "new", "@file", **variables_for_port(link.port), FEDCLOUD_UNDO="required")
+        result = user.tries(
+            "put", "-r", "new", "@file", **variables_for_port(link.port, "--allow-numbers"), FEDCLOUD_UNDO="required"
+        )
 
     assert result.stderr.endswith("Imported 2000 secrets: 2000 new, 0 replaced, 0 unchanged\n")
     assert link.connections <= 2 * concurrency.AT_ONCE
