@@ -12,11 +12,19 @@ from ansible.errors import AnsibleError
 from ansible.plugins.action import ActionBase
 from ansible.utils.display import Display
 
-from ansible_collections.egi.secrets.plugins.plugin_utils import known_variables, preload, specs, typed_input, unread_files
+from ansible_collections.egi.secrets.plugins.plugin_utils import (
+    ansible_options,
+    known_variables,
+    preload,
+    specs,
+    typed_input,
+    unread_files,
+)
 from ansible_collections.egi.secrets.plugins.plugin_utils.known_variables import OWN, KnownVariables
 from ansible_collections.egi.secrets.plugins.plugin_utils.typed_input import Finding
 
-_COMMON_OPTIONS = {"take_over": "str"}  # every playbook accepts the option that takes over the lock
+# Every playbook accepts the options that take over the lock, and that admit a removed operator again.
+_COMMON_OPTIONS = {"take_over": "str", "returning_operator": "str"}
 # The groups whose variables are validated. In a shared inventory, other hosts may use names such as backup_interval for
 # unrelated roles.
 _VALIDATED_GROUPS = (
@@ -54,7 +62,12 @@ class ActionModule(ActionBase):
         declared = known_variables.load()
         options = args["options"] | _COMMON_OPTIONS
         found = dict.fromkeys(
-            [*self._unread_files(declared), *self._name_findings(options, declared), *self._repeated_keys(declared)]
+            [
+                *ansible_options.settings(),
+                *self._unread_files(declared),
+                *self._name_findings(options, declared),
+                *self._repeated_keys(declared),
+            ]
         )
         problems = [each.message for each in found if each.fatal or (each.ignored and args["applies_inventory"])]
         warned = [each.message for each in found if each.message not in problems]

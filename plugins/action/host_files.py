@@ -5,20 +5,17 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any
 
-from ansible.plugins.action import ActionBase
-
 from ansible_collections.egi.secrets.plugins.plugin_utils import pipelining
+from ansible_collections.egi.secrets.plugins.plugin_utils.task_arguments import SecretAction
 
 
-class ActionModule(ActionBase):
+class ActionModule(SecretAction):
     """See plugins/modules/host_files.py."""
 
-    def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
+    def act(self, task_vars: dict[str, Any]) -> dict[str, Any]:
         """Run the host_files module, using pipelining so that no secret is written to Ansible's temporary files."""
-        result: dict[str, Any] = super().run(tmp, task_vars)
         files = self._task.args.get("files")
         # The list or its entries may also be JSON strings. Assume that those contain secrets.
         if not isinstance(files, list) or any(not isinstance(file, Mapping) or "secret_content" in file for file in files):
             pipelining.require(self._connection)
-        result |= self._execute_module(task_vars=task_vars)
-        return result
+        return dict(self._execute_module(task_vars=task_vars))

@@ -4,12 +4,11 @@ from __future__ import annotations
 
 from typing import Any, ClassVar
 
-from ansible.plugins.action import ActionBase
-
 from ansible_collections.egi.secrets.plugins.plugin_utils import pipelining, specs
+from ansible_collections.egi.secrets.plugins.plugin_utils.task_arguments import SecretAction
 
 
-class ActionModule(ActionBase):
+class ActionModule(SecretAction):
     """Run a module that has a secret in its options.
 
     Turns pipelining on for this task, so that Ansible writes the options to no file. Fails before anything is sent if that
@@ -24,11 +23,9 @@ class ActionModule(ActionBase):
         "options": {"type": "dict", "required": True},
     }
 
-    def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
+    def act(self, task_vars: dict[str, Any]) -> dict[str, Any]:
         """Run a module that has a secret in its options."""
-        result: dict[str, Any] = super().run(tmp, task_vars)
         _, args = self.validate_argument_spec(self.OPTIONS)
         pipelining.require(self._connection)
-        variables = (task_vars or {}) | pipelining.NO_JOURNAL
-        result |= self._execute_module(args["module"], dict(args["options"]), task_vars=variables)
-        return result
+        variables = task_vars | pipelining.NO_JOURNAL
+        return dict(self._execute_module(args["module"], dict(args["options"]), task_vars=variables))

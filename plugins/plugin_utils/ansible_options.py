@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Collection, Iterator
 from pathlib import Path
 
-from ansible import context
+from ansible import constants, context
 
 from ansible_collections.egi.secrets.plugins.plugin_utils.typed_input import Finding
 
@@ -32,6 +32,17 @@ def findings() -> Iterator[Finding]:
             "--start-at-task skips the checks and the lock of egi.secrets. Run the playbook without it: that is safe, "
             "also after a failure.",
             fatal=named,
+        )
+
+
+def settings() -> Iterator[Finding]:
+    """Find settings with which a playbook would fail halfway. They stop only the playbooks that apply the inventory."""
+    if constants.DEFAULT_PRIVATE_ROLE_VARS:  # type: ignore[attr-defined]  # Ansible sets this on import
+        yield Finding(
+            "The playbooks read the variables of their roles, so they can fail halfway with private_role_vars. Remove that "
+            "setting from ansible.cfg, and ANSIBLE_PRIVATE_ROLE_VARS from the environment.",
+            fatal=False,
+            ignored=True,
         )
 
 

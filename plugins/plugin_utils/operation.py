@@ -20,12 +20,12 @@ from typing import Any, ClassVar
 
 from ansible.errors import AnsibleActionFail, AnsibleError
 from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
-from ansible.plugins.action import ActionBase
 from ansible.utils.display import Display
 
 from ansible_collections.egi.secrets.plugins.module_utils.common import processes
 from ansible_collections.egi.secrets.plugins.module_utils.errors import CeremonyError, SecretsError
 from ansible_collections.egi.secrets.plugins.plugin_utils import lock_renewal, login_options, pipelining, specs, terminal
+from ansible_collections.egi.secrets.plugins.plugin_utils.task_arguments import SecretAction
 
 # Option → the inventory variable that provides its default.
 VARIABLES = {
@@ -56,7 +56,7 @@ VARIABLES = {
 _SSH_RESULT_VARIABLES = ("reachability_contact", "vault_server_state_result", "vault_server_report")
 
 
-class Operation(ActionBase):
+class Operation(SecretAction):
     """Base class of an operation: reads its options, runs it, and keeps secrets out of what it returns."""
 
     OPTIONS: ClassVar[specs.Spec] = {}  # the argument spec of the task
@@ -88,11 +88,11 @@ class Operation(ActionBase):
         """Whether the task runs in check mode (--check)."""
         return bool(self._task.check_mode)
 
-    def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
+    def act(self, task_vars: dict[str, Any]) -> dict[str, Any]:
         """Validate the options, call `operate`, and return its result with secrets masked."""
         _end_with_playbook()
-        result: dict[str, Any] = super().run(tmp, task_vars)
-        self.variables = task_vars or {}
+        result: dict[str, Any] = {}
+        self.variables = task_vars
         options = self._options()
         secrets = {options["token"], options["jwt"], *self.secrets(options)} - {""}
         refused = False

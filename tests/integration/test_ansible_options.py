@@ -99,3 +99,30 @@ def test_passing_only_the_hosts_file_suggests_a_working_inventory_directory(tmp_
 @pytest.mark.long
 def test_single_inventory_file_is_accepted_if_it_needs_no_defaults(tmp_path):
     assert play(tmp_path, "", inventory="inventory/hosts.yml")[0] == 0
+
+
+@pytest.mark.long
+def test_private_role_vars_stop_a_deployment_before_any_change_but_not_an_emergency(tmp_path):
+    setting = {"ANSIBLE_PRIVATE_ROLE_VARS": "true"}
+
+    code, output = play(tmp_path, "", playbook="egi.secrets.operate.apply_config", **setting)
+
+    assert (code, output.count("TASK ["), "with private_role_vars" in output) == (2, 1, True), output
+    assert play(tmp_path, "", **setting)[0] == 0
+
+
+@pytest.mark.long
+def test_display_args_to_stdout_shows_no_secret_argument(tmp_path):
+    tasks = [
+        {"egi.secrets.host_files": {"files": [{"path": f"{tmp_path}/{{{{ item }}}}", "secret_content": "{{ word }}"}]}},
+        {"egi.secrets.pipelined": {"module": "ping", "options": {"data": "{{ word }}"}}, "until": "false", "retries": 1},
+    ]
+    tasks = [tasks[0] | {"loop": ["a"]}, tasks[1] | {"delay": 0}]
+    own = [{"hosts": "localhost", "gather_facts": False, "check_mode": True, "tasks": tasks}]
+    (tmp_path / "own.yml").write_text(yaml.safe_dump(own))
+    settings = {"ANSIBLE_DISPLAY_ARGS_TO_STDOUT": "true", "ANSIBLE_DISPLAY_SKIPPED_HOSTS": "false"}
+
+    _, output = play(tmp_path, "", "-e", "word=sesame", playbook="own.yml", **settings)
+
+    titles = re.findall(r"TASK \[(.*?)\] \*", output)
+    assert (len(titles), "sesame" in str(titles), '"ping": "sesame"' in output) == (2, False, True), output
