@@ -2,6 +2,7 @@
 # nothing. It can restart the DNS and DynDNS servers, and an OpenBao that is stuck in joining. It does not restart a member of the
 # cluster, which would be sealed: egi.secrets.operate.upgrade_cluster does.
 #
+# Options         -e returning_operator=NAME admits a removed operator again (docs/runbooks/checkouts.md).
 # Host down       Continues on the other hosts, and names the hosts that it has not reached. A first installation is refused.
 ---
 - name: Validate the inventory and the hosts
@@ -44,6 +45,7 @@
 
 - name: Configure auth methods, policies and VOs
   ansible.builtin.import_playbook: deploy/parts/config.yml
+  vars: {__backup_deployed_later: true}
 
 - name: Deploy the backups
   ansible.builtin.import_playbook: deploy/parts/backup.yml

@@ -4,7 +4,7 @@
 # Requirements    You need an operator's login (docs/playbooks.md). The ansible-vault password is needed only for auth methods
 #                 that have a secret. SSH and sudo are needed only for the backups before the deletion of secrets and after the removal
 #                 of a login. Without them, the playbook deletes no secret, and fails at its end if it should have. It also needs them to
-#                 stop encrypting backups to a removed operator.
+#                 stop encrypting backups to a removed or replaced PGP key, and fails at its end until that is done.
 # Options         -e new_backup=false skips these backups.
 #                 -e egi_secrets_require_current_inventory=false applies a checkout that is behind, or has uncommitted changes
 #                 (docs/runbooks/checkouts.md).
@@ -53,7 +53,7 @@
           ansible.builtin.include_role:
             name: backup
             tasks_from: drop-recipients
-          when: vault_config_applied_inventory.summary | length > 0  # the checkout was compared
+          when: vault_config_applied_inventory.compared
 
         - name: Take a backup if the run will delete or convert secrets
           ansible.builtin.import_role:

@@ -67,7 +67,7 @@
           ansible.builtin.include_role:
             name: backup
             tasks_from: drop-recipients
-          when: vault_config_applied_inventory.summary | length > 0  # the checkout was compared
+          when: vault_config_applied_inventory.compared
 
         - name: Install auto-unseal, and read the keys of the nodes
           ansible.builtin.include_role:
@@ -109,3 +109,8 @@
           ansible.builtin.import_role:
             name: vault_cluster
             tasks_from: unlock
+
+    - name: Fail if a step has recorded a problem
+      ansible.builtin.import_role:
+        name: reachability
+        tasks_from: fail-at-end

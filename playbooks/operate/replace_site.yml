@@ -80,6 +80,7 @@
       egi.secrets.applied_inventory:
         state: checked
       run_once: true
+      register: vault_config_applied_inventory
 
     - name: Fail if a host has a server that this collection did not install
       ansible.builtin.include_role:

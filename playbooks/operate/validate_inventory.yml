@@ -2,8 +2,8 @@
 # Runbook: docs/runbooks/pull-request.md
 #
 # What it does    It checks the names and values of variables, auth methods, policies, VOs, teams, the operators' PGP keys, generic
-#                 names, storage quotas and muted warnings. To check secrets, TLS files, addresses and hosts too, run
-#                 egi.secrets.deploy.check.
+#                 names, storage quotas and muted warnings, and that no private key is committed unencrypted. To check secrets, TLS
+#                 files, addresses and hosts too, run egi.secrets.deploy.check.
 # Requirements    The playbook works offline. It needs no host, no DNS, no token and no ansible-vault password.
 # Host down       Not affected, because it connects to no host.
 ---
@@ -22,6 +22,8 @@
       ansible.builtin.import_role:
         name: vault_config
         tasks_from: validate
+      vars:
+        __vault_config_strict: true
 
     - name: Validate the operators and their PGP keys
       ansible.builtin.import_role:
@@ -54,6 +56,18 @@
       vars:
         __mute_problems: "{{ monitoring_muted_warnings | default([]) | egi.secrets.mute_problems(groups, hostvars) }}"
       run_once: true
+
+    - name: Look for unencrypted private keys in the commit
+      egi.secrets.validate:
+        what: committed_keys
+      run_once: true
+      register: __committed_keys
+
+    - name: Fail if a private key is committed
+      ansible.builtin.fail:
+        msg: "{{ __committed_keys.problems | join('\n') }}"
+      run_once: true
+      when: __committed_keys.problems | length > 0
 
     - name: Report the result
       egi.secrets.show:

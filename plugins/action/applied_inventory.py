@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable
 from pathlib import Path
-from typing import Any, ClassVar
+from typing import Any, ClassVar, TypeVar
 
 from ansible.errors import AnsibleError
 
@@ -11,20 +12,25 @@ from ansible_collections.egi.secrets.plugins.module_utils import values
 from ansible_collections.egi.secrets.plugins.module_utils.api import session
 from ansible_collections.egi.secrets.plugins.module_utils.api.api import Api
 from ansible_collections.egi.secrets.plugins.module_utils.api.nodes import active_node
-from ansible_collections.egi.secrets.plugins.module_utils.api.server import Server
-from ansible_collections.egi.secrets.plugins.module_utils.cluster import applied_inventory, checkout, lock
+from ansible_collections.egi.secrets.plugins.module_utils.api.server import FORBIDDEN, Server
+from ansible_collections.egi.secrets.plugins.module_utils.cluster import applied_inventory, checkout, lock, operator_record
 from ansible_collections.egi.secrets.plugins.module_utils.cluster.applied_inventory import Decision, Record
+from ansible_collections.egi.secrets.plugins.module_utils.common.polling import retry
 from ansible_collections.egi.secrets.plugins.module_utils.errors import (
+    NodeError,
     NoLeaderError,
     NoLoginYetError,
+    RefusedError,
     SecretsError,
     UnknownLeaderError,
 )
-from ansible_collections.egi.secrets.plugins.plugin_utils import arguments, inventory_sources, specs
+from ansible_collections.egi.secrets.plugins.plugin_utils import arguments, declared_operators, specs, used_files
 from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Operation
 
 _ATTEMPTS = 5
+_PATIENCE, _PAUSE = 3.0, 0.5  # seconds in which a failed read is repeated, and between its attempts
 _TIMEOUT = 5.0  # seconds; the default of vault_cluster_request_timeout
+_RESULT = "vault_config_applied_inventory"  # the variable in which playbooks register the result
 _NOT_RECORDED = "The commit of your inventory was not recorded. Ask the other operators to run `git pull`."
 _NO_LOGIN = "It needs an operator's login: see docs/playbooks.md."
 _SHORT_REASONS: dict[type, str] = {
@@ -32,14 +38,20 @@ _SHORT_REASONS: dict[type, str] = {
     NoLoginYetError: "The operators' login is not configured.",
 }
 
+Result = TypeVar("Result")
+
 
 class ActionModule(Operation):
     """Compare the checkout with the inventory that was applied last, and record it.
 
-    The cluster stores the git commit of the inventory that was applied last. It checks that the HEAD of your checkout
-    contains that commit. See docs/runbooks/checkouts.md. Without a login or an active node, it warns that the check was
-    skipped. If `egi_secrets_require_current_inventory` is false, it never fails. Runs on the controller, with the variables
-    of the group `vault`. Set `run_once`. It never reports a change.
+    The cluster stores the git commit of the inventory that was applied last, and the operators and PGP keys that runs have
+    removed. The action checks that the HEAD of your checkout contains that commit, and that the inventory brings nobody
+    back. See docs/runbooks/checkouts.md. Without a login or an active node, it warns that the check was skipped. If
+    `egi_secrets_require_current_inventory` is false, it fails only for a removed operator. Runs on the controller, with
+    the variables of the group `vault`. Set `run_once`. It never reports a change.
+
+    The result has `compared`, whether this run has read the records; `may_add_recipients`; and `removed_keys` with
+    `outdated_hosts`, the nodes that may still encrypt backups to one of them.
     """
 
     OPTIONS: ClassVar[specs.Spec] = {
@@ -58,7 +70,11 @@ class ActionModule(Operation):
         self.summary = ""
         self.own: checkout.Checkout | None = None
         self.required = True
-        self.logs_in = False  # whether this run has logged in, or is about to create the operators' login
+        # Whether this run has logged in, or is about to create the operators' login.
+        self.logs_in = bool(self.variables.get("vault_cluster_lock", {}).get("held"))
+        self.damage = ""  # why git cannot read the repository
+        self.returning = ""  # the message about removed operators in the inventory
+        self.facts: dict[str, Any] = {"compared": False, "removed_keys": [], "outdated_hosts": []}
         try:
             if self.variables["groups"].get("vault"):  # an inventory of users' VMs or DNS servers needs no members
                 self._run(options)
@@ -66,11 +82,18 @@ class ActionModule(Operation):
             # The record is out of reach, but the checkout is from before a change of the members.
             self.decision = self.decision or Decision(str(error), outdated=True, stop=self.required)
         except (SecretsError, AnsibleError) as error:
+            self.decision = self.decision or self._without_record(error)
             self.logs_in |= isinstance(error, NoLoginYetError)  # otherwise a first site.yml would stop halfway
-            why = _SHORT_REASONS.get(type(error), str(error))
-            self.decision = self.decision or applied_inventory.skipped(why, required=self.required)
         decision, uncommitted = self.decision or Decision(), self._uncommitted()
-        result = {"changed": False, "summary": self.summary, "outdated": decision.outdated, "message": decision.message}
+        if self.returning:
+            decision = Decision(f"{decision.message} {self.returning}".strip(), outdated=True, stop=True)
+        result = self.facts | {
+            "changed": False,
+            "summary": self.summary,
+            "outdated": decision.outdated,
+            "message": decision.message,
+            "may_add_recipients": not decision.stop and (self.facts["compared"] or not self.required),
+        }
         stop = decision.message if decision.stop and options["state"] != "read" else ""
         if stop := stop or (uncommitted if self.records and self.logs_in else ""):
             return result | {"failed": True, "msg": f"{stop} This run stops before it applies your checkout."}
@@ -78,69 +101,92 @@ class ActionModule(Operation):
             self.warn(message)  # Ansible prints a warning only once, although each part of site.yml runs this task
         return result
 
+    def _without_record(self, error: Exception) -> Decision:
+        """Return the decision of a task that has not read the records."""
+        for host in self.variables["groups"].get("all", ()):
+            earlier = self.variables["hostvars"][host].get(_RESULT, {})
+            if earlier.get("compared"):
+                self.facts = {name: earlier[name] for name in self.facts}
+                return Decision()
+        why = _SHORT_REASONS.get(type(error), str(error))
+        if self.logs_in:
+            return applied_inventory.in_doubt(f"{why.rstrip('.')}.", required=self.required)
+        return applied_inventory.skipped(why, required=self.required)
+
     def _run(self, options: dict[str, Any]) -> None:
         required = self._member_variable(applied_inventory.VARIABLE)
         self.required = required is None or values.boolean(required)
         has_login = options["token"] or options["jwt"] or options["agent"]
-        checkouts, damage = self._checkouts()
+        try:
+            checkouts = used_files.checkouts(self)
+        except checkout.GitError as error:
+            checkouts, self.damage = [], str(error)
         if checkouts:
             self.own = checkouts[0]
-        elif not damage:
+        elif not (self.damage or has_login):
             # Only a record shows that the operators use git, so a skipped check is not reported.
             self.decision = Decision(self._not_in_git(options))
-            if not has_login:
-                return
+            return
         if not (has_login or self.required):
             return
         leader, health = active_node(self._connection_to_members(), patience=0.0)  # this can stop a run without a login too
         if not has_login:
             raise SecretsError(_NO_LOGIN)
+        declared = declared_operators.read(
+            self._member_variable("vault_config_operators"), self._member_variable("vault_cluster_operators")
+        )
         with session.as_operator(options, leader) as server:
-            operators = self._member_variable("vault_config_operators") or []
-            people = {each.get("subject"): each.get("name") for each in operators if isinstance(each, dict)}
-            operator = lock.this_run(server, people).operator  # this fails for an expired token
-            self.logs_in = True
-            try:
-                self._compare_and_record(server, checkouts, operator, health.second)
-            except SecretsError as error:
-                damage = damage or str(error)
-            if damage:
-                self.decision = applied_inventory.in_doubt(f"{damage.rstrip('.')}.", required=self.required)
-            elif self.decision == Decision() and not checkouts:
+            operator = self._operator(server, declared)
+            _briefly(lambda: self._compare_and_record(server, checkouts, declared, operator, health.second))
+            if self.decision == Decision() and not checkouts:
                 self.decision = Decision(self._not_in_git(options))
 
-    def _compare_and_record(self, server: Server, checkouts: list[checkout.Checkout], operator: str, now: int) -> None:
-        for _ in range(_ATTEMPTS):  # compare again if another run has written the record meanwhile
+    def _operator(self, server: Server, declared: operator_record.Declared) -> str:
+        """Return the name of the operator of this run, and note whether the server accepts the token."""
+        held, self.logs_in = self.logs_in, True
+        try:
+            return _briefly(lambda: lock.this_run(server, declared.subjects).operator)
+        except RefusedError as error:
+            self.logs_in = held or error.status != FORBIDDEN  # VAULT_TOKEN has expired
+            raise
+
+    def _compare_and_record(
+        self, server: Server, checkouts: list[checkout.Checkout], declared: operator_record.Declared, operator: str, now: int
+    ) -> None:
+        for _ in range(_ATTEMPTS):  # compare again if another run has written a record meanwhile
             content, version = applied_inventory.read(server)
+            stored, stored_version = operator_record.read(server)
+            admitted = operator_record.admitted_subjects(server)
+            known = stored or operator_record.empty()
+            allowed = str(self.optional_variable(operator_record.OPTION) or "").split(",")
+            self.returning = operator_record.returning(known, declared, admitted, allowed)
             self.summary = applied_inventory.describe(content)
             own = self.own = applied_inventory.choose(checkouts, content)
-            self.decision = applied_inventory.decide(content, own, operator, required=self.required)
-            if not (own and self.decision.replace and self.records) or self._uncommitted():
+            if why := self.damage or ("" if stored else applied_inventory.unreadable(operator_record.PATH)):
+                self.decision = applied_inventory.in_doubt(f"{why.rstrip('.')}.", required=self.required, replace=True)
+            else:
+                self.decision = applied_inventory.decide(content, own, operator, required=self.required)
+            new = operator_record.updated(known, declared, admitted, self.variables["groups"]["vault"], by=operator, now=now)
+            self.facts = {"compared": True, "removed_keys": [*new["removed_keys"]], "outdated_hosts": new["outdated_hosts"]}
+            if not self.records or self.returning or self.decision.stop or self._uncommitted():
                 return
             try:
+                if new != stored and not operator_record.write(server, new, stored_version):
+                    continue
+                if not (own and self.decision.replace):
+                    return
                 if applied_inventory.write(server, Record(own.commit, own.uncommitted, operator, now), version):
                     return
             except SecretsError as error:  # this run may be the one that frees a full disk
                 self.warn(f"{_NOT_RECORDED} {error}")
                 return
-        raise SecretsError("Other runs keep replacing the record. Run this again")
+        self.decision = applied_inventory.in_doubt("Other runs keep replacing the record.", required=self.required)
 
     def _uncommitted(self) -> str:
         return applied_inventory.uncommitted_message(self.own) if self.own and self.required else ""
 
     def _not_in_git(self, options: dict[str, Any]) -> str:
         return applied_inventory.NOT_IN_GIT if self.required and options["state"] != "read" else ""
-
-    def _checkouts(self) -> tuple[list[checkout.Checkout], str]:
-        """Return the checkouts of the inventory, or else why git cannot read its repository."""
-        first = self._member_variable("inventory_file")
-        names = [*filter(None, [first]), *(self.variables.get("ansible_inventory_sources") or ())]
-        sources = [Path(name) for name in names]
-        files = inventory_sources.files(sources, self.variables["groups"], self._loader)
-        try:
-            return checkout.find_all(inventory_sources.directories(sources), files), ""
-        except checkout.GitError as error:
-            return [], str(error)
 
     def _connection_to_members(self) -> list[Api]:
         try:
@@ -156,3 +202,12 @@ class ActionModule(Operation):
         if "vault" in self.variables.get("group_names", ()):
             return self.variable(name) if name in self.variables else None
         return self.hosts()[0].get(name)
+
+
+def _briefly(read: Callable[[], Result]) -> Result:
+    """Return the result of requests, and repeat them for a short time if the node fails."""
+
+    def is_temporary(error: Exception) -> bool:
+        return error.status != FORBIDDEN if isinstance(error, RefusedError) else isinstance(error, NodeError)
+
+    return retry(read, is_temporary, timeout=_PATIENCE, pause=_PAUSE)

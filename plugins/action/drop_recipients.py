@@ -21,8 +21,11 @@ _MODULE_SECONDS = 30  # a host that hangs must not hold back a revocation
 class ActionModule(Operation):
     """Stop encrypting a node's backups to PGP keys that the inventory lacks.
 
-    Removes those keys from the settings of the backup program. It adds no key, and never removes all of them. It does not
-    fail if SSH or sudo does, because a revocation must work without them.
+    Removes those keys from the settings of the backup program, and installs renewed keys. It adds no recipient, and never
+    removes all of them. It does not fail if SSH or sudo does, because a revocation must work without them.
+
+    If it could read the host, it returns `recipients`, the keys that the host has afterwards by name, and `missing`, the
+    operators whose key a host with recipients lacks.
     """
 
     OPTIONS: ClassVar[specs.Spec] = {
@@ -35,31 +38,35 @@ class ActionModule(Operation):
         """Stop encrypting a node's backups to PGP keys that the inventory lacks."""
         host = self.variables["inventory_hostname"]
         read = self._module("ansible.builtin.slurp", src=options["settings_file"])
-        if "content" not in read:
-            return {"changed": False, "compared": "file not found" in read.get("msg", "").lower()}  # it takes no backups
+        if "content" not in read and "file not found" not in read.get("msg", "").lower():
+            return {"changed": False, "msg": f"The backup recipients cannot be read: {read.get('msg', '')}"}
         try:
-            dropped = self._drop(json.loads(base64.b64decode(read["content"])), options)
-        except (SecretsError, KeyError, ValueError) as error:
+            settings = json.loads(base64.b64decode(read["content"]))
+            installed = dict(zip(settings["operator_names"], settings["operators"], strict=True))
+        except (KeyError, ValueError):  # without usable settings, the host takes no backups
+            return {"changed": False, "recipients": {}, "missing": []}
+        declared = backup_recipients.exports({each["name"]: each["pgp_key_file"] for each in options["operators"]})
+        try:
+            kept, dropped = backup_recipients.remaining(installed, declared, datetime.datetime.now(datetime.UTC))
+            if kept != installed:
+                self._write(options["settings_file"], settings, kept)
+        except SecretsError as error:
             self.warn(f"The backup recipients on {host} were not updated: {error} Run egi.secrets.deploy.backup.")
-            return {"changed": False, "compared": True}
+            kept, dropped = installed, []
         if dropped and not self.check_mode:
             sys.stderr.write(f"New backups of {host} are not encrypted to the former PGP key of {' and '.join(dropped)}.\n")
-        return {"changed": bool(dropped), "compared": True}
+        missing = [name for name, export in declared.items() if kept and kept.get(name) != export]
+        return {"changed": kept != installed, "recipients": kept, "missing": missing}
 
-    def _drop(self, settings: dict[str, Any], options: dict[str, Any]) -> list[str]:
-        installed = dict(zip(settings["operator_names"], settings["operators"], strict=True))
-        key_files = {operator["name"]: operator["pgp_key_file"] for operator in options["operators"]}
-        former = backup_recipients.former(installed, key_files, datetime.datetime.now(datetime.UTC))
-        if not former:
-            return []
-        kept = {name: key for name, key in installed.items() if name not in former}
-        if not kept:
+    def _write(self, file: str, settings: dict[str, Any], recipients: dict[str, str]) -> None:
+        if not recipients:
             raise SecretsError("The inventory has none of their PGP keys, and backups need at least one.")
-        content = json.dumps(settings | {"operator_names": list(kept), "operators": list(kept.values())}, indent=1)
-        written = self._module("egi.secrets.host_files", files=[{"path": options["settings_file"], "content": content}])
+        changes = {"operator_names": list(recipients), "operators": list(recipients.values())}
+        written = self._module(
+            "egi.secrets.host_files", files=[{"path": file, "content": json.dumps(settings | changes, indent=1)}]
+        )
         if written.get("failed"):
             raise SecretsError(f"{written.get('msg', '').rstrip('.')}.")
-        return former
 
     def _module(self, name: str, **options: object) -> dict[str, Any]:
         """Run a module on the host. A missing connection or sudo password gives a failed result."""

@@ -7,7 +7,14 @@ from typing import Any, ClassVar
 
 from ansible_collections.egi.secrets.plugins.plugin_utils import specs
 from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Operation
-from ansible_collections.egi.secrets.plugins.plugin_utils.validation import checker, cluster, declarations, recovery, server
+from ansible_collections.egi.secrets.plugins.plugin_utils.validation import (
+    checker,
+    cluster,
+    committed_keys,
+    declarations,
+    recovery,
+    server,
+)
 from ansible_collections.egi.secrets.plugins.plugin_utils.validation.findings import Findings
 
 
@@ -36,6 +43,7 @@ class ActionModule(Operation):
         # `backup` and `first_node`.
         # `survivors` checks that the newest verified backup has no later data than the nodes. `settings` has
         # `accept_data_loss`, and `restored`, the time of the last restore in seconds since the epoch.
+        # `committed_keys` does not fail. It returns `problems`: the unencrypted private keys in the inventory's commit.
         "what": {
             "type": "str",
             "required": True,
@@ -56,6 +64,7 @@ class ActionModule(Operation):
                 "recovery",
                 "restore",
                 "survivors",
+                "committed_keys",
             ],
         },
         "settings": {"type": "dict"},  # Content of the checker's settings file, or the values that `what` names.
@@ -81,6 +90,7 @@ class ActionModule(Operation):
             "recovery": recovery.check_recovery,
             "restore": lambda task: recovery.plan_restore(task, **options["settings"]),
             "survivors": lambda task: recovery.compare_survivors(task, **options["settings"]),
+            "committed_keys": committed_keys.find,
         }
         found = checks[options["what"]](self)
         for message in found.warnings:

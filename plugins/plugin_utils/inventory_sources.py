@@ -31,15 +31,12 @@ def directories(sources: Sequence[Path]) -> list[Path]:
 
 
 def files(sources: Sequence[Path], groups: Mapping[str, Collection[str]], loader: DataLoader) -> set[Path]:
-    """Return the files that Ansible reads: the sources, and the variables of these groups and their hosts.
-
-    For a symbolic link, the result has both the link and its target.
-    """
+    """Return the files that Ansible reads: the sources, and the variables of these groups and their hosts."""
     found = [file for source in sources for file in _source_files(source)]
     for folder in {_folder(source) for source in sources if source.exists()}:
         for kind, names in (("group_vars", set(groups)), ("host_vars", set().union(*groups.values()))):
             found += [Path(file) for name in names for file in loader.find_vars_files(str(folder.resolve() / kind), name)]
-    return {path for file in found for path in (file.parent.resolve() / file.name, file.resolve())}
+    return set(found)
 
 
 def _folder(source: Path) -> Path:

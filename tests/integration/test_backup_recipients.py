@@ -5,11 +5,13 @@ import json
 import os
 import subprocess
 import sys
+import time
 from pathlib import Path
 
 import pytest
 
-from ansible_collections.egi.secrets.plugins.module_utils.keys.backup_recipients import former
+from ansible_collections.egi.secrets.plugins.module_utils.keys import backup_recipients
+from shared.lab import wait_for
 from tests.integration.plugins import REPOSITORY
 from tests.pgp_homes import PgpHome
 
@@ -48,10 +50,10 @@ def home():
     home.destroy()
 
 
-def test_a_key_is_former_only_if_the_inventory_lacks_one_of_its_encryption_keys(tmp_path, home):
+def test_a_key_is_dropped_only_if_the_inventory_has_neither_it_nor_its_renewal(tmp_path, home):
     names = ("same", "extended", "new-subkey", "revoked", "replaced", "renamed", "removed", "no-file", "damaged")
     keys = {name: home.make_key(name) for name in names}
-    installed = {name: home.export(tmp_path / name, key).read_text() for name, key in keys.items()}
+    installed = {name: home.export(tmp_path / name, key).read_text().strip() for name, key in keys.items()}
     home.gpg("--quick-set-expire", keys["extended"], "3y", "*")
     home.gpg("--command-fd", "0", "--edit-key", keys["new-subkey"], stdin=b"key 1\ndelkey\ny\nsave\n")
     home.gpg("--pinentry-mode", "loopback", "--passphrase", "", "--quick-add-key", keys["new-subkey"], "cv25519", "encr")
@@ -62,6 +64,23 @@ def test_a_key_is_former_only_if_the_inventory_lacks_one_of_its_encryption_keys(
     (tmp_path / "no-file").unlink()
     (tmp_path / "damaged").write_text("<<<<<<< HEAD")
 
-    found = former(installed, files, datetime.datetime.now(datetime.UTC))
+    declared = backup_recipients.exports(files)
 
-    assert found == ["new-subkey", "revoked", "replaced", "removed"]
+    kept, dropped = backup_recipients.remaining(installed, declared, datetime.datetime.now(datetime.UTC))
+
+    assert dropped == ["revoked", "replaced", "removed"]
+    assert kept == {name: declared[name] for name in ("same", "extended", "new-subkey", "other-name")} | {
+        name: installed[name] for name in ("no-file", "damaged")
+    }
+
+
+def test_an_earlier_subkey_is_no_renewal(tmp_path, home):
+    key = home.make_key("jo")
+    earlier = {"jo": home.export(tmp_path / "jo", key).read_text()}
+    add = ("--pinentry-mode", "loopback", "--passphrase", "", "--quick-add-key", key, "cv25519", "encr")
+    created = backup_recipients.parse(earlier["jo"])[0].subkeys[0].created.timestamp()
+    wait_for(lambda: time.time() > created + 2, 5, "a later second than that of the first subkey")
+    home.gpg(*add)
+    later = {"jo": home.export(tmp_path / "jo", key).read_text()}
+
+    assert backup_recipients.remaining(later, earlier, datetime.datetime.now(datetime.UTC)) == ({}, ["jo"])

@@ -336,6 +336,12 @@
   old: record.uncommitted and record.operator != operator
   new: "False"
   test: tests/unit/module_utils/cluster/test_applied_inventory.py::test_uncommitted_changes_stop_other_operators_even_after_a_later_commit
+- fault: An old inventory brings back a removed operator.
+  promise: docs/runbooks/checkouts.md
+  file: plugins/module_utils/cluster/operator_record.py
+  old: if subject in subjects and subject not in admitted
+  new: if False
+  test: tests/unit/module_utils/cluster/test_operator_record.py::test_a_removed_subject_or_key_is_refused_under_any_name
 - fault: An operator with an old inventory is advised to rekey to a stolen PGP key.
   promise: docs/runbooks/rekey.md
   file: plugins/action/initialise.py

@@ -19,11 +19,18 @@
         - name: Check that the checkout is up to date, and record its commit
           egi.secrets.applied_inventory:
           run_once: true
+          register: vault_config_applied_inventory
 
         - name: Deploy the backups
           ansible.builtin.import_role:
             name: backup
             tasks_from: deploy
+
+        - name: Check that no node encrypts backups to a removed PGP key
+          ansible.builtin.include_role:
+            name: backup
+            tasks_from: drop-recipients
+          when: vault_config_applied_inventory.outdated_hosts | length > 0 and inventory_hostname in groups['vault']
 
       always:
         - name: Release the lock

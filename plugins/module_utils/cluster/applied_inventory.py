@@ -113,8 +113,7 @@ def decide(content: Mapping[str, Any], checkout: Checkout | None, operator: str,
         )
         return in_doubt(why, required=required)
     if record is None:
-        why = f"This release cannot read {PATH}. Install the release of the collection that the other operators use."
-        return in_doubt(why, required=required, replace=True)
+        return in_doubt(unreadable(PATH), required=required, replace=True)
     return _compare(record, checkout, operator, required=required)
 
 
@@ -145,16 +144,22 @@ def in_doubt(why: str, *, required: bool, replace: bool = False) -> Decision:
     return Decision(f"Your checkout of the inventory may lack changes: {why} {_OVERRIDE}", outdated=True, stop=True)
 
 
+def unreadable(path: str) -> str:
+    """Return the reason for `in_doubt` if a record has another format."""
+    return f"This release cannot read {path}. Install the release of the collection that the other operators use."
+
+
 def skipped(why: str, *, required: bool) -> Decision:
     """Return the decision of a run without a login or an active node. It continues, because it may be the repair."""
     return Decision(f"{SKIPPED} {why}" if required else "")
 
 
 def _behind_message(record: Record, operator: str, *, required: bool) -> str:
+    pull = "`git pull`, or `git pull --rebase` if somebody has force-pushed the branch"
     if record.operator == operator:
-        advice = "If you applied it from another checkout, push it from there, and run `git pull` here."
+        advice = f"If you applied it from another checkout, push it from there. Then run {pull}."
     else:
-        advice = f"Run `git pull`. If the commit is still missing, ask {record.operator} to push it."
+        advice = f"Run {pull}. If the commit is still missing, ask {record.operator} to push it."
     override = (
         f"If it was rebased, amended or squashed, or for a rollback, apply your checkout with -e {VARIABLE}=false."
         if required
@@ -172,10 +177,12 @@ def uncommitted_message(checkout: Checkout) -> str:
         return ""
     sentences = ["Your inventory has uncommitted changes, which the next run of another operator would undo."]
     if checkout.modified:
-        sentences.append("Commit and push the files that `git status` lists, before you apply them.")
+        sentences.append(
+            f"These files differ from your commit: {', '.join(checkout.modified)}. Commit and push them, or restore them."
+        )
     if checkout.untracked:
         sentences.append(
-            f"Ansible reads files that git does not track: {', '.join(checkout.untracked)}. "
+            f"The run reads files that your commit lacks: {', '.join(checkout.untracked)}. "
             "Commit them, delete them, or list them in .gitignore."
         )
     if checkout.stale_submodules:

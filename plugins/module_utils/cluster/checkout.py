@@ -4,7 +4,8 @@ from __future__ import annotations
 
 import os
 import shutil
-from collections.abc import Collection, Iterable
+import tempfile
+from collections.abc import Collection, Iterable, Iterator
 from dataclasses import dataclass
 from pathlib import Path
 
@@ -13,11 +14,26 @@ from ..errors import SecretsError
 
 _TIMEOUT = 30.0  # seconds
 _OTHER_REPOSITORY = ("GIT_DIR", "GIT_WORK_TREE", "GIT_INDEX_FILE")  # git sets these for its hooks
-_SUBMODULE_MODE = "160000"  # of an entry in the index
+_SUBMODULE_MODE = "160000"  # of an entry in a tree
+# With these settings, git would skip files in a new index too, or write to the repository.
+_PLAIN_INDEX = [f"core.{name}=false" for name in ("sparseCheckout", "ignoreStat", "fsmonitor", "splitIndex")]
 
 
 class GitError(SecretsError):
     """A git command has failed."""
+
+
+@dataclass(frozen=True)
+class UsedFiles:
+    """The absolute paths that a run reads. Their directories are not symbolic links.
+
+    Attributes:
+        required: files that must be committed, unless git ignores them.
+        if_tracked: files and directories that are compared only as far as the commit has them.
+    """
+
+    required: Collection[Path] = ()
+    if_tracked: Collection[Path] = ()
 
 
 @dataclass(frozen=True)
@@ -27,14 +43,16 @@ class Checkout:
     Attributes:
         directory: the directory of the inventory.
         commit: its HEAD.
-        modified: whether tracked files have uncommitted changes.
-        untracked: the files that Ansible reads, and that git neither tracks nor ignores.
-        stale_submodules: the submodules in `directory` that are empty, or at another commit than the checkout specifies.
+        root: the top directory of its repository.
+        modified: the files in `directory`, and the used files, that differ from the commit or are missing.
+        untracked: the used files that the commit lacks, and that git does not ignore.
+        stale_submodules: the submodules with such files that are empty, or at another commit than the checkout specifies.
     """
 
     directory: str
     commit: str
-    modified: bool
+    root: Path
+    modified: list[str]
     untracked: list[str]
     stale_submodules: list[str]
 
@@ -54,7 +72,7 @@ class Checkout:
         return False if commit in descendants else None
 
 
-def find_all(directories: Iterable[Path], files: Collection[Path]) -> list[Checkout]:
+def find_all(directories: Iterable[Path], files: UsedFiles) -> list[Checkout]:
     """Return the checkouts of those directories that have one. See `find`.
 
     Raises:
@@ -70,12 +88,12 @@ def find_all(directories: Iterable[Path], files: Collection[Path]) -> list[Check
     return found
 
 
-def find(directory: str, files: Collection[Path] = ()) -> Checkout | None:
+def find(directory: str, files: UsedFiles | None = None) -> Checkout | None:
     """Return the checkout of a directory. None: git is not installed, tracks no file there, or has no commit yet.
 
     Args:
         directory: the directory of the inventory.
-        files: the absolute paths of the files that Ansible reads. Their directories must not be symbolic links.
+        files: what the run reads, in addition to the tracked files in that directory.
 
     Raises:
         GitError: there is a repository, but git cannot read it.
@@ -83,7 +101,7 @@ def find(directory: str, files: Collection[Path] = ()) -> Checkout | None:
     if not shutil.which("git"):
         return None
     try:
-        tracked = _git(directory, "ls-files", "--stage", "-z")
+        tracked = _git(directory, "ls-files")
     except GitError as error:
         if "not a git repository" in str(error):
             return None
@@ -91,37 +109,76 @@ def find(directory: str, files: Collection[Path] = ()) -> Checkout | None:
     commit = tracked and _git(directory, "rev-list", "--max-count=1", "--ignore-missing", "HEAD", "--")
     if not commit:
         return None
-    submodules = _submodules(Path(directory).resolve(), tracked)
-    heads = {path: _git(str(path), "rev-parse", "HEAD") for path in submodules if (path / ".git").exists()}
-    repositories = [Path(_git(directory, "rev-parse", "--show-toplevel")), *heads]
-    return Checkout(
-        directory,
-        commit,
-        modified=bool(_git(directory, "status", "--porcelain", "--untracked-files=no", "--ignore-submodules=untracked")),
-        untracked=sorted(file for repository in repositories for file in _untracked(repository, files)),
-        stale_submodules=[str(path) for path, wanted in submodules.items() if heads.get(path) != wanted],
-    )
+    files = files or UsedFiles()
+    found = Checkout(directory, commit, Path(_git(directory, "rev-parse", "--show-toplevel")), [], [], [])
+    _compare(found.root, {Path(directory).resolve(), *files.required, *files.if_tracked}, files.required, found)
+    return found
 
 
-def _submodules(directory: Path, index: str) -> dict[Path, str]:
-    """Return path → commit of each submodule in the output of `git ls-files --stage -z`."""
-    entries = (entry.partition("\t") for entry in index.split("\0") if entry.startswith(_SUBMODULE_MODE))
-    return {directory / name: fields.split()[1] for fields, _, name in entries}
-
-
-def _untracked(repository: Path, files: Collection[Path]) -> list[str]:
-    """Return those of the files that are in a repository, and that git neither tracks nor ignores."""
-    paths = [f":(literal){file.relative_to(repository)}" for file in files if file.is_relative_to(repository)]
-    names = _git(str(repository), "ls-files", "--others", "--exclude-standard", "-z", "--", *paths) if paths else ""
-    return [str(repository / name) for name in names.split("\0") if name]
-
-
-def _git(directory: str, *arguments: str) -> str:
-    environment = {name: value for name, value in os.environ.items() if name not in _OTHER_REPOSITORY} | {"LC_ALL": "C"}
+def committed(file: Path) -> bytes:
+    """Return a file as the HEAD of its repository or submodule has it, without git's filters; empty if it is not there."""
     try:
-        result = commands.run(["git", "--no-optional-locks", "-C", directory, *arguments], _TIMEOUT, environment=environment)
+        return os.fsencode(_git(str(file.parent), "cat-file", "blob", f"HEAD:./{file.name}"))
+    except GitError:
+        return b""
+
+
+def _compare(root: Path, paths: Collection[Path], required: Collection[Path], found: Checkout) -> None:
+    """Add to `found` how these paths differ from the HEAD of a repository, and from those of its submodules."""
+    inside = [path for path in paths if path.is_relative_to(root)]
+    tree = dict(_tree(root))
+    found.modified.extend(_modified(root, inside))
+    submodules = {path: commit for path, (mode, commit) in tree.items() if mode == _SUBMODULE_MODE}
+    for submodule, commit in submodules.items():
+        if any(submodule.is_relative_to(path) for path in inside):
+            used = [submodule]
+        elif not (used := [path for path in inside if path.is_relative_to(submodule)]):
+            continue
+        if (submodule / ".git").exists() and _git(str(submodule), "rev-parse", "HEAD") == commit:
+            _compare(submodule, used, required, found)
+        else:
+            found.stale_submodules.append(str(submodule))
+    own = [file for file in required if file.is_relative_to(root) and submodules.keys().isdisjoint(file.parents)]
+    found.untracked.extend(_not_ignored(root, [file for file in own if file not in tree and os.path.lexists(file)]))
+
+
+def _tree(root: Path) -> Iterator[tuple[Path, tuple[str, str]]]:
+    """Yield the path of each entry of HEAD, with its mode and its object."""
+    for entry in filter(None, _git(str(root), "ls-tree", "-r", "-z", "HEAD").split("\0")):
+        fields, _, name = entry.partition("\t")
+        mode, _, target = fields.split()
+        yield root / name, (mode, target)
+
+
+def _modified(root: Path, paths: Collection[Path]) -> list[str]:
+    """Return the files of HEAD at these paths that differ on disk.
+
+    This uses a new index, because the repository's own hides the files with --skip-worktree or --assume-unchanged, and
+    those outside a sparse checkout.
+    """
+    names = [f":(literal){path.relative_to(root)}" for path in paths]
+    status = ("status", "--porcelain", "-z", "--no-renames", "--untracked-files=no", "--ignore-submodules=all")
+    with tempfile.TemporaryDirectory() as folder:
+        _git(str(root), "read-tree", "HEAD", index=f"{folder}/index")
+        entries = _git(str(root), *status, "--", *names, index=f"{folder}/index").split("\0")
+    return [str(root / entry[len("XY ") :]) for entry in entries if entry]
+
+
+def _not_ignored(root: Path, files: Collection[Path]) -> list[str]:
+    names = "".join(f"{file}\0" for file in files)
+    ignored = _git(str(root), "check-ignore", "--no-index", "--stdin", "-z", stdin=names, codes=(0, 1)) if files else ""
+    return sorted(set(map(str, files)) - set(ignored.split("\0")))
+
+
+def _git(directory: str, *arguments: str, index: str = "", stdin: str = "", codes: Collection[int] = (0,)) -> str:
+    environment = {name: value for name, value in os.environ.items() if name not in _OTHER_REPOSITORY} | {"LC_ALL": "C"}
+    environment |= {"GIT_INDEX_FILE": index} if index else {}
+    settings = [word for setting in _PLAIN_INDEX if index for word in ("-c", setting)]
+    command = ["git", "--no-optional-locks", *settings, "-C", directory, *arguments]
+    try:
+        result = commands.run_bytes(command, _TIMEOUT, stdin=os.fsencode(stdin), environment=environment)
     except OSError as error:
         raise GitError(f"git {arguments[0]} failed in {directory}: {error}") from None
-    if result.returncode:
-        raise GitError(f"git {arguments[0]} failed in {directory}: {' '.join(result.stderr.split())}")
-    return result.stdout.strip()
+    if result.returncode not in codes:
+        raise GitError(f"git {arguments[0]} failed in {directory}: {' '.join(os.fsdecode(result.stderr).split())}")
+    return os.fsdecode(result.stdout).rstrip("\n")

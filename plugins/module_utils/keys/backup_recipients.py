@@ -9,37 +9,75 @@ from pathlib import Path
 from . import pgp
 
 
-def former(installed: Mapping[str, str], key_files: Mapping[str, str], now: datetime.datetime) -> list[str]:
-    """Return the names of the installed keys that the inventory lacks.
+def exports(key_files: Mapping[str, str]) -> dict[str, str]:
+    """Return operator → the content of their `pgp_key_file`, as a node stores it. It is empty if the file cannot be read."""
+    return {name: _read(file) for name, file in key_files.items()}
 
-    A key stays if the inventory has all its encryption subkeys, for example with a later expiry date. It also stays if the
-    key file of its operator cannot be read.
+
+def parse(export: str) -> list[pgp.Key]:
+    """Return the primary keys in an armoured export.
+
+    Raises:
+        PgpError: gpg cannot be run.
+    """
+    return pgp.keys_of(export.encode(errors="surrogateescape"))
+
+
+def fingerprints(keys: list[pgp.Key], usable_at: datetime.datetime | None = None) -> set[str]:
+    """Return the fingerprints of the encryption keys and subkeys that are not revoked, or of those usable at a time."""
+
+    def counts(key: pgp.Key) -> bool:
+        return key.usable(usable_at) if usable_at else key.validity != "r"
+
+    return {part.fingerprint for key in filter(counts, keys) for part in _encryption_parts(key) if counts(part)}
+
+
+def remaining(
+    installed: Mapping[str, str], declared: Mapping[str, str], now: datetime.datetime
+) -> tuple[dict[str, str], list[str]]:
+    """Return the recipients without those that the inventory lacks, and the names of those. It adds no recipient.
+
+    A renewed key replaces the installed one. A key also stays if the key file of its operator cannot be read.
 
     Args:
         installed: operator → the armoured key on the node.
-        key_files: operator → their `pgp_key_file` in the inventory.
+        declared: the result of `exports`.
         now: current time, with a time zone.
 
     Raises:
         PgpError: gpg cannot be run.
     """
-    exports = {name: _read(file) for name, file in key_files.items()}
-    changed = {name: key.encode() for name, key in installed.items() if key.encode().strip() != exports.get(name)}
-    if not changed:
-        return []  # most runs need no gpg
-    declared = {name: pgp.encryption_fingerprints(export, now) for name, export in exports.items()}
-    unreadable = {name for name, fingerprints in declared.items() if fingerprints is None}
-    valid = {fingerprint for fingerprints in declared.values() for fingerprint in fingerprints or ()}
+    if installed.items() <= declared.items():
+        return dict(installed), []  # most runs need no gpg
+    keys = {name: parse(export) for name, export in declared.items()}
+    kept: dict[str, str] = {}
+    dropped = []
+    for name, export in installed.items():
+        old = parse(export)
+        successors = [each for each in declared if declared[each] == export or _renews(keys[each], old, now)]
+        if successors:
+            kept |= {each: declared[each] for each in successors}
+        elif name in keys and not keys[name]:
+            kept[name] = export
+        else:
+            dropped.append(name)
+    return kept, dropped
 
-    def is_declared(key: bytes) -> bool:
-        fingerprints = pgp.encryption_fingerprints(key, now) or set()
-        return bool(fingerprints) and fingerprints <= valid
 
-    return [name for name, key in changed.items() if name not in unreadable and not is_declared(key)]
+def _renews(new: list[pgp.Key], old: list[pgp.Key], now: datetime.datetime) -> bool:
+    """Return whether `new` is the same primary key, and gpg would encrypt to the newest subkey of `old` or a later one."""
+    if len(new) != 1 or [new[0].fingerprint] != [key.fingerprint for key in old] or not new[0].usable(now):
+        return False
+    used = new[0].encryption_key(now)
+    return used is not None and all(part.created <= used.created for part in _encryption_parts(old[0]))
 
 
-def _read(file: str) -> bytes:
+def _encryption_parts(key: pgp.Key) -> list[pgp.Key]:
+    return [part for part in (key, *key.subkeys) if "e" in part.capabilities]
+
+
+def _read(file: str) -> str:
     try:
-        return Path(file).expanduser().read_bytes().strip()
+        return Path(file).expanduser().read_bytes().decode(errors="surrogateescape").rstrip()
     except OSError:
-        return b""
+        return ""

@@ -164,16 +164,14 @@ def fingerprints_in(path: str) -> list[str]:
         return []
 
 
-def encryption_fingerprints(content: bytes, now: datetime.datetime) -> set[str] | None:
-    """Return the fingerprints of the usable encryption keys and subkeys in an export. None: it has no key at all.
+def keys_of(content: bytes) -> list[Key]:
+    """Return the primary keys in an export, usable or not.
 
     Raises:
         PgpError: gpg is not installed, or cannot read the key's format.
     """
     with tempfile.TemporaryDirectory(prefix=_HOME_PREFIX) as home:
-        keys = _keys_in(_normalised(content), home)
-    parts = [part for key in keys if key.usable(now) for part in (key, *key.subkeys)]
-    return {part.fingerprint for part in parts if "e" in part.capabilities and part.usable(now)} if keys else None
+        return _keys_in(_normalised(content), home)
 
 
 def _keys_in(content: bytes, home: str) -> list[Key]:

@@ -19,15 +19,3 @@
       WARNING: the change is in effect, but no verified backup has it yet. Until the next backup, a restore of the cluster would undo it.
       {{ __backup_attempt.problem }} To try again, run egi.secrets.operate.take_backup.
   run_once: true
-
-- name: Report the nodes whose backup recipients were not compared with the inventory
-  egi.secrets.show:
-    msg: >-
-      WARNING: the backup recipients on {{ __backup_not_compared | join(', ') }} were not updated, because SSH or sudo has failed. If you
-      have removed an operator or replaced their PGP key, run egi.secrets.deploy.backup with --ask-become-pass.
-  vars:
-    __backup_not_compared: >-
-      {{ ansible_play_hosts | map('extract', hostvars) | selectattr('__backup_recipients.compared', 'defined')
-         | rejectattr('__backup_recipients.compared') | map(attribute='inventory_hostname') }}
-  run_once: true
-  when: __backup_not_compared | length > 0

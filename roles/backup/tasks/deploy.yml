@@ -61,6 +61,10 @@
       egi.secrets.deploy.backup with all hosts.
   when: __backup_absent | length > 0 and __backup_keys.changed
 
+- name: Add no recipients unless this run has read who was removed
+  ansible.builtin.include_tasks: keep-recipients.yml
+  when: __backup_member and not vault_config_applied_inventory.may_add_recipients
+
 - name: Write the cluster's CA, the other hosts' keys and the settings
   egi.secrets.host_files:
     files: "{{ (__backup_ca + __backup_first if __backup_member else []) + __backup_keys_and_settings }}"

@@ -7,3 +7,21 @@
   register: __backup_recipients
   ignore_unreachable: true
   ignore_errors: true  # a broken host must not hold back a revocation. failed_when does not apply if sudo fails
+
+- name: Report the nodes that may still encrypt backups to a removed key
+  when: vault_config_applied_inventory.outdated_hosts | length > 0 and not __backup_deployed_later | default(false)
+  block:
+    - name: Compare the recipients with the removed keys
+      egi.secrets.confirm_recipients:
+        login_role: configurator
+        removed_keys: "{{ vault_config_applied_inventory.removed_keys }}"
+        outdated_hosts: "{{ vault_config_applied_inventory.outdated_hosts }}"
+      run_once: true
+      register: __backup_confirmed
+
+    - name: Fail at the end of the run if a node has not dropped a removed key
+      ansible.builtin.include_role:
+        name: reachability
+        tasks_from: fail-later
+      vars:
+        __reachability_problems: "{{ __backup_confirmed.problems }}"  # noqa: var-naming[no-role-prefix] - for that role

@@ -48,6 +48,12 @@ __backup_binary: >-
   {{ __backup_profile.paths.install_dir ~ '/current/' ~ __backup_profile.binary if __backup_member
      else __backup_library ~ '/' ~ __backup_profile.binary }}
 
+# Who can decrypt new backups: name → PGP key. See keep-recipients.yml.
+__backup_operators: >-
+  {{ __backup_kept_recipients.recipients | default({})
+     or dict(vault_cluster_operators | map(attribute='name')
+             | zip(query('ansible.builtin.file', *(vault_cluster_operators | map(attribute='pgp_key_file'))))) }}
+
 # The warning about outdated recipients. It needs __backup_source, the host that takes a backup, and its settings in __backup_used.
 # A revocation must not fail because of a missing key file.
 __backup_declared_keys: >-

@@ -31,6 +31,7 @@
     - name: Validate mounts, auth methods, policies, VOs and quotas
       egi.secrets.configure:
         validate_only: true
+        strict: "{{ __vault_config_strict | default(false) }}"  # for playbooks that do not go on to compare with the server
         operator_client_ids: "{{ __vault_config_operator_clients }}"
         declared: "{{ __vault_config_declared }}"
         policy_dir: "{{ vault_config_policy_dir }}"

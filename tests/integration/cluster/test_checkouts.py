@@ -92,7 +92,7 @@ def clones(service, tmp_path, people):
     for path in ("auth/jwt/role/operator", "auth/jwt/role/configurator"):
         claims = root.read(path)["bound_claims"] | {"sub": [OPERATOR, "bob@egi.eu", "carol@egi.eu"]}
         root.write(path, {"role_type": "jwt", "bound_claims": claims})
-    for name in ("inventory", "run"):
+    for name in ("inventory", "operators", "run"):
         root.delete(f"operations/metadata/lock/{name}")
     return alice, bob
 
@@ -105,7 +105,7 @@ def carol_is_an_operator(service):
     return "carol@egi.eu" in service.server.client().read("auth/jwt/role/operator")["bound_claims"]["sub"]
 
 
-def test_an_old_checkout_does_not_bring_back_a_removed_operator_but_a_revert_does(service, clones):
+def test_an_old_checkout_does_not_bring_back_a_removed_operator_but_a_revert_with_the_option_does(service, clones):
     alice, bob = clones
     alice.remove_carol()
     removal = commit(alice.folder)
@@ -132,7 +132,9 @@ def test_an_old_checkout_does_not_bring_back_a_removed_operator_but_a_revert_doe
     assert bob.play(APPLY) == Mentions("no changes", "changed=0")
     assert record(service)["operator"] == "bob"
     git(bob.folder, "revert", "--no-edit", "HEAD")
-    assert "Your checkout" not in bob.play(APPLY)
+    assert bob.play(APPLY, 2) == Mentions("would bring back carol")
+    assert "Your checkout" not in bob.play(f"{APPLY} -e returning_operator=carol")
+    assert "WARNING" not in bob.check()
     assert (carol_is_an_operator(service), record(service)["commit"]) == (True, git(bob.folder, "rev-parse", "HEAD"))
 
 
@@ -170,7 +172,7 @@ def test_a_removed_operator_is_dropped_from_the_backups_even_if_another_node_fai
     bob.pull()
     bob.set(vault_cluster_operators=[{"name": "alice", "pgp_key_file": str(bob.folder / "pgp/alice.asc")}])
     commit(bob.folder)
-    assert "recipients on vault-infn were not updated: The inventory has none" in bob.play(apply)
+    assert bob.play(apply, 2) == Mentions("on vault-infn were not updated: The inventory has none", "deploy.backup")
     assert recipients()[:2] == [["alice"], ["bob"]]
 
 
@@ -199,12 +201,26 @@ def test_uncommitted_changes_that_were_forced_stop_the_other_operator(service, c
     assert "WARNING" not in bob.check()
 
 
+def test_the_policies_and_keys_in_use_are_compared_but_not_other_files(clones):
+    alice, _ = clones
+    (alice.folder / "policies").mkdir()
+    alice.set(vault_config_policy_dir="{{ vault_files_dir }}/policies")
+    commit(alice.folder)
+    (alice.folder / "tls/README.md").write_text("another project")
+    assert "WARNING" not in alice.check()
+    files = [alice.folder / name for name in ("policies/personal.hcl", "pgp/bob.asc", "tls/vault-infn.crt")]
+    for file in files:
+        file.write_text("changed")
+
+    assert alice.check(code=2) == Mentions(*map(str, files))
+
+
 def test_an_untracked_file_of_variables_stops_a_run(clones):
     alice, _ = clones
     (alice.folder / "inventory/group_vars/vault").mkdir()
     (leftover := alice.folder / "inventory/group_vars/vault/main_BACKUP_1234.yml").write_text("vault_server_ui: false")
 
-    assert alice.check(code=2) == Mentions(f"does not track: {leftover}.", "This run stops")
+    assert alice.check(code=2) == Mentions(f"your commit lacks: {leftover}.", "This run stops")
 
 
 def test_a_repository_that_git_cannot_read_stops_a_run_that_has_a_login(clones):

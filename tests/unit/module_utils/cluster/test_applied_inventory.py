@@ -16,6 +16,7 @@ from ansible_collections.egi.secrets.plugins.module_utils.cluster.applied_invent
     decide,
     uncommitted_message,
 )
+from ansible_collections.egi.secrets.plugins.module_utils.cluster.checkout import UsedFiles
 from tests.clones import commit, git
 from tests.messages import Mentions
 
@@ -85,9 +86,9 @@ def test_untracked_files_count_as_uncommitted_unless_git_ignores_them(folder, na
     for file in files:
         file.touch()
 
-    assert not checkout.find(str(folder), [files[0], folder / "hosts.yml", folder.parent / "ssh.yml"]).uncommitted
-    found = checkout.find(str(folder), files)
-    assert (found.uncommitted, uncommitted_message(found)) == (True, Mentions(f"does not track: {files[1]}."))
+    assert not checkout.find(str(folder), UsedFiles([files[0], folder / "hosts.yml", folder.parent / "ssh.yml"])).uncommitted
+    found = checkout.find(str(folder), UsedFiles(files))
+    assert (found.uncommitted, uncommitted_message(found)) == (True, Mentions(f"your commit lacks: {files[1]}."))
 
 
 def add_submodule(folder):
@@ -115,11 +116,80 @@ def test_a_submodule_that_was_not_updated_counts_as_uncommitted(folder, empty):
     assert uncommitted_message(found) == Mentions(f"{folder}/group_vars", "git submodule update --init")
 
 
-def test_other_files_count_as_uncommitted_only_if_they_are_tracked(folder):
-    (folder / "plan.md").touch()
-    assert not checkout.find(str(folder)).uncommitted
-    git(folder, "add", "plan.md")
-    assert checkout.find(str(folder)).uncommitted
+@pytest.fixture
+def project(folder):
+    """A repository with an inventory, a policy, and another project. Returns a function that compares it."""
+    for name in ("inventory/hosts.yml", "inventory/group_vars/all.yml", "policies/ci.hcl", "other/site.yml", "tls/a.key"):
+        (folder / name).parent.mkdir(exist_ok=True)
+        (folder / name).write_text("committed")
+    commit(folder)
+
+    def find(*required):
+        used = UsedFiles([folder / name for name in ("policies/ci.hcl", *required)], [folder / "tls/a.key"])
+        return checkout.find(str(folder / "inventory"), used)
+
+    return find
+
+
+@pytest.mark.parametrize("name", ["inventory/group_vars/all.yml", "policies/ci.hcl", "tls/a.key"])
+@pytest.mark.parametrize("option", ["--no-skip-worktree", "--skip-worktree", "--assume-unchanged"])
+def test_a_changed_file_is_named_whatever_the_index_says(folder, project, name, option):
+    git(folder, "config", "core.ignoreStat", "true")
+    git(folder, "update-index", option, name)
+    (folder / name).write_text("stricter!")
+
+    assert uncommitted_message(project()) == Mentions(f"differ from your commit: {folder / name}.")
+
+
+@pytest.mark.parametrize("options", [["--no-cone"], ["--cone", "--sparse-index"]])
+def test_a_used_file_that_a_sparse_checkout_lacks_is_named(folder, project, options):
+    git(folder, "sparse-checkout", "set", *options, "inventory", "tls")
+
+    assert project().modified == [str(folder / "policies/ci.hcl")]
+
+
+def test_used_files_that_are_new_or_in_an_inner_repository_are_named(folder, project):
+    git(folder, "init", "inventory/host_vars")
+    names = ["inventory/host_vars/a.yml", "policies/added.hcl", "policies/new.hcl"]
+    for name in names:
+        (folder / name).touch()
+    commit(folder / "inventory/host_vars")
+    git(folder, "add", "policies/added.hcl")
+
+    assert project(*names, "policies/absent.hcl").untracked == [str(folder / name) for name in names]
+
+
+def test_files_that_the_run_does_not_use_are_not_compared(folder, project):
+    for name in ("other/site.yml", "policies/draft.hcl", "inventory/hosts.yml~"):
+        (folder / name).write_text("changed")
+    git(folder, "add", "--all")
+
+    assert not project().uncommitted
+
+
+def test_a_changed_file_in_a_submodule_is_named(folder):
+    add_submodule(folder)
+    (file := folder / "group_vars/all.yml").touch()
+    commit(file.parent)
+    commit(folder)
+    git(file.parent, "update-index", "--skip-worktree", file.name)
+    file.write_text("changed")
+
+    assert checkout.find(str(folder)).modified == [str(file)]
+
+
+def test_the_advice_works_after_a_force_push(folder, tmp_path):
+    (folder / "hosts.yml").write_text("two")
+    commit(folder)
+    git(tmp_path, "clone", folder, clone := tmp_path / "clone")
+    (folder / "hosts.yml").write_text("three")
+    git(folder, "commit", "--amend", "--all", "--no-edit")
+    applied = git(folder, "rev-parse", "HEAD")
+
+    (command,) = re.findall("`git ([^`]+)` if somebody has force-pushed", compare(clone, applied).message)
+    git(clone, *command.split())
+
+    assert compare(clone, applied) == CURRENT
 
 
 def test_a_shallow_clone_stops_if_it_cannot_tell(folder, tmp_path):
@@ -146,7 +216,7 @@ def test_of_several_checkouts_the_one_with_the_recorded_commit_is_compared(folde
     (other / "ssh.yml").touch()
     recorded = commit(other)
 
-    first, second = found = checkout.find_all([tmp_path, folder, other], [])
+    first, second = found = checkout.find_all([tmp_path, folder, other], UsedFiles())
 
     assert [choose(found, content) for content in ({}, SAMPLE, SAMPLE | {"commit": recorded})] == [first, first, second]
 
@@ -184,7 +254,7 @@ def test_an_inventory_that_git_does_not_track_has_no_checkout(folder, tmp_path, 
 def test_a_damaged_repository_is_reported(folder):
     (folder / ".git/index").write_text("damaged")
     with pytest.raises(checkout.GitError, match="index"):
-        checkout.find_all([folder], [])
+        checkout.find_all([folder], UsedFiles())
 
 
 def test_no_role_and_no_emergency_playbook_can_record_or_stop():

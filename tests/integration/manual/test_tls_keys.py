@@ -1,0 +1,57 @@
+"""The recipe that encrypts a private key, and the check for keys that are committed without encryption."""
+
+import shutil
+import subprocess
+
+import pytest
+
+from shared.manual import Page
+from tests.clones import commit, git
+from tests.integration.cluster.test_checkouts import NO_HOSTS
+from tests.integration.reconcile.test_pull_request import Repository
+from tests.messages import Mentions
+from tests.system_programs import need
+
+pytestmark = pytest.mark.long
+
+KEY = "tls/vault-infn.key"
+VALIDATE = "ansible-playbook egi.secrets.operate.validate_inventory"
+COMMITTED = Mentions(f"{KEY} is committed to git without encryption", "Replace the key")
+
+
+@pytest.fixture
+def repository(tmp_path, people, authority):
+    repository = Repository(tmp_path / "my-secrets", people)
+    repository.set(**NO_HOSTS)
+    subprocess.run([need("openssl"), "genrsa", "-out", repository.folder / KEY], check=True, capture_output=True)
+    shutil.copy(authority.ca_file, repository.folder / "tls/ca.crt")
+    git(repository.folder, "init")
+    commit(repository.folder)
+    return repository
+
+
+@pytest.mark.parametrize(("confirmation", "code"), [("horse", 0), ("hrose", 1)])
+def test_the_recipe_adds_a_key_only_after_encrypting_it(repository, confirmation, code):
+    (repository.folder.parent / "recipe").write_text(Page("example/tls/README.md").block("ansible-vault encrypt"))
+
+    repository.run(f"printf 'horse\\n{confirmation}\\n' | {need('setsid')} --wait bash ../recipe", code)
+
+    added = git(repository.folder, "diff", "--cached")
+    assert ("$ANSIBLE_VAULT" in added, "PRIVATE KEY" in added) == (code == 0, False)
+
+
+def test_a_key_fails_the_validation_only_if_the_commit_has_it_in_plain_text(repository):
+    git(repository.folder, "config", "filter.crypt.clean", "base64")  # as git-crypt, which encrypts only the commit
+    git(repository.folder, "config", "filter.crypt.smudge", "base64 --decode")
+    (attributes := repository.folder / ".gitattributes").write_text("*.key filter=crypt\n")
+    git(repository.folder, "add", "--force", KEY)
+    commit(repository.folder)
+    assert "No mistake was found" in repository.run(VALIDATE)
+
+    attributes.unlink()
+    git(repository.folder, "rm", "--cached", ".gitattributes", KEY, "--force")
+    git(repository.folder, "add", "--force", KEY)
+    commit(repository.folder)
+    (repository.folder / KEY).write_text("$ANSIBLE_VAULT;1.1;AES256\n")
+
+    assert repository.run(VALIDATE, 2) == COMMITTED
