@@ -8,6 +8,13 @@ from collections.abc import Callable, Iterable, Mapping
 
 from ansible.errors import AnsibleFilterError
 
+DOCUMENTATION = """
+name: defaults
+short_description: Internal. Compute the defaults of an inventory
+description:
+  - Internal to this collection. It can change in any release.
+"""
+
 
 def ipv4_addresses(name: str, variable: str = "vault_node_ipv4") -> list[str]:
     """Resolve a node's name to a sorted list of IPv4 addresses. On failure, the error suggests setting `variable`.

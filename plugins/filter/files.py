@@ -9,6 +9,13 @@ from ansible.parsing.vault import EncryptedString, is_encrypted
 
 from ansible_collections.egi.secrets.plugins.plugin_utils import program_imports
 
+DOCUMENTATION = """
+name: files
+short_description: Internal. Read files on the controller, or describe files for hosts
+description:
+  - Internal to this collection. It can change in any release.
+"""
+
 _COLLECTION_ROOT = Path(__file__).resolve().parents[2]
 
 

@@ -13,11 +13,15 @@ from ansible_collections.egi.secrets.plugins.module_utils.node.checker_reports i
 from ansible_collections.egi.secrets.plugins.module_utils.node.members import Member
 from ansible_collections.egi.secrets.plugins.plugin_utils.host_results import failure_of
 
+DOCUMENTATION = """
+name: hosts
+short_description: Internal. Evaluate the variables and reports of hosts
+description:
+  - Internal to this collection. It can change in any release.
+"""
+
 HostVars = Mapping[str, Any]
 
-_WEB_CALLBACK_PATH = "/ui/vault/auth/oidc/oidc/callback"
-_CLI_CALLBACK_URL = "http://localhost:8250/oidc/callback"  # used by `bao login -method=oidc`
-_HTTPS_PORT = 443
 _PARTS = {
     "state": "vault_server_state",
     "checker": "endpoint_failover_status",
@@ -108,10 +112,6 @@ def checker_report(result: Mapping[str, Any]) -> dict[str, Any]:
     return dict(report_in(result) or {})
 
 
-def _api_ports(host: HostVars) -> list[int]:
-    return values.api_ports(host["vault_api_port"], host.get("vault_server_extra_ports", []))
-
-
 def tls_listeners(hosts: Iterable[HostVars]) -> list[dict[str, object]]:
     """Return the option `listeners` of the module tls_listeners, with the names that each certificate must have."""
     return [
@@ -122,25 +122,8 @@ def tls_listeners(hosts: Iterable[HostVars]) -> list[dict[str, object]]:
             "names": [host["vault_node_fqdn"], *host["vault_generic_names"]],
         }
         for host in hosts
-        for port in _api_ports(host)
+        for port in values.api_ports(host["vault_api_port"], host.get("vault_server_extra_ports", []))
     ]
-
-
-def web_redirect_uris(hosts: Iterable[Mapping[str, Any]]) -> list[str]:
-    """Return the redirect URIs of the web UI: one for each name and port of the servers.
-
-    Browsers send host names in lower case and leave out port 443, and the server compares the whole URI.
-
-    Args:
-        hosts: variables of the nodes.
-    """
-    found = [_CLI_CALLBACK_URL]
-    for host in hosts:
-        for port in _api_ports(host):
-            suffix = "" if port == _HTTPS_PORT else f":{port}"
-            names = (host["vault_node_fqdn"], *host["vault_generic_names"], *(host.get("vault_node_extra_names") or ()))
-            found += [f"https://{name.lower()}{suffix}{_WEB_CALLBACK_PATH}" for name in names]
-    return list(dict.fromkeys(found))
 
 
 def mute_problems(entries: object, groups: Mapping[str, list[str]], hostvars: Mapping[str, HostVars]) -> list[str]:
@@ -172,5 +155,4 @@ class FilterModule:
             "root_records": root_records,
             "server_decisions": decisions.for_server,
             "tls_listeners": tls_listeners,
-            "web_redirect_uris": web_redirect_uris,
         }

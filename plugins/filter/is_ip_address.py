@@ -6,6 +6,13 @@ from collections.abc import Callable
 
 from ansible_collections.egi.secrets.plugins.module_utils import values
 
+DOCUMENTATION = """
+name: is_ip_address
+short_description: Internal. Validate an IP address
+description:
+  - Internal to this collection. It can change in any release.
+"""
+
 
 class FilterModule:
     """Filters for IP addresses."""

@@ -6,6 +6,13 @@ from collections.abc import Callable
 
 from ansible_collections.egi.secrets.plugins.module_utils.common import quorum
 
+DOCUMENTATION = """
+name: is_majority
+short_description: Internal. Decide whether some nodes are a majority
+description:
+  - Internal to this collection. It can change in any release.
+"""
+
 
 class FilterModule:
     """Filters for the quorum."""

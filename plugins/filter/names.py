@@ -6,6 +6,13 @@ from collections.abc import Callable
 
 from ansible_collections.egi.secrets.plugins.module_utils.failover import generic_names
 
+DOCUMENTATION = """
+name: names
+short_description: Internal. Evaluate the generic names
+description:
+  - Internal to this collection. It can change in any release.
+"""
+
 
 class FilterModule:
     """Filters for the entries of endpoint_names."""

@@ -6,6 +6,13 @@ from collections.abc import Callable
 
 from ansible_collections.egi.secrets.plugins.module_utils.tls import renewal_settings
 
+DOCUMENTATION = """
+name: node_certificate
+short_description: Internal. Validate the settings of the role node_certificate
+description:
+  - Internal to this collection. It can change in any release.
+"""
+
 
 class FilterModule:
     """Filters for the role node_certificate."""

@@ -5,6 +5,13 @@ from __future__ import annotations
 import re
 from collections.abc import Callable
 
+DOCUMENTATION = """
+name: rclone
+short_description: Internal. Make rclone check the host keys of SFTP servers
+description:
+  - Internal to this collection. It can change in any release.
+"""
+
 KNOWN_HOSTS = "/etc/ssh/ssh_known_hosts"
 
 

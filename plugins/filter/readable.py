@@ -7,6 +7,13 @@ from typing import Any
 
 from ansible.template import accept_lazy_markers, get_first_marker_arg
 
+DOCUMENTATION = """
+name: readable
+short_description: Internal. Skip secrets that cannot be decrypted
+description:
+  - Internal to this collection. It can change in any release.
+"""
+
 
 @accept_lazy_markers  # Ansible then gives a marker for a value that it cannot read, instead of failing
 def readable_secrets(methods: Iterable[Mapping[str, Any]]) -> list[dict[str, Any]]:

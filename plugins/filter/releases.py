@@ -6,6 +6,13 @@ from collections.abc import Callable
 
 from ansible_collections.egi.secrets.plugins.module_utils.cluster import newest_release
 
+DOCUMENTATION = """
+name: releases
+short_description: Internal. Describe the alert about a newer release
+description:
+  - Internal to this collection. It can change in any release.
+"""
+
 
 class FilterModule:
     """Filters for releases of the server."""

@@ -10,6 +10,13 @@ from ansible.errors import AnsibleFilterError
 from ansible_collections.egi.secrets.plugins.module_utils.errors import DeclarationError
 from ansible_collections.egi.secrets.plugins.module_utils.teams import declaration, objects
 
+DOCUMENTATION = """
+name: teams
+short_description: Internal. Turn teams into declarations
+description:
+  - Internal to this collection. It can change in any release.
+"""
+
 
 def team_objects(teams: object, service: Mapping[str, Any]) -> dict[str, list[dict[str, Any]]]:
     """Return the mounts, logins, policies, groups and quotas of teams, for the role vault_config.

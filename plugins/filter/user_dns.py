@@ -6,6 +6,13 @@ from collections.abc import Callable
 
 from ansible_collections.egi.secrets.plugins.module_utils.users import dns_settings
 
+DOCUMENTATION = """
+name: user_dns
+short_description: Internal. Validate the settings of the role user_dns
+description:
+  - Internal to this collection. It can change in any release.
+"""
+
 
 class FilterModule:
     """Filters for the role user_dns."""

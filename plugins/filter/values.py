@@ -8,6 +8,13 @@ from ansible.errors import AnsibleFilterError
 
 from ansible_collections.egi.secrets.plugins.module_utils import values
 
+DOCUMENTATION = """
+name: values
+short_description: Internal. Parse booleans, numbers, ports and durations
+description:
+  - Internal to this collection. It can change in any release.
+"""
+
 
 def _parser_as_filter(read: Callable[..., object]) -> Callable[..., object]:
     def checked(*given: object) -> object:

@@ -9,7 +9,7 @@ from ansible_collections.egi.secrets.plugins.module_utils.reconcile import setti
 from ansible_collections.egi.secrets.plugins.module_utils.reconcile.objects import DeclaredObject, Ident
 from ansible_collections.egi.secrets.plugins.module_utils.reconcile.plan import Plan, Step
 from ansible_collections.egi.secrets.plugins.module_utils.reconcile.report import diff_of, kept_objects, steps_of
-from plugins.filter.hosts import web_redirect_uris
+from plugins.filter.web_redirect_uris import web_redirect_uris
 
 SERVICES = [{"name": "backup", "addresses": ["192.0.2.1", "192.0.2.128/25", "2001:db8::1"]}]
 

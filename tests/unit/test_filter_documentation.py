@@ -1,0 +1,35 @@
+"""ansible-doc can show every filter. galaxy-importer makes the same two calls, and logs an error if one fails."""
+
+from __future__ import annotations
+
+import json
+import os
+import subprocess
+import sys
+from pathlib import Path
+from typing import Any
+
+ROOT = Path(__file__).resolve().parents[2]
+
+
+def ansible_doc(*arguments: str) -> dict[str, Any]:
+    result = subprocess.run(
+        [str(Path(sys.executable).with_name("ansible-doc")), "--type", "filter", "--json", *arguments],
+        cwd=ROOT,
+        env={**os.environ, "ANSIBLE_CONFIG": str(ROOT / "ansible.cfg")},
+        capture_output=True,
+        text=True,
+        check=True,
+    )
+    found: dict[str, Any] = json.loads(result.stdout)
+    return found
+
+
+def test_each_filter_is_documented_and_only_the_public_one_is_not_marked_as_internal() -> None:
+    listed = ansible_doc("--list", "egi.secrets")
+
+    unmarked = [name for name, summary in listed.items() if not summary.startswith("Internal. ")]
+    assert unmarked == ["egi.secrets.web_redirect_uris"], "a file in plugins/filter needs DOCUMENTATION, as in values.py"
+    shown = ansible_doc(*listed)
+    assert shown.keys() == listed.keys()
+    assert "_input" in shown["egi.secrets.web_redirect_uris"]["doc"]["options"]
