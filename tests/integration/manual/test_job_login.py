@@ -1,0 +1,79 @@
+"""The login with `bao` of docs/runbooks/job-login.md uses and revokes only its own token, also if it fails."""
+
+import pytest
+
+from shared.manual import Page
+from tests.integration.configured import OPERATOR, Configured
+from tests.integration.manual.terminal import PRODUCTION, environment, run, terminal
+from tests.integration.plugins import REPOSITORY
+from tests.integration.servers import Authority, Cluster
+
+PAGE = Page("docs/runbooks/job-login.md")
+CREDENTIALS = PAGE.section("Create the credentials").block()
+
+
+@pytest.fixture(scope="module")
+def service(tmp_path_factory):
+    directory = tmp_path_factory.mktemp("job-login")
+    authority = Authority(directory)
+    cluster = Cluster(directory, ["one"], authority)
+    authority.issue(cluster.servers[0].fqdn, "localhost")
+    try:
+        service = Configured.start(cluster, REPOSITORY / "files/policies")
+        service.run().succeeded()
+        service.client().write("auth/approle/role/im", {"token_ttl": "10m"})
+        yield service
+    finally:
+        cluster.stop()
+
+
+@pytest.fixture
+def function(service):
+    return PAGE.section("Log in with bao").block(values={PRODUCTION: f"https://localhost:{service.cluster.servers[0].port}"})
+
+
+@pytest.fixture
+def earlier(service, tmp_path):
+    """The token of an earlier login, in ~/.vault-token. It would have the permissions for the commands."""
+    token = service.log_in("configurator")._token.reveal()
+    (tmp_path / ".vault-token").write_text(token)
+    return token
+
+
+def shell(service, home, oidc_token):
+    return environment(home, **{"oidc-token": oidc_token}) | {"VAULT_CACERT": str(service.cluster.ca_file)}
+
+
+def tokens(service):
+    return set(service.client().names("auth/token/accessors"))
+
+
+@pytest.mark.parametrize("variable", ["UNRELATED", "VAULT_TOKEN", "BAO_TOKEN"])
+def test_the_credentials_are_printed_and_only_the_new_tokens_are_revoked(service, function, earlier, tmp_path, variable):
+    variables = shell(service, tmp_path, f"echo {service.provider.token(OPERATOR)}") | {variable: earlier}
+    before = tokens(service)
+
+    with terminal(tmp_path, variables) as reader:
+        role_id, wrapped, afterwards = reader.paste(f'{function}{CREDENTIALS}echo "${variable}"').split()
+
+    secret_id = service.client(wrapped).write("sys/wrapping/unwrap", {})["data"]["secret_id"]
+    assert (tokens(service), afterwards) == (before, earlier)
+    assert service.client().write("auth/approle/login", {"role_id": role_id, "secret_id": secret_id})["auth"]
+
+
+@pytest.mark.parametrize("case", [("false", "UNRELATED"), ("echo expired", "VAULT_TOKEN"), ("echo expired", "BAO_TOKEN")])
+def test_after_a_failed_login_no_other_token_is_used_or_revoked(service, function, earlier, tmp_path, case):
+    oidc_token, variable = case
+    variables, before = shell(service, tmp_path, oidc_token) | {variable: earlier}, tokens(service)
+
+    result = run(f'{function}{CREDENTIALS}echo "the shell continues after $?"', tmp_path, variables)
+
+    assert (result.stdout, tokens(service)) == ("the shell continues after 2\n", before), result.stderr
+
+
+def test_a_failed_command_keeps_its_exit_code_and_its_token_is_revoked(service, function, tmp_path):
+    variables, before = shell(service, tmp_path, f"echo {service.provider.token(OPERATOR)}"), tokens(service)
+
+    result = run(f"{function}with_login operator sh -c 'cat; exit 7'", tmp_path, variables, typed="input")
+
+    assert (result.returncode, result.stdout, tokens(service)) == (7, "input", before), result.stderr
