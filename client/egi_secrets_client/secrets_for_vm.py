@@ -12,8 +12,7 @@ import os
 import re
 import ssl
 import sys
-from collections.abc import Iterator
-from contextlib import closing, contextmanager
+from contextlib import closing
 from datetime import datetime, timezone
 from pathlib import Path
 from typing import NoReturn
@@ -32,12 +31,12 @@ from .vm.keys import check_keys
 from .vm.user_data import cloud_config, combine, tokens, vm_files
 from .vm.wrapping import Secret, Wrapper, wait_until_opened
 
-TOKEN = re.compile(r'"([^"]+)": \{\s*"token": "([^"]+)",\s*"until": "([^"]+)"(?:,\s*"service": "([^"]+)")?')
-VM_SERVICE = re.compile(r'"service": "([^"]+)",\s*"(?:nodes|ca)"')  # in /etc/egi-secrets.json
+TOKEN = re.compile(r'"([^"]+)": \{\s*"token": "([^"]+)",\s*"until": "([^"]+)",\s*"service": "([^"]+)"')
 NAME = re.compile(r"[A-Za-z0-9_-][A-Za-z0-9_.-]{0,254}")
 CERTIFICATE = re.compile(r"-----BEGIN CERTIFICATE-----[\sA-Za-z0-9+/=]+-----END CERTIFICATE-----")
 # The first lines by which cloud-init recognises the type of user data.
 CLOUD_INIT_HEADERS = ("#cloud-config", "#!", "#include", "#cloud-boothook", "#part-handler", "## template: jinja")
+GZIP_MAGIC = b"\x1f\x8b"
 MAX_INPUT_BYTES = 16 << 20
 MAX_USER_DATA_BYTES = 49149  # OpenStack's limit is 65535 bytes after base64 encoding
 
@@ -109,10 +108,24 @@ def read(path: str) -> bytes:
 
 def content(path: str) -> str:
     """Return the text in a file, with the line endings of Linux."""
+    return _as_lines(read(path), path)
+
+
+def _as_lines(data: bytes, path: str) -> str:
     try:
-        return re.sub("\r\n?", "\n", decode(read(path)))
+        return re.sub("\r\n?", "\n", decode(data))
     except ValueError as error:
         raise argparse.ArgumentTypeError(f"{path} is not valid UTF-8") from error
+
+
+def own_user_data(path: str) -> str:
+    """Return the text in the file for --cloud-config."""
+    data = read(path)
+    if data.startswith(GZIP_MAGIC) or re.match("(?i)content-type: *multipart/|mime-version:", decode(data, "replace")):
+        raise argparse.ArgumentTypeError(
+            f"{path} is multipart or compressed user data. Give one uncompressed part, which begins with #cloud-config or #!"
+        )
+    return _as_lines(data, path)
 
 
 def certificates(path: str) -> str:
@@ -150,7 +163,7 @@ def arguments() -> argparse.Namespace:
     add("--output-file", "-o", metavar="FILE", help="write to this file, in UTF-8. A new file is readable only by you")
     add("--within", type=duration, default="1h", metavar="TIME", help="lifetime of the tokens. Default: %(default)s")
     add("--service", action="append", default=[], type=unit, help="a systemd service on the VM that gets the secrets")
-    add("--cloud-config", type=content, metavar="FILE", help="include your own user data from this file")
+    add("--cloud-config", type=own_user_data, metavar="FILE", help="include your own user data from this file")
     add("--ca-file", type=certificates, metavar="FILE", help="CA certificate of the service. Default: system trust store")
     add("--max-size", type=int, default=MAX_USER_DATA_BYTES, metavar="BYTES", help="size limit. Default: OpenStack's limit")
     add("--tokens", action="store_true", help="only create new tokens, for `open-secrets -` on a VM with this user data")
@@ -165,7 +178,7 @@ def arguments() -> argparse.Namespace:
     if [bool(options.secrets), options.wait is not None, bool(options.login)].count(True) != 1:
         parser.error("give either the PATH of a secret or --wait FILE or --login VO")
     if options.wait is not None and not TOKEN.search(options.wait):
-        parser.error("the file for --wait has no tokens. Give it the user data that this program made")
+        parser.error("the file for --wait has no tokens. Give it the user data that this version of the program made")
     if options.output_file is not None and (options.wait or not options.output_file):
         parser.error("-o needs the name of a file, and does not work with --wait")
     names = [name for name, _ in options.secrets]
@@ -176,19 +189,16 @@ def arguments() -> argparse.Namespace:
     return options
 
 
-@contextmanager
-def connect(url: str, ca: str | None) -> Iterator[Service]:
-    """Yield a client for the service, and revoke its temporary tokens afterwards."""
+def connect(url: str, ca: str | None) -> closing[Service]:
+    """Return a client for the service. The end of the `with` block revokes its temporary tokens."""
     context = ssl.create_default_context(cadata=ca) if ca else combined_tls_context()
-    with closing(Service(url, context, "Pass the CA of the service with --ca-file")) as service, service.errors_explained():
-        yield service
+    return closing(Service(url, context, "Pass the CA of the service with --ca-file"))
 
 
 def wait(text: str, ca: str | None) -> bool:
     """Wait for each token in user data, at the service that issued it. Return whether all were opened."""
     opened = []
-    for name, token, until, issuer in TOKEN.findall(text):
-        url = issuer or next(iter(VM_SERVICE.findall(text)), "") or undisputed_service_url()
+    for name, token, until, url in TOKEN.findall(text):
         with connect(as_url(url, "The service in the file for --wait"), ca) as service:
             opened.append(wait_until_opened(service, name, token, until))
     return all(opened)
@@ -216,12 +226,16 @@ def main() -> None:
         if options.wait:
             sys.exit(not wait(options.wait, options.ca_file))
         with connect(undisputed_service_url(), options.ca_file) as service, destination(options.output_file) as file:
-            result = log_in_with_code(service, options.login) if options.login else wrap_secrets(service, options)
+            with service.errors_explained():
+                result = log_in_with_code(service, options.login) if options.login else wrap_secrets(service, options)
             file.write(f"{result}\n".encode())
     except KeyboardInterrupt:
         exit_interrupted()
     except ProblemError as problem:
         sys.exit(f"Error: {problem}")
+    except OSError as error:
+        os.dup2(os.open(os.devnull, os.O_WRONLY), 1)  # otherwise Python retries the failed write at exit
+        sys.exit(f"Error: {error.filename or 'Standard output'}: {error.strerror}")
 
 
 if __name__ == "__main__":

@@ -404,12 +404,74 @@ def test_a_vm_refuses_the_tokens_of_another_service(service, other, tmp_path):
     assert (code, "The tokens are not from https://localhost" in journal, vm.secrets, other.seen) == (1, True, {}, [])
 
 
-def test_tokens_without_a_service_are_opened_at_the_configured_one(service, tmp_path):
-    def tokens_of_1_7():
-        entry = json.loads(user_data(service, "--tokens", "app/db"))["db"]
-        return json.dumps({"db": {name: entry[name] for name in ("token", "until")}}, indent=2)
+def test_tokens_without_a_service_are_refused(service, other, tmp_path):
+    entry = json.loads(user_data(service, "--tokens", "app/db"))["db"]
+    (tmp_path / "tokens").write_text(
+        data := json.dumps({"db": {name: entry[name] for name in ("token", "until")}}, indent=2)
+    )
 
-    (tmp_path / "tokens").write_text(data := tokens_of_1_7())
-    assert start_program(service, tmp_path / "run", data, "true").returncode == 0
-    assert run(service, "--wait", str(tmp_path / "tokens")).stdout == "db: opened\n"
-    assert Vm(tmp_path, user_data(service, "app/db")).start("-", tokens=tokens_of_1_7())[0] == 0
+    started = start_program(service, tmp_path / "run", data, "true", **other.variables)
+    waited = run(service, "--wait", str(tmp_path / "tokens"), **other.variables)
+    on_vm, _ = Vm(tmp_path, user_data(service, "app/db")).start("-", tokens=data)
+
+    assert (started.returncode, waited.returncode, on_vm, other.seen) == (1, 2, 1, [])
+    steal(service, entry)  # it is still unused
+
+
+def deliver(service, folder, *options, **secrets):
+    """Run run-with-secrets with these secrets, and return the visible files of the folder."""
+    for name, values in secrets.items():
+        service.client().write(f"secrets/users/{ADA}/again/{name}", values)
+    data = user_data(service, "--tokens", *(f"again/{name}" for name in secrets))
+    result = start_program(service, folder, data, "ls", str(folder), options=options)
+    assert result.returncode == 0, result.stderr
+    return result.stdout.split()
+
+
+def test_the_file_of_a_removed_key_is_removed_and_no_other(service, tmp_path):
+    deliver(service, tmp_path, db={"password": "1", "old": "2", "admin_user": "3"})
+    deliver(service, tmp_path, db_admin={"password": "4", "user": "5"})
+    (tmp_path / "db_notes").touch()
+
+    assert deliver(service, tmp_path, db={"password": "6"}) == [
+        "db_admin_password",
+        "db_admin_user",
+        "db_notes",
+        "db_password",
+    ]
+    assert deliver(service, tmp_path, db_admin={"user": "5"}) == ["db_admin_user", "db_notes", "db_password"]
+
+
+@pytest.mark.skipif(os.geteuid() != 0, reason="needs another user")
+@pytest.mark.parametrize("change", ["own record", "link", "pipe", "other entries", "damaged"])
+def test_a_changed_record_makes_root_remove_nothing_else(service, tmp_path, change):
+    folder, outside = tmp_path / "run", tmp_path / "outside"
+    deliver(service, folder, "--owner", "999", db={"password": "1"})
+    (record,) = folder.glob(".*")
+    outside.write_text('{"db_notes": "db"}')
+    (folder / "db_link").symlink_to(tmp_path)
+    for name in ("db_notes", "notes"):
+        (folder / name).touch()
+    record.unlink()
+    if change == "own record":
+        record.write_text(outside.read_text())
+        os.chown(record, 999, -1)
+    elif change == "link":
+        record.symlink_to(outside)
+    elif change == "pipe":
+        os.mkfifo(record)
+    else:
+        record.write_text("[" if change == "damaged" else json.dumps(dict.fromkeys(["db_link/outside", "notes"], "db")))
+
+    files = deliver(service, folder, "--owner", "999", db={"password": "2"})
+
+    assert (files, outside.read_text()) == (["db_link", "db_notes", "db_password", "notes"], '{"db_notes": "db"}')
+
+
+def test_a_full_standard_output_is_not_blamed_on_the_service(service, tmp_path):
+    (tmp_path / "tokens").write_text(user_data(service, "--tokens", "app/db"))
+    for options in (["--tokens", "app/db"], ["app/db"], ["--wait", str(tmp_path / "tokens")]):
+        with Path("/dev/full").open("w") as full:
+            arguments = command(service, *options, OIDC_ACCESS_TOKEN=service.provider.token(ADA))
+            result = subprocess.run(**arguments, stdout=full, stderr=subprocess.PIPE, text=True, check=False, timeout=60)
+        assert (result.returncode, result.stderr.splitlines()[-1]) == (1, "Error: Standard output: No space left on device")

@@ -234,6 +234,13 @@ def test_own_user_data_that_cloud_init_would_drop_is_refused(service, tmp_path):
     assert "the first line" in run(service, "app/db", "--cloud-config", str(tmp_path / "own")).stderr
 
 
+@pytest.mark.parametrize("pack", [bytes, gzip.compress])
+def test_multipart_or_compressed_user_data_is_refused_with_what_to_do(service, tmp_path, pack):
+    (tmp_path / "own").write_bytes(pack(b'Content-Type: multipart/mixed; boundary="b"\nMIME-Version: 1.0\n\n--b\n\xe4'))
+    result = run(service, "app/db", "--cloud-config", str(tmp_path / "own"))
+    assert (result.returncode, "Give one uncompressed part" in result.stderr) == (2, True), result.stderr
+
+
 @pytest.mark.parametrize("tokens", ["s.token", "[]", '{"db": "s.token"}', '{"db": {"token": "s.token\\n", "until": "x"}}'])
 def test_invalid_tokens_get_a_one_line_error(service, tmp_path: Path, tokens):
     command = [sys.executable, REPOSITORY / "files/delivery/run-with-secrets", tmp_path, "true"]

@@ -66,6 +66,11 @@ class Credential(NamedTuple):
             return f"remove {self.kind} from {self.place}"
         return f"omit {self.place}" if self.is_option else f"unset {self.place}"
 
+    @property
+    def how_to_renew(self) -> str:
+        """What the user can do if the service refuses this token. A new cached login would not outrank it."""
+        return f"Replace {self.name}, or {self.how_to_ignore}" if self.place else "Log in again"
+
     def __repr__(self) -> str:
         return f"{self.name} (user {self.subjects[0]})" if self.subjects else self.name
 

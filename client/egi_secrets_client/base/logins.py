@@ -214,7 +214,7 @@ def look_up_login(login: Login) -> dict[str, Any]:
             raise
         if login.service.is_suspended(login.token):
             raise ProblemError(SUSPENDED) from None
-        raise ProblemError("The token is not valid, has expired or was revoked. Log in again") from None
+        raise ProblemError(f"The token is not valid, has expired or was revoked. {login.source.how_to_renew}") from None
 
 
 def describes_locker(info: Mapping[str, Any]) -> bool:

@@ -33,7 +33,7 @@ def private_file(name: str) -> Iterator[IO[bytes]]:
         Path(new).unlink(missing_ok=True)
 
 
-def is_private(file: Path) -> bool:
-    """Return whether a file belongs to this user, and nobody else has access to it."""
-    info = file.stat()
+def is_private(file: Path | int) -> bool:
+    """Return whether a file or a descriptor belongs to this user, and nobody else has access to it."""
+    info = os.stat(file)  # noqa: PTH116
     return os.name != "posix" or (not info.st_mode & 0o077 and info.st_uid == os.geteuid())

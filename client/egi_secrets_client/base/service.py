@@ -52,6 +52,7 @@ class RefusedError(ProblemError):
             description = redacted(description)
         self.status, self.date, self.description = response.status, response.date, description or "no description"
         advice = f". {RATE_LIMIT_HINT}" if self.status == HTTPStatus.TOO_MANY_REQUESTS else ""
+        advice += f". The limit ends in {response.retry_after} seconds" * bool(advice and response.retry_after > 1)
         advice += "".join(f". {hint}" for substring, hint in LIMIT_HINTS.items() if substring in description)
         super().__init__(f"The service returned an error: {self.description} (HTTP {self.status}){advice}")
 

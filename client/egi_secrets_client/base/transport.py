@@ -14,6 +14,7 @@ from http import HTTPStatus
 from typing import NamedTuple
 from urllib.parse import quote, urlsplit
 
+from .messages import inform
 from .proxies import Proxy, ProxyError, proxy_for
 from .version import VERSION
 
@@ -22,6 +23,7 @@ PATIENCE = 15  # timeout in seconds for finding a working address; long enough f
 PROOF_LIFETIME = 0.05  # seconds for which a confirmed write takes the place of a ping
 TIMEOUT = 30  # seconds without data after which a request fails
 RATE_LIMIT_PAUSES = (0.5, 1, 1, 2, 2, 4, 4, 4)  # seconds; each is multiplied by a random factor of 0.5 to 1.5
+MAX_BLOCKED = 120  # seconds for which a request waits in total, if the header Retry-After asks for that
 UNKNOWN_CA_CODES = (2, 18, 19, 20, 21)  # OpenSSL's codes for a certificate without a trusted issuer
 
 
@@ -35,11 +37,12 @@ class Request(NamedTuple):
 
 
 class Response(NamedTuple):
-    """The status, the body and the header Date of a response."""
+    """The status, the body, and the headers Date and Retry-After (in seconds) of a response."""
 
     status: int
     body: bytes
     date: str
+    retry_after: int = 0
 
 
 class LostResponseError(OSError):
@@ -138,6 +141,7 @@ class Route:
         vars(context)["wrap_socket"] = lambda sock, **_: ssl.SSLContext.wrap_socket(context, sock, server_hostname=name)
         self._addresses, self._context = [url, *nodes], context  # the last working address is first
         self._idle: list[Connection] = []
+        self._announced_until = 0.0
 
     def send(self, request: Request, *, repeatable: bool = False, retry: bool = True) -> Response:
         """Send a request, and return its response. A rate-limited request has no effect, so it is retried.
@@ -145,18 +149,31 @@ class Route:
         Args:
             request: what to send.
             repeatable: it changes nothing and spends no use of a token. It then needs no ping, and may be sent twice.
-            retry: if False, return an HTTP 429 response instead of retrying.
+            retry: if False, return an HTTP 429 response instead of retrying, unless it says how long to wait.
 
         Raises:
             LostResponseError: the request may have been carried out.
             OSError: it was not sent.
         """
-        for pause in RATE_LIMIT_PAUSES if retry else ():
-            response = self._send_once(request, repeatable)
-            if response.status != HTTPStatus.TOO_MANY_REQUESTS:
-                return response
-            time.sleep(pause * random.uniform(0.5, 1.5))  # noqa: S311 - jitter
-        return self._send_once(request, repeatable)
+        pauses, blocked = list(RATE_LIMIT_PAUSES if retry else ()), 0
+        while (response := self._send_once(request, repeatable)).status == HTTPStatus.TOO_MANY_REQUESTS:
+            jitter = random.uniform(0.5, 1.5)  # noqa: S311
+            if response.retry_after > 1:  # the usual limits count per second, and the pauses are better for those
+                if (blocked := blocked + response.retry_after) > MAX_BLOCKED:
+                    break
+                self._wait(response.retry_after + 1 + jitter)  # the server rounds down
+            elif pauses:
+                time.sleep(pauses.pop(0) * jitter)
+            else:
+                break
+        return response
+
+    def _wait(self, seconds: float) -> None:
+        """Sleep until a rate limit ends. Of several threads, only the first says so."""
+        if (now := time.monotonic()) > self._announced_until:
+            self._announced_until = now + seconds
+            inform(f"Your IP address has reached the rate limit of the service. Waiting for {seconds:.0f} seconds")
+        time.sleep(seconds)
 
     def close(self) -> None:
         """Close the connections."""
@@ -191,7 +208,10 @@ class Route:
         if request.method in ("POST", "DELETE") and response.status == HTTPStatus.NO_CONTENT:
             connection.record_write()
         self._idle.append(connection)
-        return Response(response.status, body, response.headers.get("Date", ""))
+        retry_after = response.headers.get("Retry-After", "")
+        return Response(
+            response.status, body, response.headers.get("Date", ""), int(retry_after) if retry_after.isdecimal() else 0
+        )
 
     def _find_node(self, current: Connection, first: Request) -> Attempt:
         """Find a working node, and return its response.

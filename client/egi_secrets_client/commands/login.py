@@ -17,7 +17,7 @@ from ..base.credentials import AGENT, LOCKER, SERVICE_TOKEN, Credential, with_it
 from ..base.device_login import log_in_with_code
 from ..base.logins import FROM_PROVIDER, Login, subject_of, usable_credentials
 from ..base.messages import ProblemError, format_time, inform
-from ..base.private_files import private_file
+from ..base.private_files import is_private, private_file
 from ..base.service import RefusedError, Service, UncertainError
 from ..store.folder import check_vo
 from ..store.undo_journal import Journal, remove_unused_journals
@@ -44,6 +44,11 @@ def login(vo: str | None) -> None:
         folder.chmod(0o700)
         # Create the cache file first, so that a write error occurs before the user is asked to confirm a device code.
         with private_file(str(folder / f"{time.time_ns()}.jsonl")) as file:
+            if not is_private(file.fileno()):
+                raise ProblemError(
+                    f"The token cannot be cached, because the file system of {folder} cannot keep a file private. "
+                    "Use oidc-agent or OIDC_ACCESS_TOKEN, or set HOME to a directory on another file system"
+                )
             with service.errors_explained():
                 token = log_in_with_code(service, vo or PERSONAL_ROLE, causes)
                 now, subject = time.time(), subject_of(Login(service, token))

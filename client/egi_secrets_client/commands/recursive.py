@@ -20,7 +20,7 @@ from ..store.import_copies import save_copies
 from ..store.import_records import ImportRecord
 from ..store.losses import check_numbers
 from ..store.trees import Step, apply_steps, counted, plan_writes, read_tree
-from ..store.undo_copies import SavedCopy, UndoCopies
+from ..store.undo_copies import ASK_OPERATORS_HINT, SavedCopy, UndoCopies
 from .options import connect, refuse_locker
 
 SAME_PLACE_HINT = "To copy to a VO, use --to-vo, and to copy from a VO, use --from-vo. --vo applies to both paths"
@@ -75,7 +75,7 @@ def delete_folder(path: SecretPath, options: Options, *, force: bool, dry_run: b
     """Delete the secrets below `path`."""
     folder = Folder(connect(), options)
     _prepare(folder, path)
-    copies = UndoCopies(folder.login)
+    copies = UndoCopies(folder)
     steps = [Step(joined(path, name), secret, None) for name, secret in read_tree(folder, path).items()]
     _preview(folder, path, steps, dry_run=dry_run)
     gaps = _gaps(save_copies(folder, copies, steps, dry_run=True))
@@ -129,7 +129,7 @@ def _read_source(folder: Folder, path: SecretPath) -> dict[str, Values]:
 
 def _write(action: str, folder: Folder, top: SecretPath, steps: list[Step], *, force: bool, dry_run: bool) -> None:
     """Write secrets below `top`. Those that are already stored are skipped, so an interrupted command can be repeated."""
-    copies = UndoCopies(folder.login)
+    copies = UndoCopies(folder)
     _preview(folder, top, steps, dry_run=dry_run)
     if (replaced := [step.path for step in steps if step.outcome == "replaced"]) and not force:
         raise ProblemError(
@@ -181,7 +181,7 @@ def _preview(folder: Folder, top: SecretPath, steps: Sequence[Step], *, dry_run:
 
 
 def _report(summary: str, steps: Sequence[Step], *, dry_run: bool) -> None:
-    """Print the result, and fail if a secret was kept."""
+    """Print the result, and fail if a secret was kept or lost."""
     if dry_run:
         counts = ", ".join(
             f"{number} {outcome}" for outcome, number in sorted(Counter(step.outcome for step in steps).items())
@@ -190,8 +190,9 @@ def _report(summary: str, steps: Sequence[Step], *, dry_run: bool) -> None:
     inform(summary)
     if kept := [step for step in steps if step.why_kept]:
         for step in kept:
-            warn(f"{redacted(step.path)!r} is kept, because {step.why_kept}")
-        raise ProblemError(f"The result is incomplete. Check the {counted(len(kept))} above")
+            warn(f"{redacted(step.path)!r} is {step.outcome}, because {step.why_kept}")
+        advice = f". {ASK_OPERATORS_HINT}" * any(step.outcome == "lost" for step in kept)
+        raise ProblemError(f"The result is incomplete. Check the {counted(len(kept))} above{advice}")
 
 
 def _prepare(folder: Folder, path: SecretPath) -> None:

@@ -16,11 +16,10 @@ from ..formats.destination import destination
 from ..store import encryption
 from ..store.changes import Writer
 from ..store.folder import Folder
-from ..store.undo_copies import Copy, UndoCopies, fingerprint
+from ..store.undo_copies import ASK_OPERATORS_HINT, Copy, UndoCopies, fingerprint
 from .options import check_dry_run, connect, dry_run_option, folder_options
 
 ID_LENGTH = 8  # a copy's ID is a prefix of its name, because a list position would shift with each change
-ASK_OPERATORS_HINT = "The operators of the service can restore a secret from a backup"
 
 
 @click.command()
@@ -56,7 +55,7 @@ def undo(
 
 
 def _copies_of(folder: Folder) -> UndoCopies:
-    copies = UndoCopies(folder.login)
+    copies = UndoCopies(folder)
     if copies.why_off:
         raise ProblemError(f"Undo is off: {copies.why_off}. {ASK_OPERATORS_HINT}")
     return copies

@@ -15,7 +15,7 @@ from ..formats import reading
 from ..formats.exports import is_export
 from ..store import encryption
 from ..store.changes import Writer
-from ..store.folder import DeniedError, Folder
+from ..store.folder import DeniedError, Folder, check_same_user
 from ..store.import_records import record_attempt
 from ..store.losses import check_losses, check_numbers
 from .options import (
@@ -243,6 +243,7 @@ def copy(
     origin = Folder(service, options | {"vo": from_vo}, read_only=to_vo != from_vo)
     folder = origin if to_vo == from_vo else Folder(service, options | {"vo": to_vo})
     refuse_locker(folder, "copy")
+    check_same_user(origin, folder)
     if recursive:
         copy_folder(origin, source, folder, target, force=force, dry_run=dry_run)
         return

@@ -14,10 +14,11 @@ from contextlib import AbstractContextManager, contextmanager, suppress
 from pathlib import Path
 from typing import IO
 
-from ..base.messages import ProblemError, UsageError
+from ..base.messages import ProblemError, UsageError, warn
 from ..base.private_files import expand_home, private_file
 
 SHARED_DIR_BITS = stat.S_ISVTX | stat.S_IWOTH  # the mode of /tmp
+NO_MODES = "its file system cannot keep a file private"
 
 
 @contextmanager
@@ -52,7 +53,7 @@ def _open(name: str) -> AbstractContextManager[IO[bytes]]:
     if re.match("/dev/(stdout|stderr|fd/)|/proc/[^/]+/fd/", name) or (old and not stat.S_ISREG(old.st_mode)):
         return Path(name).open("ab")
     if not old:
-        return private_file(name)
+        return _create(name)
     target = Path(name).resolve()
     directory = target.parent.stat()
     # Do not write to another user's file in a directory like /tmp: it may have been planted to capture the secret. Linux
@@ -63,15 +64,34 @@ def _open(name: str) -> AbstractContextManager[IO[bytes]]:
 
 
 @contextmanager
+def _create(name: str) -> Iterator[IO[bytes]]:
+    with private_file(name) as file:
+        yield file
+    if _is_public(Path(name).stat()):
+        warn(f"Everybody can read {name}, because {NO_MODES}")
+
+
+def _is_public(info: os.stat_result) -> bool:
+    return os.name == "posix" and bool(info.st_mode & stat.S_IROTH)
+
+
+@contextmanager
 def _overwrite(target: Path, old: os.stat_result) -> Iterator[IO[bytes]]:
     """Yield a buffer, then write it into the existing file, which keeps its owner, ACL, links and bind mounts."""
-    content, is_public = io.BytesIO(), os.name == "posix" and old.st_mode & stat.S_IROTH
+    content, is_public = io.BytesIO(), _is_public(old)
     if is_public and os.geteuid() not in (0, old.st_uid):
         raise PermissionError(errno.EPERM, "Everybody can read it, and only its owner can change that")
     with _open_existing(target, old) as file:
         yield content
         if is_public:
             target.chmod(0o600)
+            if _is_public(target.stat()):
+                warn(f"Everybody can read {target}, because {NO_MODES}")
+            else:
+                mode = f"{stat.S_IMODE(old.st_mode):04o}"
+                warn(
+                    f"The mode of {target} has changed from {mode} to 0600. If the value is public, run `chmod {mode}` on it"
+                )
             # Somebody may have opened the file already, so prefer a new one. A mount point cannot be replaced.
             if old.st_nlink == 1:
                 with suppress(OSError), private_file(str(target)) as new:

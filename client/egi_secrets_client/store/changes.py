@@ -25,6 +25,10 @@ class ChangedError(ProblemError):
     """Somebody has changed the secret since this command read it."""
 
 
+class _AlreadyDoneError(ProblemError):
+    """Cancels the journal entry of a change that another command has made."""
+
+
 class Writer:
     """Changes one secret. Before each write, it stores a copy for undo, or tells the user that it cannot.
 
@@ -42,7 +46,7 @@ class Writer:
         self, folder: Folder, path: SecretPath, copies: UndoCopies | None = None, prepared: SavedCopy | None = None
     ) -> None:
         self._folder, self._path, self._full_path, self._prepared = folder, path, folder.full_path(path), prepared
-        self.copies = copies or UndoCopies(folder.login)
+        self.copies = copies or UndoCopies(folder)
         self._old: Values | None = None
         self._why_unread = "the old secret could not be read"
 
@@ -69,19 +73,22 @@ class Writer:
         with self._undoable_change(self._old, after, problem=self._why_unread):
             self._folder.store(self._path, after)
 
-    def exchange(self, before: Values | None, after: Values | None, *, is_undo: bool = False) -> float:
+    def exchange(self, before: Values | None, after: Values | None, *, is_undo: bool = False) -> float | None:
         """Replace the secret if it still has the values `before`. Raises ChangedError.
 
         Returns:
             The seconds from the comparison to the end of the write. KV version 1 has no check-and-set, so another write in
-            that time is lost.
+            that time is lost. None if another command has just made the same change.
         """
-        with self._undoable_change(before, after, is_undo=is_undo):
+        with suppress(_AlreadyDoneError), self._undoable_change(before, after, is_undo=is_undo):
             began = time.monotonic()
-            if self._folder.find(self._path) != before:
+            if (current := self._folder.find(self._path)) != before:
+                if current == after:
+                    raise _AlreadyDoneError
                 raise ChangedError(f"Somebody has just changed {redacted(self._path)}. Nothing was written. Check it first")
             self._folder.store(self._path, after)
             return time.monotonic() - began
+        return None
 
     def update(self, current: Values, patched: Callable[[Values], Values]) -> None:
         """Apply the idempotent function `patched` to the secret, retrying until a read-back confirms the change."""
@@ -91,7 +98,7 @@ class Writer:
             if attempt < ATTEMPTS:
                 window = 0.0
                 with suppress(ChangedError):
-                    window = self.exchange(current, wanted)
+                    window = self.exchange(current, wanted) or 0.0
                 # Wait before the read-back, so that a concurrent writer that read the old values has finished its write.
                 time.sleep(min(2 * window, 2) + random.uniform(0.05, 0.1 * (1 + attempt)))  # noqa: S311 - jitter
                 current = self._folder.read(self._path)

@@ -13,7 +13,7 @@ from http import HTTPStatus
 from typing import Any, Literal, NamedTuple, TypeVar
 
 from ..base.credentials import Options
-from ..base.logins import check_one_user, login_for_folder, look_up_login, owner_in, writers_advice
+from ..base.logins import check_one_user, login_for_folder, look_up_login, owner_in, subject_in, writers_advice
 from ..base.messages import MAX_SHOWN_NAMES, ProblemError, UsageError, redacted
 from ..base.paths import TOP, SecretPath, joined
 from ..base.progress import with_progress
@@ -65,6 +65,7 @@ class Folder:
         else:
             subject = self.login.subject or owner_in(self.token_info)
             check_one_user(self.login, subject, read_only=read_only)
+            self.login = self.login._replace(subject=subject)
             self._mount, self._home = setting("vault_mount_point").strip("/"), f"users/{subject}"
             self.older = f"../../{subject}"
 
@@ -72,6 +73,22 @@ class Folder:
     def token_info(self) -> dict[str, Any]:
         """The properties of the login's token. They are requested only once, because that may consume one of its uses."""
         return look_up_login(self.login)
+
+    @cached_property
+    def _info_if_accepted(self) -> dict[str, Any]:
+        """The properties of the login's token, or nothing if the service refuses the lookup."""
+        try:
+            return self.login.service.look_up(self.login.token)
+        except RefusedError as error:
+            if error.status != HTTPStatus.FORBIDDEN:
+                raise
+            return {}
+
+    @property
+    def subject(self) -> str:
+        """The user of the login. Empty for a locker, a job, and a token that the service refuses."""
+        login = self.login
+        return login.subject if login.subject or login.is_new or login.is_locker else subject_in(self._info_if_accepted)
 
     def full_path(self, path: SecretPath) -> str:
         """Convert a path relative to this folder to a normalised API path."""
@@ -143,14 +160,8 @@ class Folder:
     def can_spare_requests(self) -> bool:
         """Whether a check may send a request, which is not so if the token is known to have limited uses."""
         login = self.login
-        if self.vo and not login.is_new and login.token not in login.service.unlimited:  # nothing has looked it up yet
-            try:
-                login.service.look_up(login.token)
-            except RefusedError as error:
-                if error.status != HTTPStatus.FORBIDDEN:
-                    raise
-                return True
-        return login.token in login.service.unlimited
+        is_unknown = self.vo and not login.is_new and login.token not in login.service.unlimited  # not looked up yet
+        return bool(is_unknown and not self._info_if_accepted) or login.token in login.service.unlimited
 
     def is_listed_as(self, path: SecretPath, kind: str) -> bool:
         """Return whether `kind_of` gives this result. Errors are ignored, so use this only to improve a message."""
@@ -258,3 +269,14 @@ class Folder:
             with suppress(DeniedError):  # the service does not allow that layout
                 return self.walk(joined(self.older, path))
         return []
+
+
+def check_same_user(one: Folder, other: Folder) -> None:
+    """Refuse a command that would use one user's login for one folder, and a different login for the other."""
+    if one.login.token != other.login.token and one.subject.lower() != other.subject.lower():  # the server ignores the case
+        names = (
+            f"{each.login.source.name} ({f'user {each.subject}' if each.subject else 'of no user, or not valid'})"
+            for each in (one, other)
+        )
+        remedy = ", or ".join(dict.fromkeys(each.login.source.how_to_ignore for each in (one, other)))
+        raise ProblemError(f"Nothing was done: {' and '.join(names)} are not the same user. To keep only one, {remedy}")

@@ -50,7 +50,7 @@ def _why_invalid(login: Login) -> str:
         login.service.look_up(login.token)
     except ProblemError as error:
         if getattr(error, "status", 0) == HTTPStatus.FORBIDDEN:
-            advice = f"Run: {_login_command(login)}" if login.cached else "Log in again"
+            advice = f"Run: {_login_command(login)}" if login.cached else login.source.how_to_renew
             return f"Your login has expired or was revoked. {'A new command logs in again' if login.is_new else advice}"
     return ""
 
@@ -60,4 +60,4 @@ def _login_command(login: Login) -> str:
 
 
 def _expiry_advice(login: Login) -> str:
-    return "" if login.token in login.service.unlimited else "If the token has expired, log in again"
+    return "" if login.token in login.service.unlimited else f"The token may have expired. {login.source.how_to_renew}"

@@ -17,7 +17,7 @@ from .undo_copies import NoCopyError, SavedCopy, UndoCopies, may_have_succeeded
 
 REPEAT = "To do the rest, repeat the command"
 
-Outcome = Literal["new", "replaced", "deleted", "unchanged", "kept"]
+Outcome = Literal["new", "replaced", "deleted", "unchanged", "kept", "lost"]
 
 
 class Step(NamedTuple):
@@ -40,8 +40,10 @@ class Step(NamedTuple):
     @property
     def outcome(self) -> Outcome:
         """The effect on the secret."""
+        if self.why_kept:  # only an undo without a copy has a step with no values at all
+            return "lost" if self.before is None and self.after is None else "kept"
         if not self.is_due:
-            return "kept" if self.why_kept else "unchanged"
+            return "unchanged"
         return "new" if self.before is None else "deleted" if self.after is None else "replaced"
 
 
@@ -78,10 +80,10 @@ def plan_writes(folder: Folder, top: SecretPath, secrets: Mapping[str, Values]) 
 def apply_step(folder: Folder, copies: UndoCopies, step: Step, saved: SavedCopy) -> Step:
     """Change one secret, and return what has happened. `saved` is its undo copy."""
     try:
-        Writer(folder, step.path, copies, saved).exchange(step.before, step.after)
+        seconds = Writer(folder, step.path, copies, saved).exchange(step.before, step.after)
     except ChangedError:
         return step._replace(why_kept="somebody has just changed it")
-    return step
+    return step._replace(before=step.after) if seconds is None else step
 
 
 def apply_steps(

@@ -21,6 +21,7 @@ from ..base.private_files import is_private
 from ..base.service import MAX_REQUEST, RefusedError, UncertainError, UnreachableError
 from ..base.settings import from_environment, setting
 from ..base.values import Values, as_compact_json
+from .folder import Folder
 from .limits import has_too_many_strings
 from .lockers import DAY, new_locker
 from .undo_journal import JOURNALS, Change, Journal, record
@@ -31,6 +32,7 @@ SMALL, RESERVE = 20_000, 1_000_000  # bytes; once LIMIT is reached, RESERVE rema
 REQUEST_OVERHEAD = 1000  # bytes that the quota counts for each request
 RETRY_TIMEOUT, RETRY_PAUSE = 5.0, 0.7  # seconds
 LOG_IN_AGAIN = "Run: fedcloud secret login"
+ASK_OPERATORS_HINT = "The operators of the service can restore a secret from a backup"
 TOO_LARGE = "the secret is too large for a copy"
 NO_SPACE = f"the copy does not fit into the 10 MB of copies that each login has. {LOG_IN_AGAIN}"
 
@@ -131,12 +133,12 @@ class UndoCopies:
         reported: the problems that the user has been warned of. Each is reported once, even if there are many writes.
     """
 
-    def __init__(self, login: Login) -> None:
+    def __init__(self, folder: Folder) -> None:
+        login = folder.login
         self._login, self._service, mode = login, login.service, undo_mode()
-        # Locker tokens and tokens from the settings have an empty subject, so they match no journal. This is intended: they
-        # may have limited uses, which undo must not consume.
-        owner = (login.service.url.lower(), login.subject)
-        self.journals = [Journal(cached) for cached in cached_logins() if (cached.service, cached.subject) == owner]
+        at_service = [cached for cached in cached_logins() if cached.service == login.service.url.lower()]
+        subject = folder.subject if at_service and mode != "off" else login.subject  # the lookup can consume a use
+        self.journals = [Journal(cached) for cached in at_service if cached.subject == subject]
         # Cached tokens have unlimited uses, so their check needs no ping.
         self._service.unlimited.update(journal.login.token for journal in self.journals)
         # The command's own token needs no check, because it has already been used to read the secret.
@@ -148,10 +150,10 @@ class UndoCopies:
         self.is_required, self.why_off = mode == "required", ""
         if mode == "off":
             self.why_off = "FEDCLOUD_UNDO (or undo in config.yaml) turns it off"
-        elif not login.subject:
-            self.why_off = "undo does not work in a locker, or with FEDCLOUD_VAULT_TOKEN or VAULT_TOKEN"
+        elif not subject and (at_service or login.is_locker or login.is_new):
+            self.why_off = "undo works only with the valid login of a user, and not in a locker or for a job"
         elif not self.journals:  # undo requires a cached login, so that scripts never leave a token on disk
-            self.why_off = f"{login.subject} has no cached token on this machine. {LOG_IN_AGAIN}"
+            self.why_off = f"{subject or 'the user'} has no cached token on this machine. {LOG_IN_AGAIN}"
 
     def retried(self, request: Callable[[], Result]) -> Result:
         """Call an idempotent function, retrying transient failures for up to RETRY_TIMEOUT."""

@@ -174,7 +174,7 @@ def given_tokens() -> Any:  # noqa: ANN401 - JSON
         given = json.loads(sys.stdin.buffer.read() or sys.exit("No tokens on standard input"))
         if all(re.fullmatch("[!-~]+", each["token"]) and each["until"] > "" for each in given.values()):
             for each in given.values():
-                if "service" in each and canonical(each["service"]) not in map(canonical, ADDRESSES):
+                if canonical(each["service"]) not in map(canonical, ADDRESSES):
                     sys.exit("The tokens are not from " + SETTINGS["service"])
             return given
     except (ValueError, TypeError, KeyError, AttributeError):

@@ -9,7 +9,7 @@ from email.utils import parsedate_to_datetime
 from http import HTTPStatus
 from typing import NamedTuple
 
-from ..base.credentials import Options
+from ..base.credentials import SERVICE_TOKEN, Options
 from ..base.durations import server_time
 from ..base.logins import Login, check_one_user, login_for_vm, subject_of
 from ..base.messages import ProblemError, inform, redacted
@@ -87,6 +87,8 @@ class Wrapper:
                 raise ProblemError(f"{label}: the locker's token cannot read it, or has expired. {LOCKER_QUOTA}") from None
             if error.status == HTTPStatus.FORBIDDEN and self._service.is_suspended(login.token):
                 raise ProblemError(f"{label}: {SUSPENDED}") from None
+            if error.status == HTTPStatus.FORBIDDEN and login.source.kind == SERVICE_TOKEN:
+                raise ProblemError(f"{_read_error(label, error)}. {login.source.how_to_renew}") from None
             raise _read_error(label, error) from None
         start = server_time(created["creation_time"])
         return Secret(name, created["creation_path"], created["token"], start + timedelta(seconds=int(created["ttl"])))
@@ -113,9 +115,12 @@ def wait_until_opened(service: Service, name: str, token: str, until: str) -> bo
             service.request("POST", "sys/wrapping/lookup", body={"token": token, "waiting": True})
         except RefusedError as error:
             if error.status == USED:
-                opened = f"{parsedate_to_datetime(error.date):%Y-%m-%dT%H:%M:%SZ}" < until
+                with service.errors_explained():
+                    opened = f"{parsedate_to_datetime(error.date):%Y-%m-%dT%H:%M:%SZ}" < until
                 unopened = "NOT OPENED in time" if seen else "the token has expired"
-                print(f"{name}: " + ("opened" if opened else f"{unopened}. Check whether the VM has its secrets"))
+                print(
+                    f"{name}: " + ("opened" if opened else f"{unopened}. Check whether the VM has its secrets"), flush=True
+                )
                 return opened
         except ProblemError as error:
             inform(str(error))

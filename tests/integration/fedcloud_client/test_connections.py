@@ -127,14 +127,14 @@ def test_a_write_whose_response_is_lost_can_be_undone(user, relay):
 
 
 @contextmanager
-def one_request_in(user, interval, quota):
+def one_request_in(user, interval, quota, blocked="0s"):
     root, path = user.service.server.client(), f"sys/quotas/rate-limit/{quota}"
     before = {name: value for name, value in root.read(path).items() if name in ("path", "rate", "interval")}
-    root.write(path, before | {"rate": 1, "interval": interval})
+    root.write(path, before | {"rate": 1, "interval": interval, "block_interval": blocked})
     try:
         yield
     finally:
-        root.write(path, before)
+        root.write(path, before | {"block_interval": "0s"})
 
 
 def test_rate_limited_request_is_retried_and_consumes_no_extra_token_use(user, relay):
@@ -144,6 +144,26 @@ def test_rate_limited_request_is_retried_and_consumes_no_extra_token_use(user, r
             user.runs("put", "job", "k=v", **locker)
             commands += 1
     assert user.look_up(locker["FEDCLOUD_LOCKER_TOKEN"])["num_uses"] == 100 - commands
+
+
+@pytest.fixture
+def retry_after(user):
+    """Make the server send the header Retry-After, which it does not by default."""
+    root = user.service.server.client()
+    before = root.read("sys/quotas/config")
+    root.write("sys/quotas/config", before | {"enable_rate_limit_response_headers": True})
+    yield
+    root.write("sys/quotas/config", before)
+
+
+@pytest.mark.usefixtures("retry_after")
+@pytest.mark.parametrize(("blocked", "code", "expected"), [("4s", 0, "Waiting for"), ("1h", 1, "The limit ends in 3")])
+def test_a_blocked_address_waits_as_long_as_the_service_says_up_to_a_limit(user, monkeypatch, blocked, code, expected):
+    monkeypatch.setattr(transport, "RATE_LIMIT_PAUSES", ())
+    locker = user.locker("--num-uses", "0")
+    with one_request_in(user, "3s", "requests-lockers", blocked):
+        result = next(each for each in (user.tries("put", "job", "k=v", **locker) for _ in range(5)) if each.stderr)
+    assert (result.code, expected in result.stderr) == (code, True), result.stderr
 
 
 def test_rate_limit_retries_end_with_a_message_that_does_not_blame_the_credentials(user, monkeypatch):

@@ -154,6 +154,49 @@ def test_each_kind_of_credential_is_compared(ada, eve, other):
     assert ("are two users" in result.stderr, ada.stored("db"), eve.stored("db")) == (True, STORED, STORED)
 
 
+@pytest.mark.parametrize("line", ["copy db {} --to-vo", "copy -r . {} --to-vo", "copy {}/shared new --from-vo"])
+@pytest.mark.parametrize("for_vo", ["login", "VAULT_TOKEN"])
+def test_a_copy_needs_the_same_user_for_both_folders(ada, eve, line, for_vo):
+    root, words = ada.service.server.client(), [*line.format(ada.subject).split(), VO]
+    root.write(f"secrets/vos/{VO}/{ada.subject}/shared", STORED)
+    if for_vo == "login":
+        eve.caches_login(VO, [MEMBER])
+    else:
+        ada.variables[for_vo] = ada.service.device(eve.subject, VO, [MEMBER])
+
+    with ada.audited() as requests:
+        result = ada.tries(*words)
+
+    assert (result.code, f"(user {eve.subject}) " in result.stderr) == (1, True), result.stderr
+    assert [path for _, path in requests if path.startswith("secrets/")] == []
+    ada.runs(*words, "--vault-token", ada.service.device(ada.subject, VO, [MEMBER]))
+
+
+def test_a_copy_between_vos_needs_the_same_user_too(ada, eve):
+    ada.caches_login(VO, [MEMBER])
+    file = eve.caches_login(VO, [MEMBER])
+    file.write_text(file.read_text().replace(VO, "vo.other"))
+    assert "are not the same user" in ada.tries("copy", "a", "b", "--from-vo", VO, "--to-vo", "vo.other").stderr
+
+
+def test_a_users_access_token_and_vo_token_copy_together(ada):
+    ada.runs("copy", "db", ada.subject, "--to-vo", VO, VAULT_TOKEN=ada.service.device(ada.subject, VO, [MEMBER]))
+    assert ada.service.server.client().read(f"secrets/vos/{VO}/{ada.subject}") == STORED
+
+
+@pytest.mark.parametrize("variable", ["VAULT_TOKEN", "FEDCLOUD_VAULT_TOKEN"])
+@pytest.mark.parametrize(
+    "line",
+    ["delete db", f"delete db --vo {VO}", f"get db --vo {VO}", "locker create", f"secrets-for-vm secrets/vos/{VO}/db"],
+)
+def test_an_expired_token_is_named_with_its_variable(ada, line, variable):
+    ada.caches_login(VO, [MEMBER])
+    token = ada.service.device(ada.subject, VO, [MEMBER])
+    ada.service.server.client(token).write("auth/token/revoke-self", {})
+    result = ada.tries(*line.split(), **{variable: token})
+    assert (result.code, result.stderr.endswith(f"or unset {variable}\n")) == (1, True), result.stderr
+
+
 @pytest.mark.usefixtures("agent")
 def test_an_option_decides_between_two_users(ada, eve):
     token = eve.variables["OIDC_ACCESS_TOKEN"]

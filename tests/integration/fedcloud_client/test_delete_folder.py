@@ -57,6 +57,14 @@ def test_deletion_stops_if_the_promised_copies_cannot_be_saved(user, monkeypatch
     assert exported(user) == ALL
 
 
+def test_secret_that_was_deleted_without_a_copy_is_called_lost(user):
+    user.caches_login()
+    user.store("app/web/tls", {"large": "x" * 1_048_000})
+    assert "cannot restore 1 secret" in user.tries("delete", "-r", "app", "--force").stderr
+    result = user.tries("undo", "-r", "app")
+    assert (result.code, "'app/web/tls' is lost" in result.stderr, "from a backup" in result.stderr) == (1, True, True)
+
+
 def test_dry_run_lists_the_secrets(user):
     assert user.runs("delete", "-r", "app/web", "--force", "--dry-run") == "deleted    app/web/tls\n"
     assert exported(user) == ALL

@@ -4,7 +4,9 @@ from __future__ import annotations
 
 import shlex
 
+import click
 import pytest
+from egi_secrets_client.commands.group import secret_group
 
 from tests.integration.test_access import VO
 
@@ -55,3 +57,9 @@ def test_dot_and_leading_dots_keep_their_meaning(user):
 
 def test_empty_name_for_a_vm_is_not_replaced_by_the_default(user):
     assert user.tries("secrets-for-vm", "=app/db").code == 2
+
+
+def test_each_command_with_a_path_is_among_the_places():
+    commands = secret_group().commands
+    with_paths = {name for name in commands if any(isinstance(each, click.Argument) for each in commands[name].params)}
+    assert with_paths == {place.split()[0] for place in PLACES} - {"secrets-for-vm"}

@@ -117,6 +117,12 @@ def test_import_keeps_a_secret_that_somebody_has_just_changed(user, monkeypatch)
     assert exported(user, "app") == APP | {"a": NEW, "b": OLD, "c": NEW}
 
 
+def test_secret_that_another_import_has_just_stored_is_unchanged(user, monkeypatch):
+    after_first_write(monkeypatch, lambda: user.store("app/b", NEW))
+    result = imports(user, {"a": NEW, "b": NEW, "c": NEW})
+    assert (result.code, result.stderr) == (0, "Imported 3 secrets: 2 new, 0 replaced, 1 unchanged\n")
+
+
 def test_import_that_the_service_refuses_does_not_advise_just_repeating_it(user):
     with failing(WRITE, 400):
         message = imports(user, {"z": NEW}).stderr
@@ -251,7 +257,7 @@ def test_2000_secrets_survive_an_export_and_an_import_over_few_connections(user,
         user.caches_login(service=f"https://localhost:{link.port}")
         user.runs("get", "-r", "many", "-o", "file", **variables_for_port(link.port))
         result = user.tries(
-            "put", "-r", "new", "@file", **variables_for_port(link.port, "--allow-numbers"), FEDCLOUD_UNDO="required"
+            "put", "-r", "new", "@file", "--allow-numbers", **variables_for_port(link.port), FEDCLOUD_UNDO="required"
         )
 
     assert result.stderr.endswith("Imported 2000 secrets: 2000 new, 0 replaced, 0 unchanged\n")

@@ -4,6 +4,8 @@ from __future__ import annotations
 
 import json
 import secrets
+import shlex
+import sys
 
 import pytest
 from egi_secrets_client.store import encryption
@@ -12,6 +14,7 @@ from hypothesis import strategies as st
 from hypothesis.stateful import RuleBasedStateMachine, initialize, rule, run_state_machine_as_test
 
 from tests.integration.fedcloud_client.faults import COPY, WRITE, failing
+from tests.integration.fedcloud_client.test_paths import PLACES
 from tests.integration.fedcloud_client.test_undo import pauses  # noqa: F401
 
 PATHS = ("app/a", "app/b", "apple/a")
@@ -34,6 +37,11 @@ sources = st.sampled_from(
 # How much of a document arrives: all of it, nothing, or a part, because the program before the pipe was interrupted.
 lengths = st.sampled_from([None, None, None, 0, -2])
 passphrases = st.sampled_from([None, None, None, "phrase", ""])
+READS = [
+    *("get {secret}", "get -r {folder}", "list {folder}", "list -r {folder}", "usage", "whoami"),
+    *("run {secret} -- true", "secrets-for-vm --tokens {secret}"),
+]
+emptied = st.tuples(st.booleans(), st.booleans(), st.booleans()).filter(lambda kept: not all(kept))
 forces = st.sampled_from([False, False, True])
 # The requests that fail, how they fail, and whether the server has carried them out.
 faults = st.sampled_from(
@@ -45,7 +53,7 @@ faults = st.sampled_from(
 
 
 def blanks(old, new):
-    return any(value == "" and old.get(key) for key, value in new.items())
+    return any(value == "" and old.get(key) != "" for key, value in new.items())
 
 
 class Model(RuleBasedStateMachine):
@@ -56,6 +64,7 @@ class Model(RuleBasedStateMachine):
         self.user, self.top, self.now = user, secrets.token_hex(4), dict.fromkeys(PATHS)
         # The changes, as (path, before, after), of the last command for `app`, and of those that it may have resumed.
         self.undoable, self.unfinished = [], []
+        self.earlier = {path: [] for path in PATHS}  # the values that `undo` may restore
 
     def stored(self, path):
         values = self.user.stored(f"{self.top}/{path}")
@@ -68,6 +77,8 @@ class Model(RuleBasedStateMachine):
         with failing(requests, kind, applied=applied) as failed:
             result = self.user.tries(*words, stdin=stdin)
         before, self.now = self.now, {path: self.stored(path) for path in PATHS}
+        for path in PATHS:
+            self.earlier[path].append(before[path])
         return result, failed, [(path, before[path], self.now[path]) for path in PATHS if before[path] != self.now[path]]
 
     def run(self, words, named, *, force, fault, stdin=b""):
@@ -121,13 +132,41 @@ class Model(RuleBasedStateMachine):
             ["put", f"{self.top}/{path}", "-"], {path: values} if is_allowed else None, force=force, fault=fault, stdin=stdin
         )
 
-    @rule(path=st.sampled_from([*PATHS, "app/a/", ""]), force=forces, fault=faults)
+    @rule(path=paths, force=forces, fault=faults)
     def delete(self, path, force, fault):
-        self.run(["delete", f"{self.top}/{path}"], {path: None} if path in PATHS else None, force=force, fault=fault)
+        self.run(["delete", f"{self.top}/{path}"], {path: None}, force=force, fault=fault)
 
-    @rule(folder=st.sampled_from(["{}/", "/{}", "/", "", "{}/app/.."]), force=forces)
-    def delete_folder_with_an_empty_variable(self, folder, force):
-        self.run(["delete", "-r", folder.format(self.top)], None, force=force, fault=None)
+    @rule(source=paths, to=paths, force=forces, fault=faults)
+    def copy(self, source, to, force, fault):
+        values = self.now[source]
+        # The model cannot compare ciphertexts, which differ even for the same values.
+        stored = [self.user.stored(f"{self.top}/{path}") for path in (source, to)]
+        is_allowed = source != to and values and (force or stored[1] in (None, stored[0]))
+        words = ["copy", f"{self.top}/{source}", f"{self.top}/{to}"]
+        self.run(words, {to: values} if is_allowed else None, force=force, fault=fault)
+
+    @rule(path=paths, force=forces, fault=faults)
+    def undo(self, path, force, fault):
+        result, _, changes = self.play(["undo", f"{self.top}/{path}", *["--force"] * force], b"", fault)
+        assert all(changed == path and after in self.earlier[path] for changed, _, after in changes), result.stderr
+
+    @rule(line=st.sampled_from(READS), path=paths, fault=faults)
+    def read(self, line, path, fault):
+        words = line.format(secret=f"{self.top}/{path}", folder=f"{self.top}/{path.partition('/')[0]}").split()
+        result, _, changes = self.play(words, b"", fault)
+        assert not changes
+        if "{secret}" in line and not self.now[path]:
+            assert (bool(result.code), result.out) == (True, b""), result.stderr
+
+    @rule(place=st.sampled_from(PLACES), path=paths, kept=emptied)
+    def give_a_path_with_empty_variables(self, place, path, kept):
+        """Run a command with "$TOP/$FOLDER/$NAME", of which at least one is empty."""
+        typed = "/".join(part * is_kept for part, is_kept in zip([self.top, *path.split("/")], kept, strict=True))
+        if place == "list {}" and kept == (True, True, False):  # a folder, as `list` prints it
+            return
+        with self.user.audited() as requests:
+            result = self.user.tries(*shlex.split(place.format(typed)))
+        assert (result.code, result.out, requests) == (2, b"", []), result.stderr
 
     @rule(force=st.booleans(), fault=faults)
     def delete_folder(self, force, fault):
@@ -144,6 +183,13 @@ class Model(RuleBasedStateMachine):
             ["put", "-r", f"{self.top}/app", "-"], named if is_allowed else None, force=force, fault=fault, stdin=stdin
         )
 
+    @rule(force=st.booleans(), fault=faults)
+    def copy_folder(self, force, fault):
+        source, target = (self.user.stored(f"{self.top}/{path}") for path in ("apple/a", "app/a"))
+        is_allowed = source and (force or target in (None, source))
+        words = ["copy", "-r", f"{self.top}/apple", f"{self.top}/app"]
+        self.run_for_app(words, {"app/a": self.now["apple/a"]} if is_allowed else None, force=force, fault=fault)
+
     @rule(fault=faults)
     def undo_folder(self, fault):
         result, failed, changes = self.play(["undo", "-r", f"{self.top}/app"], b"", fault)
@@ -154,10 +200,12 @@ class Model(RuleBasedStateMachine):
 
 
 @pytest.mark.parametrize("examples", [3, pytest.param(40, marks=pytest.mark.long)])
-def test_a_command_destroys_only_what_it_names(quick_user, examples):
+def test_a_command_destroys_only_what_it_names(quick_user, monkeypatch, examples):
+    monkeypatch.setattr("os.execve", lambda *_: sys.exit(0))
+    monkeypatch.setattr("signal.signal", lambda *_: None)  # `run` would change the signals of pytest
     quick_user.caches_login()
     (quick_user.home / "empty").touch()
     limits = settings(
-        max_examples=examples, stateful_step_count=25, phases=[Phase.generate], suppress_health_check=list(HealthCheck)
+        max_examples=examples, stateful_step_count=40, phases=[Phase.generate], suppress_health_check=list(HealthCheck)
     )
     run_state_machine_as_test(lambda: Model(quick_user), settings=limits)

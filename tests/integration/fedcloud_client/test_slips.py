@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
+import os
 import shlex
+import tempfile
 
 import pytest
 
@@ -49,3 +51,36 @@ def test_no_token_is_created_for_a_file_that_cannot_be_written(user):
     with user.audited() as requests:
         assert "cannot be written" in user.tries("secrets-for-vm", "db", "-o", "missing/data").stderr
     assert requests == []
+
+
+@pytest.fixture
+def no_modes(monkeypatch):
+    """Imitate a file system on which every file has mode 0777, such as a Windows drive."""
+    create = tempfile.mkstemp
+
+    def create_public(**options):
+        descriptor, name = create(**options)
+        os.fchmod(descriptor, 0o777)
+        return descriptor, name
+
+    monkeypatch.setattr(tempfile, "mkstemp", create_public)
+
+
+@pytest.mark.usefixtures("no_modes")
+def test_login_stops_before_the_device_code_if_its_file_cannot_be_private(user, monkeypatch):
+    monkeypatch.setattr("egi_secrets_client.commands.login.LOGINS", user.home / "logins")
+    monkeypatch.setattr("egi_secrets_client.commands.login.log_in_with_code", lambda *_: pytest.fail("It asks the user"))
+    result = user.tries("login")
+    assert (result.code, "cannot keep a file private" in result.stderr, list(user.home.glob("logins/*"))) == (1, True, [])
+
+
+@pytest.mark.usefixtures("no_modes")
+def test_new_file_that_cannot_be_private_is_named(user):
+    assert "Everybody can read file" in user.tries("get", "db", "k", "-o", "file").stderr
+
+
+def test_changed_mode_of_a_public_file_is_reported_once(user):
+    (user.home / "cert.pem").touch()
+    (user.home / "cert.pem").chmod(0o644)
+    first, second = (user.tries("get", "db", "k", "-o", "cert.pem").stderr for _ in range(2))
+    assert ("cert.pem has changed from 0644 to 0600" in first, second) == (True, "")

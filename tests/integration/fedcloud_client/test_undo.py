@@ -218,7 +218,26 @@ def test_put_keeps_a_token_only_if_undo_is_enabled(user, case):
     elif case == "other service":
         change_cached_login(user, service="https://localhost:1")
     user.runs("put", "db", "k=v", "--force", *options, **variables)
-    assert {bool(journals(user)), user.tries("undo", "db", *options, **variables).code == 0} == {case == "on"}
+    assert {bool(journals(user)), user.tries("undo", "db", *options, **variables).code == 0} == {
+        case in ("on", "vault token")
+    }
+
+
+def test_undo_covers_the_token_for_a_vo_in_vault_token(user):
+    user.variables["VAULT_TOKEN"], place = user.service.device(user.subject, VO, [MEMBER]), [user.subject, "--vo", VO]
+    user.runs("put", *place, "k=v")
+    for arguments in (place, ["db"]):
+        assert user.tries("delete", *arguments).stderr == ""
+        user.runs("undo", *arguments)
+    assert (user.runs("get", *place, "k"), user.stored("db")) == ("v", DB)
+
+
+def test_undo_spends_no_use_of_a_limited_token_and_says_that_there_is_no_copy(user):
+    root = user.service.server.client()
+    root.write("auth/jwt/role/three-uses", root.read("auth/jwt/role/personal") | {"token_num_uses": 3})
+    token = user.service.login_with(user.service.checkin.token(user.subject), "three-uses")
+    result = user.tries("delete", "db", VAULT_TOKEN=token)
+    assert (result.code, "cannot be undone" in result.stderr, user.look_up(token)["num_uses"]) == (0, True, 1)
 
 
 def test_a_refused_write_keeps_the_undo_copy_of_the_previous_change(user):
