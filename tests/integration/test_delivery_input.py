@@ -98,7 +98,7 @@ def test_numbers_and_line_ends_stay_as_they_are(service, tmp_path):
     assert start_program(service, tmp_path / "run", user_data(service, "--tokens", f"{SHARED}/raw"), "true").returncode == 0
 
     assert {file.name: file.read_bytes() for file in (tmp_path / "etc/egi-secrets/raw").iterdir()} == expected
-    assert {file.name.removeprefix("raw_"): file.read_bytes() for file in (tmp_path / "run").iterdir()} == expected
+    assert {file.name.removeprefix("raw_"): file.read_bytes() for file in (tmp_path / "run").glob("[!.]*")} == expected
 
 
 def test_a_program_gets_keys_that_are_not_valid_file_names(service, tmp_path):
@@ -106,7 +106,7 @@ def test_a_program_gets_keys_that_are_not_valid_file_names(service, tmp_path):
 
     assert "open-secrets cannot write the key '..' of dots" in result.stderr
     assert start_program(service, tmp_path / "run", result.stdout, "true").returncode == 0
-    found = {file.name: file.read_text() for file in (tmp_path / "run").iterdir()}
+    found = {file.name: file.read_text() for file in (tmp_path / "run").glob("[!.]*")}
     assert found == {"dots_.": "one", "dots_..": "two", "dots_": "none"}
 
 

@@ -279,4 +279,4 @@ def check_same_user(one: Folder, other: Folder) -> None:
             for each in (one, other)
         )
         remedy = ", or ".join(dict.fromkeys(each.login.source.how_to_ignore for each in (one, other)))
-        raise ProblemError(f"Nothing was done: {' and '.join(names)} are not the same user. To keep only one, {remedy}")
+        raise ProblemError(f"One command cannot act for two users: {' and '.join(names)}. To keep only one, {remedy}")

@@ -167,7 +167,7 @@ def test_a_copy_needs_the_same_user_for_both_folders(ada, eve, line, for_vo):
     with ada.audited() as requests:
         result = ada.tries(*words)
 
-    assert (result.code, f"(user {eve.subject}) " in result.stderr) == (1, True), result.stderr
+    assert (result.code, f"(user {eve.subject})" in result.stderr) == (1, True), result.stderr
     assert [path for _, path in requests if path.startswith("secrets/")] == []
     ada.runs(*words, "--vault-token", ada.service.device(ada.subject, VO, [MEMBER]))
 
@@ -176,7 +176,7 @@ def test_a_copy_between_vos_needs_the_same_user_too(ada, eve):
     ada.caches_login(VO, [MEMBER])
     file = eve.caches_login(VO, [MEMBER])
     file.write_text(file.read_text().replace(VO, "vo.other"))
-    assert "are not the same user" in ada.tries("copy", "a", "b", "--from-vo", VO, "--to-vo", "vo.other").stderr
+    assert "cannot act for two users" in ada.tries("copy", "a", "b", "--from-vo", VO, "--to-vo", "vo.other").stderr
 
 
 def test_a_users_access_token_and_vo_token_copy_together(ada):
