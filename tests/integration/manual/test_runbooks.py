@@ -102,6 +102,26 @@ def test_the_deletion_of_a_mount_is_found_and_the_new_mount_is_accepted(node, tm
     assert node.check()["lost_mounts"] == {}
 
 
+@pytest.mark.parametrize(
+    ("page", "path", "content"),
+    [
+        ("docs/runbooks/show-drift.md", "sys/policies/acl/old", {"policy": 'path "old" { capabilities = ["read"] }'}),
+        ("docs/migration.md", "operations/data/ledger/migration", {"data": {"format": 2}}),
+    ],
+)
+def test_a_configurator_deletes_an_object_only_with_their_own_login(node, tmp_path, address, as_root, page, path, content):
+    steps = Page("docs/runbooks/job-login.md").block("with_login()", address) + Page(page).block("with_login")
+    (tmp_path / ".vault-token").write_text(as_root["VAULT_TOKEN"])
+    node.root.write(path, content)
+
+    def delete(agent):
+        return run(steps, tmp_path, as_root | environment(tmp_path, **{"oidc-token": agent})).returncode
+
+    assert (delete("false") != 0, node.root.read(path) is not None) == (True, True)
+    assert (delete(f"echo {node.service.checkin.token(OPERATOR)}"), node.root.read(path)) == (0, None)
+    assert node.service.server.client(as_root["VAULT_TOKEN"]).read("auth/token/lookup-self")
+
+
 def listed_tokens(result):
     *lines, last = result.stdout.splitlines()
     assert (result.returncode, last) == (0, "The list is complete."), result.stderr
