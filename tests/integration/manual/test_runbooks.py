@@ -109,7 +109,9 @@ def test_the_deletion_of_a_mount_is_found_and_the_new_mount_is_accepted(node, tm
         ("docs/migration.md", "operations/data/ledger/migration", {"data": {"format": 2}}),
     ],
 )
-def test_a_configurator_deletes_an_object_only_with_their_own_login(node, tmp_path, address, as_root, page, path, content):
+def test_a_configurator_deletes_an_object_only_with_their_own_login(
+    node, tmp_path, address, as_root, *, page, path, content
+):
     steps = Page("docs/runbooks/job-login.md").block("with_login()", address) + Page(page).block("with_login")
     (tmp_path / ".vault-token").write_text(as_root["VAULT_TOKEN"])
     node.root.write(path, content)
