@@ -120,3 +120,21 @@
   old: --location --max-redirs 0
   new: --location
   test: tests/integration/manual/test_curl.py::test_an_orchestrator_gets_its_credentials_once_and_notices_each_failure
+- fault: A writer of a VO chooses the name of a variable
+  promise: docs/client.md, Run a command with secrets
+  file: client/egi_secrets_client/commands/run.py
+  old: if no_prefix and not all(
+  new: if False and not all(
+  test: tests/integration/fedcloud_client/test_applications.py::test_another_writer_cannot_choose_the_name_of_a_variable
+- fault: A file in memory has mode 0777
+  promise: docs/client.md, Files in memory
+  file: client/egi_secrets_client/formats/memory_files.py
+  old: os.fchmod(file, 0o600)
+  new: pass
+  test: tests/integration/fedcloud_client/test_applications.py::test_a_file_is_private_and_only_in_memory_and_ends_with_the_command
+- fault: A piped password becomes the name of a key
+  promise: docs/client.md, Files of values
+  file: client/egi_secrets_client/formats/env_files.py
+  old: if is_encoded_value(match["key"], value, previous)
+  new: if False
+  test: tests/unit/test_client_input.py::test_encoded_secret_never_becomes_a_key

@@ -5,15 +5,14 @@ Both validate their input before sending a request, so that a mistake does not w
 
 from __future__ import annotations
 
-import base64
 from typing import IO
 
 import click
 
 from ..base import values
 from ..base.messages import ProblemError, UsageError, inform, redacted, warn
-from ..base.paths import TOP, SecretPath, parse_path
-from ..formats import output
+from ..base.paths import TOP, parse_path
+from ..formats import output, variables
 from ..formats.destination import destination
 from ..store import encryption
 from ..store.folder import Folder
@@ -25,6 +24,7 @@ from .options import connect, decrypt_options, folder_options, format_option, pa
 @click.argument("key", required=False)
 @click.option("--recursive", "-r", is_flag=True, help="Export the folder PATH as one JSON document. Default: all secrets")
 @format_option("env")
+@click.option("--no-prefix", is_flag=True, help="With -f env: name each variable like its key. Only in your personal folder")
 @decrypt_options
 @click.option("--binary-file", "-b", is_flag=True, help="Decode the value of KEY from base64")
 @click.option(
@@ -41,6 +41,7 @@ def get(
     key: str | None,
     recursive: bool,
     output_format: str,
+    no_prefix: bool,
     decrypt_key: str | None,
     passphrase_file: str | None,
     ask_passphrase: bool,
@@ -49,6 +50,7 @@ def get(
     **options: str | None,
 ) -> None:
     """Print a secret, or only the value of a key."""
+    _check_options(key, output_format, no_prefix=no_prefix, binary=binary_file)
     if recursive:
         from .recursive import export_folder
 
@@ -66,14 +68,12 @@ def get(
     if typed is None:
         raise click.MissingParameter(param_hint="'PATH'", param_type="argument")
     path = parse_path(typed)
-    if key == "":
-        raise UsageError("KEY is empty. For all keys, omit it")
-    if output_format == "env" and binary_file:
-        raise UsageError("A variable cannot hold a binary file. Omit either -b or -f env")
     passphrase = passphrase_of(decrypt_key, passphrase_file, ask=ask_passphrase)
     with destination(output_file) as file:
         folder = Folder(connect(), options, read_only=True)
         folder.check_name(path)
+        if no_prefix and not folder.is_personal(path):
+            raise UsageError(variables.NOT_PERSONAL)
         stored = folder.read(path)
         if output_format == "env":
             secret = encryption.in_clear(stored, passphrase, path)
@@ -82,13 +82,21 @@ def get(
         if key and key not in secret:
             raise ProblemError(f"{redacted(key)} not found in {redacted(path)}")
         if output_format == "env":
-            _write_variables(file, path, {key: secret[key]} if key else secret)
-        elif not key:
-            output.write_values(file, secret, output_format)
-        elif binary_file:
-            file.write(_decode_base64(secret[key], f"{key} in {redacted(path)}"))
+            selected = {key: secret[key]} if key else secret
+            _write_variables(file, variables.assignments(variables.Place(folder.vo, path), selected, no_prefix=no_prefix))
+        elif key:
+            file.write(output.as_bytes(secret[key], f"{key} in {redacted(path)}", binary=binary_file))
         else:
-            file.write(values.as_text(secret[key]).encode())
+            output.write_values(file, secret, output_format)
+
+
+def _check_options(key: str | None, output_format: str, *, no_prefix: bool, binary: bool) -> None:
+    if key == "":
+        raise UsageError("KEY is empty. For all keys, omit it")
+    if output_format == "env" and binary:
+        raise UsageError("A variable cannot hold a binary file. Omit either -b or -f env")
+    if output_format != "env" and no_prefix:
+        raise UsageError("--no-prefix works only with -f env")
 
 
 def _decrypted_if_possible(
@@ -104,20 +112,11 @@ def _decrypted_if_possible(
     return secret
 
 
-def _write_variables(file: IO[bytes], path: SecretPath, secret: values.Values) -> None:
-    from ..formats.variables import assignments
-
-    lines = assignments(path, secret).split("\n")[:-1]
+def _write_variables(file: IO[bytes], assignments: str) -> None:
+    lines = assignments.split("\n")[:-1]
     if file.isatty() and any(output.harmless(line) != line for line in lines):
         warn("Control characters are shown escaped. For the exact values, use -o or a pipe")
     output.write_lines(file, lines)
-
-
-def _decode_base64(value: object, name: str) -> bytes:
-    try:
-        return base64.b64decode("".join(values.as_text(value).split()), validate=True)
-    except ValueError:
-        raise ProblemError(f"{name} is not base64, so it was not stored with -b. Omit -b") from None
 
 
 @click.command("list")

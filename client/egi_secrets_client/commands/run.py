@@ -1,4 +1,4 @@
-"""`run`: starts a command with secrets as environment variables."""
+"""`run`: starts a command with secrets as environment variables, or as files in memory."""
 
 from __future__ import annotations
 
@@ -6,17 +6,21 @@ import errno
 import os
 import re
 import sys
+from collections.abc import Sequence
 from pathlib import Path
 from typing import NoReturn
 
 import click
 
-from ..base.messages import UsageError, inform
+from ..base.credentials import LOCKER, Options, given_credentials
+from ..base.messages import ProblemError, UsageError, inform, redacted
 from ..base.paths import parse_path
 from ..base.settings import TOKEN_SETTINGS
-from ..formats.variables import Wanted, variables
+from ..base.values import Values
+from ..formats.output import as_bytes
+from ..formats.variables import NAME, NOT_PERSONAL, Place, Wanted, parse_reference, variables
 from ..store import encryption
-from ..store.folder import Folder
+from ..store.folder import Folder, check_same_user, check_vo
 from .options import connect, decrypt_options, folder_options, passphrase_of
 
 TOKENS = {
@@ -24,6 +28,7 @@ TOKENS = {
     *(f"FEDCLOUD_{name.upper()}" for name in TOKEN_SETTINGS),
 }
 NOT_FOUND, NOT_STARTED = 127, 126  # the exit codes that a shell uses for these errors
+MIN_PARALLEL = 3  # secrets. Two are read sooner over the open connection than over a new one
 
 
 class RunCommand(click.Command):
@@ -41,49 +46,119 @@ class RunCommand(click.Command):
 
 
 @click.command(cls=RunCommand)
-@click.argument("arguments", nargs=-1, metavar="PATH... -- COMMAND...")
+@click.argument("arguments", nargs=-1, metavar="[PATH]... -- COMMAND...")
+@click.option("--no-prefix", is_flag=True, help="Name each variable like its key. Only in your personal folder")
+@click.option("--env-file", "env_files", multiple=True, metavar="FILE", help="Set the variables of this .env file")
+@click.option(
+    "--file", "files", multiple=True, metavar="NAME=PATH:KEY", help="Put a value in a file in memory, and its name in NAME"
+)
+@click.option("--binary-file", "-b", is_flag=True, help="Decode the values of --file from base64")
 @decrypt_options
 @folder_options
 def run(
     *,
     arguments: tuple[str, ...],
     command: list[str],
+    no_prefix: bool,
+    env_files: tuple[str, ...],
+    files: tuple[str, ...],
+    binary_file: bool,
     decrypt_key: str | None,
     passphrase_file: str | None,
     ask_passphrase: bool,
     **options: str | None,
 ) -> None:
-    """Run a command with secrets as environment variables.
+    """Run a command with secrets as environment variables, or as files in memory.
 
     \b
-    PATH           each value of the secret, as SECRET_<KEY>
+    PATH           each value of the secret, as SECRET_<KEY>, or with --no-prefix as <KEY>
     NAME=PATH:KEY  one value, as the variable NAME
+
+    \b
+    In the file of --env-file, a value can be a reference:
+    NAME=secret://PATH:KEY  a value from your personal folder
+    NAME=vo://VO/PATH:KEY   a value from the folder of a VO
+
+    --env-file and --file can be repeated.
 
     Your tokens are removed from the command's environment. This is not a sandbox: the command can still read your files.
     """
+    check_vo(options["vo"])
+    wanted = [_parse_argument(argument, options["vo"] or "") for argument in arguments]
+    in_files = [_parse_named(argument, options["vo"] or "")._replace(is_file=True) for argument in files]
+    if not (wanted or in_files or env_files) or not command:
+        raise UsageError("The path or the command is missing. Usage: fedcloud secret run [OPTIONS] PATH... -- COMMAND...")
+    if binary_file and not in_files:
+        raise UsageError("A variable cannot hold a binary file. Omit -b, or write --file NAME=PATH:KEY")
+    literals, references = _read_env_files(env_files, options)
+    program = _find_program(command[0])  # before a secret can override PATH, or a use of a locker is spent
+    passphrase = passphrase_of(decrypt_key, passphrase_file, ask=ask_passphrase)
+    inherited = {name: value for name, value in os.environ.items() if name.upper() not in TOKENS}
+    memory = _memory_files(len(in_files), inherited)
+
+    wanted += references + in_files
+    stored = _read_secrets(wanted, options, no_prefix=no_prefix)
+    secrets = {place: encryption.in_clear(secret, passphrase, place.path) for place, secret in stored.items()}
+    environment = variables(wanted, secrets, no_prefix=no_prefix)
+    if both := environment.keys() & literals.keys():
+        raise ProblemError(f"Both a secret and the file of --env-file set {min(both)}. Remove one")
+    for request, file in zip(in_files, memory):
+        source = f"{redacted(request.key)} in {redacted(request.place.path)}"
+        file.write_bytes(as_bytes(secrets[request.place][request.key], source, binary=binary_file))
+        environment[request.name] = str(file)
+    try:
+        _execute(program, command, inherited, literals | environment)
+    except OSError as error:
+        too_large = ". A variable is limited to 128 KiB. Pass a larger value with --file"
+        _exit_cannot_start(command[0], f"{error.strerror}{too_large * (error.errno == errno.E2BIG)}", NOT_STARTED)
+
+
+def _find_program(name: str) -> str:
     import shutil
 
-    wanted = [_parse_argument(argument) for argument in arguments]
-    if not wanted or not command:
-        raise UsageError("The path or the command is missing. Usage: fedcloud secret run [OPTIONS] PATH... -- COMMAND...")
-    program = shutil.which(command[0])  # resolve it now, before a secret can override PATH or a locker use is consumed
-    if not program:
-        exists = "/" in command[0] and Path(command[0]).exists()
-        _exit_cannot_start(
-            command[0], "it is not executable" if exists else "not found", NOT_STARTED if exists else NOT_FOUND
-        )
-    passphrase = passphrase_of(decrypt_key, passphrase_file, ask=ask_passphrase)
-    folder, secrets = Folder(connect(), options, read_only=True), {}
-    for path in dict.fromkeys(request.path for request in wanted):
-        folder.check_name(path)
-        secrets[path] = encryption.in_clear(folder.read(path), passphrase, path)
-    folder.login.service.close()  # close it explicitly, because no cleanup runs after exec
-    inherited = {name: value for name, value in os.environ.items() if name.upper() not in TOKENS}
-    try:
-        _execute(program, command, inherited, variables(wanted, secrets))
-    except OSError as error:
-        too_large = ". A variable is limited to 128 KiB. Write a larger value to a file with `get -o`"
-        _exit_cannot_start(command[0], f"{error.strerror}{too_large * (error.errno == errno.E2BIG)}", NOT_STARTED)
+    if not (program := shutil.which(name)):
+        exists = "/" in name and Path(name).exists()
+        _exit_cannot_start(name, "it is not executable" if exists else "not found", NOT_STARTED if exists else NOT_FOUND)
+    return program
+
+
+def _memory_files(count: int, inherited: dict[str, str]) -> list[Path]:
+    if not count:
+        return []
+    from ..formats import memory_files
+
+    return memory_files.create(count, inherited)
+
+
+def _read_secrets(wanted: Sequence[Wanted], options: Options, *, no_prefix: bool) -> dict[Place, Values]:
+    """Read each secret once, and at the same time if the tokens have unlimited uses."""
+    if not (places := [*dict.fromkeys(request.place for request in wanted)]):
+        return {}
+    if len(vos := {options["vo"] or "", *(place.vo for place in places)} - {""}) > 1:
+        raise UsageError(f"One command can use only one VO, but this one names {' and '.join(sorted(vos))}")
+    service = connect()
+    folders = {
+        vo: Folder(service, {**options, "vo": vo or None}, read_only=True) for vo in sorted({place.vo for place in places})
+    }
+    if len(folders) > 1:
+        check_same_user(*folders.values())
+    if no_prefix and not all(name or folders[vo].is_personal(path) for (vo, path), name, *_ in wanted):
+        raise UsageError(NOT_PERSONAL)
+    for vo, path in places:
+        folders[vo].check_name(path)
+
+    def read(place: Place) -> Values:
+        return folders[place.vo].read(place.path)
+
+    if len(places) >= MIN_PARALLEL and all(folder.can_spare_requests for folder in folders.values()):
+        from ..store.concurrency import AT_ONCE, REQUESTS_PER_SECOND, map_concurrently
+
+        service.interval = 1 / REQUESTS_PER_SECOND if len(places) > AT_ONCE else 0  # one batch is far below the rate limit
+        secrets = map_concurrently(read, places, iter)
+    else:
+        secrets = [*map(read, places)]
+    service.close()  # no cleanup runs after exec
+    return dict(zip(places, secrets))
 
 
 def _execute(program: str, command: list[str], inherited: dict[str, str], secrets: dict[str, str]) -> NoReturn:
@@ -107,9 +182,30 @@ def _exit_cannot_start(program: str, reason: str, code: int) -> NoReturn:
     sys.exit(code)
 
 
-def _parse_argument(argument: str) -> Wanted:
-    if not re.match("[^/]*=", argument):
-        return Wanted(parse_path(argument))
-    if not (named := re.fullmatch(r"([A-Za-z_][A-Za-z0-9_]*)=(.+):([^:]+)", argument)):
+def _parse_argument(argument: str, vo: str) -> Wanted:
+    return _parse_named(argument, vo) if re.match("[^/]*=", argument) else Wanted(Place(vo, parse_path(argument)))
+
+
+def _parse_named(argument: str, vo: str) -> Wanted:
+    if not (named := re.fullmatch(f"({NAME})=(.+):([^:]+)", argument)):
         raise UsageError("Write NAME=PATH:KEY, with letters, digits and _ in NAME. For a path with `=`, write ./PATH")
-    return Wanted(path=parse_path(named[2]), name=named[1], key=named[3])
+    return Wanted(Place(vo, parse_path(named[2])), name=named[1], key=named[3])
+
+
+def _read_env_files(names: Sequence[str], options: Options) -> tuple[dict[str, str], list[Wanted]]:
+    """Return the plain values and the references of .env files. A later file overrides an earlier one."""
+    if not names:
+        return {}, []
+    from ..formats.reading import read_env_file
+
+    if any(credential.kind == LOCKER and credential.value for credential in given_credentials(options)):
+        raise UsageError("--env-file does not work in a locker. Write NAME=PATH:KEY, or unset FEDCLOUD_LOCKER_TOKEN")
+    entries: dict[str, str | Wanted] = {}
+    for name in names:
+        for key, entry in read_env_file(name).items():
+            try:
+                entries[key] = parse_reference(key, entry.value) or entry.value
+            except UsageError as error:
+                raise ProblemError(f"{redacted(name)}, line {entry.line}: {error}. Nothing was started") from None
+    literals = {key: value for key, value in entries.items() if isinstance(value, str)}
+    return literals, [value for value in entries.values() if isinstance(value, Wanted)]

@@ -6,13 +6,14 @@ escape them.
 
 from __future__ import annotations
 
+import base64
 import re
 import unicodedata
 from collections.abc import Iterable
 from typing import IO
 
 from ..base import values
-from ..base.messages import shortened
+from ..base.messages import ProblemError, shortened
 from ..base.values import Values
 
 # Control characters except the tab, Unicode's line breaks, the marks that change the direction of text, and surrogates.
@@ -34,6 +35,15 @@ def write_values(file: IO[bytes], rows: Values, output_format: str) -> None:
     else:
         text = values.indented(rows) if output_format == "json" else table(rows, for_terminal=file.isatty())
     file.write(text.encode())
+
+
+def as_bytes(value: object, name: str, *, binary: bool) -> bytes:
+    """Return a value as the content of a file. `binary` decodes what was stored with -b. `name` is for the error."""
+    text = values.as_text(value)
+    try:
+        return base64.b64decode("".join(text.split()), validate=True) if binary else text.encode()
+    except ValueError:
+        raise ProblemError(f"{name} is not base64, so it was not stored with -b. Omit -b") from None
 
 
 def write_lines(file: IO[bytes], lines: Iterable[str]) -> None:

@@ -13,7 +13,7 @@ from pathlib import Path
 from typing import IO, Any, TypeVar
 
 from ..base import values
-from ..base.messages import ProblemError, UsageError, inform, is_at_terminal, quoted_names, warn
+from ..base.messages import ProblemError, UsageError, inform, is_at_terminal, quoted_names, redacted, warn
 from ..base.private_files import expand_home
 from ..base.service import MAX_REQUEST
 from ..base.settings import setting
@@ -150,6 +150,17 @@ def _parse_values_file(name: str, number: int) -> dict[str, Any]:
     return _parse_file(name or "Standard input", data, lambda text: _parse(text, Path(name).suffix.lower()), "stored")
 
 
+def read_env_file(name: str) -> dict[str, env_files.Entry]:
+    """Return the entries of the file of `run --env-file`."""
+    if not name:
+        raise UsageError("The name after --env-file is empty")
+    try:
+        data = read_file_or_stdin(name, MAX_TEXT_LENGTH, "It is too large. A .env file is limited to 2 MiB")
+    except OSError as error:
+        raise ProblemError(f"{redacted(name)} cannot be read: {error.strerror}") from None
+    return _parse_file(redacted(name), data, lambda text: _parse_env(env_files.with_linux_line_ends(text)), "started")
+
+
 def _parse_file(source: str, data: bytearray, parse: Callable[[str], Content], action: str) -> Content:
     """Decode a file and parse it. An error says that nothing was `action`."""
     try:
@@ -159,7 +170,7 @@ def _parse_file(source: str, data: bytearray, parse: Callable[[str], Content], a
             raise UnicodeError
         return parse(text)
     except UnicodeError:
-        problem = "it is not valid UTF-8. Save it as UTF-8. To store a whole file as one value, write KEY=@FILE -b"
+        problem = "it is not valid UTF-8. Save it as UTF-8. To store a whole file as one value, use `put PATH KEY=@FILE -b`"
     except FormatError as error:
         problem = str(error)
     raise ProblemError(f"{source}: {problem}. Nothing was {action}")

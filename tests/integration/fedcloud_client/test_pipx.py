@@ -81,4 +81,6 @@ def test_pipx_of_debian_12_installs_the_client_for_python_3_9(user, run, install
     user.store("one/db", {"k": "v"})
     run("BIN_DIR/fedcloud", "secret", "copy", "-r", "one", "two", env=variables)
     assert "1 deleted" in run("BIN_DIR/fedcloud", "secret", "undo", "-r", "two", env=variables, input="")
+    in_memory = ["run", "--file", "K=one/db:k", "--", "sh", "-c", 'cat "$K"']  # conda's Python has no os.memfd_create
+    assert run("BIN_DIR/fedcloud", "secret", *in_memory, env=variables) == "v"
     assert "need Python 3.11" in run("BIN_DIR/fedcloud", "openstack", "server", "list", code=1, env=variables)

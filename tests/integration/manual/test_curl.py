@@ -58,13 +58,22 @@ def test_a_user_logs_in_writes_and_reads(service, at_standby):
 
 def test_a_redirected_login_write_or_read_fails(service, at_standby):
     block = CLIENT.block("api()", {"<subject>": "ada@egi.eu", "app/db": "lost"})
-    login, write, read = re.split(r"(?m)^(?=api -)", block)
+    login, write, read = (f"{step}\n" for step in re.split(r" &&\n(?=  api -)", block))
 
     scripts = (ELECTION + login, login + ELECTION + write, login + ELECTION + read)
     codes = [at_standby(script).returncode for script in scripts]
 
     assert codes == [REDIRECTED] * 3
     assert service.client().read("secrets/users/ada@egi.eu/lost") is None
+
+
+def test_a_failed_write_is_not_hidden_by_the_read(service, at_standby, tmp_path):
+    service.client().write("secrets/users/ada@egi.eu/old", {"password": "old"})
+    (tmp_path / "db.json").write_text("not JSON")
+
+    result = at_standby(CLIENT.block("api()", {"<subject>": "ada@egi.eu", "app/db": "old"}))
+
+    assert (result.returncode != 0, result.stdout) == (True, "")
 
 
 def test_a_redirect_does_not_use_up_a_locker(service, at_standby):

@@ -1,0 +1,278 @@
+"""Unchanged programs get their secrets from `run --no-prefix`, `--env-file` and `--file`."""
+
+from __future__ import annotations
+
+import base64
+import http.server
+import json
+import os
+import signal
+import ssl
+import subprocess
+import sys
+import threading
+from pathlib import Path
+
+import pytest
+from egi_secrets_client.commands import run
+from hypothesis import example, given
+from hypothesis import strategies as st
+
+from shared.manual import Page
+from tests.integration.fedcloud_client.test_concurrency import watched
+from tests.integration.fedcloud_client.test_run import environment
+from tests.integration.fedcloud_client.test_values import EXAMPLES, TEXTS
+from tests.integration.servers import LOOPBACK, Authority, wait_for
+from tests.integration.sshd import ACCOUNT, sshd
+from tests.integration.test_access import MEMBER, VO
+from tests.system_programs import need
+from tests.tls_services import context_of, serving
+
+VALUE = "Tr0ub4dor-in-memory"
+WAITS = ("sh", "-c", 'trap "cat $KEY; exit" INT TERM; echo "$KEY"; while :; do sleep 0.1; done')
+
+
+def store_in_vo(user, path, values):
+    user.service.server.client().write(f"secrets/vos/{VO}/{path}", values)
+
+
+@pytest.fixture
+def started(monkeypatch):
+    """Collects the variables that `run` of `quick_user` would set, because the command would replace pytest."""
+    calls = []
+    monkeypatch.setattr(run, "_execute", lambda *arguments: calls.append(arguments[-1]))
+    monkeypatch.setattr(run, "_memory_files", lambda *_: [])
+    return calls
+
+
+def test_a_stored_env_file_gives_the_program_its_own_variables(user):
+    user.runs("put", "app/env", "-", stdin=b"DB_PASSWORD='a b'\nhttp_user=ada\nVAULT_TOKEN=of-the-app\n")
+
+    seen = environment(user, "--no-prefix", "app/env", DB_PASSWORD="inherited")
+
+    new = {name: value for name, value in seen.items() if name not in {*user.variables, "LC_CTYPE"}}
+    assert new == {"DB_PASSWORD": "a b", "http_user": "ada", "VAULT_TOKEN": "of-the-app"}
+
+
+def test_the_env_file_of_the_manual_mixes_personal_secrets_with_those_of_a_vo(user):
+    user.store("app/db", {"password": "secret://app/other:not-resolved"})
+    store_in_vo(user, "ci/api", {"key": "shared", "LD_PRELOAD": "theirs"})
+    user.caches_login(VO, [MEMBER])
+    (user.home / "app.env").write_text(Page("docs/client-guide.md").block("DB_HOST="))
+    (user.home / "local.env").write_text("DB_HOST=local\r\nVAULT_ADDR=https://localhost:1\r\nCERT=secrets/a.pem\r\n")
+
+    seen = environment(user, "--env-file", "app.env", "--env-file", "local.env", API_KEY="inherited", LANG="C.UTF-8")
+
+    own = {"DB_HOST": "local", "VAULT_ADDR": "https://localhost:1", "CERT": "secrets/a.pem", "LANG": "C.UTF-8"}
+    assert seen == user.variables | own | {"DB_PASSWORD": "secret://app/other:not-resolved", "API_KEY": "shared"}
+
+
+def test_a_personal_reference_stays_personal_with_the_option_vo(quick_user, started):
+    quick_user.store("both", {"k": "mine"})
+    store_in_vo(quick_user, "both", {"k": "shared"})
+    quick_user.caches_login(VO, [MEMBER])
+    Path("app.env").write_text("A=secret://both:k\nB=secret://both:k")
+
+    with quick_user.audited() as requests:
+        quick_user.runs("run", "--vo", VO, "C=both:k", "--env-file", "app.env", "--", "true")
+
+    assert started == [{"A": "mine", "B": "mine", "C": "shared"}]
+    assert len([path for _, path in requests if path.endswith("/both")]) == 2
+
+
+@pytest.mark.parametrize(
+    ("line", "options", "advice"),
+    [
+        *(
+            (f"A={text}", "", "line 2: A reference must be the whole value")
+            for text in (
+                "secrets://x:k",
+                "secret:/x:k",
+                "secret//x:k",
+                "secret:x:k",
+                "Secret://x:k",
+                "secret://x",
+                "secret://x:",
+                "vo://x:k",
+                "vo://../users/x:k",
+                f"vos://{VO}/x:k",
+                "postgres://ada:secret://x:k@db",
+            )
+        ),
+        ("A=secret:///x:k", "", "empty part"),
+        ("A=secret://../other/x:k", "", "`..`"),
+        (f"A=vo://{VO}/a/../x:k", "", "`..`"),
+        ("A=secret://none:k", "", "no such secret"),
+        ("A=secret://x:none", "", "none not found"),
+        (f"A=vo://{VO}/x:k\nB=vo://other/x:k", "", "only one VO"),
+        (f"A=vo://{VO}/x:k", "--vo other", "only one VO"),
+        ("SECRET_K=plain", "x", "Both a secret and the file"),
+        ("A=secret://x:k", "--file A=x:k", "would both be A"),
+        ("A=secret://x:k", "--locker-token any", "does not work in a locker"),
+        ("A=1", "--env-file=", "is empty"),
+        ("A=1", "--env-file none.env", "cannot be read"),
+        ("A=1", "x -b", "Omit -b"),
+        ("A=1", "x --no-prefix", "'api-key' of x is not a valid name"),
+    ],
+)
+def test_the_program_does_not_start_after_a_mistake(quick_user, started, line, options, advice):
+    quick_user.store("x", {"k": VALUE, "api-key": VALUE})
+    Path("app.env").write_text(f"# comment\n{line}\n")
+
+    result = quick_user.tries("run", "--env-file", "app.env", *options.split(), "--", "true")
+
+    assert (result.code > 0, advice in result.stderr, VALUE in result.stderr, started) == (True, True, False, []), result
+
+
+def test_references_do_not_mix_two_users(quick_user, started):
+    quick_user.store("x", {"k": "v"})
+    store_in_vo(quick_user, "x", {"k": "v"})
+    access_token, quick_user.subject = quick_user.variables["OIDC_ACCESS_TOKEN"], "other@egi.eu"
+    quick_user.caches_login(VO, [MEMBER])
+    Path("app.env").write_text(f"A=secret://x:k\nB=vo://{VO}/x:k")
+
+    result = quick_user.tries("run", "--env-file", "app.env", "--", "true", OIDC_ACCESS_TOKEN=access_token)
+
+    assert (result.code, "two users" in result.stderr, started) == (1, True, []), result.stderr
+
+
+@pytest.mark.parametrize("command", ["run --no-prefix {} -- true", "get {} --no-prefix -f env"])
+@pytest.mark.parametrize("place", [f"names --vo {VO}", f"../../vos/{VO}/names", "names --locker-token {}"])
+def test_another_writer_cannot_choose_the_name_of_a_variable(quick_user, started, command, place):
+    store_in_vo(quick_user, "names", {"LD_PRELOAD": "theirs"})
+    quick_user.caches_login(VO, [MEMBER])
+    locker = quick_user.locker()
+    quick_user.runs("put", "names", "LD_PRELOAD=theirs", **locker)
+
+    result = quick_user.tries(*command.format(place.format(*locker.values())).split())
+
+    assert (result.code, "only in your personal folder" in result.stderr, result.out, started) == (2, True, b"", [])
+
+
+@EXAMPLES
+@given(text=TEXTS.filter(lambda text: "\0" not in text) | st.text("'\"\\\r\n #:$`!a="))
+@example(text='it\'s\r\n"a"\r')
+@example(text="it's ${export}\r")
+def test_variables_without_a_prefix_survive_a_round_trip(quick_user, text):
+    secret = {"export": text, "averylongnamewithoutanyseparator": "", "Z": "it's"}
+    quick_user.store("x", secret)
+
+    quick_user.runs("get", "x", "-f", "env", "--no-prefix", "-o", "x.env")
+    result = quick_user.tries("put", "y", "@x.env", "--force")
+
+    assert (result.stderr, quick_user.stored("y")) == ("", secret)
+    assert subprocess.check_output(["/bin/sh", "-c", '. ./x.env; printf %s "$export"']) == text.encode()
+
+
+@pytest.mark.long
+def test_python_dotenv_reads_the_variables(user):
+    secret = {"A": "it's", "B": 'it\'s "a" #b\nc', "C": 'pa$$ "w" \\o`r!d', "D": ""}
+    user.store("x", secret)
+    user.runs("get", "x", "-f", "env", "--no-prefix", "-o", ".env")
+    install = [Path(sys.executable).with_name("uv"), "pip", "install", "--quiet", f"--python={sys.executable}"]
+    subprocess.run([*install, f"--target={user.home}", "python-dotenv==1.1.1"], check=True)
+
+    program = "import dotenv, json; print(json.dumps(dotenv.dotenv_values('.env')))"
+    assert json.loads(subprocess.check_output([sys.executable, "-c", program], cwd=user.home)) == secret
+
+
+@pytest.mark.parametrize(("uses", "at_once"), [(0, 10), (50, 1)])
+def test_secrets_are_read_at_the_same_time_unless_the_token_has_limited_uses(quick_user, started, uses, at_once):
+    locker, names = quick_user.locker("--num-uses", str(uses)), [f"n{number}" for number in range(10)]
+    for name in names:
+        quick_user.store(name, {name: name})
+        quick_user.runs("put", name, f"{name}={name}", **locker)
+    together = threading.Barrier(at_once, timeout=60)
+
+    with watched(lambda line: line[-2:] in names and together.wait()) as seen:
+        quick_user.runs("run", *names, "--", "true", **(locker if uses else {}))
+
+    assert (max(number for _, number in seen), started) == (at_once, [{f"SECRET_{n.upper()}": n for n in names}])
+
+
+def test_ssh_logs_in_with_a_key_in_memory(user):
+    with sshd() as server:
+        user.runs("put", "app/ssh", f"key=@{server.directory}/client")
+        options = f"-F none -p {server.port} -o BatchMode=yes -o IdentitiesOnly=yes -o StrictHostKeyChecking=accept-new"
+        script = f'ssh -i "$KEY" {options} -o UserKnownHostsFile=known_hosts -s {ACCOUNT.pw_name}@{LOOPBACK} sftp'
+
+        user.runs("run", "--file", "KEY=app/ssh:key", "--", "sh", "-c", script)
+
+        assert "Permission denied" in user.tries("run", "app/ssh", "--", "sh", "-c", script, KEY=os.devnull).stderr
+
+
+def test_curl_presents_a_certificate_in_memory(user):
+    class Greeting(http.server.BaseHTTPRequestHandler):
+        def do_GET(self):
+            self.send_response(200)
+            self.send_header("X-Client", self.connection.getpeercert()["subject"][0][0][1])
+            self.end_headers()
+
+    need("curl")
+    authority = Authority(user.home)
+    certificate, key = authority.issue("ada.test")
+    user.runs("put", "app/tls", f"cert=@{certificate}", f"key=@{key}")
+    key.unlink()
+    context = context_of(authority, "localhost")
+    context.verify_mode = ssl.CERT_REQUIRED
+    context.load_verify_locations(authority.ca_file)
+    server = http.server.HTTPServer((LOOPBACK, 0), Greeting)
+    server.socket = context.wrap_socket(server.socket, server_side=True)
+    port = server.server_port
+    script = f'curl -sSi --cacert ca.crt --cert "$CERT" --key "$KEY" --resolve localhost:{port}:{LOOPBACK} https://localhost:{port}'
+
+    with serving(server):
+        response = user.runs("run", "--file", "CERT=app/tls:cert", "--file", "KEY=app/tls:key", "--", "sh", "-c", script)
+
+    assert "X-Client: ada.test" in response
+
+
+def test_files_have_the_exact_bytes(user):
+    data = bytes(range(256)) * 1000
+    user.store("x", {"binary": base64.b64encode(data).decode(), "text": "é\0\r\n"})
+    twice = ("sh", "-c", 'cat "$F" "$F"; exit 42')
+
+    binary = user.tries("run", "-b", "--file", "F=x:binary", "--", *twice)
+    assert (binary.code, binary.out) == (42, data * 2)
+    assert user.tries("run", "--file", "F=x:text", "--", *twice).out == "é\0\r\n".encode() * 2
+    assert "is not base64" in user.tries("run", "-b", "--file", "F=x:text", "--", *twice).stderr
+
+
+@pytest.mark.parametrize("stop", [signal.SIGINT, signal.SIGTERM, signal.SIGKILL])
+def test_a_file_is_private_and_only_in_memory_and_ends_with_the_command(user, stop):
+    user.store("x", {"k": VALUE})
+    places = {name: str(user.home) for name in ("TMPDIR", "XDG_RUNTIME_DIR")}
+    with user.start("run", "--file", "KEY=x:k", "--", *WAITS, FEDCLOUD_LOG_LEVEL="debug", **places) as process:
+        try:
+            file = Path(process.stdout.readline().decode().strip())
+            holder, command = file.parents[1], Path(f"/proc/{process.pid}")
+            assert (file.read_text(), file.stat().st_mode & 0o777) == (VALUE, 0o600)
+            assert str(file.readlink()).startswith("/memfd:")
+            assert (command / "comm").read_text() == "sh\n", "the command has replaced the client"
+            assert holder.name not in (command / f"task/{process.pid}/children").read_text().split()
+            visible = [each / name for each in (holder, command) for name in ("cmdline", "environ")]
+            audit = user.service.server.cluster.directory / "logs/audit.log"
+            for each in [*visible, audit, *filter(Path.is_file, user.home.rglob("*"))]:
+                assert VALUE.encode() not in each.read_bytes()
+                assert user.variables["OIDC_ACCESS_TOKEN"].encode() not in each.read_bytes()
+            if stop == signal.SIGTERM:  # systemd sends it to all processes of a service
+                os.kill(int(holder.name), stop)
+            process.send_signal(stop)
+            assert process.communicate(timeout=60)[0] == (b"" if stop == signal.SIGKILL else VALUE.encode())
+        finally:
+            process.kill()
+    wait_for(lambda: not os.access(file, os.F_OK), 60)
+
+
+@pytest.mark.parametrize("lack", ["sys.platform = 'darwin'", "ctypes.CDLL = lambda *_, **__: None"])
+def test_without_files_in_memory_the_command_is_refused_before_any_request(user, lack):
+    (user.home / "sitecustomize.py").write_text(f"import ctypes, sys, urllib.request\n{lack}\n")
+    with user.audited() as requests:
+        result = user.tries("run", "--file", "K=x:k", "--", "true", PYTHONPATH=f"{user.home}:{user.variables['PYTHONPATH']}")
+    assert (result.code, "needs files in memory" in result.stderr, requests) == (1, True, []), result.stderr
+
+
+def test_a_file_works_with_closed_standard_input(user):
+    user.store("x", {"k": VALUE})
+    script = f"""exec {sys.executable} -m egi_secrets_client secret run --file K=x:k -- sh -c 'cat "$K"' <&-"""
+    assert subprocess.check_output(["/bin/sh", "-c", script], env=user.variables).decode() == VALUE
