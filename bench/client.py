@@ -123,6 +123,21 @@ def single_secret(server: Service, clients: Clients, round_trip: float, rounds: 
         }
 
 
+def run_command(server: Service, clients: Clients, round_trip: float, rounds: int) -> Table:
+    """Return the seconds of `run` with one secret and with ten, with a fallback node, and the factor between them."""
+    with link(port_of(server), round_trip) as slow:
+        user, paths = User(server, slow.port, slow.port), [f"app{number}" for number in range(10)]
+        user.store({path: {path: "bench"} for path in paths})
+        cases = {
+            f"{name} {count}": partial(user.run, [*client.secret, "run", *paths[:count], "--", "true"])
+            for name, client in clients.items()
+            for count in (1, 10)
+        }
+        seconds = medians(cases, rounds, "seconds")
+    one, ten = ({name: seconds[f"{name} {count}"] for name in clients} for count in (1, 10))
+    return {"one secret": one, "ten secrets": ten, "ten divided by one": {name: ten[name] / one[name] for name in clients}}
+
+
 def run_jobs(server: Service, round_trip: float, client: Client, setup: str, jobs: list[str]) -> dict[str, float]:
     """Run jobs one after another as a new user, and return the round trips for each secret."""
     is_full = SETUPS[setup]
@@ -161,10 +176,11 @@ def show(title: str, table: Table) -> Table:
 def main() -> None:
     """Print the figures, and write them to a file."""
     parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("--runs", type=int, default=9, help="for each CPU time (default: %(default)s)")
+    parser.add_argument("--runs", type=int, default=9, help="for each CPU time, and for `run` (default: %(default)s)")
     parser.add_argument("--slow-runs", type=int, default=3, help="for each duration of one secret (default: %(default)s)")
     parser.add_argument("--round-trip", type=float, default=45, help="in ms (default: %(default)s)")
     parser.add_argument("--release", metavar="COMMIT", default="e3b25105", help="to compare with (default: release 1.7.0)")
+    parser.add_argument("--only", metavar="WORDS", default="", help="measure only the tables with these words in the title")
     options = parser.parse_args()
     with service() as server:
         server.configured.run(declaration(server, 0)).succeeded()
@@ -178,9 +194,10 @@ def main() -> None:
         measurements = {
             "CPU time in ms": partial(cpu_times, server, clients, options.runs),
             "Seconds for one secret": partial(single_secret, server, clients, options.round_trip / 1000, options.slow_runs),
+            "Seconds for run": partial(run_command, server, clients, options.round_trip / 1000, options.runs),
             "Round trips for each secret of a folder": partial(folders, server, clients, options.round_trip / 1000),
         }
-        results = {title: show(title, measure()) for title, measure in measurements.items()}
+        results = {title: show(title, measure()) for title, measure in measurements.items() if options.only in title}
     (PROJECT / "bench/results").mkdir(exist_ok=True)
     (PROJECT / "bench/results/client.json").write_text(json.dumps(results, indent=1) + "\n")
 
