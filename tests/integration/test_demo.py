@@ -77,7 +77,7 @@ def test_demo_runs_and_the_commands_that_it_prints_work(
 
     output = shell("make demo")
     password = re.findall(r"password=(\w+)", output)[0]
-    point, read, log_in, end = re.findall(r"(?m)^    (\S.*)", output)
+    point, read, start, log_in, end = re.findall(r"(?m)^    (\S.*)", output)
 
     def user(*lines: str, code: int = 0) -> str:
         return shell(point, *lines, code=code, HOME=str(home))
@@ -88,6 +88,7 @@ def test_demo_runs_and_the_commands_that_it_prints_work(
         "draw it again: demo/picture.py"
     )
     assert password in user(read)
+    assert user(start) == f"{password}\n"
     assert "personal" in json.loads(user(log_in))["auth"]["policies"]
     assert output.endswith(shell("make demo")), "a second start leaves the demo as it is"
 
