@@ -25,8 +25,8 @@ def test_a_process_that_does_not_respond_counts_as_stopped(server: dict[str, Any
 
 def test_only_holds_placed_by_others_on_current_sites_block_a_restart() -> None:
     holds = {"infn": {"by": "the rolling restart"}, "ifca": {"by": "bob"}, "iisas": {"by": ""}, "removed": {"by": "bob"}}
-    found = value("rolling_restart", "others_holds", rolling_restart_holds={"holds": holds})
-    assert [each["key"] for each in found] == ["ifca", "iisas"]
+    found = value("rolling_restart", "decided", rolling_restart_holds={"holds": holds}, ansible_play_hosts=["vault-infn"])
+    assert (found["own_holds"], list(found["other_holds"])) == (["infn"], ["ifca", "iisas"])
 
 
 @pytest.mark.parametrize(("product", "releases"), [("openbao", ["2.6.2", "2.7.2"]), ("vault", [])])

@@ -58,6 +58,4 @@ __auto_unseal_advertisements: >-
                 | map('from_json') | map(attribute='members'))) }}
 
 # After the steps of a rekey.
-__auto_unseal_bundle: "{{ vault_cluster_init.bundle | from_json }}"
-__auto_unseal_rekey_done: "{{ __auto_unseal_bundle.pending | default(none) is none }}"
-__auto_unseal_nodes_hold_shares: "{{ __auto_unseal_bundle.shares | selectattr('operator', 'match', 'node:') | length > 0 }}"
+__auto_unseal_after_rekey: "{{ vault_cluster_init.bundle | egi.secrets.after_rekey }}"

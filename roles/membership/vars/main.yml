@@ -2,15 +2,12 @@
 # Derived from the inventory and from the last plan. Do not set these in the inventory.
 __membership_playbook: egi.secrets.operate.replace_site
 
-# Members that stay: they can be reached and have their data. A reinstalled host does not count.
-__membership_staying: >-
-  {{ ansible_play_hosts | map('extract', hostvars) | selectattr('vault_server_state.has_raft_data')
-     | selectattr('vault_node_id', 'in', membership_plan.peers) | map(attribute='inventory_hostname') }}
-
-# Hosts that take part in adding a host: all members that can be reached, and the new one.
-__membership_participants: >-
+# The hosts that take part in a change. plugins/module_utils/cluster/steps.py describes the fields.
+__membership_hosts: >-
   {{ ansible_play_hosts | map('extract', hostvars)
-     | selectattr('vault_node_id', 'in', membership_plan.peers + [membership_plan.next.name]) | map(attribute='inventory_hostname') }}
+     | egi.secrets.membership_hosts(peers=membership_plan.peers, changing=membership_plan.next.name) }}
+__membership_staying: "{{ __membership_hosts.staying }}"
+__membership_participants: "{{ __membership_hosts.participants }}"
 
 # Hosts that have left the group vault and are still members. One of them can be the active node.
 __membership_leaving_voters: >-

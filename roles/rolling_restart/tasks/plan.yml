@@ -33,4 +33,5 @@
   loop_control: { break_when: [__rolling_restart_drainable is failed] }
   run_once: true
   register: __rolling_restart_drainable
-  when: not (ansible_check_mode and __rolling_restart_held)  # check mode has not ended the hold of an interrupted run
+  # Check mode has not ended the hold of an interrupted run.
+  when: not (ansible_check_mode and __rolling_restart_decided.own_holds)

@@ -11,7 +11,7 @@
       {{ item.key }} is held by {{ item.value.by or 'somebody' }} ({{ item.value.why or 'no reason given' }}). The cluster could lose that
       site and another node at the same time. Nothing was changed. Ask the operator, or release the site first:
       egi.secrets.operate.restore_site -e site={{ item.key }}
-  loop: "{{ __rolling_restart_others_holds }}"
+  loop: "{{ __rolling_restart_decided.other_holds | dict2items }}"
   loop_control: { label: "{{ item.key }}" }
   run_once: true
 
@@ -52,7 +52,7 @@
     name: vault_server
     tasks_from: read-state
     rolespec_validate: false
-  when: not __rolling_restart_all_were_unsealed
+  when: __rolling_restart_decided.read_again
 
 # The version of a stopped server is known only after its start.
 - name: Check versions and free disk space again

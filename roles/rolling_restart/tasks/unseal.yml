@@ -22,14 +22,15 @@
   when: __rolling_restart_rolled_back | length > 0
 
 - name: End the run if shares of other operators are missing
-  when: __rolling_restart_sealed | length > 0
+  when: __rolling_restart_view.sealed | length > 0
   block:
     - name: Print which operators must run the playbook next
       ansible.builtin.debug:
         msg: >-
           NOT FINISHED:
           {{ rolling_restart_unseal.messages | join(' ') | replace('egi.secrets.operate.unseal', rolling_restart_playbook) }}
-          Their run unseals {{ __rolling_restart_sealed | join(' and ') }} and continues. Until then, the cluster cannot lose another node.
+          Their run unseals {{ __rolling_restart_view.sealed | join(' and ') }} and continues.
+          Until then, the cluster cannot lose another node.
       run_once: true
 
     - name: Release the lock

@@ -12,9 +12,7 @@
 - name: Remove the files of a restore that is finished or abandoned
   vars:
     __vault_cluster_restore: "{{ vault_server_state.restore | default({}, true) }}"
-    __vault_cluster_unsealed: >-
-      {{ vault_cluster_unseal.nodes | default(vault_cluster_preflight.nodes) | selectattr('sealed', 'false') | map(attribute='name') }}
-  when: vault_node_id in __vault_cluster_unsealed and not __vault_cluster_in_restore | default(false)
+  when: vault_node_id in __vault_cluster_view.unsealed and not __vault_cluster_in_restore | default(false)
   block:
     - name: Remove the restore-in-progress marker
       egi.secrets.host_files:

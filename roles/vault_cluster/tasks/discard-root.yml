@@ -3,7 +3,7 @@
   ansible.builtin.import_role:
     name: delegation
   vars:
-    delegation_targets: ["{{ __vault_cluster_leader }}"]
+    delegation_targets: ["{{ __vault_cluster_view.active }}"]
 
 - name: Cancel the root token generation in progress
   egi.secrets.root_attempt:
@@ -11,7 +11,7 @@
     attempt_path: "{{ __vault_cluster_profile.api.generate_root_attempt }}"
     update_path: "{{ __vault_cluster_profile.api.generate_root_update }}"
     cancel: true
-  delegate_to: "{{ __vault_cluster_leader }}"
+  delegate_to: "{{ __vault_cluster_view.active }}"
   run_once: true
   register: __vault_cluster_cancelled
 

@@ -26,7 +26,7 @@
   when:
     - vault_server_state.restore | default(none) is not none
     - not (vault_server_state.restore.run_ended or vault_server_state.restore.abandoned)  # see after-unseal.yml
-    - __vault_cluster_shares_complete
+    - __vault_cluster_view.shares_complete
     - not __vault_cluster_in_restore | default(false)
   block:
     - name: Record that the Raft index was reset

@@ -7,11 +7,11 @@
       active. When all nodes are unsealed, restart it with egi.secrets.operate.upgrade_cluster.
   vars:
     __vault_cluster_missed: >-
-      {{ hostvars[__vault_cluster_leader].vault_cluster_member.missed_rotation | default([])
-         | reject('in', __vault_cluster_absent + [hostvars[__vault_cluster_leader].vault_node_id]) }}
+      {{ hostvars[__vault_cluster_view.active].vault_cluster_member.missed_rotation | default([])
+         | reject('in', __vault_cluster_view.absent + [hostvars[__vault_cluster_view.active].vault_node_id]) }}
   run_once: true
   when:
-    - __vault_cluster_leader | length > 0
+    - __vault_cluster_view.active | length > 0
     - __vault_cluster_missed | length > 0
 
 - name: Print the next step for each operator

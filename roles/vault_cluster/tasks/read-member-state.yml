@@ -7,7 +7,7 @@
     socket: "{{ __vault_cluster_profile.paths.socket }}"
     bundle: "{{ __vault_cluster_node_bundle }}"
     expected: "{{ __vault_cluster_member_ids }}"
-    absent: "{{ __vault_cluster_absent + __vault_cluster_without_key | default([]) }}"
+    absent: "{{ __vault_cluster_view.absent + __vault_cluster_without_key | default([]) }}"
     timeout: "{{ [vault_cluster_settle_timeout | default(0), 10] | min }}"
     root_record: "{{ __vault_cluster_root_record }}"
     attempt_path: "{{ __vault_cluster_profile.api.generate_root_attempt }}"

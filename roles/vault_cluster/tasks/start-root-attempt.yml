@@ -7,16 +7,16 @@
   ansible.builtin.import_role:
     name: delegation
   vars:
-    delegation_targets: ["{{ __vault_cluster_leader }}"]
+    delegation_targets: ["{{ __vault_cluster_view.active }}"]
 
 - name: Start or continue the root token generation
   egi.secrets.generate_root:
     operator: "{{ vault_cluster_root_for }}"
     records: "{{ ansible_play_hosts | map('extract', hostvars) | egi.secrets.root_records }}"
-    now: "{{ hostvars[__vault_cluster_leader].vault_cluster_member.root.now }}"
+    now: "{{ hostvars[__vault_cluster_view.active].vault_cluster_member.root.now }}"
     bundle: "{{ vault_cluster_init.bundle }}"
     gnupg_homes: []  # no shares yet
-  delegate_to: "{{ __vault_cluster_leader }}"
+  delegate_to: "{{ __vault_cluster_view.active }}"
   run_once: true
   register: vault_cluster_root_attempt
 

@@ -1,16 +1,15 @@
 ---
 # Derived values. Do not set them in the inventory.
 __vault_cluster_member_ids: "{{ vault_cluster_hosts | map('extract', hostvars, 'vault_node_id') | sort }}"
-# Members that are down, have failed, or are left out by --limit.
-__vault_cluster_absent: "{{ vault_cluster_hosts | reject('in', ansible_play_hosts) | map('extract', hostvars, 'vault_node_id') }}"
 __vault_cluster_excluded: "{{ vault_cluster_hosts | reject('in', ansible_play_hosts_all) if ansible_limit is defined else [] }}"
 __vault_cluster_profile: "{{ vault_product | egi.secrets.product_profile }}"
 __vault_cluster_node_bundle: "{{ __vault_cluster_profile.paths.config_dir }}/unseal-bundle.json"
 __vault_cluster_root_record: "{{ __vault_cluster_profile.paths.config_dir }}/root-attempt.json"
-# The active node, as read by read-member-state.yml. Empty if no such host was reached.
-__vault_cluster_leader: >-
-  {{ ansible_play_hosts | map('extract', hostvars) | selectattr('vault_cluster_member.server.leader.is_self', 'defined')
-     | selectattr('vault_cluster_member.server.leader.is_self') | map(attribute='inventory_hostname') | first | default('') }}
+
+# Which node is active, and which are sealed, down or absent. plugins/module_utils/cluster/view.py describes the fields.
+__vault_cluster_view: >-
+  {{ vault_cluster_hosts | egi.secrets.cluster_view(
+       hostvars, ansible_play_hosts, preflight=vault_cluster_preflight | default(none), unseal=vault_cluster_unseal | default(none)) }}
 
 # Root tokens from key shares.
 __vault_cluster_root_cancelled: The attempt in progress {{ 'would be' if ansible_check_mode else 'is' }} cancelled.
@@ -18,28 +17,6 @@ __vault_cluster_root_recorded: "{{ vault_cluster_root_token.record | default('')
 __vault_cluster_root_recorded_message: >-
   There was nothing to cancel. But an interrupted run may have left a valid root token that nobody has. The nodes record this. To revoke
   the token, run egi.secrets.operate.generate_root, then egi.secrets.operate.discard_root.
-
-# Unsealing. If all nodes that are up are unsealed, gpg is not called.
-__vault_cluster_all_unsealed: >-
-  {{ vault_cluster_preflight.nodes | selectattr('sealed', 'false') | length + __vault_cluster_down | length
-     == vault_cluster_hosts | length }}
-# The members are verified only when no node still needs shares of other operators. That is not an error.
-__vault_cluster_sealed: "{{ vault_cluster_unseal.nodes | default([]) | selectattr('sealed', 'true') }}"
-__vault_cluster_missing_shares: "{{ __vault_cluster_sealed | selectattr('missing', 'gt', 0) }}"
-__vault_cluster_shares_complete: >-
-  {{ __vault_cluster_all_unsealed or (vault_cluster_unseal is not skipped and __vault_cluster_missing_shares | length == 0) }}
-# Whether the cluster was already stable when this run first read its state.
-__vault_cluster_was_settled: >-
-  {{ __vault_cluster_all_unsealed
-     and ansible_play_hosts | map('extract', hostvars) | map(attribute='vault_cluster_member.settled', default=false) is all }}
-__vault_cluster_unreachable: "{{ vault_cluster_preflight.nodes | selectattr('role', 'eq', 'unreachable') | map(attribute='name') }}"
-__vault_cluster_down: "{{ __vault_cluster_unreachable | select('in', __vault_cluster_absent) }}"
-# Waiting does not help if the server on a reachable host does not respond, or if too few hosts are left.
-__vault_cluster_voter_wait: >-
-  {{ vault_cluster_voter_timeout | egi.secrets.integer
-     if __vault_cluster_unreachable == __vault_cluster_down
-        and (vault_cluster_hosts | length - __vault_cluster_down | length) | egi.secrets.is_majority(vault_cluster_hosts | length)
-     else 0 }}
 
 # See plugins/module_utils/node/restore_marker.py.
 __vault_cluster_restore_ids: "{{ vault_server_state.restore_ids | default({}, true) }}"

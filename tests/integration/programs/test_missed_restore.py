@@ -47,7 +47,7 @@ def test_all_hosts_get_the_time_of_a_restore_that_a_deployment_finishes(tmp_path
     variables = {
         "__backup_state_dir": "{{ inventory_dir }}/{{ inventory_hostname }}",
         "__backup_user": "nobody",
-        "__vault_cluster_shares_complete": True,
+        "__vault_cluster_view": {"shares_complete": True},
         "__vault_cluster_profile": {"paths": {"config_dir": str(tmp_path)}},
     }
 
