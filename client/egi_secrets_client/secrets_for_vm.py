@@ -20,8 +20,8 @@ from typing import NoReturn
 from .base.addresses import as_url, undisputed_service_url
 from .base.device_login import log_in_with_code
 from .base.durations import DURATION_HELP, seconds_in
-from .base.messages import ProblemError, UsageError, exit_interrupted, redacted, warn
-from .base.paths import SecretPath, parse_path
+from .base.messages import ProblemError, UsageError, exit_interrupted, inform, redacted, warn
+from .base.paths import SecretPath, check_vo, joined, parse_path
 from .base.private_files import expand_home
 from .base.service import Service, combined_tls_context
 from .base.text import decode
@@ -154,12 +154,14 @@ def arguments() -> argparse.Namespace:
     parser = Parser(
         description="Create cloud-init user data that delivers secrets to a VM. The user data contains no secret, only "
         "single-use tokens.",
-        epilog="The command finds the service and your login as `fedcloud secret` does. An orchestrator sets VAULT_ROLE_ID "
+        epilog="The command finds the service and your login as `fedcloud secret` does. An AppRole needs VAULT_ROLE_ID "
         "and VAULT_SECRET_ID. To set the fallback nodes, use EGI_SECRETS_NODES=ADDRESS=NODE,NODE.",
     )
     add = parser.add_argument
     place = "path as in `fedcloud secret`, or secrets/vos/VO/PATH. NAME is its name on the VM (default: last part of PATH)"
     add("secrets", nargs="*", type=named, metavar="[NAME=]PATH", help=place)
+    add("--vo", metavar="VO", help="use the folder of this VO for each PATH that does not begin with secrets/")
+    add("--role", metavar="METHOD/ROLE", help="log a job in with its ID token in OIDC_ACCESS_TOKEN")
     add("--output-file", "-o", metavar="FILE", help="write to this file, in UTF-8. A new file is readable only by you")
     add("--within", type=duration, default="1h", metavar="TIME", help="lifetime of the tokens. Default: %(default)s")
     add("--service", action="append", default=[], type=unit, help="a systemd service on the VM that gets the secrets")
@@ -177,6 +179,8 @@ def arguments() -> argparse.Namespace:
     options = parser.parse_args()
     if [bool(options.secrets), options.wait is not None, bool(options.login)].count(True) != 1:
         parser.error("give either the PATH of a secret or --wait FILE or --login VO")
+    if not options.secrets and {options.vo, options.role} != {None}:
+        parser.error("--vo and --role do not work with --wait or --login")
     if options.wait is not None and not TOKEN.search(options.wait):
         parser.error("the file for --wait has no tokens. Give it the user data that this version of the program made")
     if options.output_file is not None and (options.wait or not options.output_file):
@@ -207,8 +211,15 @@ def wait(text: str, ca: str | None) -> bool:
 def wrap_secrets(service: Service, options: argparse.Namespace) -> str:
     """Create the single-use tokens, and return the user data."""
     # Validate everything before creating the first token, because an unused token triggers an alert for the operators.
+    check_vo(options.vo)
+    if options.vo:
+        in_vo = f"secrets/vos/{options.vo}"
+        options.secrets = [
+            (name, path if path.startswith("secrets/") else joined(in_vo, path)) for name, path in options.secrets
+        ]
     check_size(service, options)
-    wrapper = Wrapper(service, {"oidc_agent_account": options.oidc_agent_account}, allow_encrypted=options.allow_encrypted)
+    login = {name: vars(options)[name] for name in ("oidc_agent_account", "role", "vo")}
+    wrapper = Wrapper(service, login, allow_encrypted=options.allow_encrypted)
     sizes = {name: wrapper.sizes(name, path) for name, path in options.secrets}
     check_keys(sizes, for_systemd=bool(options.service), only_tokens=options.tokens)
     secrets = [wrapper.wrap(name, path, options.within) for name, path in options.secrets]
@@ -231,6 +242,9 @@ def main() -> None:
             file.write(f"{result}\n".encode())
     except KeyboardInterrupt:
         exit_interrupted()
+    except UsageError as problem:
+        inform(f"Error: {problem}")
+        sys.exit(2)
     except ProblemError as problem:
         sys.exit(f"Error: {problem}")
     except OSError as error:

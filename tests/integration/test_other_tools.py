@@ -1,6 +1,5 @@
 """The examples of docs/other-tools.md and docs/runbooks/job-login.md work on a server with the configuration of the lab."""
 
-import json
 import os
 import subprocess
 import sys
@@ -82,29 +81,10 @@ def run(server, program, text, directory, **variables):
     return subprocess.run(command, cwd=directory, env=environment | variables, capture_output=True, text=True, check=False)
 
 
-def run_job(server, directory, **claims):
-    script = yaml.safe_load(examples("other-tools.md", "yaml")[0])["deploy"]["script"]
-    text = "\n".join([f'bao() {{ {server_binary()} "$@"; }}', *script])
-    return run(server, ["bash", "-ec"], text, directory, ID_TOKEN=server.provider.token("job", **JOB | claims))
-
-
 def test_hvac_writes_and_reads_a_secret_of_the_user(server, tmp_path):
     (example,) = examples("other-tools.md", "python")
     result = run(server, [sys.executable, "-c"], example, tmp_path, OIDC_ACCESS_TOKEN=server.provider.token("a-1@egi.eu"))
     assert result.stdout == "correct horse\n", result.stderr
-
-
-def test_a_ci_job_reads_its_secret(server, tmp_path):
-    result = run_job(server, tmp_path)
-    assert (tmp_path / "password").read_text() == "of the VO", result.stderr
-
-
-@pytest.mark.parametrize(
-    "claims", [{"project_id": "23"}, {"ref_protected": "false"}, {"aud": "https://other.test"}], ids=json.dumps
-)
-def test_another_job_cannot_log_in(server, tmp_path, claims):
-    result = run_job(server, tmp_path, **claims)
-    assert ("error validating" in result.stderr, (tmp_path / "password").read_text()) == (True, ""), result.stderr
 
 
 def credentials(server):

@@ -53,6 +53,8 @@ class Credential(NamedTuple):
             return f"the oidc-agent account {self.value}"
         if self.kind == CACHED:
             return "the cached token"
+        if self.kind == APPROLE:
+            return f"the AppRole in {self.place}"
         return f"the token in {self.place}" + f" ({self.kind})" * (self.place == CONFIG_NAME)
 
     @property

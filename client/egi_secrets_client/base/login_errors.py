@@ -54,6 +54,13 @@ CAUSES = {
     "error getting provider": NO_PROVIDER,
     "fetching keys": NO_PROVIDER,
 }
+APPROLE_CAUSES = {"": "Check VAULT_ROLE_ID and VAULT_SECRET_ID, or ask the operators of the service for a new secret ID"}
+JOB_CAUSES = {
+    "token is expired": "The ID token has expired. Log in earlier in the job",
+    "audience": "Request the ID token with the audience that the operators have declared for the role {role}",
+    "error validating claims": "The role {role} does not accept this job. Check its project and its branch",
+    "": "Check --role, or ask the operators of the service",
+}
 
 
 def login_error(error: RefusedError, role: str, causes: dict[str, str]) -> ProblemError:

@@ -7,6 +7,7 @@ another user.
 from __future__ import annotations
 
 import os
+import re
 from collections.abc import Mapping, Sequence
 from http import HTTPStatus
 from typing import Any, NamedTuple, NoReturn
@@ -29,7 +30,7 @@ from .credentials import (
     given_credentials,
     subjects_in,
 )
-from .login_errors import CAUSES, NO_SUBJECT, login_error
+from .login_errors import APPROLE_CAUSES, CAUSES, JOB_CAUSES, NO_SUBJECT, login_error
 from .messages import ProblemError, UsageError, warn
 from .mytoken import exchange_mytoken
 from .service import SUSPENDED, RefusedError, Service
@@ -49,7 +50,7 @@ class Login(NamedTuple):
         subject: the name of its user's folder, if it is known without a request.
         is_locker: whether it is a locker token, for which each request consumes one use.
         is_new: this command has logged in to get it, so no other command uses it.
-        is_orchestrator: it is from an AppRole, which may only wrap secrets.
+        is_orchestrator: it is from an AppRole, so it may be allowed only to wrap secrets.
         cached: the cache entry, if the token is from `fedcloud secret login`.
         source: the credential that the user has provided.
     """
@@ -78,15 +79,45 @@ def usable_credentials(url: str, options: Options, *kinds: str) -> list[Credenti
 
 def login_for_folder(service: Service, options: Options) -> Login:
     """Return the login that `fedcloud secret` uses to access a locker, the user's own folder, or the folder in --vo."""
-    if not (vo := options.get("vo")):
+    vo = options.get("vo") or ""
+    _check_no_locker(service, options)
+    if options.get("role") is not None:
+        return _log_in_with_role(service, options, vo)
+    if not vo:
         credentials = usable_credentials(service.url, options, LOCKER, SERVICE_TOKEN, *FROM_PROVIDER)
-        return _choose(service, credentials, options) or _no_login(service, NO_LOGIN_MESSAGE)
-    if any(locker.value for locker in usable_credentials(service.url, options, LOCKER)):
-        raise UsageError("A locker token cannot access the folder of a VO. Unset FEDCLOUD_LOCKER_TOKEN")
+        advice = NO_LOGIN_MESSAGE + ". The AppRole in VAULT_ROLE_ID needs --vo" * ("VAULT_ROLE_ID" in os.environ)
+        return _choose(service, credentials, options) or _no_login(service, advice)
     # An access token would not work, because Check-in does not list the user's VOs in it.
     login = _choose(service, usable_credentials(service.url, options, SERVICE_TOKEN), options, vo)
-    advice = writers_advice(vo) or f"--vo needs a login for the VO. Run: fedcloud secret login --vo {vo}"
-    return login or _no_login(service, advice, UsageError)
+    # An AppRole is last, so that one that is set for another program never replaces a user's login.
+    if not login and (approle := usable_credentials(service.url, options, APPROLE)):
+        if not is_service_of_vault_token(service.url):
+            raise ProblemError(f"An AppRole is sent only to the service in VAULT_ADDR. If it is for {service.url}, set that")
+        login = _choose(service, approle, options, vo)
+    advice = f"--vo needs a login for the VO. Run: fedcloud secret login --vo {vo}. A job needs --role or an AppRole"
+    return login or _no_login(service, writers_advice(vo) or advice, UsageError)
+
+
+def _check_no_locker(service: Service, options: Options) -> None:
+    is_for_vo = options.get("vo") or options.get("role")
+    if is_for_vo and any(locker.value for locker in usable_credentials(service.url, options, LOCKER)):
+        raise UsageError("A locker token cannot access the folder of a VO. Unset FEDCLOUD_LOCKER_TOKEN")
+
+
+def _log_in_with_role(service: Service, options: Options, vo: str) -> Login:
+    """Log a job in with its ID token, at the auth method and with the role in --role. No other credential is tried."""
+    method, _, role = (options["role"] or "").rpartition("/")
+    if not all(re.fullmatch(r"\w[\w.@-]*", name, re.ASCII) for name in (*method.split("/"), role)):
+        raise UsageError("Write --role METHOD/ROLE, such as gitlab/my-project")
+    if not vo:
+        raise UsageError("--role needs --vo, because a job has no personal folder")
+    if other := [each for each in usable_credentials(service.url, options, SERVICE_TOKEN, MYTOKEN, AGENT) if each.is_option]:
+        raise UsageError(f"Give either --role or {other[0].place}")
+    tokens = usable_credentials(service.url, options, ACCESS_TOKEN)
+    if not tokens or not claims_in(tokens[0].value):  # do not send what may be a token for another service
+        problem = f"{tokens[0].name} is empty or not a JWT" if tokens else "OIDC_ACCESS_TOKEN is not set"
+        raise ProblemError(f"--role needs the ID token of the job, but {problem}")
+    return _log_in(service, method, {"jwt": tokens[0].value, "role": role}, JOB_CAUSES)._replace(source=tokens[0])
 
 
 def writers_advice(vo: str) -> str:
@@ -103,7 +134,10 @@ def login_for_new_locker(service: Service, options: Options) -> Login:
 
 
 def login_for_vm(service: Service, options: Options, vo: str) -> Login:
-    """Return the login for `secrets-for-vm`. It chooses as `fedcloud secret` does, and also accepts an AppRole."""
+    """Return the login for `secrets-for-vm`. It chooses as `fedcloud secret` does, but an AppRole has a higher rank."""
+    _check_no_locker(service, options)
+    if options.get("role") is not None:
+        return _log_in_with_role(service, options, vo)
     credentials = usable_credentials(service.url, options, LOCKER, SERVICE_TOKEN, APPROLE, *(() if vo else FROM_PROVIDER))
     login = _choose(service, credentials, options, vo, for_vm=True)
     if vo and not login:  # the access tokens of some providers list the user's VOs
@@ -129,7 +163,9 @@ def _choose(
             return Login(service, credential.value, is_locker=credential.kind == LOCKER, source=credential)
         if credential.kind == APPROLE:
             body = {"role_id": credential.value, "secret_id": clean(os.environ.get("VAULT_SECRET_ID", ""))}
-            login = _log_in(service, "approle", body, {"": "Ask the operators of the service for a new secret ID"})
+            if not body["secret_id"] and "VAULT_SECRET_ID" in os.environ:
+                raise ProblemError("Cannot log in, because VAULT_SECRET_ID is empty. Set it")
+            login = _log_in(service, "approle", body, APPROLE_CAUSES)
             return login._replace(is_orchestrator=True, source=credential)
         if credential.kind == MYTOKEN:
             server = options.get("mytoken_server")

@@ -6,7 +6,7 @@ import posixpath
 import re
 from typing import Literal, NewType
 
-from .messages import UsageError
+from .messages import UsageError, redacted
 
 SecretPath = NewType("SecretPath", str)  # relative to the folder of the command. Only this module creates one
 TOP = SecretPath(".")
@@ -41,6 +41,12 @@ def parse_path(text: str, kind: Literal["secret", "folder", "listing"] = "secret
     if {".", ".."} & set(re.sub(r"^(\./)?(\.\./)*" if may_leave else r"^\./", "", path).split("/")):
         raise UsageError(f"The path has `.` or `..` where a name must be. {form}")
     return SecretPath(path)
+
+
+def check_vo(vo: str | None) -> None:
+    """Validate --vo. It becomes part of the path, so a value such as `..` would select a different folder."""
+    if vo is not None and not re.fullmatch(r"\w[\w.-]*", vo, re.ASCII):
+        raise UsageError(f"--vo is {redacted(vo)!r}. Give the name of a VO")
 
 
 def joined(folder: str, *names: str) -> SecretPath:

@@ -17,9 +17,9 @@ from ..base.credentials import AGENT, LOCKER, SERVICE_TOKEN, Credential, with_it
 from ..base.device_login import log_in_with_code
 from ..base.logins import FROM_PROVIDER, Login, subject_of, usable_credentials
 from ..base.messages import ProblemError, format_time, inform
+from ..base.paths import check_vo
 from ..base.private_files import is_private, private_file
 from ..base.service import RefusedError, Service, UncertainError
-from ..store.folder import check_vo
 from ..store.undo_journal import Journal, remove_unused_journals
 from .options import connect
 

@@ -42,6 +42,7 @@ access_token_options = together(
 )
 folder_options = together(
     click.option("--vo", metavar="VO", help="Use the folder of this VO"),
+    click.option("--role", metavar="METHOD/ROLE", help="With --vo: log a job in with its ID token in OIDC_ACCESS_TOKEN"),
     click.option("--locker-token", metavar="TOKEN", help="Use this locker. Safer: set FEDCLOUD_LOCKER_TOKEN"),
     click.option("--vault-token", metavar="TOKEN", help="Use this OpenBao/Vault token. Safer: set FEDCLOUD_VAULT_TOKEN"),
     access_token_options,

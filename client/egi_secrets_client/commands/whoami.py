@@ -10,7 +10,7 @@ from typing import TypedDict
 import click
 
 from ..base.cached_logins import valid_logins
-from ..base.credentials import ACCESS_TOKEN, APPROLE, Options, claims_in, given_credentials, with_its_user
+from ..base.credentials import ACCESS_TOKEN, Options, claims_in, given_credentials, with_its_user
 from ..base.durations import server_time
 from ..base.logins import Login, describes_locker, subject_in
 from ..base.messages import UsageError, inform, warn
@@ -73,6 +73,7 @@ def _identity(folder: Folder, path: SecretPath, options: Options) -> Identity:
     end: object = None
     if login.is_new:  # each command logs in again, for as long as the access token is valid
         end = claims_in(login.source.value).get("exp") if login.source.kind == ACCESS_TOKEN else None
+        access = _access(folder, path, set()) if folder.vo else None
     elif not login.is_locker:
         info = folder.token_info
         subject = subject or subject_in(info)
@@ -93,7 +94,7 @@ def _identity(folder: Folder, path: SecretPath, options: Options) -> Identity:
 def _ignored(login: Login, options: Options) -> Iterator[Ignored]:
     """Yield the other credentials. None is sent to the service, because it may be a locker or belong to another service."""
     for given in given_credentials(options):
-        if given.value not in ("", login.source.value) and given.kind != APPROLE and (other := with_its_user(given)):
+        if given.value not in ("", login.source.value) and (other := with_its_user(given)):
             yield Ignored(credential=other.name, subject=next(iter(other.subjects), None))
     for cached in valid_logins(login.service.url):
         if cached.token != login.token:
@@ -135,7 +136,7 @@ def _rows(identity: Identity, login: Login) -> Iterator[tuple[str, str]]:
     elif login.is_locker:
         yield "Expires", "not checked. `locker check` shows it, and consumes one use"
     else:
-        yield "Expires", "unknown. Each command gets a new access token" if login.is_new else "never"
+        yield "Expires", "unknown. Each command logs in again" if login.is_new else "never"
     yield "Folder", identity["folder"]
     if access := identity["access"]:
         allowed = " and ".join(name for name in access if access[name])

@@ -15,7 +15,7 @@ from typing import Any, Literal, NamedTuple, TypeVar
 from ..base.credentials import Options
 from ..base.logins import check_one_user, login_for_folder, look_up_login, owner_in, subject_in, writers_advice
 from ..base.messages import MAX_SHOWN_NAMES, ProblemError, UsageError, redacted
-from ..base.paths import TOP, SecretPath, joined
+from ..base.paths import TOP, SecretPath, check_vo, joined
 from ..base.progress import with_progress
 from ..base.service import RefusedError, Service
 from ..base.settings import setting
@@ -34,12 +34,6 @@ class DeniedError(ProblemError):
 class _Entry(NamedTuple):
     path: SecretPath
     is_folder: bool
-
-
-def check_vo(vo: str | None) -> None:
-    """Validate --vo. It becomes part of the path, so a value such as `..` would select a different folder."""
-    if vo is not None and not re.fullmatch(r"\w[\w.-]*", vo, re.ASCII):
-        raise UsageError(f"--vo is {redacted(vo)!r}. Give the name of a VO")
 
 
 class Folder:

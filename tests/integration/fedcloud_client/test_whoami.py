@@ -58,7 +58,7 @@ def test_ignored_credentials_are_shown_without_their_tokens(ada, agent):
         "Credential: the oidc-agent account egi",
         "Ignored:    the token in VAULT_TOKEN",
         "Ignored:    a cached token (user eve@egi.eu)",
-        "Expires:    unknown. Each command gets a new access token",
+        "Expires:    unknown. Each command logs in again",
         f"Folder:     secrets/users/{ada.subject}/",
     ]
     in_vo = whoami(ada, "--vo", VO)
