@@ -1,13 +1,18 @@
-"""Determines from task results why a host's status could not be collected."""
+"""Reads the task results of hosts, and determines why a host's status could not be collected."""
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from typing import Any
 
 HostVars = Mapping[str, Any]
 
 _SSH = "ssh: "  # in Ansible's error message, the reason follows this text
+
+
+def results_of(hosts: Iterable[HostVars], variable: str) -> dict[str, Mapping[str, Any] | None]:
+    """Return inventory name → the result that a task has registered in `variable`, or None if no task has."""
+    return {host["inventory_hostname"]: host.get(variable) for host in hosts}
 
 
 def is_left_out(host: HostVars) -> bool:

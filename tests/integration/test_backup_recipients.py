@@ -19,15 +19,19 @@ pytestmark = pytest.mark.long
 
 
 @pytest.mark.parametrize("tasks", ["take", "after-revocation"])
-@pytest.mark.parametrize(("key", "warnings"), [("old key", 0), ("new key", 1)])
-def test_a_replaced_key_causes_one_warning(tmp_path, tasks, key, warnings):
+@pytest.mark.parametrize(("change", "warnings"), [("none", 0), ("renewed", 0), ("replaced", 1)])
+def test_a_replaced_key_causes_one_warning(tmp_path, home, tasks, change, warnings):
     backup = {"name": "a", "verified": True, "taken": 4e9, "received": 4e9, "problem": ""}
     status = json.dumps({"host": "one", "now": 4e9, "sent": {}, "backups": [backup]})
     for name, script in {"runuser": "", "systemctl": "", "secrets-backup": f"echo '{status}'"}.items():
         (tmp_path / name).write_text(f"#!/bin/sh\n{script}\n")
         (tmp_path / name).chmod(0o755)
-    (tmp_path / "settings.json").write_text(json.dumps({"operators": ["old key"], "operator_names": ["jo"]}))
-    (tmp_path / "jo.asc").write_text(f"{key}\n")
+    key = home.make_key("jo")
+    installed = home.export(tmp_path / "jo.asc", key).read_text().strip()
+    (tmp_path / "settings.json").write_text(json.dumps({"operators": [installed], "operator_names": ["jo"]}))
+    if change == "renewed":
+        home.gpg("--quick-set-expire", key, "3y", "*")
+    home.export(tmp_path / "jo.asc", home.make_key("successor") if change == "replaced" else key)
     (tmp_path / "hosts").write_text("[vault]\none ansible_connection=local\n")
     role = {"include_role": {"name": "egi.secrets.backup", "tasks_from": tasks}}
     (tmp_path / "play.yml").write_text(json.dumps([{"hosts": "vault", "gather_facts": False, "tasks": [role]}]))

@@ -2,10 +2,14 @@
 
 from __future__ import annotations
 
+import base64
 import datetime
+import json
 from collections.abc import Mapping
 from pathlib import Path
+from typing import Any
 
+from ..errors import SecretsError
 from . import pgp
 
 
@@ -62,6 +66,36 @@ def remaining(
         else:
             dropped.append(name)
     return kept, dropped
+
+
+def warnings(host: str, read: Mapping[str, Any], key_files: Mapping[str, str]) -> list[str]:
+    """Return a warning if a node encrypts its backups to a former key, or if that is unknown. It raises no error.
+
+    Args:
+        host: inventory name of the node.
+        read: the result of reading its backup settings, with the module slurp or with `cat`.
+        key_files: operator → their `pgp_key_file`.
+    """
+    reason = str(read.get("msg") or "no reason given")
+    if not key_files or read.get("skipped") or "file not found" in reason.lower():  # the last is a node without backups
+        return []
+    unknown = f"WARNING: the backup recipients on {host} were not compared with the inventory:"
+    if "content" not in read and read.get("rc") != 0:  # down, or without sudo
+        return [f"{unknown} {reason.rstrip('.')}."]
+    try:
+        settings = json.loads(base64.b64decode(read["content"]) if "content" in read else read["stdout"])
+        installed = dict(zip(settings.get("operator_names", ()), settings["operators"], strict=False))
+        former = remaining(installed, exports(key_files), datetime.datetime.now(datetime.UTC))[1]
+    except (KeyError, ValueError):
+        return [f"{unknown} the settings of its backups are damaged. Run egi.secrets.deploy.backup."]
+    except SecretsError as error:
+        return [f"{unknown} {error}"]
+    outdated = (
+        f"WARNING: the backup recipients on {host} are outdated. This backup can be decrypted with a PGP key of "
+        f"{' and '.join(former)} that is no longer in the inventory. Update the recipients with egi.secrets.deploy.backup, "
+        "which is also a step of egi.secrets.site. Then run egi.secrets.operate.take_backup."
+    )
+    return [outdated] if former else []
 
 
 def _renews(new: list[pgp.Key], old: list[pgp.Key], now: datetime.datetime) -> bool:

@@ -13,10 +13,8 @@
 - name: Select the node that takes the backup
   ansible.builtin.set_fact:
     backup_status: {}  # take.yml reads it from every host of the play
-    __backup_sender: >-
-      {{ ansible_play_hosts | select('in', groups['vault']) | map('extract', hostvars)
-         | selectattr('__backup_deployed.rc', 'defined') | rejectattr('__backup_deployed.rc')
-         | map(attribute='inventory_hostname') | first | default('') }}
+    __backup_verdict: null  # take.yml sets it, if it runs
+    __backup_sender: "{{ ansible_play_hosts | select('in', groups['vault']) | map('extract', hostvars) | egi.secrets.backup_sender }}"
   run_once: true
 
 - name: Take a backup now
@@ -29,18 +27,10 @@
 
 - name: Record the result of the backup
   ansible.builtin.set_fact:
-    __backup_attempt:
-      sender: "{{ __backup_sender }}"
-      name: "{{ backup_taken.name | default('') if __backup_sender else '' }}"
-      problem: >-
-        {{ backup_problem | default('') if __backup_sender
-           else 'A backup needs SSH, sudo (--ask-become-pass) and egi.secrets.deploy.backup.' }}
-      warnings: >-
-        {{ [__backup_not_received if __backup_sent.values() | selectattr('problem') else '',
-            __backup_outdated if __backup_declared_keys and __backup_former else ''] | select if __backup_sender else [] }}
+    __backup_attempt: "{{ __backup_sender | egi.secrets.backup_attempt(__backup_verdict, __backup_warnings) }}"
   vars:
-    __backup_sent: "{{ (hostvars[__backup_sender].backup_status.stdout | default('{}', true) | from_json).sent | default({}) }}"
-    __backup_not_received: "WARNING: not all hosts have received it. {{ backup_problem }}"
-    __backup_used: "{{ hostvars[__backup_sender].__backup_deployed.stdout | from_json }}"
-    __backup_source: "{{ __backup_sender }}"
+    __backup_warnings: >-
+      {{ hostvars[__backup_sender].__backup_deployed
+         | egi.secrets.recipient_warnings(__backup_sender, hostvars[__backup_sender].vault_cluster_operators | default([]))
+         if __backup_sender else [] }}
   run_once: true

@@ -25,34 +25,17 @@
   changed_when: false
   failed_when: false  # a host without backups, or with a problem of its own
   check_mode: false
-  until: not __backup_take_new or __backup_waiting | length == 0
+  until: not (__backup_take_new and backup_status | egi.secrets.awaits_verification)
   retries: 3  # new members send their first backups meanwhile
   delay: 0
-  vars:
-    __backup_waiting: >-
-      {{ (backup_status.stdout | default('{}', true) | from_json).backups | default([]) | selectattr('verified', 'none')
-         | rejectattr('problem') }}
 
 - name: Find the newest verified backup
   ansible.builtin.set_fact:
-    backup_taken: >-
-      {{ __backup_reports | map(attribute='backups') | flatten | selectattr('verified') | selectattr('taken', 'ge', __backup_since | int)
-         | selectattr('taken', 'le', __backup_until | float) | selectattr('received', 'le', __backup_until | float)
-         | sort(attribute='received') | last | default({}) }}
-    backup_problem: >-
-      {{ (__backup_transfers + (__backup_damaged if __backup_take_new else [])) | map(attribute='problem') | select | unique
-         | map('regex_replace', '[.]?$', '.', count=1) | join(' ') | default('See egi.secrets.operate.show_status.', true) }}
+    backup_taken: "{{ __backup_found.taken }}"
+    backup_problem: "{{ __backup_found.problem }}"
+    __backup_verdict: "{{ __backup_found }}"
   vars:
-    __backup_reports: >-
-      {{ ansible_play_hosts | map('extract', hostvars) | map(attribute='backup_status.stdout', default='') | select | map('from_json') }}
-    # Only this host's report describes the current attempt. The other hosts report earlier attempts.
-    __backup_senders: "{{ __backup_reports | selectattr('host', 'eq', inventory_hostname) if __backup_take_new else __backup_reports }}"
-    __backup_transfers: "{{ __backup_senders | map(attribute='sent') | map('dict2items') | flatten | map(attribute='value') }}"
-    __backup_damaged: >-
-      {{ __backup_reports | map(attribute='backups') | flatten | rejectattr('verified')
-         | selectattr('received', 'ge', __backup_since | int) }}
-    # A backup dated in the future does not count as new. It is compared with the median host clock, with the status's tolerance.
-    __backup_until: "{{ (__backup_reports | map(attribute='now') | sort)[__backup_reports | length // 2] | default(0) + 900 }}"
-    # Allow one second, because a backup's timestamp comes from the clock of the active node.
-    __backup_since: "{{ __backup_request.stdout_lines | default([], true) | first | default(1e12) | int - 1 if __backup_take_new else 0 }}"
+    __backup_found: >-
+      {{ __backup_in_run | map('extract', hostvars)
+         | egi.secrets.backup_verdict(inventory_hostname, __backup_request if __backup_take_new else none) }}
   run_once: true

@@ -53,17 +53,3 @@ __backup_operators: >-
   {{ __backup_kept_recipients.recipients | default({})
      or dict(vault_cluster_operators | map(attribute='name')
              | zip(query('ansible.builtin.file', *(vault_cluster_operators | map(attribute='pgp_key_file'))))) }}
-
-# The warning about outdated recipients. It needs __backup_source, the host that takes a backup, and its settings in __backup_used.
-# A revocation must not fail because of a missing key file.
-__backup_declared_keys: >-
-  {{ query('ansible.builtin.file', *(hostvars[__backup_source].vault_cluster_operators | default([]) | map(attribute='pgp_key_file')),
-           errors='ignore') }}
-__backup_former: >-
-  {{ __backup_used.operator_names | default([]) | zip(__backup_used.operators) | rejectattr(1, 'in', __backup_declared_keys)
-     | map('first') }}
-__backup_outdated: >-
-  WARNING: the backup recipients on {{ __backup_source }} are outdated. This backup can be decrypted with a PGP key of
-  {{ __backup_former | join(' and ') }} that is no longer in the inventory.
-  Update the recipients with egi.secrets.deploy.backup, which is also a step of egi.secrets.site. Then
-  run egi.secrets.operate.take_backup.

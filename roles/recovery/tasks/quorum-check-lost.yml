@@ -8,9 +8,7 @@
     quiet: true
   run_once: true
   vars:
-    unreachable: "{{ __recovery_lost_vars | selectattr('__recovery_raft_log.unreachable', 'defined') }}"
-    examined: "{{ __recovery_lost_vars | selectattr('__recovery_raft_log.stat', 'defined') }}"
-    unknown: "{{ __recovery_lost | difference((unreachable + examined) | map(attribute='inventory_hostname')) }}"
+    unknown: "{{ (__recovery_lost_vars | egi.secrets.lost_hosts).not_examined }}"
 
 # Test from this host and from the controller, because a network failure may affect one of them.
 - name: Check whether the lost servers respond
@@ -45,13 +43,7 @@
       off, and run this again. Nothing was changed.
     quiet: true
   vars:
-    with_data: >-
-      {{ __recovery_lost_vars | selectattr('__recovery_raft_log.stat.exists', 'defined') | selectattr('__recovery_raft_log.stat.exists')
-         | map(attribute='inventory_hostname') }}
-    answering: >-
-      {{ (__recovery_answers.results + __recovery_answers_here.results) | selectattr('json', 'defined') | selectattr('json.initialized')
-         | map(attribute='item') }}
-    alive: "{{ (with_data + answering) | unique }}"
+    alive: "{{ (__recovery_lost_vars | egi.secrets.lost_hosts(__recovery_answers.results + __recovery_answers_here.results)).alive }}"
 
 - name: Require that the lost hosts are wiped or isolated, if auto-unseal is installed
   ansible.builtin.include_role:
@@ -59,6 +51,4 @@
     tasks_from: require-fenced
   vars:
     auto_unseal_lost: "{{ __recovery_lost }}"
-    auto_unseal_unfenced: >-
-      {{ __recovery_lost_vars | selectattr('__recovery_raft_log.unreachable', 'defined') | map(attribute='inventory_hostname')
-         | reject('in', __recovery_fenced) }}
+    auto_unseal_unfenced: "{{ (__recovery_lost_vars | egi.secrets.lost_hosts).down | reject('in', __recovery_fenced) }}"

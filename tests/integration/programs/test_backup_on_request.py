@@ -91,21 +91,15 @@ def test_another_node_takes_the_backup_if_the_first_is_down(tmp_path: Path) -> N
 
 @pytest.mark.long
 def test_backup_after_a_revocation_warns_if_outdated_pgp_keys_can_decrypt_it(tmp_path: Path) -> None:
-    outdated = {"report": {}, "deployed_keys": KEYS | {"bob": "stolen key", "carol": "key of carol"}}
+    outdated = {"report": {}, "deployed_keys": KEYS | {"carol": "key of carol", "dave": "key of dave"}}
     output = after_a_revocation(tmp_path, iisas=NO_SSH, infn=outdated, ifca={"report": NEW})
-    assert output == Mentions("key of bob and carol that", "egi.secrets.deploy.backup")
-
-
-@pytest.mark.long
-def test_a_node_whose_recipients_were_not_compared_is_named_after_a_revocation(tmp_path: Path) -> None:
-    missed, compared = ({"__backup_recipients": {"compared": each}} for each in (False, True))
-    output = after_a_revocation(tmp_path, iisas=NO_SSH | missed, infn={"report": {}} | compared, ifca={"report": NEW})
-    assert output == Mentions("recipients on iisas were not updated", "egi.secrets.deploy.backup")
+    assert output == Mentions("key of carol and dave that", "egi.secrets.deploy.backup")
 
 
 @pytest.mark.long
 def test_a_missing_key_file_does_not_fail_a_revocation(tmp_path: Path) -> None:
-    sender = {"report": {}, "vault_cluster_operators": [{"name": "alice", "pgp_key_file": str(tmp_path / "missing")}]}
+    operators = [{"name": name, "pgp_key_file": str(tmp_path / "missing")} for name in KEYS]
+    sender = {"report": {}, "vault_cluster_operators": operators}
     output = after_a_revocation(tmp_path, infn=sender, ifca={"report": NEW})
     assert ("has this change" in output, "outdated" in output) == (True, False)
 

@@ -1,0 +1,56 @@
+"""Filters for the roles backup and recovery. Keep imports light: every task that uses a filter loads this file."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable, Mapping, Sequence
+from typing import Any
+
+from ansible_collections.egi.secrets.plugins.module_utils.recovery import backup_verdict, lost_hosts
+from ansible_collections.egi.secrets.plugins.plugin_utils.host_results import HostVars, results_of
+
+DOCUMENTATION = """
+name: backups
+short_description: Internal. Evaluate the results of a backup or a recovery
+description:
+  - Internal to this collection. It can change in any release.
+"""
+
+Result = Mapping[str, Any]
+
+
+def verdict(hosts: Iterable[HostVars], sender: str, request: Result | None) -> backup_verdict.Verdict:
+    """Return the verdict on a backup, from the variables of the hosts of the play that store backups."""
+    return backup_verdict.verdict(results_of(hosts, "backup_status"), sender=sender, request=request)
+
+
+def first_sender(nodes: Iterable[HostVars]) -> str:
+    """Return the first of the nodes that can take a backup; empty if there is none."""
+    return backup_verdict.first_sender(results_of(nodes, "__backup_deployed"))
+
+
+def recipient_warnings(read: Result, node: str, operators: Iterable[Mapping[str, str]] | None) -> list[str]:
+    """Return a warning if a node's recipients are outdated. `read` is the result of reading its backup settings."""
+    from ansible_collections.egi.secrets.plugins.module_utils.keys import backup_recipients  # noqa: PLC0415
+
+    key_files = {each["name"]: each["pgp_key_file"] for each in operators or ()}
+    return backup_recipients.warnings(node, read, key_files)
+
+
+def lost(hosts: Iterable[HostVars], answers: Sequence[Result] = ()) -> lost_hosts.LostHosts:
+    """Sort the lost hosts of a quorum recovery by what is known about their data."""
+    return lost_hosts.verdict(results_of(hosts, "__recovery_raft_log"), answers)
+
+
+class FilterModule:
+    """Filters for backups and recovery."""
+
+    def filters(self) -> dict[str, Callable[..., object]]:
+        """Return the filters by name."""
+        return {
+            "awaits_verification": backup_verdict.awaits_verification,
+            "backup_attempt": backup_verdict.attempt,
+            "backup_sender": first_sender,
+            "backup_verdict": verdict,
+            "lost_hosts": lost,
+            "recipient_warnings": recipient_warnings,
+        }
