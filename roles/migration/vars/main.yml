@@ -19,14 +19,8 @@ __migration_target:
   user_claim: "{{ vault_config_user_claim }}"
   issuer: "{{ vault_config_issuer }}"
 
-# The migration state is in state.json on each new node. If a run was killed while it wrote them, the first in this list counts.
-#   returning  a rollback has begun      serving  users may have written      copy  the data can be deleted at any time
-__migration_records: >-
-  {{ ansible_play_hosts | map('extract', hostvars) | map(attribute='__migration_state_file.content', default='')
-     | select | map('b64decode') | map('from_json') | list }}
-__migration_record: >-
-  {{ (__migration_records | selectattr('state', 'eq', 'returning') | list
-      + __migration_records | selectattr('state', 'eq', 'serving') | list + __migration_records + [{'state': 'none'}]) | first }}
+# The migration state is in state.json on each new node. plugins/module_utils/migration/decisions.py explains the states.
+__migration_record: "{{ ansible_play_hosts | map('extract', hostvars) | egi.secrets.migration_record }}"
 # A host without its own state has received no copy, so any data there is of another service.
 __migration_has_state: "{{ __migration_state_file.content | default('') | length > 0 }}"
 __migration_new_record: "{{ migration_record | combine({'format': 1}, migration_next) }}"
@@ -50,10 +44,7 @@ __migration_ports: >-
 __migration_api_ports: "{{ vault_api_port | egi.secrets.api_ports(vault_server_extra_ports) }}"
 
 # Files on an old host that update a name with a host secret of the inventory.
-__migration_secrets: "{{ endpoint_failover_secrets.values() | select | map('trim') | map('regex_escape') | join('|') }}"
-__migration_old_scripts: >-
-  {{ __migration_scripts.results | map(attribute='content') | map('b64decode') | zip(__migration_scripts.results | map(attribute='item'))
-     | selectattr('0', 'search', __migration_secrets) | map('last') | list if __migration_secrets else [] }}
+__migration_old_scripts: "{{ __migration_scripts.results | egi.secrets.scripts_with_secrets(endpoint_failover_secrets) }}"
 
 # For show_status and close_old_access.
 __migration_all_uses: >-
