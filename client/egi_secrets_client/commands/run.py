@@ -14,13 +14,13 @@ import click
 
 from ..base.credentials import LOCKER, Options, given_credentials
 from ..base.messages import ProblemError, UsageError, inform, redacted
-from ..base.paths import parse_path
+from ..base.paths import check_vo, parse_path
 from ..base.settings import TOKEN_SETTINGS
 from ..base.values import Values
 from ..formats.output import as_bytes
 from ..formats.variables import NAME, NOT_PERSONAL, Place, Wanted, parse_reference, variables
 from ..store import encryption
-from ..store.folder import Folder, check_same_user, check_vo
+from ..store.folder import Folder, check_same_user
 from .options import connect, decrypt_options, folder_options, passphrase_of
 
 TOKENS = {

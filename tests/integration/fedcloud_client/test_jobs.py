@@ -75,6 +75,15 @@ def test_the_program_of_a_job_gets_its_secret_and_no_credential(job, approle, me
     assert [name for name, value in credentials.items() if value in seen] == []
 
 
+@pytest.mark.parametrize("method", ["gitlab", "approle"])
+def test_a_reference_names_the_vo_of_a_job(user, approle, method):
+    del user.variables["OIDC_ACCESS_TOKEN"]
+    options, credentials = (ROLE, id_token(user)) if method == "gitlab" else ((), approle)
+    (user.home / "app.env").write_text(f"DB=vo://{VO}/ci/db:password\n")
+
+    assert user.runs("run", *options, "--env-file", "app.env", "--", "printenv", "DB", **credentials) == f"{PASSWORD}\n"
+
+
 @pytest.mark.parametrize(
     ("claims", "expected"),
     [
