@@ -16,10 +16,7 @@
   become: true
   vars:
     nodes: "{{ groups['vault'] + groups['spare'] | default([]) }}"
-    reached: >-
-      {{ groups['vault'] | map('extract', hostvars) | selectattr('auto_unseal_revoked.rc', 'defined')
-         | selectattr('auto_unseal_revoked.rc', 'eq', 0) }}
-    missed: "{{ groups['vault'] | difference(reached | map(attribute='inventory_hostname')) | reject('eq', node) | sort }}"
+    revocation: "{{ groups['vault'] | map('extract', hostvars) | egi.secrets.node_revocation(node) }}"
   tasks:
     - name: Check the options and the variables
       egi.secrets.check_input:
@@ -49,17 +46,17 @@
 
     - name: Check that every other member was reached
       ansible.builtin.assert:
-        that: missed | length == 0
+        that: revocation.missed | length == 0
         fail_msg: >-
-          The key of {{ node }} is NOT revoked at {{ missed | join(', ') }}, which can still decrypt it. Run this again, without --limit, as
-          soon as SSH works there. Until then, have that site block port {{ auto_unseal_port | default(8210) }}.
+          The key of {{ node }} is NOT revoked at {{ revocation.missed | join(', ') }}, which can still decrypt it. Run this again, without
+          --limit, as soon as SSH works there. Until then, have that site block port {{ auto_unseal_port | default(8210) }}.
           Be ready to unseal the other nodes manually, because without the tang keys of {{ node }} they may not unseal themselves.
         quiet: true
       run_once: true
 
     - name: Check that the nodes have auto-unseal
       ansible.builtin.assert:
-        that: reached | selectattr('auto_unseal_revoked.start') | length > 0  # the command has run
+        that: revocation.has_run
         fail_msg: No member has auto-unseal, so no disk has a key. Nothing was changed.
         quiet: true
       run_once: true
@@ -71,7 +68,7 @@
           No member can decrypt the key of {{ node }} any more.
           {{ 'NOT FINISHED: ' ~ node ~ ' was not reached, so its tang still has the stolen keys. When it is back, run this again before the
           rekey. If it is lost, run egi.secrets.operate.replace_site instead.'
-          if node in groups['vault'] and node not in reached | map(attribute='inventory_hostname') else '' }}
+          if revocation.node_missed else '' }}
           Then run egi.secrets.operate.rekey, which gives {{ node }} a new key, and replaces all shares.
       run_once: true
       when: not ansible_check_mode
