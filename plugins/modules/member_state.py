@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import stat
 from pathlib import Path
 
 from ansible.module_utils.basic import AnsibleModule
@@ -48,6 +49,11 @@ EXAMPLES = r"""
 RETURN = r"""
 server: {description: "Health, seal, leader, autopilot's gauges, applied index.", type: dict, returned: always}
 bundle: {description: Content of the copy. Empty if there is none., type: str, returned: always}
+bundle_protected:
+  description: Whether the copy is a regular file with owner and group root, and mode 0600.
+  type: bool
+  returned: always
+  version_added: 2.1.0
 settled: {description: Whether the node is settled., type: bool, returned: always}
 missed_rotation:
   description: The members that have missed a rotation of the encryption key, as this node knew up to a minute ago.
@@ -87,8 +93,10 @@ def main() -> None:
     state = member_state.wait_until_settled(socket, options["expected"], options["timeout"], absent=options["absent"])
     try:
         bundle = Path(options["bundle"]).read_text(errors="replace")
+        file = Path(options["bundle"]).lstat()
+        protected = (file.st_mode, file.st_uid, file.st_gid) == (stat.S_IFREG | 0o600, 0, 0)
     except FileNotFoundError:
-        bundle = ""
+        bundle, protected = "", False
     except OSError as error:
         module.fail_json(
             msg=f"The copy of the unseal bundle cannot be read: {error}. Repair or remove it, and run the playbook again."
@@ -97,6 +105,7 @@ def main() -> None:
         changed=False,
         server=state.server,
         bundle=bundle,
+        bundle_protected=protected,
         retired_keys=retired_bundles.fingerprints(Path(options["bundle"])),
         settled=state.settled,
         missed_rotation=sorted(takeover_record.local_copy().missed),

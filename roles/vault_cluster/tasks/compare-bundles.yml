@@ -20,3 +20,4 @@
 
 - name: Write the unseal bundle to each node
   ansible.builtin.import_tasks: write-bundle.yml
+  when: not __vault_cluster_copy_is_current

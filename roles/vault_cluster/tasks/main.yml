@@ -15,6 +15,7 @@
 # The bundle contains the key shares, each encrypted with an operator's PGP key.
 - name: Write the unseal bundle to each node
   ansible.builtin.import_tasks: write-bundle.yml
+  when: not __vault_cluster_copy_is_current
 
 - name: Record whether a server is started with data, for later rekeys
   ansible.builtin.import_tasks: record-starts.yml

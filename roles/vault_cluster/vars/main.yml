@@ -11,6 +11,9 @@ __vault_cluster_view: >-
   {{ vault_cluster_hosts | egi.secrets.cluster_view(
        hostvars, ansible_play_hosts, preflight=vault_cluster_preflight | default(none), unseal=vault_cluster_unseal | default(none)) }}
 
+# Valid only until the node's copy is written for the first time after read-member-state.yml.
+__vault_cluster_copy_is_current: "{{ vault_cluster_member.bundle_protected and vault_cluster_member.bundle == vault_cluster_init.bundle }}"
+
 # Root tokens from key shares.
 __vault_cluster_root_cancelled: The attempt in progress {{ 'would be' if ansible_check_mode else 'is' }} cancelled.
 __vault_cluster_root_recorded: "{{ vault_cluster_root_token.record | default('') | length > 0 and not ansible_check_mode }}"
