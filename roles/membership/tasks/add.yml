@@ -80,7 +80,7 @@
 - name: End the run if shares of other operators are missing
   when: __membership_sealed | length > 0
   vars:
-    __membership_sealed: "{{ membership_unseal.nodes | default([]) | selectattr('sealed', 'true') | map(attribute='name') }}"
+    __membership_sealed: "{{ (groups['vault'] | egi.secrets.cluster_view(hostvars, ansible_play_hosts, unseal=membership_unseal)).sealed }}"
   block:
     - name: Print which operators must run the playbook next
       ansible.builtin.debug:

@@ -1,2 +1,2 @@
 ---
-__tls_rotation_absent: "{{ groups['vault'] | reject('in', ansible_play_hosts) | map('extract', hostvars, 'vault_node_id') }}"
+__tls_rotation_absent: "{{ (groups['vault'] | egi.secrets.cluster_view(hostvars, ansible_play_hosts)).absent }}"
