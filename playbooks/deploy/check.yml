@@ -31,6 +31,7 @@
       egi.secrets.applied_inventory:
         state: checked
       run_once: true
+      register: vault_config_applied_inventory
 
     # The checks below need no connection to the hosts of teams.
     - name: Continue without hosts that are down
@@ -48,6 +49,21 @@
              | selectattr('reachability_contact', 'failed') | map(attribute='inventory_hostname') }}
       run_once: true
       when: broken | length > 0
+
+    - name: Look for unencrypted private keys in the commit
+      egi.secrets.validate:
+        what: committed_keys
+      run_once: true
+      register: __committed_keys
+
+    - name: Fail at the end of the run if a private key is committed
+      ansible.builtin.include_role:
+        name: reachability
+        tasks_from: fail-later
+      vars:
+        __reachability_problems: "{{ __committed_keys.problems }}"
+      run_once: true
+      when: __committed_keys.problems | length > 0
 
     - name: Fail if a member is down during the first installation
       ansible.builtin.include_role:
@@ -105,6 +121,8 @@
       ansible.builtin.import_role:
         name: vault_config
         tasks_from: preflight
+      vars:
+        __vault_config_strict: "{{ not __site_deploys | default(false) }}"  # site.yml decides when it compares with the server
 
     - name: Check the operators and their PGP keys
       ansible.builtin.import_role:

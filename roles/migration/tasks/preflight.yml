@@ -20,6 +20,8 @@
   ansible.builtin.import_role:
     name: vault_config
     tasks_from: preflight
+  vars:
+    __vault_config_strict: true  # a refusal must come before the cutover
 
 - name: List what the inventory declares
   ansible.builtin.import_role:
