@@ -16,6 +16,8 @@ rows:
   - { what: the default issuer, kind: api, path: pki/config/issuers, may: { all*: r } }
   - { what: list the ids of the CA's keys, kind: api, path: pki/keys/, only: l, may: { all*: l } }
   - { what: the URLs in certificates, kind: api, path: pki/config/urls, may: { plans*: r, configurator: ru } }
+  - { what: the values for templates in these URLs, kind: api, path: pki/config/cluster, may: { all*: r } }
+  - { what: the deletion of expired certificates, kind: api, path: pki/config/auto-tidy, may: { plans*: r, configurator: ru } }
   - { what: list the roles of a CA, kind: api, path: pki/roles/, only: l, may: { all*: l } }
   - { what: a role of a CA, kind: api, path: pki/roles/web, may: { plans*: r, configurator: rud } }
   - { what: issue a certificate, kind: api, path: pki/issue/web, may: {} }

@@ -49,6 +49,8 @@ class ActionModule(Operation):
     A ledger in the mount `operations` lists the objects that this action created. Those that are no longer declared are
     removed, but objects with users' data or logins only if `remove` names them. Other objects are not changed, and are
     returned as `foreign`. If the server refuses a write, undeclared roles and groups are still deleted, and the task fails.
+
+    The result `revokes` tells the playbook to take a backup: the run has revoked access, or has generated a key.
     """
 
     OPTIONS: ClassVar[specs.Spec] = {
@@ -160,7 +162,7 @@ class ActionModule(Operation):
             ],
             "problems": list(result.problems),
             "not_compared": not_compared,
-            "revokes": bool(access.closed_logins(result.plan) or result.plan.removed_vos or result.revoked),
+            "revokes": _needs_backup(result),
             "upgraded": list(map(str, result.plan.upgraded)),
             "moved": old.moved,
             "acted_as": name,
@@ -191,6 +193,12 @@ class ActionModule(Operation):
         problems = [*(f"CRITICAL: {MOUNT.found(lost_mount(*each))}" for each in lost.items()), *result.problems]
         notes = [f"The new mount {path}/ is accepted in place of the deleted one." for path in accepted]
         return replace(result, changed=result.changed or bool(accepted), notes=[*notes, *result.notes], problems=problems)
+
+
+def _needs_backup(result: Result) -> bool:
+    """Return whether the restore of an older backup would bring back revoked access, or lose a new key."""
+    plan = result.plan
+    return bool(access.closed_logins(plan) or plan.removed_vos or result.revoked or plan.generates_keys)
 
 
 def _validated(declared: dict[str, Any], declaration: declare.Declaration, options: dict[str, Any]) -> dict[str, Any]:

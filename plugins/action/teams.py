@@ -76,7 +76,7 @@ class ActionModule(Operation):
             f"the secrets to rotate, run egi.secrets.operate.ask_audit -e rotate=true -e path=teams -e person={subject}"
             for subject in former.values()
         ]
-        return result | {"changed": bool(messages), "messages": messages, "bypasses": bypasses}
+        return result | {"changed": bool(messages), "messages": messages, "created": created, "bypasses": bypasses}
 
     def _validate(self, teams: list[declaration.Team], options: dict[str, Any]) -> None:
         texts = {}

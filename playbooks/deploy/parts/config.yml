@@ -25,7 +25,7 @@
           ansible.builtin.include_role:
             name: backup
             tasks_from: drop-recipients
-          when: vault_config_applied_inventory.summary | length > 0  # the checkout was compared
+          when: vault_config_applied_inventory.compared
 
         - name: Configure auth methods, policies, VOs and quotas
           ansible.builtin.import_role:
@@ -46,10 +46,13 @@
         migration_moved: "{{ vault_config_outcome.moved }}"
       when: vault_config_outcome.moved | default(0) > 0
 
-    - name: Take a backup, so that a restore does not bring back revoked access
+    - name: Take a backup, so that a restore neither brings back revoked access nor loses a new key
       ansible.builtin.include_role:
         name: backup
         tasks_from: after-revocation
       when:
         - not ansible_check_mode
-        - new_backup | default(vault_config_outcome.revokes | default(false)) | egi.secrets.boolean
+        # Backups cannot be deployed before the operators' first login, and their deployment takes the first one.
+        - >-
+          new_backup | default(vault_config_outcome.revokes | default(false) and __vault_config_first_login is skipped)
+          | egi.secrets.boolean

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Collection, Iterable, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, replace
 
@@ -17,11 +17,11 @@ from . import plan as plans
 from .candidate import DEFAULT, Candidate, copies, login_objects, required_capabilities
 from .declare import Declaration
 from .engines.contents import Contents
-from .engines.paths import without_rights
+from .engines.paths import misplaced, without_rights
 from .fields import JWT_TYPES, OTHER_AUTH
 from .ledger import Ledger
 from .live import Live
-from .objects import INNER, MOUNTED, DeclaredObject, Ident, api_path
+from .objects import INNER, MOUNTED, DeclaredObject, Ident, about, api_path
 from .plan import Plan, Step
 from .without_backup import keeping_secrets
 from .write import Writer
@@ -83,6 +83,7 @@ class Run:
         self.declaration = declaration
         self.jwt = jwt
         self.access_only = access_only
+        self._misplaced: Collection[Ident] = ()
 
     def run(self, *, check_mode: bool) -> Result:
         """Plan the changes, and apply them unless in check mode.
@@ -95,6 +96,7 @@ class Run:
         stored = ledgers.read(self.server)
         dropped = self._dropped_settings(stored)
         live = lives.read(self.server, [*self._declared({}), *dropped], stored.managed["auth"])
+        problems = self._skip_misplaced(live)
         declared = [*self._declared(live.accessors), *(each for each in dropped if _keeps_settings(each.ident, live))]
         budgets.ignore_write_block(live, declared)
         # Stop managing undeclared objects that were deleted manually, so that we never remove a later object that somebody
@@ -116,18 +118,18 @@ class Run:
             if not check_mode:
                 raise ReconcileError(f"{reason} Nothing was changed.")
             notes.append(reason)
-        everything = [] if self.access_only else self.declaration.all_objects(live.accessors)
-        contents = Contents(self.server, everything, stored, live)
+        contents = Contents(self.server, [] if self.access_only else self._all_objects(live.accessors), stored, live)
         written = refusals.written_by(contents.added_to(plan).steps)
-        refused = refusals.enforce(refusals.find(self.declaration, written), written)
+        problems += refusals.enforce(refusals.find(self.declaration, written), written)
         plan = self._with_removed_content(keeping_secrets(plan, live) if self.keep_secrets else plan)
         open_methods = leftovers.open_methods(plan, live)
         plan = replace(plan, kept=[each for each in plan.kept if each not in open_methods])
         field_notes, field_problems = leftovers.undeclared_fields(declared, live)
         notes += [*field_notes, *self._unknown_removals(live, stored)]
-        problems = [*refused, *open_methods.values(), *field_problems]
+        problems += [*open_methods.values(), *field_problems]
         managed = plans.with_names(ledger.managed, [each.ident for each in declared], vos) | contents.managed()
         changed = contents.added_to(plan).changes or plans.without_removed(managed, plan) != stored.managed
+        changed |= contents.fingerprints != stored.fingerprints
         revokes = not self.access_only and (access.removes_an_operator(plan) or operator_tokens.is_pending(self.server))
         if check_mode:
             notes += ["The tokens of removed operators would be revoked."] if revokes else []
@@ -161,7 +163,7 @@ class Run:
             skipped = [f"the settings of auth/{each.ident.name}" for each in declared if self._is_skipped(each)]
             untried = ", ".join([*skipped, "the test of the operators' login"])
             notes.append(f"Not tested, because the server cannot reach the identity provider: {untried}.")
-        return replace(result, plan=plan, notes=[*result.notes, *notes])
+        return replace(result, plan=plan, notes=[*result.notes, *notes], problems=[*result.problems, *contents.problems()])
 
     def _dropped_settings(self, ledger: Ledger) -> list[DeclaredObject]:
         """Return the settings that this project has written for a declared auth method, and that are no longer declared."""
@@ -187,8 +189,21 @@ class Run:
         contents = {step.ident: content for step, content in zip(removals, found, strict=True)}
         return replace(plan, steps=[replace(step, before=contents.get(step.ident, step.before)) for step in plan.steps])
 
+    def _skip_misplaced(self, live: Live) -> list[str]:
+        """Leave out the objects whose mount has another version, and return a message for each.
+
+        Until a mount is converted, `config` is the name of a secret, which the generated rules must not open.
+        """
+        self._misplaced = found = misplaced(self.declaration.objects, live.content)
+        advice = "so this was skipped. Run this again after the mount's conversion."
+        return [about(ident, f"{place.mount} had another version, {advice}") for ident, place in found.items()]
+
+    def _all_objects(self, accessors: Mapping[str, str]) -> list[DeclaredObject]:
+        objects = [each for each in self.declaration.objects if each.ident not in self._misplaced]
+        return replace(self.declaration, objects=objects).all_objects(accessors)
+
     def _declared(self, accessors: Mapping[str, str]) -> list[DeclaredObject]:
-        objects = (each for each in self.declaration.all_objects(accessors) if each.ident.kind not in INNER)
+        objects = (each for each in self._all_objects(accessors) if each.ident.kind not in INNER)
         return [each for each in objects if each.access or not self.access_only]
 
     # --- validation ----------------------------------------------------------------------------------------------------
@@ -265,10 +280,10 @@ class Run:
         done = [step for step in steps if step.ident in writer.done]
         applied = replace(plan, steps=done, removed_vos=[] if writer.failed else plan.removed_vos)
         remaining = plans.without_removed(managed, applied) | contents.managed()
-        ledgers.write(self.server, stored, remaining, _hashes(done, stored.hashes))
+        ledgers.write(self.server, stored, remaining, _hashes(done, stored.hashes), contents.fingerprints)
         writer.raise_failures(contents.added_to(replace(plan, steps=steps)).steps)
         unchanged = self._read_back([step.declared for step in done if step.declared]) | contents.unchanged
-        return contents.problems + [
+        return [
             f"{ident} was written, but the server does not return the declared value of {', '.join(names)}. "
             "Declare the value as the server returns it. See docs/declarations.md#troubleshooting."
             for ident, names in unchanged.items()

@@ -37,12 +37,14 @@ class Ledger:
         hashes: salt and hash of each field that the server does not return, by `kind:name:field`.
         versions: version of each document for check-and-set; 0 if it does not exist.
         has_hashes: false if the login may not read the hashes, so that secret fields cannot be compared.
+        fingerprints: the fingerprint of each managed CA, by its name. Release 2.0.0 did not record them.
     """
 
     managed: dict[str, set[str]] = field(default_factory=lambda: {kind: set() for kind in (*KINDS, VOS)})
     hashes: dict[str, str] = field(default_factory=dict)
     versions: dict[str, int] = field(default_factory=dict)
     has_hashes: bool = True
+    fingerprints: dict[str, str] = field(default_factory=dict)
 
     def has(self, ident: Ident) -> bool:
         """Return whether this project manages the object."""
@@ -65,10 +67,17 @@ def read(server: Server) -> Ledger:
         else:
             names = content.get("names") or ""
             ledger.managed[document] = set(names.split() if isinstance(names, str) else names)  # older releases wrote a list
+            ledger.fingerprints |= content.get("fingerprints") or {}
     return ledger
 
 
-def write(server: Server, ledger: Ledger, managed: Mapping[str, Iterable[str]], hashes: Mapping[str, str]) -> Ledger:
+def write(
+    server: Server,
+    ledger: Ledger,
+    managed: Mapping[str, Iterable[str]],
+    hashes: Mapping[str, str],
+    fingerprints: Mapping[str, str] | None = None,
+) -> Ledger:
     """Write the documents that changed, and return the new ledger.
 
     Args:
@@ -76,11 +85,14 @@ def write(server: Server, ledger: Ledger, managed: Mapping[str, Iterable[str]], 
         ledger: the ledger as it was read.
         managed: the new names by kind.
         hashes: the new hashes.
+        fingerprints: fingerprints to add. Those of CAs that are no longer managed are dropped.
 
     Raises:
         ReconcileError: another run changed the ledger after it was read.
     """
     after = Ledger({kind: set(names) for kind, names in managed.items()}, dict(hashes), dict(ledger.versions))
+    known = {**ledger.fingerprints, **(fingerprints or {})}
+    after.fingerprints = {name: known[name] for name in sorted(known.keys() & after.managed["key"])}
     for document in DOCUMENTS:
         content: dict[str, object]
         if document == SECRETS:
@@ -88,6 +100,9 @@ def write(server: Server, ledger: Ledger, managed: Mapping[str, Iterable[str]], 
         else:
             same = after.managed[document] == ledger.managed[document]
             content = {"names": "\n".join(sorted(after.managed[document]))}
+        if document == "key":
+            same &= after.fingerprints == ledger.fingerprints
+            content["fingerprints"] = after.fingerprints
         if same:
             continue
         try:

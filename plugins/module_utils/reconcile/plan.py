@@ -67,6 +67,11 @@ class Plan:
         return {step.ident for step in self.steps if step.action == "remove"}
 
     @property
+    def generates_keys(self) -> bool:
+        """Whether it generates a CA or a key."""
+        return any(step.action == "create" and step.ident.kind == "key" for step in self.steps)
+
+    @property
     def upgraded(self) -> list[Ident]:
         """The mounts that it converts from KV version 1 to 2."""
         updates = (step for step in self.steps if step.action == "update" and step.ident.kind == "mount")

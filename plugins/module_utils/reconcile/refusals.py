@@ -1,17 +1,22 @@
 """Refuses objects that an earlier release has accepted, without delaying a revocation after the upgrade.
 
 If a run would write such an object, it is refused before any change. If the server already has it unchanged, the run
-applies the rest, and fails at its end. Add each new check of a declaration to `find`.
+applies the rest, and fails at its end. Add each new check of a declaration to `find`, or to engines/needs.py
+if it needs the server.
 """
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterable, Mapping
+from collections.abc import Collection, Iterable, Iterator, Mapping
 
+from ..api.login import OPERATORS_AUTH
 from ..errors import DeclarationError
 from . import policies
+from .candidate import OPERATORS_ROLES
+from .compare import seconds
 from .declare import Declaration
-from .objects import Ident
+from .fields import OLDER_NAMES
+from .objects import LOGINS, DeclaredObject, Ident, about, policies_of
 from .plan import COMPARE, Step
 
 
@@ -25,6 +30,8 @@ def find(declaration: Declaration, written: Collection[Ident] = ()) -> dict[Iden
     objects = {each.ident: each for each in declaration.all_objects({})}
     checked = {*declaration.distinct_policies(), *(ident for ident in written if ident.kind == "policy")}
     found = {ident: policies.refusals(ident.name, objects[ident].content["policy"]) for ident in checked}
+    for ident in (ident for ident in objects if ident.kind in (*LOGINS, "config")):
+        found[ident] = [about(ident, each) for each in _lasting_operator_login(objects[ident], objects)]
     return {ident: found[ident] for ident in sorted(found) if found[ident]}
 
 
@@ -46,3 +53,19 @@ def enforce(found: Mapping[Ident, list[str]], written: Collection[Ident]) -> lis
         for messages in found.values()
         for message in messages
     ]
+
+
+def _lasting_operator_login(login: DeclaredObject, objects: Mapping[Ident, DeclaredObject]) -> Iterator[str]:
+    """A removal revokes only the tokens of the operators' own roles, so no other token with their policy may last longer."""
+    settings = {OLDER_NAMES.get(name, name): value for name, value in login.content.items()}
+    for policy in sorted(policies_of(login.content) & set(OPERATORS_ROLES)):
+        role = objects.get(Ident("role", f"{OPERATORS_AUTH}/{policy}"))
+        limit = role.content.get("token_max_ttl") if role else None
+        if _seconds(limit) and not 0 < _seconds(settings.get("token_max_ttl")) <= _seconds(limit):
+            yield f"it gives the policy {policy}, and no removal ends its tokens. Set token_max_ttl to {limit} or less."
+        if _seconds(settings.get("token_period")):
+            yield f"it gives the policy {policy}, and its tokens could be renewed for ever. Remove token_period (or period)."
+
+
+def _seconds(duration: object) -> int:
+    return int(seconds(str(duration)) or 0)  # the server rounds down, and takes 0 for no limit

@@ -19,6 +19,7 @@
     remove: "{{ vault_config_remove }}"
     concurrency: "{{ vault_config_concurrency }}"
   run_once: true
+  register: __vault_config_first_login
   when: __vault_config_root_valid
 
 - name: Take a backup if the run will delete or convert secrets

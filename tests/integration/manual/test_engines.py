@@ -1,6 +1,5 @@
 """The examples of docs/engines.md and their permissions, with the lab's configuration."""
 
-import os
 import subprocess
 
 import pytest
@@ -11,9 +10,9 @@ from shared.manual import Page
 from shared.matrix import read_matrix
 from tests.integration.checkin import CLIENT
 from tests.integration.configured import OPERATOR
+from tests.integration.manual.terminal import environment, run
 from tests.integration.plugins import REPOSITORY
 from tests.integration.reconcile.test_review import JOB, as_job, declared
-from tests.integration.servers import server_binary
 from tests.integration.test_access import CAPABILITY_LETTERS, MATRIX, running
 from tests.system_programs import need
 
@@ -97,22 +96,22 @@ def test_an_operator_creates_an_intermediate_ca_with_a_role_of_their_own(unchang
     own = declared(service, **variables("name: pki-admin", {"<your subject>": OPERATOR, "oidc-agent": CLIENT}))
     service.server.run(own, jwt=service.checkin.token(OPERATOR), policy_dir=str(tmp_path)).succeeded()
     need("openssl")
-    script = [
-        f'bao() {{ {server_binary()} "$@"; }}',
-        PAGE.block("role=pki-admin", {PRODUCTION: service.environment["VAULT_ADDR"], "oidc-token egi": "printenv ACCESS"}),
+    address = {PRODUCTION: service.environment["VAULT_ADDR"]}
+    function = Page("docs/runbooks/job-login.md").section("Log in with bao").block(values=address)
+    sign = [
         "openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -keyout root.key -out root.pem -subj /CN=Root",
         "printf 'basicConstraints=critical,CA:true\\nkeyUsage=keyCertSign,cRLSign\\n' > extensions",
         "openssl x509 -req -in issuing.csr -CA root.pem -CAkey root.key -extfile extensions | cat - root.pem > issuing.pem",
-        PAGE.block("certificate=@issuing.pem"),
     ]
-    environment = {"PATH": os.environ["PATH"], "HOME": str(tmp_path), "VAULT_CACERT": str(service.server.cluster.ca_file)}
+    shell = environment(tmp_path, **{"oidc-token": "printenv ACCESS"})
+    shell |= {"VAULT_CACERT": str(service.server.cluster.ca_file)}
 
-    subprocess.run(
-        ["bash", "-ec", "\n".join(script)],
-        cwd=tmp_path,
-        env=environment | {"ACCESS": service.checkin.token(OPERATOR)},
-        check=True,
-    )
+    def code(commands, access):
+        return run(f"{function}\n{commands}", tmp_path, shell | {"ACCESS": access}).returncode
+
+    assert code(PAGE.block("issuing.csr.new"), service.checkin.token(OPERATOR)) == 0
+    assert code(PAGE.block("issuing.csr.new"), "expired") != 0  # and it keeps the request
+    assert code(" && ".join([*sign, PAGE.block("certificate=@issuing.pem")]), service.checkin.token(OPERATOR)) == 0
 
     issued = service.server.client().write("issuing/issue/web", {"common_name": "a.example.org"})["data"]
     (tmp_path / "web.pem").write_text(issued["certificate"])

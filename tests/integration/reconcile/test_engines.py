@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import base64
 import itertools
+import json
 import subprocess
 from copy import deepcopy
 from dataclasses import dataclass
@@ -405,13 +406,6 @@ def test_a_client_certificate_logs_in_until_it_is_undeclared(service, at, tmp_pa
         (0, "roles/web", {"allow_subdomain": True}, "Did you mean allow_subdomains?"),
         (0, "roles/web", {"allow_any_name": "maybe"}, "allow_any_name"),
         (0, "roles/web", {"key_type": "dsa"}, "Write one of"),
-        (0, "root/generate/internal", {"common_name": "Other"}, "common_name is Test CA, and a key is never replaced"),
-        (0, "root/generate/internal", {"ttl": "730d"}, "ttl is 8760h"),
-        (0, "root/generate/internal", {"key_type": "rsa"}, "key_type is ec"),
-        (0, "root/generate/internal", {"permitted_dns_domains": ["example.org"]}, "permitted_dns_domains is"),
-        (1, "config/ca", {"key_type": "ssh-rsa"}, "key_type is ed25519"),
-        (2, "keys/app", {"type": "rsa-2048"}, "type is aes256-gcm96"),
-        (2, "keys/app", {"derived": True}, "derived is False"),
     ],
 )
 def test_a_wrong_field_is_refused_before_any_change(service, mount, path, fields, message):
@@ -423,6 +417,175 @@ def test_a_wrong_field_is_refused_before_any_change(service, mount, path, fields
         service.run(*mounts, {"path": "unwritten", "type": "kv"})
 
     assert "unwritten/" not in service.root.read("sys/mounts")
+
+
+@pytest.mark.parametrize(
+    ("mount", "path", "fields", "message"),
+    [
+        (0, "root/generate/internal", {"common_name": "Other"}, "common_name is Test CA, and a key is never replaced"),
+        (0, "root/generate/internal", {"ttl": "730d"}, "ttl is 8760h"),
+        (0, "root/generate/internal", {"ttl": "0s", "not_after": "2099-01-01T00:00:00Z"}, "not_after is 20"),
+        (0, "root/generate/internal", {"key_type": "rsa"}, "key_type is ec"),
+        (0, "root/generate/internal", {"permitted_dns_domains": ["example.org"]}, "permitted_dns_domains is"),
+        (0, "root/generate/internal", {"issuer_name": "other"}, "issuer_name is not set"),
+        (0, "root/generate/internal", {"street_address": "Science Park 140"}, "street_address is not set"),
+        (0, "roles/web", {"issuer_ref": "other"}, "issuer_ref is other, but the mount has no such issuer"),
+        (1, "config/ca", {"key_type": "ssh-rsa"}, "key_type is ed25519"),
+        (2, "keys/app", {"type": "rsa-2048"}, "type is aes256-gcm96"),
+        (2, "keys/app", {"derived": True}, "derived is False"),
+    ],
+)
+def test_a_key_that_is_not_as_declared_fails_the_run_at_its_end(service, mount, path, fields, message):
+    mounts = engines("shared")
+    service.run(*mounts)
+    keys, objects = service.keys("shared"), mounts[mount]["objects"]
+    objects[path] = {name: value for name, value in (objects[path] | fields).items() if value != "0s"}
+
+    plan, result = service.run(*mounts, login="review"), service.run(*mounts)
+
+    assert [message in each for each in plan.problems] == [True]
+    assert (result.problems, result.changed, service.keys("shared")) == (plan.problems, False, keys)
+
+
+@pytest.mark.parametrize(
+    ("before", "after", "message"),
+    [
+        ({"key_type": "ecdsa-sha2-nistp256"}, {"key_type": "ecdsa-sha2-nistp384"}, "key_type is ecdsa-sha2-nistp256"),
+        ({"key_type": "ec", "key_bits": 256}, {"key_type": "ec", "key_bits": 384}, "key_bits is 256"),
+    ],
+)
+def test_another_size_of_an_ssh_ca_fails_the_run_at_its_end(service, at, before, after, message):
+    service.converge({"path": at, "type": "ssh", "objects": {"config/ca": before}})
+
+    (problem,) = service.run({"path": at, "type": "ssh", "objects": {"config/ca": after}}).problems
+
+    assert message in problem
+
+
+def replace_the_ca(root, mount, **fields):
+    if mount.endswith("ssh"):
+        root.delete(f"{mount}/config/ca")
+        root.write(f"{mount}/config/ca", {"key_type": "ed25519"})
+    else:
+        root.delete(f"{mount}/root")
+        root.write(f"{mount}/root/generate/internal", ROOT | fields)
+
+
+def test_a_rotated_ca_stops_only_the_writes_in_its_mount(service, at):
+    service.converge(*engines(at), auth=[{"path": at, "type": "userpass"}])
+    service.root.write("auth/approle/role/leaked", {})
+    stored = ledger.read(service.root)
+    ledger.write(service.root, stored, stored.managed | {"role": stored.managed["role"] | {"approle/leaked"}}, stored.hashes)
+    replace_the_ca(service.root, f"{at}/pki", common_name="Rotated")
+    mounts = engines(at)
+    mounts[0]["objects"]["roles/new"] = WEB
+    mounts[1]["objects"]["roles/new"] = ADMINS
+
+    result = service.run(*mounts, remove=[f"auth:{at}"])
+
+    assert [each.partition(": ")[0] for each in result.problems] == [f"key:{at}/pki/root/generate/internal"]
+    assert steps(result, at) == {f"remove auth:{at}", f"create object:{at}/ssh/roles/new"}
+    assert (service.root.read("auth/approle/role/leaked"), f"{at}/" in service.root.read("sys/auth")) == (None, False)
+    assert (service.root.names(f"{at}/pki/roles"), service.root.names(f"{at}/ssh/roles")) == (["web"], ["admins", "new"])
+
+
+@pytest.mark.parametrize("mount", ["pki", "ssh"])
+@pytest.mark.parametrize("upgraded", [False, True])
+def test_another_ca_with_the_same_fields_is_reported_until_it_is_declared_again(service, at, mount, upgraded):
+    service.converge(*engines(at))
+    if upgraded:  # as release 2.0.0 wrote it
+        names = service.root.read("operations/data/ledger/key")["data"]["names"]
+        service.root.write("operations/data/ledger/key", {"data": {"names": names}})
+        assert service.converge(*engines(at)).plan.steps == []
+    replace_the_ca(service.root, f"{at}/{mount}")
+
+    for login in ("review", "configurator", "configurator"):
+        (problem,) = service.run(*engines(at), login=login).problems
+        assert (problem.startswith(f"key:{at}/{mount}/"), "This CA was replaced" in problem) == (True, True)
+
+    service.converge(*(each | {"objects": {}} for each in engines(at)))
+    service.converge(*engines(at))
+
+
+def test_the_fingerprints_of_an_earlier_run_are_read(service):
+    stored = json.loads((REPOSITORY / "tests/samples/ledger-key/1.json").read_text())
+    service.root.write("operations/data/ledger/key", {"data": stored})
+
+    found = ledger.read(service.root)
+
+    assert (found.managed["key"], found.fingerprints) == (set(stored["names"].split()), stored["fingerprints"])
+
+
+def test_only_a_run_that_generates_a_key_needs_a_backup(service, at):
+    first = service.run(*engines(at))
+    service.root.delete(f"{at}/pki/roles/web")
+
+    assert (first.plan.generates_keys, service.run(*engines(at)).plan.generates_keys) == (True, False)
+
+
+def test_a_role_can_name_its_issuer(service, at):
+    names = {"issuer_name": "first", "key_name": "one", "street_address": "Science Park 140", "postal_code": "1098 XG"}
+    service.converge(pki(at, {"root/generate/internal": ROOT | names, "roles/web": WEB | {"issuer_ref": "first"}}))
+    service.root.write(f"{at}/root/generate/internal", ROOT | {"issuer_name": "second"})
+
+    service.converge(pki(at, {"root/generate/internal": ROOT | names, "roles/web": WEB | {"issuer_ref": "second"}}))
+
+    assert service.root.write(f"{at}/issue/web", {"common_name": "a.example.org"})["data"]["certificate"]
+
+
+TEMPLATES = {"enable_templating": True, "issuing_certificates": ["{{cluster_path}}/ca"]}
+
+
+@pytest.mark.parametrize("is_declared", [True, False])
+def test_templates_in_urls_need_the_address_of_the_cluster(service, at, is_declared):
+    objects, cluster = {"root/generate/internal": ROOT, "roles/web": WEB}, {"path": "https://vault.test/v1/pki"}
+    with pytest.raises(DeclarationError, match="Declare config/cluster with the field path"):
+        service.run(pki(at, objects | {"config/urls": TEMPLATES}), login="review")
+    if not is_declared:
+        service.converge(pki(at, {}))
+        service.root.write(f"{at}/config/cluster", cluster)
+
+    service.converge(pki(at, objects | {"config/urls": TEMPLATES} | ({"config/cluster": cluster} if is_declared else {})))
+
+    assert service.root.write(f"{at}/issue/web", {"common_name": "a.example.org"})["data"]["certificate"]
+
+
+def test_templates_that_the_server_has_already_fail_the_run_at_its_end(service, at):
+    service.converge(pki(at, {}), auth=[{"path": at, "type": "userpass"}])
+    service.root.write(f"{at}/config/urls", TEMPLATES)
+
+    for _ in range(2):  # only the second run may read them before it changes anything
+        (problem,) = service.run(pki(at, {"config/urls": TEMPLATES}), remove=[f"auth:{at}"]).problems
+        assert ("Declare config/cluster" in problem, f"{at}/" in service.root.read("sys/auth")) == (True, False)
+
+
+def test_the_lifetime_of_a_mount_matters_only_when_its_ca_is_generated(service, at):
+    def mount(ttl, **tune):
+        return {"path": at, "type": "pki", "tune": tune, "objects": {"root/generate/internal": ROOT | {"ttl": ttl}}}
+
+    for login in ("review", "configurator"):
+        with pytest.raises(DeclarationError, match="max_lease_ttl: 769h"):
+            service.run(mount("769h"), login=login)
+
+    service.converge(mount("720h"))
+    service.converge(mount("720h", max_lease_ttl="72h"))
+
+    assert service.root.read("sys/mounts")[f"{at}/"]["config"]["max_lease_ttl"] == 72 * 3600
+
+
+def test_the_fields_that_only_openbao_has(service, at):
+    service.converge(pki(at, {}))
+    if "mldsa" not in service.root.parameters(f"{at}/root/generate/internal")["key_type"]["enum"]:
+        pytest.skip("this server has no ML-DSA")
+    root, role = ROOT | {"key_type": "mldsa", "key_bits": 65}, WEB | {"not_after_bound": "2030-01-01T00:00:00Z"}
+    ssh = {"path": f"{at}-ssh", "type": "ssh", "objects": {"config/ca": {"key_type": "ed25519"}}}
+
+    service.converge(pki(at, {"root/generate/internal": root, "roles/web": role}), ssh)
+
+    assert service.root.read(f"{at}/roles/web")["not_after_bound"] == "2030-01-01T00:00:00Z"
+    service.converge(ssh | {"objects": {"roles/a": ADMINS | {"issuer_ref": service.root.names(f"{at}-ssh/issuers")[0]}}})
+    (problem,) = service.run(ssh | {"objects": {"roles/a": ADMINS | {"issuer_ref": "second"}}}).problems
+    assert "issuer_ref is second" in problem
 
 
 def test_no_key_is_generated_with_a_misspelt_field_in_the_first_mount_of_its_type(service, at):
@@ -438,9 +601,14 @@ def test_no_key_is_generated_with_a_misspelt_field_in_the_first_mount_of_its_typ
 
 def test_the_settings_of_version_2_do_not_open_a_secret_of_version_1(service, at):
     service.converge({"path": at, "type": "kv"})
+    converted = {"path": at, "type": "kv-v2", "objects": {"config": {"max_versions": 3}}}
 
-    with pytest.raises(DeclarationError, match="Declare `objects` after its conversion"):
-        service.run({"path": at, "type": "kv-v2", "objects": {"config": {"max_versions": 3}}})
+    (problem,) = service.run(converted).problems
+
+    assert "Run this again after the mount's conversion" in problem
+    assert f"{at}/config" not in service.root.read("sys/policies/acl/operator")["policy"]
+    service.converge(converted)
+    assert service.root.read(f"{at}/config")["max_versions"] == 3
 
 
 VALUES = {"integer": 7, "seconds": "70s", "duration": "70s", "string": "text", "array": ["a", "b"], "object": {"a": "b"}}
@@ -460,6 +628,12 @@ VALID = {
     "token_bound_cidrs": ["192.0.2.1"],
     "token_policies": ["app"],
     "token_type": "service",
+    "auto_rebuild_grace_period": "1h",
+    "delta_rebuild_interval": "20m",
+    "expiry": "2d",
+    "ocsp_expiry": "1h",
+    "pause_duration": "60s",
+    "max_startup_backoff_duration": "1h",
     **dict.fromkeys(("not_after", "not_before"), "2030-01-01T00:00:00Z"),
     **{f"{name}_distribution_points": ["https://ca.test/crl"] for name in ("crl", "delta_crl")},
     **{name: ["https://ca.test/"] for name in ("issuing_certificates", "ocsp_servers")},
@@ -467,11 +641,22 @@ VALID = {
 # Not stored, only for the type otp, or excluded by another field.
 NOT_TRIED = {"backend", "cidr_list", "exclude_cidr_list", "port", "key_type", "generate_lease", "token_strictly_bind_ip"}
 NOT_TRIED |= {"signature_bits"}  # Vault 2.0 returns 256 for every value
-NOT_TRIED |= {"max_versions"}  # it is never reset
+NOT_TRIED |= {"max_versions", "revoked_safety_buffer"}  # they are never reset
+NOT_TRIED |= {"issuer_ref"}  # it needs a CA
+NOT_TRIED |= {"tidy_revocation_list"}  # another name of tidy_revoked_certs
+# Only in Vault Enterprise.
+NOT_TRIED |= {"cross_cluster_revocation", "unified_crl", "unified_crl_on_existing_paths", "tidy_cert_metadata"}
+NOT_TRIED |= {"tidy_cmpv2_nonce_store", "tidy_cross_cluster_revoked_certs", "tidy_revocation_queue"}
 
 
 @pytest.mark.parametrize(
-    ("number", "path"), [(0, "roles/web"), (0, "config/urls"), (1, "roles/admins"), (3, "config"), (4, "certs/a")]
+    ("number", "path"),
+    [
+        *((0, path) for path in ("roles/web", "config/urls", "config/crl", "config/auto-tidy")),
+        (1, "roles/admins"),
+        (3, "config"),
+        (4, "certs/a"),
+    ],
 )
 def test_each_field_of_the_server_is_set_and_reset(service, at, number, path):
     certificate = {"certificate": service.configured.cluster.ca_file.read_text(), "allowed_names": ["a"]}

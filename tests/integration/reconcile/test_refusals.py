@@ -75,3 +75,18 @@ def test_a_template_in_a_comment_hides_no_rule_from_a_plan(service, root):
     plan = service.run(with_more(service, **more), check_mode=True, review=True).succeeded()
 
     assert "`hidden`" in plan["markdown"]
+
+
+def test_a_lasting_login_with_a_policy_of_operators_is_refused_unless_the_server_has_it(service, root):
+    settings = {"certificate": service.cluster.ca_file.read_text().strip(), "allowed_names": ["a"]}
+    settings |= {"token_policies": ["configurator"], "token_period": "1h"}
+    method = {"path": "cert", "type": "cert", "objects": {"certs/robot": settings}}
+
+    assert "Remove token_period" in service.run(with_more(service, auth=[method])).refused()
+    assert (root.read("auth/approle/role/leaked") is not None, "cert/" in root.read("sys/auth")) == (True, False)
+
+    root.write("sys/auth/cert", {"type": "cert"})
+    root.write("auth/cert/certs/robot", settings)
+    (problem,) = service.run(with_more(service, auth=[method])).succeeded()["problems"]
+
+    assert ("Remove token_period" in problem, root.read("auth/approle/role/leaked")) == (True, None)

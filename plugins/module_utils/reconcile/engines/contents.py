@@ -2,6 +2,9 @@
 
 The plan can be incomplete, because the mounts, or the permissions to read them, may come with the same run. So a run
 compares again after it has written both, and acts only on that second comparison.
+
+What the server has in one mount never delays a revocation. If it conflicts with the inventory, nothing is written in that
+mount, and the run fails at its end. That is not reported through the writer, whose failures hold back removals.
 """
 
 from __future__ import annotations
@@ -14,16 +17,17 @@ from typing import Any
 
 from ...api.server import FORBIDDEN, Server
 from ...common.polling import retry
-from ...errors import DeclarationError, ReconcileError, RefusedError, SecretsError
+from ...errors import DeclarationError, RefusedError, SecretsError
 from .. import live as lives
 from .. import plan as plans
+from .. import refusals
 from ..fields import Table
 from ..ledger import Ledger
 from ..live import Live
 from ..objects import INNER, DeclaredObject, Ident, about, api_path
 from ..plan import COMPARE, NO_CHANGES, Plan, Step
 from ..write import Writer
-from . import keys, paths, schema
+from . import keys, needs, paths, schema
 from .paths import Place
 
 UNKNOWN = "(known after apply)"
@@ -32,6 +36,10 @@ _VERSIONS_TIMEOUT = 15.0  # seconds until a new KV mount can store versions
 _LOST = (
     "This key existed, but the server no longer has it, so no new one is generated. Restore it from a backup. For a new "
     "key, remove it from `objects`, apply that, and declare it again."
+)
+_REPLACED = (
+    "This CA was replaced: its fingerprint was {}, and is {}. Restore the old CA from a backup, or make it the default "
+    "issuer again. To accept the new CA, remove it from `objects`, apply that, and declare it again."
 )
 
 
@@ -43,13 +51,22 @@ class _Comparison:
         live: the objects that were read.
         unknown: why an object could not be compared. Such an object is neither written nor forgotten.
         invalid: what is wrong with the declaration of an object.
+        refused: why an object must not be written. See refusals.py.
+        conflicts: how the server contradicts an object, in a way that no run corrects.
         plan: the changes.
     """
 
     live: Live = field(default_factory=Live)
     unknown: dict[Ident, SecretsError] = field(default_factory=dict)
     invalid: dict[Ident, list[str]] = field(default_factory=dict)
+    refused: dict[Ident, list[str]] = field(default_factory=dict)
+    conflicts: dict[Ident, list[str]] = field(default_factory=dict)
     plan: Plan = NO_CHANGES
+
+    def fingerprints(self) -> dict[str, str]:
+        """Return the fingerprint of each CA that is as declared, by its name in the ledger."""
+        found = {ident: each.get(keys.FINGERPRINT) for ident, each in self.live.content.items() if ident.kind == "key"}
+        return {ident.name: each for ident, each in found.items() if each and ident not in self.conflicts}
 
 
 class Contents:
@@ -64,17 +81,18 @@ class Contents:
     Attributes:
         objects: the declared objects inside mounts and auth methods.
         unchanged: for each object that was written, the fields that did not take their values.
-        problems: a message for each key that a run found lost, or could not read.
+        fingerprints: the fingerprint of each declared CA, for the ledger. One that the ledger has is never replaced.
 
     Raises:
-        DeclarationError: an object has an invalid field, or would change a key.
+        DeclarationError: an object has an invalid field, or the run would write a refused object.
     """
 
     def __init__(self, server: Server, declared: Sequence[DeclaredObject], ledger: Ledger, live: Live) -> None:
         self._server, self._ledger = server, ledger
         self.objects = [each for each in declared if each.ident.kind in INNER]
         self.unchanged: dict[Ident, list[str]] = {}
-        self.problems: list[str] = []
+        self._unread: dict[Ident, SecretsError] = {}
+        self._declared = {each.ident: each.content for each in declared}
         self._policy = next((each.content["policy"] for each in declared if each.ident == _WRITER), "")
         self._places = paths.declared_places(declared)
         self._is_partial = not declared
@@ -83,15 +101,10 @@ class Contents:
         } - self._places.keys()
         self._done: set[Ident] = set()
         self._found = self._compare(live)
-        problems = [about(ident, each) for ident, found in self._found.invalid.items() for each in found]
-        # Until it is converted, `config` is the name of a secret, which the generated permissions must not open.
-        problems += [
-            about(ident, f"{place.mount} exists with another type or version. Declare `objects` after its conversion.")
-            for ident, place in self._places.items()
-            if place.mount in live.present and ident not in paths.locate([ident], live.content)
-        ]
-        if problems:
+        if problems := [about(ident, each) for ident, found in self._found.invalid.items() for each in found]:
             raise DeclarationError("\n".join(problems))
+        refusals.enforce(self._found.refused, refusals.written_by(self._found.plan.steps))  # `problems` has the others
+        self.fingerprints = self._found.fingerprints() | ledger.fingerprints
         self._staying = [
             ident for ident, place in paths.locate(self._dropped, live.content).items() if not place.form.folder
         ]
@@ -106,10 +119,20 @@ class Contents:
         """Return the names for the ledger, by kind. A key is listed only once it exists, so that its loss is noticed."""
         if self._is_partial:
             return {}
-        existing = self._found.live.present | self._done
+        existing = (self._found.live.present - self._found.conflicts.keys()) | self._done
         idents = {each for each in self._places if each.kind != "key" or each in existing or self._ledger.has(each)}
         idents |= self._found.plan.removed - self._done
         return {kind: {each.name for each in idents if each.kind == kind} for kind in INNER}
+
+    def problems(self) -> list[str]:
+        """Return the messages with which the run fails at its end, according to the last comparison."""
+        found = self._found
+        conflicts = [
+            f"{ident}: {' '.join(messages)} Until then, nothing is written in {self._places[ident].prefix}."
+            for ident, messages in sorted(found.conflicts.items())
+        ]
+        unread = [f"{ident}: {error}" for ident, error in sorted(self._unread.items()) if ident in self._places]
+        return [*conflicts, *unread, *(each for ident in sorted(found.refused) for each in found.refused[ident])]
 
     def notes(self) -> list[str]:
         """Return messages about the objects that the last comparison could not read, or that no run corrects."""
@@ -133,22 +156,22 @@ class Contents:
         with self._permissions(writer, mounts):
             self._found = found = self._compare(mounts)
             writer.live.content |= found.live.content
-            # A failure of the writer would hold back the removal of auth methods, and the backup after it.
-            unread = [ident for ident in sorted(found.unknown) if ident.kind == "key"]
-            self.problems = [f"{ident}: {found.unknown.pop(ident)}" for ident in unread]
-            failed = found.unknown | {ident: DeclarationError(" ".join(each)) for ident, each in found.invalid.items()}
+            self._unread, found.unknown = found.unknown, {}
+            writer.failed |= {ident: DeclarationError(" ".join(each)) for ident, each in found.invalid.items()}
             # After a refused tuning, the server could shorten the lifetime of a new CA.
             waiting = {ident for ident, place in self._places.items() if place.mount in writer.failed}
-            writer.failed |= {ident: error for ident, error in failed.items() if ident in self._places}
-            steps = [step for step in found.plan.steps if step.ident not in {*writer.failed, *waiting, *unread}]
+            skipped = {*writer.failed, *waiting, *found.refused, *(self._unread.keys() & self._places.keys())}
+            steps = [step for step in found.plan.steps if step.ident not in skipped]
+            found.plan = replace(found.plan, steps=[step for step in found.plan.steps if step.ident not in found.refused])
             writer.delete(steps)
             for kind in INNER:
                 writer.write(steps, [kind], self._write)
         self._done = {step.ident for step in steps} & writer.done
-        again = self._compare(mounts).plan.steps
-        self.unchanged = {
-            step.ident: sorted(step.after) for step in again if step.ident in self._done and step.action == "update"
-        }
+        again = self._compare(mounts)
+        found.conflicts |= again.conflicts
+        self.fingerprints = again.fingerprints() | found.fingerprints() | self.fingerprints
+        updates = (step for step in again.plan.steps if step.ident in self._done and step.action == "update")
+        self.unchanged = {step.ident: sorted(step.after) for step in updates}
 
     @contextmanager
     def _permissions(self, writer: Writer, mounts: Live) -> Iterator[None]:
@@ -199,6 +222,8 @@ class Contents:
                 if problems:
                     found.invalid[ident] = problems
                     return
+            if ident in objects:
+                self._check_needs(objects[ident], found, exists=ident in existing)
             if ident in existing:
                 found.live.present.update(listed(existing[ident]))
                 if (content := self._read(ident, existing[ident], objects.get(ident))) is not None:
@@ -206,15 +231,41 @@ class Contents:
                     found.live.content[ident] = content
 
         found.unknown.update(self._server.try_each([*objects, *removable], read)[1])
-        for ident in objects.keys() - found.live.present - found.unknown.keys() - found.invalid.keys():
-            if ident.kind == "key" and self._ledger.has(ident):
-                found.unknown[ident] = ReconcileError(_LOST)
+        for ident in objects.keys() - found.unknown.keys() - found.invalid.keys():
+            if ident.kind == "key":
+                self._check_key(objects[ident], found)
         found.live.present |= removable.keys() & found.unknown.keys()  # deleting it does no harm if it is already gone
         plan = plans.make(objects.values(), found.live, self._ledger, vos=(), remove=())
+        steps = [_as_shown(step, found) for step in plan.steps]
+        found.conflicts = {step.ident: each for step in steps if (each := _changes_of_a_key(step))} | found.conflicts
+        stopped = {self._places[ident].mount for ident in found.conflicts}
+        skipped = {ident for ident in refusals.written_by(steps) if self._places[ident].mount in stopped}
         # Settings exist as soon as their mount does, so they do not count as adopted.
         adopted = [each for each in plan.adopted if each.kind == "key" or self._places[each].form.folder]
-        found.plan = replace(plan, steps=[_checked(step, found) for step in plan.steps], adopted=adopted)
+        found.plan = replace(
+            plan,
+            steps=[step for step in steps if step.ident not in skipped],
+            adopted=[each for each in adopted if each not in found.conflicts],
+        )
         return found
+
+    def _check_needs(self, item: DeclaredObject, found: _Comparison, *, exists: bool) -> None:
+        arguments = (self._server if exists else None, self._places[item.ident], item.content, self._declared)
+        if messages := list(needs.missing_issuer(*arguments)):
+            found.conflicts[item.ident] = messages
+        if messages := list(needs.missing_cluster(*arguments)):
+            found.refused[item.ident] = [about(item.ident, each) for each in messages]
+
+    def _check_key(self, item: DeclaredObject, found: _Comparison) -> None:
+        ident = item.ident
+        if ident in found.live.present:
+            present = found.live.content[ident].get(keys.FINGERPRINT)
+            if (recorded := self._ledger.fingerprints.get(ident.name, present)) != present:
+                found.conflicts[ident] = [_REPLACED.format(recorded, present)]
+        elif self._ledger.has(ident):
+            found.conflicts[ident] = [_LOST]
+        elif messages := list(needs.short_mount_lifetime(self._places[ident], item.content, self._declared)):
+            found.refused[ident] = [about(ident, each) for each in messages]
 
     def _read(self, ident: Ident, place: Place, declared: DeclaredObject | None) -> Mapping[str, Any] | None:
         if declared and ident.kind == "key":
@@ -230,14 +281,19 @@ class Contents:
         return dict((response or {})["data"])
 
 
-def _checked(step: Step, found: _Comparison) -> Step:
-    """Return a step as the plan shows it. Add to `found.invalid` if it would change a key."""
+def _as_shown(step: Step, found: _Comparison) -> Step:
+    """Return a step as the plan shows it."""
     if not step.declared:
         return replace(step, before=found.live.content.get(step.ident, {}))
-    if step.ident in found.unknown:
-        return replace(step, action=COMPARE, before={"content": UNKNOWN})
-    for name in step.after if step.action == "update" else ():
-        if step.declared.fields[name].fixed:
-            problem = f"{name} is {step.before[name]}, and a key is never replaced. Declare that value, or use another path."
-            found.invalid.setdefault(step.ident, []).append(problem)
-    return step
+    return replace(step, action=COMPARE, before={"content": UNKNOWN}) if step.ident in found.unknown else step
+
+
+def _changes_of_a_key(step: Step) -> list[str]:
+    """Return a message for each field of a step that only a new key could have."""
+    fields = step.declared.fields if step.declared and step.action == "update" else {}
+    return [
+        f"{name} is {'not set' if step.before[name] in ('', []) else step.before[name]}, and a key is never replaced. "
+        "Declare what the key has, or use another path."
+        for name in step.after
+        if name in fields and fields[name].fixed
+    ]

@@ -11,7 +11,7 @@ from ..fields import TOKEN, normalised
 from ..objects import DeclaredObject, Ident, about
 from ..operator_clients import listed
 from . import certificates
-from .paths import CERTIFICATE, FORBIDDEN, PKI_CA, PKI_ROLE, SSH_ROLE, Form, places_of
+from .paths import CERTIFICATE, FORBIDDEN, PKI_CA, PKI_ROLE, PKI_TIDY, SSH_ROLE, Form, places_of
 
 _RECIPE = "For other paths, see docs/engines.md#manage-other-paths."
 
@@ -34,7 +34,7 @@ def read(mount: DeclaredObject, given: Json) -> tuple[list[DeclaredObject], list
             continue
         content, found = _content(place.form, {} if settings is None else settings)
         item = DeclaredObject(place.ident(path), content, fields=TOKEN if place.form is CERTIFICATE else {})
-        problems += [about(item.ident, each) for each in found or _problems(place.form, item, mount.content)]
+        problems += [about(item.ident, each) for each in found or _problems(place.form, item)]
         objects.append(item)
     return objects, problems
 
@@ -53,26 +53,28 @@ def _content(form: Form, settings: object) -> tuple[dict[str, Any], list[str]]:
     return normalised(allowed, TOKEN if form is CERTIFICATE else {})
 
 
-def _problems(form: Form, item: DeclaredObject, mount: Json) -> Iterator[str]:
+def _problems(form: Form, item: DeclaredObject) -> Iterator[str]:
     content = item.content
     if form is CERTIFICATE:
         yield from constraints.of_token(content)
         yield from _of_certificate(item.ident, content)
     elif form is PKI_CA:
-        yield from _of_root(content, mount["tune"])
+        yield from _of_root(content)
+    elif form is PKI_TIDY:
+        turned_on = [name for name, value in content.items() if same(True, value)]
+        if "enabled" in turned_on and not any(name.startswith("tidy_") for name in turned_on):
+            yield "it would tidy nothing. Set tidy_cert_store and tidy_revoked_certs to true."
     elif form in (PKI_ROLE, SSH_ROLE):
         if 0 < _seconds(content, "max_ttl") < _seconds(content, "ttl"):
             yield f"ttl is {content['ttl']}, which is longer than max_ttl ({content['max_ttl']}). Correct one of them."
         yield from _of_ssh_role(content) if form is SSH_ROLE else ()
 
 
-def _of_root(root: Json, tuning: Json) -> Iterator[str]:
+def _of_root(root: Json) -> Iterator[str]:
     if not root.get("common_name"):
         yield "common_name is missing. Set it to the name of the CA."
     if bool(root.get("ttl")) == bool(root.get("not_after")):
         yield "set either ttl or not_after, such as ttl: 3650d. The lifetime of a CA cannot be changed later."
-    elif _seconds(root, "ttl") > _seconds(tuning, "max_lease_ttl"):
-        yield f"the server would shorten its ttl. Add tune: {{max_lease_ttl: {root['ttl']}}} to the mount."
 
 
 def _of_ssh_role(role: Json) -> Iterator[str]:

@@ -6,24 +6,42 @@ if the server says so in a response, and also lists no key. Every other response
 
 from __future__ import annotations
 
+import base64
+import hashlib
 from collections.abc import Mapping
+from contextlib import suppress
 from http import HTTPStatus
 from typing import Any
 
 from cryptography import x509
-from cryptography.hazmat.primitives.asymmetric import ec, rsa
+from cryptography.hazmat.primitives.asymmetric import ec, ed25519, rsa
+from cryptography.hazmat.primitives.hashes import SHA256
 from cryptography.hazmat.primitives.serialization import load_ssh_public_key
+from cryptography.x509 import NameOID
 
+from ... import values
 from ...api.server import Server
 from ...errors import RefusedError
 from ..field_types import DURATION
 from ..objects import DeclaredObject, api_path
 from .paths import PKI_CA, SSH_CA, Place
 
+FINGERPRINT = "fingerprint"  # the field in which `read` returns that of a CA
 _TIMEOUT = 90.0  # seconds to generate a key; a large RSA key can take a minute
 _NO_SSH_CA = ("no default issuer currently configured", "keys haven't been configured yet")  # OpenBao, Vault
 _BACKDATING = 3600  # seconds by which the lifetime of a CA may differ from its ttl
-_SUBJECT = {"organization": "O", "ou": "OU", "country": "C", "locality": "L", "province": "ST"}
+_SUBJECT = {
+    "country": NameOID.COUNTRY_NAME,
+    "locality": NameOID.LOCALITY_NAME,
+    "organization": NameOID.ORGANIZATION_NAME,
+    "ou": NameOID.ORGANIZATIONAL_UNIT_NAME,
+    "postal_code": NameOID.POSTAL_CODE,
+    "province": NameOID.STATE_OR_PROVINCE_NAME,
+    "street_address": NameOID.STREET_ADDRESS,
+}
+_KEY_TYPES = {rsa.RSAPublicKey: "rsa", ec.EllipticCurvePublicKey: "ec", ed25519.Ed25519PublicKey: "ed25519"}
+# The sizes of ML-DSA by OID (RFC 9881). Older releases of cryptography cannot load these keys.
+_MLDSA = {"2.16.840.1.101.3.4.3.17": 44, "2.16.840.1.101.3.4.3.18": 65, "2.16.840.1.101.3.4.3.19": 87}
 
 Json = Mapping[str, Any]
 
@@ -57,19 +75,40 @@ def write(server: Server, item: DeclaredObject, changed: Json, *, generate: bool
         server.write(f"{path}/config", settings)
 
 
+def listed(server: Server, folder: str) -> dict[str, Json]:
+    """Return the details of each issuer or key in a folder, by its ID."""
+    response = server.request("LIST", folder, missing_ok=True)
+    return dict(((response or {}).get("data") or {}).get("key_info") or {})
+
+
 def _pki(server: Server, prefix: str, declared: Json) -> Json | None:
-    if not _data(server, f"{prefix}config/issuers")["default"]:
+    if not (default := _data(server, f"{prefix}config/issuers")["default"]):
         _require_none(server, f"{prefix}keys")
         return None
     certificate = x509.load_pem_x509_certificate(_data(server, f"{prefix}cert/ca")["certificate"].encode())
+    found = _of_certificate(certificate, declared)
+    if declared.keys() & {"issuer_name", "key_name"}:
+        issuer = listed(server, f"{prefix}issuers").get(default, {})
+        key = listed(server, f"{prefix}keys").get(issuer.get("key_id", ""), {})
+        found |= {"issuer_name": issuer.get("issuer_name", ""), "key_name": key.get("key_name", "")}
+    return found
 
-    def subject(attribute: str) -> list[str]:
-        return [str(each.value) for each in certificate.subject if each.rfc4514_attribute_name == attribute]
 
-    found = {name: subject(attribute) for name, attribute in _SUBJECT.items()} | _algorithm(
-        certificate.public_key(), declared
-    )
-    found |= {"common_name": "".join(subject("CN")), "permitted_dns_domains": []}
+def _of_certificate(certificate: x509.Certificate, declared: Json) -> dict[str, Any]:
+    def subject(attribute: x509.ObjectIdentifier) -> list[str]:
+        return [str(each.value) for each in certificate.subject.get_attributes_for_oid(attribute)]
+
+    found: dict[str, Any] = {name: subject(attribute) for name, attribute in _SUBJECT.items()}
+    found |= {
+        "common_name": "".join(subject(NameOID.COMMON_NAME)),
+        "serial_number": "".join(subject(NameOID.SERIAL_NUMBER)),
+        "permitted_dns_domains": [],
+        FINGERPRINT: certificate.fingerprint(SHA256()).hex(":").upper(),
+    }
+    if size := _MLDSA.get(certificate.signature_algorithm_oid.dotted_string):
+        found |= {"key_type": "mldsa"} | ({"key_bits": size} if declared.get("key_bits") else {})
+    else:
+        found |= _algorithm(certificate.public_key(), declared)
     for extension in (each.value for each in certificate.extensions):
         if isinstance(extension, x509.NameConstraints):
             found["permitted_dns_domains"] = [
@@ -81,23 +120,30 @@ def _pki(server: Server, prefix: str, declared: Json) -> Json | None:
     ttl, earlier = (DURATION.key(declared.get(name, 0)) for name in ("ttl", "not_before_duration"))
     if ttl and "not_before" not in declared and abs(lifetime - ttl - earlier) > _BACKDATING:  # type: ignore[operator]
         found["ttl"] = f"{round(lifetime / 3600)}h"
+    with suppress(ValueError):  # it is not declared
+        if values.time(declared.get("not_after")).replace(microsecond=0) != certificate.not_valid_after_utc:
+            found["not_after"] = f"{certificate.not_valid_after_utc:%Y-%m-%dT%H:%M:%SZ}"
     return found
 
 
 def _ssh(server: Server, prefix: str, declared: Json) -> Json | None:
     try:
-        public_key = _data(server, f"{prefix}config/ca")["public_key"]
+        issuer = _data(server, f"{prefix}config/ca")
     except RefusedError as error:
         if error.status != HTTPStatus.BAD_REQUEST or not set(error.reasons) & set(_NO_SSH_CA):
             raise
         _require_none(server, f"{prefix}issuers")
         return None
-    return _algorithm(load_ssh_public_key(public_key.encode()), declared)
+    key_type, encoded, *_ = issuer["public_key"].split()
+    digest = base64.b64encode(hashlib.sha256(base64.b64decode(encoded)).digest()).decode()
+    found = {"issuer_name": issuer.get("issuer_name", ""), FINGERPRINT: f"SHA256:{digest.rstrip('=')}"}  # as ssh-keygen -l
+    found |= _algorithm(load_ssh_public_key(issuer["public_key"].encode()), declared)
+    return found | ({"key_type": key_type} if declared.get("key_type", "").startswith("ecdsa-") else {})  # it has the size
 
 
 def _algorithm(key: object, declared: Json) -> dict[str, Any]:
     """Return those of `key_type` and `key_bits` that are not as declared."""
-    name = "rsa" if isinstance(key, rsa.RSAPublicKey) else "ec" if isinstance(key, ec.EllipticCurvePublicKey) else "ed25519"
+    name = next((name for kind, name in _KEY_TYPES.items() if isinstance(key, kind)), "unknown")
     found: dict[str, Any] = {} if name in declared.get("key_type", name) else {"key_type": name}  # also ssh-rsa, ecdsa-…
     return found | ({"key_bits": key.key_size} if declared.get("key_bits") and hasattr(key, "key_size") else {})
 

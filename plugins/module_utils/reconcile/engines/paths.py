@@ -14,6 +14,7 @@ WRITER = "configurator"  # the policy that may write the objects
 READERS = ("operator", "egi-secrets-review")  # the policies of plans
 # Parameters that would import a private key, or allow its export.
 FORBIDDEN = ("allow_plaintext_backup", "exportable", "private_key", "public_key")
+_PUBLIC_PKI_PATHS = ("cert/ca", "issuers/")  # reading these needs no permission
 _MARKER = "\n# Generated from the key `objects` of the mounts and auth methods.\n"
 _NAME = r"[A-Za-z0-9_]([A-Za-z0-9_.-]{0,198}[A-Za-z0-9_])?"
 
@@ -50,12 +51,16 @@ class Form:
 
 PKI_CA = Form("pki", "root/generate/internal", "key", reads=("config/issuers", "keys/"))
 PKI_ROLE = Form("pki", "roles/+", "object")
+PKI_URLS = Form("pki", "config/urls", "object", reads=("config/cluster",))
+PKI_CLUSTER = Form("pki", "config/cluster", "object")
+PKI_CRL = Form("pki", "config/crl", "object")
+PKI_TIDY = Form("pki", "config/auto-tidy", "object")
 SSH_CA = Form("ssh", "config/ca", "key", reads=("issuers/",))
-SSH_ROLE = Form("ssh", "roles/+", "object")
+SSH_ROLE = Form("ssh", "roles/+", "object", reads=("issuers/",))
 TRANSIT_KEY = Form("transit", "keys/+", "key", writes=("keys/+/config",))
 KV_CONFIG = Form("kv-v2", "config", "object")
 CERTIFICATE = Form("cert", "certs/+", "certs")
-FORMS = (PKI_CA, Form("pki", "config/urls", "object"), PKI_ROLE, SSH_CA, SSH_ROLE, TRANSIT_KEY, KV_CONFIG, CERTIFICATE)
+FORMS = (PKI_CA, PKI_URLS, PKI_CLUSTER, PKI_CRL, PKI_TIDY, PKI_ROLE, SSH_CA, SSH_ROLE, TRANSIT_KEY, KV_CONFIG, CERTIFICATE)
 
 
 @dataclass(frozen=True, order=True)
@@ -105,11 +110,17 @@ def declared_places(objects: Iterable[DeclaredObject]) -> dict[Ident, Place]:
     return locate(contents, contents)
 
 
+def misplaced(objects: Iterable[DeclaredObject], mounts: Mounts) -> dict[Ident, Place]:
+    """Return the place of each declared object whose mount exists with another type or version."""
+    places = declared_places(objects)
+    return {ident: place for ident, place in places.items() if place.mount in mounts and not locate([ident], mounts)}
+
+
 def paths_of_runs(objects: Collection[DeclaredObject]) -> set[str]:
     """Return the API paths that runs and health checks use to compare these objects."""
     found = {api_path(each.ident) for each in objects}
     for place in declared_places(objects).values():
-        further = (place.form.folder, *place.form.reads, *(["cert/ca"] if place.form.engine == "pki" else []))
+        further = (place.form.folder, *place.form.reads, *(_PUBLIC_PKI_PATHS if place.form.engine == "pki" else ()))
         found |= {place.prefix + path.rstrip("/") for path in further if path}
     return found
 
@@ -123,7 +134,7 @@ def with_rights(name: str, text: str, places: Iterable[Place]) -> str:
     if name not in (WRITER, *READERS):
         return text
     rules = [rule for place in sorted(set(places)) for rule in _rules(place, writes=name == WRITER)]
-    return text.rstrip() + "\n" + _MARKER + "\n".join(rules) if rules else text
+    return text.rstrip() + "\n" + _MARKER + "\n".join(dict.fromkeys(rules)) if rules else text
 
 
 def without_rights(text: str) -> str:

@@ -6,6 +6,7 @@ from collections.abc import Mapping
 from dataclasses import replace
 from typing import Any
 
+from ... import values
 from ...api.server import Server
 from ..field_types import BOOLEAN, DOCUMENT, DURATION, LIST, NUMBER, PAIRS, FieldType, choice
 from ..fields import TOKEN, Field, Table, normalised, unknown_field
@@ -15,7 +16,13 @@ from .paths import CERTIFICATE, FORBIDDEN, PKI_ROLE, SSH_ROLE, TRANSIT_KEY, Form
 _KEY_BITS = {"rsa": 2048, "ec": 256}
 _COMMA_SEPARATED = ("allowed_", "alt_names", "cidr_list", "exclude_cidr_list")  # prefixes of texts that are lists
 # A reset of the first would delete old versions of secrets. A reset of the others would revive a key's retired versions.
-_NOT_RESET = ("max_versions", "min_decryption_version", "min_encryption_version")
+_NOT_RESET: tuple[str, ...] = ("max_versions", "min_decryption_version", "min_encryption_version")
+_NOT_RESET += ("revoked_safety_buffer",)  # until it is written, it follows safety_buffer
+_NOT_RESET += ("path", "aia_path")  # the server refuses an empty one
+# The server describes these as texts.
+_DURATIONS = ("auto_rebuild_grace_period", "delta_rebuild_interval", "expiry", "ocsp_expiry", "pause_duration")
+_MISDESCRIBED = {"ocsp_expiry": "12h"}  # defaults that differ from the server's description
+_BOUNDS = ("permit", "ttl-limited", "forbid")
 
 Json = Mapping[str, Any]
 
@@ -31,6 +38,17 @@ def _key_lengths(value: object) -> dict[str, list[int]]:
     if not isinstance(lengths := _merged(value), Mapping):
         raise ValueError(f"is {value!r}. Write a mapping, such as {{rsa: [3072, 4096]}}.")
     return {str(name): sorted(map(NUMBER.parse, LIST.parse(each))) for name, each in lengths.items()}
+
+
+def _bound(value: object) -> str:
+    if value in (*_BOUNDS, ""):
+        return str(value)
+    try:
+        return f"{values.time(value):%Y-%m-%dT%H:%M:%SZ}"
+    except ValueError:
+        raise ValueError(
+            f"is {value!r}. Write a time such as 2030-01-31T00:00:00Z, or one of: {', '.join(_BOUNDS)}."
+        ) from None
 
 
 _TYPES = {
@@ -70,13 +88,18 @@ def _field(name: str, described: Json, *, fixed: bool) -> Field:
     field = _TYPES.get(described.get("format", "")) or _TYPES.get(described["type"], Field(DOCUMENT, ""))
     if name == "allowed_user_key_lengths":
         field = Field(FieldType(_key_lengths), {})
+    elif name == "not_after_bound":  # the server lists the words "an explicit timestamp" as a value
+        field = Field(FieldType(_bound), "")
+    elif name in _DURATIONS:
+        field = Field(DURATION, 0)
     elif name == "signature_bits":  # Vault returns 256 in place of 0
         field = Field(FieldType(NUMBER.parse, lambda bits: bits or 256), 0)
     elif field.type is DOCUMENT and name.startswith(_COMMA_SEPARATED):
         field = Field(_JOINED, "")
     elif field.type is DOCUMENT and described.get("enum") and name not in TOKEN:
         field = Field(choice(*map(str, described["enum"]), ""), "")
-    return Field(field.type, None if fixed or name in _NOT_RESET else described.get("default", field.default), fixed=fixed)
+    default = _MISDESCRIBED.get(name, described.get("default", field.default))
+    return Field(field.type, None if fixed or name in _NOT_RESET else default, fixed=fixed)
 
 
 def _computed_defaults(form: Form, name: str, content: Json) -> dict[str, Any]:

@@ -3,7 +3,7 @@
 import pytest
 
 from ansible_collections.egi.secrets.plugins.module_utils.errors import DeclarationError
-from ansible_collections.egi.secrets.plugins.module_utils.reconcile import declare, policies
+from ansible_collections.egi.secrets.plugins.module_utils.reconcile import declare, policies, refusals
 from tests.integration.configured import Provider, complete, declared
 from tests.integration.servers import Authority
 
@@ -28,7 +28,7 @@ def texts(declaration):
 @pytest.mark.parametrize(
     ("kind", "path", "fields", "message"),
     [
-        ("pki", "issue/web", {}, "this type accepts: root/generate/internal, config/urls, roles/<name>"),
+        ("pki", "issue/web", {}, "this type accepts: root/generate/internal, config/urls, .*, roles/<name>"),
         ("pki", "root/generate/exported", {}, "this type accepts"),
         ("pki", "roles/*", {}, "this type accepts"),
         ("pki", "roles/a/../../root", {}, "this type accepts"),
@@ -38,7 +38,7 @@ def texts(declaration):
         ("pki", "roles/web", {"ttl": "2h", "max_ttl": "1h"}, "longer than max_ttl"),
         ("pki", ROOT, {"ttl": "1d"}, "common_name is missing"),
         ("pki", ROOT, {"common_name": "CA"}, "either ttl or not_after"),
-        ("pki", ROOT, {"common_name": "CA", "ttl": "3650d"}, "max_lease_ttl: 87600h|max_lease_ttl: 3650d"),
+        ("pki", "config/auto-tidy", {"enabled": True}, "would tidy nothing"),
         ("ssh", "config/ca", {"generate_signing_key": "false"}, "generate_signing_key"),
         ("ssh", "config/ca", {"public_key": "ssh-ed25519 AAAA"}, "never leave it"),
         ("ssh", "roles/a", {}, "set key_type"),
@@ -95,3 +95,28 @@ def test_only_mounts_with_objects_add_permissions():
         "operator": {"own/keys/+"},
         "configurator": {"own/keys/+", "own/keys/+/config"},
     }
+
+
+@pytest.mark.parametrize("kind", ["cert", "approle", "kubernetes"])
+@pytest.mark.parametrize(
+    ("fields", "message"),
+    [
+        ({}, "Set token_max_ttl to 15m or less"),
+        ({"token_ttl": "5m", "token_max_ttl": "16m"}, "Set token_max_ttl to 15m or less"),
+        ({"max_ttl": 900, "period": "5m"}, "Remove token_period"),
+        ({"max_ttl": 900}, None),
+        ({"token_policies": ["personal"]}, None),
+    ],
+)
+def test_a_login_with_a_policy_of_operators_lasts_no_longer_than_their_role(ca, kind, fields, message):
+    given, login = declared(Provider()), {"token_policies": ["configurator"]} | fields
+    given["roles"][2]["settings"] |= {"token_ttl": "15m", "token_max_ttl": "15m"}
+    given["auth"].append({"path": "own", "type": kind})
+    if kind == "cert":
+        given["auth"][-1]["objects"] = {"certs/a": login | {"certificate": ca, "allowed_common_names": ["a"]}}
+    else:
+        given["roles"].append({"auth": "own", "name": "a", "settings": login})
+
+    found = refusals.find(declare.read(complete(given), policies.BUILT_IN, ()))
+
+    assert [(ident.name, message in each) for ident in found for each in found[ident]] == [("own/a", True)] * bool(message)
