@@ -75,8 +75,8 @@
 - fault: A secret is copied into another user's locker
   promise: docs/client.md, Undo a change
   file: client/egi_secrets_client/store/undo_copies.py
-  old: '(cached.service, cached.subject) == owner'
-  new: 'cached.service == owner[0]'
+  old: ' if cached.subject == subject]'
+  new: ']'
   test: tests/integration/fedcloud_client/test_undo.py::test_put_keeps_a_token_only_if_undo_is_enabled
 - fault: The prompt shows the input if Ctrl-Z was pressed just before the read
   promise: docs/client.md, Secrets
@@ -138,3 +138,21 @@
   old: if is_encoded_value(match["key"], value, previous)
   new: if False
   test: tests/unit/test_client_input.py::test_encoded_secret_never_becomes_a_key
+- fault: An empty variable in a path selects another secret
+  promise: docs/client.md, "refuses an empty part"
+  file: client/egi_secrets_client/base/paths.py
+  old: 'if "" in path.split("/"):'
+  new: 'if False:'
+  test: tests/integration/fedcloud_client/test_paths.py::test_path_with_an_empty_variable_is_refused_before_any_request
+- fault: One user's secret goes to a VO with another user's login
+  promise: docs/client.md, "logins of the same user"
+  file: client/egi_secrets_client/commands/write.py
+  old: 'check_same_user(origin, folder)'
+  new: 'pass'
+  test: tests/integration/fedcloud_client/test_credentials.py::test_a_copy_needs_the_same_user_for_both_folders
+- fault: The owner of a folder makes root delete a file that run-with-secrets has not written
+  promise: docs/orchestrators.md, "removes no others"
+  file: files/delivery/run-with-secrets
+  old: 'if os.fstat(descriptor).st_uid == os.getuid():'
+  new: 'if True:'
+  test: tests/integration/test_delivery.py::test_a_changed_record_makes_root_remove_nothing_else

@@ -196,3 +196,14 @@ def test_a_personal_secret_is_not_copied_with_the_login_of_a_job(job, approle):
     job.caches_login()
     result = job.tries("copy", "ci/db", "db", "--from-vo", VO, **approle)
     assert (result.code, "two users" in result.stderr, job.stored("db")) == (1, True, None)
+
+
+def test_a_job_resolves_references_to_its_vo_but_none_to_a_personal_folder(job):
+    (job.home / "vo.env").write_text(f"A=vo://{VO}/ci/db:password\n")
+    (job.home / "own.env").write_text(f"A=vo://{VO}/ci/db:password\nB=secret://db:password\n")
+    process = User(job.service, job.home, job.subject)  # `run` replaces its process
+    results = [
+        process.tries("run", *ROLE, "--env-file", file, "--", "printenv", "A", **id_token(job))
+        for file in ("vo.env", "own.env")
+    ]
+    assert [(each.code, each.out.decode()) for each in results] == [(0, f"{PASSWORD}\n"), (2, "")], results

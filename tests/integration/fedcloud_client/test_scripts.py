@@ -70,7 +70,7 @@ OPTIONS = {
         "600\nkey    value\n-----  -------\n-e     f\nc      =d\n"
     ),
     "fedcloud secret put image k=@image -b -e phrasé; fedcloud secret get image k -d phrasé -bo back; cmp back image": "",
-    "fedcloud secret put empty k=; fedcloud secret get empty -f json": '{\n    "k": ""\n}',
+    "fedcloud secret put empty k= --force; fedcloud secret get empty -f json": '{\n    "k": ""\n}',
     "fedcloud secret put own k=v; fedcloud secret get own k": "v",
     "touch a; chmod 640 a; ln a b; fedcloud secret get own k -o a; stat -c %a a; cat b": "640\nv",
     "echo 'k: NO' | fedcloud secret put x -; fedcloud secret get x -f yaml": "k: 'NO'\n",
