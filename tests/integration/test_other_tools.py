@@ -23,15 +23,11 @@ FOLDER = "secrets/vos/vo.access.egi.eu"
 JOB = {"aud": "https://vault.services.fedcloud.eu", "project_id": "22", "ref_protected": "true"}
 
 
-def examples(page, language):
-    return Page(f"docs/{page}").blocks(language)
-
-
 def logins_of_the_runbook(issuer, ca_file):
     """Return its variables, with the test's provider in the place of GitLab, and loopback as the address of the service."""
     job, approle, _ = (
         yaml.safe_load(text.replace("https://gitlab.example.org", issuer).replace("192.0.2.10/32", "127.0.0.0/8"))
-        for text in examples("runbooks/job-login.md", "yaml")
+        for text in Page("docs/runbooks/job-login.md").blocks("yaml")
     )
     job["vault_config_auth_methods"][0]["settings"]["oidc_discovery_ca_pem"] = ca_file.read_text().strip()
     job["vault_config_roles"] += approle["vault_config_roles"]
@@ -82,7 +78,7 @@ def run(server, program, text, directory, **variables):
 
 
 def test_hvac_writes_and_reads_a_secret_of_the_user(server, tmp_path):
-    (example,) = examples("other-tools.md", "python")
+    example = Page("docs/other-tools.md").block("import hvac")
     result = run(server, [sys.executable, "-c"], example, tmp_path, OIDC_ACCESS_TOKEN=server.provider.token("a-1@egi.eu"))
     assert result.stdout == "correct horse\n", result.stderr
 
@@ -107,7 +103,7 @@ def test_the_approle_reads_only_its_folder(server):
 
 
 def test_ansible_gives_the_secret_to_all_hosts_without_printing_it(server, tmp_path):
-    (task,) = yaml.safe_load(examples("other-tools.md", "yaml")[-1])
+    (task,) = yaml.safe_load(Page("docs/other-tools.md").block("set_fact"))
     check = {"ansible.builtin.assert": {"that": "db_password == 'of the VO'"}}
     play = yaml.safe_dump([{"hosts": "all", "connection": "local", "gather_facts": False, "tasks": [task, check]}])
     program = ["sh", "-c", 'printf %s "$1" > play.yml && "$0" -m ansible playbook -v -i a,b play.yml', sys.executable]
@@ -119,7 +115,7 @@ def test_ansible_gives_the_secret_to_all_hosts_without_printing_it(server, tmp_p
 
 
 def test_the_agent_keeps_a_private_file_up_to_date(server, tmp_path):
-    settings = examples("other-tools.md", "text")[-1]
+    settings = Page("docs/other-tools.md").block("auto_auth")
     assert PRODUCTION in settings
     for old, new in ((PRODUCTION, address(server)), ("/etc/bao", tmp_path), ("/etc/app", tmp_path), ("ci/db", "ci/agent")):
         settings = settings.replace(old, str(new))

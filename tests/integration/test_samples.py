@@ -285,8 +285,8 @@ def test_a_running_vm_gets_new_values(service, tmp_path):
     assert vm.secrets == {"db/password": own["password"], "db/port": str(own["port"]), "vo/key": shared["key"]}
 
 
-def test_the_tokens_in_user_data_are_found_and_looked_up(service, tmp_path):
-    """The tokens are no longer valid after the restore, so the test only checks that each one is listed."""
+def test_wait_refuses_tokens_that_do_not_name_their_service(service, tmp_path):
+    """Such tokens are from release 1.7.0 or older. A VM still opens them with the program in its own user data."""
     (tmp_path / "user-data").write_text(text("user-data").replace(":15599", f":{service.cluster.servers[0].port}"))
     result = delivery.run(service, "--wait", str(tmp_path / "user-data"))
-    assert [line.partition(":")[0] for line in result.stdout.splitlines()] == ["db", "vo"], result.stderr
+    assert (result.returncode, result.stdout, "this version of the program" in result.stderr) == (2, "", True), result.stderr

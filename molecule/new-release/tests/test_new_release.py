@@ -386,8 +386,9 @@ def test_a_cached_login_and_its_locker_work_with_the_old_and_the_new_client(lab:
     assert ben.run("fedcloud secret get replaced k", AT_A_NODE) == "first"
     ben.run("fedcloud secret delete app; fedcloud secret undo app", AT_A_NODE)
     assert values() == ["in-folder", "in-locker"]
-    assert "db: opened" in ben.run("secrets-for-vm --wait user-data", AT_A_NODE)
-    tokens = ben.run("fedcloud secret patch vm/db password=new && secrets-for-vm --tokens vm/db 2> /dev/null", AT_A_NODE)
+    ben.run("fedcloud secret patch vm/db password=new && secrets-for-vm --tokens vm/db -o tokens", AT_A_NODE)
+    tokens = ben.run("cat tokens")
     lab.ssh(cloud_init.VM, "/usr/local/sbin/open-secrets - && systemctl restart app", stdin=tokens)  # the release's program
     assert lab.ssh(cloud_init.VM, "cat /run/app-has") == "new"
+    assert "db: opened" in ben.run("secrets-for-vm --wait tokens", AT_A_NODE)
     assert "deleted the locker" in ben.run("fedcloud secret logout", AT_A_NODE)
