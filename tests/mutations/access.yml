@@ -456,3 +456,10 @@
   old: if not spellings and (others
   new: if False and (others
   test: tests/integration/users/test_people.py::test_another_spelling_is_named_if_aliases_are_case_sensitive
+
+- fault: A run writes a policy that grants more than its plan shows
+  promise: docs/declarations.md, "Declarations that are refused"
+  file: plugins/module_utils/reconcile/refusals.py
+  old: if ident in written for message
+  new: if False for message
+  test: tests/integration/reconcile/test_refusals.py::test_a_refused_policy_is_not_written_and_nothing_changes

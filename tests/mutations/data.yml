@@ -351,3 +351,17 @@
   old: .encode() + self.config.read_bytes())
   new: .encode())
   test: tests/integration/programs/test_sftp_copies.py::test_the_upload_is_tested_until_it_has_worked_with_these_settings
+
+- fault: A replaced CA is not noticed
+  promise: docs/engines.md, "Runs record the fingerprint of each CA"
+  file: plugins/module_utils/reconcile/ledger.py
+  old: ledger.fingerprints |= content.get("fingerprints") or {}
+  new: pass
+  test: tests/integration/reconcile/test_engines.py::test_another_ca_with_the_same_fields_is_reported_until_it_is_declared_again
+
+- fault: No backup has a key that a run has generated
+  promise: docs/engines.md, "A run that has generated a key"
+  file: plugins/action/configure.py
+  old: " or plan.generates_keys"
+  new: ""
+  test: tests/integration/reconcile/test_new_keys.py::test_the_backup_after_a_run_has_its_new_key

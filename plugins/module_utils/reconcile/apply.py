@@ -119,7 +119,7 @@ class Run:
                 raise ReconcileError(f"{reason} Nothing was changed.")
             notes.append(reason)
         contents = Contents(self.server, [] if self.access_only else self._all_objects(live.accessors), stored, live)
-        written = refusals.written_by(contents.added_to(plan).steps)
+        written = refusals.written_by(contents.added_to(plan).steps) - self._with_the_same_own_rules(plan, live)
         problems += refusals.enforce(refusals.find(self.declaration, written), written)
         plan = self._with_removed_content(keeping_secrets(plan, live) if self.keep_secrets else plan)
         open_methods = leftovers.open_methods(plan, live)
@@ -229,6 +229,14 @@ class Run:
                 f"{reason}. Set OIDC_ACCESS_TOKEN or a working OIDC_AGENT_ACCOUNT, and run this again. Nothing was changed."
             )
         return [f"{reason}. Set OIDC_ACCESS_TOKEN or a working OIDC_AGENT_ACCOUNT when you apply it."]
+
+    def _with_the_same_own_rules(self, plan: Plan, live: Live) -> set[Ident]:
+        """Return the policies in which only the generated rules change, as they can with an upgrade."""
+        before = {step.ident: step.before["policy"] for step in plan.steps if _changes_only_generated_rules(step)}
+        # Compare with the policy's own text, because that could imitate the line before the generated rules.
+        own = replace(self.declaration, objects=[each for each in self.declaration.objects if each.ident.kind not in INNER])
+        changed = (each for each in own.all_objects(live.accessors) if each.ident in before) if before else ()
+        return {each.ident for each in changed if each.content["policy"].strip() == without_rights(before[each.ident])}
 
     def _login_changes(self, plan: Plan) -> list[Step]:
         """Return the changes that could lock operators out."""

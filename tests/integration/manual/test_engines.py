@@ -23,7 +23,7 @@ ENGINES = read_matrix(REPOSITORY / "files/engines-access-matrix.yml")
 PRODUCTION = "https://vault.services.fedcloud.eu:8200"
 
 
-def variables(words, values=None):
+def variables(block):
     def trusted(value):
         if isinstance(value, dict):
             return {key: trusted(each) for key, each in value.items()}
@@ -31,7 +31,7 @@ def variables(words, values=None):
             return list(map(trusted, value))
         return trust_as_template(value) if isinstance(value, str) else value
 
-    return trusted(yaml.safe_load(PAGE.block(words, values)))
+    return trusted(yaml.safe_load(block))
 
 
 @pytest.fixture(scope="module")
@@ -48,8 +48,8 @@ def service(tmp_path_factory):
 @pytest.fixture(scope="module")
 def plan(service):
     """Apply the first two examples as an operator, and return the plan that the pull request had."""
-    mounts = variables("root/generate/internal", {PRODUCTION: service.environment["VAULT_ADDR"]})
-    logins = variables("certs/my-project", {"inventory_dir ~ '/clients-ca.pem'": "vault_config_issuer_ca_file"})
+    mounts = variables(PAGE.block("root/generate/internal", {PRODUCTION: service.environment["VAULT_ADDR"]}))
+    logins = variables(PAGE.block("certs/my-project", {"inventory_dir ~ '/clients-ca.pem'": "vault_config_issuer_ca_file"}))
     declaration = declared(service, **mounts, **logins)
     markdown = as_job(service, declaration).succeeded()["markdown"]
     service.server.run(declaration, jwt=service.checkin.token(OPERATOR)).succeeded()
@@ -93,7 +93,7 @@ def unchanged(tmp_path_factory):
 def test_an_operator_creates_an_intermediate_ca_with_a_role_of_their_own(unchanged, tmp_path):
     service = unchanged
     (tmp_path / "pki-admin.hcl").write_text(PAGE.block('path "issuing/'))
-    own = declared(service, **variables("name: pki-admin", {"<your subject>": OPERATOR, "oidc-agent": CLIENT}))
+    own = declared(service, **variables(PAGE.block("name: pki-admin", {"<your subject>": OPERATOR, "oidc-agent": CLIENT})))
     service.server.run(own, jwt=service.checkin.token(OPERATOR), policy_dir=str(tmp_path)).succeeded()
     need("openssl")
     address = {PRODUCTION: service.environment["VAULT_ADDR"]}

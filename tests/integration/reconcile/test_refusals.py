@@ -32,7 +32,7 @@ def with_more(service, **more):
 @pytest.fixture
 def root(service):
     """A client of a server that has the AppRole `leaked`, which the tests no longer declare."""
-    service.run(with_more(service, roles=[role("approle", "leaked")])).succeeded()
+    service.run(with_more(service, roles=[role("approle", "leaked")]), remove=["auth:cert"]).succeeded()
     return service.client()
 
 
@@ -90,3 +90,13 @@ def test_a_lasting_login_with_a_policy_of_operators_is_refused_unless_the_server
     (problem,) = service.run(with_more(service, auth=[method])).succeeded()["problems"]
 
     assert ("Remove token_period" in problem, root.read("auth/approle/role/leaked")) == (True, None)
+
+
+def test_new_generated_rules_do_not_count_as_a_change_of_a_refused_policy(service, root):
+    root.write("sys/policies/acl/egi-secrets-review", {"policy": HEREDOC})
+    policies = [{"name": "egi-secrets-review", "file": "own.hcl"}]
+    mounts = [{"path": "transit", "type": "transit", "objects": {"keys/app": {}}}]
+
+    (problem,) = service.run(with_more(service, policies=policies, mounts=mounts)).succeeded()["problems"]
+
+    assert ("has a heredoc" in problem, root.read("auth/approle/role/leaked")) == (True, None)
