@@ -34,6 +34,7 @@ jobs:
           apt-get install --quiet=2 --yes --no-install-recommends ca-certificates git make python3 python3-venv sudo
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1  # v7.0.1
         with:
+          persist-credentials: false
           fetch-depth: 0  # some tests run the code of an earlier release
       - uses: ./.github/actions/prepare
       - name: Create a user with sudo, as on a developer's machine

@@ -1,4 +1,4 @@
-# Builds the collection, the client's wheel and the manual from a tag. It publishes nothing: see CONTRIBUTING.md, "Make a release".
+# Builds the files of a release from its tag, and publishes them. See CONTRIBUTING.md, "Make a release".
 name: Release
 on:
   push:
@@ -17,6 +17,7 @@ jobs:
           apt-get install --quiet=2 --yes --no-install-recommends ca-certificates git make python3 python3-venv
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1  # v7.0.1
         with:
+          persist-credentials: false
           fetch-depth: 0  # some tests run the code of an earlier release
       - name: Let git read the checkout, which belongs to the runner's user
         run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
@@ -28,3 +29,22 @@ jobs:
           name: egi-secrets-${{ github.ref_name }}
           path: artefacts/release
           if-no-files-found: error
+  # Only this job may write, so it installs nothing, and runs no code of the repository or of its dependencies.
+  publish:
+    needs: build
+    runs-on: ubuntu-24.04
+    timeout-minutes: 10
+    permissions:
+      actions: read
+      contents: write
+    env:
+      GH_TOKEN: ${{ github.token }}
+      GH_REPO: ${{ github.repository }}
+    steps:
+      - name: Attach the files to a release, with the changelog's entry as its text
+        shell: bash
+        run: |
+          gh run download "$GITHUB_RUN_ID" --name "egi-secrets-$GITHUB_REF_NAME" --dir release
+          mv release/NOTES.md .
+          (cd release && sha256sum --check SHA256SUMS)
+          gh release create "$GITHUB_REF_NAME" --verify-tag --title "egi.secrets ${GITHUB_REF_NAME#v}" --notes-file NOTES.md release/*

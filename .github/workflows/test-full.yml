@@ -17,6 +17,8 @@ jobs:
       parts: ${{ steps.list.outputs.parts }}
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1  # v7.0.1
+        with:
+          persist-credentials: false
       - name: List the parts
         id: list
         shell: bash
@@ -40,6 +42,7 @@ jobs:
           apt-get install --quiet=2 --yes --no-install-recommends ca-certificates git make python3 python3-venv
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1  # v7.0.1
         with:
+          persist-credentials: false
           fetch-depth: 0  # some tests run the code of an earlier release
       - uses: ./.github/actions/prepare
       - run: make test-part PART=${{ matrix.part }}
@@ -50,6 +53,8 @@ jobs:
     timeout-minutes: 45
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1  # v7.0.1
+        with:
+          persist-credentials: false
       # With a token, because all runners at one address share GitHub's rate limit for anonymous requests.
       - name: Read the list of OpenBao's releases
         env:

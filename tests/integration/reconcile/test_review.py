@@ -4,6 +4,7 @@ import re
 import subprocess
 
 import pytest
+import yaml
 from ansible.template import trust_as_template
 from markdown_it import MarkdownIt
 
@@ -207,3 +208,12 @@ def test_each_action_is_pinned_by_commit():
     used = [line.split()[-3:] for file in files for line in re.findall(r" uses: [^.].*", file.read_text())]
     assert used
     assert [each for each in used if not re.fullmatch(r"\S+@[0-9a-f]{40} # v[\d.]+", " ".join(each))] == []
+
+
+def test_no_checkout_keeps_its_credentials_and_only_the_job_that_publishes_may_write_to_the_repository():
+    workflows = [yaml.safe_load(file.read_text()) for file in WORKFLOWS]
+    jobs = [(name, {"permissions": each["permissions"]} | job) for each in workflows for name, job in each["jobs"].items()]
+    checkouts = [step for _, job in jobs for step in job["steps"] if "actions/checkout@" in step.get("uses", "")]
+
+    assert {step.get("with", {}).get("persist-credentials") for step in checkouts} == {False}
+    assert [name for name, job in jobs if job["permissions"].get("contents") == "write"] == ["publish"]
