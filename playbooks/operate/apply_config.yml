@@ -77,7 +77,7 @@
             name: vault_cluster
             tasks_from: unlock
 
-    - name: Take a backup, so that a restore does not bring back revoked access
+    - name: Take a backup, so that a restore neither brings back revoked access nor loses a new key
       ansible.builtin.include_role:
         name: backup
         tasks_from: after-revocation
