@@ -1,7 +1,7 @@
 """Takes code blocks from the manual, so that tests run the commands that readers copy.
 
     page = Page("docs/runbooks/change-setting.md").section("Data directory")
-    lab.ssh(node, "bash -e", stdin=page.block("systemctl stop", {"/srv/openbao": "/srv/other"}))
+    lab.ssh(node, "bash", stdin=page.block("systemctl stop", {"/srv/openbao": "/srv/other"}))
 
 If a scenario reads a page, list the page in READ_BY_SCENARIOS in .ci/parts.py.
 """
@@ -9,14 +9,15 @@ If a scenario reads a page, list the page in READ_BY_SCENARIOS in .ci/parts.py.
 from __future__ import annotations
 
 import re
-import textwrap
 from collections.abc import Mapping
 from pathlib import Path
 
+from markdown_it import MarkdownIt
+
 _PROJECT = Path(__file__).resolve().parents[2]
-_BLOCK = re.compile(r"^ *```(?P<language>\w*)\n(?P<code>.*?)^ *```$", re.MULTILINE | re.DOTALL)
-# Matches whole blocks too, so that a comment in a block is not taken for a heading.
-_BLOCK_OR_HEADING = re.compile(_BLOCK.pattern + r"|^(?P<level>#+) (?P<title>[^\n]+)", _BLOCK.flags)
+# Matches whole fenced blocks too, so that a comment in a block is not taken for a heading.
+_BLOCK_OR_HEADING = re.compile(r"^ *```\w*\n.*?^ *```$|^(?P<level>#+) (?P<title>[^\n]+)", re.MULTILINE | re.DOTALL)
+_MARKDOWN = MarkdownIt().disable("inline")
 
 
 class Page:
@@ -38,9 +39,8 @@ class Page:
 
     def blocks(self, language: str | None = None) -> list[str]:
         """Return all code blocks without their indentation, or those of one language. Commands have the language ""."""
-        return [
-            textwrap.dedent(found["code"]) for found in _BLOCK.finditer(self.text) if language in (None, found["language"])
-        ]
+        blocks = (token for token in _MARKDOWN.parse(self.text) if token.type in ("fence", "code_block"))
+        return [block.content for block in blocks if language in (None, block.info)]
 
     def block(self, words: str = "", values: Mapping[str, object] | None = None) -> str:
         """Return the only code block that contains `words`. See `filled_in` for `values`."""

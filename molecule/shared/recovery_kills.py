@@ -50,7 +50,7 @@ def data_moved_aside(lab: Lab) -> Sequence[str]:
     assert secret(lab, "PUT", {"value": "written after the snapshot"}).status == 204
     for node in lab.nodes:
         lab.ssh(node, STOP_AND_RECORD)
-        lab.ssh(node, "bash -e", stdin=Page("docs/runbooks/damaged-node.md").block("The data is in"))
+        lab.ssh(node, "bash", stdin=Page("docs/runbooks/damaged-node.md").block("The data is in"))
     options = f"backup={snapshot} bundle_id={lab.bundle()['bundle_id']} accept_data_loss=true"
     return (*NO_NAMES, "-e", options)
 

@@ -11,14 +11,17 @@ from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
+import yaml
 
+from shared.manual import Page
 from tests.integration.configured import Configured, declared
+from tests.integration.manual.terminal import environment, output_of
 from tests.integration.plugins import REPOSITORY
 from tests.integration.servers import LOOPBACK, Authority, Cluster, Server
 
 OK, WARNING, CRITICAL, UNKNOWN = range(4)
-# As in docs/probe.md.
-SETTINGS = {"token_policies": ["default"], "token_ttl": "5m", "secret_id_bound_cidrs": ["127.0.0.1/32"]}
+PAGE = Page("docs/probe.md")
+ROLES = yaml.safe_load(PAGE.block("vault_config_roles", {"192.0.2.10": LOOPBACK}))["vault_config_roles"]
 
 
 @pytest.fixture(scope="module")
@@ -28,7 +31,7 @@ def service(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Configured]:
     try:
         service = Configured.start(cluster, REPOSITORY / "files/policies")
         declaration = declared(service.provider)
-        declaration["roles"].append({"auth": "approle", "name": "argo", "settings": SETTINGS})
+        declaration["roles"] += ROLES
         service.run(declaration).succeeded()
         yield service
     finally:
@@ -57,6 +60,17 @@ def probe(server: Server, *options: str, limits: tuple[str, ...] = ("-C", "0")) 
     result = subprocess.run([*command, *arguments], capture_output=True, text=True, check=False, timeout=20)
     assert result.stderr == ""
     return result.returncode, result.stdout
+
+
+@pytest.mark.usefixtures("credentials")
+def test_the_command_of_the_manual_commits_a_write(server: Server, tmp_path: Path) -> None:
+    target = f"{server.fqdn} -p {server.port} --address {LOOPBACK} --ca-file {server.ca_file} -C 0"
+    example = PAGE.block("SECRETS OK", {"vault.services.fedcloud.eu": target, "/etc/nagios/secrets": tmp_path})
+    variables = environment(tmp_path, check_secrets=f'exec {sys.executable} {REPOSITORY}/files/probes/check_secrets "$@"')
+
+    output = output_of(example.partition("SECRETS OK")[0], tmp_path, variables)
+
+    assert output.startswith("SECRETS OK - write committed in")
 
 
 def test_a_healthy_server_is_ok(server: Server) -> None:

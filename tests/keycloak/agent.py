@@ -8,7 +8,7 @@ import sys
 from pathlib import Path
 from tempfile import TemporaryDirectory
 
-from shared.manual import Page
+from shared.manual import Page, filled_in
 from tests.integration.fedcloud_client.user import COMMAND, PACKAGE, published
 from tests.integration.plugins import REPOSITORY
 from tests.keycloak.realm import CLI, CheckinRealm
@@ -72,10 +72,14 @@ class Shell:
         """Create an account as the manual says. Start an agent only if none is running."""
         realm = self.service.realm
         if isinstance(realm, CheckinRealm):
-            page, values = MANUAL, {"https://aai.egi.eu/auth/realms/egi": realm.issuer, "…": CLI}
+            recipe, values = (
+                MANUAL.block("oidc-gen --manual"),
+                {"https://aai.egi.eu/auth/realms/egi": realm.issuer, "…": CLI},
+            )
         else:
-            page, values = Page("docs/other-providers.md"), {"https://login.example.org/realms/research": realm.issuer}
-        commands = page.block("oidc-gen --manual", values | {" egi\n": f" --cert-path {realm.keycloak.ca_file} {account}\n"})
+            recipe = Page("docs/other-providers.md").block("oidc-gen --manual")
+            values = {"https://login.example.org/realms/research": realm.issuer}
+        commands = filled_in(recipe, values | {" egi\n": f" --cert-path {realm.keycloak.ca_file} {account}\n"})
         start, generate = commands.split("\n", 1)
         if "OIDC_SOCK" not in self.variables:
             self.type(start)

@@ -36,6 +36,10 @@ def test_a_section_has_its_subsections_and_does_not_end_at_a_comment():
     assert PAGE.section("Second").block() == "start again\n"
 
 
+def test_an_indented_block_is_a_block_but_the_text_of_a_list_is_not():
+    assert Page("page.md", "Run:\n\n    start\n\n1. Step:\n\n    More text.\n").blocks("") == ["start\n"]
+
+
 def test_blocks_are_selected_by_language():
     assert PAGE.blocks("") == ["stop <node>\n", "start again\n"]
 

@@ -19,11 +19,6 @@ OLD, DOWN, SPARE = ["vault-iisas", "vault-infn", "vault-ifca"], "vault-ifca", "v
 PAGE = Page("docs/migration.md")
 
 
-def block(words):
-    """Return the code block in docs/migration.md that contains `words`. Exactly one must match."""
-    return PAGE.block(words).replace("inventories/production", "inventory")
-
-
 class Operators:
     """The operators, with their own repository."""
 
@@ -31,12 +26,12 @@ class Operators:
         self.controller, self.old, self.lab = controller, old, old.lab
         self.old_token = ""
 
-    def paste(self, words, options="", *, operator="alice", typed="", **variables):
+    def paste(self, recipe, options="", *, operator="alice", typed="", **variables):
         """Run a code block of docs/migration.md, and enter the passwords of sudo and ansible-vault."""
-        commands = f"export OIDC_AGENT_ACCOUNT=egi\n{block(words).rstrip()}{options}\n"  # as in docs/playbooks.md
+        commands = f"export OIDC_AGENT_ACCOUNT=egi\n{recipe.rstrip()}{options}\n"  # as in docs/playbooks.md
         variables |= {"FROM_AGENT": self.old.checkin.token(operator), "OLD_VAULT_TOKEN": self.old_token}
         typed += "\n" + self.lab.secret("vault-password")
-        run = self.controller.execute(["bash", "-ec", commands], operator, variables, typed)
+        run = self.controller.execute(["bash", "-c", commands], operator, variables, typed)
         assert run.returncode == 0, run.output[-6000:]
         return run
 
@@ -48,14 +43,17 @@ class Operators:
         self.controller.set(endpoint_names=[{"name": name, "candidates": list(sites)} for name in NAMES])
 
     def prepare(self):
-        assert f"ssh -t {SPARE}.lab.test sudo secrets-migration key" in self.paste("migrate.prepare").text
+        assert f"ssh -t {SPARE}.lab.test sudo secrets-migration key" in self.paste(PAGE.block("migrate.prepare")).text
         for key in self.old.keys[:3]:
             self.lab.ssh(SPARE, "secrets-migration key", stdin=key)
 
     def add(self, hosts):
         for host in hosts:
-            self.lab.ssh(host, "bash -e", stdin=block("/root/old-vault"))
-        runs = [self.paste("operate.replace_site", operator=name) for name in ["alice", "bob", "alice"][: len(hosts) + 1]]
+            self.lab.ssh(host, "bash", stdin=PAGE.block("/root/old-vault"))
+        runs = [
+            self.paste(PAGE.block("operate.replace_site"), operator=name)
+            for name in ["alice", "bob", "alice"][: len(hosts) + 1]
+        ]
         assert "The members of Raft are" in runs[-1].text, runs[-1].output
 
 
@@ -95,9 +93,10 @@ def test_the_survey_passes_with_a_host_that_is_down(lab, old, operators):
     operators.name_sites("cesnet")
     operators.controller.set(migration_old_hosts_down=[DOWN])
     login = {"VAULT_ADDR": f"https://{OLD[0]}.lab.test:8200", "VAULT_CACERT": old.ca, "VAULT_TOKEN": old.tokens["root"]}
-    operators.old_token = re.search(r"(?m)^token +(\S+)", operators.paste("vault policy write", **login).output)[1]
+    created = operators.paste(PAGE.block("vault policy write"), **login).output
+    operators.old_token = re.search(r"(?m)^token +(\S+)", created)[1]
 
-    survey = operators.paste("migrate.survey", typed=operators.old_token).text
+    survey = operators.paste(PAGE.block("migrate.survey"), typed=operators.old_token).text
 
     assert "1 secrets in the older layout" in survey
     assert "vault auth disable ldap" in survey
@@ -107,7 +106,7 @@ def test_the_survey_passes_with_a_host_that_is_down(lab, old, operators):
 def test_the_rehearsal_passes(operators):
     operators.prepare()
 
-    report = operators.paste("migrate.rehearse").text
+    report = operators.paste(PAGE.block("migrate.rehearse")).text
 
     assert "Of the 205 secrets in KV version 1, 205 were also read" in report
     assert "Closed on the copy: auth:userpass" in report
@@ -115,13 +114,13 @@ def test_the_rehearsal_passes(operators):
 
 def test_the_service_moves_to_the_spare_host(old, operators):
     operators.prepare()
-    operators.paste("migrate.move")
+    operators.paste(PAGE.block("migrate.move"))
 
     assert old.named_hosts() == [SPARE] * 2
 
 
 def test_the_inventory_is_applied_to_one_node(old, operators):
-    operators.paste("egi.secrets.site")
+    operators.paste(PAGE.block("egi.secrets.site"))
 
     assert old.programs(SPARE).results() == WORKING
 
@@ -142,7 +141,7 @@ def test_the_remaining_old_hosts_join_the_new_cluster(operators):
 
 def test_the_generic_names_move_back_to_the_old_hosts(old, operators):
     operators.name_sites("infn", "ifca", "cesnet")
-    operators.paste("egi.secrets.site")
+    operators.paste(PAGE.block("egi.secrets.site"))
     operators.controller.play("operate.drain_site", "-e", "site=cesnet", jwt=old.checkin.token("alice"))
 
     assert set(old.named_hosts()) <= set(OLD)
@@ -152,7 +151,7 @@ def test_the_temporary_host_is_removed_and_old_lockers_still_work(old, operators
     operators.name_sites("infn", "ifca")
     operators.name_hosts(vault=OLD, spare=[SPARE])
 
-    run = operators.paste("operate.replace_site", f" -e remove={SPARE} -e wipe=true")
+    run = operators.paste(PAGE.block("operate.replace_site"), f" -e remove={SPARE} -e wipe=true")
 
     assert f"The members of Raft are {', '.join(sorted(OLD))}." in run.text
     assert old.client(DOWN, old.tokens["locker"]).read("cubbyhole/db") == {"password": "in the locker"}
@@ -160,11 +159,11 @@ def test_the_temporary_host_is_removed_and_old_lockers_still_work(old, operators
 
 
 def test_the_proposed_settings_keep_programs_working_without_legacy_access(old, operators):
-    output = operators.paste("--check").output
+    output = operators.paste(PAGE.block("--check")).output
     operators.controller.set(**yaml.safe_load("\n".join(re.findall(r"(?m)^(?:vault_config_|  - ).*", output))))
-    operators.paste("egi.secrets.site")
+    operators.paste(PAGE.block("egi.secrets.site"))
 
-    assert "Closed: " in operators.paste("close_old_access --ask-become-pass\n").text
+    assert "Closed: " in operators.paste(PAGE.block("close_old_access --ask-become-pass\n")).text
 
     assert old.programs(DOWN).results() == WORKING
     assert old.lab.api(DOWN, "GET", "auth/token/lookup-self", token=old.tokens["ada"]).status == 403

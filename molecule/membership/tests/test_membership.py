@@ -286,7 +286,7 @@ def test_a_damaged_member_is_not_unsealed_and_the_runbook_replaces_its_data(lab:
     wait_for(lambda: lab.ssh(node, "systemctl is-active openbao", check=False) == "failed\n", 120, "systemd to give up")
     for playbook in ("operate/show_status.yml", "deploy/vault.yml"):
         assert_damage_reported(lab.run(playbook, jwt=jwt), node, "crashes, or fails to start", "vault.db: permission denied")
-    lab.ssh(node, "bash -e", stdin=PAGE.section("Start it again").block())
+    lab.ssh(node, "bash", stdin=PAGE.section("Start it again").block())
     wait_for(lambda: lab.api(node, "GET", "sys/health").status == 503, 60, "a sealed server")
 
     restart_after(lab, node, f"rm {DATABASE}")
@@ -302,7 +302,7 @@ def test_a_damaged_member_is_not_unsealed_and_the_runbook_replaces_its_data(lab:
     )
     assert_damage_reported(sites.replace(jwt, "-e", f"remove={node}", "-e", "wipe=true"), node, cut)
 
-    lab.ssh(node, "bash -e", stdin=PAGE.block("The data is in"))
+    lab.ssh(node, "bash", stdin=PAGE.block("The data is in"))
     command = shlex.split(PAGE.block("replace_site", {"vault-ifca": node}))
     assert command[:4] == ["ansible-playbook", "-i", "inventory", "egi.secrets.operate.replace_site"]
     options = [word for word in command[4:] if not word.startswith("--ask-")]

@@ -94,13 +94,13 @@ class Account:
     def create(self, key):
         subprocess.run(["ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-f", self.keys / key], check=True)
         password = subprocess.check_output(["openssl", "passwd", "-6", key], text=True).strip()
-        self._follow("authorized_key", {"jo.pub": self.keys / f"{key}.pub", "$6$…": password}, 0)
+        self._follow(OPERATORS.block("authorized_key", {"jo.pub": self.keys / f"{key}.pub", "$6$…": password}), 0)
 
     def delete(self, exit_code=0):
-        self._follow("userdel", {}, exit_code)
+        self._follow(OPERATORS.block("userdel"), exit_code)
 
-    def _follow(self, words, values, exit_code):
-        run = paste(self.lab, OPERATORS.block(words, values), self.keys)
+    def _follow(self, recipe, exit_code):
+        run = paste(self.lab, recipe, self.keys)
         assert (run.returncode, "FAILED" in run.output) == (exit_code, False), run.output
 
     def ssh(self, node, key, command):
@@ -298,7 +298,7 @@ def test_the_runbooks_restore_a_deleted_mount_on_the_same_hosts(lab, service):
     service.wait_for_status(lambda text: "was deleted" in text, "the report of the lost mount")
 
     for node in lab.nodes:
-        lab.ssh(node, "bash -e", stdin=DAMAGED_NODE.block("The data is in"))
+        lab.ssh(node, "bash", stdin=DAMAGED_NODE.block("The data is in"))
     service.paste(RESTORE.block("operate.restore_cluster", backup).rstrip() + " -e accept_data_loss=true")
     service.play("operate/unseal.yml")
     service.play("site.yml")

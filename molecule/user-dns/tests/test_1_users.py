@@ -16,11 +16,12 @@ from selenium.webdriver import ActionChains, Chrome, Keys
 from shared import web
 from shared.csr import names_in, request_for
 from shared.lab import Lab
-from shared.manual import Page
+from shared.manual import Page, filled_in
 from shared.sign_in import Form
 from shared.user_dns import DOMAIN, HOST, URL, Host, User, connect, values
 
 MANUAL = Page("docs/user-dns.md")
+ACME_RECIPES = {"lego": MANUAL.block("# lego"), "certbot": MANUAL.block("# certbot"), "acme.sh": MANUAL.block("# acme.sh")}
 CA = "https://checkin.lab.test:14000/dir"
 WIDTH = "return document.documentElement.scrollWidth"
 CUT_OFF = "return [...document.querySelectorAll('pre')].some(each => each.scrollWidth > each.clientWidth)"
@@ -265,7 +266,7 @@ def test_acme_clients_get_a_certificate_for_a_name_and_its_wildcard(
     lab: Lab, ada: User, *, vm: str, program: str, options: str, file: str
 ) -> None:
     host = ada.register(f"by-{program.replace('.', '-')}")
-    script, count = re.subn(rf"(?m)^{program} ", f"{program} {options} ", MANUAL.block(f"# {program}", values_of(host)))
+    script, count = re.subn(rf"(?m)^{program} ", f"{program} {options} ", filled_in(ACME_RECIPES[program], values_of(host)))
     assert count == 1, "without these options, it would ask a public CA"
     lab.ssh(vm, "rm -rf .lego .acme.sh /etc/letsencrypt/{accounts,live,archive,renewal}; bash", stdin=script)
     assert names_in(lab.ssh(vm, f"cat {file.format(host.fqdn)}")) == {host.fqdn, f"*.{host.fqdn}"}

@@ -9,6 +9,9 @@ from contextlib import closing
 from pathlib import Path
 from typing import Any
 
+import yaml
+
+from shared.manual import Page
 from tests.integration.plugins import run_plugin
 from tests.integration.servers import LOOPBACK, Authority, Cluster, Server, server_binary
 
@@ -28,6 +31,15 @@ def add_options(server: Server, top_level: dict[str, object], listener: dict[str
 def validation(file: Path) -> subprocess.CompletedProcess[str]:
     command = [server_binary(), "operator", "validate-config", f"-config={file}"]
     return subprocess.run(command, capture_output=True, text=True, check=False)
+
+
+def test_the_server_accepts_the_example_of_the_manual(tmp_path: Path, authority: Authority) -> None:
+    example = yaml.safe_load(Page("docs/server-options.md").block("vault_server_listener_options"))
+    (server,) = Cluster(tmp_path, ["infn"], authority).servers
+
+    result = validation(add_options(server, example["vault_server_options"], example["vault_server_listener_options"]))
+
+    assert result.returncode == 0, result.stdout + result.stderr
 
 
 def test_the_server_sends_each_header_unchanged(tmp_path: Path, authority: Authority) -> None:

@@ -2,23 +2,49 @@
 
 from __future__ import annotations
 
+import json
+import re
 import shlex
 
 import pytest
 
 from shared.manual import Page
 from tests.integration.fedcloud_client.user import COMMAND
-from tests.integration.manual.terminal import PRODUCTION, environment, run
+from tests.integration.manual.terminal import PRODUCTION, environment, run, terminal
+from tests.integration.test_access import MEMBER, VO
 
 MANUAL, GUIDE = Page("docs/client.md"), Page("docs/client-guide.md")
 
 
 @pytest.fixture
-def paste(user):
+def programs(user):
     programs = {"oidc-token": 'echo "$OIDC_ACCESS_TOKEN"', "fedcloud": f'exec {shlex.join(COMMAND)} "$@"'}
     programs["ssh"] = 'cat "$2"'  # test_applications.py has the real one
-    variables = user.variables | environment(user.home, **programs)
-    return lambda commands, **more: run(commands, user.home, variables | more)
+    return environment(user.home, **programs)
+
+
+@pytest.fixture
+def paste(user, programs):
+    return lambda commands, **more: run(commands, user.home, user.variables | programs | more)
+
+
+@pytest.fixture
+def answer(user, programs):
+    """Paste commands into a terminal, type an answer at each of their prompts, and return the last output."""
+
+    def answer(commands, *answers):
+        with terminal(user.home, user.variables | programs) as shell:
+            screen = shell.enter(f"{{ echo START=$?\n{commands}\n}}", until=r"(?s)START=0.*(: |reader\$ )\Z")
+            for each in answers:
+                screen = shell.enter(each, until=r"(: |reader\$ )\Z")
+            return screen
+
+    return answer
+
+
+def typed_in(session):
+    """Return the commands of a block that shows them with their output."""
+    return "\n".join(re.findall(r"(?m)^\$ (.*)", session))
 
 
 @pytest.mark.parametrize(
@@ -56,3 +82,95 @@ def test_the_guide_starts_an_application_and_ssh_with_their_stored_files(user, p
 
     assert paste(GUIDE.block("@.env")).stdout == "horse\n"
     assert paste(GUIDE.block("@id_ed25519")).stdout == "first\nsecond\n"
+
+
+def test_the_guide_stores_and_shows_a_secret(answer):
+    session = GUIDE.block("user=ada --ask")
+
+    assert session.partition("get app/db\n")[2] in answer(typed_in(session), "correct-horse", "correct-horse")
+
+
+def test_the_guide_starts_an_application_with_an_env_file(user, paste):
+    (user.home / "app").write_text('#!/bin/sh\necho "$DB_PASSWORD"\n')
+    (user.home / "app").chmod(0o755)
+    (user.home / "app.env").write_text("DB_PASSWORD=secret://app/db:password\n")
+    recipe = GUIDE.block("--env-file")
+
+    assert paste(recipe).stdout == ""
+    user.store("app/db", {"password": "horse"})
+    assert paste(recipe).stdout == "horse\n"
+
+
+def test_a_patch_changes_nothing_if_the_password_is_mistyped(user, answer):
+    before = {"user": "ada", "old_password": "old"}
+    user.store("app/db", before)
+    recipe = MANUAL.block("--remove old_password")
+
+    answer(recipe, "horse", "house")
+    assert user.stored("app/db") == before
+    answer(recipe, "horse", "horse")
+    assert user.stored("app/db") == {"user": "ada", "port": "5432", "password": "horse"}
+
+
+def test_a_secret_is_encrypted_with_a_typed_passphrase_and_read_with_its_file(user, answer):
+    (user.home / ".app-passphrase").write_text("horse\n")
+
+    assert "horse" in answer(MANUAL.block("--ask-passphrase"), *["horse"] * 4)
+    assert user.stored("app/db")["password"] != "horse"
+
+
+def test_a_key_file_is_replaced_only_by_a_key(user, paste):
+    file = user.home / "server.key"
+    file.write_text("old")
+    recipe = MANUAL.block("-o /etc/app/server.key", {"/etc/app": user.home})
+
+    assert (paste(recipe).returncode != 0, file.read_text()) == (True, "old")
+    user.store("app/tls", {"key": "new"})
+    assert (paste(recipe).returncode, file.read_text()) == (0, "new")
+
+
+def test_ssh_gets_its_key_as_a_file(user, paste):
+    user.store("app/ssh", {"key": "first\nsecond\n"})
+
+    assert paste(MANUAL.block("--file KEY")).stdout == "first\nsecond\n"
+
+
+def test_a_deletion_is_undone(user, paste):
+    user.store("app/db", {"password": "horse"})
+    user.caches_login()
+
+    result = paste(typed_in(MANUAL.block("undo app/db")))
+
+    assert "Restored app/db as it was before your change of" in result.stdout + result.stderr
+    assert user.stored("app/db") == {"password": "horse"}
+
+
+def test_the_example_of_an_export_is_imported(user):
+    example = MANUAL.block('{"format": 1')
+    (user.home / "app.json").write_text(example)
+
+    user.runs("put", "--recursive", "app", "@app.json")
+
+    assert {path: user.stored(f"app/{path}") for path in ("db", "web/tls")} == json.loads(example)["secrets"]
+
+
+def test_a_secret_goes_into_a_new_locker_and_not_into_the_folder(user, answer):
+    recipe = MANUAL.block("locker create") + "FEDCLOUD_LOCKER_TOKEN=$locker fedcloud secret get job password"
+
+    assert "horse" in answer(recipe, "horse", "horse")
+    assert user.stored("job") is None
+
+
+def test_whoami_shows_the_access_to_the_folder_of_a_vo(user, paste):
+    user.caches_login(VO, [MEMBER])
+    session = MANUAL.block("whoami --vo")
+
+    assert paste(typed_in(session)).stdout.splitlines()[-2:] == session.splitlines()[-2:]
+
+
+def test_usage_names_the_largest_secrets(user, paste):
+    user.store("app/tls", {"key": "x" * 800})
+
+    result = paste(typed_in(Page("docs/budgets.md").block("secret usage")))
+
+    assert re.search(r"(?s)Your folder stores about .*The largest:\n +\S+ kB  app/tls", result.stdout), result.stderr

@@ -360,12 +360,12 @@ def test_the_commands_of_the_manual(user, monkeypatch):
     manual, any_time = Page("docs/client.md"), re.compile(r"\d{4}-\d\d-\d\d \d\d:\d\d")
     user.store("test/db", THEIRS)
     user.runs("get", "-r", "app", "-o", "app.json")
-    for start in (
-        "$ fedcloud secret put --recursive test @app.json --force --dry-run",
-        "$ fedcloud secret undo --recursive",
-        "$ fedcloud secret delete --recursive",
+    for recipe in (
+        manual.block("$ fedcloud secret put --recursive test @app.json --force --dry-run"),
+        manual.block("$ fedcloud secret undo --recursive"),
+        manual.block("$ fedcloud secret delete --recursive"),
     ):
-        for line in manual.block(start).split("$ fedcloud secret ")[1:]:
+        for line in recipe.split("$ fedcloud secret ")[1:]:
             command, _, expected = line.partition("\n")
             shown = user.sees(*shlex.split(command), stdin=b"y\n")
             shown = re.sub(r"(\w[\w ]* \d( of \d)?\r)+ +\r", "", shown)  # the progress

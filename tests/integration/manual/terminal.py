@@ -90,7 +90,7 @@ def run(commands: str, home: Path, variables: dict[str, str], typed: str = "") -
 
 
 def output_of(commands: str, home: Path, variables: dict[str, str], typed: str = "") -> str:
-    """Run commands that must all succeed."""
-    result = run(f"set -e -o pipefail\n{commands}", home, variables, typed)
-    assert result.returncode == 0, result.stdout + result.stderr
+    """Run commands that must all succeed. The trap reports a failure, but does not stop them."""
+    result = run(f"trap 'echo FAILED=$? >&2' ERR\n{commands}", home, variables, typed)
+    assert result.returncode == 0 and "FAILED=" not in result.stderr, result.stdout + result.stderr
     return result.stdout

@@ -103,16 +103,21 @@ def test_the_deletion_of_a_mount_is_found_and_the_new_mount_is_accepted(node, tm
 
 
 @pytest.mark.parametrize(
-    ("page", "path", "content"),
+    ("recipe", "path", "content"),
     [
-        ("docs/runbooks/show-drift.md", "sys/policies/acl/old", {"policy": 'path "old" { capabilities = ["read"] }'}),
-        ("docs/migration.md", "operations/data/ledger/migration", {"data": {"format": 2}}),
+        (
+            Page("docs/runbooks/show-drift.md").block("with_login"),
+            "sys/policies/acl/old",
+            {"policy": 'path "old" { capabilities = ["read"] }'},
+        ),
+        (Page("docs/migration.md").block("with_login"), "operations/data/ledger/migration", {"data": {"format": 2}}),
     ],
+    ids=["drift", "migration"],
 )
 def test_a_configurator_deletes_an_object_only_with_their_own_login(
-    node, tmp_path, address, as_root, *, page, path, content
+    node, tmp_path, address, as_root, *, recipe, path, content
 ):
-    steps = Page("docs/runbooks/job-login.md").block("with_login()", address) + Page(page).block("with_login")
+    steps = Page("docs/runbooks/job-login.md").block("with_login()", address) + recipe
     (tmp_path / ".vault-token").write_text(as_root["VAULT_TOKEN"])
     node.root.write(path, content)
 
@@ -195,7 +200,8 @@ def test_a_member_sees_their_entitlements_or_an_error(node, tmp_path):
 def test_the_check_of_a_vo_folder_uses_only_the_logins_for_that_vo(node, tmp_path, address, as_root):
     vo = "vo.reading.egi.eu"
     section = VO_FOLDER.section("Check who can read and write")
-    write, read = (section.block(words, address | {"vo.example.egi.eu": vo}) for words in ("a=1", "a=2"))
+    values = address | {"vo.example.egi.eu": vo}
+    write, read = section.block("a=1", values), section.block("a=2", values)
     (tmp_path / ".vault-token").write_text(as_root["VAULT_TOKEN"])
 
     def check(steps, login):
@@ -222,3 +228,16 @@ def test_the_first_root_token_is_found_and_revoked_with_another_one(node, tmp_pa
     with pytest.raises(RefusedError, match="403"):
         first.read("auth/token/lookup-self")
     assert user.read("auth/token/lookup-self")
+
+
+def test_all_logins_are_revoked_only_with_a_root_token(node, tmp_path, address, as_root):
+    recipe = Page("docs/runbooks/logins-fail.md").block("lease revoke", address)
+    token = node.service.login_with(node.service.checkin.token("ada@egi.eu"))
+    user = node.service.server.client(token)
+
+    assert run(recipe, tmp_path, as_root | {"VAULT_TOKEN": token}).returncode != 0
+    assert user.read("auth/token/lookup-self")["ttl"] > 0
+
+    output_of(recipe, tmp_path, as_root)
+    with pytest.raises(RefusedError, match="403"):
+        user.read("auth/token/lookup-self")

@@ -1,10 +1,12 @@
 """The commands of the page "Without Ansible" lead from a backup and two PGP keys to a user's secret."""
 
 import json
+import re
 import shutil
 import socket
 from contextlib import ExitStack, contextmanager, suppress
 from dataclasses import dataclass
+from functools import partial
 from pathlib import Path
 from socketserver import BaseRequestHandler, UnixDatagramServer
 
@@ -14,7 +16,6 @@ from ansible.template import trust_as_template
 from ansible_collections.egi.secrets.plugins.module_utils.api.transport import Secret
 from ansible_collections.egi.secrets.plugins.module_utils.errors import RefusedError
 from ansible_collections.egi.secrets.plugins.module_utils.programs.backup import package
-from shared.manual import Page, filled_in
 from tests.integration.ceremony import OPERATORS, Ceremony
 from tests.integration.keys.test_rekey import Rekey
 from tests.integration.manual.terminal import environment, terminal
@@ -116,7 +117,7 @@ def keyrings(people, *names):
 
 
 def read_secret(operators):
-    output = operators.shell.paste(operators.page.block("kv get", {"<subject>": SUBJECT}))
+    output = operators.paste(PAGE.block("kv get", {"<subject>": SUBJECT}))
     return json.loads(output[output.index("{") :])["data"]
 
 
@@ -174,10 +175,10 @@ def on_node(ceremony, server, home):
     """Yield Alice and Bob with a login shell on a node, which has neither curl nor jq nor gpg."""
     need("jq")
     shutil.copy(ceremony.bundle_file, home)
-    page = Page(PAGE.path, filled_in(PAGE.text, {"/run/openbao/openbao.sock": server.socket}))
+    own_socket = partial(re.sub, "/run/openbao/openbao.sock", str(server.socket))
     profile = {"VAULT_ADDR": f"https://localhost:{server.port}", "VAULT_CACERT": str(server.ca_file)}
     with terminal(home, environment(home, **dict.fromkeys(("curl", "jq", "gpg"), "exit 127")) | profile) as shell:
-        yield Operators(shell, home, keyrings(ceremony.people, "alice", "bob"), page)
+        yield Operators(shell, home, keyrings(ceremony.people, "alice", "bob"), own_socket)
 
 
 def nodes(live, *, active):

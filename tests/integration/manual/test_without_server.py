@@ -1,12 +1,14 @@
 """Recipes that need no server work, and stop at their first failure."""
 
+import base64
 import json
 import shutil
+import sys
 
 import pytest
 
 from shared.manual import Page
-from tests.integration.manual.terminal import ansible_environment, environment, run
+from tests.integration.manual.terminal import ansible_environment, environment, output_of, run
 from tests.integration.plugins import REPOSITORY
 from tests.pgp_homes import PgpHome
 from tests.system_programs import need
@@ -30,8 +32,27 @@ def keyring():
         (Page("docs/upgrading.md").block("ansible-galaxy", RELEASE), ["ansible-galaxy", "pip"]),
         (Page("docs/runbooks/pull-request.md").block("git switch main"), ["git", "git", "ansible-playbook"]),
         (Page("docs/runbooks/identity-changes.md").block("secret logout"), ["fedcloud"] * 5 + ["rm"]),
+        (Page("docs/monitoring.md").block("operate.test_alarm"), ["ansible-playbook"] * 2),
+        (Page("docs/migration.md").block("vault policy write"), ["vault"] * 2),
+        (Page("docs/runbooks/damaged-node.md").section("Start it again").block(), ["chown", "systemctl", "systemctl"]),
+        (Page("docs/teams.md").block("git commit -S"), ["team-gpg", "git", "git", "git"]),
+        (Page("docs/guide.md").block("git add"), ["git", "git"]),
+        (Page("docs/client.md").block("shared --ask"), ["fedcloud", "fedcloud", "secrets-for-vm"]),
+        (Page("docs/client-guide.md").block("login --vo"), ["fedcloud", "fedcloud"]),
     ],
-    ids=["install", "upgrade", "apply", "new-account"],
+    ids=[
+        "install",
+        "upgrade",
+        "apply",
+        "new-account",
+        "test-alarm",
+        "migration-token",
+        "start-again",
+        "sign",
+        "commit",
+        "vo-to-vm",
+        "vo",
+    ],
 )
 def test_no_command_runs_after_one_has_failed(tmp_path, recipe, programs):
     """Each program only records its name, and the call with the number $FAILS fails."""
@@ -46,6 +67,54 @@ def test_no_command_runs_after_one_has_failed(tmp_path, recipe, programs):
 
         assert (tmp_path / "calls").read_text().split() == programs[:failing]
         assert (code == 0) == (failing > len(programs))
+
+
+def test_the_survey_starts_only_with_a_token(tmp_path):
+    recipe = Page("docs/migration.md").block("migrate.survey")
+    variables = environment(tmp_path, **{"ansible-playbook": 'echo "with $OLD_VAULT_TOKEN"'})
+
+    assert [run(recipe, tmp_path, variables, typed).stdout for typed in ("", "horse\n")] == ["", "with horse\n"]
+
+
+def test_the_team_commands_are_linked_only_after_they_are_installed(tmp_path):
+    recipe, link = Page("docs/teams.md").block("install -D"), tmp_path / ".local/bin/team-gpg"
+    link.parent.mkdir(parents=True)
+
+    assert run(recipe, tmp_path, environment(tmp_path)).returncode != 0
+    assert not link.is_symlink()
+
+    for release in ("first", "second"):
+        (tmp_path / "team-secrets").write_text(f"#!/bin/sh\necho {release}\n")
+        assert run(f"{recipe}{link}", tmp_path, environment(tmp_path)).stdout == f"{release}\n"
+
+
+def test_the_claims_of_an_access_token_are_shown(tmp_path):
+    claims = {"sub": "ada???>>>@egi.eu"}  # its encoding has the characters that differ from plain base64
+    token = f"header.{base64.urlsafe_b64encode(json.dumps(claims).encode()).decode().rstrip('=')}.signature"
+    recipe = Page("docs/other-providers.md").block("b64decode")
+
+    assert json.loads(output_of(recipe, tmp_path, environment(tmp_path) | {"OIDC_ACCESS_TOKEN": token})) == claims
+
+
+def test_the_address_of_checkin_is_added_to_the_other_hosts(tmp_path):
+    (tmp_path / "hosts").write_text("127.0.0.1 localhost\n")
+    recipe = Page("docs/runbooks/logins-fail.md").block("tee --append", {"<address>": "192.0.2.1", "/etc/hosts": "hosts"})
+
+    output_of(recipe, tmp_path, environment(tmp_path, sudo='exec "$@"'))
+
+    assert (tmp_path / "hosts").read_text() == "127.0.0.1 localhost\n192.0.2.1 aai.egi.eu\n"
+
+
+def test_the_faults_of_the_failover_page_are_simulated(tmp_path):
+    page = Page("docs/failover.md")
+    (tmp_path / "faults.json").write_text(page.block('"what": "link"'))
+    module = "ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.main"
+    program = f'PYTHONPATH={REPOSITORY}/collections exec {sys.executable} -m {module} "$@"'
+    variables = environment(tmp_path, sudo='exec "$@"', **{"endpoint-failover": program})
+
+    output_of(page.block("simulate --seed"), tmp_path, variables)
+
+    assert "<svg" in (tmp_path / "faults.svg").read_text()
 
 
 def test_a_repository_is_created_only_in_the_copy_of_the_example(tmp_path):

@@ -4,9 +4,10 @@ from __future__ import annotations
 
 import re
 import subprocess
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass
+from functools import partial
 from pathlib import Path
 
 from shared.manual import Page
@@ -25,39 +26,42 @@ class Operators:
     shell: Terminal
     directory: Path
     keyrings: dict[str, PgpHome]
-    page: Page
+    adapt: Callable[[str], str] = str  # changes a recipe for another product or socket
+
+    def paste(self, recipe: str, hidden: str = "") -> str:
+        return self.shell.paste(self.adapt(recipe), hidden)
 
     def on_own_computer(self, name: str, commands: str) -> str:
-        script = f"export GNUPGHOME={self.keyrings[name].path}\n{commands}"
-        return subprocess.check_output(["bash", "-ec", script], cwd=self.directory, text=True)
+        script = f"export GNUPGHOME={self.keyrings[name].path}\n{self.adapt(commands)}"
+        return subprocess.check_output(["bash", "-c", script], cwd=self.directory, text=True)
 
     def shares(self) -> Iterator[str]:
         for name in self.keyrings:
-            yield from self.on_own_computer(name, self.page.block(".shares[]", {"ifca": name})).split()
+            yield from self.on_own_computer(name, PAGE.block(".shares[]", {"ifca": name})).split()
 
     def unseal(self) -> None:
-        outputs = [self.shell.paste(self.page.block("operator unseal"), share) for share in self.shares()]
+        outputs = [self.paste(PAGE.block("operator unseal"), share) for share in self.shares()]
         assert re.search(r"Sealed +false", outputs[-1]), outputs
 
     def generate_root(self) -> str:
         name, keyring = next(iter(self.keyrings.items()))
         fingerprint = keyring.fingerprints()[0]
-        self.on_own_computer(name, self.page.block("gpg --export", {"<fingerprint>": fingerprint}))
-        attempt = self.shell.paste(self.page.block("pgp_key="))
+        self.on_own_computer(name, PAGE.block("gpg --export", {"<fingerprint>": fingerprint}))
+        attempt = self.paste(PAGE.block("pgp_key="))
         assert _field(attempt, "pgp_fingerprint") == fingerprint.lower()
-        submit = self.page.block("generate-root/update", {"<nonce>": _field(attempt, "nonce")})
-        *_, last = (self.shell.paste(submit, share) for share in self.shares())
-        decrypt = self.page.block("<encoded_token>", {"<encoded_token>": _field(last, "encoded_token")})
+        submit = PAGE.block("generate-root/update", {"<nonce>": _field(attempt, "nonce")})
+        *_, last = (self.paste(submit, share) for share in self.shares())
+        decrypt = PAGE.block("<encoded_token>", {"<encoded_token>": _field(last, "encoded_token")})
         token = self.on_own_computer(name, decrypt).strip()
-        self.shell.paste(self.page.block("export VAULT_TOKEN"), token)
+        self.paste(PAGE.block("export VAULT_TOKEN"), token)
         return token
 
 
-def isolate(shell: Terminal, page: Page = PAGE) -> None:
+def isolate(shell: Terminal, adapt: Callable[[str], str] = str) -> None:
     """Start the isolated shell."""
     need_user_namespaces()
     need("ip")
-    screen = shell.enter(page.block("sudo unshare"))
+    screen = shell.enter(adapt(PAGE.block("sudo unshare")))
     assert screen.endswith("isolated# "), screen
 
 
@@ -65,24 +69,27 @@ def isolate(shell: Terminal, page: Page = PAGE) -> None:
 def opened(source: Path, keyrings: dict[str, PgpHome], home: Path, product: str = "openbao") -> Iterator[Operators]:
     """Open a backup or a directory with old data. Yield when the isolated shell has a root token, and then clean up."""
     need("jq")
-    page, programs = PAGE, {"sudo": SUDO}
+    adapt: Callable[[str], str] = str
+    programs = {"sudo": SUDO}
     if product == "vault":
-        page = Page(PAGE.path, re.sub(r"\b(open)?bao\b", "vault", PAGE.text))
+        adapt = partial(re.sub, r"\b(open)?bao\b", "vault")
         programs["vault"] = f'exec {need("vault")} "$@"'
     with terminal(home, environment(home, **programs) | {"GNUPGHOME": str(next(iter(keyrings.values())).path)}) as shell:
-        placeholder = "<backup file>" if source.is_file() else "<old directory>"
-        shell.paste(page.block(placeholder, {placeholder: source}))
-        isolate(shell, page)
-        shell.paste(page.block("> server.hcl"))
+        operators = Operators(shell, home / "opened", keyrings, adapt)
         if source.is_file():
-            for block in page.section("Restore the snapshot").blocks():
-                shell.paste(block)
-        operators = Operators(shell, home / "opened", keyrings, page)
+            shell.paste(PAGE.block("<backup file>", {"<backup file>": source}))
+        else:
+            shell.paste(PAGE.block("<old directory>", {"<old directory>": source}))
+        isolate(shell, adapt)
+        operators.paste(PAGE.block("> server.hcl"))
+        if source.is_file():
+            for block in PAGE.section("Restore the snapshot").blocks():
+                operators.paste(block)
         operators.unseal()
         operators.generate_root()
         yield operators
         shell.enter("exit")
-        shell.paste(page.block("rm -r"))
+        shell.paste(PAGE.block("rm -r"))
 
 
 def _field(table: str, name: str) -> str:

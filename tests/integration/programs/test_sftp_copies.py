@@ -16,7 +16,7 @@ from ansible.parsing.vault import VaultLib, VaultSecret
 
 from ansible_collections.egi.secrets.plugins.filter import rclone as rclone_filter
 from ansible_collections.egi.secrets.plugins.module_utils.programs.backup import rclone
-from shared.manual import Page
+from shared.manual import Page, filled_in
 from tests.integration.plugins import REPOSITORY
 from tests.integration.servers import LOOPBACK
 from tests.integration.sshd import ACCOUNT, Sshd, give_away, sshd
@@ -59,20 +59,20 @@ class Host:
         self.key = (self.server.directory / "client").read_text()
         shutil.copy(self.server.directory / "ca.pub", self.directory / "storage-ca.pub")
 
-    def paste(self, words, values):
+    def paste(self, recipe, values):
         """Run a block of the page in a shell whose umask is that of a hardened host. Return its exit code."""
-        command = ["bash", "-c", PAGE.block(words, values | {"~": self.directory})]
+        command = ["bash", "-c", filled_in(recipe, values | {"~": self.directory})]
         return subprocess.run(command, umask=0o077, check=False).returncode
 
     def add_keys(self):
-        return self.paste("mktemp", {"/etc/ssh/ssh_known_hosts": self.known_hosts})
+        return self.paste(PAGE.block("mktemp"), {"/etc/ssh/ssh_known_hosts": self.known_hosts})
 
     def trust_host_keys(self):
-        assert self.paste("ssh-keyscan", {"storage.example.org": f"-p {self.server.port} {LOOPBACK}"}) == 0
+        assert self.paste(PAGE.block("ssh-keyscan"), {"storage.example.org": f"-p {self.server.port} {LOOPBACK}"}) == 0
         assert self.add_keys() == 0
 
     def trust_ca(self):
-        assert self.paste("@cert-authority", {"storage.example.org": f"[{LOOPBACK}]:{self.server.port}"}) == 0
+        assert self.paste(PAGE.block("@cert-authority"), {"storage.example.org": f"[{LOOPBACK}]:{self.server.port}"}) == 0
         assert self.add_keys() == 0
 
     def variables(self):
@@ -171,7 +171,7 @@ def test_the_known_hosts_stay_if_the_server_has_sent_no_keys(host):
     host.trust_host_keys()
     before = host.known_hosts.read_text()
 
-    assert host.paste("ssh-keyscan", {"storage.example.org": f"-t rsa -p {host.server.port} {LOOPBACK}"}) != 0
+    assert host.paste(PAGE.block("ssh-keyscan"), {"storage.example.org": f"-t rsa -p {host.server.port} {LOOPBACK}"}) != 0
     assert host.add_keys() != 0
     assert [file.read_text() for file in host.directory.glob("ssh_known_hosts*")] == [before]
 

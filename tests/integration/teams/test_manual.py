@@ -7,14 +7,16 @@ import tarfile
 import pytest
 
 from shared.manual import Page
-from tests.integration.manual.terminal import PRODUCTION, environment, run, terminal
+from tests.integration.manual.terminal import PRODUCTION, environment, output_of, run, terminal
 from tests.integration.teams.service import accessors
+from tests.pgp_homes import PgpHome
 from tests.system_programs import need
 
 pytestmark = pytest.mark.long
 
 PAGE = Page("docs/teams.md")
 CLOUD = "teams/data/infra/portals/recipe"
+CERTIFY = PAGE.block("team-secrets certify")
 ROTATE = PAGE.block("kv patch", {"portals/cloud": "portals/recipe"})
 
 
@@ -85,15 +87,61 @@ def test_an_approver_sees_the_request_or_an_error(teams, tmp_path):
     assert unknown.returncode != 0
 
 
-@pytest.mark.parametrize(("words", "name"), [("team-secrets certify", "releases.asc"), ("public-key", "backups.pem")])
-def test_a_public_key_is_not_replaced_after_the_login_has_expired(ada, expired, tmp_path, words, name):
-    assert run(PAGE.block(words), tmp_path, ada).returncode == 0
+@pytest.mark.parametrize(
+    ("recipe", "name"), [(CERTIFY, "releases.asc"), (PAGE.block("public-key"), "backups.pem")], ids=["certify", "public-key"]
+)
+def test_a_public_key_is_not_replaced_after_the_login_has_expired(ada, expired, tmp_path, recipe, name):
+    assert run(recipe, tmp_path, ada).returncode == 0
     before = files(tmp_path)
     assert b"PUBLIC KEY" in before[name]
     assert (tmp_path / name).stat().st_mode & 0o777 == 0o644
 
-    assert run(PAGE.block(words), tmp_path, expired).returncode != 0
+    assert run(recipe, tmp_path, expired).returncode != 0
     assert files(tmp_path) == before
+
+
+def test_a_file_a_commit_and_an_apt_repository_are_signed(ada, tmp_path):
+    (tmp_path / "release.tar.gz").write_text("content")
+    (tmp_path / "sign").write_text(PAGE.block("--clearsign"))
+    prepare = "git init -q && git config user.name Ada && git config user.email ada@example.org && git add sign\n"
+    as_reprepro = "sh sign release.tar.gz InRelease Release.gpg\n"
+    output_of(CERTIFY + prepare + PAGE.block("git commit -S") + as_reprepro, tmp_path, ada)
+
+    verify = """gpg --import releases.asc
+        gpg --verify release.tar.gz.asc
+        git -c gpg.program=gpg verify-commit HEAD
+        gpg --verify InRelease
+        gpg --verify Release.gpg release.tar.gz"""
+    keyring = PgpHome.create()
+    try:
+        result = run(verify, tmp_path, ada | {"GNUPGHOME": str(keyring.path)})
+    finally:
+        keyring.destroy()
+    assert result.stderr.count('Good signature from "Infra releases') == 4, result.stderr
+
+
+def test_a_certificate_of_a_host_is_replaced_only_with_its_key(teams, ada, tmp_path):
+    recipe, path = PAGE.block("@fullchain.pem", {"web1.example.org": "web1"}), "teams/data/infra/tls/web1/www"
+    (tmp_path / "fullchain.pem").write_text("chain")
+    before = teams.root.read(path)
+
+    assert run(recipe, tmp_path, ada).returncode != 0
+    assert teams.root.read(path) == before
+
+    (tmp_path / "privkey.pem").write_text("key")
+    output_of(recipe, tmp_path, ada)
+    assert teams.root.read(path)["data"] == {"certificate": "chain", "key": "key"}
+    teams.root.delete(path.replace("/data/", "/metadata/"))
+
+
+def test_a_member_reads_a_password_and_the_root_password_of_a_host(teams, ada, tmp_path):
+    command, password = PAGE.block("$ bao kv get", {"portals/cloud": "portals/recipe"}).splitlines()
+    of_root = PAGE.block("infra/root/", {"web1.example.org": "recipe"})
+
+    for path, recipe in ((CLOUD, command.removeprefix("$ ")), ("teams/data/infra/root/recipe", of_root)):
+        teams.root.write(path, {"data": {"password": password}})
+        assert output_of(recipe, tmp_path, ada) == password
+        teams.root.delete(path.replace("/data/", "/metadata/"))
 
 
 def test_the_last_backup_stays_if_tar_fails(back_up, expired, tmp_path):
