@@ -25,6 +25,7 @@ CHECKOUT = Path(__file__).resolve().parents[1]
 # Scenarios read nothing below these paths, except the files in READ_BY_SCENARIOS.
 NOT_FOR_SCENARIOS = ("docs/", "tests/", ".github/", "README.md", "CHANGELOG.md", "CONTRIBUTING.md")
 READ_BY_SCENARIOS = (
+    "docs/acme.md",
     "docs/audit.md",
     "docs/migration.md",
     "docs/user-dns.md",

@@ -23,13 +23,17 @@ VARIABLES = "\n".join(file.read_text() for file in ROOT.glob("roles/*/meta/argum
 DEFAULTS = "\n".join(file.read_text() for file in ROOT.glob("roles/*/defaults/main.yml"))
 
 
+def commands_in(text: str) -> list[str]:
+    """Return the Ansible commands in a text: whole lines, and inline code that names an inventory or a playbook."""
+    text = re.sub(r"\\\n\s*", "", text)
+    rest = r"(?: -a '[^']*'|.)*"  # a module's quoted arguments can span lines
+    lines = re.findall(rf"^ *(?:\w+=\S+ )*(ansible(?:-playbook)? +(?:-|egi\.|playbooks/){rest})$", text, re.MULTILINE)
+    return lines + re.findall(r"`(ansible(?:-playbook)? (?:-i |egi\.)[^`]+)`", text)
+
+
 def commands() -> Iterator[object]:
-    """Yield the Ansible commands in the docs: whole lines, and inline code that names an inventory or a playbook."""
     for page in PAGES:
-        text = re.sub(r"\\\n\s*", "", page.read_text())
-        rest = r"(?: -a '[^']*'|.)*"  # a module's quoted arguments can span lines
-        lines = re.findall(rf"^ *(?:\w+=\S+ )*(ansible(?:-playbook)? +(?:-|egi\.|playbooks/){rest})$", text, re.MULTILINE)
-        for command in lines + re.findall(r"`(ansible(?:-playbook)? (?:-i |egi\.)[^`]+)`", text):
+        for command in commands_in(page.read_text()):
             yield pytest.param(command, id=f"{page.name}: {command[-60:]}")
 
 

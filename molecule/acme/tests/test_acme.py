@@ -19,6 +19,7 @@ from shared.checkin import Checkin
 from shared.faults import Faults
 from shared.lab import Lab, Run, leaks, wait_for
 from shared.load import Load
+from shared.manual import Page
 from shared.watch import Checkers, ask
 
 ACME = ("-i", str(Path(__file__).parents[1] / "inventory/acme.yml"))
@@ -162,7 +163,8 @@ def test_revocation_and_renewal_work_despite_a_system_wide_certbot_config(lab: L
         return {lab.ssh(node, "secrets-certificate account") for node in lab.nodes}
 
     before, of_site = accounts(), r"printf '\nauthenticator = standalone\n' >> /etc/letsencrypt/cli.ini"
-    renew_now(lab, lab.nodes, f"{of_site} && secrets-certificate revoke && secrets-certificate renew")
+    revoke = Page("docs/acme.md").block("secrets-certificate revoke\n").strip()
+    renew_now(lab, lab.nodes, f"{of_site} && {revoke} && secrets-certificate renew")
     assert accounts().isdisjoint(before)
 
 

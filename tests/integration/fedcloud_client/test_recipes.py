@@ -5,21 +5,25 @@ from __future__ import annotations
 import json
 import re
 import shlex
+import sys
 
 import pytest
 
 from shared.manual import Page
 from tests.integration.fedcloud_client.user import COMMAND
 from tests.integration.manual.terminal import PRODUCTION, environment, run, terminal
+from tests.integration.plugins import REPOSITORY
 from tests.integration.test_access import MEMBER, VO
 
 MANUAL, GUIDE = Page("docs/client.md"), Page("docs/client-guide.md")
+FOR_VMS = Page("docs/vm-secrets.md")
 
 
 @pytest.fixture
 def programs(user):
     programs = {"oidc-token": 'echo "$OIDC_ACCESS_TOKEN"', "fedcloud": f'exec {shlex.join(COMMAND)} "$@"'}
     programs["ssh"] = 'cat "$2"'  # test_applications.py has the real one
+    programs["secrets-for-vm"] = f'exec {sys.executable} {REPOSITORY}/files/delivery/secrets-for-vm "$@"'
     return environment(user.home, **programs)
 
 
@@ -174,3 +178,31 @@ def test_usage_names_the_largest_secrets(user, paste):
     result = paste(typed_in(Page("docs/budgets.md").block("secret usage")))
 
     assert re.search(r"(?s)Your folder stores about .*The largest:\n +\S+ kB  app/tls", result.stdout), result.stderr
+
+
+def test_user_data_is_replaced_only_if_the_secret_exists(user, paste):
+    recipe, file = FOR_VMS.block("> empty-script"), user.home / "user-data"
+    assert (paste(recipe).returncode != 0, file.exists()) == (True, False)
+    user.store("app/db", {"password": "horse"})
+    assert paste(recipe).returncode == 0
+    before = file.read_text()
+    assert "open-secrets" in before
+
+    assert (paste(recipe, OIDC_ACCESS_TOKEN="expired").returncode != 0, file.read_text()) == (True, before)
+
+
+def test_a_vm_gets_new_tokens_only_after_the_password_has_changed(user, answer):
+    user.store("app/db", {"password": "old"})
+    recipe, received = FOR_VMS.block("secret patch"), user.home / "received"
+    environment(user.home, ssh="cat > received")
+
+    answer(recipe, "horse", "house")
+    assert not received.exists()
+    answer(recipe, "horse", "horse")
+    assert (user.stored("app/db"), "db" in received.read_text()) == ({"password": "horse"}, True)
+
+
+def test_bash_completes_the_commands(paste):
+    for_bash = MANUAL.block("bash_source").splitlines()[0]
+
+    assert "_fedcloud_completion" in paste(f"{for_bash}\ncomplete -p fedcloud").stdout

@@ -117,6 +117,22 @@ def test_the_faults_of_the_failover_page_are_simulated(tmp_path):
     assert "<svg" in (tmp_path / "faults.svg").read_text()
 
 
+def test_the_keys_of_the_operators_are_shown_with_their_fingerprints(tmp_path, keyring):
+    keyring.make_key("jo")
+    (tmp_path / "pgp").mkdir()
+    (tmp_path / "pgp/jo.asc").write_bytes(keyring.gpg("--export", "--armor"))
+    recipe = Page("example/pgp/README.md").block("--show-keys")
+
+    assert keyring.fingerprints()[0] in output_of(recipe, tmp_path, environment(tmp_path) | {"GNUPGHOME": str(keyring.path)})
+
+
+def test_a_root_token_is_not_used_to_discard_itself(tmp_path):
+    recipe = Page("docs/runbooks/generate-root.md").block("operate.discard_root")
+    variables = environment(tmp_path, **{"ansible-playbook": 'echo "${VAULT_TOKEN-none}"'}) | {"VAULT_TOKEN": "root"}
+
+    assert output_of(recipe, tmp_path, variables) == "none\n"
+
+
 def test_a_repository_is_created_only_in_the_copy_of_the_example(tmp_path):
     recipe = README.block("git init")
 

@@ -10,6 +10,7 @@ from pathlib import Path
 
 import pytest
 
+from shared.manual import Page
 from tests.integration.plugins import REPOSITORY
 from tests.integration.teams.service import accessors
 from tests.pgp_homes import PgpHome
@@ -18,7 +19,6 @@ pytestmark = pytest.mark.long
 
 SIGN = "team-gpg -u team:infra/releases"
 GIT = "git -c user.name=Job -c user.email=job@example.org -c gpg.program=team-gpg -c user.signingkey=team:infra/releases"
-METADATA_OPTIONS = "--owner ada --rotate-by 2099-01-01"
 
 
 @pytest.fixture
@@ -205,7 +205,8 @@ def store(keyring, tmp_path):
             file = tmp_path / "store" / f"{name}.gpg"
             file.parent.mkdir(exist_ok=True)
             file.write_bytes(keyring.gpg("--encrypt", "--recipient", recipient, stdin=content))
-        return f"GNUPGHOME={keyring.path} team-secrets import-pass {tmp_path}/store teams/infra/{folder} {METADATA_OPTIONS}"
+        values = {"~/.password-store/sponsors": tmp_path / "store", "portals": folder, "2027-06-30": "2099-01-01"}
+        return f"GNUPGHOME={keyring.path} " + Page("docs/teams.md").block("import-pass", values).strip()
 
     return write
 

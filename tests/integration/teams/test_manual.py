@@ -6,7 +6,7 @@ import tarfile
 
 import pytest
 
-from shared.manual import Page
+from shared.manual import Page, filled_in
 from tests.integration.manual.terminal import PRODUCTION, environment, output_of, run, terminal
 from tests.integration.teams.service import accessors
 from tests.pgp_homes import PgpHome
@@ -142,6 +142,20 @@ def test_a_member_reads_a_password_and_the_root_password_of_a_host(teams, ada, t
         teams.root.write(path, {"data": {"password": password}})
         assert output_of(recipe, tmp_path, ada) == password
         teams.root.delete(path.replace("/data/", "/metadata/"))
+
+
+def test_a_master_credential_is_released_after_an_approval(teams, ada, tmp_path):
+    teams.member("ada").write("teams/data/infra/master/cloud", {"data": {"password": "master"}})
+    release, approve = (
+        session.splitlines()[0].removeprefix("$ ")
+        for session in (PAGE.block("$ team-secrets release"), PAGE.block("$ team-secrets approve"))
+    )
+
+    pipe = subprocess.PIPE
+    with subprocess.Popen(["bash", "-c", release], env=ada, stdout=pipe, stderr=pipe, text=True) as asking:
+        approve = filled_in(approve, {"8Kq3vXw0cT5nYb2LmR7sJd1e": accessors(asking)})
+        output_of(approve, tmp_path, teams.environment(teams.token("ben")), "yes\n")
+        assert asking.stdout.read().strip() == "master"
 
 
 def test_the_last_backup_stays_if_tar_fails(back_up, expired, tmp_path):
