@@ -4,19 +4,10 @@
 # Whether the initial root token is still valid.
 __vault_config_bundle_copies: >-
   {{ ansible_play_hosts | map('extract', hostvars, ['vault_config_member', 'bundle']) | select | list }}
-__vault_config_root_tokens: >-
-  {{ __vault_config_bundle_copies | map('from_json') | map(attribute='root_token') | list }}
-__vault_config_root_valid: >-
-  {{ __vault_config_root_tokens | length > 0 and __vault_config_root_tokens | selectattr('revoked_at') | length == 0 }}
+__vault_config_root_valid: "{{ __vault_config_bundle_copies | egi.secrets.first_root_token_is_valid }}"
 
-# If a majority is unsealed without an active node, there is an election. The requests wait for it.
-__vault_config_members: "{{ ansible_play_hosts | map('extract', hostvars, ['vault_config_member', 'server']) }}"
-__vault_config_has_leader: >-
-  {{ __vault_config_members | selectattr('leader.is_self', 'defined') | selectattr('leader.is_self') | length > 0 }}
-__vault_config_unsealed: >-
-  {{ __vault_config_members | selectattr('health.sealed', 'defined') | rejectattr('health.sealed') | length }}
-__vault_config_seen_available: >-
-  {{ __vault_config_has_leader or __vault_config_unsealed | int | egi.secrets.is_majority(groups['vault'] | length) }}
+__vault_config_members: "{{ ansible_play_hosts | map('extract', hostvars, 'vault_config_member') }}"
+__vault_config_seen_available: "{{ __vault_config_members | egi.secrets.serves_requests(groups['vault'] | length) }}"
 __vault_config_available: "{{ __vault_config_seen_available or __vault_config_asked.active | default('') | length > 0 }}"
 
 # Matches the ids of the objects whose removal deletes secrets.

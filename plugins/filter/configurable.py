@@ -1,0 +1,25 @@
+"""Filters for the role vault_config."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+
+from ansible_collections.egi.secrets.plugins.module_utils.cluster import configurable
+
+DOCUMENTATION = """
+name: configurable
+short_description: Internal. Decide whether and how the cluster can be configured
+description:
+  - Internal to this collection. It can change in any release.
+"""
+
+
+class FilterModule:
+    """Filters for the role vault_config."""
+
+    def filters(self) -> dict[str, Callable[..., object]]:
+        """Return the filters by name."""
+        return {
+            "first_root_token_is_valid": configurable.first_root_token_is_valid,
+            "serves_requests": configurable.serves_requests,
+        }
