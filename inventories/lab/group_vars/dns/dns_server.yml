@@ -2,7 +2,7 @@ dns_server_address: "{{ lab_ip }}"
 dns_server_name: "{{ inventory_hostname }}.{{ lab_zone }}"
 dns_server_contact: "hostmaster.{{ lab_zone }}"
 dns_server_zones: >-
-  {{ lab_generic_zones + lab_user_zones | map('community.general.dict_kv', 'name') | map('combine', {'for_users': true}) | list }}
+  {{ lab_generic_zones + dict(lab_user_zones | product([true])) | dict2items(key_name='name', value_name='for_users') }}
 lab_generic_zones:
   - name: services.lab.test
     names: [vault.services.lab.test]

@@ -5,7 +5,8 @@ vault_config_web_client_id: vault-web
 vault_config_web_client_secret: "{{ lookup('ansible.builtin.file', lab_web_secret_file) if lab_web_secret_file is file else 'none' }}"
 lab_web_secret_file: "{{ lab_state_dir }}/web-client-secret"  # encrypted with ansible-vault
 vault_config_operators: >-
-  {{ lab_people | selectattr('name', 'in', lab_operators) | community.general.keep_keys(target=['name', 'subject']) }}
+  {{ lab_people | selectattr('name', 'in', lab_operators) | items2dict(key_name='name', value_name='subject')
+     | dict2items(key_name='name', value_name='subject') }}
 vault_config_vos:
   - name: vo.access.egi.eu
     entitlement: urn:mace:egi.eu:group:vo.access.egi.eu:role=member#aai.egi.eu
