@@ -79,25 +79,32 @@
   become: true
   max_fail_percentage: 0
   tasks:
-    - name: Read which version has deployed the host
+    # The role reachability reuses this result. If it is a problem, that role repeats the check in the next plays, and fails.
+    - name: Read the platform, and which version has deployed the host
+      egi.secrets.platform:
+      register: __reachability_platform
+      failed_when: false
+
+    - name: Look for a release that has recorded no version
       egi.secrets.deployed_version:
       register: __deployed_version
       failed_when: false  # the next plays explain what an unsupported host lacks
+      when: __reachability_platform.deployed | default('') == ''
 
-    # Once a host has this release, a host that returns after a long time must be able to catch up.
     - name: Refuse an upgrade from a release before 1.7.0
       ansible.builtin.fail:
         msg: >-
-          A release before 1.7.0 has deployed {{ too_old | map('join', ' (') | join('), ') }}).
+          A release before 1.7.0 has deployed {{ too_old | join(', ') }}.
           Upgrade to 1.7.0 first: install the commit e3b25105, and run its egi.secrets.site with a login until the status does not
           report ProgramsDiffer. See docs/upgrading.md.
           {{ 'If another host has this release already, add it to --limit.' if ansible_limit is defined else '' }}
           Nothing was changed.
       vars:
-        versions: "{{ ansible_play_hosts | map('extract', hostvars, '__deployed_version') | map(attribute='version', default='') }}"
-        too_old: "{{ ansible_play_hosts | zip(versions) | selectattr(1) | selectattr(1, 'version', '1.7.0', '<') }}"
+        recorded: "{{ ansible_play_hosts | map('extract', hostvars, '__reachability_platform') | map(attribute='deployed', default='') }}"
+        found: "{{ ansible_play_hosts | map('extract', hostvars, '__deployed_version') | map(attribute='version', default='') }}"
+        too_old: "{{ dict(ansible_play_hosts | zip(recorded | zip(found) | map('join'))) | egi.secrets.too_old }}"  # a host has only one
       run_once: true
-      when: too_old | length > 0 and lookup('egi.secrets.version') not in versions
+      when: too_old | length > 0
 
 - name: Check the nodes and the settings of the service
   hosts: vault

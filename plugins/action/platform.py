@@ -7,6 +7,7 @@ from typing import Any
 from ansible.errors import AnsibleConnectionFailure
 from ansible.plugins.action import ActionBase
 
+from ansible_collections.egi.secrets.plugins.module_utils.node import version
 from ansible_collections.egi.secrets.plugins.plugin_utils import older_controller
 
 SUPPORTED_PLATFORMS_HINT = (
@@ -31,6 +32,7 @@ class ActionModule(ActionBase):
             reason = f"{result.get('msg', '')} {result.get('module_stderr', '')}".strip()
             problem = f"has {' and '.join(result['problems'])}." if "problems" in result else f"cannot be checked: {reason}"
             return {"failed": True, "msg": f"{host} {problem} {SUPPORTED_PLATFORMS_HINT}"}
-        if refusal := older_controller.refusal(result.pop("deployed", ""), task_vars or {}, self._templar.template):
+        result["deployed"] = ".".join(map(str, version.numbers(result["deployed"])))
+        if refusal := older_controller.refusal(result["deployed"], task_vars or {}, self._templar.template):
             return {"failed": True, "msg": refusal}
         return result

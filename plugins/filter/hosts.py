@@ -9,7 +9,6 @@ from typing import Any, cast
 from ansible_collections.egi.secrets.plugins.module_utils import products, values
 from ansible_collections.egi.secrets.plugins.module_utils.cluster import decisions
 from ansible_collections.egi.secrets.plugins.module_utils.node import members, recoveries
-from ansible_collections.egi.secrets.plugins.module_utils.node.checker_reports import report_in
 from ansible_collections.egi.secrets.plugins.module_utils.node.members import Member
 from ansible_collections.egi.secrets.plugins.plugin_utils.host_results import failure_of
 
@@ -107,11 +106,6 @@ def with_report(host: HostVars) -> HostVars:
     return ChainMap(found, cast("dict[str, Any]", host))
 
 
-def checker_report(result: Mapping[str, Any]) -> dict[str, Any]:
-    """Return the checker's report from a task result; empty if there is none."""
-    return dict(report_in(result) or {})
-
-
 def tls_listeners(hosts: Iterable[HostVars]) -> list[dict[str, object]]:
     """Return the option `listeners` of the module tls_listeners, with the names that each certificate must have."""
     return [
@@ -142,7 +136,6 @@ class FilterModule:
     def filters(self) -> dict[str, Callable[..., object]]:
         """Return the filters by name."""
         return {
-            "checker_report": checker_report,
             "deployment_decisions": decisions.for_deployment,
             "disks_of_members": disks_of_members,
             "doubtful_members": decisions.doubtful_members,

@@ -49,6 +49,7 @@ EXAMPLES = r"""
 """
 
 RETURN = r"""
+deployed: {description: "The version of this collection that the host has recorded, or empty.", returned: success, type: str}
 ansible_facts:
   description: Facts about the host.
   returned: success

@@ -5,7 +5,7 @@
   changed_when: false
   failed_when: false  # the command fails until the first check has run; the next task reports a missing check
   check_mode: false
-  until: (__endpoint_failover_first_status | egi.secrets.checker_report).age | default(1e9, true) | float < 20
+  until: (__endpoint_failover_first_status | egi.secrets.first_check).made
   retries: 90
   delay: 1
   when:
@@ -15,7 +15,7 @@
 
 - name: Check that the checker runs
   ansible.builtin.assert:
-    that: (__endpoint_failover_first_status | egi.secrets.checker_report).age | default(1e9, true) | float < 20
+    that: (__endpoint_failover_first_status | egi.secrets.first_check).made
     fail_msg: >-
       The checker on {{ inventory_hostname }} made no check within 90 s
       ({{ __endpoint_failover_first_status.stderr | default('') | trim }}). Run `journalctl -t endpoint-failover` there. If it shows no
@@ -31,8 +31,7 @@
   changed_when: false
   failed_when: false  # a checker that does not report must not stop the deployment of the others; show_status lists it
   until: >-
-    (__endpoint_failover_joined_status | egi.secrets.checker_report).alarms | default([]) | map(attribute='key')
-    | intersect(ansible_play_hosts | map('extract', hostvars, 'site_name') | map('regex_replace', '^', 'observer ')) | length == 0
+    (__endpoint_failover_joined_status | egi.secrets.first_check(ansible_play_hosts | map('extract', hostvars, 'site_name'))).unheard == []
   retries: 30
   delay: 2
   when:
@@ -61,38 +60,20 @@
   ansible.builtin.assert:
     that: __endpoint_failover_cnames | length == 0
     fail_msg: >-
-      {% for each in __endpoint_failover_cnames %}{{ each.key }} is a CNAME to {{ each.value.cname }} in DNS. {% endfor %}No update can
+      {% for name, target in __endpoint_failover_cnames.items() %}{{ name }} is a CNAME to {{ target }} in DNS. {% endfor %}No update can
       move a CNAME, so the checkers send none. Declare it with alias_of in endpoint_names and run egi.secrets.site, or have the CNAME
       replaced by an A record.
     quiet: true
   vars:
     __endpoint_failover_latest: >-
       {{ __endpoint_failover_first_status if __endpoint_failover_joined_status is skipped else __endpoint_failover_joined_status }}
-    __endpoint_failover_cnames: >-
-      {{ (__endpoint_failover_latest | egi.secrets.checker_report).names | default({}) | dict2items
-         | selectattr('value.cname', 'defined') | selectattr('value.cname') }}
+    __endpoint_failover_cnames: "{{ (__endpoint_failover_latest | egi.secrets.first_check).cnames }}"
   run_once: true
   when: __endpoint_failover_first_status is not skipped and not ansible_check_mode
 
 # The checker that start-run.yml has started ends after a few minutes. Last, because cron starts jobs only at the full minute.
-- name: Wait until cron starts the checker (up to 90 s)
-  ansible.builtin.command:
-    argv:
-      - timeout
-      - "90"
-      - sh
-      - -c
-      - until pgrep --uid endpoint-failover --parent "$(pgrep --delimiter , --exact cron)" 2> /dev/null; do sleep 1; done
-  register: __endpoint_failover_by_cron
-  changed_when: false
-  failed_when: false  # the other checkers work without this one
+- name: Check that cron starts the checker
+  ansible.builtin.include_tasks: verify-cron.yml
   when:
     - endpoint_failover_verify | egi.secrets.boolean and not ansible_check_mode
     - __endpoint_failover_cron_changed
-
-- name: Warn that cron does not start the checker
-  egi.secrets.show:
-    msg: >-
-      WARNING: cron on {{ inventory_hostname }} has not started the checker within 90 s, so the checker there ends in a few minutes.
-      {{ __endpoint_failover_cron_advice }}
-  when: __endpoint_failover_by_cron.rc | default(0) != 0

@@ -9,8 +9,9 @@
     __host_program_code: "{{ [__host_program_library, __host_program_spec.command] if __host_program_spec.command is defined else [] }}"
     # Delete the keys first. While the last path exists, the next run knows that the removal is incomplete.
     __host_program_paths: "{{ __host_program_own[:-1] + __host_program_unit_files + __host_program_code + __host_program_own[-1:] }}"
-    __host_program_there: >-
-      {{ __host_program_found.stdout_lines if __host_program_marker in __host_program_found.stdout_lines | default([]) else [] }}
+    __host_program_removal: >-  # plugins/module_utils/node/removal.py
+      {{ __host_program_found | egi.secrets.removal_plan(
+           marker=__host_program_marker, unit_files=__host_program_service_files + __host_program_unit_files, paths=__host_program_paths) }}
     __host_program_name: "{{ __host_program_spec.command | default('the part') | basename }}"
   block:
     - name: Look for the files and the units
@@ -24,39 +25,36 @@
 
     - name: Stop and disable the units of {{ __host_program_name }}
       egi.secrets.units:
-        units: "{{ dict(__host_program_names | product(['stopped'])) | dict2items(key_name='name', value_name='state') }}"
-      vars:
-        __host_program_names: >-
-          {{ (__host_program_service_files + __host_program_unit_files) | select('in', __host_program_there) | map('basename') }}
-      when: __host_program_names | length > 0
+        units: "{{ dict(__host_program_removal.units | product(['stopped'])) | dict2items(key_name='name', value_name='state') }}"
+      when: __host_program_removal.units | length > 0
       register: __host_program_stopped
 
     - name: Delete the firewall table
       ansible.builtin.command:  # adding the table first makes the deletion succeed if it is missing
         argv: [nft, "add table inet {{ __host_program_spec.firewall }}; delete table inet {{ __host_program_spec.firewall }}"]
       changed_when: __host_program_stopped is changed
-      when: __host_program_spec.firewall is defined and __host_program_there | length > 0
+      when: __host_program_spec.firewall is defined and __host_program_removal.installed
 
     - name: Delete the user
       ansible.builtin.user:
         name: "{{ __host_program_spec.user.name }}"
         state: absent
-      when: __host_program_wipes and __host_program_spec.user is defined and __host_program_there | length > 0
+      when: __host_program_wipes and __host_program_spec.user is defined and __host_program_removal.installed
 
     - name: Delete the user's group
       ansible.builtin.group:
         name: "{{ __host_program_spec.user.name }}"
         state: absent
-      when: __host_program_wipes and __host_program_spec.user is defined and __host_program_there | length > 0
+      when: __host_program_wipes and __host_program_spec.user is defined and __host_program_removal.installed
 
     - name: Delete the files of {{ __host_program_name }}
       ansible.builtin.file:
         path: "{{ __host_program_item }}"
         state: absent
-      loop: "{{ __host_program_paths | select('in', __host_program_there) }}"
+      loop: "{{ __host_program_removal.paths }}"
       loop_control: { loop_var: __host_program_item }
 
     - name: Reload systemd
       ansible.builtin.systemd_service:
         daemon_reload: true
-      when: __host_program_paths | intersect(__host_program_there) | length > 0
+      when: __host_program_removal.paths | length > 0

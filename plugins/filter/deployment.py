@@ -1,0 +1,24 @@
+"""The filters with which a deployment decides to refuse, to wait, or to delete."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+
+from ansible_collections.egi.secrets.plugins.module_utils.cluster import oldest_upgrade
+from ansible_collections.egi.secrets.plugins.module_utils.failover import first_check
+from ansible_collections.egi.secrets.plugins.module_utils.node import removal
+
+DOCUMENTATION = """
+name: deployment
+short_description: Internal. Decide about the steps of a deployment
+description:
+  - Internal to this collection. It can change in any release.
+"""
+
+
+class FilterModule:
+    """Filters for the decisions of a deployment."""
+
+    def filters(self) -> dict[str, Callable[..., object]]:
+        """Return the filters by name."""
+        return {"first_check": first_check.judge, "removal_plan": removal.plan, "too_old": oldest_upgrade.too_old}
