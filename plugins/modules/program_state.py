@@ -16,13 +16,14 @@ module: program_state
 short_description: Internal. Read what a host has of one of our programs
 version_added: 1.7.0
 description:
-  - Internal to the role host_program. A release may change it.
-  - With this one call, the role can skip the tasks that have nothing to repair. It changes nothing.
+  - Internal to the roles of this collection. A release may change it.
+  - With this one call, a role can skip the tasks that have nothing to repair. It changes nothing.
 options:
   library: {description: Directory of the program's code., type: path, required: true}
   user: {description: Name of the program's user., type: str, required: true}
   owned: {description: Directories whose whole content must belong to that user., type: list, elements: path, default: []}
   credentials: {description: Directory of the AppRole credentials., type: path}
+  paths: {description: Paths to look for., type: list, elements: path, default: []}
 attributes:
   check_mode: {description: Runs with C(--check)., support: full}
 author: EGI Cloud secret management
@@ -45,6 +46,7 @@ account:
 compiled: {description: "The Python files in O(library), if all are compiled.", returned: success, type: list, elements: str}
 owns_all: {description: Whether the user owns everything in O(owned)., returned: success, type: bool}
 accessor: {description: The accessor of the secret id. Empty without complete credentials., returned: success, type: str}
+present: {description: Those of O(paths) that exist., returned: success, type: list, elements: str}
 """
 
 
@@ -55,6 +57,7 @@ def main() -> None:
             "user": {"type": "str", "required": True},
             "owned": {"type": "list", "elements": "path", "default": []},
             "credentials": {"type": "path"},
+            "paths": {"type": "list", "elements": "path", "default": []},
         },
         supports_check_mode=True,
     )
@@ -65,6 +68,7 @@ def main() -> None:
         compiled=program_state.compiled_files(Path(module.params["library"])),
         owns_all=program_state.owns_all(user, map(Path, module.params["owned"])),
         accessor=program_state.accessor(Path(credentials)) if credentials else "",
+        present=[path for path in module.params["paths"] if Path(path).exists()],
     )
 
 

@@ -6,15 +6,15 @@
   gather_facts: false
   become: true
   tasks:
+    # An import, so that the conditions of this play see the role's defaults.
     - name: Install the health check of the users' auth methods, mounts and policies
-      ansible.builtin.include_role:
+      ansible.builtin.import_role:
         name: monitoring
         tasks_from: users-path
       when: "'vault' in group_names"
 
-    # An import, so that the conditions of this play see the role's defaults.
     - name: Install the exporters
-      ansible.builtin.import_role:
+      ansible.builtin.include_role:
         name: monitoring
       when: monitoring_clients | length > 0
 

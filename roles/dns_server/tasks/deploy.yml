@@ -11,23 +11,17 @@
     names: [bind9, bind9-dnsutils, python3-dnspython, time-daemon]
   register: __dns_server_packages
 
-- name: Create the TSIG key for this role's own updates
-  ansible.builtin.command:
-    argv:
-      - sh
-      - -c
-      - umask 077 && head -c 32 /dev/urandom | base64 -w 0 > "$0.part" && mv "$0.part" "$0"
-      - /etc/bind/operator.key
-    creates: /etc/bind/operator.key
-  register: __dns_server_new_key
-  when: __dns_server_is_primary
-
 - name: Read this role's TSIG key
   ansible.builtin.slurp:
     src: /etc/bind/operator.key
   register: __dns_server_key_file
+  failed_when: false  # the next task creates it
   no_log: "{{ hide_secrets }}"
-  when: __dns_server_is_primary and not (ansible_check_mode and __dns_server_new_key is changed)
+  when: __dns_server_is_primary
+
+- name: Create this role's TSIG key
+  ansible.builtin.include_tasks: create-key.yml
+  when: __dns_server_is_primary and __dns_server_key_file.content is undefined
 
 - name: Write the configuration
   egi.secrets.host_files:
@@ -81,12 +75,13 @@
 
 - name: Wait until the server answers for its zones
   ansible.builtin.command:
-    argv: [dig, +time=1, +tries=1, +norecurse, +noall, +comments, +answer, "@{{ dns_server_address }}", "{{ item }}", SOA]
+    argv: >-
+      {{ ['dig', '+time=1', '+tries=1', '+norecurse', '+noall', '+comments', '+answer', '@' ~ dns_server_address]
+         + __dns_server_zone_names | product(['SOA']) | flatten }}
   register: __dns_server_answer
   changed_when: false
   check_mode: false
-  until: "' aa' in __dns_server_answer.stdout and 'SOA' in __dns_server_answer.stdout"
+  until: __dns_server_answer.stdout | regex_findall('flags:[a-z ]* aa[ ;].* ANSWER. 1,') | length == __dns_server_zone_names | length
   retries: 60
   delay: 1
-  loop: "{{ __dns_server_zone_names }}"
-  when: not ansible_check_mode
+  when: not ansible_check_mode and __dns_server_zone_names | length > 0

@@ -8,23 +8,18 @@
     start_services: false
   register: __dyndns_server_nginx_package
 
-# useradd creates no group if login.defs has USERGROUPS_ENAB no.
-- name: Create the service's group
-  ansible.builtin.group:
-    name: dyndns
-    system: true
-  register: __dyndns_server_group
+# Here and in prepare.yml, the tasks for the account, the owners and the key run only if this read shows a need.
+- name: Read the service's account and the owner of its files
+  egi.secrets.program_state:
+    library: /usr/local/lib/dyndns
+    user: dyndns
+    owned: [/var/backups/dyndns]
+    paths: [/etc/dyndns/secret-key]
+  register: __dyndns_server_state
 
-- name: Create the service's user
-  ansible.builtin.user:
-    name: dyndns
-    group: "{{ omit if ansible_check_mode and __dyndns_server_group is changed else 'dyndns' }}"
-    comment: DynDNS service
-    system: true
-    shell: /usr/sbin/nologin
-    home: /nonexistent
-    create_home: false
-    password_lock: true
+- name: Create the service's account
+  ansible.builtin.include_tasks: account.yml
+  when: __dyndns_server_state.account != __dyndns_server_account
 
 - name: Install the program
   ansible.builtin.include_role:

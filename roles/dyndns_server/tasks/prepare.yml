@@ -1,5 +1,5 @@
 # The role user_dns imports this file too, like install.yml, database.yml, service.yml and verify.yml.
-- name: Write the directories and the units
+- name: Write the directories and the units, and select the installed version of the program
   egi.secrets.host_files:
     files:
       - { path: /etc/egi-secrets-version, content: "{{ lookup('egi.secrets.version') }}\n" }
@@ -11,6 +11,7 @@
         content: "{{ lookup('ansible.builtin.template', 'dyndns.service.j2') }}"
       - path: /etc/systemd/system/nginx.service.d/dyndns.conf
         content: "{{ lookup('ansible.builtin.template', 'nginx-unit.conf.j2') }}"
+      - { path: "{{ __dyndns_server_current | normpath }}", state: link, target: "{{ python_environment_home | basename }}" }
 
 - name: Repair the owner of the user's files
   ansible.builtin.import_role:
@@ -18,14 +19,7 @@
     tasks_from: repair-owner
   vars:
     __host_program_spec: { user: { name: dyndns }, owned: [/var/backups/dyndns] }
-
-- name: Select the installed version of the program
-  ansible.builtin.file:
-    path: "{{ __dyndns_server_current }}"
-    src: "{{ python_environment_home | basename }}"
-    state: link
-    follow: false
-  when: __dyndns_server_installed or not ansible_check_mode
+  when: not __dyndns_server_state.owns_all
 
 - name: Write the certificate and the key
   egi.secrets.host_files:
@@ -39,13 +33,11 @@
   when: __dyndns_server_installed or not ansible_check_mode
 
 - name: Write the configuration of nginx
-  ansible.builtin.template:
-    src: nginx.conf.j2
-    dest: /etc/nginx/nginx.conf
-    owner: root
-    group: root
-    mode: "0644"
-    validate: nginx -t -q -c %s
+  egi.secrets.host_files:
+    files:
+      - path: /etc/nginx/nginx.conf
+        content: "{{ lookup('ansible.builtin.template', 'nginx.conf.j2') }}"
+        validate: [[nginx, -t, -q, -c, "%s"]]
   when: not (ansible_check_mode and __dyndns_server_nginx_package is changed)
 
 - name: Create Django's secret key
@@ -57,3 +49,4 @@
       - /etc/dyndns/secret-key
       - dyndns
     creates: /etc/dyndns/secret-key
+  when: "'/etc/dyndns/secret-key' not in __dyndns_server_state.present"

@@ -8,6 +8,12 @@ __dyndns_server_installed: "{{ python_environment_check is not changed }}"  # wh
 # What dyndns.service reads at its start. The role restarts it only after a change of these.
 __dyndns_server_service_files: [/etc/systemd/system/dyndns.service, /usr/local/lib/dyndns/*.py, "{{ __dyndns_server_current }}"]
 __dyndns_server_first_dump: once
+__dyndns_server_account:  # as the module program_state reports it
+  comment: DynDNS service
+  home: /nonexistent
+  shell: /usr/sbin/nologin
+  group: dyndns
+  password: "!"
 
 # For nginx. The role user_dns sets these, and some of the above, for its instance.
 __dyndns_server_rate: 1  # requests a second from one address

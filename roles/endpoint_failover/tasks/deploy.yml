@@ -9,6 +9,7 @@
         public: true
       vars:
         __host_program_spec: "{{ __endpoint_failover_program }}"
+        __host_program_look_for: [/run/endpoint-failover]
         __host_program_files: >-
           {{ __host_program_settings + __endpoint_failover_ca_files
              + endpoint_failover_secrets | dict2items | selectattr('key', 'in', __host_program_generic_names) | items2dict
@@ -46,6 +47,7 @@
       ansible.builtin.command:
         argv: [systemd-tmpfiles, --create, /etc/tmpfiles.d/endpoint-failover.conf]
         creates: /run/endpoint-failover
+      when: "'/run/endpoint-failover' not in __host_program_state.present"
 
     - name: Start cron, and enable or disable fencing
       egi.secrets.units:

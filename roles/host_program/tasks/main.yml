@@ -10,6 +10,7 @@
     user: "{{ __host_program_owner }}"
     owned: "{{ __host_program_spec.owned | default([]) }}"
     credentials: "{{ __host_program_spec.login.directory | default(omit) }}"
+    paths: "{{ __host_program_look_for | default([]) }}"
   register: __host_program_state
 
 # useradd creates no group if login.defs has USERGROUPS_ENAB no.

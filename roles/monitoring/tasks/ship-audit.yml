@@ -16,7 +16,7 @@
     files:
       - { path: /etc/systemd/system/rsyslog.service.d, state: directory }
       # A directory for rsyslog's positions in the files. systemd removes it when rsyslog stops: see ship-audit.conf.j2.
-      - path: /etc/systemd/system/rsyslog.service.d/secrets-audit.conf
+      - path: "{{ __monitoring_audit_drop_in }}"
         content: "{{ lookup('ansible.builtin.template', 'rsyslog-drop-in.conf.j2') }}"
       - path: /etc/rsyslog.d/00-secrets-audit.conf
         content: "{{ lookup('ansible.builtin.template', 'ship-audit.conf.j2') }}"
@@ -29,7 +29,7 @@
       - name: rsyslog.service
         files:
           - /etc/rsyslog.d/00-secrets-audit.conf
-          - /etc/systemd/system/rsyslog.service.d/secrets-audit.conf
+          - "{{ __monitoring_audit_drop_in }}"
           - "{{ monitoring_audit_ca }}"
           - "{{ monitoring_audit_certificate }}"
           - "{{ monitoring_audit_key }}"

@@ -1,12 +1,14 @@
 # The drop-in is removed last. So the next run restarts rsyslog if this one is interrupted.
+# Most hosts never had it. Unlike `stat`, `raw` starts no Python on the host.
 - name: Check whether the audit log was sent to a central host
-  ansible.builtin.stat:
-    path: /etc/systemd/system/rsyslog.service.d/secrets-audit.conf
-  register: __monitoring_audit_drop_in
+  ansible.builtin.raw: test ! -e {{ __monitoring_audit_drop_in }} || echo {{ __monitoring_audit_drop_in }}
+  register: __monitoring_audit_found
+  changed_when: false
+  check_mode: false
 
 - name: Continue only if the audit log was forwarded
   ansible.builtin.meta: end_role
-  when: not __monitoring_audit_drop_in.stat.exists
+  when: __monitoring_audit_drop_in not in __monitoring_audit_found.stdout
 
 - name: Remove the settings
   ansible.builtin.file:
@@ -42,7 +44,7 @@
 
 - name: Remove the drop-in
   ansible.builtin.file:
-    path: "{{ __monitoring_audit_drop_in.stat.path }}"
+    path: "{{ __monitoring_audit_drop_in }}"
     state: absent
 
 - name: Reload systemd

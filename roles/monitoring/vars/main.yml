@@ -54,6 +54,7 @@ __monitoring_node_files:
 
 # For sending the audit log. The user is empty if rsyslog stays root.
 __monitoring_rsyslog_user: "{{ __monitoring_rsyslog_drops.stdout_lines | default([]) | reject('eq', 'root') | last | default('') }}"
+__monitoring_audit_drop_in: /etc/systemd/system/rsyslog.service.d/secrets-audit.conf
 __monitoring_rsyslog_tls: ["{{ monitoring_audit_ca }}", "{{ monitoring_audit_certificate }}", "{{ monitoring_audit_key }}"]
 __monitoring_rsyslog_groups: >-
   {{ [vault_server_log_group | default('adm')]

@@ -5,10 +5,11 @@
     what: ca
   when: __vault_server_deployment.write_tls
 
-# `file` would give missing parents to the server's user too, who could then replace a directory by a link.
-- name: Create the directories of the data and the audit log
+# The server needs all these files at its next start. If one is not valid, none is replaced.
+- name: Write configuration, units and firewall
   egi.secrets.host_files:
     files:
+      # `file` would give missing parents to the server's user too, who could then replace a directory by a link.
       - path: "{{ vault_server_data_dir }}"
         state: directory
         owner: "{{ __vault_server_user }}"
@@ -19,12 +20,6 @@
         owner: "{{ __vault_server_user }}"
         group: "{{ vault_server_log_group }}"
         mode: "2750"  # the server's log files get this group, which can read them
-  register: __vault_server_directories
-
-# The server needs all these files at its next start. If one is not valid, none is replaced.
-- name: Write configuration, units and firewall
-  egi.secrets.host_files:
-    files:
       - { path: /etc/egi-secrets-version, content: "{{ lookup('egi.secrets.version') }}\n" }
       - {path: "{{ __vault_server_paths.config_dir }}", state: directory}
       - {path: "{{ __vault_server_tls_dir }}", state: directory}

@@ -98,8 +98,8 @@ __vault_server_wanted_account:  # as the module node_state reports it
 
 # Whether this run has changed the node since it read the state.
 __vault_server_changed: >-
-  {{ [__vault_server_packages, __vault_server_account, __vault_server_binary_copy, __vault_server_directories, __vault_server_files,
-      __vault_server_firewall] | select('changed') | length > 0 }}
+  {{ [__vault_server_packages, __vault_server_account, __vault_server_binary_copy, __vault_server_files, __vault_server_firewall]
+     | select('changed') | length > 0 }}
 # In check mode, a new host has no unit that could be started.
 __vault_server_unit_missing: "{{ ansible_check_mode and vault_server_state.unit.load == 'not-found' }}"
 
