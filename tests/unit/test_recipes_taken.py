@@ -66,7 +66,8 @@ def taken_by(file: Path) -> set[Recipe]:
             case ast.Call(ast.Attribute(owner, "block" | "blocks" as method), arguments):
                 page, words = value_of(owner, file), [value_of(each, file) for each in arguments[:1]]
                 if isinstance(page, Page) and None not in words:
-                    blocks = page.blocks(*words) if method == "blocks" else [page.block(*words)]
+                    literal = [str(each) for each in words]
+                    blocks = page.blocks(*literal) if method == "blocks" else [page.block("".join(literal))]
                     taken |= {(page.path, block) for block in blocks}
     return taken
 
