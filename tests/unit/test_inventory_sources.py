@@ -42,6 +42,6 @@ def test_only_the_files_that_ansible_reads_are_listed(tmp_path):
     read = create(folder, "hosts.yml", "more/dns.yml", "group_vars/vault/main_BACKUP_1234.yml", "host_vars/a.yml")
     create(folder, "README.md", "hosts.yml.orig", ".state/bundle.json", "host_vars/b.yml", "group_vars/all_BACKUP_1234.yml")
     create(folder, "group_vars/vault/main.yml.orig", "group_vars/vault/main.yml~", "group_vars/vault/.main.yml.swp")
-    (link := folder / "group_vars/all.yml").symlink_to(target := create(tmp_path, "shared.yml")[0])
+    (link := folder / "group_vars/all.yml").symlink_to(create(tmp_path, "shared.yml")[0])
 
-    assert files([folder], {"all": ["a"], "vault": ["a"]}, DataLoader()) == {*read, link, target}
+    assert files([folder], {"all": ["a"], "vault": ["a"]}, DataLoader()) == {*read, link}

@@ -204,11 +204,13 @@ def test_uncommitted_changes_that_were_forced_stop_the_other_operator(service, c
 def test_the_policies_and_keys_in_use_are_compared_but_not_other_files(clones):
     alice, _ = clones
     (alice.folder / "policies").mkdir()
+    (alice.folder / "pgp/bob.asc").rename(alice.folder / "linked.asc")
+    (alice.folder / "pgp/bob.asc").symlink_to("../linked.asc")
     alice.set(vault_config_policy_dir="{{ vault_files_dir }}/policies")
     commit(alice.folder)
     (alice.folder / "tls/README.md").write_text("another project")
     assert "WARNING" not in alice.check()
-    files = [alice.folder / name for name in ("policies/personal.hcl", "pgp/bob.asc", "tls/vault-infn.crt")]
+    files = [alice.folder / name for name in ("policies/personal.hcl", "linked.asc", "tls/vault-infn.crt")]
     for file in files:
         file.write_text("changed")
 

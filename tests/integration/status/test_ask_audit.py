@@ -100,7 +100,8 @@ def use(service: Configured) -> None:
     wrap()  # this one is never unwrapped
     awaited = wrap("1h")
     service.client(awaited).write("sys/wrapping/unwrap", {})
-    (service.cluster.servers[0].directory / "user-data").write_text(json.dumps({"web": {"token": awaited, "until": "9"}}))
+    tokens = {"web": {"token": awaited, "until": "9", "service": f"https://localhost:{service.cluster.servers[0].port}"}}
+    (service.cluster.servers[0].directory / "user-data").write_text(json.dumps(tokens))
     assert delivery.run(service, "--wait", str(service.cluster.servers[0].directory / "user-data")).stdout == "web: opened\n"
     opener = service.client(wrap("1h"))
     opener.write("sys/wrapping/unwrap", {})
