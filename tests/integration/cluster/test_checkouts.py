@@ -170,6 +170,7 @@ def test_a_removed_operator_is_dropped_from_the_backups_even_if_another_node_fai
 
     assert (recipients(), carol_is_an_operator(service)) == ([["alice", "bob"], ["bob"], list(keys)], False)
     bob.pull()
+    bob.remove_carol()
     bob.set(vault_cluster_operators=[{"name": "alice", "pgp_key_file": str(bob.folder / "pgp/alice.asc")}])
     commit(bob.folder)
     assert bob.play(apply, 2) == Mentions("on vault-infn were not updated: The inventory has none", "deploy.backup")

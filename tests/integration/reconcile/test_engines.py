@@ -573,6 +573,7 @@ def test_the_lifetime_of_a_mount_matters_only_when_its_ca_is_generated(service, 
     assert service.root.read("sys/mounts")[f"{at}/"]["config"]["max_lease_ttl"] == 72 * 3600
 
 
+@pytest.mark.parametrize("service", ["openbao"], indirect=True)
 def test_the_fields_that_only_openbao_has(service, at):
     service.converge(pki(at, {}))
     if "mldsa" not in service.root.parameters(f"{at}/root/generate/internal")["key_type"]["enum"]:
