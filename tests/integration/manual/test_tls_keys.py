@@ -4,10 +4,12 @@ import shutil
 import subprocess
 
 import pytest
+import yaml
 
 from shared.manual import Page
 from tests.clones import commit, git
 from tests.integration.cluster.test_checkouts import NO_HOSTS
+from tests.integration.plugins import REPOSITORY
 from tests.integration.reconcile.test_pull_request import Repository
 from tests.messages import Mentions
 from tests.system_programs import need
@@ -55,3 +57,17 @@ def test_a_key_fails_the_validation_only_if_the_commit_has_it_in_plain_text(repo
     (repository.folder / KEY).write_text("$ANSIBLE_VAULT;1.1;AES256\n")
 
     assert repository.run(VALIDATE, 2) == COMMITTED
+
+
+def test_site_continues_with_a_committed_key_and_fails_at_its_end(repository):
+    git(repository.folder, "add", "--force", KEY)
+    commit(repository.folder)
+    plays = yaml.safe_load((REPOSITORY / "playbooks/deploy/check.yml").read_text())
+    steps = [task for play in plays for task in play["tasks"] if "__committed_keys" in str(task)]
+    end = yaml.safe_load((REPOSITORY / "playbooks/site.yml").read_text())[-1]
+    own = [{"hosts": "vault", "gather_facts": False, "tasks": [*steps, {"egi.secrets.show": {"msg": "Deployed."}}]}, end]
+    (repository.folder.parent / "play.yml").write_text(yaml.safe_dump(own))
+
+    output = repository.run("ansible-playbook ../play.yml", 2, ANSIBLE_ROLES_PATH=str(REPOSITORY / "roles"))
+
+    assert output.partition("Deployed.")[2] == COMMITTED
