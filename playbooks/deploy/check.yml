@@ -83,7 +83,7 @@
     - name: Read the platform, and which version has deployed the host
       egi.secrets.platform:
       register: __reachability_platform
-      failed_when: false
+      failed_when: false  # the next plays explain what an unsupported host lacks
 
     - name: Look for a release that has recorded no version
       egi.secrets.deployed_version:
