@@ -16,6 +16,7 @@ from pathlib import Path
 import certifi
 import pytest
 
+from ansible_collections.egi.secrets.plugins.module_utils.api import accessors
 from tests.integration import secrets
 from tests.integration.configured import Configured
 from tests.integration.plugins import REPOSITORY
@@ -32,10 +33,9 @@ def store(service: Configured, **values: dict) -> list[str]:
 
 
 def wrapping_tokens(service: Configured) -> int:
-    client = service.client()
-    accessors = client.names("auth/token/accessors")
-    found = [client.write("auth/token/lookup-accessor", {"accessor": accessor})["data"] for accessor in accessors]
-    return sum(each["policies"] == ["response-wrapping"] for each in found)
+    """Count the unused wrapping tokens. The server removes a used one only a moment later."""
+    tokens = accessors.look_up_all(service.client()).tokens
+    return sum((each["policies"], each["num_uses"]) == (["response-wrapping"], 1) for each in tokens)
 
 
 REFUSED = [

@@ -2,6 +2,7 @@
 
 import pytest
 
+from ansible_collections.egi.secrets.plugins.module_utils.api import accessors
 from shared.manual import Page
 from tests.integration.configured import OPERATOR, Configured
 from tests.integration.manual.terminal import PRODUCTION, environment, run, terminal
@@ -45,7 +46,8 @@ def shell(service, home, oidc_token):
 
 
 def tokens(service):
-    return set(service.client().names("auth/token/accessors"))
+    """Return the accessors of the valid tokens. A used wrapping token stays for a moment, with -1 uses."""
+    return {token["accessor"] for token in accessors.look_up_all(service.client()).tokens if token["num_uses"] >= 0}
 
 
 @pytest.mark.parametrize("variable", ["UNRELATED", "VAULT_TOKEN", "BAO_TOKEN"])
