@@ -18,7 +18,7 @@ from ..base.messages import ProblemError, UsageError, warn
 from ..base.private_files import expand_home, private_file
 
 SHARED_DIR_BITS = stat.S_ISVTX | stat.S_IWOTH  # the mode of /tmp
-NO_MODES = "its file system cannot keep a file private"
+NO_MODES = "Everybody could read it, because its file system cannot keep a file private. Choose another directory"
 
 
 @contextmanager
@@ -66,13 +66,22 @@ def _open(name: str) -> AbstractContextManager[IO[bytes]]:
 @contextmanager
 def _create(name: str) -> Iterator[IO[bytes]]:
     with private_file(name) as file:
+        if _is_public(os.fstat(file.fileno())):
+            raise PermissionError(errno.EPERM, NO_MODES)
         yield file
-    if _is_public(Path(name).stat()):
-        warn(f"Everybody can read {name}, because {NO_MODES}")
 
 
 def _is_public(info: os.stat_result) -> bool:
     return os.name == "posix" and bool(info.st_mode & stat.S_IROTH)
+
+
+def _can_be_private(target: Path, old: os.stat_result) -> bool:
+    """Try it, because a Windows drive accepts chmod and ignores it."""
+    target.chmod(old.st_mode & ~stat.S_IROTH)
+    try:
+        return not _is_public(target.stat())
+    finally:
+        target.chmod(old.st_mode)
 
 
 @contextmanager
@@ -81,17 +90,14 @@ def _overwrite(target: Path, old: os.stat_result) -> Iterator[IO[bytes]]:
     content, is_public = io.BytesIO(), _is_public(old)
     if is_public and os.geteuid() not in (0, old.st_uid):
         raise PermissionError(errno.EPERM, "Everybody can read it, and only its owner can change that")
+    if is_public and not _can_be_private(target, old):
+        raise PermissionError(errno.EPERM, NO_MODES)
     with _open_existing(target, old) as file:
         yield content
         if is_public:
             target.chmod(0o600)
-            if _is_public(target.stat()):
-                warn(f"Everybody can read {target}, because {NO_MODES}")
-            else:
-                mode = f"{stat.S_IMODE(old.st_mode):04o}"
-                warn(
-                    f"The mode of {target} has changed from {mode} to 0600. If the value is public, run `chmod {mode}` on it"
-                )
+            mode = f"{stat.S_IMODE(old.st_mode):04o}"
+            warn(f"The mode of {target} has changed from {mode} to 0600. If the value is public, run `chmod {mode}` on it")
             # Somebody may have opened the file already, so prefer a new one. A mount point cannot be replaced.
             if old.st_nlink == 1:
                 with suppress(OSError), private_file(str(target)) as new:

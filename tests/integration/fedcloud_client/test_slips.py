@@ -75,8 +75,19 @@ def test_login_stops_before_the_device_code_if_its_file_cannot_be_private(user, 
 
 
 @pytest.mark.usefixtures("no_modes")
-def test_new_file_that_cannot_be_private_is_named(user):
-    assert "Everybody can read file" in user.tries("get", "db", "k", "-o", "file").stderr
+@pytest.mark.parametrize("before", [[], ["old"]], ids=["new", "existing"])
+def test_no_secret_is_requested_for_a_file_that_cannot_be_private(user, monkeypatch, before):
+    (folder := user.home / "drive").mkdir()
+    for text in before:
+        (folder / "file").write_text(text)
+        (folder / "file").chmod(0o777)
+    monkeypatch.setattr("pathlib.Path.chmod", lambda *_: None)
+
+    with user.audited() as requests:
+        result = user.tries("get", "db", "k", "-o", "drive/file")
+
+    assert (result.code, "cannot keep a file private" in result.stderr, requests) == (1, True, [])
+    assert [file.read_text() for file in folder.iterdir()] == before
 
 
 def test_changed_mode_of_a_public_file_is_reported_once(user):
