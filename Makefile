@@ -122,7 +122,7 @@ FULL_STORIES := membership upgrade+failover site-down access auto-unseal keys tl
 SEQUENCES := tests/integration/cluster/test_sequences.py
 FULL_KILLS := site upgrade-cluster rekey replace-site restore-cluster recover-quorum
 FULL_PARTS := $(addprefix kill-,$(FULL_KILLS)) $(FULL_STORIES) integration mutations sequences test minimal-debian keycloak simulation
-FULL_NEEDS := $(HOSTS_NEED) test-programs $(CACHE)/openbao/bao $(CACHE)/acme $(CACHE)/browser-packages $(CACHE)/tang-packages $(CACHE)/python-3.13 $(CACHE)/python-3.9 $(CACHE)/postgresql
+FULL_NEEDS := $(HOSTS_NEED) test-programs $(CACHE)/openbao/bao $(CACHE)/acme $(CACHE)/browser-packages $(CACHE)/tang-packages $(CACHE)/python-3.13 $(CACHE)/python-3.9 $(CACHE)/postgresql $(CACHE)/opentofu
 PARTS ?= $(FULL_PARTS)
 export PART
 LANES ?= 2
@@ -282,6 +282,10 @@ $(CACHE)/python-3.9: | $(CACHE)/python-3.13
 # For the tests of the Dynamic DNS for users. Debian's package would run as a service on this machine.
 $(CACHE)/postgresql: | $(CACHE)/python-3.9
 	@if command -v micromamba > /dev/null; then micromamba create --yes --quiet --prefix $@ --channel conda-forge postgresql=15; fi
+
+# For the manual's example of Terraform.
+$(CACHE)/opentofu: | $(CACHE)/postgresql
+	@if command -v micromamba > /dev/null; then micromamba create --yes --quiet --prefix $@ --channel conda-forge opentofu terraform-provider-vault; fi
 
 # Programs for tests of the monitoring. Installed as packages, they would run as services on this machine.
 $(CACHE)/monitoring: | $(CACHE)/packages

@@ -41,6 +41,7 @@ SOURCES = {
     "shellcheck": Source("shellcheck"),
     "ssh": Source("openssh-client"),
     "sshd": Source("openssh-server", folder="sshd/usr/sbin"),
+    "tofu": Source("opentofu", "test-full", "opentofu/bin"),
     "vault": Source("vault", folder="vault/bin"),
     "weed": Source("seaweedfs", folder="seaweedfs/bin"),
 }

@@ -230,14 +230,17 @@ class Lab:
 
     # --- hosts ---------------------------------------------------------------------------------------------------------
 
+    def ssh_command(self, node: str) -> list[str]:
+        """Return the command that logs in to a host as root."""
+        return [
+            "ssh", "-i", f"{self.state}/ssh/id_ed25519", "-o", f"UserKnownHostsFile={self.state}/ssh/known_hosts",
+            "-o", "KexAlgorithms=^curve25519-sha256",  # the default more than doubles the time of a connection
+            "-o", "StrictHostKeyChecking=yes", "-o", "ConnectTimeout=20", f"root@{self.addresses[node]}",
+        ]  # fmt: skip
+
     def ssh(self, node: str, command: str, *, check: bool = True, stdin: str = "") -> str:
         """Run a shell command on a host as root. Return its standard output."""
-        done = subprocess.run(
-            ["ssh", "-i", self.state / "ssh/id_ed25519", "-o", f"UserKnownHostsFile={self.state / 'ssh/known_hosts'}",
-             "-o", "KexAlgorithms=^curve25519-sha256",  # the default more than doubles the time of a connection
-             "-o", "StrictHostKeyChecking=yes", "-o", "ConnectTimeout=20", f"root@{self.addresses[node]}", command],
-            capture_output=True, text=True, check=False, input=stdin,
-        )  # fmt: skip
+        done = subprocess.run([*self.ssh_command(node), command], capture_output=True, text=True, check=False, input=stdin)
         if check:
             assert done.returncode == 0, f"{node}: {command}\n{done.stdout}{done.stderr}"
         return done.stdout

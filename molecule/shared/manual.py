@@ -60,3 +60,8 @@ def filled_in(commands: str, values: Mapping[str, object]) -> str:
         raise LookupError(f"These commands do not contain {missing}:\n{commands}")
     keys = "|".join(map(re.escape, sorted(values, key=len, reverse=True)))
     return re.sub(keys, lambda found: str(values[found[0]]), commands) if values else commands
+
+
+def typed(session: str) -> str:
+    """Return the commands of a `console` block, without their prompts and their output."""
+    return "".join(re.findall(r"^\$ ((?:.*\\\n)*.*\n)", session, re.MULTILINE))

@@ -1,4 +1,4 @@
-"""Runs the Ansible commands of the manual against the lab."""
+"""Runs the commands of the manual against the lab: on the controller, or on a host."""
 
 from __future__ import annotations
 
@@ -38,3 +38,10 @@ def paste(lab: Lab, commands: str, directory: Path, variables: Mapping[str, obje
         stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, check=False,
     )  # fmt: skip
     return Run(done.returncode, ANSI.sub("", done.stdout))
+
+
+def paste_on(lab: Lab, host: str, commands: str) -> str:
+    """Run commands on a host as root, and return all their output. They continue after a failure, but none may fail."""
+    output = lab.ssh(host, "bash", stdin=f"trap 'echo FAILED=$?' ERR\n{{\n{commands}\n}} 2>&1 < /dev/null")
+    assert "FAILED=" not in output, output
+    return output

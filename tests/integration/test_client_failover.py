@@ -20,6 +20,7 @@ import pytest
 
 from ansible_collections.egi.secrets.plugins.module_utils.api.server import Server as Client
 from ansible_collections.egi.secrets.plugins.module_utils.api.transport import Secret
+from shared.manual import Page
 from tests.integration import broken_network as network
 from tests.integration.configured import Configured
 from tests.integration.fedcloud_client.user import COMMAND, PACKAGE
@@ -81,10 +82,15 @@ class User:
     def start(self, command: list[str], address: str, nodes: str, **variables: str) -> subprocess.Popen[str]:
         (self.home / "sitecustomize.py").write_text(network.RESOLVER)
         ca, token = str(self.service.cluster.ca_file), self.service.provider.token(ADA)
+        ours = {
+            "https://vault.example.org:8200": address,
+            "https://one.example.org:8200,https://two.example.org:8200": nodes,
+        }
+        variable, value = Page("docs/client-failover.md").block("EGI_SECRETS_NODES=", ours).strip().split("=", 1)
         environment = {
             "HOME": str(self.home),
             "PYTHONPATH": f"{self.home}:{PACKAGE}",
-            "EGI_SECRETS_NODES": f"{address}={nodes}",
+            variable: value,
             "FEDCLOUD_OIDC_AGENT_ACCOUNT": "",
             **dict.fromkeys(("VAULT_ADDR", "FEDCLOUD_VAULT_ENDPOINT"), address),
             **dict.fromkeys(("SSL_CERT_FILE", "REQUESTS_CA_BUNDLE"), ca),

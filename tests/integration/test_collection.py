@@ -5,6 +5,7 @@ from __future__ import annotations
 import json
 import os
 import re
+import shlex
 import subprocess
 import sys
 from pathlib import Path
@@ -12,6 +13,7 @@ from pathlib import Path
 import pytest
 import yaml
 
+from shared.manual import Page
 from tests.project_files import commit_project, project_files
 
 ROOT = Path(__file__).resolve().parents[2]
@@ -71,6 +73,14 @@ def test_ansible_doc_shows_each_module(installed: Path) -> None:
     plugins = {f"egi.secrets.{file.stem}" for file in ROOT.glob("plugins/modules/*.py")}
     listed = json.loads(run("ansible-doc", "--list", "--json", "egi.secrets", place=installed))
     assert {name for name, description in listed.items() if description} == plugins
+
+
+def test_the_commands_of_the_manual_show_a_plugin_and_list_all(installed: Path) -> None:
+    commands = [shlex.split(line, comments=True) for line in Page("docs/plugins.md").block("ansible-doc").splitlines()]
+    one, all_of_them = (run(*command, place=installed) for command in commands)
+
+    assert ("OPTIONS" in one, "EXAMPLES" in one, "RETURN VALUES" in one) == (True, True, True)
+    assert "egi.secrets.step_down" in all_of_them
 
 
 def test_development_files_are_not_installed(installed: Path) -> None:

@@ -5,6 +5,7 @@ from __future__ import annotations
 import json
 import os
 import re
+import shlex
 import signal
 import socket
 import subprocess
@@ -15,6 +16,7 @@ from xml.etree import ElementTree
 
 import pytest
 
+from shared.manual import Page
 from tests.integration.plugins import REPOSITORY
 from tests.integration.servers import wait_for
 from tests.project_files import copy_project
@@ -75,9 +77,14 @@ def test_demo_runs_and_the_commands_that_it_prints_work(
         assert result.returncode == code, result.stdout + result.stderr
         return result.stderr if code else result.stdout
 
-    output = shell("make demo")
+    begin, point, read, start, end = Page("docs/demo.md").block("make demo").splitlines()
+    output = shell(begin)
     password = re.findall(r"password=(\w+)", output)[0]
-    point, read, start, log_in, end = re.findall(r"(?m)^    (\S.*)", output)
+    point = point.partition("#")[0].strip()
+    *printed, log_in, printed_end = re.findall(r"(?m)^    (\S.*)", output)
+    assert [shlex.split(each, comments=True) for each in (*printed, printed_end)] == [
+        shlex.split(each) for each in (point, read, start, end)
+    ]
 
     def user(*lines: str, code: int = 0) -> str:
         return shell(point, *lines, code=code, HOME=str(home))

@@ -52,12 +52,12 @@ class Shell:
     def run(self, commands: str) -> subprocess.CompletedProcess[str]:
         """Run commands without a terminal."""
         options = {"input": "", "capture_output": True, "text": True, "timeout": 600}
-        return subprocess.run(["bash", "-ec", commands], env=self.variables, check=False, **options)
+        return subprocess.run(["bash", "-c", commands], env=self.variables, check=False, **options)
 
     def type(self, commands: str, user: str = "") -> str:
         """Run commands in a terminal, and return the output. `user` signs in. If they start an agent, it is kept."""
         report = """trap 'echo "exit code $?, agent $OIDC_SOCK $OIDCD_PID"' EXIT"""
-        with in_terminal(["bash", "-ec", f"{report}\n{commands}"], self.variables) as terminal:
+        with in_terminal(["bash", "-c", f"{report}\n{commands}"], self.variables) as terminal:
             while not (found := terminal.expect(PROMPTS))["exit"]:
                 if found["password"]:
                     terminal.type("battery staple\n")

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 import re
+import shlex
 import time
 from collections.abc import Iterator
 from typing import Any
@@ -14,6 +15,7 @@ import yaml
 from shared.checkin import ISSUER, WITH_ENTITLEMENTS, Checkin
 from shared.faults import Faults
 from shared.lab import Lab, wait_for
+from shared.manual import Page
 from shared.personas import Personas
 from shared.sign_in import SCOPES
 from shared.user_vm import Account
@@ -105,7 +107,10 @@ def test_the_upstream_fedcloud_script_runs_our_secret_command(ada: Account) -> N
 
 @pytest.mark.long
 def test_the_installed_fedcloudclient_library_is_patched(ada: Account) -> None:
-    assert json.loads(ada.run("/opt/fedcloudclient/current/bin/python -I -m fedcloudclient_mend"))["faults"] == []
+    patched, unpatched = Page("docs/runbooks/install-client.md").block("fedcloudclient_mend").splitlines()
+
+    assert json.loads(ada.run(patched)) == json.loads(patched.partition("#")[2])
+    assert json.loads(ada.try_run(f"exec 2> /dev/null; {unpatched}").output)["faults"]
 
 
 @pytest.mark.long
@@ -395,9 +400,13 @@ def test_members_share_a_secret_on_a_vm_without_a_browser(ada: Account, signed_i
 
 
 @pytest.mark.long
-def test_a_vo_login_with_bao_gives_access_to_personal_and_vo_folders(ada: Account) -> None:
-    log_in = f"bao login -token-only -method=oidc -path=vo role={VO} callbackmode=device skip_browser=true"
-    ben = ada.try_device_login(log_in, "ben")
+@pytest.mark.parametrize("program", ["secrets-for-vm", "bao"])
+def test_a_vo_login_of_the_manual_gives_access_to_personal_and_vo_folders(ada: Account, program: str) -> None:
+    recipe = Page("docs/client.md").block("callbackmode=device", {"https://vault.services.fedcloud.eu:8200": SERVICE})
+    address, *logins = re.split(r"(?m)^(?=token=)", recipe)
+    (log_in,) = (each for each in logins if program in each.split()[0])
+    script = f'{address}{log_in}printf %s "$VAULT_TOKEN"'
+    ben = ada.try_device_login(f"bash -c {shlex.quote(script)}", "ben")
     assert ben.code == 0, ben.output
     own = "fedcloud secret put own k=v; fedcloud secret get own k"
     assert ada.run(own, {"FEDCLOUD_VAULT_TOKEN": ben.output}) == "v"

@@ -19,7 +19,7 @@ from shared.checkin import Checkin
 from shared.faults import Faults
 from shared.lab import Lab, Run, leaks, wait_for
 from shared.load import Load
-from shared.manual import Page
+from shared.manual import Page, typed
 from shared.watch import Checkers, ask
 
 ACME = ("-i", str(Path(__file__).parents[1] / "inventory/acme.yml"))
@@ -28,6 +28,7 @@ PORTS = (8200, 443)
 TIMER_RUN = 400  # seconds; longer than the renewal timer's interval and the timeout of an ACME order
 STATE = "/var/lib/secrets-certificate"
 CHALLENGES = "/.well-known/acme-challenge"
+RENEW_NOW = typed(Page("docs/acme.md").block("renew --now"))
 WEBROOT = "/var/lib/secrets-certificate-http"
 DEPLOY, ROTATE, STATUS = "deploy/vault.yml", "operate/rotate_tls.yml", "operate/show_status.yml"
 
@@ -66,7 +67,7 @@ def last_error(lab: Lab, node: str) -> str:
     return str(json.loads(lab.ssh(node, "cat /etc/openbao/tls/renewal-result.json"))["error"])
 
 
-def renew_now(lab: Lab, nodes: Sequence[str], command: str = "secrets-certificate renew --now") -> None:
+def renew_now(lab: Lab, nodes: Sequence[str], command: str = RENEW_NOW) -> None:
     """Renew the nodes' certificates in parallel, and assert that each node serves a new one."""
     before = serials(lab, nodes)
     with ThreadPoolExecutor() as pool:

@@ -15,6 +15,8 @@ from shared import backups
 from shared.checkin import Checkin
 from shared.faults import Faults
 from shared.lab import Lab, Run, happens_within, wait_for
+from shared.manual import Page, typed
+from shared.operator_shell import paste_on
 
 REKEY, RECOVER, STATUS = "operate/rekey.yml", "operate/recover_quorum.yml", "operate/show_status.yml"
 ON = {"auto_unseal_enabled": True, "auto_unseal_risk_accepted": True, "endpoint_failover_dyndns_url": ""}
@@ -130,9 +132,10 @@ def test_a_rekey_enables_auto_unseal_without_a_restart(scenario: Scenario, lab: 
     assert [scenario.faults.server_pid(node) for node in lab.nodes] == servers
     assert scenario.play("deploy/vault.yml").changes == []
     assert scenario.play(REKEY, "--check").changes == []
-    assert [lab.ssh(node, "auto-unseal status; ss -Hltn sport = :80") for node in lab.nodes] == [
-        f"{node} unseals itself after a restart.\n" for node in lab.nodes
-    ]
+    for node in lab.nodes:
+        session = Page("docs/auto-unseal.md").block("auto-unseal status", {"vault-infn": node})
+        assert paste_on(lab, node, typed(session)) == session.partition("\n")[2]
+        assert lab.ssh(node, "ss -Hltn sport = :80") == ""
 
 
 def test_users_are_served_after_all_hosts_reboot_at_once(
@@ -148,6 +151,9 @@ def test_users_are_served_after_all_hosts_reboot_at_once(
     scenario.faults.await_all_serving(120)
     released = "".join(scenario.journal(node, "auto-unseal-tang") for node in lab.nodes)
     assert [released.count(f"Released the key of {node} to {lab.addresses[node]}") for node in lab.nodes] == [1, 1, 1]
+    search = Page("docs/runbooks/stolen-disk.md").block("auto-unseal-tang", {"2026-12-01": "yesterday"})
+    found = [lab.ssh(member, search, check=False) for member in ("vault-iisas", "vault-infn")]
+    assert "Released the key of vault-ifca" in "".join(found)
 
 
 def test_no_share_of_a_node_is_left_on_a_host(scenario: Scenario, lab: Lab) -> None:

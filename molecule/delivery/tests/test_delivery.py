@@ -2,7 +2,12 @@
 
 from __future__ import annotations
 
+import os
 import re
+import shlex
+import subprocess
+import sys
+from pathlib import Path
 
 import pytest
 
@@ -10,12 +15,16 @@ from shared.alerts import Alerts
 from shared.checkin import Checkin
 from shared.cloud_init import APPLICATION, VM, first_boot, install
 from shared.faults import Faults
-from shared.lab import Lab, wait_for
+from shared.lab import PROJECT, Lab, wait_for
+from shared.manual import Page, filled_in, typed
+from shared.operator_shell import paste_on
 from shared.user_vm import Account
 
 USER = "vm"
 OLD = "vm-old"  # Debian 11
 SERVICE = "https://vault-infn.lab.test:8200"
+VM_SECRETS, ORCHESTRATORS = Page("docs/vm-secrets.md"), Page("docs/orchestrators.md")
+RUN_WITH_SECRETS = PROJECT / "files/delivery/run-with-secrets"
 
 
 @pytest.fixture(scope="module", autouse=True)
@@ -33,9 +42,9 @@ def as_ada(lab: Lab, command: str, stdin: str = "", host: str = USER) -> str:
     return lab.ssh(host, f"export {variables}; {command}", stdin=stdin)
 
 
-def user_data(lab: Lab, within: str = "1h", own: str = "") -> str:
+def user_data(lab: Lab, within: str = "1h", own: str = "", service: str = "--service app") -> str:
     ca = "/usr/local/share/ca-certificates/secret-management-service*.crt"
-    options = f"--within {within} --service app --cloud-config /dev/stdin --ca-file {ca}"
+    options = f"--within {within} {service} --cloud-config /dev/stdin --ca-file {ca}"
     return as_ada(lab, f"secrets-for-vm app/db {options}", stdin=APPLICATION + own)
 
 
@@ -61,7 +70,7 @@ def test_a_stolen_token_is_detected_and_the_application_does_not_start(lab: Lab,
     (token,) = re.findall(r'"token": "([^"]+)"', cloud_config)
     assert lab.api("vault-ifca", "POST", "sys/wrapping/unwrap", token=token).body["data"] == {"password": "correct-horse"}
     assert first_boot(lab, cloud_config) != "active"
-    assert "SOMEBODY ELSE HAS OPENED THIS SECRET" in lab.ssh(VM, "journalctl --unit egi-secrets --output cat")
+    assert "SOMEBODY ELSE HAS OPENED THIS SECRET" in paste_on(lab, VM, VM_SECRETS.block("journalctl"))
     assert "00-egi-secrets" in lab.ssh(VM, "cloud-init status --long", check=False), "cloud-init reports it too"
     refused = "increase(secrets_tokens_refused_total[10m]) > 0"
     wait_for(lambda: bool(alerts.query(refused)), 60, "the refused token in the metrics")
@@ -97,7 +106,8 @@ def test_secrets_arrive_even_if_cloud_init_runs_no_commands(lab: Lab, own: str) 
 def test_python_3_9_runs_only_the_secret_subcommand(lab: Lab) -> None:
     assert lab.ssh(OLD, "/opt/fedcloudclient/current/bin/python --version").startswith("Python 3.9.")
     ada = Account(lab, OLD)
-    done = ada.try_device_login("fedcloud secret login", "ada", {"FEDCLOUD_VAULT_ENDPOINT": SERVICE})
+    _install, log_in = typed(Page("docs/client-guide.md").block("pipx install")).splitlines()
+    done = ada.try_device_login(log_in, "ada", {"FEDCLOUD_VAULT_ENDPOINT": SERVICE})
     assert done.code == 0, done.output
     script = """echo 'pin: 012345' | fedcloud secret put old/pin - -e phrase
         fedcloud secret patch old/pin pin=wrong -e phrase
@@ -145,3 +155,60 @@ def test_a_vm_gets_its_secret_without_the_generic_name_while_a_node_hangs(lab: L
         assert first_boot(lab, cloud_config) == "active"
 
     assert lab.ssh(VM, "cat /run/app-has") == "correct-horse"
+
+
+def test_a_unit_with_the_lines_of_the_manual_gets_its_secret(lab: Lab) -> None:
+    lab.ssh(VM, "rm -r /etc/systemd/system/app.service.d")  # of --service
+    lines = "".join(f"      {line}\n" for line in VM_SECRETS.block("Requires=").splitlines())
+
+    assert first_boot(lab, user_data(lab, own=lines, service="")) == "active"
+    assert lab.ssh(VM, "cat /run/app-has") == "correct-horse"
+
+
+def as_orchestrator(lab: Lab, recipe: str) -> str:
+    """Run a recipe on this machine, as root. Its tokens are for Ada's secret, and come from her computer."""
+    tokens = shlex.quote(as_ada(lab, "secrets-for-vm --tokens db=app/db"))
+    commands = filled_in(recipe, {"secrets-for-vm --tokens db=secrets/vos/vo.access.egi.eu/im/db": f"echo {tokens}"})
+    variables = {"VAULT_CACERT": lab.state / "ca/ca.crt", "CONTAINERS_CONF": lab.state / "containers.conf"}
+    exports = "".join(f"export {name}={value}\n" for name, value in variables.items())
+    sudo = ["sudo", "--preserve-env"] if os.geteuid() else []
+    return subprocess.check_output([*sudo, "bash"], input=exports + commands, text=True)
+
+
+@pytest.fixture
+def container(lab: Lab) -> dict[str, str]:
+    """The command that starts a container in the lab's network, and an image with Python."""
+    image = lab.podman("inspect", "--format", "{{.ImageName}}", f"{lab.resource}-{USER}").strip()
+    files = f"--volume {lab.state}/hosts:/etc/hosts:ro --volume {lab.state}/ca/ca.crt:/ca.crt:ro --env VAULT_CACERT=/ca.crt"
+    return {"run": f"podman run --rm --pull never --http-proxy=false --network {lab.resource} {files}", "image": image}
+
+
+def test_a_container_opens_its_secrets(lab: Lab, container: dict[str, str]) -> None:
+    values = {"podman run": container["run"], "my-image": container["image"], "my-program": "cat /run/secrets/db_password"}
+    recipe = ORCHESTRATORS.block("podman run --interactive", values | {"/usr/local/bin/run-with-secrets": RUN_WITH_SECRETS})
+
+    assert as_orchestrator(lab, recipe) == "correct-horse"
+
+
+def test_the_user_of_a_container_reads_secrets_that_its_host_has_opened(
+    lab: Lab, container: dict[str, str], tmp_path: Path
+) -> None:
+    values = {
+        "run-with-secrets": f"{sys.executable} {RUN_WITH_SECRETS}",  # this Python resolves the lab's names
+        "/run/db": tmp_path / "db",
+        "podman run": container["run"],
+        " postgres": f""" {container["image"]} sh -c 'id -u; cat "$POSTGRES_PASSWORD_FILE"'""",
+    }
+
+    assert as_orchestrator(lab, ORCHESTRATORS.block("--owner 999", values)) == "999\ncorrect-horse"
+
+
+def test_a_service_on_another_host_is_restarted_with_its_secret(lab: Lab) -> None:
+    unit = "[Service]\nType=oneshot\nExecStart=/bin/cp ${CREDENTIALS_DIRECTORY}/db_password /run/app-has\n"
+    lab.ssh(USER, "cat > /etc/systemd/system/app.service", stdin=unit + ORCHESTRATORS.block("LoadCredential"))
+    lab.ssh(USER, "install /dev/stdin /usr/local/bin/run-with-secrets", stdin=RUN_WITH_SECRETS.read_text())
+    lab.ssh(USER, "mount --make-rshared /")  # systemd's credentials need this in a container
+
+    as_orchestrator(lab, ORCHESTRATORS.block("ssh my-host", {"ssh my-host": shlex.join(lab.ssh_command(USER))}))
+
+    assert lab.ssh(USER, "cat /run/app-has") == "correct-horse"

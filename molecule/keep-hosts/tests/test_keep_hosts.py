@@ -43,9 +43,10 @@ class Operators:
         self.controller.set(endpoint_names=[{"name": name, "candidates": list(sites)} for name in NAMES])
 
     def prepare(self):
-        assert f"ssh -t {SPARE}.lab.test sudo secrets-migration key" in self.paste(PAGE.block("migrate.prepare")).text
+        enter_key = PAGE.block("secrets-migration key", {"<first new node>": f"{SPARE}.lab.test"}).strip()
+        assert enter_key in self.paste(PAGE.block("migrate.prepare")).text
         for key in self.old.keys[:3]:
-            self.lab.ssh(SPARE, "secrets-migration key", stdin=key)
+            self.lab.ssh(SPARE, enter_key.partition(".lab.test ")[2], stdin=key)
 
     def add(self, hosts):
         for host in hosts:

@@ -2,13 +2,16 @@
 
 from __future__ import annotations
 
+import os
+import subprocess
 from pathlib import Path
 
 import pytest
 from cryptography import x509
 from cryptography.x509.oid import ExtendedKeyUsageOID
 
-from shared.lab import Lab, wait_for
+from shared.lab import PROJECT, Lab, wait_for
+from shared.manual import Page
 
 SHORTEST_ROUND_TRIP_MS = 25
 
@@ -66,7 +69,12 @@ def test_the_network_delay_survives_the_loss_of_all_nodes(lab: Lab) -> None:
 
 def test_the_network_delay_can_be_switched_off_and_on(lab: Lab) -> None:
     bridge = lab.podman("network", "inspect", "--format", "{{.NetworkInterface}}", lab.resource).strip()
-    with lab.delayed(False):
-        assert list(Path("/sys/class/net").glob(f"{bridge}s*")) == []
-        assert lab.ssh("vault-ifca", f"ssh-keyscan -t ed25519 {lab.addresses['vault-iisas']}")
+    values = {"egi-secrets-lab": lab.resource, ".lab/lab": lab.state, "sudo": "sudo" if os.geteuid() else ""}
+    turn_on = Page("docs/lab.md").block("delay-sites", values)
+
+    subprocess.run(["bash", "-c", turn_on.replace(" on ", " off ")], cwd=PROJECT, check=True)
+    assert list(Path("/sys/class/net").glob(f"{bridge}s*")) == []
+    assert lab.ssh("vault-ifca", f"ssh-keyscan -t ed25519 {lab.addresses['vault-iisas']}")
+
+    subprocess.run(["bash", "-c", turn_on], cwd=PROJECT, check=True)
     await_delay(lab)

@@ -8,6 +8,7 @@ from contextlib import ExitStack
 
 from shared.lab import Lab
 from shared.manual import Page
+from shared.operator_shell import paste_on
 
 DYNDNS, DNS, LOGS = "dyndns-iisas", "ns-ifca", "/var/log/openbao"
 DROP_IN = "/run/systemd/system/{}.service.d"
@@ -22,7 +23,7 @@ def replace_command(lab: Lab, undo: ExitStack, host: str, job: str, settings: st
 
 
 def test_the_login_probe_passes_all_checks_on_every_node(lab: Lab) -> None:
-    lab.ssh(lab.active(), "secrets-users-path")
+    paste_on(lab, lab.active(), Page("docs/runbooks/logins-fail.md").block("sudo secrets-users-path"))
     for node in lab.nodes:
         report = json.loads(
             lab.ssh(node, "systemctl restart secrets-users-path; cat /var/lib/secrets-users-path/report.json")
@@ -48,7 +49,7 @@ def test_faults_that_fail_no_systemd_unit_are_reported_and_repaired(lab: Lab) ->
         lab.ssh(DYNDNS, "systemctl start dyndns-dump; systemctl stop 'postgresql@*'")
         undo.callback(lab.ssh, DNS, "systemctl restart dns-connections")
         lab.ssh(DNS, "nft flush ruleset")
-        undo.callback(lab.ssh, standby, "systemctl enable --now logrotate.timer")
+        undo.callback(paste_on, lab, standby, RUNBOOK.block("logrotate.timer"))
         lab.ssh(standby, "systemctl disable --now logrotate.timer")
         lab.ssh(standby, f"mount -t tmpfs -o nr_inodes=50,mode=2750,uid=$(id -u openbao) none {LOGS}")
         undo.callback(lab.ssh, standby, f"umount --lazy {LOGS}; systemctl reload openbao; systemctl restart mtail")

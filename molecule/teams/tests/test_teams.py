@@ -12,10 +12,13 @@ import pytest
 from shared.alerts import Alerts
 from shared.checkin import Checkin
 from shared.lab import PROJECT, Lab, Run, leaks, wait_for
+from shared.manual import Page
 
 HOSTS = {"vm": "12", "vm-job": "13"}
 INVENTORY = ("-i", str(Path(__file__).parents[1] / "inventory/teams.yml"))
 NODE = "vault-infn"
+PAGE = Page("docs/teams.md")
+RPM_SPEC = "Name: hello\nVersion: 1.0\nRelease: 1\nSummary: Hello\nLicense: MIT\nBuildArch: noarch\n%description\n%files\n"
 each_host = pytest.mark.parametrize("host", HOSTS)
 
 
@@ -166,6 +169,22 @@ def test_the_signature_of_a_200_mb_file_verifies_with_plain_gpg_on_debian_12_and
             f"cd /srv/user; cat > release.tar.asc; {make}; gpg --homedir . --verify release.tar.asc 2>&1; rm release.tar"
         )
         assert 'Good signature from "Releases <r@example.org>"' in lab.ssh(other, verify, stdin=signature)
+
+
+@each_host
+def test_an_rpm_package_and_a_debian_upload_are_signed(lab: Lab, host: str) -> None:
+    lab.ssh(host, "apt-get install -qq --yes --no-install-recommends rpm devscripts > /dev/null")
+    lab.ssh(host, "mkdir -p /srv/ada; cat > /srv/ada/hello.spec", stdin=RPM_SPEC)
+    build = "rpmbuild -bb --define '_rpmdir .' hello.spec && mv noarch/*.rpm ."
+    shell(lab, "ada", f"{build}; printf 'Format: 1.8\\nSource: hello\\n' > hello_1.0_source.changes", host)
+
+    for recipe in (PAGE.block("team-secrets certify"), PAGE.block("rpmsign"), PAGE.block("debsign")):
+        shell(lab, "ada", f"set +e\n{recipe}", host)
+
+    rpm = "rpmkeys --import releases.asc && rpmkeys --checksig hello-1.0-1.noarch.rpm"
+    gpg = "export GNUPGHOME=$(mktemp -d); gpg --import releases.asc; gpg --verify hello_1.0_source.changes"
+    assert "signatures OK" in shell(lab, "ada", rpm, host)
+    assert 'Good signature from "Infra releases' in shell(lab, "ada", gpg, host)
 
 
 def test_a_secret_is_released_only_after_another_approver_agrees(lab: Lab) -> None:

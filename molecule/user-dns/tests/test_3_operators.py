@@ -13,6 +13,8 @@ import pytest
 from shared.alerts import Alerts
 from shared.csr import request_for
 from shared.lab import PROJECT, Lab, leaks, wait_for
+from shared.manual import Page
+from shared.operator_shell import paste_on
 from shared.user_dns import DOMAIN, HOST, SERVERS, URL, Host, User, django, sql, values
 
 DEPLOY, RESTORE = "deploy/user_dns.yml", "operate/restore_user_dns.yml"
@@ -219,6 +221,11 @@ def test_lost_zones_are_rebuilt_from_the_database(lab: Lab, ada: User) -> None:
     assert host.fqdn in lab.ssh(HOST, "user-dns repair; journalctl --no-pager --unit user-dns-repair")
     wait_for(lambda: not problems(lab), 30, "the secondary")
     assert values(lab, host.fqdn, "AAAA") == values(lab, f"x.{host.fqdn}", "AAAA") == {"2001:db8::1"}
+
+    shown = paste_on(
+        lab, HOST, Page("docs/runbooks/user-dns.md").block("user-dns repair", {"web.vm.example.net": host.fqdn})
+    )
+    assert ('"problems": []' in shown, "The hosts of " in shown, f"  {host.fqdn} " in shown) == (True, True, True), shown
 
 
 def test_repair_writes_more_of_the_largest_hosts_than_fit_into_one_dns_message(lab: Lab) -> None:

@@ -16,6 +16,7 @@ import pytest
 from ansible_collections.egi.secrets.plugins.module_utils.api import nodes
 from ansible_collections.egi.secrets.plugins.module_utils.cluster import applied_inventory, lock
 from ansible_collections.egi.secrets.plugins.module_utils.cluster.applied_inventory import PATH, SKIPPED, VARIABLE, Record
+from shared.manual import Page
 from tests.clones import commit, git
 from tests.integration.ceremony import Ceremony
 from tests.integration.keys.test_rekey import INIT, Rekey
@@ -59,7 +60,7 @@ class Clone(Repository):
         self.set(vault_config_operators=self.variables["vault_config_operators"][:2])
 
     def pull(self):
-        git(self.folder, "pull", "--ff-only")
+        self.run(Page("docs/runbooks/checkouts.md").block("git pull"))
 
 
 def two_clones(folder, people, variables):

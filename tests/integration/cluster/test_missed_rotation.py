@@ -38,7 +38,7 @@ def shell(nodes, command, token="", **variables):
     environment = {"PATH": f"{Path(sys.executable).parent}:{os.defpath}", "HOME": str(home), "LC_ALL": "C.UTF-8"}
     environment["ANSIBLE_COLLECTIONS_PATH"] = str(REPOSITORY / "collections")
     environment["VAULT_TOKEN"] = token
-    done = subprocess.run(["sh", "-ec", command], cwd=home, env=environment, capture_output=True, text=True, check=False)
+    done = subprocess.run(["bash", "-c", command], cwd=home, env=environment, capture_output=True, text=True, check=False)
     return done.returncode, done.stdout + done.stderr
 
 

@@ -7,6 +7,7 @@ import tomllib
 
 import pytest
 
+from shared.manual import Page, typed
 from tests.integration.plugins import REPOSITORY
 
 PYTHON_3_9 = REPOSITORY / ".cache/python-3.9/bin/python"
@@ -53,7 +54,13 @@ def install(user, run, monkeypatch):
 
 @pytest.mark.long
 def test_installation_from_a_git_url_includes_egis_other_subcommands(user, run, install):
-    variables = install(["pipx"], f"git+file://{REPOSITORY}") | {"PATH": "/nowhere"}
+    url = {"<URL of this repository>": f"file://{REPOSITORY}"}
+    (command,) = {  # the pages agree
+        Page("README.md").block("pipx install", url).strip(),
+        Page("docs/client.md").block("pipx install", url).strip(),
+        typed(Page("docs/client-guide.md").block("pipx install", url)).splitlines()[0],
+    }
+    variables = install(["pipx"], *command.removeprefix("pipx install").split()) | {"PATH": "/nowhere"}
     site = user.home / ".config/fedcloud/site-config/lab.yaml"  # without it, the client reads its sites from GitHub
     site.parent.mkdir(parents=True)
     site.write_text(SITE)

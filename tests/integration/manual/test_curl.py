@@ -14,7 +14,7 @@ from tests.integration.servers import LOOPBACK, Authority, Cluster, wait_for
 from tests.system_programs import need
 
 CLIENT, ORCHESTRATORS = Page("docs/client.md"), Page("docs/orchestrators.md")
-REDIRECTED = 47  # curl's exit code
+REDIRECTED, WRONG_CERTIFICATE = 47, 60  # curl's exit codes
 # With this header, a standby responds as it does during an election: HTTP 307.
 ELECTION = """echo 'header = "X-Vault-No-Request-Forwarding: true"' >> .curlrc\n"""
 
@@ -112,3 +112,15 @@ def test_the_redirected_login_of_the_demo_fails(at_standby):
     (login,) = re.findall("curl .*", HOW_TO_USE.format(address=""))
 
     assert at_standby(f"{ELECTION}VAULT_ADDR={PRODUCTION}\n{login}").returncode == REDIRECTED
+
+
+def test_the_check_of_an_extra_name_fails_unless_the_certificate_has_the_name(service, tmp_path):
+    node = service.cluster["active"]
+
+    def check(name):
+        (tmp_path / ".curlrc").write_text(f"resolve = {name}:{node.port}:{LOOPBACK}\n")
+        values = {"tls/ca.crt": node.ca_file, "vault-old-1.example.org:8200": f"{name}:{node.port}"}
+        return run(Page("docs/dns.md").block("curl --cacert", values), tmp_path, environment(tmp_path))
+
+    assert json.loads(check(node.fqdn).stdout)["sealed"] is False
+    assert check("other.bao.test").returncode == WRONG_CERTIFICATE

@@ -2,12 +2,16 @@
 
 import base64
 import json
+import re
 import shutil
 import sys
+from textwrap import indent
 
 import pytest
+import yaml
 
 from shared.manual import Page
+from tests.clones import commit, git
 from tests.integration.manual.terminal import ansible_environment, environment, output_of, run
 from tests.integration.plugins import REPOSITORY
 from tests.pgp_homes import PgpHome
@@ -94,6 +98,28 @@ def test_the_claims_of_an_access_token_are_shown(tmp_path):
     recipe = Page("docs/other-providers.md").block("b64decode")
 
     assert json.loads(output_of(recipe, tmp_path, environment(tmp_path) | {"OIDC_ACCESS_TOKEN": token})) == claims
+
+
+def test_operators_compare_their_commit_and_their_release(tmp_path):
+    git(tmp_path, "init")
+    (tmp_path / "hosts.yml").touch()
+    commit(tmp_path, "Describe the service")
+
+    output = output_of(Page("docs/key-ceremony.md").block("git rev-parse"), tmp_path, ansible_environment(tmp_path))
+
+    assert re.match("[0-9a-f]{40}\n", output)
+    assert yaml.safe_load((REPOSITORY / "galaxy.yml").read_text())["version"] in output
+
+
+def test_prometheus_accepts_the_scrape_jobs(tmp_path):
+    page = Page("docs/prometheus.md")
+    (tmp_path / "prometheus.yml").write_text(page.block("honor_labels") + indent(page.block("secrets-release"), "  "))
+
+    assert "SUCCESS" in output_of(f"{need('promtool')} check config prometheus.yml", tmp_path, environment(tmp_path))
+    jobs = {job["job_name"] for job in yaml.safe_load((tmp_path / "prometheus.yml").read_text())["scrape_configs"]}
+    rules = (REPOSITORY / "files/alerts/secrets.yml").read_text()
+    assert len(jobs) == 3
+    assert [job for job in jobs if not re.search(f'["|]{job}["|]', rules)] == []
 
 
 def test_the_address_of_checkin_is_added_to_the_other_hosts(tmp_path):

@@ -19,6 +19,7 @@ from ansible_collections.egi.secrets.plugins.module_utils.health import local
 from ansible_collections.egi.secrets.plugins.module_utils.health.checks.certificates import NOT_RENEWED
 from ansible_collections.egi.secrets.plugins.module_utils.node import renewal_record
 from ansible_collections.egi.secrets.plugins.module_utils.programs.node_check import main as node_check
+from shared.manual import Page
 from tests.integration.renewal.sites import GENERIC, Pebble, Site
 from tests.integration.servers import LOOPBACK, Authority, Cluster, free_ports
 from tests.odd_keys import unreadable_key
@@ -177,8 +178,10 @@ def test_an_earlier_certificate_is_revoked_without_its_key(site: Site, ca: Pebbl
     assert "where it was ordered" in site.run("revoke", source="node").stderr
     site.renew("--now")
 
-    result = site.run("revoke", f"--certificate={earlier}")
+    program, *arguments = Page("docs/acme.md").block("revoke --certificate", {"old.crt": earlier}).split()
+    result = site.run(*arguments)
 
+    assert program == "secrets-certificate"
     assert [ca.status(Path(each).read_bytes())[0] for each in (earlier, site.certificate)] == ["Revoked", "Valid"], result
 
 
