@@ -21,6 +21,7 @@ from pathlib import Path
 from bench.client_users import Client, User, install, install_release
 from bench.rounds import Run, alternate
 from bench.service import PROJECT, Service, declaration, service
+from shared.history import LAST_RELEASE
 from tests.integration.broken_network import link, silent
 
 SECRETS = {f"folder{number % 30}/secret{number}": {"password": f"bench {number}"} for number in range(300)}
@@ -32,7 +33,7 @@ JOBS = {
     "copy": "copy --recursive app copy",
     "import": "put --recursive new @export.json",
     "undo": "undo --recursive new",
-    "delete": "delete --recursive app --force",  # release 1.7.0 does not have it
+    "delete": "delete --recursive app --force",
 }
 SETUPS = {"plain": False, "with a fallback node and undo": True}
 
@@ -157,7 +158,7 @@ def folders(server: Service, clients: Clients, round_trip: float) -> Table:
     run = partial(run_jobs, server, round_trip)
     table = {row: {"checkout": took} for setup in SETUPS for row, took in run(clients["checkout"], setup, [*JOBS]).items()}
     with ThreadPoolExecutor() as pool:  # the release mostly waits, so these runs hardly slow each other down
-        parts = (["export", "usage", "copy"], ["import", "undo"])
+        parts = (["export", "usage", "copy"], ["import", "undo", "delete"])
         for result in [pool.submit(run, clients["release"], setup, jobs) for setup in SETUPS for jobs in parts]:
             for row, took in result.result().items():
                 table[row]["release"] = took
@@ -179,7 +180,7 @@ def main() -> None:
     parser.add_argument("--runs", type=int, default=9, help="for each CPU time, and for `run` (default: %(default)s)")
     parser.add_argument("--slow-runs", type=int, default=3, help="for each duration of one secret (default: %(default)s)")
     parser.add_argument("--round-trip", type=float, default=45, help="in ms (default: %(default)s)")
-    parser.add_argument("--release", metavar="COMMIT", default="e3b25105", help="to compare with (default: release 1.7.0)")
+    parser.add_argument("--release", metavar="COMMIT", default=LAST_RELEASE, help="to compare with (default: %(default)s)")
     parser.add_argument("--only", metavar="WORDS", default="", help="measure only the tables with these words in the title")
     options = parser.parse_args()
     with service() as server:

@@ -33,8 +33,7 @@ def install(source: Path, home: Path) -> Client:
     """Copy the client of a checkout into a new environment, with the packages that the measured commands need."""
     venv.create(home, symlinks=True)
     (packages,) = home.glob("lib/python*/site-packages")
-    folder = "client" if (source / "client").is_dir() else "files/client"  # as in release 1.7.0
-    shutil.copytree(source / folder, packages, dirs_exist_ok=True)
+    shutil.copytree(source / "client", packages, dirs_exist_ok=True)
     for module in (click, yaml):
         shutil.copytree(Path(str(module.__file__)).parent, packages / module.__name__)
     compileall.compile_dir(packages, quiet=1, force=True)

@@ -1,7 +1,7 @@
 ---
 # The last release creates its own lab and deploys the service. Today's playbooks upgrade it, with that release's inventory.
 # Needs the history of the repository. shared/history.py names the commit, and OLD_RELEASE=<commit> selects another one.
-# Its version must be at least 1.7.0, and lower than today's.
+# Its version must be lower than today's, and the tests follow only the newest upgrade steps of the changelog.
 ansible:
   env:
     LAB_HOSTS: vault,identity_provider,dns,dyndns,monitoring,clients,jobs

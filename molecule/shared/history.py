@@ -7,7 +7,7 @@ from pathlib import Path
 
 from shared.lab import PROJECT
 
-LAST_RELEASE = "e3b25105"  # 1.7.0
+LAST_RELEASE = "c72d7fc6"  # 2.0.0
 
 
 def unpack(commit: str, directory: Path) -> Path:

@@ -2,13 +2,13 @@
 
 from __future__ import annotations
 
+import base64
 import json
 import os
-import re
 import subprocess
 import sys
 import time
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
 from itertools import pairwise
 from pathlib import Path
@@ -20,7 +20,7 @@ from shared import backups, cloud_init, history
 from shared.alerts import Alerts
 from shared.checkin import WITH_ENTITLEMENTS, Checkin
 from shared.heartbeats import Receiver, receiving
-from shared.lab import PROJECT, Lab, Run, wait_for
+from shared.lab import PROJECT, Lab, Response, Run, wait_for
 from shared.personas import Personas
 from shared.upgrades import CHANGE_OF_CONFIGURATION, sealed_nodes, server_pids
 from shared.user_vm import Account
@@ -36,10 +36,41 @@ NAME = "vault.services.lab.test"
 STATUS = "runuser -u endpoint-failover -- endpoint-failover status --json --now"
 # The user's VM has no resolver for the generic names.
 AT_A_NODE = dict.fromkeys(("FEDCLOUD_VAULT_ENDPOINT", "VAULT_ADDR"), "https://vault-ifca.lab.test:8200")
-# The variables whose defaults have changed. The inventory of the release must not set them.
-CHANGED_DEFAULTS = re.compile(
-    r"^(vault_server_source|vault_config_operator_client_ids|egi_secrets_require_current_inventory):.*\n", re.MULTILINE
+OPERATORS, LEAVING = ["alice", "bob", "carol"], "dan"
+OWN_MOUNTS = {
+    "vault_config_mounts": [
+        {
+            "path": "pki",
+            "type": "pki",
+            "tune": {"max_lease_ttl": "3650d"},
+            "objects": {
+                "root/generate/internal": {"common_name": "Lab CA", "ttl": "3650d", "key_type": "ec"},
+                "roles/web": {"allowed_domains": ["lab.test"], "allow_subdomains": True, "max_ttl": "72h"},
+            },
+        },
+        {"path": "transit", "type": "transit", "objects": {"keys/app": {"auto_rotate_period": "90d"}}},
+    ],
+    "vault_config_policies": [{"name": "app", "file": "app.hcl"}],
+    "vault_config_roles": [
+        {
+            "auth": "jwt",
+            "name": "app",
+            "settings": {
+                "role_type": "jwt",
+                "user_claim": "{{ vault_config_user_claim }}",
+                "bound_audiences": "{{ vault_config_audiences }}",
+                "bound_claims": {"sub": "{{ vault_config_operators[0].subject }}"},
+                "token_policies": ["app"],
+                "token_ttl": "15m",
+            },
+        }
+    ],
+}
+POLICY = "".join(
+    f'path "{path}" {{\n  capabilities = ["update"]\n}}\n'
+    for path in ("pki/issue/web", "transit/encrypt/app", "transit/decrypt/app")
 )
+PLAINTEXT = base64.b64encode(b"encrypted before the upgrade").decode()
 INSTALL_CLIENT = ("deploy/client.yml", "-e", json.dumps({"fedcloud_client_verify_service": False}))
 
 
@@ -55,6 +86,8 @@ class Before:
     pids: dict[str, str]
     time: str
     user_data: str
+    ca: str
+    ciphertext: str
     new_alerts: set[str] = field(default_factory=set)
 
 
@@ -82,8 +115,8 @@ def play_release(lab: Lab, code: Path, playbook: str, *arguments: str, jwt: str 
     assert done.returncode == 0, f"{playbook} of {RELEASE} failed:\n{done.stdout[-6000:]}{done.stderr[-2000:]}"
 
 
-def play(lab: Lab, playbook: str, *arguments: str, fails: bool = False) -> Run:
-    """Run a playbook of today's package as alice."""
+def play(lab: Lab, playbook: str, *arguments: str, fails: bool | None = False) -> Run:
+    """Run a playbook of today's package as alice. With `fails=None`, any exit code is accepted."""
     downloads, installed = json.dumps({"vault_cache_dir": str(PROJECT / ".cache")}), lab.state / "installed"
     collection = installed / "ansible_collections/egi/secrets"
     with pytest.MonkeyPatch.context() as patch:
@@ -95,23 +128,53 @@ def play(lab: Lab, playbook: str, *arguments: str, fails: bool = False) -> Run:
             subprocess.run(["ansible-galaxy", "collection", "install", "--no-deps", package], check=True)
         file = str(collection / "playbooks" / playbook)
         run = lab.run(file, "-e", downloads, *arguments, jwt=Checkin(lab).token("alice"))
-    assert bool(run.returncode) == fails, f"{playbook}:\n{run.output[-6000:]}"
+    assert fails in (None, bool(run.returncode)), f"{playbook}:\n{run.output[-6000:]}"
     return run
 
 
+def declare(release: Path, name: str, variables: Mapping[str, object]) -> None:
+    """Write a file of variables into the inventory, and commit it. Ansible reads it after the lab's own files."""
+    (release / f"inventories/lab/group_vars/all/own-{name}.yml").write_text(yaml.safe_dump(dict(variables)))
+    commit(release, f"Set the {name}")
+
+
 def follow_the_changelog(lab: Lab, release: Path) -> None:
-    """Do the "Upgrade steps for operators". `play` does step 1. Without steps 3 and 6, the playbooks refuse to run."""
-    added = release / "inventories/lab/group_vars/all/upgrade.yml"
-    added.write_text("vault_server_source: pypi\n")
-    assert "vault_config_operator_client_ids" in play(lab, "operate/validate_inventory.yml", fails=True).text
-    added.write_text(f"{added.read_text()}vault_config_operator_client_ids: [fedcloud-cli]\n")
+    """Do the "Upgrade steps for operators". `play` does step 1. Without step 3, `site` refuses to run."""
     play(lab, "operate/validate_inventory.yml")
-    play(lab, "operate/plan_config.yml")
     uncommitted = play(lab, "site.yml", fails=True)
-    assert ("uncommitted changes" in uncommitted.text, uncommitted.recap("changed")) == (True, 0), uncommitted.text
+    assert ("own-policies/app.hcl" in uncommitted.text, uncommitted.recap("changed")) == (True, 0), uncommitted.text
     commit(release, "Follow the upgrade steps")
     play(lab, "site.yml", "--check", "--diff")  # as docs/upgrading.md advises
     play(lab, "site.yml")
+
+
+def as_app(lab: Lab, path: str, body: object) -> dict:
+    """Use the CA or the transit key."""
+    node = lab.active()
+    login = lab.api(node, "POST", "auth/jwt/login", {"jwt": Checkin(lab).token("alice"), "role": "app"})
+    response = lab.api(node, "POST", path, body, token=login.body["auth"]["client_token"])
+    assert response.status == 200, response
+    return response.body["data"]
+
+
+def as_operator(lab: Lab, name: str) -> Response:
+    return lab.api(lab.active(), "POST", "auth/jwt/login", {"jwt": Checkin(lab).token(name), "role": "operator"})
+
+
+def add_own_mounts(lab: Lab, release: Path) -> None:
+    """The release applies a policy whose file is not committed."""
+    policies = release / "own-policies"
+    declare(release, "mounts", OWN_MOUNTS | {"vault_config_policy_dir": str(policies)})
+    policies.mkdir()
+    (policies / "app.hcl").write_text(POLICY)
+    play_release(lab, release, "operate/apply_config.yml", jwt=Checkin(lab).token("alice"))
+
+
+def remove_an_operator(lab: Lab, release: Path) -> None:
+    assert as_operator(lab, LEAVING).status == 200
+    declare(release, "operators", {"lab_operators": OPERATORS})
+    for playbook in ("deploy/backup.yml", "deploy/config.yml", "operate/rekey.yml"):
+        play_release(lab, release, playbook, *keyrings(lab), jwt=Checkin(lab).token("alice"))
 
 
 def report(lab: Lab, node: str) -> dict:
@@ -183,14 +246,15 @@ def release(lab: Lab) -> Path:
     (PROJECT / ".cache").mkdir(exist_ok=True)
     (code / ".cache").symlink_to(PROJECT / ".cache")  # images and downloads
     (code / ".lab").symlink_to(lab.state.parent)  # inventory plugins do not see lab_state_dir of the command line
-    for file in (code / "inventories/lab/group_vars").rglob("*.yml"):
-        file.write_text(CHANGED_DEFAULTS.sub("", file.read_text()))
     git(code, "init")
-    commit(code, "Describe the service")
+    declare(code, "check", {"egi_secrets_require_current_inventory": True})  # the default, which the lab turns off
+    declare(code, "operators", {"lab_operators": [*OPERATORS, LEAVING]})
     play_release(lab, code, "lab/create.yml")
     play_release(lab, code, "lab/checkin.yml")
     play_release(lab, code, "lab/outside.yml")
     play_release(lab, code, "site.yml", *keyrings(lab), jwt=Checkin(lab).token("alice"))
+    play_release(lab, code, "lab/resolver.yml", "-e", "lab_resolver_hosts=monitoring")
+    remove_an_operator(lab, code)
     wait_for(lambda: [at in ("infn", "ifca") for at in places(lab, "vault-iisas").values()] == [True] * 2, 180, "the names")
     return code
 
@@ -199,9 +263,7 @@ def release(lab: Lab) -> Path:
 def receiver(lab: Lab, release: Path) -> Iterator[Receiver]:
     """The receiver of the heartbeats. The inventory of the release has its URLs, and the nodes call them."""
     with receiving(f"{lab.subnet}.1", lab.nodes) as running:
-        settings = yaml.safe_dump({"monitoring_heartbeat_urls": running.urls})
-        (release / "inventories/lab/group_vars/all/heartbeats.yml").write_text(settings)
-        commit(release, "Add heartbeats")
+        declare(release, "heartbeats", {"monitoring_heartbeat_urls": running.urls})
         play_release(lab, release, "deploy/monitoring.yml")
         wait_for_heartbeats(lab, running)
         yield running
@@ -210,6 +272,9 @@ def receiver(lab: Lab, release: Path) -> Iterator[Receiver]:
 @pytest.fixture(scope="module")
 def before(lab: Lab, release: Path, receiver: Receiver) -> Before:
     """Users work with the service of the release, and an operator drains a site. Then the service is upgraded."""
+    add_own_mounts(lab, release)
+    ca = as_app(lab, "pki/issue/web", {"common_name": "old.lab.test"})["issuing_ca"]
+    ciphertext = as_app(lab, "transit/encrypt/app", {"plaintext": PLAINTEXT})["ciphertext"]
     booking = f"site=iisas start={time.strftime('%Y-%m-%d', time.gmtime(time.time() + 30 * 86400))}T08:00Z for=4h by=bob"
     play_release(lab, release, "operate/drain_site.yml", "-e", booking, jwt=Checkin(lab).token("alice"))
     drain = ("-e", "site=infn", "-e", "by=alice", "-e", "why=disks")
@@ -227,7 +292,18 @@ def before(lab: Lab, release: Path, receiver: Receiver) -> Before:
     bookings = report(lab, node)["bookings"]
     assert len(bookings) == 1
     now = time.strftime("%Y-%m-%dT%H:%M:%S", time.gmtime())
-    found = Before(own_secret, tokens, lab.bundle(), kept_backups(lab), bookings, server_pids(lab), now, make_user_data(lab))
+    found = Before(
+        own_secret,
+        tokens,
+        lab.bundle(),
+        kept_backups(lab),
+        bookings,
+        server_pids(lab),
+        now,
+        make_user_data(lab),
+        ca,
+        ciphertext,
+    )
 
     lab.inventory = release / "inventories/lab"
     alerts = Alerts(lab)
@@ -295,6 +371,22 @@ def test_a_locker_and_a_token_for_a_vm_can_be_opened(lab: Lab, before: Before) -
     assert lab.api(lab.active(), "POST", "sys/wrapping/unwrap", {}, token=before.tokens["wrapped"]).body["data"] == SECRET
 
 
+def test_the_ca_and_the_transit_key_are_the_same_and_the_ca_is_recorded(lab: Lab, before: Before) -> None:
+    assert as_app(lab, "pki/issue/web", {"common_name": "new.lab.test"})["issuing_ca"] == before.ca
+    assert as_app(lab, "transit/decrypt/app", {"ciphertext": before.ciphertext})["plaintext"] == PLAINTEXT
+    ledger = read(lab, "operations/data/ledger/key", as_operator(lab, "alice").body["auth"]["client_token"])
+    assert ledger and len(ledger["data"]["fingerprints"]) == 1
+
+
+@pytest.mark.usefixtures("before")
+def test_the_removed_operator_stays_removed_and_the_keys_of_the_others_are_recorded(lab: Lab) -> None:
+    assert as_operator(lab, LEAVING).status == 400
+    for node in lab.nodes:
+        assert json.loads(lab.ssh(node, f"cat {backups.SETTINGS}"))["operator_names"] == OPERATORS
+    record = read(lab, "operations/data/lock/operators", as_operator(lab, "alice").body["auth"]["client_token"])
+    assert record and sorted(record["data"]["keys"].values()) == OPERATORS
+
+
 def test_a_new_vm_gets_its_secret_with_user_data_of_the_release(lab: Lab, before: Before) -> None:
     cloud_init.install(lab)
     assert cloud_init.first_boot(lab, before.user_data) == "active"
@@ -349,15 +441,14 @@ def test_each_node_still_calls_its_heartbeat_url(lab: Lab, receiver: Receiver) -
     wait_for_heartbeats(lab, receiver)
 
 
-def test_no_restart_is_pending_and_no_old_program_is_left(lab: Lab, before: Before, tmp_path: Path) -> None:
+def test_the_status_is_green_and_no_restart_is_pending(lab: Lab, before: Before, tmp_path: Path) -> None:
     file = tmp_path / "status.json"
-    # The run can fail because of an alert: the monitoring host has no resolver for the generic names.
-    run = lab.run("operate/show_status.yml", "-e", json.dumps({"output": "json", "output_file": str(file)}))
 
-    assert file.exists(), run.output[-3000:]
+    play(lab, "operate/show_status.yml", "-e", json.dumps({"output": "json", "output_file": str(file)}), fails=None)
+
     status = json.loads(file.read_text())
+    assert status["todo"] == []
     assert [(node["deployed_with"], node["restart_pending"]) for node in status["nodes"]] == [(VERSION, [])] * 3
-    assert [each["what"] for each in status["todo"] if each["check"] in ("ReloadPending", "ProgramsDiffer")] == []
     assert server_pids(lab) == before.pids
 
 
