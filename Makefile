@@ -11,8 +11,8 @@ ifneq ($(words $(CURDIR)),1)
 $(error The path of this checkout contains a space: "$(CURDIR)". Move the checkout, and run make again)
 endif
 
-# Debian's Python comes first: it is faster than one that pyenv has built.
-PYTHON ?= $(shell command -v /usr/bin/python3.11 || command -v python3.11 || echo python3)
+PYTHON_VERSION := $(file < .python-version)
+PYTHON ?= $(shell command -v python$(PYTHON_VERSION) || echo python3)
 LAB_NAME ?= lab
 LAB_SUBNET ?= 10.213.10
 export LAB_NAME LAB_SUBNET
@@ -32,11 +32,12 @@ unexport PYTHONDONTWRITEBYTECODE
 export UV_SYSTEM_CERTS ?= 1
 PLAY := ansible-playbook
 
-TOOL_PACKAGES := gnupg openssh-client python3-venv scdaemon
+TOOL_PACKAGES := gnupg openssh-client scdaemon
 DEBIAN_PACKAGES := $(TOOL_PACKAGES) curl jq libsystemd-shared openssl iptables mmdebstrap netavark aardvark-dns nftables podman runc shellcheck iproute2 debian-archive-keyring rclone vde-switch vde-wirefilter
 BROWSER_PACKAGES := chromium chromium-driver libnss3-tools
 KEYCLOAK_PACKAGES := default-jre-headless maven oidc-agent-cli
 TANG_PACKAGES := clevis tang-common
+HOSTS_NEED := require-server require-debian require-node $(CACHE)/packages $(VENV)/ready
 
 ##@ The demo: three servers on this machine, without root
 .PHONY: demo demo-down
@@ -52,9 +53,9 @@ tools: $(CACHE)/tool-packages $(VENV)/ready  ## install Ansible and the other to
 
 ##@ The lab: the whole service on this machine
 .PHONY: lab lab-full
-lab: $(CACHE)/packages $(VENV)/ready  ## create the core of the lab, and print how to use it; LAB_DELAY=1 adds delay between the sites
+lab: $(HOSTS_NEED)  ## create the core of the lab, and print how to use it; LAB_DELAY=1 adds delay between the sites
 	@playbooks/lab/files/stand-up core
-lab-full: $(CACHE)/packages $(VENV)/ready  ## the same with monitoring and Dynamic DNS for users; also adds them to a running lab
+lab-full: $(HOSTS_NEED)  ## the same with monitoring and Dynamic DNS for users; also adds them to a running lab
 	@playbooks/lab/files/stand-up full
 
 .PHONY: lab-shell
@@ -89,8 +90,6 @@ check: $(VENV)/ready  ## run all linters, type checks and unit tests
 ansible-lint: $(VENV)/ready  ## lint the roles and playbooks, which `make test` leaves out
 	ansible-lint --offline -q
 
-HOSTS_NEED := $(CACHE)/packages $(VENV)/ready
-
 .PHONY: test-programs test-on-hosts test-image
 test-programs: $(addprefix $(CACHE)/,packages monitoring sshd seaweedfs vault actionlint)  ## install the system programs without which `make test` skips some tests; needs sudo
 	@command -v micromamba > /dev/null || echo "Install micromamba to get vault, weed and actionlint too." >&2
@@ -122,7 +121,7 @@ FULL_STORIES := membership upgrade+failover site-down access auto-unseal keys tl
 SEQUENCES := tests/integration/cluster/test_sequences.py
 FULL_KILLS := site upgrade-cluster rekey replace-site restore-cluster recover-quorum
 FULL_PARTS := $(addprefix kill-,$(FULL_KILLS)) $(FULL_STORIES) integration mutations sequences test minimal-debian keycloak simulation
-FULL_NEEDS := $(HOSTS_NEED) test-programs $(CACHE)/openbao/bao $(CACHE)/acme $(CACHE)/browser-packages $(CACHE)/tang-packages $(CACHE)/python-3.13 $(CACHE)/python-3.9 $(CACHE)/postgresql $(CACHE)/opentofu
+FULL_NEEDS := $(HOSTS_NEED) test-programs $(CACHE)/openbao/bao $(CACHE)/acme $(CACHE)/browser-packages $(CACHE)/tang-packages $(CACHE)/python-3.9 $(CACHE)/postgresql $(CACHE)/opentofu
 PARTS ?= $(FULL_PARTS)
 export PART
 LANES ?= 2
@@ -159,7 +158,7 @@ test-vault: $(HOSTS_NEED) $(CACHE)/vault-1.21.3 $(CACHE)/vault-1.21.4  ## run fa
 	@.ci/stories vault-operations
 
 .PHONY: bench
-bench: $(CACHE)/packages $(VENV)/ready $(CACHE)/openbao/bao  ## measure deployment and configuration; writes bench/results
+bench: $(HOSTS_NEED) $(CACHE)/openbao/bao  ## measure deployment and configuration; writes bench/results
 	python bench/standup.py
 	python bench/config.py
 	python bench/client.py
@@ -184,17 +183,17 @@ release: $(CACHE)/monitoring check $(CACHE)/importer/ready  ## check the last co
 
 .PHONY: requirements
 requirements: $(VENV)/ready  ## update the pinned versions and hashes of all requirements.in
-	pin="uv pip compile --quiet --upgrade --python-version 3.11 --generate-hashes --no-header"
-	top="$$pin --constraint .ci/constraints.txt"
-	pin+=" --constraint ../../../.ci/constraints.txt"  # relative, because uv writes the path into its output
-	$$top --universal --no-build --output-file $(requirements) .config/requirements.in  # the controller: any Python from 3.11 on
-	$$top --universal --no-build --no-annotate --constraint $(requirements) --output-file demo/requirements.txt demo/requirements.in
-	$$top --universal --no-build --no-annotate --output-file .ci/requirements-importer.txt .ci/requirements-importer.in
-	for role in dyndns_server user_dns fedcloud_client; do  # hosts: Linux
-	  (cd roles/$$role/files && $$pin --python-platform linux --output-file requirements.txt requirements.in)
+	pin="uv pip compile --quiet --upgrade --generate-hashes --no-header"
+	top="$$pin --constraint .ci/constraints.txt --python-version $(PYTHON_VERSION) --universal --no-build"
+	pin+=" --constraint ../../../.ci/constraints.txt --python-platform linux"  # relative, because uv writes the path into its output
+	$$top --output-file $(requirements) .config/requirements.in
+	$$top --no-annotate --constraint $(requirements) --output-file demo/requirements.txt demo/requirements.in
+	$$top --no-annotate --output-file .ci/requirements-importer.txt .ci/requirements-importer.in
+	for role in dyndns_server user_dns fedcloud_client; do  # for hosts with the Python of Debian 12 or later
+	  (cd roles/$$role/files && $$pin --python-version 3.11 --output-file requirements.txt requirements.in)
 	done
 	cd roles/fedcloud_client/files  # for VMs with the Python of Debian 11 or later
-	$${pin/3.11/3.9.2} --python-platform linux --output-file requirements-secret.txt requirements-secret.in
+	$$pin --python-version 3.9.2 --output-file requirements-secret.txt requirements-secret.in
 
 .PHONY: docs
 docs: $(VENV)/ready  ## write the generated pages and the alert rules, and build the documentation as a site in .cache/site
@@ -216,8 +215,8 @@ help:  ## print this help
 
 # --- dependencies ------------------------------------------------------------------------------------------------------
 
-.PHONY: require-server require-debian
-require-server require-debian:
+.PHONY: require-server require-debian require-node
+require-server require-debian require-node:
 	@.ci/require $(@:require-%=%)
 
 # Two runs of make can install at the same time, and apt does not wait for another apt.
@@ -271,12 +270,8 @@ $(CACHE)/vault-%:
 $(CACHE)/actionlint: | $(CACHE)/vault
 	@if command -v micromamba > /dev/null; then micromamba create --yes --quiet --prefix $@ --channel conda-forge actionlint; fi
 
-# For the tests with the newest ansible-core, which does not support the Python of Debian 12.
-$(CACHE)/python-3.13: | $(CACHE)/actionlint
-	@if command -v micromamba > /dev/null; then micromamba create --yes --quiet --prefix $@ --channel conda-forge python=3.13; fi
-
 # The oldest Python of `fedcloud secret`, for the test of its installation.
-$(CACHE)/python-3.9: | $(CACHE)/python-3.13
+$(CACHE)/python-3.9: | $(CACHE)/actionlint
 	@if command -v micromamba > /dev/null; then micromamba create --yes --quiet --prefix $@ --channel conda-forge python=3.9; fi
 
 # For the tests of the Dynamic DNS for users. Debian's package would run as a service on this machine.

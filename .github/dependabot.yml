@@ -2,7 +2,7 @@
 version: 2
 updates:
   - package-ecosystem: github-actions
-    directories: [/, /.github/actions/prepare]
+    directories: [/, /.github/actions/prepare, /.github/actions/python]
     schedule:
       interval: monthly
   # Run `make requirements` on the branch of such a pull request, because Dependabot does not know the Python versions of the hosts.
@@ -11,7 +11,6 @@ updates:
       - /.ci
       - /.config
       - /demo
-      - /playbooks/lab/files/checkin
       - /roles/dyndns_server/files
       - /roles/fedcloud_client/files
       - /roles/user_dns/files
@@ -20,3 +19,7 @@ updates:
     groups:
       python:
         patterns: ["*"]
+  - package-ecosystem: npm
+    directories: [/playbooks/lab/files/checkin]
+    schedule:
+      interval: monthly

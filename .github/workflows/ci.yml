@@ -31,7 +31,7 @@ jobs:
       - name: Install what the README asks for
         run: |
           apt-get update --quiet=2
-          apt-get install --quiet=2 --yes --no-install-recommends ca-certificates git make python3 python3-venv sudo
+          apt-get install --quiet=2 --yes --no-install-recommends ca-certificates git libatomic1 make sudo
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1  # v7.0.1
         with:
           persist-credentials: false

@@ -14,13 +14,14 @@ jobs:
       - name: Install what the README asks for
         run: |
           apt-get update --quiet=2
-          apt-get install --quiet=2 --yes --no-install-recommends ca-certificates git make python3 python3-venv
+          apt-get install --quiet=2 --yes --no-install-recommends ca-certificates git make
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1  # v7.0.1
         with:
           persist-credentials: false
           fetch-depth: 0  # some tests run the code of an earlier release
       - name: Let git read the checkout, which belongs to the runner's user
         run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - uses: ./.github/actions/python
       - run: make release
         env:
           RELEASE_TAG: ${{ github.ref_name }}

@@ -39,7 +39,7 @@ jobs:
       - name: Install what the README asks for
         run: |
           apt-get update --quiet=2
-          apt-get install --quiet=2 --yes --no-install-recommends ca-certificates git make python3 python3-venv
+          apt-get install --quiet=2 --yes --no-install-recommends ca-certificates git libatomic1 make
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1  # v7.0.1
         with:
           persist-credentials: false
@@ -55,6 +55,9 @@ jobs:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1  # v7.0.1
         with:
           persist-credentials: false
+      - uses: actions/setup-python@6d4fd22b20465ccc0f7354476588e8df7c9ca0e0  # v7.1.0
+        with:
+          python-version-file: .python-version
       # With a token, because all runners at one address share GitHub's rate limit for anonymous requests.
       - name: Read the list of OpenBao's releases
         env:

@@ -1,7 +1,7 @@
 ---
 # The collection, installed outside the checkout, deploys the service from a copy of the example.
 dependency:
-  command: molecule/shared/require openbao/bao python-3.13
+  command: molecule/shared/require openbao/bao
 ansible:
   env:
     LAB_HOSTS: vault,identity_provider,clients,jobs,dns,dyndns

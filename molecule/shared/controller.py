@@ -11,7 +11,6 @@ import sysconfig
 from pathlib import Path
 from typing import Any
 
-import pytest
 import yaml
 
 from shared import mirror
@@ -26,14 +25,6 @@ IdentityFile {state}/ssh/ansible_ed25519
 HostKeyAlias {address}
 UserKnownHostsFile {state}/ssh/known_hosts
 """
-
-
-def newest_python() -> Path:
-    """Return a Python that supports the newest ansible-core. With Debian 12's Python, pip installs 2.19."""
-    python = PROJECT / ".cache/python-3.13/bin/python"
-    if not python.exists():
-        pytest.skip(f"needs micromamba, and then: make {python.parents[1]}")
-    return python
 
 
 class Encrypted(str):
@@ -91,7 +82,7 @@ class Controller:
 
     def _install(self, source: str, *, newest: bool) -> None:
         (self.home / "pins").write_text("" if newest else self._call(sys.executable, "-m", "pip", "freeze"))
-        self._call(newest_python() if newest else sys.executable, "-m", "venv", "venv")
+        self._call(sys.executable, "-m", "venv", "venv")
         pip = ("python", "-m", "pip", "install", "--constraint", "pins")
         self._call(*pip, "ansible-core")
         url = f"git+file://{PROJECT}"

@@ -1,5 +1,5 @@
 # Installs the lab's replacement for EGI Check-in: an OpenID provider with accounts for the lab's users. Needs the host from
-# create.yml. The controller downloads packages from PyPI and npm, once for each version. Each run restores the accounts and
+# create.yml. The controller downloads packages from npm, once for each version. Each run restores the accounts and
 # entitlements of the inventory.
 ---
 - name: Install the lab's Check-in

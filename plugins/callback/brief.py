@@ -184,7 +184,7 @@ class CallbackModule(Default):
         """Return the error messages of a failed task or its loop items, and clear the stored item errors."""
         return "\n".join(dict.fromkeys(self.failed_items.pop(result.host.get_name(), ()))) or _failure_reason(result.result)
 
-    # Handle loop items one by one: since ansible-core 2.21, a loop's result does not say which failed or were skipped.
+    # Handle loop items one by one, because a loop's result does not say which failed or were skipped.
     @_unless_verbose
     def v2_runner_item_on_ok(self, result: CallbackTaskResult) -> None:
         """Print the message of `debug`."""

@@ -3,10 +3,11 @@
 from __future__ import annotations
 
 import subprocess
+import sys
 
 import pytest
 
-from shared.controller import DEPRECATED, newest_python
+from shared.controller import DEPRECATED
 from tests.integration import test_output
 from tests.integration.plugins import REPOSITORY
 
@@ -16,7 +17,7 @@ pytestmark = pytest.mark.long
 @pytest.fixture(scope="module")
 def ansible(tmp_path_factory):
     venv = tmp_path_factory.mktemp("newest")
-    subprocess.run([newest_python(), "-m", "venv", venv], check=True)
+    subprocess.run([sys.executable, "-m", "venv", venv], check=True)
     packages = ["ansible-core", "--requirement", REPOSITORY / "meta/requirements.txt"]
     subprocess.run([venv / "bin/pip", "install", "--quiet", "--no-compile", *packages], check=True)
     return venv / "bin/ansible-playbook"

@@ -55,7 +55,7 @@ def substitute(tmp_path_factory):
     (home / "tls").mkdir()
     for file in authority.issue("localhost"):
         file.rename(home / f"tls/server{file.suffix}")
-    subprocess.run([LAB / "files/checkin/build-runtime", sys.executable, home / "runtime.tar"], check=True)
+    subprocess.run([LAB / "files/checkin/build-runtime", home / "runtime.tar"], check=True)
     subprocess.run(["tar", "--extract", "--file", "runtime.tar"], cwd=home, check=True)
     shutil.copytree(LAB / "files/checkin/server", home / "server")
     variables = dict.fromkeys(("CHECKIN_SETTINGS", "STATE_DIRECTORY"), str(home))

@@ -12,7 +12,7 @@ from tests.project_files import project_files
 from tests.system_programs import PRESENT, SOURCES, need
 
 ROOT = Path(__file__).parents[2]
-PYTHON_3_15 = f'exec {sys.executable} -c "import sys; sys.version_info = (3, 15, 0); $2"'
+PYTHON_3_14 = f'exec {sys.executable} -c "import sys; sys.version_info = (3, 14, 0); $2"'
 
 
 @pytest.mark.parametrize(
@@ -22,12 +22,12 @@ PYTHON_3_15 = f'exec {sys.executable} -c "import sys; sys.version_info = (3, 15,
         ("test", "Linux aarch64", "this is Linux aarch64"),
         ("lab", "Linux x86_64", "needs Debian 12 or 13"),
         ("test-on-hosts", "Linux x86_64", "needs Debian 12 or 13"),
-        ("demo", "Linux x86_64", "is not Python 3.11, 3.12, 3.13 or 3.14"),
-        ("test", "Linux x86_64", "is not Python 3.11, 3.12, 3.13 or 3.14"),
+        ("demo", "Linux x86_64", "is not Python 3.15"),
+        ("test", "Linux x86_64", "is not Python 3.15"),
     ],
 )
 def test_make_refuses_an_unsupported_machine_with_a_one_line_error(tmp_path, target, machine, expected):
-    for name, script in {"uname": f"echo {machine}", "id": "echo 1000", "python3": PYTHON_3_15}.items():
+    for name, script in {"uname": f"echo {machine}", "id": "echo 1000", "python3": PYTHON_3_14}.items():
         (tmp_path / name).write_text(f"#!/bin/sh\n{script}\n")
         (tmp_path / name).chmod(0o755)
     command = [shutil.which("make"), target, "PYTHON=python3", f"VENV={tmp_path}/new/venv", f"CACHE={tmp_path}/new"]
@@ -36,6 +36,19 @@ def test_make_refuses_an_unsupported_machine_with_a_one_line_error(tmp_path, tar
 
     ours, _of_make = result.stderr.splitlines()
     assert expected in ours
+    assert not (tmp_path / "new").exists()
+
+
+@pytest.mark.parametrize("target", ["lab", "test-on-hosts"])
+def test_make_refuses_a_lab_without_node_before_it_installs_anything(tmp_path, target):
+    for name, script in {"uname": "echo Linux x86_64", "id": "echo 1000", "apt-get": "exit 1"}.items():
+        (tmp_path / name).write_text(f"#!/bin/sh\n{script}\n")
+        (tmp_path / name).chmod(0o755)
+    command = [shutil.which("make"), target, f"VENV={tmp_path}/new/venv", f"CACHE={tmp_path}/new"]
+
+    result = subprocess.run(command, cwd=ROOT, env={"PATH": str(tmp_path)}, capture_output=True, text=True, check=False)
+
+    assert "needs Node.js 26" in result.stderr
     assert not (tmp_path / "new").exists()
 
 

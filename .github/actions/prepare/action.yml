@@ -19,8 +19,10 @@ runs:
         if grep --quiet --no-messages '^rsyslogd ' /sys/kernel/security/apparmor/profiles; then
           printf rsyslogd > /sys/kernel/security/apparmor/.remove
         fi
-    - name: Install micromamba, for HashiCorp Vault, SeaweedFS, actionlint and other versions of Python
-      uses: mamba-org/setup-micromamba@d7c9bd84e824b79d2af72a2d4196c7f4300d3476  # v3.0.0
+    - uses: ./.github/actions/python
+    - uses: actions/setup-node@8fccf151e3ba8038c300f83b40c8fd1e94f9c5ce  # v7.2.0
       with:
-        micromamba-binary-path: /usr/local/bin/micromamba
-        init-shell: none
+        node-version-file: playbooks/lab/files/checkin/package.json
+    - name: Put Node.js on the PATH of all users
+      shell: bash
+      run: ln --symbolic "$(command -v node)" "$(command -v npm)" /usr/local/bin

@@ -23,12 +23,16 @@ jobs:
         with:
           persist-credentials: false
 
+      - uses: actions/setup-python@6d4fd22b20465ccc0f7354476588e8df7c9ca0e0  # v7.1.0
+        with:
+          python-version: "3.15"
+
       - name: Install the collection
         env:
           SOURCE: ""  # the version that your operators use: git+<URL of egi.secrets>,<tag>
         run: |
           python3 -m venv ~/ansible
-          ~/ansible/bin/pip install 'ansible-core>=2.19'
+          ~/ansible/bin/pip install 'ansible-core>=2.22'
           ~/ansible/bin/ansible-galaxy collection install "${SOURCE:?Set it in .github/workflows/review.yml}"
           ~/ansible/bin/pip install -r ~/.ansible/collections/ansible_collections/egi/secrets/meta/requirements.txt
           echo ~/ansible/bin >> "$GITHUB_PATH"

@@ -32,8 +32,8 @@ def keyring():
 @pytest.mark.parametrize(
     ("recipe", "programs"),
     [
-        (README.block("python3 -m venv", RELEASE), ["python3", "pip", "ansible-galaxy", "pip"]),
-        (Page("docs/upgrading.md").block("ansible-galaxy", RELEASE), ["ansible-galaxy", "pip"]),
+        (README.block("-m venv", RELEASE), ["python3.15", "pip", "ansible-galaxy", "pip"]),
+        (Page("docs/upgrading.md").block("ansible-galaxy", RELEASE), ["pip", "ansible-galaxy", "pip"]),
         (Page("docs/runbooks/pull-request.md").block("git switch main"), ["git", "git", "ansible-playbook"]),
         (Page("docs/runbooks/identity-changes.md").block("secret logout"), ["fedcloud"] * 5 + ["rm"]),
         (Page("docs/monitoring.md").block("operate.test_alarm"), ["ansible-playbook"] * 2),

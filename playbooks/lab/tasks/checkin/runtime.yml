@@ -1,7 +1,12 @@
-# requirements.txt and package-lock.json have the hashes of all packages.
-- name: Download Node.js and the provider's packages
+- name: Install the library that Node.js needs
+  ansible.builtin.apt:
+    name: libatomic1
+    cache_valid_time: 86400
+
+# package-lock.json has the hashes of all packages.
+- name: Pack Node.js, and download the provider's packages
   ansible.builtin.command:
-    argv: ["{{ checkin_build_runtime }}", "{{ ansible_playbook_python }}", "{{ checkin_runtime_tarball }}"]
+    argv: ["{{ checkin_build_runtime }}", "{{ checkin_runtime_tarball }}"]
     creates: "{{ checkin_runtime_tarball }}"
   delegate_to: localhost
   become: false
