@@ -5,8 +5,6 @@ The command and the modules that it imports are joined into one namespace. So th
 modules, and no two of them may define the same name. This script also copies the collection's version into the package.
 """
 
-from __future__ import annotations
-
 import ast
 import runpy
 from collections import Counter

@@ -3,8 +3,6 @@
 A part is skipped if it has passed with the same files. After a failure, the other parts continue.
 """
 
-from __future__ import annotations
-
 import argparse
 import hashlib
 import json

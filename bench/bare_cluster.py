@@ -1,7 +1,5 @@
 """A plain three-node cluster on the lab's nodes, as a baseline: Raft, TLS, one audit file, and no reads on standbys."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import contextmanager, suppress
 

@@ -4,8 +4,6 @@ The measurements alternate, and each figure is a median with its range. Rows wit
 The benchmark lifts the rate limits while it runs. It leaves its test users and their secrets in the lab.
 """
 
-from __future__ import annotations
-
 import argparse
 import json
 import subprocess

@@ -4,8 +4,6 @@ Each client has its own virtual environment, and loads the system's CAs. The slo
 TCP, so no lab is needed. This takes about five minutes, and writes bench/results/client.json.
 """
 
-from __future__ import annotations
-
 import argparse
 import base64
 import json

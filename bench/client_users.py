@@ -1,7 +1,5 @@
 """Installs clients for bench/client.py, and runs their commands as a user behind a slow link."""
 
-from __future__ import annotations
-
 import compileall
 import json
 import os

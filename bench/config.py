@@ -5,8 +5,6 @@ with a loop of community.hashi_vault.vault_write. Prints medians, ranges and rat
 With --logins, measures instead what logins store on the server, and writes bench/results/logins.json.
 """
 
-from __future__ import annotations
-
 import argparse
 import json
 import os

@@ -16,8 +16,6 @@ To measure only those, which takes about 15 minutes:
 The sites have delay and loss between them, unless --no-delay is given. The results contain the measured round trips.
 """
 
-from __future__ import annotations
-
 import argparse
 import json
 import os

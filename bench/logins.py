@@ -1,7 +1,5 @@
 """Measure what logins store on the server until and after they expire: leases, entities, files and memory."""
 
-from __future__ import annotations
-
 import time
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Measures for bench/failover.py how long the clients on the lab's VM take to fall back to another node."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Callable, Iterator
 from concurrent.futures import ThreadPoolExecutor

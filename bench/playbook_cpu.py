@@ -4,8 +4,6 @@ It counts Ansible on the controller, and all that SSH starts on the hosts. The s
 because they also work while the playbook waits.
 """
 
-from __future__ import annotations
-
 import json
 import os
 import subprocess

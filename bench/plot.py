@@ -1,7 +1,5 @@
 """Plots as SVG, without a plotting library."""
 
-from __future__ import annotations
-
 import math
 import statistics
 from collections.abc import Mapping, Sequence

@@ -8,8 +8,6 @@ bench/results/restore.json.
 The sites have delay and loss between them, unless --no-delay is given. The results contain the measured round trips.
 """
 
-from __future__ import annotations
-
 import argparse
 import datetime as dt
 import http.client
@@ -71,7 +69,7 @@ def fill(lab: Lab, folder: str, token: str, count: int) -> None:
         for index in range(number, count, WRITERS):
             try:
                 write(connection, f"{folder}/{index:06}", token)
-            except (OSError, http.client.HTTPException):  # so much load can cause an election
+            except OSError, http.client.HTTPException:  # so much load can cause an election
                 connection = lab.connect(lab.active())
                 write(connection, f"{folder}/{index:06}", token)
 

@@ -1,7 +1,5 @@
 """Compare measurements on a machine whose speed varies: alternate them, and report the median and the range."""
 
-from __future__ import annotations
-
 import statistics
 from collections.abc import Callable, Mapping, Sequence
 from typing import Any

@@ -4,8 +4,6 @@ Each user has an entity, a token and ten secrets. Prints a Markdown table, and w
 CPU is the sum of all servers, and memory is the peak resident size of the server that used the most CPU.
 """
 
-from __future__ import annotations
-
 import argparse
 import json
 import os

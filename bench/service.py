@@ -1,7 +1,5 @@
 """A temporary server on loopback for benchmarks, with the lab's settings: Raft, TLS and two audit devices."""
 
-from __future__ import annotations
-
 import os
 import shutil
 import tempfile

@@ -4,8 +4,6 @@ Needs a running lab of `make lab`, without the optional parts. LAB_NAME and LAB_
 says what is counted. Writes bench/results/site-cpu.json.
 """
 
-from __future__ import annotations
-
 import argparse
 from pathlib import Path
 

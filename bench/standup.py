@@ -5,8 +5,6 @@ needs before a new member becomes a voter. Writes bench/results/standup.json. Ne
 removes them afterwards.
 """
 
-from __future__ import annotations
-
 import argparse
 import json
 import os

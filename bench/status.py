@@ -4,8 +4,6 @@ Needs a running lab (`make lab-full`). LAB_NAME and LAB_SUBNET select another on
 Ansible's own `ping` of the same hosts over new connections, in the same run. Writes bench/results/status.json.
 """
 
-from __future__ import annotations
-
 import argparse
 import json
 import statistics

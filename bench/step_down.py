@@ -7,8 +7,6 @@ the node where that time is longest. Checks the history, and writes bench/result
 The sites have delay and loss between them, unless --no-delay is given. The results contain the measured round trips.
 """
 
-from __future__ import annotations
-
 import argparse
 import json
 import statistics

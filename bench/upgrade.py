@@ -9,8 +9,6 @@ load shows how much of the time is due to the load on this machine. Writes bench
 The sites have delay and loss between them, unless --no-delay is given. The results contain the measured round trips.
 """
 
-from __future__ import annotations
-
 import argparse
 import json
 import os

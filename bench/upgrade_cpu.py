@@ -4,8 +4,6 @@ Needs a running lab (`make lab`). LAB_NAME and LAB_SUBNET select another one. Ea
 playbook_cpu.py says what is counted. Writes bench/results/upgrade-cpu.json.
 """
 
-from __future__ import annotations
-
 import argparse
 from functools import partial
 from pathlib import Path

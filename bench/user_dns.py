@@ -5,8 +5,6 @@ Clients send updates as fast as the service responds. Failures with and without 
 node, which has the generic name. Removes its hosts at the end. Writes bench/results/user-dns.json.
 """
 
-from __future__ import annotations
-
 import argparse
 import itertools
 import json

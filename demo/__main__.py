@@ -4,8 +4,6 @@ All processes of the demo are one process group, and have the locked file LOCK a
 as long as one of them is alive. While it is held, the process group ID in the file cannot have been reused.
 """
 
-from __future__ import annotations
-
 import argparse
 import fcntl
 import os

@@ -1,7 +1,5 @@
 """Writes the commands, access tokens and environment variables with which a shell uses the demo."""
 
-from __future__ import annotations
-
 import shlex
 import sys
 from pathlib import Path

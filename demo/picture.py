@@ -1,7 +1,5 @@
 """Draw the demo's output for README.md. After `make demo-down`: make demo | python3 -m demo.picture > docs/img/demo.svg."""
 
-from __future__ import annotations
-
 import re
 import sys
 from html import escape

@@ -1,7 +1,5 @@
 """The demo's cluster: the servers of the integration tests, configured by the role vault_config."""
 
-from __future__ import annotations
-
 import json
 import os
 import subprocess

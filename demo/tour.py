@@ -1,7 +1,5 @@
 """The steps that `make demo` shows. Afterwards, this process keeps running as the mock Check-in."""
 
-from __future__ import annotations
-
 import atexit
 import os
 import secrets

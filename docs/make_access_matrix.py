@@ -1,8 +1,6 @@
 #!/usr/bin/env python3
 """Generate docs/access.md from files/access-matrix.yml. With --check, only verify that it is up to date."""
 
-from __future__ import annotations
-
 import argparse
 import sys
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Generate the alert rules and docs/health-checks.md from the health checks. With --check, fail if either is outdated."""
 
-from __future__ import annotations
-
 import argparse
 import sys
 from collections.abc import Iterator

@@ -5,8 +5,6 @@ A variable's type and description come from the argument spec, and its value fro
 two files disagree, because the page would be wrong. Usage: make_variables.py [--check]
 """
 
-from __future__ import annotations
-
 import argparse
 import json
 import re

@@ -1,7 +1,5 @@
 """Fixtures of all scenarios."""
 
-from __future__ import annotations
-
 import os
 
 import pytest

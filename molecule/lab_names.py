@@ -4,8 +4,6 @@ The checkout's Python environment imports this module at each start, so the lab 
 can have the same names. LAB_NAME selects the lab. SSH has the same names in the lab's ssh/config.
 """
 
-from __future__ import annotations
-
 import os
 import socket
 

@@ -1,7 +1,5 @@
 """Texts for every test of a place where one person's text is shown to another person, or is parsed by a program."""
 
-from __future__ import annotations
-
 import pytest
 
 FORGED = "ada (ada@egi.eu) asks to read teams/infra/master/harmless"

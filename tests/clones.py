@@ -1,7 +1,5 @@
 """Git checkouts of an inventory, for tests."""
 
-from __future__ import annotations
-
 import os
 import subprocess
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Setup for all tests: makes the collection importable, as it is in Ansible."""
 
-from __future__ import annotations
-
 import os
 import socketserver
 import ssl

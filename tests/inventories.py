@@ -1,7 +1,5 @@
 """The variables of hosts in our inventories, rendered in this process as for a task. Starting Ansible takes seconds."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import Any
 

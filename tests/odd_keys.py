@@ -1,7 +1,5 @@
 """Valid private keys that the servers cannot load."""
 
-from __future__ import annotations
-
 import math
 
 from cryptography.hazmat.primitives.asymmetric import rsa

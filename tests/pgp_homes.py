@@ -3,8 +3,6 @@
 Their paths are short, because the path of an agent's socket is limited to 107 characters.
 """
 
-from __future__ import annotations
-
 import shutil
 import subprocess
 import tempfile

@@ -1,7 +1,5 @@
 """Builds the status from the command output of an optional component."""
 
-from __future__ import annotations
-
 import json
 
 from ansible_collections.egi.secrets.plugins.module_utils.health import catalogue, parsing

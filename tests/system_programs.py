@@ -1,7 +1,5 @@
 """Skips a test if this machine lacks what it needs. With REQUIRE_PROGRAMS=1, as in CI, the test fails instead."""
 
-from __future__ import annotations
-
 import os
 import shutil
 import subprocess

@@ -1,7 +1,5 @@
 """Runs a command in a terminal, so that a test can answer its prompts."""
 
-from __future__ import annotations
-
 import os
 import re
 import select

@@ -17,6 +17,7 @@ CHECKS = {
     "ruff-format": "ruff format --quiet --check .",
     "yamllint": "yamllint --strict .",
     "mypy": "mypy",
+    "mypy-of-tools": f"mypy --python-version {(ROOT / '.python-version').read_text().strip()} .ci bench demo docs",
     "imports": "env PYTHONPATH=collections lint-imports --no-cache --no-logo",
     "variables-page-is-fresh": "python docs/make_variables.py --check",
     "access-page-is-fresh": "python docs/make_access_matrix.py --check",

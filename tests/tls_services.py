@@ -1,17 +1,12 @@
 """Helpers that run test servers over TLS, with a test CA."""
 
-from __future__ import annotations
-
 import http.server
 import ssl
 import threading
 from collections.abc import Iterator
 from contextlib import contextmanager
-from typing import TypeVar
 
 from tests.integration.servers import Authority
-
-Server = TypeVar("Server", bound=http.server.HTTPServer)
 
 
 def context_of(authority: Authority, name: str) -> ssl.SSLContext:
@@ -22,7 +17,7 @@ def context_of(authority: Authority, name: str) -> ssl.SSLContext:
 
 
 @contextmanager
-def serving(server: Server) -> Iterator[Server]:
+def serving[Server: http.server.HTTPServer](server: Server) -> Iterator[Server]:
     """Run a server in a background thread."""
     with server:
         thread = threading.Thread(target=server.serve_forever, kwargs={"poll_interval": 0.02})

@@ -4,8 +4,6 @@ Needs a new lab (`LAB_DELAY=1 make lab-full`), which it changes: run `make lab-d
 select another one. Prints a Markdown table, and writes bench/results/features.json.
 """
 
-from __future__ import annotations
-
 import argparse
 import json
 from itertools import groupby

@@ -1,7 +1,5 @@
 """Times the commands of users, teams and operators."""
 
-from __future__ import annotations
-
 import json
 
 from bench.features.stopwatch import Stopwatch

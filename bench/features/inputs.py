@@ -1,7 +1,5 @@
 """Fills the lab. Each constant is the size of the small input, which the scale multiplies."""
 
-from __future__ import annotations
-
 import json
 import secrets
 

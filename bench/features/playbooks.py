@@ -1,7 +1,5 @@
 """Times the playbooks of playbooks/operate that lose no host."""
 
-from __future__ import annotations
-
 import tempfile
 from datetime import UTC, datetime, timedelta
 from pathlib import Path

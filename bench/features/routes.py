@@ -1,7 +1,5 @@
 """Times each page and route of the Dynamic DNS for users, over a connection that is already open."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from functools import partial
 from typing import Any

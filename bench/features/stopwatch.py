@@ -1,7 +1,5 @@
 """Runs playbooks, commands and requests in the lab, and keeps their durations."""
 
-from __future__ import annotations
-
 import json
 import statistics
 import time

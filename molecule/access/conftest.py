@@ -1,7 +1,5 @@
 """Fixtures of the access tests."""
 
-from __future__ import annotations
-
 import pytest
 
 from shared.checkin import Checkin

@@ -1,7 +1,5 @@
 """The alerts that the lab's monitoring host sends."""
 
-from __future__ import annotations
-
 import json
 import threading
 import time

@@ -1,7 +1,5 @@
 """The backups on the nodes of a lab."""
 
-from __future__ import annotations
-
 import json
 import time
 from typing import Any

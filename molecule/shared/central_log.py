@@ -1,7 +1,5 @@
 """A central host for the audit log, with the settings from the documentation."""
 
-from __future__ import annotations
-
 from shared.lab import Lab
 from shared.manual import Page
 

@@ -1,7 +1,5 @@
 """Gets tokens from the lab's substitute for EGI Check-in, and changes that provider's settings."""
 
-from __future__ import annotations
-
 import json
 import shlex
 from collections.abc import Mapping, Sequence

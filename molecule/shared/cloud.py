@@ -1,7 +1,5 @@
 """Simulates a cloud's network inside the lab's hosts: IPv6, and a site behind a floating address."""
 
-from __future__ import annotations
-
 from shared.lab import Lab
 
 PRIVATE = "192.168.77.10"

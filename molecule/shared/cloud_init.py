@@ -1,7 +1,5 @@
 """The first boot of a VM with cloud-init. Its application copies a secret to /run/app-has."""
 
-from __future__ import annotations
-
 from shared.lab import Lab, wait_for
 
 VM = "vm-job"

@@ -1,7 +1,5 @@
 """The computer of an operator who has installed the collection: no checkout, no ansible.cfg, a copy of the example."""
 
-from __future__ import annotations
-
 import os
 import re
 import shutil

@@ -1,7 +1,5 @@
 """Helpers that create certificate signing requests (CSRs), and inspect the issued certificates."""
 
-from __future__ import annotations
-
 from cryptography import x509
 from cryptography.hazmat.primitives import hashes, serialization
 from cryptography.hazmat.primitives.asymmetric import ec

@@ -1,7 +1,5 @@
 """Updates of generic names, as the checkers send them."""
 
-from __future__ import annotations
-
 import base64
 import http.client
 import socket

@@ -4,8 +4,6 @@ A step-down alone cannot do that. Raft elects the voter with the longest log, wh
 leadership can alternate between two sites without ever reaching the third.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection
 
 from shared.lab import Lab, happens_within, wait_for

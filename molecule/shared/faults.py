@@ -7,8 +7,6 @@ A cut drops packets at the host's interface with netdev hooks, so local programs
 pass, so that tests can still reach the host.
 """
 
-from __future__ import annotations
-
 import datetime
 import http.client
 import json
@@ -411,7 +409,7 @@ class Faults:
                 connection.request("GET", path, headers={"User-Agent": "failover story"})
                 response = connection.getresponse()
                 return response.status, response.read().decode().strip()
-        except (OSError, http.client.HTTPException):
+        except OSError, http.client.HTTPException:
             return 0, ""
 
     # --- repair

@@ -1,7 +1,5 @@
 """A user who runs `fedcloud` on the VM while operators work."""
 
-from __future__ import annotations
-
 import threading
 import uuid
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """A mock heartbeat receiver that records all requests. It follows https://healthchecks.io/docs/http_api/."""
 
-from __future__ import annotations
-
 import threading
 import time
 import uuid

@@ -1,7 +1,5 @@
 """What the host tests in molecule/site/tests need beyond testinfra. No function returns the content of a file."""
 
-from __future__ import annotations
-
 from testinfra.host import Host
 
 

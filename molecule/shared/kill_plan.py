@@ -1,7 +1,5 @@
 """Choose where to kill the playbooks, from the environment variables that molecule/every-kill/molecule.yml lists."""
 
-from __future__ import annotations
-
 import itertools
 import random
 from collections.abc import Iterable, Iterator, Mapping

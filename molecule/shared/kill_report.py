@@ -1,7 +1,5 @@
 """The results of the kill tests, as text and in artefacts/kills-<walk>.json."""
 
-from __future__ import annotations
-
 import json
 from dataclasses import asdict, dataclass, field
 from pathlib import Path

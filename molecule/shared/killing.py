@@ -1,7 +1,5 @@
 """Follow the tasks of a running playbook, and kill it when a trigger says so."""
 
-from __future__ import annotations
-
 import json
 import math
 import queue
@@ -123,7 +121,7 @@ def parse_event(line: str) -> TaskEvent | None:
         return None
     try:
         return TaskEvent(**json.loads(line.removeprefix(MARK)))
-    except (ValueError, TypeError):
+    except ValueError, TypeError:
         return None
 
 

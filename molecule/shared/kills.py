@@ -1,7 +1,5 @@
 """The kill tests (walks) of the scenario `every-kill`: each playbook's runs, initial state and final checks."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Sequence
 

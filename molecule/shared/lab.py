@@ -1,7 +1,5 @@
 """The lab of a scenario: its hosts, its operators, the API of its nodes, and its playbooks."""
 
-from __future__ import annotations
-
 import http.client
 import json
 import os
@@ -363,7 +361,7 @@ class Lab:
             connection.request(method, f"/v1/{path}", json.dumps(body) if body is not None else None, headers)
             response = connection.getresponse()
             text = response.read()
-        except (OSError, http.client.HTTPException):
+        except OSError, http.client.HTTPException:
             return Response(0)
         try:
             return Response(response.status, json.loads(text) if text else {})

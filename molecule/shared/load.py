@@ -1,7 +1,5 @@
 """Load on the lab: programs on the users' VM write and read secrets. Afterwards, their history is checked."""
 
-from __future__ import annotations
-
 import json
 import subprocess
 import threading

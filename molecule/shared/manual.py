@@ -6,8 +6,6 @@
 If a scenario reads a page, list the page in READ_BY_SCENARIOS in .ci/parts.py.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping
 from pathlib import Path

@@ -1,7 +1,5 @@
 """New operators follow the README with the installed collection."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator
 

@@ -1,7 +1,5 @@
 """A pytest plugin for `make test-full` that treats a skipped test as failed."""
 
-from __future__ import annotations
-
 from collections.abc import Generator
 
 import pytest

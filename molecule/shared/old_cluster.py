@@ -1,7 +1,5 @@
 """Sets up the old Vault service and its users on lab hosts, as the starting point of a migration."""
 
-from __future__ import annotations
-
 import base64
 import json
 import ssl

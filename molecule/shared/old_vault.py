@@ -1,7 +1,5 @@
 """The content of a Vault that somebody has set up without this project. Its roles and policies are invented."""
 
-from __future__ import annotations
-
 import hashlib
 import json
 import secrets

@@ -1,7 +1,5 @@
 """Runs the commands of the manual against the lab: on the controller, or on a host."""
 
-from __future__ import annotations
-
 import json
 import os
 import shlex

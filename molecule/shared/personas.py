@@ -1,7 +1,5 @@
 """The personas of the access matrix and their tokens: users, their lockers, operators and services."""
 
-from __future__ import annotations
-
 import json
 import secrets
 from collections.abc import Callable

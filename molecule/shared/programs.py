@@ -1,7 +1,5 @@
 """Imitates the requests of programs that use EGI's service, based on their public source. Most of them use hvac."""
 
-from __future__ import annotations
-
 import json
 from dataclasses import dataclass
 from urllib.parse import quote

@@ -1,7 +1,5 @@
 """The kill tests of restore_cluster and recover_quorum. They must run inside `Lab.own_inventory`."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Sequence
 

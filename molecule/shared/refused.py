@@ -1,7 +1,5 @@
 """Assert that a run is refused before it changes anything."""
 
-from __future__ import annotations
-
 import json
 
 from shared.lab import Lab

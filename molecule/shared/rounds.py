@@ -1,7 +1,5 @@
 """Cause faults in a working lab, and measure their effects on DNS and users."""
 
-from __future__ import annotations
-
 import json
 import time
 from collections.abc import Callable, Iterable, Iterator, Sequence

@@ -1,7 +1,5 @@
 """Find secrets of the lab outside the files where they belong."""
 
-from __future__ import annotations
-
 import base64
 import json
 import shlex

@@ -3,8 +3,6 @@
 Flows: authorization code (RFC 6749, section 4.1) with PKCE (RFC 7636), refresh (RFC 6749, section 6), device (RFC 8628).
 """
 
-from __future__ import annotations
-
 import base64
 import hashlib
 import json

@@ -1,7 +1,5 @@
 """Reads the report of the playbook try_services."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import dataclass
 

@@ -1,7 +1,5 @@
 """Makes a Debian host imitate Ubuntu 24.04. AppArmor's rules are compiled, but not enforced."""
 
-from __future__ import annotations
-
 from shared.lab import Lab
 
 COMPILED = "/run/rsyslogd-profile"  # the profile with its includes, as of the last reload

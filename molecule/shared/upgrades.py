@@ -1,7 +1,5 @@
 """Run upgrade_cluster.yml in the lab, and see what the nodes run."""
 
-from __future__ import annotations
-
 import json
 import re
 

@@ -1,7 +1,5 @@
 """Users of the lab's Dynamic DNS, and queries to its DNS servers."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from typing import Any
 

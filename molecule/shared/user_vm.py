@@ -1,7 +1,5 @@
 """An unprivileged account on a VM of the lab."""
 
-from __future__ import annotations
-
 import re
 import shlex
 from collections.abc import Mapping

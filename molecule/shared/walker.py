@@ -3,8 +3,6 @@
 Each run starts on the same controller as the killed one, so it takes over that run's lock at once.
 """
 
-from __future__ import annotations
-
 import json
 import time
 from collections.abc import Callable, Sequence

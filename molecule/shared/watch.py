@@ -3,8 +3,6 @@
 All times are in seconds of the machine's monotonic clock, which its containers share.
 """
 
-from __future__ import annotations
-
 import json
 import re
 import subprocess
@@ -150,7 +148,7 @@ def ask(address: str, name: str, timeout: float) -> str:
     query = dns.message.make_query(name, dns.rdatatype.A, flags=0)  # without recursion
     try:
         response = dns.query.udp(query, address, timeout, ignore_unexpected=True)
-    except (OSError, dns.exception.DNSException):
+    except OSError, dns.exception.DNSException:
         return SILENT
     if response.rcode() not in (dns.rcode.NOERROR, dns.rcode.NXDOMAIN) or not response.flags & dns.flags.AA:
         return SILENT

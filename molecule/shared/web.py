@@ -1,7 +1,5 @@
 """Headless Chromium that trusts only the lab's CA, and resolves the lab's names."""
 
-from __future__ import annotations
-
 import os
 import re
 import subprocess

@@ -63,7 +63,7 @@ class ActionModule(ActionBase):
         # Test the SSH port only from new nodes. On installed nodes, the role backup tests the complete SSH login.
         sent = [{"addresses": each.addresses, "port": each.port, "only_new": each.variable == _SSH} for each in targets]
         try:
-            found = self._execute_module(
+            found: dict[str, Any] = self._execute_module(
                 "egi.secrets.connections", {"targets": sent, "config_file": options["config_file"]}, task_vars=variables
             )
         except AnsibleConnectionFailure:

@@ -8,7 +8,7 @@ import re
 import signal
 import threading
 import time
-from collections.abc import Callable
+from collections.abc import Callable, Mapping
 from concurrent.futures import Future
 from contextlib import suppress
 from pathlib import Path
@@ -45,18 +45,18 @@ class BrokenHostError(AnsibleConnectionFailure):
     """The host hangs, or cannot write temporary files."""
 
 
-def probe(connection: ConnectionBase, execute: Callable[[str], Result]) -> Result:
+def probe(connection: ConnectionBase, execute: Callable[[str], Mapping[str, Any]]) -> Result:
     """Run a test command with `execute`, and return its result. It needs no Python on the host.
 
     Raises:
         AnsibleConnectionFailure: the host is unreachable or broken.
     """
-    result = within(_PROBE_SECONDS, connection, lambda: execute(_PROBE.strip()))
+    result = within(_PROBE_SECONDS, connection, lambda: dict(execute(_PROBE.strip())))
     if result["rc"] == _CANNOT_WRITE:
         reason = result["stdout"].strip().rpartition("\n")[2]
         raise BrokenHostError(f"The login works, but Ansible cannot write its temporary files to /tmp: {reason}")
     # A login shell such as csh, or `sudo -i`, cannot pass on a script with several lines, but can run modules.
-    return within(_PROBE_SECONDS, connection, lambda: execute("true")) if result["rc"] else result
+    return within(_PROBE_SECONDS, connection, lambda: dict(execute("true"))) if result["rc"] else result
 
 
 def with_retry(work: Callable[[], Result]) -> Result:

@@ -1,7 +1,5 @@
 """Simulates network faults between a client and a real server, on loopback."""
 
-from __future__ import annotations
-
 import http.client
 import http.server
 import queue

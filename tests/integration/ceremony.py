@@ -1,7 +1,5 @@
 """Runs the operations of a key ceremony in tests, with the options of one cluster, and decrypts its keys for comparison."""
 
-from __future__ import annotations
-
 import base64
 import json
 from dataclasses import dataclass, field

@@ -1,7 +1,5 @@
 """A mock OpenID provider that behaves like EGI Check-in."""
 
-from __future__ import annotations
-
 import http.server
 import json
 import secrets

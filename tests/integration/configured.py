@@ -1,7 +1,5 @@
 """A server for tests of its configuration, with a key pair as identity provider."""
 
-from __future__ import annotations
-
 import time
 from contextlib import suppress
 from dataclasses import dataclass, field

@@ -3,8 +3,6 @@
 Do not use a copy if the initialisation or a join is the subject of the test: all members of a copy have been restarted.
 """
 
-from __future__ import annotations
-
 import shutil
 from collections.abc import Callable
 from dataclasses import dataclass, field

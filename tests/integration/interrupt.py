@@ -3,8 +3,6 @@
 The clients `Api`, `Server` and `SocketApi` all send their requests through `http.client`, so they are counted there.
 """
 
-from __future__ import annotations
-
 import threading
 from collections.abc import Callable
 from http.client import HTTPConnection, HTTPResponse

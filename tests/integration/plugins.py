@@ -1,7 +1,5 @@
 """Run one of our plugins as a task does: a module, or an operation of plugins/action."""
 
-from __future__ import annotations
-
 import importlib
 import io
 import json

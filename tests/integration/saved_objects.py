@@ -1,7 +1,5 @@
 """Saves a server's configuration, so that a test can repeat a destructive run hundreds of times with one server."""
 
-from __future__ import annotations
-
 from urllib.parse import unquote
 
 from ansible_collections.egi.secrets.plugins.module_utils.api.transport import Transport

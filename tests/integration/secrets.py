@@ -1,7 +1,5 @@
 """Unusual secrets that the server accepts, and their stored bytes."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from hypothesis import Phase, given, settings

@@ -4,8 +4,6 @@ Their DNS names cannot be resolved. So a test only passes if the connection goes
 certificate is verified.
 """
 
-from __future__ import annotations
-
 import datetime
 import itertools
 import os

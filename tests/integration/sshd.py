@@ -1,7 +1,5 @@
 """OpenSSH's sshd on loopback, with an SFTP account that can only write."""
 
-from __future__ import annotations
-
 import os
 import pwd
 import shutil

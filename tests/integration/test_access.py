@@ -1,7 +1,5 @@
 """Permissions on one server with the configuration of the lab."""
 
-from __future__ import annotations
-
 import json
 import os
 import subprocess

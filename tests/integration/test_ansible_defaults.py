@@ -1,7 +1,5 @@
 """Safety and results do not depend on this repository's ansible.cfg."""
 
-from __future__ import annotations
-
 import getpass
 import grp
 import json

@@ -1,7 +1,5 @@
 """Options of Ansible with which a playbook would skip or repeat its work. No host is contacted."""
 
-from __future__ import annotations
-
 import re
 import sys
 

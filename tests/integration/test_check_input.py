@@ -1,7 +1,5 @@
 """The first task of each playbook, with Ansible's default settings. No host is contacted."""
 
-from __future__ import annotations
-
 import os
 import re
 import subprocess

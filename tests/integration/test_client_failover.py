@@ -3,8 +3,6 @@
 The generic name is localhost. Nodes are given as 127.0.0.1, which no certificate has.
 """
 
-from __future__ import annotations
-
 import json
 import re
 import signal

@@ -1,7 +1,5 @@
 """Tests the loss of the active node in a three-node cluster that is configured as in `make demo`."""
 
-from __future__ import annotations
-
 import subprocess
 from contextlib import chdir, suppress
 

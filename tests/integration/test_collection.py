@@ -1,7 +1,5 @@
 """The repository is the collection egi.secrets, which others install from a package or from git."""
 
-from __future__ import annotations
-
 import json
 import os
 import re

@@ -1,7 +1,5 @@
 """The firewall table of connection_limit, in a separate network namespace."""
 
-from __future__ import annotations
-
 import subprocess
 import sys
 from pathlib import Path

@@ -1,7 +1,5 @@
 """A delegated task connects to its target. A mock ssh prints its destination."""
 
-from __future__ import annotations
-
 import json
 import os
 import shutil

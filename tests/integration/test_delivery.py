@@ -1,7 +1,5 @@
 """From a user's secret to files on a VM: files/delivery/secrets-for-vm, and the program in the user data that it makes."""
 
-from __future__ import annotations
-
 import email
 import json
 import os

@@ -1,7 +1,5 @@
 """Unusual keys, values, files and variables for a VM: each is delivered intact, or causes a clear error."""
 
-from __future__ import annotations
-
 import base64
 import email
 import gzip

@@ -1,7 +1,5 @@
 """`make demo` in a bare copy of the checkout, for somebody who also uses a real service."""
 
-from __future__ import annotations
-
 import json
 import os
 import re

@@ -1,7 +1,5 @@
 """Firewalls on bare nodes. The nodes are addresses in a network namespace of the test."""
 
-from __future__ import annotations
-
 import json
 import os
 import subprocess

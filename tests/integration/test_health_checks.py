@@ -1,7 +1,5 @@
 """Each health check raises its alert: the metrics of a node, the generated rules, and promtool."""
 
-from __future__ import annotations
-
 import json
 import re
 

@@ -1,7 +1,5 @@
 """Pinned packages are installed as they are pinned, also when an index has newer releases of them."""
 
-from __future__ import annotations
-
 import hashlib
 import os
 import subprocess

@@ -1,7 +1,5 @@
 """Alert rules with Prometheus' own tool, and the counters of mtail with the audit log of a real server."""
 
-from __future__ import annotations
-
 import json
 import re
 import subprocess

@@ -1,7 +1,5 @@
 """Tests without hosts, with the newest ansible-core on PyPI. The scenario `installed` deploys and fails over with it."""
 
-from __future__ import annotations
-
 import subprocess
 import sys
 

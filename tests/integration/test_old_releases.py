@@ -1,7 +1,5 @@
 """Which releases stay on a node after an upgrade."""
 
-from __future__ import annotations
-
 import json
 import subprocess
 import sys

@@ -1,7 +1,5 @@
 """Tests routine operations on a real server: issuing AppRole credentials to hosts, holding sites, and stepping down."""
 
-from __future__ import annotations
-
 import shutil
 import time
 from collections.abc import Iterator

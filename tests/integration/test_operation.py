@@ -1,7 +1,5 @@
 """The base class of the operations on the cluster, in tasks of a real ansible-playbook."""
 
-from __future__ import annotations
-
 import json
 import os
 import signal

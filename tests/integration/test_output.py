@@ -1,7 +1,5 @@
 """The callback `brief`, in real runs."""
 
-from __future__ import annotations
-
 import json
 import os
 import pty

@@ -1,7 +1,5 @@
 """Tests that a deployment changes the owner of root's files in a service's directories, and of no other files."""
 
-from __future__ import annotations
-
 import os
 import subprocess
 from pathlib import Path

@@ -1,7 +1,5 @@
 """The check of a host's platform, in a real run."""
 
-from __future__ import annotations
-
 from tests.integration.test_output import playbook, run
 
 

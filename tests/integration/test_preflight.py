@@ -3,8 +3,6 @@
 The node is this machine, with its own network, /run and /srv. A second node cannot be reached.
 """
 
-from __future__ import annotations
-
 import hashlib
 import json
 import os

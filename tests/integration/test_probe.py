@@ -1,7 +1,5 @@
 """The Nagios plugin files/probes/check_secrets on a real server."""
 
-from __future__ import annotations
-
 import runpy
 import signal
 import subprocess

@@ -1,7 +1,5 @@
 """The comments in inventories/production give a valid inventory for EGI's migration. No host or DNS server is contacted."""
 
-from __future__ import annotations
-
 import itertools
 import os
 import re

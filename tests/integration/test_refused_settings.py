@@ -1,7 +1,5 @@
 """Playbooks of the optional components refuse wrong settings before they connect to a host."""
 
-from __future__ import annotations
-
 import json
 import os
 import subprocess

@@ -1,7 +1,5 @@
 """Today's code opens what the release fc409a7 stored. tests/samples/README.md describes the samples."""
 
-from __future__ import annotations
-
 import json
 import shutil
 import time

@@ -1,7 +1,5 @@
 """A wrong value of a secret variable appears in no output, even with Ansible's default callback."""
 
-from __future__ import annotations
-
 import itertools
 import json
 import re

@@ -1,7 +1,5 @@
 """Steps whose work grows with the data. The tests make them slow on a real server."""
 
-from __future__ import annotations
-
 import io
 import time
 

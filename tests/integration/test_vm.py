@@ -1,7 +1,5 @@
 """Tasks for users' VMs, with directories of this machine in place of their CA store and their environments."""
 
-from __future__ import annotations
-
 import json
 import os
 import subprocess

@@ -1,7 +1,5 @@
 """A user's shell with Debian's oidc-agent, which runs the commands of the manual."""
 
-from __future__ import annotations
-
 import os
 import subprocess
 import sys

@@ -1,7 +1,5 @@
 """Realms that follow the registration steps in docs/runbooks/stand-up.md and docs/other-providers.md."""
 
-from __future__ import annotations
-
 import secrets
 from collections.abc import Iterator
 from contextlib import contextmanager

@@ -1,7 +1,5 @@
 """Keycloak as a process on loopback, with TLS and a database in memory."""
 
-from __future__ import annotations
-
 import os
 import secrets
 import signal

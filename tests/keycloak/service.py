@@ -1,7 +1,5 @@
 """A server with the configuration of the role vault_config, whose identity provider is a realm of Keycloak."""
 
-from __future__ import annotations
-
 import os
 import subprocess
 from collections.abc import Callable, Iterator

@@ -5,7 +5,6 @@ import json
 import secrets
 import shutil
 import subprocess
-import sys
 from contextlib import nullcontext
 from dataclasses import dataclass
 from pathlib import Path

@@ -1,7 +1,5 @@
 """What `team-secrets approve` shows: the requester chooses the path and the parameters, and must not forge the rest."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.awkward_texts import each_awkward_text, unprintable

@@ -1,7 +1,5 @@
 """Text that one person chose cannot add lines to what another person reads, or stop a program that parses it."""
 
-from __future__ import annotations
-
 import json
 import re
 

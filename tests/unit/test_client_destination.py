@@ -1,7 +1,5 @@
 """What `get --output-file` does to a file that exists."""
 
-from __future__ import annotations
-
 import errno
 import os
 import resource

@@ -1,7 +1,5 @@
 """How `put --recursive` reads a document."""
 
-from __future__ import annotations
-
 import io
 import json
 import os

@@ -1,7 +1,5 @@
 """How `fedcloud secret` reads files of values and prints tables."""
 
-from __future__ import annotations
-
 import base64
 import hashlib
 import json

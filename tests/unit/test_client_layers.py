@@ -1,7 +1,5 @@
 """Imports in the client package respect the layers that its __init__.py lists."""
 
-from __future__ import annotations
-
 from graphlib import TopologicalSorter
 
 import grimp

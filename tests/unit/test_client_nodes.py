@@ -1,7 +1,5 @@
 """Which fallback nodes the clients use."""
 
-from __future__ import annotations
-
 import runpy
 
 import pytest

@@ -1,7 +1,5 @@
 """Which service the settings select. No test here sends a request, because the default is EGI's service."""
 
-from __future__ import annotations
-
 import os
 import sys
 from unittest import mock

@@ -1,7 +1,5 @@
 """The commands of Ansible in all pages work as printed, as far as that can be checked without hosts."""
 
-from __future__ import annotations
-
 import itertools
 import re
 import shlex

@@ -1,7 +1,5 @@
 """The playbooks, make targets and variables that the manual names exist. Sphinx checks the links (make docs)."""
 
-from __future__ import annotations
-
 import re
 import subprocess
 from functools import cache

@@ -1,7 +1,5 @@
 """ansible-doc can show every filter. galaxy-importer makes the same two calls, and logs an error if one fails."""
 
-from __future__ import annotations
-
 import json
 import os
 import subprocess

@@ -1,7 +1,5 @@
 """Filters on the reports of hosts: a missing report must not count as healthy."""
 
-from __future__ import annotations
-
 import base64
 from dataclasses import replace
 

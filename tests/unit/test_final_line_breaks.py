@@ -1,7 +1,5 @@
 """`echo VALUE | ansible-vault encrypt_string` adds a line break, which must not reach the hosts."""
 
-from __future__ import annotations
-
 import pytest
 from ansible.template import trust_as_template
 

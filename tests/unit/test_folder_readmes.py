@@ -1,7 +1,5 @@
 """The READMEs of three large folders list exactly what the folders contain. Sphinx does not read these pages."""
 
-from __future__ import annotations
-
 import re
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """The proxies for heartbeats reach the settings of a node and of Alertmanager."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

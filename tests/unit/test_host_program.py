@@ -1,7 +1,5 @@
 """The role host_program: the files of each program, and the launcher with the settings of each role."""
 
-from __future__ import annotations
-
 import os
 import subprocess
 import sys

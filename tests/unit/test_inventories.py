@@ -1,7 +1,5 @@
 """The lab and production inventories parse, and the roles accept their values. No DNS lookups are made."""
 
-from __future__ import annotations
-
 import functools
 import re
 from pathlib import Path

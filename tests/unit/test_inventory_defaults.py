@@ -1,7 +1,5 @@
 """The defaults that the inventory plugin gives to a copy of the example."""
 
-from __future__ import annotations
-
 import shutil
 from pathlib import Path
 from typing import Any

@@ -1,7 +1,5 @@
 """The roles accept an inventory that does not enable our inventory plugin. No DNS lookups are made."""
 
-from __future__ import annotations
-
 import functools
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Two labs that need the same image. A script replaces mmdebstrap, so that the test decides when a build ends."""
 
-from __future__ import annotations
-
 import os
 import subprocess
 

@@ -1,7 +1,5 @@
 """Commands on hosts never import Python modules from the working directory, and service commands do not run as root."""
 
-from __future__ import annotations
-
 import os
 import re
 import subprocess

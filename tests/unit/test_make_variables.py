@@ -1,7 +1,5 @@
 """The generator of docs/variables.md reports contradictions between argument specs and role defaults."""
 
-from __future__ import annotations
-
 import importlib.util
 import sys
 from pathlib import Path

@@ -1,7 +1,5 @@
 """What changes for the inventory and for rotate_tls when a node renews its own certificate."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import Any
 

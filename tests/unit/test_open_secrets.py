@@ -1,7 +1,5 @@
 """The generated secrets-for-vm script matches its source modules, which ruff and mypy check."""
 
-from __future__ import annotations
-
 import ast
 import runpy
 from pathlib import Path

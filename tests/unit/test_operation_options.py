@@ -1,7 +1,5 @@
 """Operations take their options from the task, the inventory and the environment."""
 
-from __future__ import annotations
-
 import importlib
 import json
 import os

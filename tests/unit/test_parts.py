@@ -1,7 +1,5 @@
 """The runner of `make test-full`, on a small repository whose parts are shell commands."""
 
-from __future__ import annotations
-
 import os
 import runpy
 import subprocess

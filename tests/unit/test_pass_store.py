@@ -1,7 +1,5 @@
 """How team-secrets reads a `pass` password store: folders, symlinks and entry formats."""
 
-from __future__ import annotations
-
 import os
 import runpy
 import subprocess

@@ -1,7 +1,5 @@
 """Rules that the policies in files/policies must follow to work on every supported server."""
 
-from __future__ import annotations
-
 import re
 from pathlib import Path
 

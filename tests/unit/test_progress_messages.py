@@ -1,7 +1,5 @@
 """Progress lines and final advice describe what a run has really done."""
 
-from __future__ import annotations
-
 from types import SimpleNamespace
 
 import pytest

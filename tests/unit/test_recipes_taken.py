@@ -5,8 +5,6 @@ their source. It finds `Page(...)`, `.section(...)`, `.block(...)` and `.blocks(
 through variables and imports. To use a recipe in a helper or in `parametrize`, pass the block, not the words that select it.
 """
 
-from __future__ import annotations
-
 import ast
 import functools
 from pathlib import Path

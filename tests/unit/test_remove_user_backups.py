@@ -1,7 +1,5 @@
 """The conditions for the two backups of remove_user, evaluated by Ansible. The playbook itself needs hosts."""
 
-from __future__ import annotations
-
 import pytest
 from ansible.parsing.dataloader import DataLoader
 

@@ -1,7 +1,5 @@
 """Messages of the roles, rendered by Ansible itself."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Each role has a README, whose links also work in the installed collection."""
 
-from __future__ import annotations
-
 import re
 from fnmatch import fnmatch
 from pathlib import Path

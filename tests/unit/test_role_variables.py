@@ -1,7 +1,5 @@
 """Variables of roles that decide what happens to a node, rendered by Ansible."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

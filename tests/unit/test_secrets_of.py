@@ -1,7 +1,5 @@
 """The filter secrets_of in a real Ansible run, with and without the ansible-vault password."""
 
-from __future__ import annotations
-
 import subprocess
 import sys
 from pathlib import Path

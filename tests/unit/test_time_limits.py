@@ -1,7 +1,5 @@
 """systemd gives a oneshot service no time limit. A job that hangs would never fail, and would never run again."""
 
-from __future__ import annotations
-
 import re
 
 import pytest

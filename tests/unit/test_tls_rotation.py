@@ -1,7 +1,5 @@
 """Planning the next step of a certificate or CA rotation."""
 
-from __future__ import annotations
-
 import base64
 from pathlib import Path
 from typing import Any

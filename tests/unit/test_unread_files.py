@@ -1,7 +1,5 @@
 """The warning about ignored variable files lists exactly the files that Ansible does not read."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """The parts of the Dynamic DNS for users that need no Django. The scenario `user-dns` tests the others."""
 
-from __future__ import annotations
-
 import base64
 import ipaddress
 

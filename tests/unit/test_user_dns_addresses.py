@@ -1,7 +1,5 @@
 """The addresses in requests to the Dynamic DNS for users, as routers and users send them."""
 
-from __future__ import annotations
-
 from urllib.parse import parse_qs
 
 import pytest

@@ -1,7 +1,5 @@
 """The preflight of the Dynamic DNS for users names each mistake in the inventory once."""
 
-from __future__ import annotations
-
 import json
 
 import pytest

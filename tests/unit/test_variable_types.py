@@ -1,7 +1,5 @@
 """Each role variable has the same meaning whether it is set in YAML or passed as a string with -e."""
 
-from __future__ import annotations
-
 import functools
 import re
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """The templates of roles/vault_server, rendered by Ansible for both products."""
 
-from __future__ import annotations
-
 import re
 from typing import Any
 

@@ -3,8 +3,6 @@
 In a lab that is configured already (`make lab`), some tests are skipped.
 """
 
-from __future__ import annotations
-
 import pytest
 
 from shared.checkin import Checkin

@@ -1,7 +1,5 @@
 """Attacks: forged tokens, unusual subjects, lockers with too many permissions, and withdrawn memberships."""
 
-from __future__ import annotations
-
 import time
 import urllib.parse
 from collections.abc import Callable

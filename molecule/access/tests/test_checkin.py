@@ -1,7 +1,5 @@
 """The test identity provider behaves like EGI Check-in."""
 
-from __future__ import annotations
-
 import base64
 import re
 import time

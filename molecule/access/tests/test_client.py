@@ -1,7 +1,5 @@
 """EGI's client on a user's VM, and access without it: bao, curl and oidc-agent."""
 
-from __future__ import annotations
-
 import json
 import re
 import shlex

@@ -1,7 +1,5 @@
 """Manual changes of permissions are shown and corrected."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator
 from typing import Any

@@ -1,7 +1,5 @@
 """Limits: size of secrets, rate of logins, lifetime of tokens."""
 
-from __future__ import annotations
-
 import json
 import threading
 import time

@@ -1,7 +1,5 @@
 """Test each cell of the access matrix on the service: persona, path and capability."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 import pytest

@@ -1,7 +1,5 @@
 """EGI Check-in changes its keys, or is down: logins work or fail with a clear message, and existing tokens stay valid."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 import pytest

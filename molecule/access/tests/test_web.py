@@ -1,7 +1,5 @@
 """Users work with the web UI in a browser."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from urllib.parse import quote
 

@@ -1,7 +1,5 @@
 """Nodes on Debian 12 and 13 get their certificates by ACME, renew them under load, and change to other sources and back."""
 
-from __future__ import annotations
-
 import http.client
 import json
 import ssl

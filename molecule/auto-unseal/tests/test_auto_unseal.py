@@ -3,8 +3,6 @@
 The tests follow each other on the same hosts.
 """
 
-from __future__ import annotations
-
 import json
 import time
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """Storage quotas: a fast writer, a flood of the audit log, a write loop in a VO, and disks that fill up."""
 
-from __future__ import annotations
-
 import itertools
 import json
 import secrets

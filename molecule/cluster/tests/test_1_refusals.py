@@ -3,8 +3,6 @@
 tests/integration/test_preflight.py has the refusals that need no host.
 """
 
-from __future__ import annotations
-
 import pytest
 
 from shared.lab import Lab, wait_for

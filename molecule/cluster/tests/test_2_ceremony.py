@@ -1,7 +1,5 @@
 """The first ceremony on new hosts, by operators in turn. No secret may be in the output, in a journal or on a disk."""
 
-from __future__ import annotations
-
 import base64
 
 import pytest

@@ -1,7 +1,5 @@
 """Each node of the cluster serves, the cluster survives the loss of one node, and drift is found."""
 
-from __future__ import annotations
-
 import json
 import socket
 from collections.abc import Iterator

@@ -4,8 +4,6 @@ The scenario `every-kill` kills the playbook after each change.
 tests/integration/keys/test_ceremony.py has the other refusals.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 import pytest

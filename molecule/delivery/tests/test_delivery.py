@@ -1,7 +1,5 @@
 """A new VM gets its secrets from cloud-init. A stolen token and an unused token each cause an alert."""
 
-from __future__ import annotations
-
 import os
 import re
 import shlex

@@ -1,7 +1,5 @@
 """The DNS and DynDNS servers of the generic names."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
@@ -502,7 +500,7 @@ def test_updates_work_after_any_host_reboots(lab: Lab, host: str) -> None:
     def moves() -> bool:
         try:
             return update(lab, "192.0.2.81").body in ("good 192.0.2.81", "nochg 192.0.2.81") and agreed(lab, "192.0.2.81")
-        except (OSError, dns.exception.DNSException):
+        except OSError, dns.exception.DNSException:
             return False
 
     wait_for(moves, 150, "names to be moved again")

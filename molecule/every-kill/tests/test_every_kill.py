@@ -1,7 +1,5 @@
 """Operators' playbooks are killed: the next runs converge, users lose nothing, and no secret is left."""
 
-from __future__ import annotations
-
 import os
 from contextlib import nullcontext
 from pathlib import Path

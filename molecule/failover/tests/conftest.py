@@ -1,7 +1,5 @@
 """Observes DNS, a user and the updates during all tests."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 import pytest

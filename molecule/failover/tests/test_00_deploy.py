@@ -1,7 +1,5 @@
 """Configures the cluster and deploys the checkers, which the other tests need."""
 
-from __future__ import annotations
-
 import json
 
 import pytest

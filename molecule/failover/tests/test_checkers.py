@@ -1,7 +1,5 @@
 """Checkers on faulty hosts: clocks that jump, and read-only disks. Only with LONG=1."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager

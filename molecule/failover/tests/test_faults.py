@@ -6,8 +6,6 @@ No test asserts these times: bench/failover.py measures them on an idle machine.
 LONG=1 adds tests that take minutes.
 """
 
-from __future__ import annotations
-
 import time
 from collections.abc import Callable
 from contextlib import AbstractContextManager, ExitStack

@@ -1,7 +1,5 @@
 """Planned moves while a user works: no request fails, and a site that is needed cannot be drained."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Callable
 from functools import partial

@@ -1,7 +1,5 @@
 """The example inventory, without a monitoring host. Components fail in turn, and the heartbeat receiver notices each."""
 
-from __future__ import annotations
-
 import datetime as dt
 import json
 import os

@@ -1,7 +1,5 @@
 """Fixtures: a lab with a cloud's network, and a receiver for the heartbeats that the example inventory configures."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 import pytest

@@ -1,7 +1,5 @@
 """Install the collection from git, and deploy the service without a DynDNS service. One node imitates Ubuntu."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator
 

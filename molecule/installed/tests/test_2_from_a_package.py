@@ -3,8 +3,6 @@
 The nodes' names have AAAA records. One node is behind a floating address that it cannot reach, and behind a jump host.
 """
 
-from __future__ import annotations
-
 import json
 import re
 import socket

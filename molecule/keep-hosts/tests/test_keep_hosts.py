@@ -1,7 +1,5 @@
 """Follow docs/migration.md as operators who keep their hosts. The commands come from that page, and none may fail."""
 
-from __future__ import annotations
-
 import json
 import re
 import shutil

@@ -1,7 +1,5 @@
 """Operators take turns to generate a root token from their shares, while an outsider starts competing attempts."""
 
-from __future__ import annotations
-
 import base64
 import json
 import subprocess

@@ -1,7 +1,5 @@
 """Rekeys by operators in turn while the service is used, also after interruptions."""
 
-from __future__ import annotations
-
 import base64
 import json
 from pathlib import Path

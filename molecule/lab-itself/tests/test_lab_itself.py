@@ -1,7 +1,5 @@
 """The lab has the difficulties of real sites, so that the other scenarios are tested against them."""
 
-from __future__ import annotations
-
 import os
 import subprocess
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Hosts are lost, move, join and leave while users work."""
 
-from __future__ import annotations
-
 import json
 import shlex
 import time

@@ -1,7 +1,5 @@
 """The old service, its users, and the operators who migrate it."""
 
-from __future__ import annotations
-
 import json
 import os
 import time

@@ -1,7 +1,5 @@
 """docs/migration.md from top to bottom. Each playbook is killed once, and run again."""
 
-from __future__ import annotations
-
 import base64
 import itertools
 import json

@@ -1,7 +1,5 @@
 """A new service whose alerts take seconds instead of minutes."""
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Iterator

@@ -5,8 +5,6 @@ Installation and planned maintenance must cause no alert.
 Independent faults are injected at the same time, to keep the scenario short.
 """
 
-from __future__ import annotations
-
 import json
 import socket
 import time

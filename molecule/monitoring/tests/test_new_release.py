@@ -1,7 +1,5 @@
 """The monitoring host compares the server with its newest release. A file on that host simulates GitHub's response."""
 
-from __future__ import annotations
-
 import json
 import time
 

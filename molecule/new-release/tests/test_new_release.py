@@ -1,7 +1,5 @@
 """A service that an earlier release deployed is upgraded by today's installed package, with the steps of the changelog."""
 
-from __future__ import annotations
-
 import base64
 import json
 import os

@@ -1,7 +1,5 @@
 """Three emergencies, with the commands of the runbooks and the output that operators see."""
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Callable, Iterator

@@ -1,7 +1,5 @@
 """Faults that leave all units active. The status names each, and its advice repairs it. Runs after test_on_call.py."""
 
-from __future__ import annotations
-
 import json
 import re
 from contextlib import ExitStack

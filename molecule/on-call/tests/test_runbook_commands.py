@@ -1,7 +1,5 @@
 """The manual's commands for hosts show and do what their pages say. Runs after test_on_call.py, which deploys the jobs."""
 
-from __future__ import annotations
-
 import json
 import re
 import shlex

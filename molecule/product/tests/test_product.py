@@ -1,7 +1,5 @@
 """Deploy and operate the service with `vault_product: vault`."""
 
-from __future__ import annotations
-
 import hashlib
 import json
 import re

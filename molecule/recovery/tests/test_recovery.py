@@ -1,7 +1,5 @@
 """All sites are lost, and the service is restored from a backup at a fourth site. Then two of three sites are lost."""
 
-from __future__ import annotations
-
 import hashlib
 import json
 import os

@@ -1,7 +1,5 @@
 """Prints `event: {json}` for each task that starts and for each host that a task has changed."""
 
-from __future__ import annotations
-
 import json
 from typing import TYPE_CHECKING
 

@@ -1,7 +1,5 @@
 """Find gaps in a request history, such as a client ("lane") that stopped early. Gaps could hide lost writes."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from itertools import product
 

@@ -13,8 +13,6 @@ A lost write is only found if its key is read before it is overwritten. So clien
 overwrites it, and all keys at the end. A write that is lost between that read and the next write is not found.
 """
 
-from __future__ import annotations
-
 import json
 from bisect import bisect_left, bisect_right
 from collections import Counter

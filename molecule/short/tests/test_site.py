@@ -1,7 +1,5 @@
 """All of site.yml, with backups and node metrics."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import yaml

@@ -1,7 +1,5 @@
 """Sets OIDC_ACCESS_TOKEN for converge.yml. Molecule cannot set it, because it starts before the identity provider exists."""
 
-from __future__ import annotations
-
 import os
 import subprocess
 from pathlib import Path

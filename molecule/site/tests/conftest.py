@@ -1,7 +1,5 @@
 """Runs each test on every host of the inventory groups that its file lists in GROUPS."""
 
-from __future__ import annotations
-
 import json
 import os
 import subprocess

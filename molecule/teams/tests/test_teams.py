@@ -1,7 +1,5 @@
 """A team migrates from `pass`, and follows docs/teams.md on Debian 12 and 13. Then a member and the team leave."""
 
-from __future__ import annotations
-
 import itertools
 import json
 import re

@@ -1,7 +1,5 @@
 """Renew certificates and replace the CA under load."""
 
-from __future__ import annotations
-
 import datetime as dt
 import json
 import re

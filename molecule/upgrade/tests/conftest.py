@@ -1,7 +1,5 @@
 """Fixtures of the tests of upgrades."""
 
-from __future__ import annotations
-
 import hashlib
 import json
 import os

@@ -1,7 +1,5 @@
 """Two operators at the same time: the second run says who holds the lock, and changes nothing."""
 
-from __future__ import annotations
-
 import json
 import re
 import signal

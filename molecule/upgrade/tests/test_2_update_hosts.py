@@ -1,7 +1,5 @@
 """Debian's updates and a reboot, for one host after the other."""
 
-from __future__ import annotations
-
 import json
 
 import pytest

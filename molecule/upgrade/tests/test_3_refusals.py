@@ -1,7 +1,5 @@
 """Runs that must restart no server. Before and after each test, all nodes run the old release."""
 
-from __future__ import annotations
-
 import json
 
 import pytest

@@ -1,7 +1,5 @@
 """A release that does not start. Before and after each test, all nodes run the old release."""
 
-from __future__ import annotations
-
 import pytest
 
 from shared.lab import Lab

@@ -1,7 +1,5 @@
 """The upgrade while users work. The nodes run the old release until the second test, and then the new one."""
 
-from __future__ import annotations
-
 import os
 import re
 import stat

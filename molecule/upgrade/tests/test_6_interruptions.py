@@ -3,8 +3,6 @@
 The scenario `every-kill` kills the playbook at its other tasks, without generic names.
 """
 
-from __future__ import annotations
-
 import json
 
 import pytest

@@ -1,7 +1,5 @@
 """The users of the scenario. They get new access tokens for each test, and their hosts are deleted after it."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import ExitStack
 

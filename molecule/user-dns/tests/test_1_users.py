@@ -1,7 +1,5 @@
 """What users do, with their own programs. The commands are those of the web UI and of docs/user-dns.md."""
 
-from __future__ import annotations
-
 import html
 import re
 import subprocess

@@ -1,7 +1,5 @@
 """Access control and limits in the Dynamic DNS for users: requests that the service must refuse."""
 
-from __future__ import annotations
-
 import json
 import time
 from concurrent.futures import ThreadPoolExecutor

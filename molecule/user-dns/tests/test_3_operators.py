@@ -1,7 +1,5 @@
 """What operators do: deploy, watch, block, rebuild a zone, and restore a lost host."""
 
-from __future__ import annotations
-
 import base64
 import json
 import re

@@ -1,7 +1,5 @@
 """Operators remove the Dynamic DNS for users and the monitoring again."""
 
-from __future__ import annotations
-
 import pytest
 
 from shared.user_dns import HOST, values

@@ -1,7 +1,5 @@
 """Three sites on 127.0.0.x, each with the processes of auto-unseal, and with Debian's tang, clevis and gpg."""
 
-from __future__ import annotations
-
 import http.client
 import json
 import os

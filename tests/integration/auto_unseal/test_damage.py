@@ -1,7 +1,5 @@
 """Damaged files and unexpected errors: the node stays sealed and says why, or the program ends."""
 
-from __future__ import annotations
-
 import http.server
 import json
 import socketserver

@@ -1,7 +1,5 @@
 """`auto-unseal watch` with one real server. The node has no key, so this needs neither tang nor clevis."""
 
-from __future__ import annotations
-
 from contextlib import ExitStack
 
 from tests.integration.auto_unseal.sites import Site

@@ -1,7 +1,5 @@
 """The nodes' auto-unseal keys and tang servers, without OpenBao."""
 
-from __future__ import annotations
-
 import base64
 import json
 import shutil

@@ -3,8 +3,6 @@
 The scenario auto-unseal has systemd, and a server that really misses a rotation.
 """
 
-from __future__ import annotations
-
 import pytest
 
 from tests.integration.auto_unseal.sites import Site

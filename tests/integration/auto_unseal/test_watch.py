@@ -1,7 +1,5 @@
 """Real servers whose nodes hold shares: which of them unseal themselves, and which stay sealed."""
 
-from __future__ import annotations
-
 import json
 import shutil
 import signal

@@ -1,7 +1,5 @@
 """Storage quotas and the size limit of the audit log, on a server with the lab's configuration."""
 
-from __future__ import annotations
-
 import itertools
 import json
 import secrets

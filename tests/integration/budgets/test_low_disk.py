@@ -1,7 +1,5 @@
 """An active node steps down when it is low on disk space. The tests use three servers."""
 
-from __future__ import annotations
-
 import json
 import time
 from dataclasses import dataclass

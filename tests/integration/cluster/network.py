@@ -1,7 +1,5 @@
 """Relays the connections to the cluster ports of test servers, so that a test can cut one server off in both directions."""
 
-from __future__ import annotations
-
 import select
 import socket
 import socketserver

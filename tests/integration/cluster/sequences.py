@@ -1,7 +1,5 @@
 """Seeded sequences of operations and faults, and what must be true after each. The idea is from etcd's robustness tests."""
 
-from __future__ import annotations
-
 import random
 
 from tests.integration.cluster.three_nodes import NAMES, ThreeNodes

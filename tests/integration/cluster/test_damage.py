@@ -1,7 +1,5 @@
 """Real servers whose files are damaged."""
 
-from __future__ import annotations
-
 import os
 import shutil
 from collections.abc import Iterator

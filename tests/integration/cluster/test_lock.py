@@ -1,7 +1,5 @@
 """Tests the playbook lock on a real server: concurrent runs, a killed run, an expired lock, and a missing login."""
 
-from __future__ import annotations
-
 import json
 import os
 import shutil

@@ -1,7 +1,5 @@
 """Changes of the Raft members, with real servers."""
 
-from __future__ import annotations
-
 import shutil
 from collections.abc import Iterator
 from pathlib import Path

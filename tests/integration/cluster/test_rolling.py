@@ -1,7 +1,5 @@
 """Tests two safeguards on real servers: the test restore of a snapshot, and the wait for a healthy cluster."""
 
-from __future__ import annotations
-
 import fcntl
 import json
 import os

@@ -3,8 +3,6 @@
 SEQUENCE_SEEDS='3 17' selects the random sequences. Add a sequence that has found a bug to FIXED.
 """
 
-from __future__ import annotations
-
 import os
 
 import pytest

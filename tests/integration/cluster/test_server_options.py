@@ -1,7 +1,5 @@
 """A real server reads the additional options as the inventory has them."""
 
-from __future__ import annotations
-
 import http.client
 import ssl
 import subprocess

@@ -1,7 +1,5 @@
 """A node cannot step down while it sends a snapshot. The tests throttle a download from three real servers."""
 
-from __future__ import annotations
-
 import base64
 import io
 import json

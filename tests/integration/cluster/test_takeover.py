@@ -1,7 +1,5 @@
 """Tests how standbys that cannot take over, for example after a missed key rotation, are recorded and repaired."""
 
-from __future__ import annotations
-
 import json
 from dataclasses import replace
 

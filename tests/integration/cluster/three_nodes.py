@@ -3,8 +3,6 @@
 The operations and the nodes' job use the real policies. This module does what systemd and its journal do on a host.
 """
 
-from __future__ import annotations
-
 import re
 import shutil
 from collections.abc import Iterator

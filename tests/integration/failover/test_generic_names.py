@@ -1,7 +1,5 @@
 """The generic names of an inventory, as the role endpoint_failover validates them before anything is changed."""
 
-from __future__ import annotations
-
 import json
 import os
 import subprocess

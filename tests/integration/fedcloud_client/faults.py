@@ -1,7 +1,5 @@
 """Makes chosen requests of `quick_user` fail. All other requests reach the real server."""
 
-from __future__ import annotations
-
 import math
 from collections.abc import Iterator
 from contextlib import contextmanager

@@ -1,7 +1,5 @@
 """Unchanged programs get their secrets from `run --no-prefix`, `--env-file` and `--file`."""
 
-from __future__ import annotations
-
 import base64
 import http.server
 import json

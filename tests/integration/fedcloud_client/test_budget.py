@@ -1,7 +1,5 @@
 """The client's messages about quotas. tests/integration/budgets/test_limits.py tests when a quota is enforced."""
 
-from __future__ import annotations
-
 import re
 import subprocess
 import sys

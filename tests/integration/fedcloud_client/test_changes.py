@@ -1,7 +1,5 @@
 """`patch`, `copy`, and the messages for wrong commands."""
 
-from __future__ import annotations
-
 import ctypes
 import json
 import subprocess

@@ -1,7 +1,5 @@
 """Commands for a folder send several requests at once, and stay as safe as with one at a time."""
 
-from __future__ import annotations
-
 import json
 import re
 import signal

@@ -1,7 +1,5 @@
 """How many connections and requests the commands need, and what they do at the rate limit."""
 
-from __future__ import annotations
-
 from contextlib import contextmanager
 
 import pytest

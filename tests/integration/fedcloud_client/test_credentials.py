@@ -1,7 +1,5 @@
 """A command never acts as another user: which credential and service it uses, and when it stops."""
 
-from __future__ import annotations
-
 import json
 import sys
 from unittest import mock

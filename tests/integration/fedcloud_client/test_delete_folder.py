@@ -1,7 +1,5 @@
 """`delete --recursive`."""
 
-from __future__ import annotations
-
 import pytest
 from egi_secrets_client.commands import recursive
 from egi_secrets_client.store import concurrency

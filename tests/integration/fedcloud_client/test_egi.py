@@ -1,7 +1,5 @@
 """Our command passes other subcommands on to EGI's published client."""
 
-from __future__ import annotations
-
 import json
 import subprocess
 import sys

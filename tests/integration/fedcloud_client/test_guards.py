@@ -1,7 +1,5 @@
 """A command destroys only what it names, refuses empty input, and sends a secret only where the user wants it."""
 
-from __future__ import annotations
-
 import json
 import shlex
 

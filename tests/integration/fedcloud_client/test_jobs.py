@@ -1,7 +1,5 @@
 """A job logs in with the client alone, as docs/other-tools.md shows, with the logins of docs/runbooks/job-login.md."""
 
-from __future__ import annotations
-
 import json
 import shlex
 import sys

@@ -1,7 +1,5 @@
 """The uses of a locker."""
 
-from __future__ import annotations
-
 import json
 
 

@@ -1,7 +1,5 @@
 """`fedcloud secret login` and `logout`, and which login a command uses."""
 
-from __future__ import annotations
-
 import json
 import socket
 import stat

@@ -3,8 +3,6 @@
 They follow the public formats of their programs. All credentials are made up.
 """
 
-from __future__ import annotations
-
 import json
 import os
 import subprocess

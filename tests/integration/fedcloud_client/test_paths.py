@@ -1,7 +1,5 @@
 """An empty variable in a path never selects another secret or folder."""
 
-from __future__ import annotations
-
 import shlex
 
 import click

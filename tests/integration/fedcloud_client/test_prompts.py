@@ -1,7 +1,5 @@
 """Input from a terminal: hidden prompts, pasted text and Ctrl-C."""
 
-from __future__ import annotations
-
 import os
 import select
 import signal

@@ -1,7 +1,5 @@
 """The proxies and trusted CAs of all commands for users."""
 
-from __future__ import annotations
-
 import base64
 import http.server
 import ssl

@@ -1,7 +1,5 @@
 """Python programs that import EGI's fedcloudclient in the environment of our client."""
 
-from __future__ import annotations
-
 import json
 import subprocess
 import sys

@@ -1,7 +1,5 @@
 """The shell recipes of the client's manual work, and stop at their first failure."""
 
-from __future__ import annotations
-
 import json
 import re
 import shlex

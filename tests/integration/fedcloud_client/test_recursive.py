@@ -1,7 +1,5 @@
 """Copying, exporting and importing a folder."""
 
-from __future__ import annotations
-
 import json
 import shlex
 import time

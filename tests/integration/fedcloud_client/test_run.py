@@ -1,7 +1,5 @@
 """`fedcloud secret run`."""
 
-from __future__ import annotations
-
 import json
 import signal
 

@@ -1,7 +1,5 @@
 """Users' shell scripts give fixed exit codes and output. Each script is a mapping from a line to its output."""
 
-from __future__ import annotations
-
 import inspect
 import subprocess
 import sys

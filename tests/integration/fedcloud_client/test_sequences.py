@@ -1,7 +1,5 @@
 """Random sequences of commands, with empty, failed and interrupted inputs, destroy only what each command names."""
 
-from __future__ import annotations
-
 import json
 import secrets
 import shlex

@@ -1,7 +1,5 @@
 """Small mistakes on the command line."""
 
-from __future__ import annotations
-
 import os
 import shlex
 import tempfile

@@ -1,7 +1,5 @@
 """The client opens the cached token and the undo data in tests/samples. Only the address and the tokens are replaced."""
 
-from __future__ import annotations
-
 import json
 import re
 from types import SimpleNamespace

@@ -1,7 +1,5 @@
 """Text that another member of a VO has stored cannot control the reader's terminal."""
 
-from __future__ import annotations
-
 import pytest
 from egi_secrets_client.store.folder import Folder
 

@@ -1,7 +1,5 @@
 """`fedcloud secret undo`, and the copies that it needs."""
 
-from __future__ import annotations
-
 import json
 import secrets
 import stat

@@ -1,7 +1,5 @@
 """`undo --recursive`, the packs that an import saves for it, and `--dry-run`."""
 
-from __future__ import annotations
-
 import json
 import os
 import re

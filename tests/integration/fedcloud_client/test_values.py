@@ -1,7 +1,5 @@
 """Values survive a round trip through `fedcloud secret`, and invalid input is refused before anything changes."""
 
-from __future__ import annotations
-
 import json
 import stat
 import subprocess

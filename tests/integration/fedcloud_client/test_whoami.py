@@ -1,7 +1,5 @@
 """What `whoami` shows, and what commands say when oidc-agent is ignored or fails."""
 
-from __future__ import annotations
-
 import json
 import socket
 import sys

@@ -1,7 +1,5 @@
 """The command `fedcloud` on a VM and its settings, rendered by Ansible and run by the shell."""
 
-from __future__ import annotations
-
 import json
 import os
 import subprocess

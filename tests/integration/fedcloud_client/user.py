@@ -1,7 +1,5 @@
 """A user of the command `fedcloud` of this checkout, and EGI's published client."""
 
-from __future__ import annotations
-
 import http.server
 import json
 import subprocess

@@ -1,7 +1,5 @@
 """Tests the key ceremony on real servers, including operators who take turns, and error handling."""
 
-from __future__ import annotations
-
 import itertools
 import json
 import signal

@@ -1,7 +1,5 @@
 """Tests root token generation on real servers: operators who take turns, attempts by strangers, and interrupted runs."""
 
-from __future__ import annotations
-
 import base64
 import datetime
 import hashlib

@@ -1,7 +1,5 @@
 """Tests rekeying on real servers: operators who take turns, interruptions, node outages, and leader changes."""
 
-from __future__ import annotations
-
 import base64
 import itertools
 import json

@@ -3,8 +3,6 @@
 A node is safe for a rekey if it initialised the cluster, or was started with the cluster's data.
 """
 
-from __future__ import annotations
-
 import re
 import time
 from itertools import pairwise

@@ -1,7 +1,5 @@
 """If a join by API races with retry_join, the node later stores a new key without the new threshold and share count."""
 
-from __future__ import annotations
-
 import http.client
 import http.server
 import json

@@ -1,7 +1,5 @@
 """Shells in which tests run the commands of the manual."""
 
-from __future__ import annotations
-
 import os
 import pty
 import re

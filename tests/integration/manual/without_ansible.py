@@ -1,7 +1,5 @@
 """Operators who follow the page "Without Ansible"."""
 
-from __future__ import annotations
-
 import re
 import subprocess
 from collections.abc import Callable, Iterator

@@ -1,7 +1,5 @@
 """An old HashiCorp Vault, and a copy of it on a new server."""
 
-from __future__ import annotations
-
 import os
 from contextlib import contextmanager
 from dataclasses import dataclass, field

@@ -1,7 +1,5 @@
 """The closing of legacy access while requests fail, and its guard against locking out clients."""
 
-from __future__ import annotations
-
 from contextlib import suppress
 
 import pytest

@@ -1,7 +1,5 @@
 """The steps of a migration on real servers. The Molecule scenario `migration` tests the playbooks on hosts."""
 
-from __future__ import annotations
-
 import json
 import time
 

@@ -1,7 +1,5 @@
 """Tests the search for the old cron script. Local directories stand in for the old hosts."""
 
-from __future__ import annotations
-
 import json
 import os
 import subprocess

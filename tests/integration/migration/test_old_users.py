@@ -4,8 +4,6 @@ close_old_access.
 The fixture `states` goes through these stages once, and records the results for the tests.
 """
 
-from __future__ import annotations
-
 import json
 from contextlib import contextmanager
 from types import SimpleNamespace

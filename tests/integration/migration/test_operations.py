@@ -1,7 +1,5 @@
 """A migration with the operations that the playbooks call."""
 
-from __future__ import annotations
-
 import pytest
 
 from ansible_collections.egi.secrets.plugins.module_utils.keys import bundle, root_token

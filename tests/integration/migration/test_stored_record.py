@@ -1,7 +1,5 @@
 """Tests that a migration record written by an earlier version can still be read."""
 
-from __future__ import annotations
-
 import json
 
 import pytest

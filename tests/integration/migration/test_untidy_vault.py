@@ -1,7 +1,5 @@
 """Survey, rehearsal, close_old_access and rollback, with the leftovers that an old Vault collects over the years."""
 
-from __future__ import annotations
-
 import re
 import shutil
 import subprocess

@@ -3,8 +3,6 @@
 Only `ssh` is replaced, by a script that runs what the receiver's sshd would run. The scenario `backup` has real hosts.
 """
 
-from __future__ import annotations
-
 import gzip
 import hashlib
 import io

@@ -1,7 +1,5 @@
 """The messages of a playbook that requests a backup. Mock commands print the hosts' reports."""
 
-from __future__ import annotations
-
 import json
 import os
 import subprocess

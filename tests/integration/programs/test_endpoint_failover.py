@@ -1,7 +1,5 @@
 """The failover checker with a real server behind three sites that can fail."""
 
-from __future__ import annotations
-
 import shutil
 import signal
 import socket

@@ -1,7 +1,5 @@
 """The requests of the heartbeat program, against a real server."""
 
-from __future__ import annotations
-
 import json
 import time
 from types import SimpleNamespace

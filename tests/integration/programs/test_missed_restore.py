@@ -1,7 +1,5 @@
 """A deployment copies the time of a restore to the backup hosts that have missed it."""
 
-from __future__ import annotations
-
 import json
 import os
 from pathlib import Path

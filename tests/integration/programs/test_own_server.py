@@ -1,7 +1,5 @@
 """Programs on a node that cannot reach its own public address, with an active node and a standby."""
 
-from __future__ import annotations
-
 import shutil
 import socket
 import ssl

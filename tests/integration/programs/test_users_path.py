@@ -3,8 +3,6 @@
 The server has the lab's configuration.
 """
 
-from __future__ import annotations
-
 import json
 import os
 import subprocess

@@ -1,7 +1,5 @@
 """Applies operators' own declarations to a real server, without the objects of the service."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass

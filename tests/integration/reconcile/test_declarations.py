@@ -1,7 +1,5 @@
 """Changes of operators' own declarations: each is refused before any change, or is complete after one run."""
 
-from __future__ import annotations
-
 import pytest
 
 from ansible_collections.egi.secrets.plugins.module_utils.errors import DeclarationError, ReconcileError, RefusedError

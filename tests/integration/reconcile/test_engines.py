@@ -1,7 +1,5 @@
 """The key `objects` of mounts and auth methods, applied with the operators' own logins."""
 
-from __future__ import annotations
-
 import base64
 import itertools
 import json

@@ -3,8 +3,6 @@
 The expected state never comes from our comparison: it is what the server returns for a twin that the test writes directly.
 """
 
-from __future__ import annotations
-
 import random
 import warnings
 from collections.abc import Callable

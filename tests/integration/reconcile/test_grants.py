@@ -1,7 +1,5 @@
 """Each way to grant a permission outside the inventory is found, and the command in the message removes it."""
 
-from __future__ import annotations
-
 import shlex
 
 import pytest

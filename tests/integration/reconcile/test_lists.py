@@ -1,7 +1,5 @@
 """Listing a parent of a user's folder shows only the entries that lead to that folder."""
 
-from __future__ import annotations
-
 import pytest
 from ansible.template import trust_as_template
 

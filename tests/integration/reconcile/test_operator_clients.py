@@ -1,7 +1,5 @@
 """Tests the separate list of OIDC clients that operators may log in with. The server has the lab's configuration."""
 
-from __future__ import annotations
-
 import json
 
 import pytest

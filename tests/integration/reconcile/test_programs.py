@@ -1,7 +1,5 @@
 """Portals and service accounts. The access matrix tests their permissions."""
 
-from __future__ import annotations
-
 import re
 from typing import Any
 

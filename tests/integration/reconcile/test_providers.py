@@ -1,7 +1,5 @@
 """The settings of docs/other-providers.md, with tokens in the shape of each provider."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from typing import Any
 

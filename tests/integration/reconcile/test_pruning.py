@@ -1,7 +1,5 @@
 """The configuration's pruning while reads fail."""
 
-from __future__ import annotations
-
 from unittest.mock import patch
 
 import pytest

@@ -1,7 +1,5 @@
 """The operation `configure` on a real server."""
 
-from __future__ import annotations
-
 import copy
 import re
 import shutil

@@ -3,8 +3,6 @@
 The tasks that install a host are replaced, and a script stands in for systemd.
 """
 
-from __future__ import annotations
-
 import json
 import shutil
 import subprocess

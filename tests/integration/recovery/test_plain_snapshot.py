@@ -1,7 +1,5 @@
 """restore_cluster with a plain snapshot in place of a backup."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """A CA with ACME (pebble), and nodes with a real server, certbot, and the role's nginx. All on loopback."""
 
-from __future__ import annotations
-
 import grp
 import json
 import os

@@ -1,7 +1,5 @@
 """`secrets-certificate` orders a node's extra names only while they point at it, and they never block a renewal."""
 
-from __future__ import annotations
-
 import json
 import ssl
 

@@ -1,7 +1,5 @@
 """Tests `secrets-certificate` on a real server, with files from a site's own ACME client. No CA has to run."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from pathlib import Path
 from unittest.mock import Mock

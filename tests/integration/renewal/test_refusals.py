@@ -1,7 +1,5 @@
 """What the playbooks refuse for nodes that renew their own certificates. The node is this machine."""
 
-from __future__ import annotations
-
 import json
 import os
 import socket

@@ -1,7 +1,5 @@
 """`secrets-certificate` with a real CA and real servers."""
 
-from __future__ import annotations
-
 import http.client
 import json
 import shutil

@@ -1,7 +1,5 @@
 """Searches in the audit log of a real server: the playbook ask_audit.yml, and what it runs."""
 
-from __future__ import annotations
-
 import json
 import os
 import re

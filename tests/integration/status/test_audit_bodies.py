@@ -1,7 +1,5 @@
 """The body of a request is in the audit log. It must not affect the metrics, or hide the request from a search."""
 
-from __future__ import annotations
-
 import json
 import re
 import subprocess

@@ -1,7 +1,5 @@
 """The whole playbook show_status.yml, with the inventory of the lab and hosts that cannot be reached."""
 
-from __future__ import annotations
-
 import json
 import os
 import stat

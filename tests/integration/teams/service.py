@@ -1,7 +1,5 @@
 """One server with the configuration of the lab and two teams, and the commands of members and hosts."""
 
-from __future__ import annotations
-
 import json
 import os
 import re

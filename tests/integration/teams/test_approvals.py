@@ -1,7 +1,5 @@
 """Secrets that need a second member's approval, attempts to bypass the approval, and members who leave."""
 
-from __future__ import annotations
-
 import json
 import time
 

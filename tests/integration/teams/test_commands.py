@@ -1,7 +1,5 @@
 """team-secrets and team-gpg with stock gpg, git and bao: signatures, backups, and the import from pass."""
 
-from __future__ import annotations
-
 import base64
 import json
 import os

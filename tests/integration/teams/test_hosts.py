@@ -4,8 +4,6 @@ chpasswd, getent and systemctl are scripts here, and the only commands of these 
 this machine. The scenario `teams` has real hosts.
 """
 
-from __future__ import annotations
-
 import gzip
 import hashlib
 import itertools

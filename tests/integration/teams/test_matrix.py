@@ -1,7 +1,5 @@
 """The access matrix of teams. Team logins must not change the access matrix of the service."""
 
-from __future__ import annotations
-
 import pytest
 
 from ansible_collections.egi.secrets.plugins.module_utils.errors import RefusedError

@@ -1,7 +1,5 @@
 """A member reads a master credential with `team-secrets` after an approval. test_approvals.py tests bypass attempts."""
 
-from __future__ import annotations
-
 import json
 import shlex
 

@@ -1,7 +1,5 @@
 """restore_secrets for the mount of teams, from a real backup."""
 
-from __future__ import annotations
-
 import pytest
 
 from ansible_collections.egi.secrets.plugins.module_utils.errors import RefusedError

@@ -1,7 +1,5 @@
 """TLS files that change while a server runs: the served certificates, and whether clients accept them."""
 
-from __future__ import annotations
-
 import grp
 import os
 import pwd

@@ -1,7 +1,5 @@
 """A copy of the example on a controller without hosts, DNS records, SSH, PGP keys and TLS files."""
 
-from __future__ import annotations
-
 import os
 import shutil
 import signal

@@ -1,7 +1,5 @@
 """Tests blocking users, removing users, and the storage usage report. The server has the lab's configuration."""
 
-from __future__ import annotations
-
 import json
 import secrets
 import sys
@@ -59,7 +57,7 @@ class User:
         for method, log_in in self.logins.items():
             try:
                 found += [method] * self.works(log_in())
-            except (RefusedError, AssertionError):
+            except RefusedError, AssertionError:
                 continue
         return found
 

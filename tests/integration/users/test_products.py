@@ -1,7 +1,5 @@
 """Blocking, removal, the usage report and the search for undeclared permissions work with OpenBao and Vault."""
 
-from __future__ import annotations
-
 import pytest
 
 from ansible_collections.egi.secrets.plugins.module_utils.errors import RefusedError

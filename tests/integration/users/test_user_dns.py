@@ -1,7 +1,5 @@
 """Tests that blocking a user applies to both the cluster and the Dynamic DNS for users, with the real playbooks."""
 
-from __future__ import annotations
-
 import hashlib
 import json
 import os

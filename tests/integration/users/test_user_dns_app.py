@@ -1,7 +1,5 @@
 """The Dynamic DNS for users as a process, without playbooks."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.integration.users.test_user_dns import ACCESS_METHODS, User, dns, python, service

@@ -1,7 +1,5 @@
 """The commands of docs/user-dns.md and of a host's page, pasted into a shell. The CA is pebble."""
 
-from __future__ import annotations
-
 import html
 import json
 import os

@@ -1,7 +1,5 @@
 """Requests of routers, programs and browsers to the Dynamic DNS for users. The app is a process, and its CA is pebble."""
 
-from __future__ import annotations
-
 import html
 import json
 import re

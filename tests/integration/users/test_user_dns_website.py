@@ -1,7 +1,5 @@
 """The Dynamic DNS for users never claims what did not happen. The app uses PostgreSQL, and sends real DNS messages."""
 
-from __future__ import annotations
-
 import html
 import json
 import re

@@ -1,7 +1,5 @@
 """The servers around the Dynamic DNS for users. A test can make each of them fail."""
 
-from __future__ import annotations
-
 import http.server
 import os
 import socketserver

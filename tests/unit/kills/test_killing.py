@@ -1,7 +1,5 @@
 """The kill tests interrupt a playbook run at the requested task."""
 
-from __future__ import annotations
-
 import os
 import subprocess
 from functools import partial

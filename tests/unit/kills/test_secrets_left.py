@@ -1,7 +1,5 @@
 """The search for secrets that were left behind: planted ones are found, and never printed."""
 
-from __future__ import annotations
-
 import base64
 import gzip
 import json

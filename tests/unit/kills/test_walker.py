@@ -3,8 +3,6 @@
 A chain kills a playbook after each change in turn. A single kill interrupts it only once.
 """
 
-from __future__ import annotations
-
 import itertools
 import json
 import shutil

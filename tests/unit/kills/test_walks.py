@@ -1,7 +1,5 @@
 """The checks at the end of the kill tests, with a simulated lab."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from types import SimpleNamespace
 from typing import Any

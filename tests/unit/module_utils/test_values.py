@@ -1,7 +1,5 @@
 """The parsers for values that users type."""
 
-from __future__ import annotations
-
 import argparse
 import datetime as dt
 import json

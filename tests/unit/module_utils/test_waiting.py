@@ -1,7 +1,5 @@
 """Waits have a time limit and report what they wait for."""
 
-from __future__ import annotations
-
 import time
 
 import pytest

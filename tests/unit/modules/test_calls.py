@@ -1,7 +1,5 @@
 """Each task and each example that calls a module of ours gives it the options that it accepts."""
 
-from __future__ import annotations
-
 import functools
 import importlib
 import re

@@ -1,7 +1,5 @@
 """The documented options of a module are those that it accepts, and it declares its check mode."""
 
-from __future__ import annotations
-
 import functools
 import importlib
 import json

@@ -1,7 +1,5 @@
 """The module host_files does not log the contents of files."""
 
-from __future__ import annotations
-
 import json
 import runpy
 from pathlib import Path

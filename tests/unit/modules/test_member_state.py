@@ -1,7 +1,5 @@
 """A node's copy of the unseal bundle is written again unless its content, owner and mode are right."""
 
-from __future__ import annotations
-
 import os
 from pathlib import Path
 

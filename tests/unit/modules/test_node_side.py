@@ -1,7 +1,5 @@
 """Nodes have Debian's python3, but not the packages of the controller."""
 
-from __future__ import annotations
-
 import subprocess
 import sys
 from pathlib import Path

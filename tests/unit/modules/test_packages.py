@@ -1,7 +1,5 @@
 """The `packages` action plugin, tested with the real dpkg-query on a temporary database and a mock apt."""
 
-from __future__ import annotations
-
 import os
 import subprocess
 from pathlib import Path

@@ -1,7 +1,5 @@
 """The plugins in the manual are documented and not internal. An internal action has no documentation file."""
 
-from __future__ import annotations
-
 import re
 from pathlib import Path
 

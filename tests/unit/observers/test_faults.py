@@ -1,7 +1,5 @@
 """Firewall rules of network cuts, which must not block the controller."""
 
-from __future__ import annotations
-
 from typing import get_args
 
 import pytest

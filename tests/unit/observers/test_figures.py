@@ -1,7 +1,5 @@
 """How bench/failover.py schedules its injected failures and plots the results."""
 
-from __future__ import annotations
-
 from xml.etree import ElementTree
 
 import pytest

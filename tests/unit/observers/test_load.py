@@ -1,7 +1,5 @@
 """Validation of a load test: it fails if a program or a lane (one sequential client) stopped early."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
 from types import SimpleNamespace

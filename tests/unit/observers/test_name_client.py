@@ -1,7 +1,5 @@
 """The client that simulates a user reports successes and the reasons for failures. It runs against a local TLS server."""
 
-from __future__ import annotations
-
 import http.server
 import json
 import ssl

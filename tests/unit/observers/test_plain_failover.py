@@ -1,7 +1,5 @@
 """bench/plain_failover, the baseline for benchmarks, moves the generic name to the first healthy site."""
 
-from __future__ import annotations
-
 import base64
 import http.server
 import json

@@ -1,7 +1,5 @@
 """The capacity benchmark compares fairly on a machine whose speed changes."""
 
-from __future__ import annotations
-
 import itertools
 import json
 

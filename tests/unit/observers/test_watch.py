@@ -1,7 +1,5 @@
 """Evaluation of observations: agreement of DNS servers, moves of names, and outages of users."""
 
-from __future__ import annotations
-
 import math
 
 import pytest

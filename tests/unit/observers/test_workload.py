@@ -1,7 +1,5 @@
 """The consistency check accepts linearizable histories of reads and writes, and reports all others."""
 
-from __future__ import annotations
-
 import json
 import random
 from dataclasses import asdict, replace

@@ -1,7 +1,5 @@
 """The load program against a TLS server: its requests and results."""
 
-from __future__ import annotations
-
 import http.client
 import http.server
 import json

@@ -1,7 +1,5 @@
 """Retries and errors of login and logout. Server.request is mocked, so its own retries during an election do not apply."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 from typing import Any, cast

@@ -1,7 +1,5 @@
 """Finding the active node, and the Raft indexes that the nodes report."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from types import SimpleNamespace
 from typing import Any, ClassVar

@@ -1,7 +1,5 @@
 """Requests to the active node, against a real TLS server."""
 
-from __future__ import annotations
-
 import http.server
 import json
 import os

@@ -1,7 +1,5 @@
 """Retention of audit files on a node, and of their digests on other hosts, also with wrong clocks."""
 
-from __future__ import annotations
-
 import gzip
 import time
 from unittest import mock

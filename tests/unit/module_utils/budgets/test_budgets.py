@@ -1,7 +1,5 @@
 """The real quota job runs for simulated weeks on three nodes. The server and its clocks are a model."""
 
-from __future__ import annotations
-
 import json
 import os
 import shutil

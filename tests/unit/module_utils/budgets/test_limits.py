@@ -1,7 +1,5 @@
 """Which audit files are deleted first, which settings are refused, and how the status reports a failed job."""
 
-from __future__ import annotations
-
 import time
 from pathlib import Path
 

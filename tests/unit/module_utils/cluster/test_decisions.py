@@ -1,7 +1,5 @@
 """What the role vault_server does on a node, for each state of that node."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -5,8 +5,6 @@ It uses the Raft indexes that the nodes report. Autopilot's indexes are stale, s
 The nodes' own Raft indexes count: those of autopilot are old, and a busy cluster would never seem to have caught up.
 """
 
-from __future__ import annotations
-
 from dataclasses import replace
 from typing import Any
 

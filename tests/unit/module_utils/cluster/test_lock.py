@@ -1,7 +1,5 @@
 """The lock that allows only one playbook run at a time, tested against a mock of its key-value entry."""
 
-from __future__ import annotations
-
 import copy
 import os
 from collections.abc import Callable, Mapping

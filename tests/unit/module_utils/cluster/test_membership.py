@@ -1,7 +1,5 @@
 """The plan for changes of the Raft members: examples, and a model of Raft that every plan must keep working."""
 
-from __future__ import annotations
-
 import time
 from dataclasses import dataclass, field, replace
 from typing import Any

@@ -1,7 +1,5 @@
 """The decisions of the rolling restart."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import pytest

@@ -1,7 +1,5 @@
 """Which additional server options are refused. tests/integration/cluster/test_server_options.py has a real server."""
 
-from __future__ import annotations
-
 import datetime as dt
 import re
 from pathlib import Path

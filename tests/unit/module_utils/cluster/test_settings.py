@@ -1,7 +1,5 @@
 """Which settings may be changed on a running cluster. The nodes' files are rendered from the role's templates."""
 
-from __future__ import annotations
-
 import shutil
 from dataclasses import replace
 

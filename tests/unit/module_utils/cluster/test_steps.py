@@ -1,7 +1,5 @@
 """The decisions of the operations on the cluster."""
 
-from __future__ import annotations
-
 import json
 from typing import Any
 

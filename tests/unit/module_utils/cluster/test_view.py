@@ -1,7 +1,5 @@
 """The view of a cluster whose hosts are up, down, skipped or without sudo."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -1,7 +1,5 @@
 """A node stays sealed if its clock is far ahead of the other clocks."""
 
-from __future__ import annotations
-
 import pytest
 
 from ansible_collections.egi.secrets.plugins.module_utils.common.clock_guard import objection

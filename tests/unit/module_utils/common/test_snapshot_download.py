@@ -1,7 +1,5 @@
 """Which responses of sys/leader end the download of a snapshot."""
 
-from __future__ import annotations
-
 import socket
 import threading
 

@@ -1,7 +1,5 @@
 """Whether a site can be drained, no longer has a generic name, or can be released."""
 
-from __future__ import annotations
-
 from collections.abc import Collection
 from dataclasses import replace
 from typing import Any

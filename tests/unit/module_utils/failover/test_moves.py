@@ -1,7 +1,5 @@
 """Planned moves: whether and where names can be moved."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

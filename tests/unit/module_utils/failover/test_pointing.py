@@ -1,7 +1,5 @@
 """Updating the generic names directly, without the failover checkers."""
 
-from __future__ import annotations
-
 from types import SimpleNamespace
 
 from ansible_collections.egi.secrets.plugins.module_utils.failover import pointing

@@ -1,7 +1,5 @@
 """A simulated three-node service for testing the status, the heartbeats and the metrics."""
 
-from __future__ import annotations
-
 import copy
 import json
 import time

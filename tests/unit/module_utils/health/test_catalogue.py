@@ -3,8 +3,6 @@
 tests/integration/test_health_checks.py tests the same for Prometheus.
 """
 
-from __future__ import annotations
-
 import re
 import subprocess
 import sys

@@ -1,7 +1,5 @@
 """Which heartbeats stop for each problem, with a mock of the receiver Healthchecks."""
 
-from __future__ import annotations
-
 import json
 import shutil
 import threading

@@ -1,7 +1,5 @@
 """What the status says about standbys that cannot take over."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 

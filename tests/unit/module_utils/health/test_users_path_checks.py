@@ -1,7 +1,5 @@
 """How the status judges the reports of secrets-users-path."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import pytest

@@ -1,7 +1,5 @@
 """Generating a root token from shares: submitting them, recording progress on the nodes, and revoking leftover tokens."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Callable
 from dataclasses import dataclass, field, replace

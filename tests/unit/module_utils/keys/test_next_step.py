@@ -1,7 +1,5 @@
 """Who does what next in the first key ceremony."""
 
-from __future__ import annotations
-
 import pytest
 
 from ansible_collections.egi.secrets.plugins.module_utils.keys import next_step

@@ -1,7 +1,5 @@
 """How the controller handles nodes that hold unseal key shares for auto-unseal."""
 
-from __future__ import annotations
-
 import json
 from dataclasses import replace
 from types import SimpleNamespace

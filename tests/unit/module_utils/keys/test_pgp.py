@@ -1,7 +1,5 @@
 """Checking PGP keys and decrypting, with gpg in temporary homes."""
 
-from __future__ import annotations
-
 import datetime
 import os
 import subprocess

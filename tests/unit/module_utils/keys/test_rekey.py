@@ -3,8 +3,6 @@
 No sequence of events may lose the valid keys, and a later run must always finish the rekey.
 """
 
-from __future__ import annotations
-
 import base64
 import tempfile
 from collections.abc import Iterator, Mapping

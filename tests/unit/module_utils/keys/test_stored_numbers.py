@@ -1,7 +1,5 @@
 """A cluster that still stores the threshold and share count from before a rekey."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from types import SimpleNamespace
 

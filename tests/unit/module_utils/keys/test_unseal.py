@@ -1,7 +1,5 @@
 """Submitting shares, against a model of the server's sys/unseal."""
 
-from __future__ import annotations
-
 import base64
 from dataclasses import dataclass, field, replace
 from typing import Any

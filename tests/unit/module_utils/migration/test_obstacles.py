@@ -1,7 +1,5 @@
 """Blockers of a migration, and survey results for setups that the tests with real servers do not cover."""
 
-from __future__ import annotations
-
 import pytest
 
 from ansible_collections.egi.secrets.plugins.module_utils.migration import obstacles, survey

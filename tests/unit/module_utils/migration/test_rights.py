@@ -1,7 +1,5 @@
 """How the survey reads policies, and who close_old_access would lock out."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """Searches in audit logs: which files and entries are searched, and what the operator sees."""
 
-from __future__ import annotations
-
 import dataclasses
 import gzip
 import json

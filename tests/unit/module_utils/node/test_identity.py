@@ -1,7 +1,5 @@
 """A connection that reaches the server of another node is noticed."""
 
-from __future__ import annotations
-
 import pytest
 
 from ansible_collections.egi.secrets.plugins.module_utils.node.identity import another_node

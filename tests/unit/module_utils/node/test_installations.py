@@ -1,7 +1,5 @@
 """Server installations that this collection did not create are detected. Its own installations are not reported."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

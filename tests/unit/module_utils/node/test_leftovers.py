@@ -1,7 +1,5 @@
 """What is left on a former member."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """The members of the cluster, compared with the inventory."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from pathlib import Path
 

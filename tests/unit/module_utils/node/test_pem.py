@@ -1,7 +1,5 @@
 """PEM files in different variants. The result must always be what OpenSSL prints."""
 
-from __future__ import annotations
-
 import ssl
 import subprocess
 from collections.abc import Callable

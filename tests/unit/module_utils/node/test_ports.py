@@ -1,7 +1,5 @@
 """Finding the process that listens on a port. The tests use real sockets, or a simulated /proc for an unknown owner."""
 
-from __future__ import annotations
-
 import os
 import socket
 import subprocess

@@ -1,7 +1,5 @@
 """The state from which the roles decide that a repair is not needed. In doubt, it must show a difference."""
 
-from __future__ import annotations
-
 import compileall
 import getpass
 import os

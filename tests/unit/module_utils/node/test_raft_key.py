@@ -1,7 +1,5 @@
 """A Raft TLS key that is not valid yet. The scenario `recovery` reads a real journal."""
 
-from __future__ import annotations
-
 import json
 import re
 

@@ -1,7 +1,5 @@
 """Nodes that a recovery of the quorum has left behind are found before they are unsealed."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """A container cannot have a time service, so the output of systemd is simulated."""
 
-from __future__ import annotations
-
 import time
 from types import SimpleNamespace
 

@@ -1,7 +1,5 @@
 """Deciding whether a standby can take over from the active node, and detecting a missing encryption key."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Interrupting the test or rollback of a new certificate never loses the certificate and key that are in use."""
 
-from __future__ import annotations
-
 import grp
 import os
 import pwd

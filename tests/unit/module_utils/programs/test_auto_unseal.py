@@ -1,7 +1,5 @@
 """The decisions of auto-unseal on a node."""
 
-from __future__ import annotations
-
 import json
 from types import SimpleNamespace
 

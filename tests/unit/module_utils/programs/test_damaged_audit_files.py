@@ -1,7 +1,5 @@
 """Each reader of rotated audit files reports a truncated or damaged gzip, and reads the rest."""
 
-from __future__ import annotations
-
 import gzip
 import json
 import os

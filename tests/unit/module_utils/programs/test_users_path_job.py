@@ -1,7 +1,5 @@
 """The job secrets-users-path must not cause failures itself."""
 
-from __future__ import annotations
-
 import ssl
 import time
 from pathlib import Path

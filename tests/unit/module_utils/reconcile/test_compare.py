@@ -1,7 +1,5 @@
 """Comparing declared values with the values that the server returns."""
 
-from __future__ import annotations
-
 import pytest
 
 from ansible_collections.egi.secrets.plugins.module_utils.reconcile.compare import (

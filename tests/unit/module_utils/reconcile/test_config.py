@@ -1,7 +1,5 @@
 """Settings of the role vault_config, and reports of a plan."""
 
-from __future__ import annotations
-
 import pytest
 
 from ansible_collections.egi.secrets.plugins.module_utils.errors import DeclarationError

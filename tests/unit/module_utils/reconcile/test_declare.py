@@ -1,7 +1,5 @@
 """Validation of the inventory's declarations."""
 
-from __future__ import annotations
-
 import copy
 from collections.abc import Callable
 from contextlib import nullcontext

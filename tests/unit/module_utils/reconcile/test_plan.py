@@ -1,7 +1,5 @@
 """Configuration plans are idempotent, and never change objects that this collection does not manage."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from hypothesis import given

@@ -1,7 +1,5 @@
 """Mistakes in the lists of portals and service accounts."""
 
-from __future__ import annotations
-
 import pytest
 
 from ansible_collections.egi.secrets.plugins.module_utils.reconcile import programs

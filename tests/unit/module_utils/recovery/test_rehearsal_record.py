@@ -1,7 +1,5 @@
 """Adding the result of a recovery rehearsal to its log file."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """Checking the content of a snapshot."""
 
-from __future__ import annotations
-
 import hashlib
 import io
 import json

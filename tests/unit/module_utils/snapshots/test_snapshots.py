@@ -1,7 +1,5 @@
 """Damaged snapshots are refused. These cases were found by fuzzing."""
 
-from __future__ import annotations
-
 import hashlib
 import io
 import tarfile

@@ -1,7 +1,5 @@
 """The status reports whether blocked users are also blocked in the Dynamic DNS for users."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.status_parts import status_with

@@ -1,7 +1,5 @@
 """Backups in the status: each cause is reported once, with its reason."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -1,7 +1,5 @@
 """The status does not contradict itself or the alerts, and each of its problems has an alert."""
 
-from __future__ import annotations
-
 import copy
 import re
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """How the status reports DynDNS test updates, and holds that have lasted too long."""
 
-from __future__ import annotations
-
 import copy
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """How the reports of optional components get into the status."""
 
-from __future__ import annotations
-
 import json
 import threading
 from http.server import BaseHTTPRequestHandler, HTTPServer

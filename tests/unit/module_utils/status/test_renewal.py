@@ -1,7 +1,5 @@
 """Warnings about certificates are based on a fraction of their lifetime, and a renewal that does not work is a problem."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """The status: every problem is shown, with its runbook."""
 
-from __future__ import annotations
-
 import copy
 from dataclasses import replace
 from typing import Any

@@ -1,7 +1,5 @@
 """How the status reports failed systemd units, outdated programs, pending updates and missing notification settings."""
 
-from __future__ import annotations
-
 from datetime import UTC, datetime
 from pathlib import Path
 

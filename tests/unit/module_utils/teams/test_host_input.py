@@ -1,7 +1,5 @@
 """What a team's host accepts: root passwords under strict rules, and pairs of certificate and key."""
 
-from __future__ import annotations
-
 import re
 from datetime import UTC, datetime, timedelta
 from types import SimpleNamespace

@@ -1,7 +1,5 @@
 """Validating team declarations, detecting ways to bypass an approval, and scheduling root password rotation."""
 
-from __future__ import annotations
-
 import json
 from datetime import UTC, datetime, timedelta
 

@@ -1,7 +1,5 @@
 """Steps of a certificate rotation. After each of them, all clients can still connect."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import pytest

@@ -1,7 +1,5 @@
 """An in-memory backup host. It calls the backup program's real decision functions, in the same order as the program."""
 
-from __future__ import annotations
-
 from dataclasses import asdict
 from pathlib import Path
 

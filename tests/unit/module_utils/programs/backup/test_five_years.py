@@ -4,8 +4,6 @@ Hosts b and c send backups to host a, which also prunes its audit files and eval
 servers are used.
 """
 
-from __future__ import annotations
-
 from itertools import pairwise
 from pathlib import Path
 

@@ -3,8 +3,6 @@
 The files are real, but a backup is only its manifest. tests/integration/programs/test_backup.py has gpg and a server.
 """
 
-from __future__ import annotations
-
 import json
 import time
 from contextlib import contextmanager

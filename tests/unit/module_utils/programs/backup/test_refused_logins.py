@@ -1,7 +1,5 @@
 """What the sender and the status say if a host's security baseline refuses the account that receives backups."""
 
-from __future__ import annotations
-
 import os
 from pathlib import Path
 from types import SimpleNamespace

@@ -1,7 +1,5 @@
 """Which backups a host keeps: with enough disk space, with too little, and with a wrong clock."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from unittest import mock
 

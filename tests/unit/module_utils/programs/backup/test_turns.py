@@ -1,7 +1,5 @@
 """The schedule by which hosts take turns to send backups, and the status of the remaining hosts when one is down."""
 
-from __future__ import annotations
-
 import random
 from subprocess import CompletedProcess
 

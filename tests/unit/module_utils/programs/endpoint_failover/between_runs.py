@@ -1,7 +1,5 @@
 """Simulates the handover between two checker runs: the old run has exited, and the new one has not yet taken the lock."""
 
-from __future__ import annotations
-
 import subprocess
 import sys
 from collections.abc import Iterator

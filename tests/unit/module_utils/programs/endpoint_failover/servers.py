@@ -4,8 +4,6 @@ Each site has its own address (127.0.0.x), and all use the same port, as behind 
 server handles a connection. Most functions below simulate a fault.
 """
 
-from __future__ import annotations
-
 import datetime
 import ipaddress
 import json
@@ -19,7 +17,7 @@ from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager, suppress
 from dataclasses import dataclass, field
 from pathlib import Path
-from typing import Any, Self, TypeVar
+from typing import Any, Self
 
 import dns.flags
 import dns.message
@@ -120,7 +118,6 @@ class Request:
         return json.loads(self.body)
 
 
-Result = TypeVar("Result")
 Behaviour = Callable[["TcpServer", socket.socket], None]
 Handler = Callable[[Request], bytes]
 
@@ -466,7 +463,7 @@ def eventually(condition: Callable[[], bool]) -> None:
         time.sleep(0.01)
 
 
-def with_growing_timeouts(ask: Callable[[float], Result], expected: Result) -> Result:
+def with_growing_timeouts[Result](ask: Callable[[float], Result], expected: Result) -> Result:
     """Call `ask` with growing timeouts until it returns the expected result, because the machine may be busy.
 
     Args:

@@ -1,7 +1,5 @@
 """Settings of a checker whose three sites are loopback addresses, and servers for them."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field, replace
 from pathlib import Path
 from typing import Any

@@ -1,7 +1,5 @@
 """Aliases, names that are CNAMEs, and other updates that have no effect."""
 
-from __future__ import annotations
-
 import time
 from dataclasses import dataclass, field, replace
 from pathlib import Path

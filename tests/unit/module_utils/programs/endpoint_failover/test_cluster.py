@@ -1,7 +1,5 @@
 """The cluster client, without a real server. See also tests/integration/programs/test_endpoint_failover.py."""
 
-from __future__ import annotations
-
 import itertools
 import json
 import ssl

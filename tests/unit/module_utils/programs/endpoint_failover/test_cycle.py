@@ -1,7 +1,5 @@
 """The I/O requests ("effects") that one failover check yields, their order, and the events that the check reports."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass, field, replace
 from typing import Any

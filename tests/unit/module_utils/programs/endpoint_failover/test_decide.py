@@ -1,7 +1,5 @@
 """The rules that decide whether a site is up, and when and where a generic name moves."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from dataclasses import replace
 from typing import Any

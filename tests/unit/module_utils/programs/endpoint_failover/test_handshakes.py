@@ -1,7 +1,5 @@
 """The daily TLS connection test to the DynDNS server, and the command try-dyndns. The server runs on loopback."""
 
-from __future__ import annotations
-
 import datetime
 import json
 import time

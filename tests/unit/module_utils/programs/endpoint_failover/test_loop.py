@@ -1,7 +1,5 @@
 """Runs of the checker, with servers on loopback and with faults of its own host."""
 
-from __future__ import annotations
-
 import socket
 import ssl
 import threading

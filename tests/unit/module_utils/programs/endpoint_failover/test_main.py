@@ -1,7 +1,5 @@
 """The command line, and the checker as cron starts it."""
 
-from __future__ import annotations
-
 import itertools
 import json
 import os

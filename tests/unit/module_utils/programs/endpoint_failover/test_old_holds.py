@@ -1,7 +1,5 @@
 """A hold that operators may have forgotten raises an alarm."""
 
-from __future__ import annotations
-
 import pytest
 
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover import downtimes, metrics

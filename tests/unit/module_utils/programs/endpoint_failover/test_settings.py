@@ -1,7 +1,5 @@
 """Invalid settings are refused. Each message names the setting, its value and the valid values."""
 
-from __future__ import annotations
-
 import copy
 import dataclasses
 import json

@@ -1,7 +1,5 @@
 """When a node orders a new certificate, and how a failed order is reported."""
 
-from __future__ import annotations
-
 import os
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Hand-written fault histories for difficult situations that random histories seldom contain."""
 
-from __future__ import annotations
-
 import random
 from collections.abc import Callable
 from dataclasses import dataclass, field

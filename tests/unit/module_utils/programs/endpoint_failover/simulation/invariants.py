@@ -1,7 +1,5 @@
 """Invariants of every simulation. They use the real state of the simulated service, not the checkers' view."""
 
-from __future__ import annotations
-
 import random
 from collections import defaultdict
 from collections.abc import Sequence

@@ -1,7 +1,5 @@
 """Variants of the failover logic with one deliberate bug each. The invariants must detect every one."""
 
-from __future__ import annotations
-
 import random
 from collections.abc import Callable, Generator
 from contextlib import ExitStack, contextmanager

@@ -3,8 +3,6 @@
 About fifty histories here; FAILOVER_HISTORIES=10000 plays that many (.ci/long-simulation).
 """
 
-from __future__ import annotations
-
 import os
 import random
 from collections.abc import Callable

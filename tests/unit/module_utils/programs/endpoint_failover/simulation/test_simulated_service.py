@@ -1,7 +1,5 @@
 """Faults of the simulated service have the effects that they have on real servers."""
 
-from __future__ import annotations
-
 import json
 import random
 import re
