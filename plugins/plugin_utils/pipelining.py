@@ -23,7 +23,7 @@ def turn_on(connection: ConnectionBase) -> str:
         return "with ANSIBLE_DEBUG Ansible would print it. Unset it, and run this again."
     with contextlib.suppress(AnsibleError, KeyError):  # some connection plugins do not have this option
         connection.set_option("pipelining", True)
-    if connection.is_pipelining_enabled():
+    if connection.is_pipelining_enabled() and not C.config.get_config_value("DEFAULT_KEEP_REMOTE_FILES"):
         return ""
     return (
         "without SSH pipelining Ansible would write it to a file on the host. Pipelining is not possible with "
