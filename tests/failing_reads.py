@@ -84,7 +84,8 @@ def _reads(directory, failing=None, fault=None):
                 return real(*args, **options)
             if fault in ERRORS:
                 raise OSError(ERRORS[fault], os.strerror(ERRORS[fault]), str(path))
-            descriptor = os.memfd_create(fault)  # callers may need a file descriptor
+            descriptor, name = tempfile.mkstemp()  # callers may need a file descriptor
+            Path(name).unlink()
             os.pwrite(descriptor, CONTENTS[fault], 0)
             return real(descriptor, *args[1:], **options)
 

@@ -1,4 +1,4 @@
-"""The script .ci/minimal-debian cleans up. Stubs replace the programs that need root or the git history."""
+"""The script .ci/minimal-debian cleans up. Stubs replace the programs that need root, the network or the git history."""
 
 import os
 import subprocess
@@ -12,7 +12,8 @@ ROOT = Path(__file__).parents[2]
 STUBS = {
     "sudo": 'exec "$@"',
     "git": "",
-    "mmdebstrap": 'mkdir "${@: -1}"; echo "${@: -1}" > "$STUBS/root"',
+    "micromamba": "",
+    "mmdebstrap": 'mkdir -p "${@: -1}/usr/bin"; echo "${@: -1}" > "$STUBS/root"',
     # `run` has the exit status $RESULT. Without one, it runs until `rm`, and records whether its root still exists.
     "podman": """
         cd "$STUBS"

@@ -73,6 +73,7 @@ def test_a_download_that_ends_early_is_reported_as_interrupted(obtain, tmp_path,
     authority, server = Authority(tmp_path), http.server.HTTPServer(("127.0.0.1", 0), Handler)
     server.socket = context_of(authority, "localhost").wrap_socket(server.socket, server_side=True)
     monkeypatch.setenv("SSL_CERT_FILE", str(authority.ca_file))
+    monkeypatch.setattr("urllib.request._opener", None)  # it keeps the CAs of the process's first request
     with serving(server):
         url = f"https://localhost:{server.server_port}/bao.tar.gz"
         message = obtain(source="archive", location=url, checksum="1" * 64).refused()
