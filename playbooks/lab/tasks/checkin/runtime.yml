@@ -1,7 +1,7 @@
 - name: Install the library that Node.js needs
   ansible.builtin.apt:
     name: libatomic1
-    cache_valid_time: 86400
+    update_cache: true
 
 # package-lock.json has the hashes of all packages.
 - name: Pack Node.js, and download the provider's packages
