@@ -121,7 +121,7 @@ FULL_STORIES := membership upgrade+failover site-down access auto-unseal keys tl
 SEQUENCES := tests/integration/cluster/test_sequences.py
 FULL_KILLS := site upgrade-cluster rekey replace-site restore-cluster recover-quorum
 FULL_PARTS := $(addprefix kill-,$(FULL_KILLS)) $(FULL_STORIES) integration mutations sequences test minimal-debian keycloak simulation
-FULL_NEEDS := $(HOSTS_NEED) test-programs $(CACHE)/openbao/bao $(CACHE)/acme $(CACHE)/browser-packages $(CACHE)/tang-packages $(CACHE)/python-3.9 $(CACHE)/postgresql $(CACHE)/opentofu
+FULL_NEEDS := $(HOSTS_NEED) test-programs $(CACHE)/openbao/bao $(CACHE)/acme $(CACHE)/browser-packages $(CACHE)/tang-packages $(CACHE)/python-3.9 $(CACHE)/python-3.11 $(CACHE)/postgresql $(CACHE)/opentofu
 PARTS ?= $(FULL_PARTS)
 export PART
 LANES ?= 2
@@ -270,9 +270,9 @@ $(CACHE)/vault-%:
 $(CACHE)/actionlint: | $(CACHE)/vault
 	@if command -v micromamba > /dev/null; then micromamba create --yes --quiet --prefix $@ --channel conda-forge actionlint; fi
 
-# The oldest Python of `fedcloud secret`, for the test of its installation.
-$(CACHE)/python-3.9: | $(CACHE)/actionlint
-	@if command -v micromamba > /dev/null; then micromamba create --yes --quiet --prefix $@ --channel conda-forge python=3.9; fi
+# The oldest Pythons of `fedcloud secret` and of the hosts, for the tests of its installation and of the Dynamic DNS for users.
+$(CACHE)/python-%: | $(CACHE)/actionlint
+	@if command -v micromamba > /dev/null; then micromamba create --yes --quiet --prefix $@ --channel conda-forge python=$*; fi
 
 # For the tests of the Dynamic DNS for users. Debian's package would run as a service on this machine.
 $(CACHE)/postgresql: | $(CACHE)/python-3.9

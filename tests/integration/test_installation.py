@@ -52,17 +52,17 @@ class Index:
             (unpacked / path).write_text(content)
         with tarfile.open(archive, "w:gz") as target:
             target.add(unpacked, unpacked.name)
-        self._publish(name, version, archive, pinned=True)
+        self._publish(name, version, archive, pinned=True, python="&lt;3.12")
 
     def _page(self, name: str) -> Path:
         page = self.folder / "simple" / name
         page.mkdir(parents=True, exist_ok=True)
         return page
 
-    def _publish(self, name: str, version: str, file: Path, *, pinned: bool) -> None:
+    def _publish(self, name: str, version: str, file: Path, *, pinned: bool, python: str = "") -> None:
         digest = hashlib.sha256(file.read_bytes()).hexdigest()
         with (file.parent / "index.html").open("a") as page:
-            page.write(f'<a href="{file.name}#sha256={digest}">{file.name}</a>\n')
+            page.write(f'<a href="{file.name}#sha256={digest}" data-requires-python="{python}">{file.name}</a>\n')
         if pinned:
             with self.requirements.open("a") as requirements:
                 requirements.write(f"{name}=={version} \\\n    --hash=sha256:{digest}\n")
@@ -87,14 +87,15 @@ def test_a_new_release_of_a_dependency_does_not_break_the_controllers_installati
     assert subprocess.run(asks, capture_output=True, check=True).stdout == b"1.0\n"
 
 
-def test_source_packages_for_hosts_are_built_with_pinned_tools(index: Index, tmp_path: Path) -> None:
+def test_source_packages_for_hosts_are_built_with_pinned_tools_even_if_they_exclude_our_python(index, tmp_path) -> None:
     builds = """
 import setuptools, zipfile
 def build_wheel(folder, settings=None, metadata=None):
     name = "service-1.0-py3-none-any.whl"
+    metadata = "Metadata-Version: 2.1\\nName: service\\nVersion: 1.0\\nRequires-Python: <3.12\\n"
     with zipfile.ZipFile(f"{folder}/{name}", "w") as wheel:
         wheel.writestr("service.py", f"built_by = {setuptools.version!r}")
-        wheel.writestr("service-1.0.dist-info/METADATA", "Metadata-Version: 2.1\\nName: service\\nVersion: 1.0\\n")
+        wheel.writestr("service-1.0.dist-info/METADATA", metadata)
         wheel.writestr("service-1.0.dist-info/WHEEL", "Wheel-Version: 1.0\\nRoot-Is-Purelib: true\\nTag: py3-none-any\\n")
         wheel.writestr("service-1.0.dist-info/RECORD", "")
     return name

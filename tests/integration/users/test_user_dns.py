@@ -28,6 +28,7 @@ __all__ = ["service"]
 pytestmark = pytest.mark.long
 
 FILES = REPOSITORY / "roles/user_dns/files"
+HOST_PYTHON = REPOSITORY / ".cache/python-3.11/bin/python"
 NAME, DOMAIN = "names.test", "vm.test"
 ACCESS_METHODS = ["token", "token and host", "certificate", "secret", "DNS-01", "session", "sign-in", "record"]
 
@@ -165,10 +166,12 @@ class User:
 
 @pytest.fixture(scope="module")
 def python():
-    """The interpreter of an environment with the role's pinned packages."""
+    """The interpreter of an environment with the role's pinned packages, and with the Python of Debian 12."""
+    if not HOST_PYTHON.exists():
+        pytest.skip(f"needs micromamba, and then: make {HOST_PYTHON.parents[1]}")
     wanted, uv = FILES / "requirements.txt", Path(sys.executable).with_name("uv")
     home = REPOSITORY / ".cache" / f"user-dns-{hashlib.sha256(wanted.read_bytes()).hexdigest()[:12]}"
-    subprocess.run([uv, "venv", "--quiet", "--allow-existing", "--python", sys.executable, home], check=True)
+    subprocess.run([uv, "venv", "--quiet", "--allow-existing", "--python", HOST_PYTHON, home], check=True)
     subprocess.run([uv, "pip", "install", "--quiet", "--python", home, "--require-hashes", "-r", wanted], check=True)
     return home / "bin/python"
 
