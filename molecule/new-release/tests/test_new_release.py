@@ -4,7 +4,6 @@ import base64
 import json
 import os
 import subprocess
-import sys
 import time
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
@@ -95,8 +94,8 @@ def keyrings(lab: Lab) -> tuple[str, str]:
 
 
 def play_release(lab: Lab, code: Path, playbook: str, *arguments: str, jwt: str = "") -> None:
-    """Run a playbook of the release with its ansible.cfg, which selects its collection and its inventory."""
-    environment = {name: value for name, value in os.environ.items() if not name.startswith("ANSIBLE_")} | {
+    """Run a playbook of the release with its Ansible and its ansible.cfg, which selects its collection and its inventory."""
+    environment = {name: value for name, value in os.environ.items() if not name.startswith(("ANSIBLE_", "PYTHON"))} | {
         "ANSIBLE_CONFIG": str(code / "ansible.cfg"),
         "GNUPGHOME": str(lab.state / "gpg/alice"),
         "OIDC_ACCESS_TOKEN": jwt,
@@ -107,7 +106,7 @@ def play_release(lab: Lab, code: Path, playbook: str, *arguments: str, jwt: str 
     # Make both releases use the same lab keys. By default, each would look for them next to its own ansible.cfg.
     state = json.dumps({"lab_state_dir": str(lab.state)})
     done = subprocess.run(
-        [Path(sys.executable).with_name("ansible-playbook"), f"playbooks/{playbook}", "-e", state, *arguments],
+        [code / ".venv/bin/ansible-playbook", f"playbooks/{playbook}", "-e", state, *arguments],
         cwd=code, env=environment, stdin=subprocess.DEVNULL, capture_output=True, text=True, check=False,
     )  # fmt: skip
     assert done.returncode == 0, f"{playbook} of {RELEASE} failed:\n{done.stdout[-6000:]}{done.stderr[-2000:]}"
@@ -244,6 +243,9 @@ def release(lab: Lab) -> Path:
     (PROJECT / ".cache").mkdir(exist_ok=True)
     (code / ".cache").symlink_to(PROJECT / ".cache")  # images and downloads
     (code / ".lab").symlink_to(lab.state.parent)  # inventory plugins do not see lab_state_dir of the command line
+    python = PROJECT / ".cache/python-3.11/bin/python"  # of the release's controllers
+    subprocess.run(["make", python.parents[1]], cwd=PROJECT, check=True)
+    subprocess.run(["make", f"PYTHON={python}", code / ".venv/ready"], cwd=code, check=True)
     git(code, "init")
     declare(code, "check", {"egi_secrets_require_current_inventory": True})  # the default, which the lab turns off
     declare(code, "operators", {"lab_operators": [*OPERATORS, LEAVING]})

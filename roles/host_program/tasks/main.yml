@@ -30,10 +30,18 @@
     home: "{{ __host_program_user.home }}"
     create_home: false
     shell: "{{ __host_program_user.shell }}"
-    password: "{{ __host_program_spec.user.password | default(omit) }}"
     password_lock: "{{ omit if __host_program_spec.user.password is defined else true }}"
   register: __host_program_account
   when: __host_program_group is not skipped
+
+# Ansible takes the password of the module `user` for a secret. With `*`, it would hide each asterisk in the rest of the run's output.
+- name: Set the password field of the user of {{ __host_program_spec.command | basename }}
+  ansible.builtin.command:
+    argv: [usermod, --password, "{{ __host_program_spec.user.password }}", "{{ __host_program_spec.user.name }}"]
+  changed_when: true
+  when:
+    - __host_program_spec.user.password is defined
+    - __host_program_state.account.password | default('') != __host_program_spec.user.password
 
 # A timer or cron may start the program at any time, so its files change together.
 - name: Write the code, the files and the units of {{ __host_program_spec.command | basename }}
