@@ -201,6 +201,6 @@ def test_a_vm_gets_new_tokens_only_after_the_password_has_changed(user, answer):
 
 
 def test_bash_completes_the_commands(paste):
-    for_bash = MANUAL.block("bash_source").splitlines()[0]
+    for_bash = MANUAL.block("bash_source")
 
     assert "_fedcloud_completion" in paste(f"{for_bash}\ncomplete -p fedcloud").stdout
