@@ -12,6 +12,7 @@ from ansible.errors import AnsibleError
 from ansible.plugins.action import ActionBase
 from ansible.utils.display import Display
 
+from ansible_collections.egi.secrets.plugins.module_utils.common.file_types import is_dir, is_file
 from ansible_collections.egi.secrets.plugins.plugin_utils import (
     ansible_options,
     known_variables,
@@ -126,10 +127,10 @@ class ActionModule(ActionBase):
             elif argument.startswith("{"):
                 yield from typed_input.repeated_keys("an -e", argument, declared.specs)
         for source in map(Path, self.variables.get("ansible_inventory_sources") or ()):
-            folder = source if source.is_dir() else source.parent
+            folder = source if is_dir(source) else source.parent
             paths |= {*source.glob("*"), source, *folder.glob("group_vars/**/*"), *folder.glob("host_vars/**/*")}
         for path in sorted(paths):
-            if path.is_file() and path.suffix in _YAML_SUFFIXES and not path.name.startswith("."):
+            if path.suffix in _YAML_SUFFIXES and not path.name.startswith(".") and is_file(path):
                 with suppress(AnsibleError, OSError, UnicodeError):  # encrypted, or not an Ansible file
                     text = self._loader.get_text_file_contents(str(path.absolute()))
                     yield from typed_input.repeated_keys(str(path), text, declared.specs)

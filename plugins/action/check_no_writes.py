@@ -7,6 +7,7 @@ from typing import Any, ClassVar
 
 from ansible_collections.egi.secrets.plugins.module_utils.api import session
 from ansible_collections.egi.secrets.plugins.module_utils.api.nodes import active_node
+from ansible_collections.egi.secrets.plugins.module_utils.common.file_types import exists
 from ansible_collections.egi.secrets.plugins.module_utils.errors import MigrationError
 from ansible_collections.egi.secrets.plugins.module_utils.migration import (
     records,
@@ -31,7 +32,7 @@ class ActionModule(migration_step.MigrationStep):
     def step(self, options: dict[str, Any]) -> dict[str, Any]:
         """Refuse a rollback to the old Vault that would lose writes of users."""
         snapshot = Path(options["snapshot"])
-        if not snapshot.exists():
+        if not exists(snapshot):
             raise MigrationError(f"{snapshot} is missing. Copy it from the controller that ran the cutover.")
         bundle = migration_step.new_bundle(options["bundle"])
         if bundle.root_token.revoked_at:

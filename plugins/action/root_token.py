@@ -5,6 +5,7 @@ from __future__ import annotations
 from pathlib import Path
 from typing import Any, ClassVar
 
+from ansible_collections.egi.secrets.plugins.module_utils.common.file_types import is_file
 from ansible_collections.egi.secrets.plugins.module_utils.errors import CeremonyError
 from ansible_collections.egi.secrets.plugins.module_utils.keys import root_grant, root_shares
 from ansible_collections.egi.secrets.plugins.module_utils.node import root_record
@@ -42,7 +43,7 @@ class ActionModule(Operation):
         record = root_record.newest(options["records"])
         path = Path(options["token_file"])
         if self.check_mode:
-            return root_grant.TokenResult(record, record is not None or path.is_file())
+            return root_grant.TokenResult(record, record is not None or is_file(path))
         if options["state"] == "absent":
             return root_grant.discard(apis, record, options["gnupg_homes"], path)
         if record is None or not record.message:

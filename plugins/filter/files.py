@@ -7,6 +7,7 @@ from pathlib import Path
 
 from ansible.parsing.vault import EncryptedString, is_encrypted
 
+from ansible_collections.egi.secrets.plugins.module_utils.common.file_types import is_file
 from ansible_collections.egi.secrets.plugins.plugin_utils import program_imports
 
 DOCUMENTATION = """
@@ -74,7 +75,7 @@ def secrets_of(names: Iterable[str], pattern: str) -> dict[str, str]:
         pattern: path of the files, with %s for the name.
     """
     files = {str(name): Path(pattern % name) for name in names}
-    texts = {name: file.read_text(encoding="ascii") if file.is_file() else "" for name, file in files.items()}
+    texts = {name: file.read_text(encoding="ascii") if is_file(file) else "" for name, file in files.items()}
     return {
         name: str(EncryptedString(ciphertext=text) if is_encrypted(text) else text).strip() for name, text in texts.items()
     }

@@ -9,6 +9,7 @@ from typing import Any
 from ansible.errors import AnsibleError
 from ansible.plugins.lookup import LookupBase
 
+from ansible_collections.egi.secrets.plugins.module_utils.common.file_types import is_dir, is_file
 from ansible_collections.egi.secrets.plugins.module_utils.errors import PemError
 from ansible_collections.egi.secrets.plugins.module_utils.node import pem
 
@@ -84,10 +85,10 @@ class LookupModule(LookupBase):
             f"is a relative path, and Ansible has not found it beside the playbook, in {variables.get('playbook_dir')}."
         )
         sources = map(Path, variables.get("ansible_inventory_sources") or ())
-        inventories = [each if each.is_dir() else each.parent for each in sources]
+        inventories = [each if is_dir(each) else each.parent for each in sources]
         folders = [each for inventory in inventories for each in (inventory.parent, inventory, inventory / "group_vars")]
         for folder in (*folders, Path.cwd()):
-            if (file := folder / path).is_file():
+            if is_file(file := folder / path):
                 base = self._templar.template(variables.get("vault_files_dir"))  # type: ignore[union-attr]
                 path_hint = (
                     f"{{{{ vault_files_dir }}}}/{file.relative_to(base)}" if base and file.is_relative_to(base) else file

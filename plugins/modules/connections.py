@@ -9,6 +9,7 @@ from pathlib import Path
 
 from ansible.module_utils.basic import AnsibleModule
 
+from ansible_collections.egi.secrets.plugins.module_utils.common.file_types import exists
 from ansible_collections.egi.secrets.plugins.module_utils.node import connections
 
 DOCUMENTATION = r"""
@@ -53,7 +54,7 @@ def main() -> None:
         },
         supports_check_mode=True,
     )
-    new, given = not Path(module.params["config_file"]).exists(), module.params["targets"]
+    new, given = not exists(Path(module.params["config_file"])), module.params["targets"]
     targets = [(each["addresses"] if new or not each.get("only_new") else [], int(each["port"])) for each in given]
     module.exit_json(changed=False, new=new, states=connections.states(targets))
 

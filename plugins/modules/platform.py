@@ -15,6 +15,8 @@ from pathlib import Path
 from ansible.module_utils.basic import AnsibleModule
 from ansible.module_utils.common.sys_info import get_distribution
 
+from ansible_collections.egi.secrets.plugins.module_utils.common.file_types import exists, is_dir, is_file
+
 DOCUMENTATION = r"""
 ---
 module: platform
@@ -70,7 +72,7 @@ def interpreter() -> str:
     Ansible discovers /usr/bin/python3.11, which an upgrade of the distribution removes. /usr/bin/python3 stays.
     """
     own = Path(sys.executable)
-    same = sys.prefix == sys.base_prefix and SYSTEM_PYTHON.exists() and SYSTEM_PYTHON.samefile(own)
+    same = sys.prefix == sys.base_prefix and exists(SYSTEM_PYTHON) and SYSTEM_PYTHON.samefile(own)
     return str(SYSTEM_PYTHON if same else own)
 
 
@@ -84,7 +86,7 @@ def main() -> None:
         supports_check_mode=True,
     )
     # sd_booted(3) tests this directory too.
-    present = {"apt": bool(module.get_bin_path("apt-get")), "systemd": Path("/run/systemd/system").is_dir()}
+    present = {"apt": bool(module.get_bin_path("apt-get")), "systemd": is_dir(Path("/run/systemd/system"))}
     problems = [f"no {name}" for name in module.params["requires"] if not present[name]]
     if sys.version_info < tuple(map(int, module.params["python"].split("."))):
         problems.append(f"Python {sys.version_info[0]}.{sys.version_info[1]} ({sys.executable})")
@@ -94,7 +96,7 @@ def main() -> None:
         module.warn(f"{os.uname().nodename} runs {get_distribution()}. This collection is tested only on Debian.")
     module.exit_json(
         changed=False,
-        deployed=VERSION_FILE.read_text(errors="replace").strip() if VERSION_FILE.is_file() else "",
+        deployed=VERSION_FILE.read_text(errors="replace").strip() if is_file(VERSION_FILE) else "",
         ansible_facts={
             "egi_secrets_python": interpreter(),
             "egi_secrets_architecture": os.uname().machine,

@@ -9,6 +9,7 @@ from pathlib import Path
 
 from ansible.module_utils.basic import AnsibleModule
 
+from ansible_collections.egi.secrets.plugins.module_utils.common.file_types import exists
 from ansible_collections.egi.secrets.plugins.module_utils.node import accounts, program_state
 
 DOCUMENTATION = r"""
@@ -68,7 +69,7 @@ def main() -> None:
         compiled=program_state.compiled_files(Path(module.params["library"])),
         owns_all=program_state.owns_all(user, map(Path, module.params["owned"])),
         accessor=program_state.accessor(Path(credentials)) if credentials else "",
-        present=[path for path in module.params["paths"] if Path(path).exists()],
+        present=[path for path in module.params["paths"] if exists(Path(path))],
     )
 
 

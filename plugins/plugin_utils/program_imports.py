@@ -6,6 +6,8 @@ import re
 from collections.abc import Iterator
 from pathlib import Path
 
+from ansible_collections.egi.secrets.plugins.module_utils.common.file_types import is_dir, is_file
+
 MODULE_UTILS = Path(__file__).resolve().parents[1] / "module_utils"
 # A regex is ten times faster than the module `ast`, and this runs in each task for each host.
 _RELATIVE_IMPORT_RE = re.compile(r"^ *from (\.+)([\w.]*) import (\([^)]*\)|.*)", re.MULTILINE)
@@ -18,7 +20,7 @@ def files_of(program: str) -> list[Path]:
     while pending:
         if (file := pending.pop()) not in found:
             found.add(file)
-            pending += [imported for imported in _imported_by(file) if imported not in found and imported.is_file()]
+            pending += [imported for imported in _imported_by(file) if imported not in found and is_file(imported)]
     return sorted(file.relative_to(MODULE_UTILS) for file in found)
 
 
@@ -30,7 +32,7 @@ def _imported_by(file: Path) -> Iterator[Path]:
     code = re.sub(r"#.*", "", file.read_text(encoding="utf-8"))
     for dots, module, names in _RELATIVE_IMPORT_RE.findall(code):
         source = file.parents[len(dots) - 1].joinpath(*module.split("."))
-        if source.is_dir():
+        if is_dir(source):
             yield from (source / f"{name}.py" for name in re.findall(r"\w+", names))
         else:
             yield source.with_suffix(".py")

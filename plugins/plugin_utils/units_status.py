@@ -6,6 +6,7 @@ from collections.abc import Iterator, Sequence
 from functools import cache
 from pathlib import Path
 
+from ansible_collections.egi.secrets.plugins.module_utils.common.file_types import is_dir
 from ansible_collections.egi.secrets.plugins.module_utils.health.checks.names import DNS_HOST
 from ansible_collections.egi.secrets.plugins.module_utils.health.checks.updates import OTHER_PROGRAMS
 from ansible_collections.egi.secrets.plugins.module_utils.health.model import (
@@ -56,7 +57,7 @@ def _is_from_other_release(package: str, digest: str) -> bool:
 
 @cache
 def _expected_digest(package: str) -> str:
-    if not (program_imports.MODULE_UTILS / "programs" / package).is_dir():
+    if not is_dir(program_imports.MODULE_UTILS / "programs" / package):
         return ""
     files = [_LAUNCHER_FILE, *(program_imports.MODULE_UTILS / path for path in program_imports.files_of(package))]
     return digest(file.read_bytes() for file in files)

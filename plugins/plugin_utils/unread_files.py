@@ -10,6 +10,7 @@ from pathlib import Path
 from ansible import constants
 
 from ansible_collections.egi.secrets.plugins.module_utils import spelling
+from ansible_collections.egi.secrets.plugins.module_utils.common.file_types import exists, is_dir, is_file
 
 _DEFAULTS_PLUGIN_RE = re.compile(rb"""(?m)^plugin: *["']?egi\.secrets\.defaults\b""")
 
@@ -19,7 +20,7 @@ def defaults(sources: Iterable[str]) -> Iterator[str]:
     paths = [Path(source) for source in sources]
     if any(enables_defaults_plugin(file) for path in paths for file in (path, *path.glob("*.y*ml"))):
         return
-    for folder in dict.fromkeys(path.parent for path in paths if path.is_file()):
+    for folder in dict.fromkeys(path.parent for path in paths if is_file(path)):
         for file in filter(enables_defaults_plugin, sorted(folder.glob("*.y*ml"))):
             yield (
                 f"Ansible has not read {file}, because -i names another file in that folder. Variables such as "
@@ -33,13 +34,13 @@ def variables(sources: Iterable[str], groups: Mapping[str, Collection[str]]) -> 
     Of `name`, `name.yml`, `name.yaml` and `name.json`, Ansible reads only the first that exists, even an empty folder.
     """
     extensions = ["", *constants.config.get_config_value("YAML_FILENAME_EXTENSIONS")]
-    for folder in dict.fromkeys(path if path.is_dir() else path.parent for path in map(Path, sources)):
+    for folder in dict.fromkeys(path if is_dir(path) else path.parent for path in map(Path, sources)):
         for kind, names in (("group_vars", groups), ("host_vars", groups["all"])):
             for name in names:
-                existing = [path for ending in extensions if (path := folder / kind / f"{name}{ending}").exists()]
+                existing = [path for ending in extensions if exists(path := folder / kind / f"{name}{ending}")]
                 for hidden in existing[1:]:
-                    into = f"the folder {existing[0]}" if existing[0].is_dir() else existing[0]
-                    what = "it" if existing[0].is_dir() else "its variables"
+                    into = f"the folder {existing[0]}" if is_dir(existing[0]) else existing[0]
+                    what = "it" if is_dir(existing[0]) else "its variables"
                     advice = f"Move {what} into {into}."
                     yield hidden, f"Ansible ignores {hidden}, because {existing[0].name} is beside it. {advice}"
         for path in sorted(folder.glob("group_vars/*")):
@@ -50,7 +51,7 @@ def variables(sources: Iterable[str], groups: Mapping[str, Collection[str]]) -> 
 def may_set(path: Path, names: Collection[str]) -> bool:
     """Return whether a file, or a file in a folder, mentions one of these variables, is encrypted, or cannot be read."""
     try:
-        texts = [file.read_text(errors="replace") for file in (path, *path.rglob("*")) if file.is_file()]
+        texts = [file.read_text(errors="replace") for file in (path, *path.rglob("*")) if is_file(file)]
     except OSError:
         return True
     return any(text.startswith("$ANSIBLE_VAULT") or not set(re.findall(r"\w+", text)).isdisjoint(names) for text in texts)
@@ -59,5 +60,5 @@ def may_set(path: Path, names: Collection[str]) -> bool:
 def enables_defaults_plugin(file: Path) -> bool:
     """Return whether a file is the inventory source for the plugin egi.secrets.defaults."""
     with suppress(OSError):
-        return file.is_file() and bool(_DEFAULTS_PLUGIN_RE.search(file.read_bytes()))
+        return is_file(file) and bool(_DEFAULTS_PLUGIN_RE.search(file.read_bytes()))
     return False

@@ -10,6 +10,7 @@ from typing import Any
 from ansible.errors import AnsibleError
 
 from ansible_collections.egi.secrets.plugins.module_utils.cluster import checkout
+from ansible_collections.egi.secrets.plugins.module_utils.common.file_types import is_dir
 from ansible_collections.egi.secrets.plugins.module_utils.reconcile.policies import BUILT_IN
 from ansible_collections.egi.secrets.plugins.plugin_utils import declared_operators, inventory_sources
 from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Operation
@@ -90,4 +91,4 @@ def _value(host: Mapping[str, Any], name: str) -> Any:  # noqa: ANN401
 def _paths(names: Iterable[object]) -> set[Path]:
     """Return absolute paths. For a symbolic link, the result has both the link and its target."""
     files = [Path(name).expanduser() for name in names if name and isinstance(name, str | Path)]
-    return {path for file in files if not file.is_dir() for path in (file.parent.resolve() / file.name, file.resolve())}
+    return {path for file in files if not is_dir(file) for path in (file.parent.resolve() / file.name, file.resolve())}

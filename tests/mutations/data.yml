@@ -51,8 +51,8 @@
 - fault: wipe_backups deletes the site's own files in the directory of the backups.
   promise: docs/runbooks/replace-site.md
   file: plugins/module_utils/node/leftovers.py
-  old: if _RECEIVED_FILE_RE.fullmatch(file.name) and file.is_file()
-  new: if file.is_file()
+  old: if _RECEIVED_FILE_RE.fullmatch(file.name) and is_file(file)
+  new: if is_file(file)
   test: tests/unit/module_utils/node/test_leftovers.py::test_only_the_backups_and_their_key_are_deleted
 - fault: An older server opens data that a newer one has written.
   promise: docs/runbooks/upgrade-cluster.md, downgrade

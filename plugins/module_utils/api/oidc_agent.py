@@ -7,6 +7,7 @@ import time
 from pathlib import Path
 
 from ..common import commands, files
+from ..common.file_types import exists
 
 TIME_LIMIT = 20.0  # seconds. With a revoked refresh token, the agent waits for a new login for several minutes
 PAUSES = (1.0, 3.0)  # seconds before each further attempt
@@ -78,4 +79,4 @@ class Agent:
 
 
 def _recorded(file: Path) -> str:
-    return file.read_text(encoding="utf-8") if file.exists() else ""
+    return file.read_text(encoding="utf-8") if exists(file) else ""

@@ -19,6 +19,7 @@ from pathlib import Path
 
 from ..common import files, http_client, json_files, metrics
 from ..common.clocks import DAY, Elapsed
+from ..common.file_types import exists
 from ..common.polling import poll
 from ..node.backup_dates import is_future
 from . import audit_ages, settings
@@ -128,7 +129,7 @@ class AuditLog:
         """Rotate the current file if it is large, delete files that exceed the limit, and write the report."""
         used, capacity = self._measure()
         early = self._current.with_name(f"{self._current.name}-early-{time.strftime('%Y%m%d')}-{int(time.time())}")
-        taken = early.exists() or Path(f"{early}.gz").exists()
+        taken = exists(early) or exists(Path(f"{early}.gz"))
         if _size(self._current) > max(MB, (capacity - self._history_bytes()) / _PARTS) and not taken:
             self._current.rename(early)
             self._reopen(early)
@@ -204,7 +205,7 @@ class AuditLog:
                     if time.monotonic() - checked > 1:
                         self._enforce_limit()
                         checked = time.monotonic()
-                        if not path.exists():
+                        if not exists(path):
                             return
                 if plain.tell() != path.stat().st_size:
                     raise OSError(f"{path} was not read to its end, so the next run compresses it again")

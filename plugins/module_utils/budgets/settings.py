@@ -12,6 +12,7 @@ from typing import Any
 
 from ..common import json_files
 from ..common.backup_errors import BackupError
+from ..common.file_types import exists
 
 FILE = "limits.json"  # beside the settings of the backups
 MB = 1_000_000
@@ -82,7 +83,7 @@ def load(directory: Path) -> Limits:
 
 def reports(directory: Path) -> dict[str, dict[str, Any]]:
     """Return the report of each job, for the status. A host that only stores backups has none."""
-    if not (directory / FILE).exists():
+    if not exists(directory / FILE):
         return {}
     limits, never_run = load(directory), {"checked": (directory / FILE).stat().st_mtime}
     return {job: never_run | json_files.read(limits.report_file(job)) for job in ("budgets", "audit-limit")}

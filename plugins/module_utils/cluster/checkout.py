@@ -10,6 +10,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from ..common import commands
+from ..common.file_types import exists
 from ..errors import SecretsError
 
 _TIMEOUT = 30.0  # seconds
@@ -134,7 +135,7 @@ def _compare(root: Path, paths: Collection[Path], required: Collection[Path], fo
             used = [submodule]
         elif not (used := [path for path in inside if path.is_relative_to(submodule)]):
             continue
-        if (submodule / ".git").exists() and _git(str(submodule), "rev-parse", "HEAD") == commit:
+        if exists(submodule / ".git") and _git(str(submodule), "rev-parse", "HEAD") == commit:
             _compare(submodule, used, required, found)
         else:
             found.stale_submodules.append(str(submodule))

@@ -27,6 +27,7 @@ from pathlib import Path, PurePosixPath
 from typing import IO
 
 from ..common import files
+from ..common.file_types import exists, is_file
 
 MANYLINUX = ("manylinux2014_x86_64", "manylinux_2_17_x86_64")
 DOWNLOAD_TIMEOUT = 600  # seconds
@@ -106,7 +107,7 @@ def obtain(release: Release, cache: Path) -> CachedBinary:
     signers_file = directory / "signers"
     with contextlib.suppress(OSError):  # an incomplete cache is downloaded again
         cached_digest = checksum_file.read_text(encoding="ascii").strip()
-        if cached_digest == digest_of(binary) and (signers_file.exists() or not release.signature):
+        if cached_digest == digest_of(binary) and (exists(signers_file) or not release.signature):
             return CachedBinary(
                 binary, cached_digest, fetched=False, warning=_check_signers(release.signature, signers_file)
             )
@@ -157,7 +158,7 @@ def _fetch(release: Release, scratch: Path) -> Path:
         return _download_from_pypi(release, scratch)
     if release.source == "file":
         path = Path(release.location).expanduser().absolute()
-        if not path.is_file():
+        if not is_file(path):
             raise ReleaseError(f"vault_server_file ({path}) does not exist. Copy the binary there, or correct the variable.")
         return path
     name = Path(urllib.parse.urlparse(release.location).path).name or "artefact"
@@ -217,7 +218,7 @@ def _verify_signature(release: Release, signature: Signature, artefact: Path, sc
     if signature.of_url:
         signed = download(signature.of_url, scratch / "checksums")
     detached = download(signature.url, scratch / "signature")
-    if not signature.key_file.is_file():
+    if not is_file(signature.key_file):
         raise ReleaseError(
             f"vault_server_signing_key_file ({signature.key_file.absolute()}) does not exist. Save the publisher's public "
             "key there."
@@ -237,7 +238,7 @@ def _check_signers(signature: Signature | None, signers_file: Path) -> str:
     `gpg --verify` succeeds for revoked and expired keys, and reports only the expiry if both apply. So this reads the key
     file, which also works for a cached release.
     """
-    if not (signature and signature.key_file.is_file()):
+    if not (signature and is_file(signature.key_file)):
         return ""
     signers = signers_file.read_text(encoding="ascii").split()
     with keyring(signature.key_file.read_bytes(), str(signature.key_file)) as publisher:

@@ -11,6 +11,7 @@ from dataclasses import dataclass, replace
 from pathlib import Path
 
 from ..common import files
+from ..common.file_types import exists
 from .releases import Release, ReleaseError, download, keyring, private_directory
 
 
@@ -45,7 +46,7 @@ def archive(release: Release, publisher: Publisher, architecture: str, cache: Pa
     name = f"openbao_{release.version}_linux_{architecture}.tar.gz"
     private_directory(cache)
     checksum_file = cache / f"{name}.signed-by-{fingerprint}"
-    if not checksum_file.exists():
+    if not exists(checksum_file):
         # The file name includes the version, so a mirror cannot substitute an older release that is also validly signed.
         line = re.search(
             rf"(?m)^([0-9a-f]{{64}}) [ *]{re.escape(name)}$",

@@ -13,6 +13,8 @@ from io import BufferedIOBase
 from pathlib import Path
 from typing import Any
 
+from .file_types import is_file
+
 Json = Mapping[str, Any]
 
 DAMAGE = (EOFError, gzip.BadGzipFile, zlib.error)  # raised by a damaged gzip file. Earlier data is still readable
@@ -23,7 +25,7 @@ _STRING_OR_BRACKET = re.compile(rb'"(?:[^"\\]|\\.)*"?|[\[\]{}]')
 
 def since(current: Path, start: float) -> list[Path]:
     """Return the audit file and its rotated files, oldest first, without those that end before `start` (epoch seconds)."""
-    rotated = {path for path in current.parent.glob(f"{current.name}-*") if path.is_file()}
+    rotated = {path for path in current.parent.glob(f"{current.name}-*") if is_file(path)}
     # Ignore a .gz file while its uncompressed original exists, because logrotate is still writing it.
     complete = [path for path in rotated if path.suffix != ".gz" or path.with_suffix("") not in rotated]
     dated = []

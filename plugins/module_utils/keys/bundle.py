@@ -18,6 +18,7 @@ from dataclasses import asdict, dataclass, replace
 from pathlib import Path
 from typing import Any
 
+from ..common.file_types import exists, is_dir
 from ..errors import BundleError
 from ..products import PRODUCTS
 from .shares import (
@@ -376,8 +377,11 @@ def check_directory(path: Path) -> None:
         BundleError: it cannot be written, or other users can write to the directory and so replace the bundle.
     """
     directory = path.absolute().parent
-    existing = next(each for each in (directory, *directory.parents) if each.exists())
-    if not existing.is_dir():
+    try:
+        existing = next(each for each in (directory, *directory.parents) if exists(each))
+    except OSError as error:
+        raise _not_writable_error(directory, str(error.strerror)) from None
+    if not is_dir(existing):
         raise _not_writable_error(directory, "Not a directory")
     if not os.access(existing, os.W_OK | os.X_OK):
         raise _not_writable_error(directory, "Permission denied")

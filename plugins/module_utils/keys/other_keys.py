@@ -8,6 +8,7 @@ from contextlib import suppress
 from dataclasses import dataclass, field
 from pathlib import Path
 
+from ..common.file_types import exists
 from ..errors import BundleError
 from . import bundle as bundles
 from .bundle import Bundle
@@ -79,7 +80,7 @@ def keep(path: Path, used: Bundle, copies: Iterable[Bundle]) -> None:
     """Archive the other keys of the nodes' copies beside the bundle file, so that an operator can still select them."""
     for copy in copies:
         with suppress(OSError):  # the nodes archive their keys too, and an unseal must continue
-            if copy.keys != used.keys and not bundles.retired_file(path, copy.bundle_id).exists():
+            if copy.keys != used.keys and not exists(bundles.retired_file(path, copy.bundle_id)):
                 bundles.archive(path, copy)
 
 

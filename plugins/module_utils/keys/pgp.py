@@ -14,6 +14,7 @@ from dataclasses import dataclass, field
 from pathlib import Path
 
 from ..api.transport import Secret
+from ..common.file_types import is_dir
 from ..errors import PgpError, SecretKeyError
 from ..node.pem import text_of
 
@@ -311,8 +312,12 @@ def _gpg(
     command = ["gpg", "--batch", "--no-tty", "--quiet"]
     if home:
         path = Path(home).expanduser()
-        if not path.is_dir():
-            raise PgpError(f"The GnuPG home {home} is not a directory. Correct vault_cluster_gnupg_homes.")
+        try:
+            problem = "" if is_dir(path) else "is not a directory"
+        except OSError as error:
+            problem = f"cannot be read ({error.strerror})"
+        if problem:
+            raise PgpError(f"The GnuPG home {home} {problem}. Correct vault_cluster_gnupg_homes.")
         command += ["--homedir", str(path)]
     if not agent:
         command.append("--no-autostart")  # an agent would keep running after its temporary home is removed

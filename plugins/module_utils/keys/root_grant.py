@@ -20,6 +20,7 @@ from ..api.api import Api
 from ..api.nodes import active_node
 from ..api.server import Server
 from ..api.transport import Secret
+from ..common.file_types import is_file
 from ..errors import CeremonyError, PgpError, RefusedError, SecretsError
 from ..node.root_record import DISCARD, PLAYBOOK, Record, format_time
 from . import bundle as bundles
@@ -132,7 +133,7 @@ def discard(apis: list[Api], record: Record | None, homes: list[str], path: Path
         record = replace(record, unswept=not searched)
         messages.append(_revoke(api, generated, "The root token from the shares"))
     expired = record is not None and bool(record.accessor) and not valid
-    content = path.read_bytes() if path.is_file() else None
+    content = path.read_bytes() if is_file(path) else None
     if record is not None and valid and (content is None or record.digest not in ("", _digest(content))):
         problem = f"no {path}" if content is None else f"another token in {path}"
         raise CeremonyError(
@@ -203,7 +204,7 @@ def _token_request(record: Record, ttl: int) -> dict[str, Any]:
 def _resume(api: Api, record: Record, homes: list[str], path: Path) -> TokenResult:
     """Finish the work of a run that was killed after it had revoked the generated root token."""
     left = remaining_record(record, float(api.health().second))
-    if not path.is_file():
+    if not is_file(path):
         message = "The root token from the shares is no longer valid, and no other token was handed over. Start again."
         return TokenResult(left, True, [message])
     token = _decrypt(path.read_bytes(), record, homes, f"the token in {path}")

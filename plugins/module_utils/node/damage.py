@@ -18,6 +18,7 @@ from contextlib import suppress
 from pathlib import Path
 from typing import Any
 
+from ..common.file_types import is_dir
 from .pages import DAMAGED_NODE
 
 DAMAGED, CRASHED = "damaged", "crashed"
@@ -106,7 +107,7 @@ def data_problem(log: Path) -> str:
     except OSError as error:
         return f"the files in {database.parent} cannot be read ({error.strerror})"
     # That step copies the old data into this directory, and then moves it into place.
-    if not has_keyring and (database.parent / "copy").is_dir():
+    if not has_keyring and is_dir(database.parent / "copy"):
         return f"step 3 of {_ABANDON} has not finished, and must be repeated"
     if has_keyring == has_term:
         return ""

@@ -24,6 +24,7 @@ from pathlib import Path
 from typing import Any
 
 from ..common import commands
+from ..common.file_types import is_dir
 
 FILE, DIRECTORY, LINK, ABSENT = "file", "directory", "link", "absent"
 HIDDEN = "(secret content is not shown)\n"
@@ -241,7 +242,7 @@ def read(path: str, *, new_directories: Iterable[str] = ()) -> Current:
             )
     except FileNotFoundError:
         parent = Path(path).parent
-        if str(parent) in new_directories or parent.is_dir():
+        if str(parent) in new_directories or is_dir(parent):
             return Current(ABSENT)
         raise HostFileError(f"{path}: its directory does not exist. List the directory before the file.") from None
 

@@ -9,6 +9,7 @@ from __future__ import annotations
 from collections.abc import Collection
 from pathlib import Path
 
+from ..common.file_types import is_file
 from ..products import PRODUCTS
 from . import settings
 
@@ -25,11 +26,11 @@ def another_node(node_id: str, members: Collection[str], root: Path = Path("/"))
     """
     for product in PRODUCTS.values():
         file = root / product.paths["config_dir"].lstrip("/") / product.config_file
-        text = file.read_text(errors="replace") if file.is_file() else ""
+        text = file.read_text(errors="replace") if is_file(file) else ""
         storage = settings.storage(text)
         configured_id, data_dir = storage.get("node_id", ""), storage.get("path", "")
         if configured_id not in ("", node_id) and (
-            configured_id in members or (root / data_dir.lstrip("/") / "raft/raft.db").is_file()
+            configured_id in members or is_file(root / data_dir.lstrip("/") / "raft/raft.db")
         ):
             return configured_id
     return ""

@@ -11,6 +11,7 @@ from collections.abc import Iterable
 from dataclasses import dataclass
 from pathlib import Path
 
+from ..common.file_types import is_file
 from ..products import PRODUCTS, Product
 from . import version
 
@@ -66,7 +67,7 @@ def find(product: Product, data_dir: str, *, data_is_ours: bool = False, root: P
 
     others = {file for file in configurations if _STORAGE_BLOCK_RE.search(_text(file))}
     others |= {file for file in units if _SERVER_EXEC_START_RE.search(_text(file))}
-    others |= {folder for folder in folders if any((folder / name).is_file() for name in _DATA_FILES)}
+    others |= {folder for folder in folders if any(is_file(folder / name) for name in _DATA_FILES)}
     others -= ours
     if installed or data_is_ours:
         others = {path for path in others if not path.is_relative_to(own_data)}
@@ -101,7 +102,7 @@ def _candidate_dirs(root: Path, patterns: Iterable[str]) -> list[Path]:
 
 
 def _text(file: Path) -> str:
-    return file.read_text(errors="replace") if file.is_file() else ""
+    return file.read_text(errors="replace") if is_file(file) else ""
 
 
 def _unique_paths(paths: Iterable[Path]) -> list[str]:

@@ -10,6 +10,7 @@ from contextlib import suppress
 from dataclasses import dataclass
 from pathlib import Path
 
+from ..common.file_types import is_dir, is_file, is_symlink
 from ..products import Product
 
 _BACKUP_SETTINGS = "etc/secrets-backup/settings.json"
@@ -43,7 +44,7 @@ class FormerMember:
 
     def had_server(self) -> bool:
         """Return whether a server was ever installed here, judging by its configuration file, which is never removed."""
-        return (self._config_dir / self.product.config_file).is_file()
+        return is_file(self._config_dir / self.product.config_file)
 
     def backup_directories(self) -> list[str]:
         """Return the backup directories from the inventory, and from the backup program's settings if they still exist."""
@@ -55,13 +56,13 @@ class FormerMember:
     def backup_files(self) -> list[Path]:
         """Return what `delete_backups` deletes, the key first."""
         found = [file for folder in self.backup_directories() for file in self._path_on_host(folder).glob("*")]
-        received = [file for file in found if _RECEIVED_FILE_RE.fullmatch(file.name) and file.is_file()]
+        received = [file for file in found if _RECEIVED_FILE_RE.fullmatch(file.name) and is_file(file)]
         return [*sorted((self.root / _BACKUP_STATE_DIR).glob("*")), *received]
 
     def delete_backups(self) -> None:
         """Delete the received backups, and the key that decrypts them."""
         for path in self.backup_files():
-            if path.is_dir() and not path.is_symlink():
+            if is_dir(path) and not is_symlink(path):
                 shutil.rmtree(path)
             else:
                 path.unlink(missing_ok=True)
@@ -86,7 +87,7 @@ class FormerMember:
 
     def _configured_paths(self, setting: str) -> list[str]:
         file = self._config_dir / self.product.config_file
-        return re.findall(_PATH.format(setting), file.read_text(errors="replace"), re.MULTILINE) if file.is_file() else []
+        return re.findall(_PATH.format(setting), file.read_text(errors="replace"), re.MULTILINE) if is_file(file) else []
 
     def _path_on_host(self, path: str) -> Path:
         return self.root / path.lstrip("/")

@@ -11,6 +11,8 @@ from collections.abc import Iterable
 from importlib.util import cache_from_source
 from pathlib import Path
 
+from ..common.file_types import is_dir, is_symlink
+
 
 def compiled_files(library: Path) -> list[str]:
     """Return the Python files below a directory, or none if one of them lacks current bytecode for this Python."""
@@ -30,7 +32,7 @@ def owns_all(user: str, directories: Iterable[Path]) -> bool:
             path = pending.pop()
             if path.lstat().st_uid != uid:
                 return False
-            if path.is_dir() and not path.is_symlink():
+            if is_dir(path) and not is_symlink(path):
                 pending += path.iterdir()
     except (KeyError, OSError):
         return False

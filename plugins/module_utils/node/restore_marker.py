@@ -15,6 +15,8 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import TypedDict
 
+from ..common.file_types import exists
+
 RECORD = "restore.json"
 ABANDONED_RECORD = "restore-abandoned.json"
 FORMAT = 1
@@ -63,20 +65,20 @@ def read(config_dir: Path, data_dir: Path) -> Marker | None:
         OSError: the marker exists, but cannot be read.
     """
     marker, bundle = config_dir / "restore-in-progress", config_dir / "unseal-bundle.json"
-    if not marker.exists():
+    if not exists(marker):
         return None
     backup, began = marker.read_text(errors="replace").strip(), marker.stat().st_mtime
     record = _record_in(config_dir)
     if backup != record.backup:  # the record describes another restore
         record = _Record()
-    has_keys = bundle.exists() and bundle.stat().st_mtime > began
+    has_keys = exists(bundle) and bundle.stat().st_mtime > began
     return {
         "id": record.id,
         "backup": backup,
         "began": began,
         "abandoned": record.id not in ("", _record_in(data_dir).id),
         # The copy of the snapshot remains if the run was killed just before its removal, and operators then ran unseal.
-        "has_snapshot": has_keys or not (config_dir / "restore.snap").exists(),
+        "has_snapshot": has_keys or not exists(config_dir / "restore.snap"),
         "has_keys": has_keys,
         "run_ended": record.run_ended,
     }

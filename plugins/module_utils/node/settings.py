@@ -13,6 +13,7 @@ from pathlib import Path
 from typing import Any
 from urllib.parse import urlsplit
 
+from ..common.file_types import exists
 from . import damage
 
 Devices = Mapping[str, Mapping[str, Any]]  # name of an audit device → its `type` and `options`
@@ -106,7 +107,7 @@ def _raft_address(url: str, data_dir: Path, port: int) -> str:
 def _other_data_dir(configured: str, wanted: Path) -> str:
     """Return the configured directory if it has Raft data and is not that of the inventory; otherwise an empty string."""
     with suppress(OSError):
-        if configured and not (wanted.exists() and wanted.samefile(configured)):
+        if configured and not (exists(wanted) and wanted.samefile(configured)):
             return configured if damage.has_raft_data(Path(configured, "raft/raft.db")) else ""
     return ""
 

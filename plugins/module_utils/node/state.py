@@ -23,6 +23,7 @@ from pathlib import Path
 from typing import Any
 
 from ..common import commands, http_client
+from ..common.file_types import is_symlink
 from ..common.polling import poll
 from ..errors import PemError
 from . import (
@@ -218,7 +219,7 @@ def process_of(pid: int) -> Json | None:
 
 def versions_of(install_dir: Path, binary: str, process: Json | None) -> Json:
     """Return the installed server versions, the target of the symlink `current`, and the running version."""
-    installed = sorted(path.parent.name for path in install_dir.glob(f"*/{binary}") if not path.parent.is_symlink())
+    installed = sorted(path.parent.name for path in install_dir.glob(f"*/{binary}") if not is_symlink(path.parent))
     current = running = None
     with suppress(OSError):
         current = (install_dir / "current").readlink().name

@@ -10,6 +10,7 @@ from contextlib import suppress
 from pathlib import Path
 
 from ..common import commands
+from ..common.file_types import exists
 from . import units
 
 _TIME_SERVICES = ("systemd-timesyncd.service", "chrony.service", "ntpsec.service", "openntpd.service")
@@ -33,7 +34,7 @@ def read() -> dict[str, bool | None]:
 
 
 def _is_synchronised(services: list[units.Properties]) -> bool | None:
-    if not services or _CONTAINER.exists():  # the time service is masked, or this is a container that uses its host's clock
+    if not services or exists(_CONTAINER):  # the time service is masked, or this is a container that uses its host's clock
         return None
     started = max(int(service["ExecMainStartTimestampMonotonic"]) for service in services) / 1e6
     if time.monotonic() - started < _SYNC_GRACE:

@@ -11,6 +11,7 @@ import ssl
 from dataclasses import dataclass
 from pathlib import Path
 
+from ..common.file_types import exists, is_file
 from ..errors import SecretsError
 from . import certificates
 from .host_files import ABSENT, DIRECTORY, FILE, Entry
@@ -65,7 +66,7 @@ def save(disk: Pair, backup: Pair, served: str, *, owner: str = "root", group: s
         ]
     if not served or (backup.sha256 and (backup.sha256 == served or _same_content(disk.key, backup.key))):
         return []
-    return [Entry(str(path), ABSENT, secret=True) for path in (backup.certificate, backup.key) if path.exists()]
+    return [Entry(str(path), ABSENT, secret=True) for path in (backup.certificate, backup.key) if exists(path)]
 
 
 def restore(disk: Pair, backup: Pair, *, owner: str = "root", group: str, key_group: str) -> list[Entry]:
@@ -101,4 +102,4 @@ def _copy_entries(
 
 
 def _same_content(one: Path, other: Path) -> bool:
-    return one.is_file() and other.is_file() and one.read_bytes() == other.read_bytes()
+    return is_file(one) and is_file(other) and one.read_bytes() == other.read_bytes()

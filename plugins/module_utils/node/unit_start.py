@@ -14,6 +14,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from ..common import commands, files
+from ..common.file_types import is_dir, is_file, is_symlink
 from . import units
 from .units import Properties
 
@@ -148,12 +149,12 @@ def _is_outdated(wanted: DesiredUnit, unit: Properties, *, check: bool) -> bool:
 
 def _modification_times(path: Path) -> Iterator[float]:
     """Yield when a file, a link and its target, or each file below a directory was changed. Bytecode does not count."""
-    if path.is_dir() and not path.is_symlink():
+    if is_dir(path) and not is_symlink(path):
         for child in path.iterdir():
             yield from () if child.name == "__pycache__" else _modification_times(child)
         return
     yield path.lstat().st_mtime
-    if path.is_file():
+    if is_file(path):
         yield path.stat().st_mtime
 
 
@@ -168,7 +169,7 @@ def _register(wanted: DesiredUnit) -> bool:
     job = units.job_of(wanted.name)
     texts = {_drop_in_path(job): _RESULT_DROP_IN.format(file=units.result_file(job))} if job else {}
     texts[units.REGISTER / wanted.name] = ""
-    missing = {path: text for path, text in texts.items() if not path.is_file() or path.read_text() != text}
+    missing = {path: text for path, text in texts.items() if not is_file(path) or path.read_text() != text}
     for path, text in missing.items():
         path.parent.mkdir(exist_ok=True)
         path.parent.chmod(0o755)  # on the monitoring host, the status playbook reads this without root

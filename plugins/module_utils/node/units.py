@@ -13,6 +13,7 @@ from pathlib import Path
 from typing import Any
 
 from ..common import commands
+from ..common.file_types import exists
 from . import nft
 
 REGISTER = Path("/var/lib/egi-secrets-units")
@@ -173,4 +174,4 @@ def _job_fault(name: str, unit: Properties) -> dict[str, Any] | None:
     if result not in ("", "success"):
         why = f"it did not end within {unit['TimeoutStartUSec']}" if result == "timeout" else reason(run, result)
         return {"unit": name, "state": "failed", "reason": why, "ago": max(0.0, time.time() - ended)}
-    return None if result_file(name).exists() else {"unit": name, "state": "never run", "reason": ""}
+    return None if exists(result_file(name)) else {"unit": name, "state": "never run", "reason": ""}

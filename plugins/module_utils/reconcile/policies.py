@@ -11,6 +11,7 @@ from string import Template
 from typing import Any
 
 from .. import values
+from ..common.file_types import exists, is_dir, is_file, is_symlink
 from ..errors import DeclarationError, install_advice
 from . import policy_values
 
@@ -80,10 +81,12 @@ def read_template(directory: Path, name: str, file: str) -> str:
         raise DeclarationError(
             f"The file {file!r} of policy {name} is not in {directory}. Set `file` to the name of a file in that directory."
         )
-    if not directory.is_dir():  # otherwise a mistyped path would silently select the built-in policies
-        raise DeclarationError(f"vault_config_policy_dir is {directory.absolute()}, which is not a directory. Correct it.")
     try:
-        if not (path.exists() or path.is_symlink()) and (BUILT_IN / path.name).is_file():
+        if not is_dir(directory):  # otherwise a mistyped path would silently select the built-in policies
+            raise DeclarationError(
+                f"vault_config_policy_dir is {directory.absolute()}, which is not a directory. Correct it."
+            )
+        if not (exists(path) or is_symlink(path)) and is_file(BUILT_IN / path.name):
             path = BUILT_IN / path.name
         return values.text_file(path.read_bytes())
     except (OSError, ValueError) as error:
@@ -102,7 +105,7 @@ def override_warnings(directory: Path, templates: Mapping[str, str]) -> list[str
         f"{directory / file} hides the policy of this release, which has other rules. Compare it with {BUILT_IN / file}. "
         "Delete your copy unless you need the difference."
         for file, text in sorted(templates.items())
-        if (BUILT_IN / file).is_file() and _words(text) != _words(read_template(BUILT_IN, file, Path(file).name))
+        if is_file(BUILT_IN / file) and _words(text) != _words(read_template(BUILT_IN, file, Path(file).name))
     ]
 
 

@@ -8,6 +8,7 @@ from collections.abc import Mapping
 from pathlib import Path
 from typing import Any
 
+from ..common.file_types import exists, is_dir
 from ..errors import CeremonyError
 from ..keys.shares import KeySet
 from ..node.version import VERSION
@@ -15,14 +16,17 @@ from ..node.version import VERSION
 
 def check(file: Path) -> None:
     """Raise CeremonyError unless an entry can be added to the file."""
-    if not file.parent.is_dir():
-        problem = f"the directory {file.parent} does not exist"
-    elif file.is_dir():
-        problem = "it is a directory"
-    elif not os.access(file if file.exists() else file.parent, os.W_OK):
-        problem = "you do not have write permission"
-    else:
-        return
+    try:
+        if not is_dir(file.parent):
+            problem = f"the directory {file.parent} does not exist"
+        elif is_dir(file):
+            problem = "it is a directory"
+        elif not os.access(file if exists(file) else file.parent, os.W_OK):
+            problem = "you do not have write permission"
+        else:
+            return
+    except OSError as error:
+        problem = str(error.strerror)
     raise CeremonyError(
         f"The record cannot be written to {file}: {problem}. Give a file, such as -e record=recovery-tests.md. "
         "Nothing was changed."

@@ -26,6 +26,7 @@ from pathlib import Path
 
 from ..common import commands, processes
 from ..common.backup_errors import ServerError
+from ..common.file_types import exists, is_dir
 from . import snapshots
 from .local import RESTORE_BYTES_PER_SECOND, LocalServer
 
@@ -188,7 +189,7 @@ def sweep(paths: Iterable[Path]) -> None:
                 if os.fstat(descriptor).st_uid != os.geteuid():
                     continue
                 fcntl.flock(descriptor, fcntl.LOCK_EX | fcntl.LOCK_NB)
-                if path.is_dir():
+                if is_dir(path):
                     shutil.rmtree(path)
                 else:
                     path.unlink()
@@ -204,7 +205,7 @@ def _locked_directory(parent: Path) -> Iterator[Path]:
         directory = Path(tempfile.mkdtemp(prefix=_PREFIX, dir=parent))
         descriptor = os.open(directory, os.O_RDONLY)
         fcntl.flock(descriptor, fcntl.LOCK_EX)
-        if directory.exists():  # another process may have removed it before it was locked
+        if exists(directory):  # another process may have removed it before it was locked
             break
         os.close(descriptor)
     try:

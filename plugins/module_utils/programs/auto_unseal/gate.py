@@ -23,6 +23,7 @@ from http.server import BaseHTTPRequestHandler
 from pathlib import Path
 from typing import Any
 
+from ...common.file_types import exists
 from . import hold, remote_hold, roster, tang
 from .errors import DamagedError, UnsealError
 from .settings import Settings
@@ -103,7 +104,7 @@ class _Handler(BaseHTTPRequestHandler):
                 "ids": tang.key_ids(settings, member),
                 "removed": listed is False,
                 "listed": listed is True,
-                "held": remote_hold.file(settings, member).exists(),
+                "held": exists(remote_hold.file(settings, member)),
                 "time": time.time(),
             }
             return HTTPStatus.OK, json.dumps(response).encode()

@@ -9,6 +9,7 @@ from __future__ import annotations
 
 from pathlib import Path
 
+from ...common.file_types import exists
 from ...common.files import sync
 
 NEW = "new"
@@ -27,8 +28,8 @@ _ALLOWED_FILE = "allowed"
 
 def reason(state: Path) -> str:
     """Return why the node must not unseal itself, as a key of REASONS; empty if it may."""
-    held = [name for name in REASONS if (state / f"hold.{name}").exists()]
-    return held[-1] if held else "" if (state / _ALLOWED_FILE).exists() else NEW
+    held = [name for name in REASONS if exists(state / f"hold.{name}")]
+    return held[-1] if held else "" if exists(state / _ALLOWED_FILE) else NEW
 
 
 def place(state: Path, cause: str) -> None:

@@ -11,6 +11,7 @@ import time
 from collections.abc import Callable
 from pathlib import Path
 
+from ...common.file_types import exists
 from ...common.polling import poll
 from . import hold, node_key, peers, remote_hold, report, roster, server, shares, tang, watch
 from .errors import DamagedError, UnsealError
@@ -130,7 +131,7 @@ def revoke(settings: Settings, node: str) -> list[str]:
     """
     if node != settings.node:
         return tang.revoke(settings, node)
-    changes = ["deleted its own key"] if node_key.file(settings).exists() else []
+    changes = ["deleted its own key"] if exists(node_key.file(settings)) else []
     node_key.file(settings).unlink(missing_ok=True)
     return changes + [change for member in settings.peers for change in tang.revoke(settings, member)]
 

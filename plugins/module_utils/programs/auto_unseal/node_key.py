@@ -18,6 +18,7 @@ from pathlib import Path
 from typing import Any
 
 from ...common import files
+from ...common.file_types import exists
 from . import commands, stored
 from .errors import DamagedError, UnsealError
 from .settings import Settings
@@ -204,7 +205,7 @@ def _work_directory(settings: Settings) -> Iterator[Path]:
 
 
 def _remove(work_dir: Path) -> None:
-    if work_dir.exists():
+    if exists(work_dir):
         try:
             commands.run("gpgconf", "--homedir", str(work_dir), "--kill", "gpg-agent")
         finally:

@@ -10,6 +10,7 @@ import logging
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
+from ...common.file_types import exists
 from ...common.files import sync
 from . import hold, peers
 from .errors import UnsealError
@@ -51,7 +52,7 @@ def file(settings: Settings, member: str) -> Path:
 def keep(settings: Settings, member: str, *, held: bool) -> None:
     """Record whether another member's auto-unseal is paused, by creating or deleting its marker file."""
     path = file(settings, member)
-    if held == path.exists():
+    if held == exists(path):
         return
     if held:
         path.touch()

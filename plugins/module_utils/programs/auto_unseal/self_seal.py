@@ -12,6 +12,7 @@ from collections.abc import Sequence
 from contextlib import suppress
 
 from ...common import commands, files
+from ...common.file_types import exists
 from ...node import missing_key
 from . import hold, stored
 from .errors import UnsealError
@@ -37,7 +38,7 @@ def restart(settings: Settings, pid: int) -> bool:
             return False
         log.warning("The server has sealed itself, because it lacked the encryption key.")
         repeated = _record_seal(settings, pid)
-        if repeated or hold.reason(settings.state) or settings.rollback.exists():
+        if repeated or hold.reason(settings.state) or exists(settings.rollback):
             return False
         # Unlike `restart`, this does not start a server that an operator or the checker has just stopped.
         result = commands.run(["systemctl", "try-restart", unit], _RESTART_TIMEOUT)

@@ -13,6 +13,7 @@ from collections import Counter
 from contextlib import suppress
 
 from ...common import files
+from ...common.file_types import exists
 from ...node import damage
 from . import hold, node_key, peers, remote_hold, report, self_seal, server, shares, stored
 from .errors import DamagedError, UnsealError
@@ -94,7 +95,7 @@ class Watch:
         """Unseal the server, or return why not."""
         self._next_try = time.monotonic() + 1
         # Stay sealed while an upgrade can be rolled back: the older release must not open data that a newer one has opened.
-        if settings.rollback.exists():
+        if exists(settings.rollback):
             return "An upgrade is not finished, and may still be rolled back. Run the interrupted playbook again."
         # Without Raft data, stay sealed. Otherwise the node would vote under its old Raft ID with an empty log.
         if not server.has_raft_data(settings.raft_log):

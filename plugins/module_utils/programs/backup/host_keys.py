@@ -6,6 +6,7 @@ from pathlib import Path
 
 from ...common import commands
 from ...common.backup_errors import BackupError
+from ...common.file_types import exists
 
 _COMMAND_TIMEOUT = 300.0  # seconds
 _SSHD_KEY = Path("/etc/ssh/ssh_host_ed25519_key.pub")
@@ -28,7 +29,7 @@ def public_keys(ssh_key: Path, gnupg_home: Path, host: str, *, create: bool) -> 
     Raises:
         BackupError: a program failed.
     """
-    missing = [] if ssh_key.exists() else [["ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-C", host, "-f", str(ssh_key)]]
+    missing = [] if exists(ssh_key) else [["ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-C", host, "-f", str(ssh_key)]]
     # Test twice, because the test may use the gpg-agent of a backup job, which ends with that job.
     if all(decryption_problem(gnupg_home) for _ in range(2)):
         generate = ("--quick-gen-key", host, "future-default", "default", "never")
@@ -74,7 +75,7 @@ def _own_recipient(gnupg_home: Path, backup: Path) -> str:
 def _key_ids(gnupg_home: Path, kind: str) -> list[str]:
     """Return the IDs of the keyring's primary keys (`pub`) or subkeys (`sub`), oldest first."""
     keyring = gnupg_home / "pubring.kbx"
-    listing = _run(_gpg(gnupg_home, "--with-colons", "--list-keys")) if keyring.exists() else ""  # gpg would create it
+    listing = _run(_gpg(gnupg_home, "--with-colons", "--list-keys")) if exists(keyring) else ""  # gpg would create it
     if keys := [line.split(":")[4] for line in listing.splitlines() if line.startswith(f"{kind}:")]:
         return keys
     raise BackupError(f"{keyring} has no key")

@@ -16,6 +16,7 @@ from typing import Any
 
 from ...common import commands
 from ...common.backup_errors import BackupError
+from ...common.file_types import is_file
 
 FORMAT = 1  # `format` in the manifest. A manifest without it has format 1
 SNAPSHOT, MANIFEST, BUNDLE = "snapshot.snap", "manifest.json", "unseal-bundle.json"
@@ -98,7 +99,7 @@ def unpack(backup: Path, directory: Path, home: Path | None) -> dict[str, Any]:
                     _check_format(backup, json.loads((directory / MANIFEST).read_text()))
         manifest: dict[str, Any] = json.loads((directory / MANIFEST).read_text())
         int(manifest["index"]), int(manifest["taken"])
-        if not (directory / SNAPSHOT).is_file() or not (directory / BUNDLE).is_file():
+        if not is_file(directory / SNAPSHOT) or not is_file(directory / BUNDLE):
             raise ValueError("a file is missing")
     except (tarfile.TarError, OSError, ValueError, KeyError, TypeError, AttributeError) as error:
         raise BackupError(f"{backup.name} is not a backup: {error}") from None

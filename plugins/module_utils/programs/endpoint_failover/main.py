@@ -14,6 +14,7 @@ from contextlib import suppress
 from pathlib import Path
 from typing import Any
 
+from ...common.file_types import exists
 from . import journal
 from .errors import CRON_ADVICE, FailoverError
 from .settings import Rules, Settings, load
@@ -310,7 +311,7 @@ def _try_dyndns(options: argparse.Namespace) -> int:
 def _simulate(options: argparse.Namespace) -> int:
     from .simulation import command  # noqa: PLC0415
 
-    rules = Rules() if options.default_rules or not options.settings.exists() else load(options.settings).rules
+    rules = Rules() if options.default_rules or not exists(options.settings) else load(options.settings).rules
     command.run(command.changed_rules(rules, options.set), options.history, options.seed, options.duration, options.svg)
     return 0
 

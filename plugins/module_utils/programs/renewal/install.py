@@ -10,6 +10,7 @@ from collections.abc import Sequence
 from pathlib import Path
 
 from ...common import commands
+from ...common.file_types import exists
 from ...common.outcome import Outcome
 from ...common.polling import poll
 from ...errors import PemError
@@ -77,7 +78,7 @@ def _copy_and_validate(settings: Settings, source: Pair, work_dir: Path) -> Pair
         except PemError as error:
             raise RenewalError(f"{original} {error} Nothing was installed.") from None
     peers, *others = settings.ca_files
-    if problem := check.problem(copy, settings.names, [peers, *filter(Path.exists, others)]):
+    if problem := check.problem(copy, settings.names, [peers, *filter(exists, others)]):
         issuer = certificates.first(copy.certificate.read_text()).issuer
         raise RenewalError(
             f"The certificate {source.certificate} of {issuer} is not usable: {problem}. Nothing was installed."

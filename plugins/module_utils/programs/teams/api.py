@@ -12,6 +12,7 @@ from typing import Any
 from urllib.parse import urlsplit
 
 from ...common import approle, http_client
+from ...common.file_types import exists
 
 _TIMEOUT = 20.0  # seconds to connect, and to wait for a response
 
@@ -41,7 +42,7 @@ class Api:
 
     def __init__(self, directory: Path, servers: Sequence[Mapping[str, str]]) -> None:
         ca_file, self._token = directory / "ca.crt", ""
-        self._trusted = ssl.create_default_context(cafile=ca_file if ca_file.exists() else None)
+        self._trusted = ssl.create_default_context(cafile=ca_file if exists(ca_file) else None)
         try:
             login = approle.credentials(directory)
         except OSError as error:

@@ -11,6 +11,7 @@ from collections.abc import Mapping
 from pathlib import Path
 
 from ...common import commands, files
+from ...common.file_types import exists, is_symlink
 from ...common.outcome import Outcome
 from . import pairs
 from .api import Api, TeamError
@@ -38,10 +39,10 @@ def install_if_new(api: Api, folder: str, directory: Path, wanted: Mapping[str, 
     link, secret = directory / name, f"teams/{folder}/{name}"
     data = api.request("GET", f"teams/data/{folder}/{name}").get("data") or {}
     store_command = f"bao kv put {secret} certificate=@FILE key=@FILE"
-    if not data and not link.exists():
+    if not data and not exists(link):
         outcome.report(f"{secret} does not exist yet. Store it: {store_command}")
         return
-    old = directory / link.readlink() if link.is_symlink() else None
+    old = directory / link.readlink() if is_symlink(link) else None
     try:
         chain, key = pairs.read(data)
         # Write only the certificates, because this file is world-readable and PEM input often includes the key.
@@ -61,7 +62,7 @@ def install_if_new(api: Api, folder: str, directory: Path, wanted: Mapping[str, 
         raise TeamError(f"The files of {secret} were not installed: {error}. Store them again: {store_command}") from None
     except (OSError, LookupError) as error:  # a local problem, such as a missing group
         raise TeamError(f"The files of {secret} were not installed: {error}.") from None
-    if not (new / _LOADED_MARKER_FILE).exists():
+    if not exists(new / _LOADED_MARKER_FILE):
         if service and (problem := _systemctl("try-reload-or-restart", service)):
             if old and old != new:
                 _switch_link(link, old)

@@ -19,6 +19,7 @@ from pathlib import Path
 from typing import Any
 
 from ...common import commands, files
+from ...common.file_types import exists
 from ...common.outcome import Outcome
 from .api import Api, TeamError
 
@@ -129,7 +130,7 @@ def rotate_if_due(api: Api, secret: str, record_file: Path, schedule: Schedule, 
     """
     metadata_path = f"teams/metadata/{secret}"
     metadata = api.request("GET", metadata_path)
-    locked = is_locked(_password_hash(), rotated_before=record_file.exists())
+    locked = is_locked(_password_hash(), rotated_before=exists(record_file))
     if metadata and locked != ("locked_at" in (metadata.get("custom_metadata") or {})):
         api.request("PATCH", metadata_path, {"custom_metadata": {"locked_at": api.now.isoformat() if locked else None}})
     if locked:
@@ -148,7 +149,7 @@ def rotate_if_due(api: Api, secret: str, record_file: Path, schedule: Schedule, 
     password = new_password()
     content = {"data": {"password": password}, "options": {"cas": metadata.get("current_version", 0)}}
     stored = api.request("POST", f"teams/data/{secret}", content)
-    if is_locked(_password_hash(), rotated_before=record_file.exists()):  # root was locked during the request
+    if is_locked(_password_hash(), rotated_before=exists(record_file)):  # root was locked during the request
         raise TeamError(_LOCKED_MESSAGE)
     try:
         _run("chpasswd", text=f"root:{password}\n")

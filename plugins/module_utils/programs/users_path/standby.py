@@ -19,6 +19,7 @@ from pathlib import Path
 
 from ...common import files
 from ...common.backup_errors import BackupError
+from ...common.file_types import exists
 from ...node import missing_key, settings
 from ...node.takeover_record import COPY, PATH, ChangedAudit, Position, Record
 from ...node_api.api import Api
@@ -54,7 +55,7 @@ def update(api: Api, file: Path = COPY, started: Path | None = None) -> None:
         file: the report.
         started: the copy of the configuration from the server's last start.
     """
-    started = started or next(filter(Path.exists, _STARTUP_CONFIG_COPIES), _STARTUP_CONFIG_COPIES[0])
+    started = started or next(filter(exists, _STARTUP_CONFIG_COPIES), _STARTUP_CONFIG_COPIES[0])
     report = _read(file)
     with suppress(BackupError, OSError):
         _, leader = api.anonymous("GET", "sys/leader")

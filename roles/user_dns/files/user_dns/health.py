@@ -13,6 +13,7 @@ from . import blocks, hosts, logins, zone
 from .answers import api_view
 from .config import STATE, Zone, config
 from .errors import DnsError
+from .markers import touched
 
 # Marker file in STATE → its maximum age in seconds, and the message if it is older.
 _JOB_AGE_LIMITS = {
@@ -31,9 +32,9 @@ def status(_: HttpRequest) -> HttpResponse:
         ]
     problems = [problem for check in checks if (problem := check.result())]
     for name, (max_age, problem) in _JOB_AGE_LIMITS.items():
-        if not (STATE / name).exists() or abs(time.time() - (STATE / name).stat().st_mtime) > max_age:
+        if (last := touched(STATE / name)) is None or abs(time.time() - last) > max_age:
             problems.append(problem)
-    blocked = {"blocked": sorted(blocks.listed()), "blocks_copied": blocks.COPIED.exists()}
+    blocked = {"blocked": sorted(blocks.listed()), "blocks_copied": touched(blocks.COPIED) is not None}
     try:
         return JsonResponse({"hosts": hosts.entries().count(), "problems": problems, **blocked})
     except DatabaseError:

@@ -19,6 +19,7 @@ from django.utils import timezone
 from . import blocks, clock, hosts, rules, zone
 from .config import STATE, Zone, config
 from .errors import DnsError
+from .markers import touched
 from .models import Entry
 
 RESTORED = STATE / "restored"  # exists after a restore, while the database is older than the zones
@@ -38,7 +39,7 @@ class Report:
 
 def repair(*, remove_unknown: bool = False) -> Report:
     """Repair all zones. One that fails does not stop the others."""
-    report, restored = Report(), RESTORED.exists()
+    report, restored = Report(), touched(RESTORED) is not None
     if restored:
         Entry.objects.update(used=timezone.now())  # the dump lacks recent updates, so restart the expiry period
     steady = clock.steady_for()
