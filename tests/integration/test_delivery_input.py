@@ -5,6 +5,7 @@ import email
 import gzip
 import json
 import os
+import shlex
 import socket
 import ssl
 import subprocess
@@ -209,6 +210,7 @@ def test_own_user_data_of_the_documented_size_fits(service, tmp_path, options):
     assert result.returncode == 0 and len(base64.b64encode(result.stdout.encode())) <= 65535, result.stderr
     included, boothook, *_ = (part.get_payload() for part in email.message_from_string(result.stdout).get_payload())
     in_this_folder = """systemctl() { :; }; install() { sed "s|/etc/egi-|$PWD/egi-|" > "${5##*/}"; }\n"""
+    boothook = boothook.replace("| /usr/bin/python3 ", f"| {shlex.quote(sys.executable)} ")  # only a VM must have that path
     subprocess.run(["sh", "-c", in_this_folder + boothook, "boothook"], cwd=tmp_path, check=True)
     trust = {"SSL_CERT_FILE": str(service.cluster.servers[0].ca_file)}
     subprocess.run([sys.executable, tmp_path / "open-secrets"], env=trust, check=True, timeout=120)

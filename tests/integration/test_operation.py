@@ -84,7 +84,10 @@ TASKS: dict[str, dict[str, Any]] = {
     "no number": {"egi.secrets.step_down": {"node": "one", "timeout": "a"}},
     "returns": {"test.own.own": {"does": "{{ inventory_hostname }}"}, "check_mode": True},
     "raises": {"test.own.own": {"does": "raise"}},
-    "module fails": {"test.own.own": {"does": "fail on the host"}, "vars": {"ansible_connection": "local"}},
+    "module fails": {
+        "test.own.own": {"does": "fail on the host"},
+        "vars": {"ansible_connection": "local", "ansible_python_interpreter": sys.executable},
+    },
 }
 
 
