@@ -78,7 +78,6 @@ def test_demo_runs_and_the_commands_that_it_prints_work(
     begin, point, read, start, end = Page("docs/demo.md").block("make demo").splitlines()
     output = shell(begin)
     password = re.findall(r"password=(\w+)", output)[0]
-    point = point.partition("#")[0].strip()
     *printed, log_in, printed_end = re.findall(r"(?m)^    (\S.*)", output)
     assert [shlex.split(each, comments=True) for each in (*printed, printed_end)] == [
         shlex.split(each) for each in (point, read, start, end)

@@ -3,10 +3,9 @@
 
 Cannot run here, because it needs a cloud or a service that the lab does not have:
   docs/other-tools.md: [secretRef]  # Kubernetes with External Secrets
-  docs/vm-secrets.md: [openstack server create, openstack_compute_instance_v2, contextualize]
+  docs/vm-secrets.md: [openstack server create, openstack_compute_instance_v2]
 Not for a test, because it starts the test suite, a benchmark or the lab itself:
   README.md: [make test, make lab]
   docs/capacity.md: [bench/scale.py]
   docs/compatibility.md: [make test-server]
-  docs/lab.md: [make lab-full]
-  docs/measurements.md: [make bench, bench.features, bench/failover.py]
+  docs/measurements.md: [bench.features, bench/failover.py]

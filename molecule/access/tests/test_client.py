@@ -105,10 +105,11 @@ def test_the_upstream_fedcloud_script_runs_our_secret_command(ada: Account) -> N
 
 @pytest.mark.long
 def test_the_installed_fedcloudclient_library_is_patched(ada: Account) -> None:
-    patched, unpatched = Page("docs/runbooks/install-client.md").block("fedcloudclient_mend").splitlines()
+    session = Page("docs/runbooks/install-client.md").block("fedcloudclient_mend")
+    command, output = session.removeprefix("$ ").splitlines()
 
-    assert json.loads(ada.run(patched)) == json.loads(patched.partition("#")[2])
-    assert json.loads(ada.try_run(f"exec 2> /dev/null; {unpatched}").output)["faults"]
+    assert json.loads(ada.run(command)) == json.loads(output)
+    assert json.loads(ada.try_run(f"exec 2> /dev/null; {command} --without-mends").output)["faults"]
 
 
 @pytest.mark.long

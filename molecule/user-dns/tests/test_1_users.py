@@ -19,7 +19,11 @@ from shared.sign_in import Form
 from shared.user_dns import DOMAIN, HOST, URL, Host, User, connect, values
 
 MANUAL = Page("docs/user-dns.md")
-ACME_RECIPES = {"lego": MANUAL.block("# lego"), "certbot": MANUAL.block("# certbot"), "acme.sh": MANUAL.block("# acme.sh")}
+ACME_RECIPES = {
+    "lego": MANUAL.block("lego --email"),
+    "certbot": MANUAL.block("certbot certonly"),
+    "acme.sh": MANUAL.block("acme.sh --issue"),
+}
 CA = "https://checkin.lab.test:14000/dir"
 WIDTH = "return document.documentElement.scrollWidth"
 CUT_OFF = "return [...document.querySelectorAll('pre')].some(each => each.scrollWidth > each.clientWidth)"

@@ -49,7 +49,7 @@ def test_a_user_copies_a_secret_to_their_new_account(node, tmp_path):
     old.store("app/db", VALUES)
     programs = environment(tmp_path, fedcloud=f'exec {shlex.join(COMMAND)} "$@"')
     lines = IDENTITY.section("If the old account still works").block().splitlines()
-    first_login, get, second_login, put = (line.partition("#")[0].rstrip("& ") for line in lines)
+    first_login, get, second_login, put = (line.rstrip("& ") for line in lines)
 
     for user, login, command in ((old, first_login, get), (new, second_login, put)):
         assert login.split() == ["fedcloud", "secret", "login"]
