@@ -11,7 +11,9 @@ from pathlib import Path
 import pytest
 import yaml
 
+from shared.lab import wait_for
 from shared.manual import Page
+from tests.integration.ceremony import Ceremony
 from tests.integration.configured import Configured, declared
 from tests.integration.manual.terminal import environment, output_of
 from tests.integration.plugins import REPOSITORY
@@ -175,6 +177,17 @@ def test_a_hanging_server_is_reported(server: Server) -> None:
     assert code == CRITICAL
     assert "no answer within 0.5 s" in output
     assert time.monotonic() - began < 10
+
+
+def test_a_standby_that_has_lost_the_quorum_is_critical_without_credentials(unsealed: Ceremony) -> None:
+    standby = unsealed.cluster["n2"]
+    wait_for(lambda: probe(standby)[0] == OK, 60, "the standby to reach the active node")
+    unsealed.cluster["n3"].kill()
+    unsealed.cluster["n1"].kill()
+
+    code, output = probe(standby)
+
+    assert (code, "show_status" in output) == (CRITICAL, True), output
 
 
 def test_sealed_and_stopped_servers_are_reported(service: Configured, server: Server) -> None:

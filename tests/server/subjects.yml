@@ -31,6 +31,8 @@ failover:
   test_operate.py:
     - test_leadership_is_handed_over
     - test_a_standby_cannot_answer_the_checkers_ping_by_itself
+  test_probe.py:
+    - test_a_standby_that_has_lost_the_quorum_is_critical_without_credentials
 configuration:
   reconcile/test_vault_config.py:
     - test_second_run_changes_nothing
