@@ -19,11 +19,12 @@ from ansible_collections.egi.secrets.plugins.module_utils.health.model import (
     Finding,
 )
 from ansible_collections.egi.secrets.plugins.module_utils.keys import bundle as bundles
-from ansible_collections.egi.secrets.plugins.module_utils.keys import stored_numbers
+from ansible_collections.egi.secrets.plugins.module_utils.keys import pgp, stored_numbers
 from ansible_collections.egi.secrets.plugins.module_utils.node.checker_reports import report_in
 from ansible_collections.egi.secrets.plugins.module_utils.node.deployed import Recipients, key_digest
 from ansible_collections.egi.secrets.plugins.module_utils.node.updates import HostUpdates
 from ansible_collections.egi.secrets.plugins.module_utils.status.report import Status, status_of
+from ansible_collections.egi.secrets.plugins.plugin_utils import declared_operators
 from ansible_collections.egi.secrets.plugins.plugin_utils.host_results import HostVars, is_left_out, one_line, read_error
 
 
@@ -51,6 +52,15 @@ def _recipients(hosts: list[HostVars]) -> Recipients | None:
     except (AnsibleError, LookupError, OSError, TypeError, ValueError):  # the status must work with a broken inventory
         return None
     return Recipients(operators=operators, hosts=[host["inventory_hostname"] for host in hosts]) if operators else None
+
+
+def _share_holders(host: HostVars) -> dict[str, list[str]]:
+    """Return operator → the fingerprints in their key file, according to a node's inventory; empty if that is unknown."""
+    try:
+        files = declared_operators.by_name(host.get("vault_cluster_operators"), "pgp_key_file")
+        return {name: pgp.fingerprints_in(str(Path(file).expanduser())) for name, file in files.items()}
+    except (AnsibleError, RuntimeError):  # the status must work with a broken inventory
+        return {}
 
 
 def _parts(host: HostVars) -> dict[str, Any]:
@@ -201,6 +211,8 @@ def service_status(
         **_inventory_facts(nodes),
         **_clock_facts(nodes),
     )
+    if bundle and (declared := _share_holders(nodes[0])):
+        findings += keys.former_holders(bundle.keys.operator_keys, declared, outdated_checkout=bool(facts.outdated_checkout))
     status = status_of(states, bundle.root_token if bundle else None, findings, facts)
     left_out = [host["inventory_hostname"] for host in backups if is_left_out(host)]
     return dataclasses.replace(status, not_checked=status.not_checked + left_out)

@@ -3,14 +3,15 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from typing import Any
 
 from ...node import pages
 from ...node.root_record import DISCARD, PLAYBOOK, format_time, newest
-from ..facts import Facts, rule
+from ..facts import UPDATE_CHECKOUT, Facts, rule
 from ..model import (
     COMPARISON,
+    CONTROLLER,
     HISTORY,
     HOST,
     NO_METRIC,
@@ -52,6 +53,10 @@ OLD_THRESHOLD = Check("ThresholdOutdated", WARNING, SERVICE, pages.REKEY,
     "The cluster stores the threshold or the number of shares from before a rekey.",
     "Follow the message in the status. If only one node has old data, replace it with `egi.secrets.operate.replace_site`.",
     why_not_local=NO_METRIC)
+FORMER_HOLDER = Check("FormerShareHolder", WARNING, SERVICE, pages.REKEY,
+    "A valid share belongs to an operator who is not in `vault_cluster_operators`, or to a PGP key that was replaced.",
+    "Update your checkout. If the operator or the key is still missing there, run `egi.secrets.operate.rekey`.",
+    why_not_local=CONTROLLER)
 # fmt: on
 
 
@@ -82,6 +87,26 @@ def root_tokens(facts: Facts) -> Iterator[Finding]:
     yield from root_token_findings(
         [entry["record"] for entry in roots], [entry["attempt"] for entry in roots if entry["attempt"]], now
     )
+
+
+def former_holders(
+    holders: Mapping[str, str], declared: Mapping[str, Collection[str]], *, outdated_checkout: bool
+) -> list[Finding]:
+    """Return a finding if the inventory lacks an operator or a PGP key that has a valid share.
+
+    Args:
+        holders: operator → the fingerprint of the key for which their shares are encrypted.
+        declared: operator of the inventory → the fingerprints in their key file; none if it cannot be read.
+        outdated_checkout: whether the inventory may lack what was applied last.
+    """
+    found = []
+    for name, key in holders.items():
+        if name not in declared:
+            found.append(f"{name} is not in vault_cluster_operators, but has a share that unseals.")
+        elif declared[name] and key not in declared[name]:
+            found.append(f"The pgp_key_file of {name} has another key, but the key {key} has a share that unseals.")
+    advice = UPDATE_CHECKOUT if outdated_checkout else "Run egi.secrets.operate.rekey with the newest inventory."
+    return [FORMER_HOLDER.found(" ".join([*found, advice]))] if found else []
 
 
 def bundle_in(text: str) -> dict[str, Any]:
