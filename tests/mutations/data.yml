@@ -342,9 +342,15 @@
 - fault: An error of rclone quotes a line of rclone.conf
   promise: docs/backup.md, "If the upload fails"
   file: plugins/module_utils/programs/backup/rclone.py
-  old: self.without_config(result.stderr)
-  new: result.stderr
+  old: self.without_config(errors)
+  new: errors
   test: tests/integration/programs/test_sftp_copies.py::test_an_error_quotes_no_line_of_the_configuration
+- fault: A backup counts as copied although a login page has answered the upload
+  promise: docs/backup.md, "Copy the backups to S3 or SFTP"
+  file: plugins/module_utils/programs/backup/rclone.py
+  old: 'if found != original.read(_BYTES_READ_BACK):'
+  new: 'if not found:'
+  test: tests/integration/programs/test_copies.py::test_an_upload_that_has_not_arrived_does_not_count
 - fault: The upload is not tested again after rclone.conf has changed
   promise: docs/backup.md, "Copy the backups to S3 or SFTP"
   file: plugins/module_utils/programs/backup/rclone.py

@@ -1,12 +1,17 @@
 # The role user_dns uses this too. __backup_copy has the `command` that tests the upload, and its `destination`.
 # The command uploads nothing once an upload with these settings has succeeded. The status reports later failures.
-- name: Upload a test file, unless an upload has succeeded (at most 60 s)
+- name: Upload a test file and read it back, unless an upload has succeeded (at most 60 s each)
   ansible.builtin.command:
     argv: "{{ __backup_copy.command }}"
     chdir: /
   register: __backup_upload
   changed_when: __backup_upload.stdout | default('') | trim | length > 0
   failed_when: false  # the next task fails the run at its end
+
+- name: Show the result of the test
+  egi.secrets.show:
+    msg: "{{ inventory_hostname }}: {{ __backup_upload.stdout | trim }}"
+  when: __backup_upload is changed
 
 - name: Fail at the end of the run if the upload has failed
   ansible.builtin.import_role:

@@ -141,6 +141,7 @@ def test_the_recipe_makes_a_copy(host, deploy, trust):
     code, output = deploy(host.variables())
 
     assert (code, [str(Path(name).parent) for name in host.server.uploads()]) == (0, ["egi-secrets-backups/two"]), output
+    assert "counts as write-only" in output.partition("Show the result of the test")[2]
     assert host.known_hosts.stat().st_mode & 0o777 == 0o644
 
 
@@ -203,7 +204,7 @@ def test_the_upload_is_tested_until_it_has_worked_with_these_settings(host):
         with pytest.raises(rclone.RcloneError, match="ssh_known_hosts: no such file or directory"):
             remote.test()
     host.trust_host_keys()
-    assert remote.test() == f"Uploaded sftp:{host.server.uploads()[0]}."
+    assert remote.test().startswith(f"Uploaded sftp:{host.server.uploads()[0]}. The storage refuses to read it back")
 
     host.known_hosts.write_text("")
     assert remote.test() == "", "a later failure is for the status"

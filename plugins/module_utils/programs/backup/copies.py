@@ -8,6 +8,7 @@ from contextlib import suppress
 from dataclasses import replace
 from pathlib import Path
 
+from ...common import files
 from ...common.backup_errors import BackupError
 from ...node_api.settings import Settings
 from . import storage
@@ -16,6 +17,7 @@ from .storage import Stored
 
 RCLONE_CONFIG = "rclone.conf"  # in the settings' directory
 _RECORD = "upload-worked"  # in the state directory
+_SERVER_RECORD = "copy-server"  # in the state directory: the server that has the backups which are marked as copied
 
 
 def run(settings: Settings, state: Path, backups: Iterable[Stored]) -> list[Stored]:
@@ -33,6 +35,9 @@ def run(settings: Settings, state: Path, backups: Iterable[Stored]) -> list[Stor
         return []
     tried: list[Stored] = []
     remote, deadline = _remote(settings, state), time.monotonic() + TIME_LIMIT
+    backups = list(backups)
+    with suppress(OSError):  # the upload reports an rclone.conf that cannot be read, and the next run tries again
+        backups = _without_copies_elsewhere(settings, remote, state / _SERVER_RECORD, backups)
     waiting = [stored for stored in backups if stored.verified and stored.copied_to != settings.copy_to]
     _clean_problems(settings, remote, waiting)
     for backup in sorted(waiting, key=lambda stored: stored.received, reverse=True):
@@ -70,6 +75,24 @@ def _remote(settings: Settings, state: Path) -> Remote:
 def _folder(settings: Settings) -> str:
     """Each host has a folder, because two hosts may receive backups of the same name, encrypted with different keys."""
     return f"{settings.host}/"
+
+
+def _without_copies_elsewhere(settings: Settings, remote: Remote, record: Path, backups: list[Stored]) -> list[Stored]:
+    """Mark all backups as not copied if the remote has another server than in the last run, and return them."""
+    server = remote.server()
+    try:
+        before = record.read_text(encoding="ascii", errors="replace")
+    except FileNotFoundError:  # release 2.1.0 kept no record, and its copies count
+        before = None
+    if not server or server == before:
+        return backups
+    if before is not None:
+        for backup in backups:
+            if backup.copied_to:
+                storage.record(settings.storage, replace(backup, copied_to=""))
+        backups = [replace(backup, copied_to="") for backup in backups]
+    files.write(record, server)
+    return backups
 
 
 def _clean_problems(settings: Settings, remote: Remote, waiting: Iterable[Stored]) -> None:

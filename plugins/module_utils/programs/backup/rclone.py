@@ -24,7 +24,17 @@ _OPTIONS = ("--log-level=ERROR", "--retries=1", "--low-level-retries=2", "--cont
 _WRITE_ONLY = ("--s3-no-check-bucket", "--no-check-dest", "--s3-no-head")
 # An error may name the values of these options, because it would be useless without them.
 _PUBLIC = ("type", "provider", "region", "endpoint", "host", "port", "user", "known_hosts_file", "key_file", "shell_type")
+_PLAIN_VALUE = re.compile(r"[\w.:/~\[\]-]{0,200}")  # not a key in place of its path, or an address with a token
 _SECRET_WORD = re.compile(r"[\w+/=-]{8,}")
+_LOGIN_IN_URL = re.compile(r"(?<=://)[^/\s]*@")
+_OPTION = re.compile(r"([a-z0-9_]+)\s*[=:]\s*(.*)")
+_SERVER_OPTIONS = ("type", "endpoint", "url", "host", "port")
+# Without the first option, rclone takes an object that it may not read for an empty folder, and succeeds.
+_READ_ONE_FILE = ("--s3-no-head-object", "--no-traverse", "--files-from-raw=-")
+_BYTES_READ_BACK = 1024  # enough to tell a file from a login page, or from another backup
+# How S3 and SFTP refuse to read. GLACIER stands for any archived object. A bare HTTP 403 can come from a proxy.
+_STORAGE_REFUSES = re.compile(r'AccessDenied:|Object in GLACIER|.*\b[Pp]ermission denied("? \(SSH_FX_\w+\))?$')
+_NOT_READ_BACK = "The storage refuses to read it back, and counts as write-only. Look for the file with other credentials."
 
 
 class RcloneError(Exception):
@@ -38,24 +48,31 @@ class Remote:
     Attributes:
         config: the path of rclone.conf.
         destination: a folder of a remote, such as `s3:backups`.
-        record: the file that records with which configuration and destination an upload has succeeded.
+        record: the file that records with which configuration and destination an upload has arrived.
     """
 
     config: Path
     destination: str
     record: Path
 
-    def upload(self, file: Path, folder: str = "", seconds: float = TIME_LIMIT) -> None:
-        """Upload a file into a folder below the destination, which is empty or ends with a slash.
+    def upload(self, file: Path, folder: str = "", seconds: float = TIME_LIMIT) -> bool:
+        """Upload a file into a folder below the destination, which is empty or ends with a slash, and read its start back.
+
+        rclone takes every HTTP 200 for a success, even that of a login page.
+
+        Returns:
+            Whether it was read back. If not, the storage lets these credentials only write.
 
         Raises:
-            RcloneError: the upload has failed, or has not finished within `seconds`.
+            RcloneError: the file has not arrived, or a transfer has not finished within `seconds`.
             OSError: rclone.conf cannot be read, or the record cannot be written.
         """
         digest = self._digest()
         self._run("copyto", *_WRITE_ONLY, str(file), self._path(folder + file.name), seconds=seconds)
+        is_read_back = self._read_back(file, folder, min(seconds, TEST_TIME_LIMIT))
         self.record.touch(0o600)  # with the digest, a weak password could be guessed
         self.record.write_bytes(digest)
+        return is_read_back
 
     def test(self, folder: str = "") -> str:
         """Upload a small file, unless an upload with this configuration and destination has succeeded.
@@ -69,12 +86,27 @@ class Remote:
         with tempfile.TemporaryDirectory() as directory:
             file = Path(directory, f"test-{time.time_ns()}.txt")  # a new name, because a server may refuse to overwrite
             file.write_text("egi.secrets has tested the upload with this file. You can delete it.\n")
-            self.upload(file, folder, TEST_TIME_LIMIT)
-        return f"Uploaded {self._path(folder + file.name)}."
+            remark = "" if self.upload(file, folder, TEST_TIME_LIMIT) else f" {_NOT_READ_BACK}"
+        return f"Uploaded {self._path(folder + file.name)}.{remark}"
+
+    def server(self) -> str:
+        """Return a digest of the options that select the server; empty if rclone.conf does not define the remote."""
+        sections: dict[str, dict[str, str]] = {}
+        options: dict[str, str] = {}
+        for line in self._lines():
+            if section := re.fullmatch(r"\[(.*)\]", line):
+                options = sections.setdefault(section[1], {})
+            elif option := _OPTION.fullmatch(line):
+                options[option[1]] = option[2]
+        values, target = [], self.destination
+        while options := sections.pop(target.partition(":")[0], {}):
+            values += [options.get(name, "") for name in _SERVER_OPTIONS]
+            target = options.get("remote", "")  # types such as alias and crypt wrap another remote
+        return hashlib.sha256("\n".join(values).encode()).hexdigest() if values else ""
 
     def names(self) -> str:
         """Return the names of the files at the destination, one on each line."""
-        return self._run("lsf", self._path(""))
+        return self._run("lsf", self._path("")).decode(errors="replace")
 
     def download(self, file: Path) -> None:
         """Download the file of this name from the destination."""
@@ -82,11 +114,12 @@ class Remote:
 
     def without_config(self, message: str) -> str:
         """Return a message without the lines of rclone.conf, and without the values that can be secret."""
-        parts = set()
-        for line in map(str.strip, self.config.read_text(encoding="utf-8", errors="replace").splitlines()):
-            option = re.fullmatch(r"([a-z0-9_]+)\s*[=:]\s*(.*)", line)
+        parts, lines = set(), self._lines()
+        message = _LOGIN_IN_URL.sub("***@", message)  # rclone shows it in another spelling than the file has
+        for line in lines + [_LOGIN_IN_URL.sub("***@", line) for line in lines]:
+            option = _OPTION.fullmatch(line)
             parts.add(line)
-            if not option or option[1] not in _PUBLIC:
+            if not (option and option[1] in _PUBLIC and _PLAIN_VALUE.fullmatch(option[2])):
                 value = option[2] if option else line
                 parts.update([value, *_SECRET_WORD.findall(value.replace(r"\n", " "))])
         for part in sorted(filter(None, parts), key=len, reverse=True):
@@ -95,26 +128,43 @@ class Remote:
             message = re.sub(pattern, "***", message)
         return message
 
+    def _lines(self) -> list[str]:
+        return [line.strip() for line in self.config.read_text(encoding="utf-8", errors="replace").splitlines()]
+
+    def _read_back(self, file: Path, folder: str, seconds: float) -> bool:
+        problem = "The server has accepted the upload, but the file cannot be read back"
+        arguments = ("cat", *_READ_ONE_FILE, f"--head={_BYTES_READ_BACK}", self._path(folder))
+        try:
+            found = self._run(*arguments, stdin=file.name, seconds=seconds)
+        except RcloneError as error:
+            if _STORAGE_REFUSES.match(str(error)):
+                return False
+            raise RcloneError(f"{problem}: {error}") from None
+        with file.open("rb") as original:
+            if found != original.read(_BYTES_READ_BACK):
+                raise RcloneError(f"{problem}: {'it has other content, such as a login page' if found else 'it is missing'}")
+        return True
+
     def _digest(self) -> bytes:
-        return hashlib.sha256(f"{self.destination}\n".encode() + self.config.read_bytes()).hexdigest().encode()
+        # The first words keep it apart from the digests of release 2.1.0, which read nothing back.
+        return hashlib.sha256(f"read back\n{self.destination}\n".encode() + self.config.read_bytes()).hexdigest().encode()
 
     def _path(self, name: str) -> str:
         # `sftp:` is the account's home, and `sftp:/` the root.
         return f"{self.destination}{'' if self.destination.endswith((':', '/')) else '/'}{name}"
 
-    def _run(self, *arguments: str, seconds: float = TIME_LIMIT) -> str:
+    def _run(self, *arguments: str, stdin: str = "", seconds: float = TIME_LIMIT) -> bytes:
         command = ["rclone", f"--config={self.config}", *_OPTIONS, *arguments]
         try:
-            result = subprocess.run(
-                command, input="", capture_output=True, encoding="utf-8", errors="replace", timeout=seconds, check=False
-            )
+            result = subprocess.run(command, input=stdin.encode(), capture_output=True, timeout=seconds, check=False)
         except subprocess.TimeoutExpired:
             raise RcloneError(f"The transfer did not finish within {seconds:.0f} s") from None
         except OSError as error:
             raise RcloneError(f"rclone cannot be started: {error.strerror}") from None
         if result.returncode:
             # Keep only the last error, because rclone prints one for each attempt.
-            reason = re.split(r'Failed to (?:"[^"]*"|[^:"])+: ', self.without_config(result.stderr))[-1]
+            errors = result.stderr.decode(errors="replace")
+            reason = re.split(r'Failed to (?:"[^"]*"|[^:"])+: ', self.without_config(errors))[-1]
             raise RcloneError(" ".join(reason.split()) or f"rclone has ended with the status {result.returncode}")
         return result.stdout
 
