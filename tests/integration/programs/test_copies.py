@@ -1,6 +1,7 @@
 """When a backup counts as copied, and what the errors of a copy show. It uses the real rclone."""
 
 import hashlib
+import shutil
 import threading
 from dataclasses import replace
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
@@ -12,6 +13,7 @@ from ansible_collections.egi.secrets.plugins.module_utils.common.backup_errors i
 from ansible_collections.egi.secrets.plugins.module_utils.node_api.settings import Settings
 from ansible_collections.egi.secrets.plugins.module_utils.programs.backup import copies, storage
 from tests.integration.servers import LOOPBACK, free_ports
+from tests.project_files import ROOT
 from tests.system_programs import need
 
 PAGE = b"<html>AccessDenied: permission denied. Please log in.</html>"
@@ -138,6 +140,13 @@ def test_no_backup_counts_as_copied_to_another_server(host, s3, monkeypatch, opt
     host.config.write_text(f"{config}{option} = other\n")
 
     assert (len(host.run()), host.run()) == (2, [])
+
+
+def test_the_stored_record_of_the_server_is_recognised(host):
+    host.run()
+    shutil.copytree(ROOT / "tests/samples/copy-server", host.home, dirs_exist_ok=True)
+
+    assert host.run() == []
 
 
 def test_older_backups_wait_for_a_new_server_that_is_down(host, s3):
