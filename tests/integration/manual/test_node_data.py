@@ -45,6 +45,25 @@ def test_the_data_stays_if_the_server_does_not_stop(data, tmp_path, commands):
     assert (result.returncode, result.stdout, (data / "vault.db").exists()) == (1, "", True)
 
 
+def test_the_data_is_not_moved_over_other_data(data, tmp_path):
+    (tmp_path / "srv/openbao").mkdir(parents=True)
+    (tmp_path / "srv/openbao/vault.db").write_text("other")
+
+    result = run(below(tmp_path, MOVE), tmp_path, environment(tmp_path, systemctl="touch stopped"))
+
+    assert sorted(file.read_text() for file in tmp_path.rglob("vault.db")) == ["first", "other"]
+    assert (result.returncode, "is not empty" in result.stderr, (tmp_path / "stopped").exists()) == (1, True, False)
+
+
+def test_the_data_is_moved_to_a_new_filesystem(data, tmp_path):
+    (tmp_path / "srv/openbao/lost+found/#12").mkdir(parents=True)
+
+    output_of(below(tmp_path, MOVE), tmp_path, environment(tmp_path, systemctl="true"))
+
+    assert list(tmp_path.rglob("vault.db")) == [tmp_path / "srv/openbao/vault.db"]
+    assert (tmp_path / "srv/openbao").stat().st_mode & 0o777 == 0o700
+
+
 def test_data_that_was_moved_aside_survives_a_repetition_and_a_wipe_until_it_is_deleted(data, tmp_path):
     def remaining_after(commands):
         output_of(below(tmp_path, commands), tmp_path, environment(tmp_path, systemctl="true"))

@@ -185,6 +185,38 @@ def test_the_data_of_the_old_vault_is_moved_only_after_it_has_stopped(tmp_path, 
     assert [path.exists() for path in old.values()] == [bool(failing)] * 3
 
 
+def test_the_old_vault_is_left_alone_if_one_of_its_paths_is_missing(tmp_path):
+    old = {path: tmp_path / path[1:] for path in ("/etc/vault.d", "/opt/vault", "/usr/lib/systemd/system/vault.service")}
+    old["/etc/vault.d"].mkdir(parents=True)
+    others = {"/etc/secrets-migration-fence.nft": "fence", "/root/old-vault": "kept"}
+    recipe = Page("docs/migration.md").block("/root/old-vault", old | others)
+
+    result = run(recipe, tmp_path, environment(tmp_path, systemctl="touch stopped"))
+
+    assert (result.returncode != 0, "/opt/vault" in result.stderr) == (True, True)
+    assert (old["/etc/vault.d"].exists(), sorted(each.name for each in tmp_path.iterdir())) == (True, ["bin", "etc"])
+
+
+def test_an_old_site_prints_its_keys_only_if_it_has_recorded_the_reset(tmp_path):
+    (tmp_path / "unseal-bundle.json").write_text('"bundle_id": "abc"')
+    places = {"/var/lib/secrets-backup": tmp_path / "missing", "/etc/openbao": tmp_path}
+
+    result = run(Page("docs/runbooks/restore-cluster.md").block("restore-missed", places), tmp_path, environment(tmp_path))
+
+    assert (result.returncode != 0, result.stdout) == (True, "")
+
+
+@pytest.mark.parametrize("scanned", ["", "# storage.example.org:22 SSH-2.0-OpenSSH_10.0"], ids=["nothing", "banner"])
+def test_both_steps_say_that_an_sftp_server_has_sent_no_keys(tmp_path, scanned):
+    need("ssh")
+    page, variables = Page("docs/backup.md").section("SFTP"), environment(tmp_path, **{"ssh-keyscan": f"echo '{scanned}'"})
+
+    for recipe in (page.block("ssh-keyscan"), page.block("mktemp", {"/etc/ssh/ssh_known_hosts": "known_hosts"})):
+        result = run(recipe, tmp_path, variables)
+        assert (result.returncode != 0, "no keys" in result.stderr) == (True, True)
+    assert not list(tmp_path.glob("known_hosts*"))
+
+
 @pytest.mark.parametrize("problems", [[], ["vault-ifca is sealed"]])
 def test_a_script_prints_the_problems_and_succeeds_only_without_any(tmp_path, problems):
     need("jq")
