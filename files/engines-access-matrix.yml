@@ -17,11 +17,18 @@ rows:
   - { what: list the ids of the CA's keys, kind: api, path: pki/keys/, only: l, may: { all*: l } }
   - { what: the URLs in certificates, kind: api, path: pki/config/urls, may: { plans*: r, configurator: ru } }
   - { what: the values for templates in these URLs, kind: api, path: pki/config/cluster, may: { all*: r } }
+  - { what: the settings of the revocation list, kind: api, path: pki/config/crl, may: { plans*: r, configurator: ru } }
   - { what: the deletion of expired certificates, kind: api, path: pki/config/auto-tidy, may: { plans*: r, configurator: ru } }
   - { what: list the roles of a CA, kind: api, path: pki/roles/, only: l, may: { all*: l } }
   - { what: a role of a CA, kind: api, path: pki/roles/web, may: { plans*: r, configurator: rud } }
   - { what: issue a certificate, kind: api, path: pki/issue/web, may: {} }
   - { what: sign a certificate, kind: api, path: pki/sign/web, may: {} }
+  - { what: list the serial numbers of certificates, kind: api, path: pki/certs/, only: l, may: { configurator: l } }
+  - { what: list certificates with their names, kind: api, path: pki/certs/detailed/, only: l, may: { configurator: l } }
+  - { what: list the revoked certificates, kind: api, path: pki/certs/revoked/, only: l, may: { configurator: l } }
+  - { what: revoke a certificate, kind: api, path: pki/revoke, may: { configurator: u } }
+  - { what: rebuild the revocation list, kind: api, path: pki/crl/rotate, may: { configurator: r } }
+  - { what: revoke the CA, kind: api, path: pki/issuer/default/revoke, may: {} }
   - { what: the SSH CA (reading returns its public key), kind: api, path: ssh/config/ca, may: { plans*: r, configurator: ru } }
   - { what: a role of the SSH CA, kind: api, path: ssh/roles/admins, may: { plans*: r, configurator: rud } }
   - { what: sign an SSH key, kind: api, path: ssh/sign/admins, may: {} }

@@ -31,6 +31,7 @@ from ansible_collections.egi.secrets.plugins.module_utils.reconcile import (
     users_path,
 )
 from ansible_collections.egi.secrets.plugins.module_utils.reconcile.apply import Result, Run
+from ansible_collections.egi.secrets.plugins.module_utils.reconcile.engines import mistakes
 from ansible_collections.egi.secrets.plugins.module_utils.reconcile.objects import Ident
 from ansible_collections.egi.secrets.plugins.module_utils.reconcile.plan import NO_CHANGES, Plan
 from ansible_collections.egi.secrets.plugins.module_utils.reconcile.report import diff_of, kept_objects, steps_of
@@ -206,6 +207,7 @@ def _validated(declared: dict[str, Any], declaration: declare.Declaration, optio
     problems = [*declaration.policy_problems(), *operator_clients.problems(declared, options["operator_client_ids"])]
     if options["strict"]:
         problems += [message for messages in refusals.find(declaration).values() for message in messages]
+        problems += mistakes.in_all(declaration.objects)
     if problems:
         raise DeclarationError("\n".join(problems))
     shown = ("type", "auth", "alias", "policy", "token_policies", "default_role", "oidc_client_id")

@@ -153,7 +153,7 @@ class Run:
         """Return a result with the changes inside the mounts, which only the run may know, and with notes on its plan."""
         plan = contents.added_to(result.plan)
         notes = [f"{ident} existed before it was declared. This project manages it from now on." for ident in plan.adopted]
-        notes += [*access.lingering_permissions([*declared, *contents.objects], plan), *contents.notes()]
+        notes += [*access.lingering_permissions([*declared, *contents.objects], plan), *contents.notes(plan.removed)]
         notes += [
             f"WARNING: {ident} is converted to KV version 2, which cannot be undone. Its secrets move to "
             f"{ident.name}/data/, so clients and policies with the old paths stop working."

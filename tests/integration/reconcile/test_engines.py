@@ -4,8 +4,6 @@ import base64
 import itertools
 import json
 import subprocess
-from copy import deepcopy
-from dataclasses import dataclass
 from unittest.mock import patch
 
 import pytest
@@ -20,90 +18,18 @@ from ansible_collections.egi.secrets.plugins.module_utils.errors import (
     RefusedError,
     SecretsError,
 )
-from ansible_collections.egi.secrets.plugins.module_utils.reconcile import access, apply, declare, grants, ledger, review
+from ansible_collections.egi.secrets.plugins.module_utils.reconcile import access, apply, grants, ledger, review
 from tests import failing_reads
-from tests.integration.configured import Configured, complete, declared
 from tests.integration.plugins import REPOSITORY
-from tests.integration.reconcile.declarations import policy, running
+from tests.integration.reconcile.own_mounts import ADMINS, ROOT, WEB, engines, pki, serving
 from tests.system_programs import need
 
-ROOT = {"common_name": "Test CA", "ttl": "365d", "key_type": "ec", "organization": ["EGI"]}
-WEB = {"allowed_domains": ["example.org"], "allow_subdomains": True, "max_ttl": "72h", "key_type": "ec"}
-ADMINS = {
-    "key_type": "ca",
-    "allow_user_certificates": True,
-    "allowed_users": ["admin", "deploy"],
-    "default_extensions": [{"permit-pty": ""}],
-    "allowed_user_key_lengths": {"ed25519": 0, "rsa": [4096, 3072]},
-    "ttl": "30m",
-}
 _numbers = itertools.count()
-
-
-def pki(path, objects):
-    return {"path": path, "type": "pki", "tune": {"max_lease_ttl": "3650d"}, "objects": objects}
-
-
-def engines(at):
-    return [
-        pki(
-            f"{at}/pki",
-            {
-                "root/generate/internal": ROOT,
-                "config/urls": {"issuing_certificates": "https://ca.test/ca"},
-                "roles/web": WEB,
-            },
-        ),
-        {"path": f"{at}/ssh", "type": "ssh", "objects": {"config/ca": {"key_type": "ed25519"}, "roles/admins": ADMINS}},
-        {"path": f"{at}/transit", "type": "transit", "objects": {"keys/app": {"auto_rotate_period": "30d"}}},
-        {"path": f"{at}/kv", "type": "kv-v2", "objects": {"config": {"max_versions": 3, "delete_version_after": "90m"}}},
-    ]
-
-
-@dataclass
-class Service:
-    """A server with the operators' logins. No run has an access token, so none may need the test of their login."""
-
-    configured: Configured
-    root: Client
-
-    def declaration(self, mounts=(), auth=(), remove=()):
-        base = declared(self.configured.provider, vos=[], quotas=[])
-        reviewer = {"name": "egi-secrets-review", "file": "egi-secrets-review.hcl"}
-        more = {"mounts": mounts, "auth": auth, "policies": [policy("app"), reviewer]}
-        given = complete(base | {kind: [*base[kind], *deepcopy(each)] for kind, each in more.items()})
-        return declare.read(given, REPOSITORY / "files/policies", remove)
-
-    def run(self, *mounts, login="configurator", auth=(), remove=()):
-        """Apply as `configurator`, or plan with another login."""
-        client = self.reviewer() if login == "review" else self.configured.log_in(login)
-        run = apply.Run(client, self.declaration(mounts, auth, remove), Secret(""), access_only=False)
-        return run.run(check_mode=login != "configurator")
-
-    def converge(self, *mounts, **more):
-        first, second = self.run(*mounts, **more), self.run(*mounts, login="operator", **more)
-        assert (list(first.problems), second.plan.steps, second.changed) == ([], [], False)
-        return first
-
-    def reviewer(self):
-        body = {"policies": ["egi-secrets-review"], "no_default_policy": True}
-        return self.configured.client(self.root.write("auth/token/create", body)["auth"]["client_token"])
-
-    def keys(self, at):
-        """Return what identifies the keys of `engines`. A second CA would change it."""
-        return {
-            *(f"{name}/{key}" for name in ("pki/keys", "ssh/issuers") for key in self.root.names(f"{at}/{name}")),
-            self.root.read(f"{at}/pki/cert/ca")["certificate"],
-            self.root.read(f"{at}/ssh/config/ca")["public_key"],
-            str(self.root.read(f"{at}/transit/keys/app")["keys"]),
-        }
 
 
 @pytest.fixture(scope="module", params=["openbao", pytest.param("vault", marks=pytest.mark.long)])
 def service(request, tmp_path_factory, authority):
-    with running(tmp_path_factory.mktemp("engines"), authority, request.param) as plain:
-        service = Service(plain.configured, plain.root)
-        apply.Run(service.root, service.declaration(), Secret(""), access_only=False, test_login=False).run(check_mode=False)
+    with serving(tmp_path_factory.mktemp("engines"), authority, request.param) as service:
         yield service
 
 
@@ -198,7 +124,7 @@ def test_manual_changes_are_drift_and_are_reset(service, at):
 
 
 def test_undeclared_roles_and_permissions_go_but_keys_and_settings_stay(service, at):
-    service.converge()
+    service.converge(pki(f"{at}/pki", {}))
     texts = {
         name: service.root.read(f"sys/policies/acl/{name}") for name in ("configurator", "operator", "egi-secrets-review")
     }
@@ -641,6 +567,7 @@ VALID = {
 NOT_TRIED = {"backend", "cidr_list", "exclude_cidr_list", "port", "key_type", "generate_lease", "token_strictly_bind_ip"}
 NOT_TRIED |= {"signature_bits"}  # Vault 2.0 returns 256 for every value
 NOT_TRIED |= {"max_versions", "revoked_safety_buffer"}  # they are never reset
+NOT_TRIED |= {"auto_rebuild"}  # enable_delta needs it
 NOT_TRIED |= {"issuer_ref"}  # it needs a CA
 NOT_TRIED |= {"tidy_revocation_list"}  # another name of tidy_revoked_certs
 # Only in Vault Enterprise.

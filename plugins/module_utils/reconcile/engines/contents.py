@@ -9,7 +9,7 @@ mount, and the run fails at its end. That is not reported through the writer, wh
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from dataclasses import dataclass, field, replace
 from functools import cache
@@ -27,7 +27,7 @@ from ..live import Live
 from ..objects import INNER, DeclaredObject, Ident, about, api_path
 from ..plan import COMPARE, NO_CHANGES, Plan, Step
 from ..write import Writer
-from . import keys, needs, paths, schema
+from . import keys, mistakes, needs, paths, revocation, schema
 from .paths import Place
 
 UNKNOWN = "(known after apply)"
@@ -105,9 +105,9 @@ class Contents:
             raise DeclarationError("\n".join(problems))
         refusals.enforce(self._found.refused, refusals.written_by(self._found.plan.steps))  # `problems` has the others
         self.fingerprints = self._found.fingerprints() | ledger.fingerprints
-        self._staying = [
-            ident for ident, place in paths.locate(self._dropped, live.content).items() if not place.form.folder
-        ]
+        self._staying = {
+            ident: place for ident, place in paths.locate(self._dropped, live.content).items() if not place.form.folder
+        }
 
     def added_to(self, plan: Plan) -> Plan:
         """Return a plan with the results of the last comparison."""
@@ -121,6 +121,7 @@ class Contents:
             return {}
         existing = (self._found.live.present - self._found.conflicts.keys()) | self._done
         idents = {each for each in self._places if each.kind != "key" or each in existing or self._ledger.has(each)}
+        idents -= {each.ident for each in self.objects if each.implied}
         idents |= self._found.plan.removed - self._done
         return {kind: {each.name for each in idents if each.kind == kind} for kind in INNER}
 
@@ -134,9 +135,18 @@ class Contents:
         unread = [f"{ident}: {error}" for ident, error in sorted(self._unread.items()) if ident in self._places]
         return [*conflicts, *unread, *(each for ident in sorted(found.refused) for each in found.refused[ident])]
 
-    def notes(self) -> list[str]:
-        """Return messages about the objects that the last comparison could not read, or that no run corrects."""
-        notes = [f"{each} is no longer declared. It stays as it is until its mount is removed." for each in self._staying]
+    def notes(self, removed: Collection[Ident]) -> list[str]:
+        """Return messages about the objects that the last comparison could not read, or that no run corrects.
+
+        Args:
+            removed: what the run removes, which can include mounts.
+        """
+        notes = [
+            f"{ident} is deleted permanently with its mount."
+            if place.mount in removed
+            else f"{ident} is no longer declared. It stays as it is until its mount is removed."
+            for ident, place in self._staying.items()
+        ]
         for ident, error in self._found.unknown.items():
             denied = isinstance(error, RefusedError) and error.status == FORBIDDEN
             reason = f"{UNKNOWN}, because the run adds the permission to read it." if denied else error
@@ -194,6 +204,8 @@ class Contents:
             keys.write(self._server, step.declared, step.after, generate=step.action == "create")
         else:  # a write of a role resets the fields that it omits
             self._server.write(api_path(step.ident), {**step.after, **step.declared.content})
+        if (place := self._places[step.ident]).form is paths.PKI_CRL:
+            revocation.rebuild(self._server, place)
 
     # --- comparison ----------------------------------------------------------------------------------------------------
 
@@ -224,11 +236,14 @@ class Contents:
                     return
             if ident in objects:
                 self._check_needs(objects[ident], found, exists=ident in existing)
+                objects[ident] = mistakes.without_ignored(self._places[ident].form, objects[ident])
             if ident in existing:
                 found.live.present.update(listed(existing[ident]))
                 if (content := self._read(ident, existing[ident], objects.get(ident))) is not None:
                     found.live.present.add(ident)
                     found.live.content[ident] = content
+            if ident in objects and objects[ident].implied:
+                objects[ident] = revocation.completed(objects[ident], found.live.content.get(ident, {}))
 
         found.unknown.update(self._server.try_each([*objects, *removable], read)[1])
         for ident in objects.keys() - found.unknown.keys() - found.invalid.keys():
@@ -253,7 +268,8 @@ class Contents:
         arguments = (self._server if exists else None, self._places[item.ident], item.content, self._declared)
         if messages := list(needs.missing_issuer(*arguments)):
             found.conflicts[item.ident] = messages
-        if messages := list(needs.missing_cluster(*arguments)):
+        form, given = self._places[item.ident].form, self._declared[item.ident]
+        if messages := [*mistakes.find(form, given), *needs.missing_cluster(*arguments)]:
             found.refused[item.ident] = [about(item.ident, each) for each in messages]
 
     def _check_key(self, item: DeclaredObject, found: _Comparison) -> None:
@@ -264,8 +280,11 @@ class Contents:
                 found.conflicts[ident] = [_REPLACED.format(recorded, present)]
         elif self._ledger.has(ident):
             found.conflicts[ident] = [_LOST]
-        elif messages := list(needs.short_mount_lifetime(self._places[ident], item.content, self._declared)):
-            found.refused[ident] = [about(ident, each) for each in messages]
+        else:
+            place = self._places[ident]
+            too_short = needs.short_mount_lifetime(place, item.content, self._declared)
+            for message in (*too_short, *mistakes.split_subject(place.form, self._declared[ident])):
+                found.refused.setdefault(ident, []).append(about(ident, message))
 
     def _read(self, ident: Ident, place: Place, declared: DeclaredObject | None) -> Mapping[str, Any] | None:
         if declared and ident.kind == "key":

@@ -10,8 +10,8 @@ from ..compare import same, seconds
 from ..fields import TOKEN, normalised
 from ..objects import DeclaredObject, Ident, about
 from ..operator_clients import listed
-from . import certificates
-from .paths import CERTIFICATE, FORBIDDEN, PKI_CA, PKI_ROLE, PKI_TIDY, SSH_ROLE, Form, places_of
+from . import certificates, revocation
+from .paths import CERTIFICATE, FORBIDDEN, NAME_RULE, PKI_CA, PKI_CRL, PKI_ROLE, PKI_TIDY, SSH_ROLE, Form, places_of
 
 _RECIPE = "For other paths, see docs/engines.md#manage-other-paths."
 
@@ -30,12 +30,16 @@ def read(mount: DeclaredObject, given: Json) -> tuple[list[DeclaredObject], list
         place = next((each for each in places if each.form.matches(str(path))), None)
         if not place:
             valid = ", ".join(each.form.path.replace("+", "<name>") for each in places) or "none"
-            problems.append(about(mount.ident, f"`objects` has {path!r}, but this type accepts: {valid}. {_RECIPE}"))
+            is_name = any("+" in each.form.path and str(path).startswith(each.form.path.rstrip("+")) for each in places)
+            advice = f"{NAME_RULE} Rename it." if is_name else _RECIPE
+            problems.append(about(mount.ident, f"`objects` has {path!r}, but this type accepts: {valid}. {advice}"))
             continue
         content, found = _content(place.form, {} if settings is None else settings)
+        content = revocation.with_defaults(content) if place.form is PKI_CRL else content
         item = DeclaredObject(place.ident(path), content, fields=TOKEN if place.form is CERTIFICATE else {})
         problems += [about(item.ident, each) for each in found or _problems(place.form, item)]
         objects.append(item)
+    objects += [revocation.implied(each) for each in places if each.form is PKI_CRL and PKI_CRL.path not in given]
     return objects, problems
 
 

@@ -22,6 +22,7 @@ from cryptography.x509 import NameOID
 from ... import values
 from ...api.server import Server
 from ...errors import RefusedError
+from ...node import pages
 from ..field_types import DURATION
 from ..objects import DeclaredObject, api_path
 from .paths import PKI_CA, SSH_CA, Place
@@ -30,7 +31,7 @@ FINGERPRINT = "fingerprint"  # the field in which `read` returns that of a CA
 _TIMEOUT = 90.0  # seconds to generate a key; a large RSA key can take a minute
 _NO_SSH_CA = ("no default issuer currently configured", "keys haven't been configured yet")  # OpenBao, Vault
 _BACKDATING = 3600  # seconds by which the lifetime of a CA may differ from its ttl
-_SUBJECT = {
+SUBJECT = {
     "country": NameOID.COUNTRY_NAME,
     "locality": NameOID.LOCALITY_NAME,
     "organization": NameOID.ORGANIZATION_NAME,
@@ -98,7 +99,7 @@ def _of_certificate(certificate: x509.Certificate, declared: Json) -> dict[str, 
     def subject(attribute: x509.ObjectIdentifier) -> list[str]:
         return [str(each.value) for each in certificate.subject.get_attributes_for_oid(attribute)]
 
-    found: dict[str, Any] = {name: subject(attribute) for name, attribute in _SUBJECT.items()}
+    found: dict[str, Any] = {name: subject(attribute) for name, attribute in SUBJECT.items()}
     found |= {
         "common_name": "".join(subject(NameOID.COMMON_NAME)),
         "serial_number": "".join(subject(NameOID.SERIAL_NUMBER)),
@@ -156,7 +157,7 @@ def _data(server: Server, path: str) -> dict[str, Any]:
 def _require_none(server: Server, folder: str) -> None:
     if server.names(folder):
         message = (
-            f"No CA is generated, because {folder} has a key, although the mount has no default issuer. Set the default "
-            "issuer, or remove the CA from `objects`."
+            f"No CA is generated, because {folder} has a key, although the mount has no default issuer. Restore the issuer "
+            f"of that key, or remove the CA from `objects` and declare it in a new mount. See {pages.LOST_CA}."
         )
         raise RefusedError(server.node.name, HTTPStatus.CONFLICT, [], message)

@@ -17,6 +17,7 @@ FORBIDDEN = ("allow_plaintext_backup", "exportable", "private_key", "public_key"
 _PUBLIC_PKI_PATHS = ("cert/ca", "issuers/")  # reading these needs no permission
 _MARKER = "\n# Generated from the key `objects` of the mounts and auth methods.\n"
 _NAME = r"[A-Za-z0-9_]([A-Za-z0-9_.-]{0,198}[A-Za-z0-9_])?"
+NAME_RULE = "A name has up to 200 letters, digits, dots, dashes and _, and neither begins nor ends with a dot or a dash."
 
 Mounts = Mapping[Ident, Mapping[str, Any]]
 
@@ -31,6 +32,7 @@ class Form:
         kind: kind of the objects' `Ident`.
         reads: further paths that a comparison reads. Those that end in a slash are listed.
         writes: further paths that a run writes.
+        runbooks: further paths that only `WRITER` may use, each with its capability.
     """
 
     engine: str
@@ -38,6 +40,7 @@ class Form:
     kind: str
     reads: tuple[str, ...] = ()
     writes: tuple[str, ...] = ()
+    runbooks: tuple[tuple[str, str], ...] = ()
 
     @property
     def folder(self) -> str:
@@ -49,11 +52,19 @@ class Form:
         return bool(re.fullmatch(self.path.replace("+", _NAME), path))
 
 
+# For docs/runbooks/revoke-certificate.md. Reading a certificate needs no permission.
+_REVOKING = (
+    ("certs/", "list"),
+    ("certs/detailed/", "list"),
+    ("certs/revoked/", "list"),
+    ("revoke", "update"),
+    ("crl/rotate", "read"),
+)
 PKI_CA = Form("pki", "root/generate/internal", "key", reads=("config/issuers", "keys/"))
 PKI_ROLE = Form("pki", "roles/+", "object")
 PKI_URLS = Form("pki", "config/urls", "object", reads=("config/cluster",))
 PKI_CLUSTER = Form("pki", "config/cluster", "object")
-PKI_CRL = Form("pki", "config/crl", "object")
+PKI_CRL = Form("pki", "config/crl", "object", runbooks=_REVOKING)  # each declared pki mount has it
 PKI_TIDY = Form("pki", "config/auto-tidy", "object")
 SSH_CA = Form("ssh", "config/ca", "key", reads=("issuers/",))
 SSH_ROLE = Form("ssh", "roles/+", "object", reads=("issuers/",))
@@ -117,7 +128,8 @@ def misplaced(objects: Iterable[DeclaredObject], mounts: Mounts) -> dict[Ident, 
 
 
 def paths_of_runs(objects: Collection[DeclaredObject]) -> set[str]:
-    """Return the API paths that runs and health checks use to compare these objects."""
+    """Return the API paths that runs and health checks use to compare the objects that the inventory names."""
+    objects = [each for each in objects if not each.implied]
     found = {api_path(each.ident) for each in objects}
     for place in declared_places(objects).values():
         further = (place.form.folder, *place.form.reads, *(_PUBLIC_PKI_PATHS if place.form.engine == "pki" else ()))
@@ -153,6 +165,8 @@ def _rules(place: Place, *, writes: bool) -> list[str]:
         granted[form.path] = []  # it can only be written
     for path in (form.path, *form.writes) if writes else ():
         granted[path] = ["create", *granted.get(path, ()), "update", *(["delete"] if form.folder else [])]
+    if writes:
+        granted |= {path: [capability] for path, capability in form.runbooks}
     denied = "\n  denied_parameters = {\n" + "".join(f"    {name} = []\n" for name in FORBIDDEN) + "  }\n"
     return [
         f'path "{place.prefix}{path}" {{\n  capabilities = {json.dumps(capabilities)}\n'

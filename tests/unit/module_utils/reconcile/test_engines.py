@@ -4,6 +4,7 @@ import pytest
 
 from ansible_collections.egi.secrets.plugins.module_utils.errors import DeclarationError
 from ansible_collections.egi.secrets.plugins.module_utils.reconcile import declare, policies, refusals
+from ansible_collections.egi.secrets.plugins.module_utils.reconcile.engines import mistakes
 from tests.integration.configured import Provider, complete, declared
 from tests.integration.servers import Authority
 
@@ -32,6 +33,7 @@ def texts(declaration):
         ("pki", "root/generate/exported", {}, "this type accepts"),
         ("pki", "roles/*", {}, "this type accepts"),
         ("pki", "roles/a/../../root", {}, "this type accepts"),
+        ("ssh", "roles/ada@egi.eu", {}, "A name has up to 200 letters, digits, dots, dashes and _, .* Rename it"),
         ("kv", "config", {}, "accepts: none"),
         ("userpass", "users/ada", {}, "accepts: none"),
         ("pki", "roles/web", ["a"], "not a mapping"),
@@ -79,6 +81,22 @@ def test_a_private_key_is_refused_and_not_printed(kind, path, name, text):
         read(kind, {path: {name: text}})
 
     assert "horse" not in str(error.value)
+
+
+@pytest.mark.parametrize(
+    ("path", "fields", "message"),
+    [
+        (ROOT, {"common_name": 2027, "ttl": "1d"}, "common_name is the number 2027"),
+        (ROOT, {"common_name": "CA", "ttl": "1d", "key_usage": "CertSign,KeyUsageCRLSign"}, "has KeyUsageCRLSign"),
+        ("config/crl", {"expiry": "6h", "auto_rebuild_grace_period": "12h"}, "not shorter than expiry"),
+        ("config/crl", {"expiry": "6h", "auto_rebuild_grace_period": "12h", "auto_rebuild": False}, None),
+        ("roles/a", {"key_usage": "", "ext_key_usage": ["serverAUTH"], "postal_code": "01067", "key_bits": 2048}, None),
+    ],
+)
+def test_a_field_that_the_server_would_misread_is_found_without_a_server(path, fields, message):
+    found = mistakes.in_all(read("pki", {path: fields}).objects)
+
+    assert [message in each for each in found] == [True] * bool(message)
 
 
 def test_only_mounts_with_objects_add_permissions():
