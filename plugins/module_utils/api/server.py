@@ -16,7 +16,16 @@ from ..common import snapshot_download
 from ..errors import IncompleteListError, RefusedError, UnreachableError, shortened
 from ..raft import NO_ACTIVE_NODE, TAKEOVER
 from ..waiting import Wait, reporting
-from .transport import Node, NoResponseError, Response, Secret, TimedOutError, Transport, original_error
+from .transport import (
+    ConnectTimedOutError,
+    Node,
+    NoResponseError,
+    Response,
+    Secret,
+    TimedOutError,
+    Transport,
+    original_error,
+)
 
 RATE_LIMIT_PATIENCE = 30.0  # seconds to keep retrying; the users' rate limits also apply to the controller
 TOO_MANY = 429
@@ -29,6 +38,7 @@ _REDIRECT_STATUSES = range(300, 400)
 _READS = ("GET", "LIST")
 _PAUSE = 0.5
 _CHUNK = 1 << 20
+_SLOW_ADVICE = " If the node is only busy, add -e vault_cluster_request_timeout=60."
 # These lists have an entry for each user or token. The server builds and audits a whole list before it responds.
 _ACCESSORS = "auth/token/accessors"
 _LONG_LISTS = ("identity/entity/id", "identity/entity-alias/id", _ACCESSORS)
@@ -175,14 +185,17 @@ class Server:
         return self._timeout, max(self._timeout, response)
 
     def _send(self, method: str, path: str, token: Secret | None, **options: object) -> Response:
-        """Send a request. If the connection breaks, retry a read once. Never retry a write, which may have succeeded."""
+        """Send a request. Retry a read once if it breaks or is slow. Never retry a write, which may have succeeded."""
         may_repeat = method in _READS
         while True:
             try:
                 return self._transport.send(method, path, token, **options)
             except NoResponseError as error:
-                if not may_repeat or isinstance(error, TimedOutError):
-                    raise self._unreachable(method, path, error) from None
+                timed_out = isinstance(error, TimedOutError)
+                # A second wait would not help with a node that is down, or with a request that has its own long timeout.
+                is_slow = timed_out and not isinstance(error, ConnectTimedOutError) and "timeout" not in options
+                if not may_repeat or (timed_out and not is_slow):
+                    raise self._unreachable(method, path, error, _SLOW_ADVICE if is_slow else "") from None
                 may_repeat = False
 
     def _refusal(self, method: str, path: str, status: int, text: bytes) -> RefusedError:
@@ -199,13 +212,13 @@ class Server:
         )
         return RefusedError(self.node.name, status, reasons, message)
 
-    def _unreachable(self, method: str, path: str, error: Exception) -> UnreachableError:
+    def _unreachable(self, method: str, path: str, error: Exception, advice: str = "") -> UnreachableError:
         original = original_error(error)
         cause = f"TLS: {original}" if isinstance(original, ssl.SSLError) else type(original).__name__
         return UnreachableError(
             self.node.name,
             f"{self.node.name} ({self.node.url}) did not respond to {method} {shortened(path)} ({cause}). Check the cluster "
-            "with egi.secrets.operate.show_status, then run this again.",
+            f"with egi.secrets.operate.show_status, then run this again.{advice}",
         )
 
     def ask_leader(self, timeout: float) -> tuple[int, bytes]:

@@ -29,6 +29,7 @@ Response = requests.Response
 NoResponseError = requests.RequestException
 HandshakeError = requests.exceptions.SSLError  # subclass of NoResponseError
 TimedOutError = requests.Timeout  # subclass of NoResponseError
+ConnectTimedOutError = requests.ConnectTimeout  # subclass of TimedOutError
 
 LOST_TIMEOUT = 1.0  # connect timeout in seconds for a node whose host SSH could not reach
 

@@ -6,10 +6,11 @@ import os
 from collections.abc import Iterator
 
 import pytest
+import requests
 
 from ansible_collections.egi.secrets.plugins.module_utils.api import server as subject
 from ansible_collections.egi.secrets.plugins.module_utils.api.api import Api
-from ansible_collections.egi.secrets.plugins.module_utils.api.transport import Node, Secret
+from ansible_collections.egi.secrets.plugins.module_utils.api.transport import Node, Secret, Transport
 from ansible_collections.egi.secrets.plugins.module_utils.errors import IncompleteListError, RefusedError, UnreachableError
 from tests.integration.servers import Authority
 from tests.tls_services import context_of, serving
@@ -166,3 +167,45 @@ def test_an_error_shortens_a_very_long_path(server_and_responses, status, monkey
     with pytest.raises((RefusedError, UnreachableError), match="30008 characters") as raised:
         server.delete(f"secrets/{name}")
     assert len(str(raised.value)) < 500
+
+
+@pytest.fixture
+def late(monkeypatch):
+    """The errors with which the next requests end before they are sent."""
+    errors, send = [], Transport.send
+
+    def send_or_fail(*arguments, **options):
+        if errors:
+            raise errors.pop(0)
+        return send(*arguments, **options)
+
+    monkeypatch.setattr(Transport, "send", send_or_fail)
+    return errors
+
+
+def test_a_slow_read_is_repeated_once(server_and_responses, late):
+    server, queued = server_and_responses
+    queued += [DONE]
+    late += [requests.ReadTimeout]
+    assert server.read("x") == {"a": 1}
+
+    late += [requests.ReadTimeout] * 2
+    with pytest.raises(UnreachableError, match="-e vault_cluster_request_timeout="):
+        server.read("x")
+
+
+@pytest.mark.parametrize(
+    ("method", "path", "error"),
+    [
+        ("DELETE", "x", requests.ReadTimeout),
+        ("GET", "x", requests.ConnectTimeout),
+        ("LIST", "identity/entity/id", requests.ReadTimeout),
+    ],
+    ids=["a write", "a node that is down", "a list that has had five minutes"],
+)
+def test_other_timeouts_are_not_repeated(server_and_responses, late, method, path, error):
+    server, queued = server_and_responses
+    queued += [DONE]
+    late += [error]
+    with pytest.raises(UnreachableError):
+        server.request(method, path)
