@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import json
 import re
-from collections.abc import Iterator, Mapping
+from collections.abc import Collection, Iterator, Mapping
 from functools import cache
 from pathlib import Path
 from string import Template
@@ -133,13 +133,19 @@ def problems(name: str, text: str) -> list[str]:
         return [str(error)]
 
 
-def refusals(name: str, text: str) -> list[str]:
-    """Return a message for each error that the server's copy of a policy can have too. See refusals.py."""
+def refusals(name: str, text: str, versioned: Collection[str] = ()) -> list[str]:
+    """Return a message for each error that the server's copy of a policy can have too. See refusals.py.
+
+    Args:
+        name: name of the policy.
+        text: its text, with all variables filled in.
+        versioned: the paths of the declared mounts with KV version 2.
+    """
     try:
         return [
             f"Policy {name}, path {path!r}: {problem}"
             for path, fields in _rules(name, text)
-            for problem in policy_values.problems(path, fields)
+            for problem in (*policy_values.problems(path, fields), *policy_values.unmatched(path, versioned))
         ]
     except UnreadableError as error:
         return [str(error)]
@@ -264,4 +270,4 @@ def _path_problems(name: str, path: str, fields: Mapping[str, Any]) -> Iterator[
             f"{', '.join(sorted(CAPABILITIES))}."
         )
     if "*" in path.rstrip("*") or path.endswith("**"):
-        yield f"Policy {name}, path {path!r}: * is only allowed at the end. Use + for one part in the middle."
+        yield f"Policy {name}, path {path!r}: * is only allowed at the end. {policy_values.WHOLE_PART}"

@@ -1,18 +1,47 @@
-"""Finds paths and values in a policy's rule that the server refuses.
+"""Finds paths and values in a policy's rule that the server refuses, and paths that cannot match what they seem to.
 
-Source: internal/vault/policy/policy.go and sdk/helper/identitytpl/templating.go of OpenBao.
+Source: internal/vault/policy/policy.go, internal/builtin/logical/kv and sdk/helper/identitytpl/templating.go of OpenBao.
 """
 
 from __future__ import annotations
 
 import datetime as dt
 import re
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Callable, Iterable, Iterator, Mapping
 from typing import Any
 
 from .. import values
 
 _FILTER = "list_scan_response_keys_filter_path"
+WHOLE_PART = "A + replaces only a whole part, as in a/+/b. For a part of a name, write a rule for each name, or end it in *."
+# A + at the beginning or the end of a word. Names such as c++ and ada+ci@egi.eu are meant literally.
+_PARTIAL_PLUS_RE = re.compile(r"(^|[-_.])\+(?![+*])|(?<!\+)\+($|[-_.])")
+_KV_FOLDERS = ("data", "metadata", "detailed-metadata", "subkeys", "delete", "undelete", "destroy")
+
+
+def unmatched(path: str, versioned: Iterable[str]) -> Iterator[str]:
+    """Return a message if the server accepts a path, but the rule has no effect.
+
+    Args:
+        path: the path of a rule.
+        versioned: the paths of the declared mounts with KV version 2.
+    """
+    if any(part != "+" and _PARTIAL_PLUS_RE.search(part) for part in path.split("/")):
+        yield f"this + is no wildcard. {WHOLE_PART}"
+    path = path.removeprefix("/")
+    for mount in (each for each in versioned if path.startswith(f"{each}/")):
+        if not _is_in_kv_api(rest := path.removeprefix(f"{mount}/")):
+            yield (
+                f"it matches no secret, because {mount} has KV version 2. Write {mount}/data/{rest} for the content, and "
+                f"{mount}/metadata/{rest} for lists and versions."
+            )
+
+
+def _is_in_kv_api(path: str) -> bool:
+    """Return whether a pattern can match a path of KV version 2. A rule for the mount itself shows it in the web UI."""
+    if path in ("", "config") or path.partition("/")[0] in ("+", *_KV_FOLDERS):
+        return True
+    return path.endswith("*") and any(each.startswith(path.removesuffix("*")) for each in ("config", *_KV_FOLDERS))
 
 
 def problems(path: str, fields: Mapping[str, Any]) -> Iterator[str]:

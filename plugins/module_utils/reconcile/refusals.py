@@ -15,7 +15,8 @@ from . import policies
 from .candidate import OPERATORS_ROLES
 from .compare import seconds
 from .declare import Declaration
-from .fields import OLDER_NAMES
+from .engines.paths import KV_CONFIG, places_of
+from .fields import JWT_ROLE, OLDER_NAMES
 from .objects import LOGINS, DeclaredObject, Ident, about, policies_of
 from .plan import COMPARE, Step
 
@@ -29,9 +30,12 @@ def find(declaration: Declaration, written: Collection[Ident] = ()) -> dict[Iden
     """
     objects = {each.ident: each for each in declaration.all_objects({})}
     checked = {*declaration.distinct_policies(), *(ident for ident in written if ident.kind == "policy")}
-    found = {ident: policies.refusals(ident.name, objects[ident].content["policy"]) for ident in checked}
+    mounts = {ident: each.content for ident, each in objects.items() if ident.kind == "mount"}
+    versioned = [place.mount.name for place in places_of(mounts) if place.form is KV_CONFIG]
+    found = {ident: policies.refusals(ident.name, objects[ident].content["policy"], versioned) for ident in checked}
     for ident in (ident for ident in objects if ident.kind in (*LOGINS, "config")):
-        found[ident] = [about(ident, each) for each in _lasting_operator_login(objects[ident], objects)]
+        messages = (*_lasting_operator_login(objects[ident], objects), *_literal_patterns(objects[ident]))
+        found[ident] = [about(ident, each) for each in messages]
     return {ident: found[ident] for ident in sorted(found) if found[ident]}
 
 
@@ -65,6 +69,16 @@ def _lasting_operator_login(login: DeclaredObject, objects: Mapping[Ident, Decla
             yield f"it gives the policy {policy}, and no removal ends its tokens. Set token_max_ttl to {limit} or less."
         if _seconds(settings.get("token_period")):
             yield f"it gives the policy {policy}, and its tokens could be renewed for ever. Remove token_period (or period)."
+
+
+def _literal_patterns(role: DeclaredObject) -> Iterator[str]:
+    if role.fields is not JWT_ROLE:
+        return
+    if "*" in (subject := role.content.get("bound_subject", "")):
+        yield f"bound_subject cannot be a pattern. Write bound_claims: {{sub: {subject!r}}} and bound_claims_type: glob."
+    for claim, bound in role.content.get("bound_claims", {}).items():
+        if "*" in str(bound) and role.content.get("bound_claims_type") != "glob":
+            yield f"it binds {claim} to {bound!r}, but the server compares the * literally. Add bound_claims_type: glob."
 
 
 def _seconds(duration: object) -> int:

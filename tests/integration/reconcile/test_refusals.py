@@ -100,3 +100,66 @@ def test_new_generated_rules_do_not_count_as_a_change_of_a_refused_policy(servic
     (problem,) = service.run(with_more(service, policies=policies, mounts=mounts)).succeeded()["problems"]
 
     assert ("has a heredoc" in problem, root.read("auth/approle/role/leaked")) == (True, None)
+
+
+ARCHIVE = {"path": "archive", "type": "kv-v2"}
+RULES = [{"name": "rules", "file": "rules.hcl"}]
+
+
+def write_rule(service, path):
+    text = f'path "{path}" {{ capabilities = ["deny"] }}\n'
+    (service.policy_dir / "rules.hcl").write_text(text)
+    return text
+
+
+@pytest.mark.parametrize(
+    ("path", "advice"),
+    [
+        ("secrets/team-+/*", "only a whole part"),
+        ("secrets/+.example.org/a", "only a whole part"),
+        ("archive/admin", "archive/data/admin"),
+        ("/archive/admin*", "archive/data/admin*"),
+        ("archive/config/db", "archive/data/config/db"),
+        ("archive/{{identity.entity.id}}/*", "archive/data/{{identity.entity.id}}/*"),
+    ],
+)
+def test_a_rule_that_cannot_match_is_refused_unless_the_server_has_it(service, root, path, advice):
+    service.run(with_more(service, mounts=[ARCHIVE], roles=[role("approle", "leaked")])).succeeded()
+    text, wanted = write_rule(service, path), with_more(service, mounts=[ARCHIVE], policies=RULES)
+
+    assert advice in service.run(wanted).refused()
+
+    root.write("sys/policies/acl/rules", {"policy": text})
+    (problem,) = service.run(wanted).succeeded()["problems"]
+    assert (advice in problem, root.read("auth/approle/role/leaked")) == (True, None)
+
+
+@pytest.mark.parametrize(
+    "path",
+    [
+        *("secrets/+/a", "secrets/c++/*", "secrets/users/ada+ci@egi.eu/*", "secrets/admin", "archives/admin"),
+        *("archive/*", "archive/", "archive/+/admin", "archive/de*", "archive/config", "archive/detailed-metadata/*"),
+    ],
+)
+def test_a_rule_that_can_match_is_accepted(service, path):
+    write_rule(service, path)
+    service.run(with_more(service, mounts=[ARCHIVE], policies=RULES), validate_only=True, strict=True).succeeded()
+
+
+@pytest.mark.parametrize(
+    "bound", [{"bound_claims": {"ref": ["main", "release-*"]}}, {"bound_subject": "repo:egi/*"}], ids=["claim", "subject"]
+)
+def test_a_pattern_in_a_claim_needs_glob(service, root, bound):
+    settings = {"role_type": "jwt", "user_claim": "sub", **bound}
+    wanted = with_more(service, roles=[role("jwt", "job", **settings)])
+
+    assert "bound_claims_type: glob" in service.run(wanted).refused()
+
+    root.write("auth/jwt/role/job", settings)
+    (problem,) = service.run(wanted).succeeded()["problems"]
+    assert ("bound_claims_type: glob" in problem, root.read("auth/approle/role/leaked")) == (True, None)
+
+    patterns = {"bound_claims": {"ref": "release-*", "sub": "repo:egi/*"}, "bound_claims_type": "glob"}
+    working = role("jwt", "job", role_type="jwt", user_claim="sub", **patterns)
+    assert service.run(with_more(service, roles=[working])).succeeded()["problems"] == []
+    assert service.log_in("job", "repo:egi/app", ref="release-1").read("auth/token/lookup-self")
