@@ -7,6 +7,7 @@
 #                 -e as_job=true logs in as a GitHub Actions job, whose ID token must be in OIDC_ACCESS_TOKEN.
 # Host down       Not affected, because it only needs the API of the active node.
 # Exit code       The exit code is 0. With -e fail_on_drift=true, it is 2 if the service differs from the inventory.
+#                 Without plan_file, it is also 2 if Ansible would hide a name in the plan (docs/playbooks.md#hidden-text).
 ---
 - name: Plan the changes of the configuration
   hosts: "{{ lookup('egi.secrets.hosts', 'vault') }}"
@@ -29,6 +30,8 @@
       ansible.builtin.import_role:
         name: vault_config
         tasks_from: review
+      vars:
+        __vault_config_for_approval: "{{ plan_file is not defined }}"  # the printed plan is the only one
       check_mode: true
 
     - name: Warn if the checkout is not up to date

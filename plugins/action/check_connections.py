@@ -10,11 +10,10 @@ from urllib.parse import urlsplit
 
 from ansible.errors import AnsibleConnectionFailure, AnsibleError
 from ansible.plugins.action import ActionBase
-from ansible.utils.display import Display
 
 from ansible_collections.egi.secrets.plugins.module_utils import values
 from ansible_collections.egi.secrets.plugins.module_utils.node import connections
-from ansible_collections.egi.secrets.plugins.plugin_utils import specs
+from ansible_collections.egi.secrets.plugins.plugin_utils import specs, terminal
 
 _JOIN_PORT_VARIABLES = {"vault_api_port": "vault_api_address", "vault_cluster_port": "vault_cluster_address"}
 _SSH = "backup_ssh_port"
@@ -86,9 +85,9 @@ class ActionModule(ActionBase):
                 if new and target.variable in _JOIN_PORT_VARIABLES and not options["warn_only"]:
                     problems.append(message)
                 else:
-                    Display().warning(f"{message} {_ADVICE}")
+                    terminal.warn(f"{message} {_ADVICE}")
             elif state == connections.CLOSED and target.variable == _SSH:
-                Display().warning(f"No SSH server responds at {target}, so it gets no backups. Set {_SSH} for that host.")
+                terminal.warn(f"No SSH server responds at {target}, so it gets no backups. Set {_SSH} for that host.")
         return result | ({"failed": True, "msg": "\n".join([*problems, _ADVICE])} if problems else {})
 
 

@@ -10,7 +10,6 @@ from typing import Any, ClassVar
 from ansible import context
 from ansible.errors import AnsibleError
 from ansible.plugins.action import ActionBase
-from ansible.utils.display import Display
 
 from ansible_collections.egi.secrets.plugins.module_utils.common.file_types import is_dir, is_file
 from ansible_collections.egi.secrets.plugins.plugin_utils import (
@@ -18,6 +17,7 @@ from ansible_collections.egi.secrets.plugins.plugin_utils import (
     known_variables,
     preload,
     specs,
+    terminal,
     typed_input,
     unread_files,
 )
@@ -73,7 +73,7 @@ class ActionModule(ActionBase):
         problems = [each.message for each in found if each.fatal or (each.ignored and args["applies_inventory"])]
         warned = [each.message for each in found if each.message not in problems]
         for message in warned:
-            Display().warning(message)
+            terminal.warn(message)
         if problems:
             return result | {"failed": True, "msg": "\n".join([*problems, "Nothing was changed."])}
         return result | {"changed": False, "warned": warned}

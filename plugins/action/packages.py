@@ -8,9 +8,8 @@ from typing import Any, ClassVar
 
 from ansible.errors import AnsibleActionFail
 from ansible.plugins.action import ActionBase
-from ansible.utils.display import Display
 
-from ansible_collections.egi.secrets.plugins.plugin_utils import specs
+from ansible_collections.egi.secrets.plugins.plugin_utils import specs, terminal
 
 _APT_CACHE_MAX_AGE = 600  # seconds; long enough for all roles in a run to share one `apt update`
 _ABSENT_STATES = ("not-installed", "config-files")  # package states in dpkg-query(1)
@@ -55,7 +54,7 @@ class ActionModule(ActionBase):
         if _TIME_DAEMON in options["names"] and not result.get("failed"):
             outcome = self._ensure_time_service(task_vars)
             if outcome.get("failed"):  # only warn, so that a mirror outage does not block repairs
-                Display().warning(
+                terminal.warn(
                     f"{(task_vars or {}).get('inventory_hostname')} has no time service. {_TIMESYNCD}: {outcome.get('msg')}"
                 )
             elif outcome["changed"]:

@@ -11,14 +11,14 @@ from collections.abc import Callable, Mapping
 from typing import TYPE_CHECKING, Any
 
 from ansible import context
+from ansible.executor.task_result import CallbackTaskResult
 from ansible.plugins.callback.default import CallbackModule as Default
 from ansible.utils.display import Display
 
-from ansible_collections.egi.secrets.plugins.plugin_utils import terminal
+from ansible_collections.egi.secrets.plugins.plugin_utils import masking, terminal
 
 if TYPE_CHECKING:
     from ansible.executor.stats import AggregateStats
-    from ansible.executor.task_result import CallbackTaskResult
     from ansible.playbook.play import Play
     from ansible.playbook.task import Task
 
@@ -49,10 +49,12 @@ _MAX_ERROR_LINES = 10  # number of output lines that are shown for a failed comm
 
 
 def _unless_verbose(method: Callable[..., None]) -> Callable[..., None]:
-    """With -v, let the default callback handle this event."""
+    """With -v, let the default callback handle this event. Both need the keys of a result unmasked."""
 
     @functools.wraps(method)
     def wrapper(self: CallbackModule, *arguments: object, **options: object) -> None:
+        if arguments and isinstance(arguments[0], CallbackTaskResult):
+            masking.restore_keys(arguments[0].result)
         (getattr(Default, method.__name__) if Display().verbosity else method)(self, *arguments, **options)
 
     return wrapper
@@ -130,6 +132,7 @@ class CallbackModule(Default):
     def v2_on_file_diff(self, result: CallbackTaskResult) -> None:
         """Print the diff as the default callback does."""
         self.progress("")
+        masking.restore_keys(result.result)
         super().v2_on_file_diff(result)
 
     def v2_playbook_on_stats(self, stats: AggregateStats) -> None:

@@ -5,9 +5,8 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 
 from ansible.plugins.lookup import LookupBase
-from ansible.utils.display import Display
 
-from ansible_collections.egi.secrets.plugins.plugin_utils import login_options
+from ansible_collections.egi.secrets.plugins.plugin_utils import login_options, terminal
 
 DOCUMENTATION = """
 name: has_login
@@ -44,5 +43,5 @@ class LookupModule(LookupBase):
             return [given]
         problem = agent.refusal if agent.token() else agent.failure
         if problem:
-            Display().warning(f"Steps that need a login are skipped. {problem}")
+            terminal.warn(f"Steps that need a login are skipped. {problem}")
         return [not problem]

@@ -20,11 +20,18 @@ from typing import Any, ClassVar
 
 from ansible.errors import AnsibleActionFail, AnsibleError
 from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
-from ansible.utils.display import Display
 
+from ansible_collections.egi.secrets.plugins.module_utils.api.transport import Secret
 from ansible_collections.egi.secrets.plugins.module_utils.common import processes
 from ansible_collections.egi.secrets.plugins.module_utils.errors import CeremonyError, SecretsError
-from ansible_collections.egi.secrets.plugins.plugin_utils import lock_renewal, login_options, pipelining, specs, terminal
+from ansible_collections.egi.secrets.plugins.plugin_utils import (
+    lock_renewal,
+    login_options,
+    masking,
+    pipelining,
+    specs,
+    terminal,
+)
 from ansible_collections.egi.secrets.plugins.plugin_utils.task_arguments import SecretAction
 
 # Option → the inventory variable that provides its default.
@@ -95,6 +102,9 @@ class Operation(SecretAction):
         self.variables = task_vars
         options = self._options()
         secrets = {options["token"], options["jwt"], *self.secrets(options)} - {""}
+        for secret in secrets:
+            masking.register(secret)
+        Secret.watchers.add(masking.register)  # for the tokens and shares that the operation gets later
         refused = False
         lock = self.variables.get(lock_renewal.VARIABLE, {}) if self.renews_lock else {}
         with contextlib.redirect_stderr(_Progress()), _raising_on_interrupt(), lock_renewal.renewing(lock, options):
@@ -138,7 +148,7 @@ class Operation(SecretAction):
 
     def warn(self, message: str) -> None:
         """Show a warning."""
-        Display().warning(message)
+        terminal.warn(message)
 
     def run_on_host(self, module: str, options: Mapping[str, Any], *, secret: bool = False) -> dict[str, Any]:
         """Run a module on the task's host, and return its result.

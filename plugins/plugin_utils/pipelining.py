@@ -11,7 +11,8 @@ import contextlib
 from ansible import constants as C  # noqa: N812 - as in Ansible itself
 from ansible.errors import AnsibleActionFail, AnsibleError
 from ansible.plugins.connection import ConnectionBase
-from ansible.utils.display import Display
+
+from ansible_collections.egi.secrets.plugins.plugin_utils import terminal
 
 # With these task variables, a module does not log its arguments on the host, whether or not the task has no_log.
 NO_JOURNAL = {"ansible_no_target_syslog": True}
@@ -41,5 +42,5 @@ def require(connection: ConnectionBase) -> None:
     problem = turn_on(connection)
     if problem:
         message = f"No secret was sent: {problem}"
-        Display().warning(message)  # also warn, because no_log would hide the failure message
+        terminal.warn(message)  # also warn, because no_log would hide the failure message
         raise AnsibleActionFail(message)

@@ -21,12 +21,17 @@ NODE = {"vault_node_id": "one", "vault_api_address": "https://one.test:9", "vaul
 OPERATION = """
 import os, sys, time
 from pathlib import Path
+from ansible_collections.egi.secrets.plugins.module_utils.api.transport import Secret
 from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Operation
 class ActionModule(Operation):
     OPTIONS = {"does": {"type": "str"}, "place": {"type": "path"}}
     def operate(self, given):
         if given["does"] == "raise":
             raise KeyError(given["token"])
+        if given["does"] == "tell":
+            sys.stderr.write(f"told {given['token']}.")
+            for secret in (Secret("a-share-that-nobody-may-see"), Secret("short")):
+                self.warn(f"warned of {secret.reveal()}.")
         if given["does"] == "fail on the host":
             return self.run_on_host("egi.secrets.opened_backup", {})
         if given["does"] == "wait":
@@ -83,6 +88,7 @@ TASKS: dict[str, dict[str, Any]] = {
     "unknown option": {"egi.secrets.step_down": {"node": "one", "nodes": []}},
     "no number": {"egi.secrets.step_down": {"node": "one", "timeout": "a"}},
     "returns": {"test.own.own": {"does": "{{ inventory_hostname }}"}, "check_mode": True},
+    "tells": {"test.own.own": {"does": "tell"}},
     "raises": {"test.own.own": {"does": "raise"}},
     "module fails": {
         "test.own.own": {"does": "fail on the host"},
@@ -175,3 +181,10 @@ def test_operations_finish_under_nohup_with_several_forks_and_beside_an_async_ta
 
     assert (playbook.returncode, len(list(tmp_path.glob("written-*")))) == (0, 3), printed
     wait_for((tmp_path / "async").exists, 60)
+
+
+def test_a_token_or_a_share_in_a_warning_or_a_progress_message_is_hidden(played: tuple[dict[str, Any], str]) -> None:
+    _, output = played
+
+    assert "nobody-may-see" not in output
+    assert [text for text in ("warned of $REDACTED$.", "told $REDACTED$.", "warned of short.") if text not in output] == []

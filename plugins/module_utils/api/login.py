@@ -35,7 +35,7 @@ class AgentToken(Secret):
 
     def reveal(self) -> str:
         """Return a valid token, or an empty string if the agent fails."""
-        return self.agent.token()
+        return Secret(self.agent.token()).reveal()  # the watchers must get each token
 
 
 def access_token(options: Mapping[str, Any]) -> Secret:

@@ -10,8 +10,9 @@ Two layers use it: api.py for the calls that must not be repeated, and server.py
 from __future__ import annotations
 
 import ssl
+from collections.abc import Callable
 from dataclasses import dataclass
-from typing import Any
+from typing import Any, ClassVar
 from urllib.parse import urlsplit
 
 from ..common.http_client import api_path
@@ -38,9 +39,12 @@ class Secret:
     """A secret value. Its representation, and so logs and tracebacks, do not show it."""
 
     __slots__ = ("_value",)
+    watchers: ClassVar[set[Callable[[str], None]]] = set()  # each gets every new value, to hide it in the output
 
     def __init__(self, value: str) -> None:
         self._value = value
+        for watcher in self.watchers:
+            watcher(value)
 
     def reveal(self) -> str:
         """Return the value in clear text."""

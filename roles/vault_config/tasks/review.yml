@@ -19,6 +19,9 @@
 - name: Show the changes
   egi.secrets.show:
     msg: "{{ vault_config_outcome.markdown }}"
+    needed: >-
+      {{ vault_config_outcome.markdown.splitlines() | select('match', '- ') if __vault_config_for_approval | default(false) else [] }}
+    remedy: To read the plan anyway, add -e plan_file=plan.md, because Ansible hides nothing in a file.
   run_once: true
 
 - name: Fail at the end of the run if the service is not as declared

@@ -4,6 +4,7 @@ import json
 import sys
 
 import pytest
+from ansible.parsing.vault import VaultLib, VaultSecret
 
 from tests.integration.reconcile.test_pull_request import Repository
 from tests.integration.test_access import OPERATOR, running
@@ -63,3 +64,28 @@ def test_an_undeclared_auth_method_fails_a_run_and_is_only_reported_by_a_plan(tm
             command = f"ansible-playbook -i inventory egi.secrets.operate.{playbook}"
             output = repository.run(command, code, OIDC_ACCESS_TOKEN=service.checkin.token(OPERATOR))
             assert output.count("auth:people is not declared") == 1, output
+
+
+def test_a_plan_that_would_hide_a_name_fails_unless_it_is_written_to_a_file(tmp_path, people):
+    repository = Repository(tmp_path / "my-secrets", people)
+    (repository.folder / "sudo").write_text("newcomer")
+    (repository.folder / "password").write_text("made for the test")
+    encrypted = VaultLib().encrypt("vault_cluster_threshold: 2", VaultSecret(b"made for the test"))
+    (repository.folder / "encrypted.yml").write_bytes(encrypted)
+    with running(tmp_path) as service:
+        repository.set(**{key: value for key, value in service.variables.items() if not key.endswith("_operators")})
+        repository.set(vault_config_vos=json.loads(json.dumps(service.declared["vos"])))
+        repository.variables["vault_config_operators"][2]["subject"] = "newcomer2@egi.eu"
+        repository.set()
+
+        def plan(options, code):
+            command = f"ansible-playbook -i inventory egi.secrets.operate.plan_config {options}"
+            return repository.run(command, code, OIDC_ACCESS_TOKEN=service.checkin.token(OPERATOR))
+
+        for cause in ("-e @encrypted.yml --vault-password-file password", "--become-password-file sudo"):
+            output = plan(cause, 2)
+            assert output == Mentions("encrypted as a whole", "every name", "sudo password", "-e plan_file=")
+            assert "becomes an operator" not in output
+
+        assert plan("--become-password-file sudo -e plan_file=plan.md", 0).count("A part of the output is hidden") == 1
+        assert "newcomer2@egi.eu" in (repository.folder / "plan.md").read_text()
