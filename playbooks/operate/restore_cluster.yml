@@ -76,6 +76,7 @@
           ansible.builtin.include_role:
             name: vault_server
           vars:
+            __vault_server_restoring: true
             # With ACME, the CA must find the generic names here.
             node_certificate_take_names: true  # noqa: var-naming[no-role-prefix] - for the role that this one includes
           when: inventory_hostname == __recovery_first_node

@@ -1,8 +1,8 @@
 # Tries the download of the server, the identity provider and the DynDNS service from the controller.
 # Runbook: docs/runbooks/try-services.md
 #
-# What it does    It downloads and verifies the release, and tries the inventory's logins on a temporary server on the controller.
-#                 It prints one line for each step. It never contacts the nodes or a running service.
+# What it does    It downloads and verifies the release. On temporary servers on the controller, it tests that release, and tries the
+#                 inventory's logins. It prints one line for each step. It never contacts the nodes or a running service.
 # Requirements    You need an access token (docs/playbooks.md). You need no host, SSH, root, PGP key or TLS file.
 # Options         -e vo=<name> also tries the device login for that VO. You sign in with a browser.
 #                 -e dyndns=<generic name> also sends the name's current address to the DynDNS service, once. Read the runbook first.
@@ -15,7 +15,7 @@
   strategy: linear
   gather_facts: false
   vars:
-    __steps: "{{ [__release_step] + __login_steps + __dyndns_steps }}"
+    __steps: "{{ [__release_step, __test_step] + __login_steps + __dyndns_steps }}"
     __failed_steps: "{{ __steps | selectattr('result', 'eq', 'FAILED') | map(attribute='name') }}"
   tasks:
     - name: Check the options and the variables
@@ -44,6 +44,28 @@
         - name: Record the failure of the download
           ansible.builtin.set_fact:
             __release_step: { name: Release, result: FAILED, text: "{{ ansible_failed_result.msg }}" }
+
+    - name: Test the release
+      run_once: true
+      block:
+        - name: Store and read secrets on a temporary server
+          ansible.builtin.import_role:
+            name: vault_config
+            tasks_from: try-release
+          vars:
+            __vault_config_try_before: report
+          when: __release_step.result == 'passed'
+
+        - name: Record the result of the test
+          ansible.builtin.set_fact:
+            __test_step: "{{ {'name': 'Release test'} | combine(__passed if __release_step.result == 'passed' else __no_release) }}"
+          vars:
+            __passed: { result: passed, text: "Secrets, lockers and wrapped responses come back unchanged, and only to their owners." }
+            __no_release: { result: not tested, text: "The step 'Release' must pass first." }
+      rescue:
+        - name: Record the failure of the test
+          ansible.builtin.set_fact:
+            __test_step: { name: Release test, result: FAILED, text: "{{ ansible_failed_result.msg }}" }
 
     - name: Try the identity provider
       run_once: true

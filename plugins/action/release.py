@@ -46,7 +46,7 @@ class ActionModule(Operation):
     def operate(self, options: dict[str, Any]) -> dict[str, Any]:
         """Download a server release to the controller, and verify it."""
         if options["newest_url"]:
-            self._warn_if_old(options["version"], options["newest_url"])
+            self._warn_if_old(options["version"], options["newest_url"], options["product"])
         signature = None
         if options["signature_url"]:
             if not options["signing_key_file"]:
@@ -81,9 +81,9 @@ class ActionModule(Operation):
             "architecture": releases.architecture_of(obtained.path),
         }
 
-    def _warn_if_old(self, version: str, url: str) -> None:
+    def _warn_if_old(self, version: str, url: str, product: str) -> None:
         try:
-            newest = newest_release.newest(url)
+            newest = newest_release.newest(url, product)
         except newest_release.UnknownError as error:
             self.warn(str(error))
             return

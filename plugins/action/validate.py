@@ -34,6 +34,7 @@ class ActionModule(Operation):
         # ports and audit devices of the inventory.
         # `ca` checks that this host would not get a certificate from a CA that clients do not trust yet.
         # `versions` checks that the hosts of the play can change to `vault_version`.
+        # `join` does the same as `versions`, and checks that a new host would not be the first to run a faulty release.
         # `restart` does the same as `versions`, and checks the free disk space against `rolling_restart_min_free`.
         # `cluster` checks that the hosts of the play form one cluster, in which the members of the inventory are healthy
         # voters.
@@ -59,6 +60,7 @@ class ActionModule(Operation):
                 "settings",
                 "ca",
                 "versions",
+                "join",
                 "restart",
                 "cluster",
                 "recovery",
@@ -85,6 +87,7 @@ class ActionModule(Operation):
             "settings": server.check_settings,
             "ca": server.check_ca,
             "versions": cluster.check_versions,
+            "join": cluster.check_join,
             "restart": cluster.check_restart,
             "cluster": cluster.check_cluster,
             "recovery": recovery.check_recovery,

@@ -1,14 +1,14 @@
-"""Filters for the alert about a newer release."""
+"""Filters for the releases of the server."""
 
 from __future__ import annotations
 
 from collections.abc import Callable
 
-from ansible_collections.egi.secrets.plugins.module_utils.cluster import newest_release
+from ansible_collections.egi.secrets.plugins.module_utils.cluster import faulty_releases, newest_release, rolling
 
 DOCUMENTATION = """
 name: releases
-short_description: Internal. Describe the alert about a newer release
+short_description: Internal. Choose and compare releases of the server
 description:
   - Internal to this collection. It can change in any release.
 """
@@ -19,4 +19,9 @@ class FilterModule:
 
     def filters(self) -> dict[str, Callable[..., object]]:
         """Return the filters by name."""
-        return {"newer_release_pattern": newest_release.newer_pattern, "release_list_url": newest_release.list_url}
+        return {
+            "newer_release_pattern": newest_release.newer_pattern,
+            "release_list_url": newest_release.list_url,
+            "releases_in_use": rolling.releases_in_use,
+            "usable_release": faulty_releases.usable,
+        }

@@ -18,7 +18,7 @@ pytestmark = pytest.mark.long
 
 def last_play(tmp_path, playbook, monitoring, **node):
     """Run the play with an /etc/prometheus of its own, and without systemd. Return its output."""
-    node |= {"vault_version": "2.8.1", "vault_newest_release_url": "file:///releases"}
+    node |= {"vault_product": "openbao", "vault_version": "2.8.1", "vault_newest_release_url": "file:///releases"}
     inventory = {"vault": {"hosts": {"one": node}}, "monitoring": {"hosts": monitoring}}
     (tmp_path / "hosts.yml").write_text(json.dumps(inventory))
     plays = yaml.safe_load((REPOSITORY / f"playbooks/operate/{playbook}.yml").read_text())

@@ -150,7 +150,7 @@ def test_two_operators_with_one_key_are_refused(check: Check, tmp_path: Path) ->
 
 
 def test_only_a_first_installation_warns_of_a_newer_release(check: Check, tmp_path: Path) -> None:
-    (tmp_path / "releases").write_text('[{"tag_name": "v2.6.6"}, {"tag_name": "v2.7.3"}]')
+    (tmp_path / "releases").write_text('[{"tag_name": "v2.6.6"}, {"tag_name": "v2.7.3"}, {"tag_name": "v2.7.4"}]')
     url = (tmp_path / "releases").as_uri()
 
     output = check(vault_newest_release_url=url)

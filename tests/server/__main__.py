@@ -24,7 +24,7 @@ def choose_binary(options: argparse.Namespace) -> Path:
     """Return the binary to test, and check that it is the requested release."""
     variables, wanted = binaries.settings(Path(options.vars).expanduser() if options.vars else None), options.version
     if wanted == "newest":
-        wanted = newest_release.newest(variables["vault_newest_release_url"])
+        wanted = newest_release.newest(variables["vault_newest_release_url"], "openbao")
     wanted = wanted.removeprefix("v")
     binary = Path(options.binary).expanduser().absolute() if options.binary else binaries.signed(wanted, variables)
     found = version_of(binary)

@@ -91,6 +91,9 @@ backup:
     - test_a_backup_is_taken_stored_elsewhere_and_verified
     - test_lost_secrets_of_one_folder_are_written_back
     - test_a_backup_is_restored_to_a_bare_server
+users-secrets:
+  try_services/test_release.py:
+    - test_secrets_come_back_unchanged_and_only_to_their_owners
 stored-data:
   recovery/test_lost_data.py:
     - test_the_last_raft_entry_is_read_from_the_disk

@@ -1,4 +1,4 @@
-"""Finds the newest release of the server, by the order of versions.
+"""Finds the newest release of the server, by the order of versions. A faulty release counts as the one to use in its place.
 
 GitHub's "latest" release is the one that the maintainers mark, which can be a back-port to an older line. So the list of
 the last releases is read instead.
@@ -13,9 +13,11 @@ import json
 import re
 import urllib.request
 import zlib
+from collections.abc import Iterator, Sequence
 
 from ..common.http_client import FAILURES
 from ..node.version import numbers
+from .faulty_releases import FAULTY, usable
 
 _TIMEOUT = 3  # seconds. Short, because operators wait for the status during an incident.
 _LATEST_RELEASE_URL_RE = re.compile(r"(https://api\.github\.com/repos/[^/]+/[^/]+/releases)/latest/?")
@@ -31,7 +33,7 @@ def list_url(url: str) -> str:
     return f"{found[1]}?per_page=10" if found else url
 
 
-def newest(url: str) -> str:
+def newest(url: str, product: str) -> str:
     """Return the highest version at a URL, such as 2.7.3. The response is one release or a list; pre-releases do not count.
 
     Raises:
@@ -50,14 +52,27 @@ def newest(url: str) -> str:
         raise UnknownError(f"Cannot read the newest release from vault_newest_release_url: {error}.") from None
     if not tags:
         raise UnknownError("Cannot read the newest release from vault_newest_release_url: the response has no version.")
-    return ".".join(map(str, max(map(numbers, tags))))
+    return max((usable(tag.removeprefix("v"), product) for tag in tags), key=numbers)
 
 
-def newer_pattern(version: str) -> str:
+def newer_pattern(version: str, product: str) -> str:
     """Return a regular expression that matches newer release tags, because the blackbox exporter cannot compare versions."""
-    parts = [str(each) for each in numbers(version)]
-    forms = [[*parts[:at], f"({_greater_than_pattern(parts[at])})", *[r"\d+"] * (2 - at)] for at in range(len(parts))]
-    return '"tag_name": *"v?(' + "|".join(r"\.".join(form) for form in forms) + ')"'
+    ours = numbers(version)
+    omitted = [numbers(faulty) for faulty, fault in FAULTY[product].items() if numbers(fault.use) <= ours]
+    return '"tag_name": *"v?(' + "|".join(r"\.".join(form) for form in _above(ours, omitted)) + ')"'
+
+
+def _above(lowest: Sequence[int], omitted: Sequence[Sequence[int]]) -> Iterator[list[str]]:
+    """Yield patterns for the numbers of the versions above `lowest`, except `omitted`. The exporter has no lookahead."""
+    first, *rest = lowest
+    highest = max([first, *(each[0] for each in omitted)])
+    yield [f"({_greater_than_pattern(str(highest))})", *[r"\d+"] * len(rest)]
+    for number in range(max(first, 0), highest + 1):
+        inner = [each[1:] for each in omitted if each[0] == number]
+        if number > first and not inner:
+            yield [str(number), *[r"\d+"] * len(rest)]
+        elif rest:
+            yield from ([str(number), *form] for form in _above(rest if number == first else [-1] * len(rest), inner))
 
 
 def _greater_than_pattern(number: str) -> str:

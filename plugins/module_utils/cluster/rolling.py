@@ -7,10 +7,12 @@ version, configuration and unit are all compared as what a node runs and what it
 from __future__ import annotations
 
 import re
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
+from typing import Any
 
 from ..products import Product
+from . import faulty_releases
 
 _VERSION = re.compile(r"(\d+)\.(\d+)\.(\d+)(?:[-+].*)?")
 
@@ -82,18 +84,43 @@ def version_problems(product: Product, nodes: Sequence[Node]) -> list[str]:
     return problems
 
 
+def releases_in_use(hosts: Iterable[Mapping[str, Any]]) -> list[str]:
+    """Return the releases that the hosts with Raft data run, or will run after their next start. Empty for a new service.
+
+    Args:
+        hosts: variables of the members. Those without vault_server_state are left out.
+    """
+    states = [host["vault_server_state"] for host in hosts if host.get("vault_server_state")]
+    versions = [state["versions"] for state in states if state["has_raft_data"]]
+    return sorted({release for each in versions if (release := each["running"] or each["current"])})
+
+
+def join_problems(product: Product, wanted: str, in_use: Sequence[str]) -> list[str]:
+    """Return why a host cannot join with a release: it would be the first member that runs a faulty one."""
+    fault = faulty_releases.description(wanted, product.name)
+    if not fault or not in_use or wanted in in_use:
+        return []
+    advice = f"The members run {' and '.join(in_use)}, so set vault_version to {max(in_use, key=_order)} for the new host."
+    return [f"{fault} {advice} {faulty_releases.override_advice(wanted)}"]
+
+
 def newest(nodes: Sequence[Node]) -> str:
     """Return the newest version that any node runs, which may have written the data; `unknown` if no server runs."""
     running = [node.running for node in nodes if node.running]
-    return max(running, key=lambda version: numbers(version) or (0, 0, 0), default="unknown")
+    return max(running, key=_order, default="unknown")
+
+
+def _order(version: str) -> Numbers:
+    return numbers(version) or (0, 0, 0)
 
 
 def _change_problems(product: Product, node: Node, old: Numbers, new: Numbers) -> list[str]:
-    if new < old:
+    oldest = faulty_releases.usable(node.running or "", product.name)
+    if new < old and node.wanted != oldest:
         return [
             f"{node.name} runs {product.title} {node.running} and vault_version is '{node.wanted}', which is older. An "
             "older server may not be able to read the data of a newer one, and upstream supports a downgrade only by "
-            f"restoring a snapshot from before the upgrade. Set vault_version to {node.running} or newer."
+            f"restoring a snapshot from before the upgrade. Set vault_version to {oldest} or newer."
         ]
     if new[0] != old[0]:
         return [

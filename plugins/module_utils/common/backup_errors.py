@@ -13,3 +13,7 @@ class ForbiddenError(BackupError):
 
 class ServerError(BackupError):
     """A request to a server on this host failed."""
+
+
+class CannotRunError(ServerError):
+    """This host cannot run the server's program, for example because it is for another CPU architecture."""

@@ -121,7 +121,14 @@ def addresses(name: str, like: str) -> list[str]:
 
 @contextmanager
 def request(
-    connection: HTTPConnection, method: str, target: str, body: Body = None, *, token: str = "", patience: float = 0.0
+    connection: HTTPConnection,
+    method: str,
+    target: str,
+    body: Body = None,
+    *,
+    token: str = "",
+    patience: float = 0.0,
+    wrap_ttl: str = "",
 ) -> Iterator[HTTPResponse]:
     """Send a request, and yield the response, whatever its status. If there is no response, raise one of `FAILURES`.
 
@@ -132,8 +139,10 @@ def request(
         body: a mapping is sent as JSON. Bytes and the content of a file are sent as they are.
         token: an OpenBao or Vault token.
         patience: the response timeout in seconds; 0 keeps the connection's timeout.
+        wrap_ttl: asks for a wrapped response with this lifetime, such as 10m.
     """
     headers = {"X-Vault-Request": "true"} | ({"X-Vault-Token": token} if token else {})
+    headers |= {"X-Vault-Wrap-TTL": wrap_ttl} if wrap_ttl else {}
     with closing(connection), ExitStack() as stack:
         if isinstance(body, Mapping):
             headers["Content-Type"] = "application/merge-patch+json" if method == "PATCH" else "application/json"

@@ -25,7 +25,7 @@ from functools import partial
 from pathlib import Path
 
 from ..common import commands, processes
-from ..common.backup_errors import ServerError
+from ..common.backup_errors import CannotRunError, ServerError
 from ..common.file_types import exists, is_dir
 from . import snapshots
 from .local import RESTORE_BYTES_PER_SECOND, LocalServer
@@ -110,7 +110,7 @@ storage "raft" {{
                     preexec_fn=partial(processes.end_with_parent, os.getpid(), signal.SIGKILL),  # noqa: PLW1509 - no locks
                 )
         except OSError as error:
-            raise ServerError(f"{self._binary} cannot be run on this host: {error.strerror}") from None
+            raise CannotRunError(f"{self._binary} cannot be run on this host: {error.strerror}") from None
         self.until(lambda: self.exchange("GET", "sys/seal-status")[0] == http.client.OK, "answer")
 
     def stop(self) -> None:

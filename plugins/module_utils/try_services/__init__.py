@@ -1,1 +1,1 @@
-"""Tries the identity provider and the DynDNS service from the controller, for the playbook try_services."""
+"""Tries a release of the server, the identity provider and the DynDNS service from the controller, without any host."""

@@ -91,13 +91,13 @@ class Trial:
         paths = USERS_LOGINS if has_web_client else (OPERATORS_AUTH,)
         try:
             declaration = only_logins(declare.read(derived.added_to(self.declared), self.policy_dir, ()), paths)
-            with configured(Path(self.binary), declaration) as (server, probe_api):
+            with configured(Path(self.binary), declaration) as server:
                 methods = ", ".join(f"auth/{path}" for path in paths)
                 text = f"A temporary server has accepted {methods} and {len(declaration.policies)} policies."
                 yield Step(CONFIGURATION, PASSED, text)
-                yield from self._token_steps(server)
+                yield from self._token_steps(server.anonymous)
                 if has_web_client:
-                    yield from self._web_steps(server, probe_api, declaration)
+                    yield from self._web_steps(server.anonymous, ProbeApi(server.process), declaration)
         except (SecretsError, ServerError) as error:  # the other steps handle their own errors
             yield Step(CONFIGURATION, FAILED, _text_of(error))
 

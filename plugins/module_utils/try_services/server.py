@@ -9,7 +9,7 @@ from __future__ import annotations
 import os
 from collections.abc import Collection, Iterator, Mapping
 from contextlib import contextmanager
-from dataclasses import replace
+from dataclasses import dataclass, replace
 from pathlib import Path
 from string import Template
 from typing import Any
@@ -83,12 +83,23 @@ def only_logins(declaration: Declaration, auth_paths: Collection[str]) -> Declar
     return replace(declaration, objects=objects, policies=list(map(without_omitted_accessors, declaration.policies)))
 
 
-@contextmanager
-def configured(binary: Path, declaration: Declaration) -> Iterator[tuple[Server, ProbeApi]]:
-    """Start a server, apply a declaration, and stop the server afterwards.
+@dataclass(frozen=True)
+class Configured:
+    """A running temporary server, with a client that has its root token, and a client without a token."""
 
-    Yields:
-        A client without a token, and a client for the login probe.
+    process: TemporaryServer
+    root: Server
+    anonymous: Server
+
+
+def configuration_run(root: Server, declaration: Declaration) -> Run:
+    """Return the run that configures a temporary server."""
+    return Run(root, declaration, Secret(""), access_only=False, test_login=False)
+
+
+@contextmanager
+def configured(binary: Path, declaration: Declaration) -> Iterator[Configured]:
+    """Start a server, apply a declaration, and stop the server afterwards.
 
     Raises:
         ServerError: the server cannot be started.
@@ -102,5 +113,5 @@ def configured(binary: Path, declaration: Declaration) -> Iterator[tuple[Server,
         transport = SocketTransport(_NODE, temporary.socket, _TIMEOUT)
         root, anonymous = (Server(_NODE, "", _TIMEOUT, _CONCURRENCY, transport) for _ in range(2))
         root.act_with(Secret(keys["root_token"]))
-        Run(root, declaration, Secret(""), access_only=False, test_login=False).run(check_mode=False)
-        yield anonymous, ProbeApi(temporary)
+        configuration_run(root, declaration).run(check_mode=False)
+        yield Configured(temporary, root, anonymous)

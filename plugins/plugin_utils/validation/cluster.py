@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from ansible_collections.egi.secrets.plugins.module_utils import values
 from ansible_collections.egi.secrets.plugins.module_utils.api.nodes import unknown_leader_message
-from ansible_collections.egi.secrets.plugins.module_utils.cluster import rolling
+from ansible_collections.egi.secrets.plugins.module_utils.cluster import faulty_releases, rolling
 from ansible_collections.egi.secrets.plugins.module_utils.node import members
 from ansible_collections.egi.secrets.plugins.module_utils.products import product_named
 from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Operation
@@ -16,6 +16,18 @@ def check_versions(task: Operation) -> Findings:
     """Check that the hosts of the play can change to vault_version."""
     nodes = rolling_nodes(task.hosts(task.variable("ansible_play_hosts")))
     return Findings(rolling.version_problems(product_named(task.variable("vault_product")), nodes))
+
+
+def check_join(task: Operation) -> Findings:
+    """Check the versions, and that no new host would be the first member that runs a faulty release."""
+    problems, wanted = list(check_versions(task).problems), str(task.variable("vault_version"))
+    states = [host["vault_server_state"] for host in task.hosts(task.variable("ansible_play_hosts"))]
+    has_new_host = any(not state["has_raft_data"] or state["versions"]["current"] is None for state in states)
+    if has_new_host and task.optional_variable(faulty_releases.OVERRIDE) != wanted:
+        problems += rolling.join_problems(
+            product_named(task.variable("vault_product")), wanted, rolling.releases_in_use(task.hosts())
+        )
+    return Findings(problems)
 
 
 def check_restart(task: Operation) -> Findings:

@@ -29,9 +29,9 @@
   when: membership_wipe_backups | egi.secrets.boolean
 
 # A host that joins gets the data of the active node, which an older release may not be able to read.
-- name: Fail if the inventory's version is older than the members' version
+- name: Fail if the inventory's version is older than the members' version, or is faulty
   egi.secrets.validate:
-    what: versions
+    what: join
     note: Nothing was changed.
   run_once: true
 

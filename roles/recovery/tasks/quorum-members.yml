@@ -46,4 +46,5 @@
   ansible.builtin.include_role:
     name: vault_server
   vars:
+    __vault_server_restoring: true
     vault_server_members_changing: true

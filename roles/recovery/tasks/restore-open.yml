@@ -10,11 +10,13 @@
 
 - name: Check that the inventory's release can read the data
   ansible.builtin.assert:
-    that: vault_version is version(__recovery_opened.version, '>=')
+    that: vault_version is version(__recovery_oldest_reader, '>=')
     fail_msg: >-
       The backup is of version {{ __recovery_opened.version }}, and vault_version is {{ vault_version }}, which is older.
-      Set vault_version to {{ __recovery_opened.version }} or newer, and run this again. Nothing was changed.
+      Set vault_version to {{ __recovery_oldest_reader }} or newer, and run this again. Nothing was changed.
     quiet: true
+  vars:
+    __recovery_oldest_reader: "{{ __recovery_opened.version | egi.secrets.usable_release(vault_product) }}"
   run_once: true
 
 - name: Print the age of the data

@@ -1,6 +1,8 @@
 - name: Install the other nodes
   ansible.builtin.include_role:
     name: vault_server
+  vars:
+    __vault_server_restoring: true
   when: inventory_hostname != __recovery_first_node
 
 - name: Write the keys to the other nodes

@@ -28,6 +28,8 @@ vault_server_signing_key_file: ""
 # Directory on the controller in which verified releases are cached.
 vault_server_cache_dir: >-
   {{ vault_cache_dir | default((lookup('ansible.builtin.env', 'XDG_CACHE_HOME') or '~/.cache' | expanduser) ~ '/egi-secrets') }}/releases
+# A version to install even if it is listed as faulty, or fails its test. Set this for one run only, with -e.
+vault_server_accept_damaged_secrets: ""
 
 # --- TLS. The files on the controller, vault_server_tls_{certificate,key,ca}_file, have no default in this role
 

@@ -153,6 +153,12 @@ argument_specs:
         description: >-
           Whether the server may start with an empty disk, because the Raft peer with its name was removed. The playbook C(replace_site)
           sets this variable.
+      vault_server_accept_damaged_secrets:
+        type: str
+        default: ""
+        description: >-
+          A version to install even if it is listed as faulty, or fails its test on the controller. Such a release can damage or
+          expose the users' secrets. Set this for one run only, with C(-e).
       vault_server_data_is_ours:
         type: bool
         default: false

@@ -11,11 +11,8 @@
   when: ansible_limit is defined and vault_server_state.versions.current is none
 
 # A new host, or one that has lost its release, starts with vault_version. The others keep their release until upgrade_cluster.
-- name: Check that a new host can join with this release
-  egi.secrets.validate:
-    what: versions
-    note: Nothing was changed.
-  any_errors_fatal: true
+- name: Check the release with which a new host starts
+  ansible.builtin.include_tasks: check-release.yml
   when: __vault_server_decided.new_host
 
 - name: Install the release

@@ -18,6 +18,14 @@
 - name: Check the ports, and the changes of settings
   ansible.builtin.import_tasks: check-settings.yml
 
+- name: Test a release that no member runs yet
+  ansible.builtin.include_role:
+    name: vault_config
+    tasks_from: try-release
+  vars:
+    __vault_config_try_before: upgrade
+  when: vault_version not in __vault_server_releases_in_use
+
 - name: Install the release
   ansible.builtin.import_tasks: install.yml
 

@@ -59,7 +59,7 @@ def test_the_proposed_lines_complete_the_example(unfinished, provider):
 
     assert (first.code, first.named("FAILED")) == (2, ["User login", "Operator login"]), first.output
     assert first.steps["User login"].text == Mentions("azp", "fedcloud-cli", "vault_config_client_ids", "token-portal")
-    assert (second.code, second.named("passed")) == (0, ["Release", *LOGIN_STEPS[:5]]), second.output
+    assert (second.code, second.named("passed")) == (0, ["Release", "Release test", *LOGIN_STEPS[:5]]), second.output
     assert second.steps["Web login"].lines[0].startswith("vault_config_web_client_id:")
 
 
@@ -73,7 +73,7 @@ def test_the_signed_release_of_a_mirror_is_verified_and_a_wrong_key_hides_no_oth
     right = example.run(provider.token(OPERATOR))
     wrong = example.run(provider.token(OPERATOR), *wrong_key, "-e", "dyndns=vault.invalid")
 
-    assert (right.code, right.named("passed")) == (0, ["Release", *LOGIN_STEPS]), right.output
+    assert (right.code, right.named("passed")) == (0, ["Release", "Release test", *LOGIN_STEPS]), right.output
     assert right.steps["Release"].text == Mentions(TESTED, "upstream", "downloaded and verified")
     assert (wrong.code, wrong.named("FAILED")) == (2, ["Release"]), wrong.output
     assert wrong.steps["Release"].text == Mentions("not signed by the key", "vault_server_upstream_fingerprint")
@@ -87,7 +87,7 @@ def test_without_the_password_of_ansible_vault_only_the_steps_with_secrets_fail(
     report = example.run(provider.token(OPERATOR), "-e", "dyndns=vault.invalid")
 
     assert report.named("FAILED") == ["Web login", "Dynamic DNS"], report.output
-    assert report.named("passed") == ["Release", *LOGIN_STEPS[:5]]
+    assert report.named("passed") == ["Release", "Release test", *LOGIN_STEPS[:5]]
     assert "--ask-vault-pass" in report.steps["Web login"].text
     assert dyndns.requests == []
 
@@ -132,11 +132,12 @@ def test_a_refused_member_is_explained(example, provider, entitlements, text, li
         ({"vault_config_policies": [{"name": "own", "file": "missing.hcl"}]}, ("Configuration", "missing.hcl")),
     ],
 )
-def test_a_wrong_setting_fails_one_step(example, provider, dyndns, variables, expected):
+def test_a_wrong_setting_fails_only_the_steps_that_use_it(example, provider, dyndns, variables, expected):
     step, text = expected
     example.set(**variables)
 
     report = example.run(provider.token(OPERATOR), "-e", "dyndns=vault.invalid")
 
-    assert (report.code, report.named("FAILED"), report.steps["Dynamic DNS"].result) == (2, [step], "passed"), report.output
+    failed = ["Release test", step] if "vault_config_policies" in variables else [step]  # both need the policies
+    assert (report.code, report.named("FAILED"), report.steps["Dynamic DNS"].result) == (2, failed, "passed"), report.output
     assert text in report.steps[step].text

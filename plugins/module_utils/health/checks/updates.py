@@ -30,6 +30,11 @@ RELEASE_BEHIND = Check("ReleaseBehind", WARNING, SERVICE, pages.UPGRADE,
     why_not_local=ELSEWHERE,
     promql='last_over_time((probe_failed_due_to_regex{job="secrets-release"}'
     ' and probe_http_status_code{job="secrets-release"} == 200)[1d:1m]) == 1')
+RELEASE_FAULTY = Check("ReleaseFaulty", WARNING, SERVICE, f"{pages.UPGRADE}#leave-a-faulty-release",
+    "A server runs a release that is known to be faulty.",
+    "Set `vault_version` to the release that the status names, even if it is older, and run "
+    "`egi.secrets.operate.upgrade_cluster`. Then look for damaged secrets.",
+    why_not_local=CONTROLLER)
 RELEASE_UNKNOWN = Check("ReleaseUnknown", WARNING, SERVICE, pages.MONITORING, "vault_newest_release_url does not respond.",
     "Check the URL, and that the monitoring host can reach it.",
     delay="1d", why_not_local=ELSEWHERE, promql='probe_http_status_code{job="secrets-release"} != 200')

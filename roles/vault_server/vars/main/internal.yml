@@ -27,6 +27,7 @@ vault_server_certificate_pending: "{{ __vault_server_deployment.certificate_pend
 __vault_server_version_dir: "{{ __vault_server_paths.install_dir }}/{{ vault_version }}"
 __vault_server_binary: "{{ __vault_server_version_dir }}/{{ __vault_server_profile.binary }}"
 __vault_server_current: "{{ __vault_server_paths.install_dir }}/current"
+__vault_server_releases_in_use: "{{ groups['vault'] | map('extract', hostvars) | egi.secrets.releases_in_use }}"
 # Commands that check a new configuration.
 __vault_server_validators: >-
   {{ __vault_server_decided.validating_releases

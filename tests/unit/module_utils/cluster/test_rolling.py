@@ -9,14 +9,16 @@ from hypothesis import strategies as st
 from ansible_collections.egi.secrets.plugins.module_utils.cluster.rolling import (
     Node,
     disk_problems,
+    join_problems,
     newest,
     order,
     plan,
+    releases_in_use,
     upgrade_notes,
     version_problems,
 )
 from ansible_collections.egi.secrets.plugins.module_utils.node.updates import HostUpdates
-from ansible_collections.egi.secrets.plugins.module_utils.products import OPENBAO
+from ansible_collections.egi.secrets.plugins.module_utils.products import OPENBAO, VAULT
 
 A = Node("a", "2.7.1", "2.7.2", ("it runs 2.7.1",))
 
@@ -60,6 +62,33 @@ def test_version_changes_that_upstream_does_not_support_are_refused(running: str
 
     assert expected in problem
     assert "vault_version" in problem
+
+
+def test_a_faulty_release_may_go_back_only_to_the_release_that_the_table_names() -> None:
+    assert versions("2.7.4", "2.7.3") == []
+    assert "Set vault_version to 2.7.3 or newer" in versions("2.7.4", "2.7.2")[0]
+    assert "which is older" in versions("2.7.5", "2.7.3")[0]
+    assert "which is older" in version_problems(VAULT, [replace(A, running="2.7.4", wanted="2.7.3")])[0]
+
+
+def test_a_stopped_member_counts_with_the_release_of_its_next_start() -> None:
+    def host(running: str | None, current: str | None, *, data: bool = True) -> dict[str, object]:
+        return {"vault_server_state": {"has_raft_data": data, "versions": {"running": running, "current": current}}}
+
+    hosts = [host("2.7.1", "2.7.4"), host(None, "2.7.2"), host("2.7.3", "2.7.3", data=False), host(None, None), {}]
+
+    assert releases_in_use(hosts) == ["2.7.1", "2.7.2"]
+
+
+@pytest.mark.parametrize(("wanted", "in_use"), [("2.7.3", ["2.7.2"]), ("2.7.4", ["2.7.2", "2.7.4"]), ("2.7.4", [])])
+def test_a_new_host_may_start_a_release_that_is_not_listed_or_that_a_member_runs(wanted: str, in_use: list[str]) -> None:
+    assert join_problems(OPENBAO, wanted, in_use) == []
+
+
+def test_a_new_host_may_not_be_the_first_with_a_faulty_release() -> None:
+    (problem,) = join_problems(OPENBAO, "2.7.4", ["2.7.1", "2.7.2"])
+
+    assert "The members run 2.7.1 and 2.7.2, so set vault_version to 2.7.2" in problem
 
 
 def test_the_newest_version_is_found_by_its_numbers() -> None:

@@ -10,10 +10,12 @@ from ansible_collections.egi.secrets.plugins.module_utils.node import version
 from ansible_collections.egi.secrets.plugins.plugin_utils import older_controller
 from ansible_collections.egi.secrets.plugins.plugin_utils.part_reports import PartInput
 from ansible_collections.egi.secrets.plugins.plugin_utils.status_parts import server_release
+from tests.messages import Mentions
 
 
-def report(**variables):
-    node = {"vault_version": "2.10.0", "vault_server_state": {"versions": {"running": "2.9.0"}}, **variables}
+def report(running="2.9.0", **variables):
+    node = {"vault_product": "openbao", "vault_version": "2.10.0", **variables}
+    node["vault_server_state"] = {"versions": {"running": running}}
     return server_release.report(PartInput("server_release", {"groups": {"vault": ["a"]}, "hostvars": {"a": node}}, None))
 
 
@@ -30,6 +32,18 @@ def test_the_running_release_is_compared_with_the_newest(tmp_path, response, pro
     (tmp_path / "latest").write_text(response)
     found = report(vault_newest_release_url=(tmp_path / "latest").as_uri())
     assert (len(found.findings), len(found.not_checked)) == (problems, unknown)
+
+
+def test_a_faulty_release_is_reported_with_its_remedy_and_is_not_recommended(tmp_path):
+    (tmp_path / "latest").write_text('{"tag_name": "v2.7.4"}')
+    url = (tmp_path / "latest").as_uri()
+
+    (faulty,) = report("2.7.4").findings
+    (behind,) = report("2.7.2", vault_newest_release_url=url).findings
+
+    assert (faulty.check.name, faulty.what) == ("ReleaseFaulty", Mentions("2.7.4", "`path`", "vault_version to 2.7.3"))
+    assert (behind.check.name, behind.what) == ("ReleaseBehind", Mentions("2.7.3 is released"))
+    assert report("2.7.3", vault_newest_release_url=url).findings == []
 
 
 def test_the_version_constant_matches_galaxy_yml():

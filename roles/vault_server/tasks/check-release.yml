@@ -1,0 +1,15 @@
+# For a new host, or one that has lost its release. It starts with vault_version. Changes nothing.
+# A restore and a recovery of the quorum set __vault_server_restoring, because a faulty release must not stop them.
+- name: Check that a new host can join with this release
+  egi.secrets.validate:
+    what: "{{ 'versions' if __vault_server_restoring | default(false) else 'join' }}"
+    note: Nothing was changed.
+  any_errors_fatal: true
+
+- name: Test the release before a first installation
+  ansible.builtin.include_role:
+    name: vault_config
+    tasks_from: try-release
+  vars:
+    __vault_config_try_before: installation
+  when: __vault_server_releases_in_use | length == 0 and not __vault_server_restoring | default(false)

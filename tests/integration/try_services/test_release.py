@@ -1,0 +1,155 @@
+"""A release of the server is tested on the controller before any member runs it."""
+
+import json
+import subprocess
+from pathlib import Path
+
+import pytest
+
+from ansible_collections.egi.secrets.plugins.module_utils.cluster.faulty_releases import OVERRIDE
+from ansible_collections.egi.secrets.plugins.module_utils.cluster.releases import digest_of
+from ansible_collections.egi.secrets.plugins.module_utils.reconcile.write import Writer
+from tests.integration.configured import Provider, declared
+from tests.integration.plugins import REPOSITORY, run_plugin
+from tests.integration.servers import server_binary
+from tests.integration.try_services import changing_server
+from tests.integration.try_services.example import OPERATOR, Example
+from tests.messages import Mentions
+from tests.server.versions import TESTED
+
+POLICIES = REPOSITORY / "files/policies"
+FAULTY, REPLACEMENT = "2.7.4", "2.7.3"
+HINT = f"-e {OVERRIDE}="
+
+
+def try_release(binary=None, *, version=TESTED, before="upgrade", policy_dir=POLICIES, **variables):
+    return run_plugin(
+        "try_release",
+        product="openbao",
+        version=version,
+        binary=str(binary or server_binary()),
+        declared=declared(Provider()),
+        policy_dir=str(policy_dir),
+        before=before,
+        task_vars=variables,
+    )
+
+
+def test_secrets_come_back_unchanged_and_only_to_their_owners():
+    assert try_release().succeeded()["changed"] is False
+
+
+# Only the server's description of its API has the names `path` and `list`.
+@pytest.mark.parametrize(
+    ("path", "key", "what"),
+    [
+        ("secrets/users/", "path", "A user's secret"),
+        pytest.param("secrets/vos/", "list", "A VO's secret", marks=pytest.mark.long),
+        pytest.param("cubbyhole/", "null", "A locker", marks=pytest.mark.long),
+        ("sys/wrapping/unwrap", "list", "A wrapped response"),
+    ],
+)
+def test_one_changed_value_fails_the_test(tmp_path, path, key, what):
+    faulty = changing_server.program(tmp_path / "bao", server_binary(), path, key)
+
+    refusal, difference, advice = try_release(faulty).refused().splitlines()
+
+    assert difference == Mentions(what, changing_server.CHANGED, f"`{key}`")
+    assert (refusal, advice) == (Mentions(TESTED, "refused"), Mentions("No server was", HINT + TESTED))
+
+
+@pytest.mark.parametrize(
+    ("policy", "rule", "fault"),
+    [
+        ("personal", "secrets/users/*", "A user can read another user's secret."),
+        pytest.param("personal", "secrets/vos/*", "not a member can read a VO's secret.", marks=pytest.mark.long),
+        ("default", "secrets/users/owner*", "A locker can read its owner's secret."),
+    ],
+)
+def test_the_policies_of_the_inventory_must_keep_users_apart(tmp_path, policy, rule, fault):
+    own = (POLICIES / f"{policy}.hcl").read_text() + f'path "{rule}" {{\n  capabilities = ["read"]\n}}\n'
+    (tmp_path / f"{policy}.hcl").write_text(own)
+
+    assert try_release(policy_dir=tmp_path).refused().splitlines()[-2] == Mentions(fault)
+
+
+def test_a_configuration_that_does_not_hold_fails_the_test(monkeypatch):
+    def apply_and_lose_a_role(writer, *arguments, apply=Writer.apply, **keywords):
+        result = apply(writer, *arguments, **keywords)
+        writer.server.delete("auth/approle/role/backup")
+        return result
+
+    monkeypatch.setattr(Writer, "apply", apply_and_lose_a_role)
+
+    assert try_release().refused() == Mentions("second run", "role:approle/backup")
+
+
+def test_only_a_first_installation_continues_if_the_controller_cannot_run_the_release(tmp_path):
+    (foreign := tmp_path / "bao").write_bytes(b"\x7fELF for another CPU")
+    foreign.chmod(0o755)
+
+    assert "was not tested" in try_release(foreign, before="installation").succeeded().warnings
+    assert try_release(foreign, before="upgrade").refused() == Mentions("cannot be run on this host")
+    assert try_release(foreign, before="installation", version=FAULTY).refused() == Mentions(FAULTY, "`path`", REPLACEMENT)
+
+
+def test_the_override_accepts_only_the_version_that_it_names():
+    broken = Path("/bin/false")
+
+    assert "despite" in try_release(broken, **{OVERRIDE: TESTED}).succeeded().warnings
+    assert try_release(broken, **{OVERRIDE: "2.7.1"}).refused() == Mentions("The temporary server ended")
+    assert HINT not in try_release(broken, before="report", **{OVERRIDE: TESTED}).refused()
+
+
+@pytest.mark.long
+def test_try_services_reports_a_release_that_changes_a_value(example, provider, tmp_path):
+    faulty = changing_server.program(tmp_path / "bao", server_binary(), "cubbyhole/", "path")
+    example.set(vault_server_file=str(faulty), vault_server_checksum=digest_of(faulty))
+
+    report = example.run(provider.token(OPERATOR))
+
+    assert (report.code, report.named("FAILED")) == (2, ["Release test"]), report.output
+    assert report.steps["Release test"].text == Mentions("A locker", "`path`")
+
+
+def start_new_host(example: Example, members_run: str | None, **variables: object) -> tuple[int, str]:
+    """Run what the role vault_server checks on a new host, while the other members run a release, or are new too."""
+    new = {"has_raft_data": False, "versions": {"running": None, "current": None}}
+    member = {"has_raft_data": True, "versions": {"running": members_run, "current": members_run}} if members_run else new
+    rest = {"server": None, "restart_pending": [], "filesystems": {}}
+    state = "{{ (new if inventory_hostname == groups['vault'][0] else member) | combine(rest) }}"
+    tasks = [
+        {"ansible.builtin.set_fact": {"vault_server_state": state}, "vars": {"new": new, "member": member, "rest": rest}},
+        {"ansible.builtin.import_role": {"name": "egi.secrets.vault_server", "tasks_from": "download-release"}},
+        {
+            "ansible.builtin.include_role": {"name": "egi.secrets.vault_server", "tasks_from": "check-release"},
+            "when": "not vault_server_state.has_raft_data",
+        },
+    ]
+    (example.folder / "play.yml").write_text(json.dumps([{"hosts": "vault", "gather_facts": False, "tasks": tasks}]))
+    command = ["ansible-playbook", "-i", "inventory", "play.yml", "-e", json.dumps(variables)]
+    done = subprocess.run(command, cwd=example.folder, env=example.environment, capture_output=True, text=True, check=False)
+    return done.returncode, " ".join((done.stdout + done.stderr).split())
+
+
+@pytest.mark.parametrize(
+    ("members_run", "variables", "refusal"),
+    [
+        (
+            None,
+            {"vault_version": FAULTY},
+            Mentions(f"{FAULTY} is refused", "`path`", f"{REPLACEMENT} does not have this fault. No ser"),
+        ),
+        pytest.param(None, {"vault_config_issuer": "", "vault_config_client_ids": []}, None, marks=pytest.mark.long),
+        pytest.param(None, {"vault_version": FAULTY, "__vault_server_restoring": True}, None, marks=pytest.mark.long),
+        pytest.param(
+            "2.7.2", {"vault_version": FAULTY}, Mentions("`path`", "The members run 2.7.2"), marks=pytest.mark.long
+        ),
+        pytest.param("2.7.2", {"vault_version": FAULTY, OVERRIDE: FAULTY}, None, marks=pytest.mark.long),
+        pytest.param(FAULTY, {"vault_version": FAULTY}, None, marks=pytest.mark.long),
+    ],
+)
+def test_a_new_host_is_not_the_first_to_run_a_faulty_release(tmp_path, release_cache, members_run, variables, refusal):
+    code, output = start_new_host(Example(tmp_path / "my-secrets", release_cache), members_run, **variables)
+
+    assert (code, output) == ((2, refusal) if refusal else (0, output)), output
