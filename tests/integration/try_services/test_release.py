@@ -1,21 +1,27 @@
 """A release of the server is tested on the controller before any member runs it."""
 
+import gzip
 import json
+import re
 import subprocess
 from pathlib import Path
 
 import pytest
 
+from ansible_collections.egi.secrets.plugins.module_utils.cluster import faulty_releases
 from ansible_collections.egi.secrets.plugins.module_utils.cluster.faulty_releases import OVERRIDE
 from ansible_collections.egi.secrets.plugins.module_utils.cluster.releases import digest_of
 from ansible_collections.egi.secrets.plugins.module_utils.reconcile.write import Writer
+from shared.manual import Page
 from tests.integration.configured import Provider, declared
+from tests.integration.manual.terminal import environment, run
 from tests.integration.plugins import REPOSITORY, run_plugin
 from tests.integration.servers import server_binary
 from tests.integration.try_services import changing_server
 from tests.integration.try_services.example import OPERATOR, Example
 from tests.messages import Mentions
 from tests.server.versions import TESTED
+from tests.system_programs import need
 
 POLICIES = REPOSITORY / "files/policies"
 FAULTY, REPLACEMENT = "2.7.4", "2.7.3"
@@ -153,3 +159,28 @@ def test_a_new_host_is_not_the_first_to_run_a_faulty_release(tmp_path, release_c
     code, output = start_new_host(Example(tmp_path / "my-secrets", release_cache), members_run, **variables)
 
     assert (code, output) == ((2, refusal) if refusal else (0, output)), output
+
+
+def test_the_manual_lists_each_faulty_release():
+    table = Page("docs/compatibility.md").section("Faulty releases").text
+    rows = re.findall(r"(?m)^\| OpenBao (\S+) \| It (.+)\. \| (\S+) \|$", table)
+
+    assert rows == [(version, fault.reason, fault.use) for version, fault in faulty_releases.FAULTY["openbao"].items()]
+
+
+def test_the_runbook_finds_the_first_damaging_write_of_each_secret(tmp_path):
+    """The sample has entries of OpenBao 2.7.3 and 2.7.4. Only `damaged` and the locker got the key `path` from 2.7.4."""
+    need("jq")
+    recipe = Page("docs/runbooks/upgrade-cluster.md").block("original_data", {"/var/log/openbao": tmp_path})
+    assert run(recipe, tmp_path, environment(tmp_path)).returncode != 0
+    lines = Path(__file__).with_name("audit-of-a-faulty-release.log").read_bytes().splitlines(keepends=True)
+    (tmp_path / "audit.log-1.gz").write_bytes(gzip.compress(b"".join(lines[:-2])))
+    (tmp_path / "audit.log").write_bytes(b"".join([lines[-1][:-20] + b"\n", *lines[-2:]]))
+
+    result = run(recipe, tmp_path, environment(tmp_path))
+
+    first = {}
+    for entry in map(json.loads, lines):
+        first.setdefault((entry["request"]["path"], "original_data" in entry["request"]), entry["time"][:19])
+    expected = [[path, first[path, True]] for path in ("cubbyhole/locker", "secrets/damaged")]
+    assert (result.returncode, list(map(json.loads, result.stdout.splitlines()))) == (0, expected), result.stderr
