@@ -67,3 +67,11 @@ def test_the_running_release_must_accept_the_configuration(lab: Lab, jwt: str, b
     text = refusal(lab, jwt, "-e", broken_release, "-e", too_long)
     assert f"/opt/openbao/{running}/bao refuses the new content, so nothing was replaced" in text
     assert (server_pids(lab), checksums(lab, written)) == before
+
+
+def test_a_faulty_release_is_refused_before_it_is_installed(lab: Lab, jwt: str, broken_release: str) -> None:
+    before = server_pids(lab)
+    text = refusal(lab, jwt, "-e", json.dumps(json.loads(broken_release) | {"vault_version": "2.7.4"}))
+    assert "The release 2.7.4 is faulty" in text
+    assert server_pids(lab) == before
+    assert [node for node in lab.nodes if "2.7.4" in lab.ssh(node, "ls /opt/openbao")] == []
