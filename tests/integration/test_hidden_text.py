@@ -49,11 +49,11 @@ def test_warnings_changes_and_reasons_are_shown_although_their_keys_are_masked(p
 
 
 def test_our_warnings_are_shown_by_any_callback(play):
-    tasks = [{"egi.secrets.check_input": {}, "run_once": True}]
+    tasks = [{"set_fact": {"backup_copy_too": "a"}}, {"egi.secrets.check_input": {}, "run_once": True}]
 
-    output = play(["warn"], tasks, "-e", "backup_copy_too=a", callback="ansible.builtin.default")
+    output = play(["warn"], tasks, callback="ansible.builtin.default")
 
-    assert "backup_copy_too" in output
+    assert ("backup_copy_too" in output, "failed=1" in output) == (True, False), output
 
 
 @pytest.mark.parametrize(("text", "warnings"), [("vo2.egi.eu", 1), ("vo3.egi.eu", 0)])
