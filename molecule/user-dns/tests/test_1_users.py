@@ -131,8 +131,8 @@ def test_the_web_uis_examples_for_routers_and_certificates_work(lab: Lab, ada: U
     responses = [connect(lab).get(each, auth=(fqdn, shown["secret"])).text for each in urls]
     assert responses == [f"good {lab.subnet}.1", "good 192.0.2.7"]
     script = shown["certificate"].replace("$(oidc-token egi)", ada.token)
-    lab.ssh("vm", "rm -f host.key host.crt; bash", stdin=script)
-    assert names_in(lab.ssh("vm", "cat host.crt")) == {fqdn}
+    lab.ssh("vm", f"rm -f {fqdn}.key {fqdn}.crt; bash", stdin=script)
+    assert names_in(lab.ssh("vm", f"cat {fqdn}.crt")) == {fqdn}
 
 
 def test_the_curl_and_cloud_init_examples_update_a_host(lab: Lab, ada: User) -> None:
