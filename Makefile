@@ -33,7 +33,7 @@ export UV_SYSTEM_CERTS ?= 1
 PLAY := ansible-playbook
 
 TOOL_PACKAGES := gnupg openssh-client scdaemon
-DEBIAN_PACKAGES := $(TOOL_PACKAGES) curl jq libsystemd-shared openssl iptables mmdebstrap netavark aardvark-dns nftables podman runc shellcheck iproute2 debian-archive-keyring rclone vde-switch vde-wirefilter
+DEBIAN_PACKAGES := $(TOOL_PACKAGES) curl jq libsystemd-shared openssl iptables mmdebstrap netavark aardvark-dns nftables podman runc shellcheck iproute2 debian-archive-keyring rclone vde-switch vde-wirefilter zsh
 BROWSER_PACKAGES := chromium chromium-driver libnss3-tools
 KEYCLOAK_PACKAGES := default-jre-headless maven oidc-agent-cli
 TANG_PACKAGES := clevis tang-common

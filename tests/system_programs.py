@@ -42,6 +42,7 @@ SOURCES = {
     "tofu": Source("opentofu", "test-full", "opentofu/bin"),
     "vault": Source("vault", folder="vault/bin"),
     "weed": Source("seaweedfs", folder="seaweedfs/bin"),
+    "zsh": Source("zsh"),
 }
 
 

@@ -5,8 +5,10 @@ import pytest
 
 from tests.integration.ceremony import OPERATORS, Ceremony
 from tests.integration.copies import Original, leave_n2_behind, start_with_n1_active
+from tests.integration.manual.terminal import SHELL
 from tests.integration.servers import Authority, Cluster
 from tests.pgp_homes import PgpHome
+from tests.system_programs import need
 
 
 @pytest.fixture(scope="session")
@@ -26,6 +28,14 @@ def people(tmp_path_factory: pytest.TempPathFactory) -> Iterator[dict[str, PgpHo
     finally:
         for home in homes.values():
             home.destroy()
+
+
+@pytest.fixture(params=["bash", "zsh"])
+def each_shell(request: pytest.FixtureRequest) -> dict[str, str]:
+    """Repeats the test of a recipe for users in each of their shells. Add it to the variables for `run` or `terminal`."""
+    if request.param == "zsh":
+        need("zsh")
+    return {SHELL: request.param}
 
 
 @pytest.fixture

@@ -17,6 +17,8 @@ from tests.system_programs import need
 PRODUCTION = "https://vault.services.fedcloud.eu:8200"
 PROMPT = r"(reader\$|isolated#) \Z"
 TIMEOUT = 180  # seconds without any output
+SHELL = "READER_SHELL"  # the variable that selects zsh instead of bash. The fixture `each_shell` has it.
+WITHOUT_SETTINGS = {"bash": ["--norc"], "zsh": ["--no-rcs", "--no-zle", "--no-prompt-cr", "--no-prompt-sp"]}
 
 
 class Terminal:
@@ -65,10 +67,15 @@ def ansible_environment(home: Path) -> dict[str, str]:
     return environment(home, **programs) | {"ANSIBLE_CONFIG": str(REPOSITORY / "ansible.cfg")}
 
 
+def _shell(variables: dict[str, str]) -> list[str]:
+    name = variables.get(SHELL, "bash")
+    return [name, *WITHOUT_SETTINGS[name]]
+
+
 @contextmanager
 def terminal(home: Path, variables: dict[str, str]) -> Iterator[Terminal]:
-    """Start bash in `home`. Closing the terminal ends the shell and its jobs."""
-    command = [need("setsid"), "--ctty", "bash", "--norc"]
+    """Start a shell in `home`. Closing the terminal ends the shell and its jobs."""
+    command = [need("setsid"), "--ctty", *_shell(variables)]
     ours, theirs = pty.openpty()
     variables = variables | {"PS1": "reader$ ", "TERM": "dumb"}
     with subprocess.Popen(command, cwd=home, env=variables, stdin=theirs, stdout=theirs, stderr=theirs):
@@ -82,7 +89,7 @@ def terminal(home: Path, variables: dict[str, str]) -> Iterator[Terminal]:
 def run(commands: str, home: Path, variables: dict[str, str], typed: str = "") -> subprocess.CompletedProcess[str]:
     """Run commands without a terminal. As in a reader's shell, they continue after a failure."""
     return subprocess.run(
-        ["bash", "-c", commands], cwd=home, env=variables, input=typed,
+        [*_shell(variables), "-c", commands], cwd=home, env=variables, input=typed,
         capture_output=True, text=True, check=False, start_new_session=True,
     )  # fmt: skip
 

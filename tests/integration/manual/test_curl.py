@@ -35,11 +35,11 @@ def service(tmp_path_factory):
 
 
 @pytest.fixture
-def at_standby(service, tmp_path):
+def at_standby(service, tmp_path, each_shell):
     """Run commands against the standby. curl can reach the active node too, so it could follow a redirect."""
     names = "".join(f"resolve = {each.fqdn}:{each.port}:{LOOPBACK}\n" for each in service.cluster.servers)
     (tmp_path / "db.json").write_text('{"password": "stored"}')
-    variables = environment(tmp_path, **{"oidc-token": f"echo {service.provider.token('ada@egi.eu')}"})
+    variables = environment(tmp_path, **{"oidc-token": f"echo {service.provider.token('ada@egi.eu')}"}) | each_shell
 
     def run_there(commands, typed="", **more):
         (tmp_path / ".curlrc").write_text(f"{names}cacert = {service.cluster.ca_file}\n")

@@ -15,10 +15,12 @@ CREATE = typed(Page("docs/orchestrators.md").block("set -a", SECRET | {"/etc/sec
 
 
 @pytest.fixture
-def variables(service, tmp_path):  # noqa: F811
+def variables(service, tmp_path, each_shell):  # noqa: F811
     server, program = service.cluster.servers[0], f'exec {sys.executable} {REPOSITORY}/files/delivery/secrets-for-vm "$@"'
     address = {"VAULT_ADDR": f"https://localhost:{server.port}", "VAULT_CACERT": str(server.ca_file)}
-    return environment(tmp_path, **{"secrets-for-vm": program}) | address | {"SSL_CERT_FILE": str(server.ca_file)}
+    return (
+        environment(tmp_path, **{"secrets-for-vm": program}) | address | {"SSL_CERT_FILE": str(server.ca_file)} | each_shell
+    )
 
 
 def test_an_orchestrator_creates_user_data_and_waits_until_it_is_opened(service, variables, tmp_path, monkeypatch):  # noqa: F811

@@ -180,7 +180,7 @@ def test_a_generated_root_token_is_used_despite_the_login_of_a_team(node, tmp_pa
     assert run(steps, tmp_path, variables, f"{as_root['VAULT_TOKEN']}\n").stdout.strip() == "[root]"
 
 
-def test_a_member_sees_their_entitlements_or_an_error(node, tmp_path):
+def test_a_member_sees_their_entitlements_or_an_error(node, tmp_path, each_shell):
     need("curl")
     need("jq")
     checkin = node.service.checkin
@@ -189,7 +189,7 @@ def test_a_member_sees_their_entitlements_or_an_error(node, tmp_path):
 
     def ask(agent):
         trust = {"CURL_CA_BUNDLE": str(node.service.server.cluster.ca_file)}
-        return run(steps, tmp_path, environment(tmp_path, **{"oidc-token": agent}) | trust)
+        return run(steps, tmp_path, environment(tmp_path, **{"oidc-token": agent}) | trust | each_shell)
 
     assert json.loads(ask("echo valid").stdout) == {"entitlements": [READER]}
     assert ask("false").returncode != 0
@@ -197,7 +197,7 @@ def test_a_member_sees_their_entitlements_or_an_error(node, tmp_path):
         assert ask("echo valid").returncode != 0
 
 
-def test_the_check_of_a_vo_folder_uses_only_the_logins_for_that_vo(node, tmp_path, address, as_root):
+def test_the_check_of_a_vo_folder_uses_only_the_logins_for_that_vo(node, tmp_path, address, as_root, each_shell):
     vo = "vo.reading.egi.eu"
     section = VO_FOLDER.section("Check who can read and write")
     values = address | {"vo.example.egi.eu": vo}
@@ -205,13 +205,14 @@ def test_the_check_of_a_vo_folder_uses_only_the_logins_for_that_vo(node, tmp_pat
     (tmp_path / ".vault-token").write_text(as_root["VAULT_TOKEN"])
 
     def check(steps, login):
-        return run(steps, tmp_path, as_root | environment(tmp_path, **{"secrets-for-vm": login}))
+        return run(steps, tmp_path, as_root | environment(tmp_path, **{"secrets-for-vm": login}) | each_shell)
 
     assert [check(steps, "false").returncode for steps in (write, read)] == [1, 1]
     assert node.root.read(f"secrets/vos/{vo}/test") is None
     assert check(write, f"echo {node.service.login('ada', f'{vo}.writers')}").returncode == 0
     reader = check(read, f"echo {node.service.login('ben', vo)}")
     assert (reader.stdout, "permission denied" in reader.stderr) == ("1", True)
+    node.root.delete(f"secrets/vos/{vo}/test")
 
 
 def test_the_first_root_token_is_found_and_revoked_with_another_one(node, tmp_path, address, as_root):

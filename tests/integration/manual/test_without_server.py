@@ -58,10 +58,10 @@ def keyring():
         "vo",
     ],
 )
-def test_no_command_runs_after_one_has_failed(tmp_path, recipe, programs):
+def test_no_command_runs_after_one_has_failed(tmp_path, each_shell, recipe, programs):
     """Each program only records its name, and the call with the number $FAILS fails."""
     script = 'basename "$0" >> calls; [ "$(wc -l < calls)" != "$FAILS" ]'
-    variables = environment(tmp_path, **dict.fromkeys(programs, script))
+    variables = environment(tmp_path, **dict.fromkeys(programs, script)) | each_shell
     (tmp_path / "ansible/bin").mkdir(parents=True)
     (tmp_path / "ansible/bin/activate").touch()
 
@@ -80,16 +80,16 @@ def test_the_survey_starts_only_with_a_token(tmp_path):
     assert [run(recipe, tmp_path, variables, typed).stdout for typed in ("", "horse\n")] == ["", "with horse\n"]
 
 
-def test_the_team_commands_are_linked_only_after_they_are_installed(tmp_path):
+def test_the_team_commands_are_linked_only_after_they_are_installed(tmp_path, each_shell):
     recipe, link = Page("docs/teams.md").block("install -D"), tmp_path / ".local/bin/team-gpg"
     link.parent.mkdir(parents=True)
 
-    assert run(recipe, tmp_path, environment(tmp_path)).returncode != 0
+    assert run(recipe, tmp_path, environment(tmp_path) | each_shell).returncode != 0
     assert not link.is_symlink()
 
     for release in ("first", "second"):
         (tmp_path / "team-secrets").write_text(f"#!/bin/sh\necho {release}\n")
-        assert run(f"{recipe}{link}", tmp_path, environment(tmp_path)).stdout == f"{release}\n"
+        assert run(f"{recipe}{link}", tmp_path, environment(tmp_path) | each_shell).stdout == f"{release}\n"
 
 
 def test_the_claims_of_an_access_token_are_shown(tmp_path):

@@ -7,7 +7,7 @@ import tarfile
 import pytest
 
 from shared.manual import Page, filled_in
-from tests.integration.manual.terminal import PRODUCTION, environment, output_of, run, terminal
+from tests.integration.manual.terminal import PRODUCTION, SHELL, environment, output_of, run, terminal
 from tests.integration.teams.service import accessors
 from tests.pgp_homes import PgpHome
 from tests.system_programs import need
@@ -21,13 +21,13 @@ ROTATE = PAGE.block("kv patch", {"portals/cloud": "portals/recipe"})
 
 
 @pytest.fixture
-def ada(teams):
-    return teams.environment(teams.token("ada"))
+def ada(teams, each_shell):
+    return teams.environment(teams.token("ada")) | each_shell
 
 
 @pytest.fixture
-def expired(teams):
-    return teams.environment("s.expired")
+def expired(teams, each_shell):
+    return teams.environment("s.expired") | each_shell
 
 
 @pytest.fixture
@@ -74,12 +74,13 @@ def test_a_password_is_rotated_but_an_empty_one_changes_nothing(teams, ada, tmp_
     teams.root.delete(CLOUD.replace("/data/", "/metadata/"))
 
 
-def test_an_approver_sees_the_request_or_an_error(teams, tmp_path):
+def test_an_approver_sees_the_request_or_an_error(teams, tmp_path, each_shell):
     need("jq")
     teams.member("ada").write("teams/data/infra/master/cloud", {"data": {"password": "master"}})
     request = json.loads(teams.ok(teams.token("ada"), "bao read -format=json teams/data/infra/master/cloud"))
+    ben = teams.environment(teams.token("ben")) | each_shell
     known, unknown = (
-        run(PAGE.block("control-group/request", {"…": accessor}), tmp_path, teams.environment(teams.token("ben")))
+        run(PAGE.block("control-group/request", {"…": accessor}), tmp_path, ben)
         for accessor in (request["wrap_info"]["accessor"], "unknown")
     )
 
@@ -152,7 +153,7 @@ def test_a_master_credential_is_released_after_an_approval(teams, ada, tmp_path)
     )
 
     pipe = subprocess.PIPE
-    with subprocess.Popen(["bash", "-c", release], env=ada, stdout=pipe, stderr=pipe, text=True) as asking:
+    with subprocess.Popen([ada[SHELL], "-c", release], env=ada, stdout=pipe, stderr=pipe, text=True) as asking:
         approve = filled_in(approve, {"8Kq3vXw0cT5nYb2LmR7sJd1e": accessors(asking)})
         output_of(approve, tmp_path, teams.environment(teams.token("ben")), "yes\n")
         assert asking.stdout.read().strip() == "master"
@@ -171,7 +172,7 @@ def test_a_backup_is_decrypted_and_the_archive_stays_if_that_fails_later(teams, 
     decrypt = PAGE.block("team-secrets decrypt")
     assert run(back_up, tmp_path, expired).returncode == 0
 
-    with subprocess.Popen(["bash", "-c", decrypt], cwd=tmp_path, env=ada, stderr=subprocess.PIPE, text=True) as asking:
+    with subprocess.Popen([ada[SHELL], "-c", decrypt], cwd=tmp_path, env=ada, stderr=subprocess.PIPE, text=True) as asking:
         teams.ok(teams.token("ben"), f"echo yes | team-secrets approve {accessors(asking)}")
 
     assert asking.returncode == 0

@@ -15,6 +15,7 @@ from cryptography.hazmat.primitives.serialization import load_pem_private_key
 from shared.csr import names_in
 from shared.manual import Page
 from tests.integration.checkin import checkin
+from tests.integration.manual.terminal import SHELL
 from tests.integration.renewal.sites import Pebble
 from tests.integration.servers import free_ports
 from tests.integration.users.test_user_dns import DOMAIN, NAME, Dns, User, python
@@ -25,17 +26,17 @@ __all__ = ["python"]
 pytestmark = pytest.mark.long
 
 MANUAL = Page("docs/user-dns.md")
-WORKING = {name: f"the working {name}" for name in ("web.key", "web.crt", "host.key", "host.crt")}
 
 
 class Shell:
     """A user's shell on a VM. Its directory has a working key and certificate."""
 
-    def __init__(self, user, home):
-        self.user, self.home, self.directory = user, home, home / "tls"
+    def __init__(self, user, home, program="bash"):
+        self.user, self.home, self.directory, self.program = user, home, home / "tls", program
+        self.working = {f"{user.fqdn}.{suffix}": f"the working {suffix}" for suffix in ("key", "crt")}
         self.values = {"https://names.example.org": user.dns.service.url, "web.vm.example.net": user.fqdn}
         self.directory.mkdir()
-        for name, text in WORKING.items():
+        for name, text in self.working.items():
             (self.directory / name).write_text(text)
         address = user.dns.service.url.removeprefix("https://")
         (home / ".curlrc").write_text(f'resolve = "{address}:127.0.0.1"\ncacert = "{user.dns.home}/ca.crt"\n')
@@ -51,10 +52,10 @@ class Shell:
     def paste(self, commands):
         """Run commands without `-e`. The shell must survive them with the same options and directory."""
         state = '"$(set +o) $(umask) $(trap) $PWD"'
-        script = f'before={state}\n{commands}\nstatus=$?\n[ "$before" = {state} ] && echo intact >&2\nexit $status\n'
+        script = f'before={state}\n{commands}\ncode=$?\n[ "$before" = {state} ] && echo intact >&2\nexit $code\n'
         environment = {"PATH": f"{self.home}:{os.environ['PATH']}", "HOME": str(self.home)}
         done = subprocess.run(
-            ["bash"], input=script, cwd=self.directory, env=environment, capture_output=True, text=True, check=False
+            [self.program], input=script, cwd=self.directory, env=environment, capture_output=True, text=True, check=False
         )
         assert done.stderr.endswith("intact\n"), done.stderr
         return done
@@ -80,18 +81,22 @@ def dns(authority, python, tmp_path_factory):
 
 
 @pytest.fixture
-def shell(dns, tmp_path):
-    return Shell(User(dns), tmp_path)
+def shell(dns, tmp_path, each_shell):
+    return Shell(User(dns), tmp_path, each_shell[SHELL])
 
 
 @pytest.fixture(params=["manual", "host's page"])
-def recipe(request, dns, shell):
-    """The commands that order a certificate, and the name of their files."""
-    if request.param == "manual":
-        return SimpleNamespace(commands=MANUAL.block("openssl req", shell.values), name="web")
-    page = dns.ask(f"/hosts/{shell.user.fqdn}", cookies=shell.user.session).text
-    (commands,) = re.findall(r'<pre id="certificate".*?>(.*?)</pre>', page, re.DOTALL)
-    return SimpleNamespace(commands=html.unescape(commands), name="host")
+def recipe(request, dns):
+    """Returns the commands that order a certificate for the host of a shell."""
+
+    def commands_for(shell):
+        if request.param == "manual":
+            return MANUAL.block("openssl req", shell.values)
+        page = dns.ask(f"/hosts/{shell.user.fqdn}", cookies=shell.user.session).text
+        (commands,) = re.findall(r'<pre id="certificate".*?>(.*?)</pre>', page, re.DOTALL)
+        return html.unescape(commands)
+
+    return commands_for
 
 
 def records(user):
@@ -99,14 +104,25 @@ def records(user):
 
 
 def test_an_order_replaces_the_key_and_the_certificate_with_a_pair(shell, recipe):
-    done = shell.paste(recipe.commands)
+    done = shell.paste(recipe(shell))
 
     assert done.returncode == 0, done.stderr
-    key, chain = (shell.directory / f"{recipe.name}.{suffix}" for suffix in ("key", "crt"))
+    key, chain = (shell.directory / f"{shell.user.fqdn}.{suffix}" for suffix in ("key", "crt"))
     certificate = x509.load_pem_x509_certificate(chain.read_bytes())
     assert certificate.public_key() == load_pem_private_key(key.read_bytes(), None).public_key()
     assert names_in(chain.read_text()) == {shell.user.fqdn}
-    assert (key.stat().st_mode & 0o777, shell.files().keys()) == (0o600, WORKING.keys())
+    assert (key.stat().st_mode & 0o777, shell.files().keys()) == (0o600, shell.working.keys())
+
+
+def test_the_order_for_a_second_host_keeps_the_files_of_the_first(dns, shell, recipe, tmp_path_factory):
+    assert shell.paste(recipe(shell)).returncode == 0
+    first = shell.files()
+    second = Shell(User(dns), tmp_path_factory.mktemp("second"), shell.program)
+    second.directory = shell.directory
+
+    assert second.paste(recipe(second)).returncode == 0
+
+    assert first.items() < shell.files().items()
 
 
 @pytest.mark.parametrize(
@@ -121,9 +137,9 @@ def test_an_order_replaces_the_key_and_the_certificate_with_a_pair(shell, recipe
 def test_a_failed_order_shows_the_reason_and_keeps_the_files(shell, recipe, program, script, reason):
     shell.install(program, script)
 
-    done = shell.paste(recipe.commands)
+    done = shell.paste(recipe(shell))
 
-    assert shell.files() == WORKING
+    assert shell.files() == shell.working
     assert done.returncode != 0
     assert reason in done.stdout + done.stderr
 

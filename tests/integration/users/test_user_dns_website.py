@@ -15,7 +15,7 @@ from shared.sign_in import Form
 from tests.integration.checkin import checkin
 from tests.integration.servers import free_ports
 from tests.integration.users.test_user_dns import DOMAIN, NAME, Dns, User, python
-from tests.integration.users.test_user_dns_recipes import MANUAL, WORKING, Shell
+from tests.integration.users.test_user_dns_recipes import MANUAL, Shell
 from tests.integration.users.user_dns_servers import Primary, SlowLink, front, postgresql
 from tests.system_programs import need
 from tests.tls_services import serving
@@ -332,7 +332,7 @@ def test_an_order_while_the_ca_is_down_keeps_the_key_and_the_certificate(browser
 
     done = shell.paste(commands)
 
-    assert shell.files() == WORKING
+    assert shell.files() == shell.working
     assert done.returncode != 0
     assert json.loads(done.stdout) == {"detail": "The CA is not available, so you have no new certificate. Try again later."}
 
