@@ -116,8 +116,8 @@ path "identity/entity/id/+" {
 
   allowed_parameters = {
     disabled = []
-    # Remove an entity's policies, as show_drift says. No policy can be added.
-    policies = [""]
+    # Remove an entity's policies, as show_drift says. No policy can be added. From 2.7.4 on, OpenBao turns "" into [].
+    policies = ["", []]
   }
 }
 

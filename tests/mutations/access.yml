@@ -45,7 +45,7 @@
 - fault: A blocked user could be given policies by whoever configures
   promise: docs/runbooks/block-user.md
   file: files/policies/configurator.hcl
-  old: policies = [""]
+  old: policies = ["", []]
   new: policies = []
   test: tests/integration/reconcile/test_vault_config.py::test_role_configurator_blocks_a_user
 - fault: Members who may only read log in as writers

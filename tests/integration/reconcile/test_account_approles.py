@@ -1,5 +1,7 @@
 """A service account that uses an AppRole, declared as the manual shows it."""
 
+import base64
+
 import hvac
 import pytest
 import yaml
@@ -117,6 +119,8 @@ def test_a_request_cannot_widen_the_limits_or_add_metadata(service):
         *({"num_uses": each} for each in (3, 0, -1)),
         *({field: each} for field in ("cidr_list", "token_bound_cidrs") for each in ("0.0.0.0/0", ["::/0"])),
         *({"metadata": each} for each in ('{"role": "operator"}', "a=b", "\na=b", ["a=b"], {"a": "b"})),
+        *({"metadata": each} for each in ("é=é", '{"é":"é"}')),
+        *({"metadata": base64.b64encode(each).decode()} for each in (b"a=b", b'{"a":"b"}', b"\xfb=\xff")),
     ]
     accepted = []
     for body in wider:
@@ -128,7 +132,8 @@ def test_a_request_cannot_widen_the_limits_or_add_metadata(service):
 
     assert accepted == []
     assert client.write(path, {"ttl": "1m", "num_uses": 1, "cidr_list": "127.0.0.1/32"})["data"]["secret_id_ttl"] == 60
-    assert client.write(path, {"metadata": None})["data"]["secret_id_ttl"] == 3600, "as hvac 1.0 sends it"
+    for nothing in (None, ""):  # hvac 1.0 sends the first, and newer servers turn it into the second
+        assert client.write(path, {"metadata": nothing})["data"]["secret_id_ttl"] == 3600
 
 
 def test_the_plan_shows_what_the_account_loses_and_gains(service, apply):

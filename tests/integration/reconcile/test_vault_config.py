@@ -118,6 +118,17 @@ def test_role_configurator_blocks_a_user(configured: Configured) -> None:
     assert locker.read("cubbyhole/mine") == {"a": "1"}
 
 
+@pytest.mark.parametrize("nothing", ["", []], ids=["as bao sends it", "as newer servers compare it"])
+def test_role_configurator_removes_the_policies_of_an_entity(configured: Configured, nothing: object) -> None:
+    """show_drift prints this repair: bao write identity/entity/id/<id> policies=."""
+    root = configured.client()
+    entity = f"identity/entity/id/{root.write('identity/entity', {'policies': ['configurator']})['data']['id']}"
+
+    configured.log_in("configurator").write(entity, {"policies": nothing})
+
+    assert not (root.read(entity) or {})["policies"]
+
+
 LOCKER = {"policies": ["default"], "ttl": "60s", "renewable": False}
 
 
