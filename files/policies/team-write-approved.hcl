@@ -1,7 +1,7 @@
 # Members who write teams/${folder}, whose readers need an approval. Writing needs none.
-# The control group must stand here too: of two policies with the same path, the server may use that of only one.
+# For members who also read, the capabilities include read, so that nobody has two policies with a control group for this path.
 path "teams/data/${folder}/*" {
-  capabilities = ["create", "update", "patch", "delete"]
+  capabilities = ${capabilities}
 
   control_group {
     ttl = "${ttl}"

@@ -23,10 +23,15 @@ class Bug:
         return release < next((fix for fix in self.fixed_in if fix[:2] == release[:2]), max(self.fixed_in))
 
 
-# CVE-2026-147655: a standby forwards requests to the endpoints that its listener disables.
+# CVE-2026-147655: a standby forwards requests to the endpoints that its listener disables. With the fix, the listener
+# itself answers them with HTTP 405, also on a sealed node.
 OPEN_STANDBYS = Bug(fixed_in=[(2, 6, 6), (2, 7, 3)])
 # CVE-2026-147656: subjects that differ only in case are one user. With the fix, an option of the auth method decides.
 CASE_INSENSITIVE_ALIASES = Bug(fixed_in=[(2, 6, 6), (2, 7, 3)])
+# The token of an approved request can be unwrapped again until it expires.
+REUSABLE_APPROVALS = Bug(fixed_in=[(2, 7, 3)])
+# GHSA-6746-jjxj-w8mv: paths and parameters are used as they were sent. With the fix, `a//b` and `a/b/` mean `a/b`.
+LITERAL_PATHS = Bug(fixed_in=[(2, 7, 4)])
 
 
 def version_of(binary: Path) -> str:

@@ -13,11 +13,12 @@ from dataclasses import dataclass, field
 from typing import Any
 
 from ..common import own_server
-from .declaration import RESERVED, Names, Team
+from .declaration import RESERVED, Folder, Names, Team
 
 AUTH, SECRETS, KEYS = "team", "teams", "team_keys"  # paths of the auth method and the mounts
 WATCH_ROLE, KEYS_ROLE = "team-watch", "team-keys"  # AppRoles, each with the policy of that name
 _APPROVER_POLICY = "team-approver"
+_WRITE = ["create", "update", "patch", "delete"]
 _SERVICE_TOKEN_SETTINGS = {"token_type": "batch", "token_no_default_policy": True, "token_ttl": "5m", "token_max_ttl": "5m"}
 
 Json = dict[str, Any]
@@ -95,10 +96,12 @@ def _team_policies(team: Team) -> Iterator[Policy]:
     yield Policy(f"{prefix}.root.read", "team-root.hcl", own, team.root_readers)
     yield Policy(f"{prefix}.tls.write", "team-write.hcl", {"folder": f"{team.name}/tls"}, team.tls_writers)
     for folder in team.folders:
-        variables = {"folder": f"{team.name}/{folder.name}"} | (approval(folder.approve) if folder.approve else {})
-        for permission, holders in (("read", folder.read), ("write", folder.write)):
-            file = f"team-{permission}-approved.hcl" if folder.approve else f"team-{permission}.hcl"
-            yield Policy(f"{prefix}.{folder.name}.{permission}", file, variables, holders)
+        name, variables = f"{prefix}.{folder.name}", {"folder": f"{team.name}/{folder.name}"}
+        if folder.approve:
+            yield from _approved_folder_policies(name, folder, variables | approval(folder.approve))
+        else:
+            yield Policy(f"{name}.read", "team-read.hcl", variables, folder.read)
+            yield Policy(f"{name}.write", "team-write.hcl", variables, folder.write)
     for key in team.signing_keys:
         for permission in ("sign", "certify"):
             yield Policy(f"{prefix}.{key.name}.{permission}", f"team-{permission}.hcl", own | {"key": key.name}, key.use)
@@ -109,13 +112,27 @@ def _team_policies(team: Team) -> Iterator[Policy]:
         yield Policy(host_role(host), "team-host.hcl", own | {"host": host})
 
 
+def _approved_folder_policies(prefix: str, folder: Folder, variables: Mapping[str, str]) -> Iterator[Policy]:
+    """Yield the policies of a folder that needs an approval. Each member has at most one of them.
+
+    From 2.7.4 on, OpenBao fails every request of a token whose policies have different control groups for one path. Two
+    policies would differ while a run changes the approvers or the TTL.
+    """
+    both = tuple(name for name in folder.read if name in folder.write)
+    readers, writers = (tuple(name for name in names if name not in both) for names in (folder.read, folder.write))
+    yield Policy(f"{prefix}.read", "team-read-approved.hcl", variables, readers)
+    for permission, capabilities, holders in (("write", _WRITE, writers), ("read-write", ["read", *_WRITE], both)):
+        own = {**variables, "capabilities": json.dumps(capabilities)}
+        yield Policy(f"{prefix}.{permission}", "team-write-approved.hcl", own, holders)
+
+
 def declared(teams: Sequence[Team], service: Mapping[str, Any]) -> dict[str, list[Json]]:
     """Return what the teams add to the option `declared` of the operation `configure`.
 
     Args:
         teams: the declared teams; must not be empty.
-        service: `auth` and `role`, the settings of the login with access tokens; `node_addresses`; `login_rate` and
-            `request_rate`, in requests a second; `operators`, the bound claims of their logins.
+        service: `auth`, `tune` and `role`, the settings of the login with access tokens; `node_addresses`; `login_rate`
+            and `request_rate`, in requests a second; `operators`, the bound claims of their logins.
     """
     texts, subjects, member_policies = policies(teams), members(teams), policies_by_subject(teams)
     rates = {f"auth/{AUTH}/login": "login_rate", f"{SECRETS}/": "request_rate", f"{KEYS}/": "request_rate"}
@@ -129,6 +146,7 @@ def declared(teams: Sequence[Team], service: Mapping[str, Any]) -> dict[str, lis
                 "path": AUTH,
                 "type": "jwt",
                 "description": "EGI Check-in access tokens, for members of teams",
+                "tune": dict(service.get("tune", {})),
                 "settings": {key: value for key, value in service["auth"].items() if key != "default_role"},
             }
         ],

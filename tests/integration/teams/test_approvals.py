@@ -1,6 +1,7 @@
 """Secrets that need a second member's approval, attempts to bypass the approval, and members who leave."""
 
 import json
+import re
 import time
 
 import pytest
@@ -10,12 +11,13 @@ from ansible_collections.egi.secrets.plugins.module_utils.errors import RefusedE
 from ansible_collections.egi.secrets.plugins.module_utils.reconcile.policies import fill_in
 from tests.integration.configured import OPERATOR, Configured
 from tests.integration.plugins import REPOSITORY, run_plugin
-from tests.integration.servers import Authority, Cluster
+from tests.integration.servers import Authority, Cluster, server_binary
 from tests.integration.status.test_ask_audit import search_output
 from tests.integration.teams.service import INFRA, INFRA2, JOB, TEAMS, Watch, accessors, members
 from tests.integration.test_access import play
 from tests.integration.test_monitoring import mtail_counters
 from tests.messages import Mentions
+from tests.server.versions import REUSABLE_APPROVALS, version_of
 from tests.system_programs import need
 
 pytestmark = pytest.mark.long
@@ -101,6 +103,27 @@ def test_an_approval_is_for_one_request_and_a_short_time(teams):
     time.sleep(request["ttl"] + 1)
     assert released(teams, request) is None
     assert "has expired" in teams.run(teams.token("eve"), f"team-secrets approve {request['accessor']}").stderr
+
+
+def test_whether_an_approval_can_be_used_again_depends_on_the_release(teams):
+    request = ask(teams.member("ada"))
+    assert approve(teams.member("ben"), request) and released(teams, request)
+    assert bool(released(teams, request)) == REUSABLE_APPROVALS.affects(version_of(server_binary()))
+
+
+@pytest.mark.parametrize("written", ["read", "write", "read-write"])
+def test_a_run_that_is_killed_while_it_changes_an_approval_locks_no_member_out(teams, written):
+    path, other = f"sys/policies/acl/team.infra.master.{written}", "teams/data/infra/portals/other"
+    before = teams.root.read(path)["policy"]
+    changed = re.sub(r'ttl = ".*"', 'ttl = "7m"', before)
+    assert changed != before
+    teams.root.write(path, {"policy": changed})
+    try:
+        teams.member("ada").write(other, {"data": {"a": "b"}})
+        for member in map(teams.member, ("ada", "ben")):
+            assert (member.read(other)["data"], released(teams, ask(member))) == ({"a": "b"}, None)
+    finally:
+        teams.root.write(path, {"policy": before})
 
 
 def test_an_approved_read_causes_no_alert(teams, tmp_path):

@@ -268,6 +268,7 @@ def test_policies_of_this_project_are_valid(file: Path) -> None:
         **products.VAULT.operator_api,
     }
     variables |= {"team": "infra", "folder": "infra/a", "key": "a", "host": "web1", "ttl": "15m", "approvers": '["a"]'}
+    variables |= {"capabilities": '["update"]'}
     used = {name: value for name, value in variables.items() if f"${{{name}}}" in file.read_text()}
     name = file.stem.replace("team-", "team.")  # only such policies may have a control group
     text = policies.fill_in(name, file.read_text(), used, {})

@@ -8,7 +8,7 @@ import pytest
 from ansible_collections.egi.secrets.plugins.module_utils.errors import DeclarationError
 from ansible_collections.egi.secrets.plugins.module_utils.programs.teams import audit, root_password, watch
 from ansible_collections.egi.secrets.plugins.module_utils.reconcile.policies import problems
-from ansible_collections.egi.secrets.plugins.module_utils.teams import bypass, declaration
+from ansible_collections.egi.secrets.plugins.module_utils.teams import bypass, declaration, objects
 from tests.status_parts import status_with
 
 ADA, BEN = ({"name": name, "subject": f"{name}@egi.eu"} for name in ("ada", "ben"))
@@ -67,6 +67,19 @@ def test_conflicting_team_declarations_are_refused(other, expected):
 def test_a_missing_list_means_all_members_and_an_empty_one_nobody():
     (team,) = declaration.read([TEAM | {"folders": [{"name": "a", "write": []}]}])
     assert team.folders == [declaration.Folder("a", read=("ada", "ben"), write=(), approve=())]
+
+
+def test_a_member_has_one_policy_for_a_folder_that_needs_an_approval():
+    folder = {"name": "a", "read": ["ada", "ben"], "write": ["ben", "cleo"], "approve": ["ada", "ben"]}
+    members = [ADA, BEN, {"name": "cleo", "subject": "cleo@egi.eu"}]
+
+    held = objects.policies_by_subject(declaration.read([TEAM | {"members": members, "folders": [folder]}]))
+
+    assert [[name.split(".")[-1] for name in names if name.startswith("team.infra.a.")] for names in held.values()] == [
+        ["read"],
+        ["read-write"],
+        ["write"],
+    ]
 
 
 def test_only_the_policies_of_teams_may_have_a_control_group():
