@@ -7,8 +7,9 @@ from pathlib import Path
 
 import pytest
 
+from tests.integration.configured import Configured
 from tests.integration.plugins import REPOSITORY
-from tests.integration.status.test_ask_audit import log_dir
+from tests.integration.status.test_ask_audit import log_dir, logged
 from tests.system_programs import need
 
 __all__ = ["log_dir"]
@@ -86,3 +87,14 @@ def test_only_configuration_changes_outside_playbooks_count_as_manual(
     entry = {"type": "response", "request": {"operation": "update", "path": path}, **more}
     (tmp_path / "audit.log").write_text(json.dumps(entry, separators=(",", ":")) + "\n")
     assert ("secrets_configuration_changes_by_hand_total", "", expected) in mtail_counters(tmp_path / "audit.log")
+
+
+def test_the_audit_entries_of_a_secret_with_many_keys_fit_into_a_forwarded_message(tmp_path: Path) -> None:
+    def write(service: Configured) -> None:
+        service.client().write("secrets/many", {f"KEY_{number}": "value" for number in range(500)})  # the maximum
+
+    longest = max(map(len, (logged("openbao", tmp_path / "audit", write) / "audit.log").read_bytes().splitlines()))
+
+    for file in ("roles/monitoring/templates/ship-audit.conf.j2", "docs/audit.md"):
+        (limit,) = re.findall(r'maxMessageSize="(\d+)k"', (REPOSITORY / file).read_text())
+        assert 500 * 80 < longest < int(limit) * 1024, file
