@@ -666,4 +666,5 @@ def test_unauthenticated_key_requests_are_refused_except_by_standbys_of_old_rele
     deadline = time.monotonic() + 60
     while turns.network(sealed, "GET", "sys/health")[0] != 503 and time.monotonic() < deadline:
         time.sleep(0.1)
-    assert {turns.network(sealed, method, f"sys/{path}", {})[0] for method, path in ENDPOINTS} == {503}
+    found = {turns.network(sealed, method, f"sys/{path}", {})[0] for method, path in ENDPOINTS}
+    assert found == {503 if OPEN_STANDBYS.affects(version) else 405}
