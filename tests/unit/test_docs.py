@@ -41,6 +41,12 @@ def test_every_make_target_that_is_named_exists() -> None:
     assert named - targets == set()
 
 
+def test_no_remedy_buries_the_servers_log_in_audit_entries() -> None:
+    files = project_files("docs/*.md", "plugins/*.py", "roles/*.yml", "playbooks/*.yml")
+
+    assert [file for file in files if re.search(r"journalctl -u openbao(?! -t bao)", file.read_text())] == []
+
+
 def test_every_make_target_is_valid_shell() -> None:
     makefile = (ROOT / "Makefile").read_text().replace("$(MAKE)", "make")  # make runs lines with $(MAKE) even with -n
     for target in re.findall(r"^([a-z-]+):", makefile, flags=re.MULTILINE):

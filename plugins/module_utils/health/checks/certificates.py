@@ -30,7 +30,7 @@ _DAY = 86_400.0
 UNTRUSTED = node_problem("CertificateUntrusted", CRITICAL, pages.INSTALL, "Clients do not trust the certificate.",
     "Put a valid certificate with its intermediate certificates into `tls/`, and run `egi.secrets.site`.")
 LISTENER = node_problem("ListenerSilent", CRITICAL, pages.INDEX, "The server is running, but does not respond on a port.",
-    "Read `journalctl -u openbao` on the node, and check that no local firewall rule blocks the port.")
+    "Read `journalctl -u openbao -t bao -t systemd` on the node, and check that no local firewall rule blocks the port.")
 EXPIRES = Check("CertificateExpires", WARNING, HOST, pages.ROTATE,
     f"The certificate expires within {TLS_DAYS} days, and is in the last {100 * WARNING_SHARE:g} % of its lifetime.",
     "Get a new certificate, and run `egi.secrets.operate.rotate_tls`. If the old one has already expired, run "

@@ -59,20 +59,22 @@ UNREACHABLE = Check("HostUnreachable", CRITICAL, HOST, pages.SITE_DOWN, "The hos
 # The next two alerts use the server's live metrics instead of the periodic health check, so that a short restart does not
 # trigger them.
 STOPPED = Check("ServerStopped", CRITICAL, HOST, pages.INDEX, "The server is stopped or does not respond.",
-    "Find the cause in `journalctl -u openbao`. Then run `systemctl start openbao`, and `egi.secrets.operate.unseal`.",
+    "Find the cause in `journalctl -u openbao -t bao -t systemd`. Then run `systemctl start openbao`, and "
+    "`egi.secrets.operate.unseal`.",
     delay="1m", promql='up{job="secrets"} == 1 unless on (instance) vault_core_unsealed')
 SEALED = Check("NodeSealed", CRITICAL, HOST, pages.UNSEAL,
     "The node is sealed. Operators must submit their unseal key shares.",
     "Operators run `egi.secrets.operate.unseal` one after the other, until the threshold of shares is reached.",
     delay="1m", promql="max by (instance, site) (vault_core_unsealed) == 0")
 CRASHED = Check("ServerCrashed", CRITICAL, HOST, pages.DAMAGED_NODE, "The server fails to start.",
-    "Read `journalctl -u openbao` on the node, and look up the error in the runbook.",
+    "Read `journalctl -u openbao -t bao -t systemd` on the node, and look up the error in the runbook.",
     delay="5m", alert_name="SecretsServerStopped")
 DAMAGED = Check("DataDamaged", CRITICAL, HOST, pages.DAMAGED_NODE, "The server cannot use its data.",
     "Do not unseal the node. If the other nodes serve, follow the runbook to move its data away and add it again.",
     delay="5m", alert_name="SecretsNodeSealed")
 CUT_OFF = Check("NodeCutOff", CRITICAL, HOST, pages.INDEX, "The node does not follow the active node.",
-    "Read `journalctl -u openbao` on the node, and check the cluster port (8201) between it and the other nodes.",
+    "Read `journalctl -u openbao -t bao -t systemd` on the node, and check the cluster port (8201) between it and "
+    "the other nodes.",
     delay="5m", alert_name="SecretsMembersWrong")
 NO_MEMBER = Check("NodeNotMember", CRITICAL, HOST, pages.REPLACE, "The node has not joined, was removed, or lost its data.",
     "Check that its data disk is mounted. Then run `egi.secrets.operate.replace_site` with the options that the status "
@@ -84,7 +86,8 @@ MEMBERS = Check("MembersWrong", WARNING, SERVICE, pages.INDEX, "A member is unhe
     delay="5m")
 # A standby is compared with an earlier index of the active node, because the nodes are not read at the same moment.
 LAG = Check("MemberBehind", WARNING, HOST, pages.INDEX, f"The node is more than {BEHIND} Raft entries behind.",
-    "If it does not catch up in a minute, read `journalctl -u openbao` there, and check its disk and network.",
+    "If it does not catch up in a minute, read `journalctl -u openbao -t bao -t systemd` there, and check its disk "
+    "and network.",
     delay="5m", alert_name="SecretsMembersWrong", why_not_local=COMPARISON, promql="vault_raft_storage_stats_applied_index"
     f" < scalar(max(vault_raft_storage_stats_applied_index offset 1m)) - {BEHIND}")
 NO_REDUNDANCY = Check("NoRedundancy", WARNING, SERVICE, pages.REPLACE, "The service stops if one more node fails.",
