@@ -1,4 +1,4 @@
-"""Reads X.509 certificates with the standard library, because hosts have no other Python packages.
+"""Reads X.509 certificates and revocation lists with the standard library, because hosts have no other Python packages.
 
 It does not verify signatures. On hosts, listeners.py does that with a TLS handshake. On the controller, tls/validate.py
 does it.
@@ -6,6 +6,7 @@ does it.
 
 from __future__ import annotations
 
+import base64
 import datetime as dt
 import hashlib
 import re
@@ -15,7 +16,7 @@ from dataclasses import dataclass, replace
 
 WARNING_SHARE = 1 / 4  # warn only if less than this fraction of the lifetime is left. Renewal starts at a third
 _PEM_CERTIFICATE_RE = re.compile(r"-----BEGIN CERTIFICATE-----.+?-----END CERTIFICATE-----", re.DOTALL)
-_VERSION, _UTC_TIME, _BMP_STRING = 0xA0, 0x17, 0x1E  # DER tags (X.690): [0] EXPLICIT, UTCTime, BMPString
+_VERSION, _UTC_TIME, _GENERALIZED_TIME, _BMP_STRING = 0xA0, 0x17, 0x18, 0x1E  # DER tags (X.690); the first is [0] EXPLICIT
 _LONG_FORM_LENGTH_BIT = 0x80
 _ATTRIBUTE_NAMES_BY_OID = {  # DER of X.520 object identifiers
     b"\x55\x04\x03": "CN",
@@ -127,6 +128,17 @@ def first(text: str) -> Certificate:
     """
     chain = [read(der) for der in from_pem(text)]
     return replace(chain[0], not_after=min(certificate.not_after for certificate in chain))
+
+
+def next_update(text: str) -> dt.datetime:
+    """Return when a revocation list in PEM format expires: the second time in its tbsCertList (RFC 5280, section 5.1).
+
+    Raises:
+        ValueError, IndexError: this is not a revocation list, or it has no end.
+    """
+    der = base64.b64decode(re.sub("-----[^-]+-----", "", text))
+    parts = _der_elements(_first_element(_first_element(der)))
+    return [_time(tag, content) for tag, content in parts if tag in (_UTC_TIME, _GENERALIZED_TIME)][1]
 
 
 def _time(tag: int, text: bytes) -> dt.datetime:

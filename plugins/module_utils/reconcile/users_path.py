@@ -1,7 +1,8 @@
 """Records the configuration that the health check of user access (programs/users_path) expects.
 
-This covers the users' logins, policies and rate limits, and the accessor of each mount. A changed accessor reveals that a
-mount was deleted and created again. The record is stored in the cluster, so it still matches the mounts after a restore.
+This covers the users' logins, policies and rate limits, the CAs of `pki` mounts, and the accessor of each mount. A changed
+accessor reveals that a mount was deleted and created again. The record is stored in the cluster, so it still matches the
+mounts after a restore.
 """
 
 from __future__ import annotations
@@ -15,6 +16,7 @@ from ..programs.users_path import access
 from ..programs.users_path.records import EXPECTED, Expected, Login
 from . import budgets, ledger
 from .declare import Declaration
+from .engines.expected import pki_mounts
 from .objects import Ident, api_path
 from .postponed import NEW, USERS_LOGINS, USERS_POLICIES
 
@@ -61,6 +63,9 @@ def record(
         expected["applied"] = _read_applied_settings(
             server, declaration, expected["policies"], stored.get("applied") if stored else None
         )
+        last = stored.get("pki", {}) if stored else {}
+        kept = {path: each for path, each in last.items() if recorded.get(path) == expected["mounts"].get(path)}
+        expected["pki"] = pki_mounts(server, declaration.objects, kept)
         if stored != expected:
             server.write(EXPECTED, packed(expected))
     return lost, sorted(changed.keys() - lost.keys())

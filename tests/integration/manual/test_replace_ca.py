@@ -1,4 +1,4 @@
-"""A CA expires, the programs of a node report it, and an operator follows docs/runbooks/replace-ca.md."""
+"""A CA expires or is lost, the programs of a node report it, and an operator follows docs/runbooks/replace-ca.md."""
 
 import datetime as dt
 import json
@@ -6,6 +6,7 @@ import time
 
 import pytest
 import yaml
+from ansible.template import trust_as_template
 
 from ansible_collections.egi.secrets.plugins.module_utils.errors import RefusedError
 from ansible_collections.egi.secrets.plugins.module_utils.health.mutes import read as read_mutes
@@ -14,10 +15,11 @@ from ansible_collections.egi.secrets.plugins.module_utils.programs.heartbeat imp
 from ansible_collections.egi.secrets.plugins.module_utils.programs.node_check.main import metrics
 from shared.heartbeats import receiving
 from shared.manual import Page
+from tests.integration.checkin import CLIENT
 from tests.integration.configured import OPERATOR
+from tests.integration.manual.own_cas import OLD_RULE, apply, mount, operators_shell, run_config
 from tests.integration.manual.terminal import PRODUCTION, environment, run
 from tests.integration.programs.test_users_path import started
-from tests.integration.reconcile.test_review import declared
 from tests.integration.servers import wait_for
 from tests.system_programs import need
 from tests.unit.module_utils.health import service as simulated
@@ -27,20 +29,6 @@ pytestmark = pytest.mark.long
 
 PAGE = Page("docs/runbooks/replace-ca.md")
 CHECK = "PkiIssuerExpires"
-OLD_RULE = 'path "pki/issue/web" {\n  capabilities = ["update"]\n}\n'
-CLIENT_LOGIN = {
-    "vault_config_policies": [{"name": "issuing", "file": "issuing.hcl"}],
-    "vault_config_roles": [
-        {"auth": "approle", "name": "issuing", "settings": {"token_policies": ["issuing"], "token_ttl": "10m"}},
-    ],
-}
-
-
-def mount(path, ttl):
-    root = {"common_name": f"CA of {path}", "ttl": ttl, "key_type": "ec"}
-    role = {"allowed_domains": ["example.org"], "allow_subdomains": True, "max_ttl": "72h"}
-    objects = {"root/generate/internal": root, "roles/web": role}
-    return {"path": path, "type": "pki", "tune": {"max_lease_ttl": "3650d"}, "objects": objects}
 
 
 @pytest.fixture
@@ -48,15 +36,6 @@ def node(tmp_path_factory, monkeypatch):
     with started(tmp_path_factory.mktemp("ca")) as node:
         monkeypatch.setattr(heartbeat.sharing.settings, "load", lambda _: node.known)
         yield node
-
-
-def apply(node, mounts, rules=OLD_RULE, remove=()):
-    """Apply an inventory as an operator, with the action that the playbook apply_config runs."""
-    service, folder = node.service, node.file.parent
-    (folder / "issuing.hcl").write_text(rules)
-    declaration = declared(service, vault_config_mounts=mounts, **CLIENT_LOGIN)
-    options = {"jwt": service.checkin.token(OPERATOR), "policy_dir": str(folder), "remove": list(remove)}
-    assert service.server.run(declaration, **options).succeeded()["problems"] == []
 
 
 def reported(node, receiver, mutes=None):
@@ -136,7 +115,7 @@ def test_only_declared_pki_mounts_are_read_and_an_unreadable_one_stops_no_other_
     asked, send = [], Api.anonymous
     monkeypatch.setattr(Api, "anonymous", lambda api, *args, **more: asked.append(args[1]) or send(api, *args, **more))
     node.root.write("sys/mounts/foreign", {"type": "pki"})
-    assert node.check()["issuers"] == {"validity": {}, "errors": {}}
+    assert node.check()["issuers"] == {"validity": {}, "errors": {}, "lost": []}
     assert [path for path in asked if not path.startswith(("sys/", "auth/"))] == []
 
     apply(node, [{"path": "empty", "type": "pki"}, mount("team/pki", "3650d"), mount("limited", "3650d")])
@@ -147,3 +126,75 @@ def test_only_declared_pki_mounts_are_read_and_an_unreadable_one_stops_no_other_
     node.check()  # uses the only request
     (problem,), _, silent = reported(node, receiver)
     assert ("cannot read limited/cert/ca: HTTP 429" in problem, silent) == (True, {LAST})
+
+
+def test_a_role_that_would_outlive_its_ca_is_reported(node, receiver):
+    short = mount("pki", "200d")
+    short["objects"] |= {"roles/other": {"max_ttl": "3650d"}}  # by default, it issues for the 32 days of the mount
+    apply(node, [short])
+    assert reported(node, receiver) == ([], [], set())
+
+    short["objects"]["roles/web"] |= {"ttl": "395d", "max_ttl": "395d"}
+    apply(node, [short])
+
+    with pytest.raises(RefusedError, match="beyond the expiration of the CA certificate"):
+        node.root.write("pki/issue/web", {"common_name": "a.example.org"})
+    (problem,), _, silent = reported(node, receiver)
+    assert ("the role web does not work, unless you shorten its ttl" in problem, silent) == (True, {LAST})
+    assert node.check(300)["issuers"]["validity"]["pki"]["lifetimes"] == {"web": 395 * 86_400, "other": 32 * 86_400}
+
+
+def own_role():
+    """Return the variables of the policy and the role `pki-admin` in docs/engines.md."""
+    found = yaml.safe_load(
+        Page("docs/engines.md").block("name: pki-admin", {"<your subject>": OPERATOR, "oidc-agent": CLIENT})
+    )
+    settings = found["vault_config_roles"][0]["settings"]
+    settings |= {name: trust_as_template(settings[name]) for name in ("user_claim", "bound_audiences")}
+    return {name: each for name, each in found.items() if name != "vault_config_mounts"}
+
+
+def test_a_lost_ca_is_reported_until_it_is_imported_with_the_runbook(node, receiver, tmp_path):
+    page, paste = PAGE.section("If the mount has lost its CA"), operators_shell(node, tmp_path)
+    mounts = [mount("pki", "3650d"), {"path": "issuing", "type": "pki"}, {"path": "waiting", "type": "pki"}]
+    mounts[0]["objects"]["root/generate/internal"]["issuer_name"] = "first"
+    apply(node, mounts)
+    request = node.root.write("issuing/intermediate/generate/internal", {"common_name": "Issuing", "key_type": "ec"})
+    signed = node.root.write("pki/root/sign-intermediate", {"csr": request["data"]["csr"], "ttl": "365d"})["data"]
+    node.root.write("issuing/intermediate/set-signed", {"certificate": signed["certificate"]})
+    apply(node, mounts)
+    assert reported(node, receiver) == ([], [], set())
+    (tmp_path / "ca.pem").write_text(node.root.read("pki/cert/ca")["certificate"])
+    for path in ("pki", "issuing"):
+        node.root.delete(f"{path}/issuer/default")
+
+    (failure,) = run_config(node, mounts, page.block('path "pki/'), logins=own_role())
+
+    assert "replace-ca.md#if-the-mount-has-lost-its-ca" in failure
+    problems, failing, _ = reported(node, receiver)
+    assert sorted(each.partition(" (")[0] for each in problems) == [
+        f"{CHECK}: The mount {path}/ has lost its CA" for path in ("issuing", "pki")
+    ]
+    assert len(failing) == 2
+
+    for commands in (page.block("pem_bundle"), page.block("bao patch", {"<name>": "first"})):
+        assert (pasted := paste(commands)).returncode == 0, pasted.stderr
+    apply(node, mounts[:1], remove=["mount:issuing"])
+    assert node.root.write("pki/issue/web", {"common_name": "a.example.org"})["data"]["certificate"]
+    apply(node, mounts)  # a new mount at the same path has had no CA
+    assert reported(node, receiver) == ([], [], set())
+
+
+def test_an_expired_list_is_reported_unless_it_is_disabled(node, receiver):
+    mounts = [mount("pki", "3650d"), mount("unused", "3650d")]
+    mounts[0]["objects"]["config/crl"] = {"expiry": "2s", "auto_rebuild": False}
+    mounts[1]["objects"]["config/crl"] = {"expiry": "1s", "auto_rebuild": False, "disable": True}
+    apply(node, mounts)
+    wait_for(lambda: (found := node.check(300))["time"] > found["issuers"]["validity"]["pki"]["list_until"] + 2, 60)
+
+    (problem,), _, silent = reported(node, receiver)
+
+    assert (problem.startswith(f"{CHECK}: The revocation list of the mount pki/ expired at "), silent) == (True, {LAST})
+    mounts[0]["objects"]["config/crl"] = {}
+    apply(node, mounts)
+    assert reported(node, receiver) == ([], [], set())

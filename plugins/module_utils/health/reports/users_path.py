@@ -42,10 +42,13 @@ class Comparison(TypedDict):
 
 
 class Validity(TypedDict):
-    """The period in which a certificate is valid."""
+    """The period in which a CA is valid, and what else limits its use."""
 
     not_before: float
     not_after: float
+    lifetimes: NotRequired[dict[str, int]]  # seconds for which each declared role issues certificates by default
+    list_until: NotRequired[float]  # when its revocation list expires
+    list_error: NotRequired[str]  # why that list could not be read
 
 
 class Issuers(TypedDict):
@@ -53,6 +56,7 @@ class Issuers(TypedDict):
 
     validity: dict[str, Validity]
     errors: dict[str, str]  # why the certificate could not be read
+    lost: NotRequired[list[str]]  # mounts that had a default issuer, and have none
 
 
 class PathResult(TypedDict):

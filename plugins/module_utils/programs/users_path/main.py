@@ -1,6 +1,6 @@
 """Check that users can log in, and that the mounts and policies of their secrets exist and are unchanged.
 
-It also reads when the CAs of the declared `pki` mounts expire.
+It also reads when the CAs of the declared `pki` mounts and their revocation lists expire.
 The active node checks, and stores the result in the cluster. Each node copies that result into its report.
 """
 
@@ -58,7 +58,7 @@ def check(api: Api, interval: float) -> dict[str, Any]:
         "intact": (last["intact"] if last else None) if lost else now,
         "missing_policies": [name for name in expected["policies"] if name not in policies],
         "access": _compare_access(api, expected, policies, last.get("access") if last else None, now),
-        "issuers": issuers.read(api, pki_mounts),
+        "issuers": issuers.read(api, pki_mounts, expected.get("pki", {})),
         "logins": _probe_logins(api, expected, last["logins"] if last else None, interval),
     }
     if api.active_since() != active_since:  # a probe that an election interrupts is not a failure

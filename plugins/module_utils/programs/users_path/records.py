@@ -25,6 +25,14 @@ class Login(TypedDict):
     web_uris: NotRequired[list[str]]  # redirect URIs that must be registered at the provider
 
 
+class PkiMount(TypedDict):
+    """What a `pki` mount does not show without a login."""
+
+    had_issuer: bool  # a run has seen a default issuer in it
+    has_list: bool  # the inventory does not disable its revocation list
+    lifetimes: dict[str, int]  # seconds for which each declared role of the default issuer issues certificates by default
+
+
 class Expected(TypedDict):
     """The mounts, policies and auth methods that users need."""
 
@@ -32,3 +40,4 @@ class Expected(TypedDict):
     policies: list[str]
     logins: list[Login]
     applied: NotRequired[Applied]  # missing if release 1.3.0 was the last to apply the configuration
+    pki: NotRequired[dict[str, PkiMount]]  # by path; missing if that was release 2.1.0 or an earlier one

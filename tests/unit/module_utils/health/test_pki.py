@@ -18,6 +18,33 @@ def test_the_warning_begins_60_days_or_a_third_of_the_lifetime_before_the_end(da
     assert [(each.check.name, each.check.severity) for each in findings] == [("PkiIssuerExpires", "warning")] * is_reported
 
 
+@pytest.mark.parametrize(
+    ("days_left", "lifetime", "role", "expected"),
+    [
+        (456, 3650, 395, None),
+        (455, 3650, 395, "So the role long stops working at "),
+        (200, 1825, 395, "So the role long does not work"),
+        (200, 200, 395, "So the role long does not work"),
+        (51, 90, 30, None),
+        (49, 90, 30, "So the role long stops working at "),
+    ],
+)
+def test_the_warning_comes_before_the_first_role_stops_working(days_left, lifetime, role, expected):
+    report = issuer(days_left, lifetime)
+    report["users_path"]["result"]["issuers"]["validity"]["pki"]["lifetimes"] = {"short": 3600, "long": role * 86_400}
+
+    assert [expected in each.what for each in status({FIRST: report}).todo] == [True] * bool(expected)
+
+
+def test_a_mount_has_one_finding_for_its_ca_and_its_list():
+    report = issuer(1)
+    report["users_path"]["result"]["issuers"]["validity"]["pki"]["list_error"] = "HTTP 429"
+
+    (finding,) = status({FIRST: report}).todo
+
+    assert ("pki/ expires at" in finding.what, "pki/cert/crl cannot be read: HTTP 429" in finding.what) == (True, True)
+
+
 def test_the_result_of_a_node_that_does_not_read_issuers_gives_nothing():
     assert status({FIRST: reported()}).todo == []
 
