@@ -24,8 +24,9 @@ ENGINES = ROOT / "files/engines-access-matrix.yml"
 ENGINES_INTRODUCTION = """
 ## Objects in your own mounts
 
-These permissions exist only for mounts and auth methods with [the key `objects`](engines.md). The paths are those of the
-examples on that page. No other persona has a permission on them.
+These permissions exist only for mounts and auth methods with [the key `objects`](engines.md). Every declared `pki` mount
+has those for listing and revoking certificates, and for the revocation list. The paths are those of the examples on that
+page. No other persona has a permission on them.
 
 """
 

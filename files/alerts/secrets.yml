@@ -952,11 +952,11 @@ groups:
           check_severity: warning
         annotations:
           summary: '{{ with $labels.instance }}{{ . }}: {{ end }}The CA (default
-            issuer) of a declared pki mount expires within 60 days and the lifetime
-            of its longest declared role, or it has expired, or the mount has
-            lost it. Or its revocation list has expired, or one of the two cannot
-            be read. For a short-lived CA, the warning begins later.{{ with $labels.mount
-            }} ({{ . }}){{ end }}'
+            issuer) of a declared pki mount expires soon, is lost or cannot be
+            read, or its revocation list has expired or cannot be read. Soon means
+            that the CA or one of its declared roles stops working within 60 days,
+            or within less for a short-lived CA.{{ with $labels.mount }} ({{ .
+            }}){{ end }}'
           runbook: docs/health-checks.md#pkiissuerexpires
       - alert: SecretsInodesLow
         expr: node_filesystem_files_free{job=~"secrets|secrets-backup|secrets-user-dns"}

@@ -39,6 +39,8 @@ configuration:
     - test_drift_of_each_kind_is_shown_and_corrected
     - test_role_that_locks_operators_out_is_not_written
     - test_concurrent_ledger_write_is_refused
+  reconcile/test_cas.py:
+    - test_an_existing_mount_gets_the_rebuilds_and_keeps_its_other_settings[openbao]
   reconcile/test_engines.py:
     - test_one_run_gives_engines_that_issue_sign_and_encrypt[openbao]
     - test_manual_changes_are_drift_and_are_reset[openbao]

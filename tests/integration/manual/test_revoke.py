@@ -95,25 +95,24 @@ def test_the_hosts_trust_only_the_new_ssh_ca(node, paste, tmp_path):
         key = ed25519.Ed25519PrivateKey.generate().public_key()
         return key.public_bytes(serialization.Encoding.OpenSSH, serialization.PublicFormat.OpenSSH).decode()
 
-    def on_host(words):
-        return paste(SSH_PAGE.block(words, {"/etc/ssh/trusted-user-ca-keys.pem": trusted}))
-
     need("curl")
     need("ssh")  # its package has ssh-keygen
     apply(node, [example(node, "ssh")])
     trusted, unrelated = tmp_path / "trusted.pem", public_key()
     trusted.write_text(before := f"{node.root.read('ssh/config/ca')['public_key'].strip()} old\n{unrelated}")
+    on_host = {"/etc/ssh/trusted-user-ca-keys.pem": trusted}
+    remove, add = SSH_PAGE.block("old=", on_host), SSH_PAGE.block("new=", on_host)
     assert paste(SSH_PAGE.block("ssh-2/public_key")).returncode != 0
     (tmp_path / "old-ssh-ca.pub").touch()
-    assert [on_host(each).returncode != 0 for each in ("old=", "new=")] == [True, True]
+    assert [paste(each).returncode != 0 for each in (remove, add)] == [True, True]
     assert trusted.read_text() == before
 
     old = paste(SSH_PAGE.block("ssh/public_key")).stdout.split()[1]
-    assert (on_host("old=").returncode, trusted.read_text()) == (0, unrelated)
+    assert (paste(remove).returncode, trusted.read_text()) == (0, unrelated)
     changed = yaml.safe_load(SSH_PAGE.block("vault_config_remove"))
     apply(node, changed["vault_config_mounts"], remove=changed["vault_config_remove"])
     new = paste(SSH_PAGE.block("ssh-2/public_key")).stdout.split()[1]
-    printed = on_host("new=").stdout
+    printed = paste(add).stdout
 
     assert (new in printed, old in printed, "ssh/" in node.root.read("sys/mounts")) == (True, False, False)
     signed = node.root.write("ssh-2/sign/admins", {"public_key": public_key(), "valid_principals": "admin"})["data"]

@@ -19,9 +19,9 @@ _DAY = 86_400
 # It is not `routine`, because that would reach nobody without a warning URL.
 # fmt: off
 EXPIRES = Check("PkiIssuerExpires", WARNING, SERVICE, pages.REPLACE_CA,
-    f"The CA (default issuer) of a declared pki mount expires within {DAYS} days and the lifetime of its longest declared "
-    "role, or it has expired, or the mount has lost it. Or its revocation list has expired, or one of the two cannot be "
-    "read. For a short-lived CA, the warning begins later.",
+    "The CA (default issuer) of a declared pki mount expires soon, is lost or cannot be read, or its revocation list has "
+    f"expired or cannot be read. Soon means that the CA or one of its declared roles stops working within {DAYS} days, "
+    "or within less for a short-lived CA.",
     "If the CA expires, declare a second mount with a new CA, move the clients to it, and remove the old mount. If it is "
     "lost, import its certificate again, or replace it in the same way. For an expired list, run "
     "`egi.secrets.operate.apply_config`, which turns on its rebuilds. Otherwise fix the error that the status shows.",
