@@ -4,6 +4,8 @@ import json
 
 import pytest
 
+from ansible_collections.egi.secrets.plugins.module_utils.common import shapes
+from ansible_collections.egi.secrets.plugins.module_utils.programs.users_path.records import Expected
 from tests.inventories import ROOT
 from tests.unit.module_utils.health.cases.users_path import issuer, reported
 from tests.unit.module_utils.health.service import FIRST, LAST, status, url_of
@@ -53,6 +55,19 @@ def test_the_sample_report_with_an_expired_ca_is_readable():
     report = json.loads((ROOT / "tests/samples/6f21391b/users-path-report.json").read_text())
     (finding,) = status({FIRST: {"users_path": report, "state": {"time": report["result"]["time"]}}}).todo
     assert finding.what.startswith("The CA of the mount pki/ expired at 2027-01-05 15:31 UTC")
+
+
+def test_the_samples_with_a_long_role_a_lost_ca_and_an_expired_list_are_readable():
+    folder = ROOT / "tests/samples/0a259f13/users-path"
+    report, stored = (json.loads((folder / name).read_text()) for name in ("report.json", "expected.json"))
+
+    findings = status({FIRST: {"users_path": report, "state": {"time": report["result"]["time"]}}}).todo
+
+    found = {dict(each.labels)["mount"]: each.what for each in findings}
+    assert "the role web does not work" in found["pki"]
+    assert "has lost its CA" in found["lost"]
+    assert found["stale"].startswith("The revocation list of the mount stale/ expired at 2027-01-08 11:25 UTC")
+    assert shapes.parse(Expected, json.loads(stored["record"]))["pki"]["lost"]["had_issuer"] is True
 
 
 def test_a_newer_result_ends_the_warning_of_a_dead_node(nodes):
