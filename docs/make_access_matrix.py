@@ -32,7 +32,7 @@ page. No other persona has a permission on them.
 
 
 def page() -> str:
-    """Return the page: the introduction, and the tables."""
+    """Return the page: each matrix after its introduction."""
     parts = {TABLE: INTRODUCTION.read_text() + "\n", TEAMS: TEAMS_INTRODUCTION, ENGINES: ENGINES_INTRODUCTION}
     return "".join(introduction + read_matrix(table).page() for table, introduction in parts.items())
 

@@ -15,7 +15,7 @@ groups:
   members: [ada-team, ben-team, cleo-team, dan-team]
 
 rows:
-  - what: a folder of the team (`l` lists the names of its secrets)
+  - what: a folder of the team (a listing shows the names of its secrets)
     kind: kv
     path: teams/data/infra/portals/
     version: 2

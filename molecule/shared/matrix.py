@@ -8,6 +8,7 @@ from typing import Any
 import yaml
 
 CAPABILITIES = {"kv": "crudl", "api": "ruld"}
+ACTIONS = {"c": "create", "r": "read", "u": "update", "d": "delete", "l": "list"}
 
 
 class MatrixError(Exception):
@@ -87,13 +88,17 @@ class Matrix:
     rows: list[Row]
 
     def page(self) -> str:
-        """Return the tables of docs/access.md."""
+        """Return a part of docs/access.md: the table of personas, and for each path who may do what."""
         lines = ["| Persona | Description |", "| --- | --- |"]
         lines += [f"| {name} | {who} |" for name, who in self.personas.items()]
-        lines += ["", "| What | Path | " + " | ".join(self.personas) + " |", "| --- | --- |" + " --- |" * len(self.personas)]
+        lines.append("")
         for row in self.rows:
-            cells = " | ".join(row.may(persona) or "·" for persona in self.personas)
-            lines.append(f"| {row.what} | `{row.path}` | {cells} |")
+            holders: dict[str, list[str]] = {}
+            for persona in filter(row.may, self.personas):
+                actions = ", ".join(action for letter, action in ACTIONS.items() if letter in row.may(persona))
+                holders.setdefault(actions, []).append(persona)
+            lines.append(f"- `{row.path}`: {row.what}")
+            lines += [f"  - **{actions}:** {', '.join(names)}" for actions, names in holders.items()] or ["  - nobody"]
         return "\n".join(lines) + "\n"
 
 
