@@ -193,6 +193,17 @@ def uncommitted_message(checkout: Checkout) -> str:
     return " ".join([*sentences, _OVERRIDE])
 
 
+def outside_message(checkout: Checkout) -> str:
+    """Return the warning about the files in use that were not compared with the commit; empty if there are none."""
+    if not checkout.outside:
+        return ""
+    return (
+        f"These files were not compared with your commit, because they are outside the repository {checkout.root}: "
+        f"{', '.join(checkout.outside)}. If the other operators use them too, make sure that theirs are the same. "
+        f"See {_RUNBOOK}."
+    )
+
+
 def describe(content: Mapping[str, Any]) -> str:
     """Return a sentence about the stored record, for the status."""
     if not content:

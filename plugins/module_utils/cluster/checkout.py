@@ -6,7 +6,7 @@ import os
 import shutil
 import tempfile
 from collections.abc import Collection, Iterable, Iterator
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from pathlib import Path
 
 from ..common import commands
@@ -15,6 +15,8 @@ from ..errors import SecretsError
 
 _TIMEOUT = 30.0  # seconds
 _OTHER_REPOSITORY = ("GIT_DIR", "GIT_WORK_TREE", "GIT_INDEX_FILE")  # git sets these for its hooks
+# These change the meaning of the paths that a command gets. Editors such as Magit set them.
+_PATHSPEC_MODES = ("GIT_LITERAL_PATHSPECS", "GIT_GLOB_PATHSPECS", "GIT_NOGLOB_PATHSPECS", "GIT_ICASE_PATHSPECS")
 _SUBMODULE_MODE = "160000"  # of an entry in a tree
 # With these settings, git would skip files in a new index too, or write to the repository.
 _PLAIN_INDEX = [f"core.{name}=false" for name in ("sparseCheckout", "ignoreStat", "fsmonitor", "splitIndex")]
@@ -48,6 +50,7 @@ class Checkout:
         modified: the files in `directory`, and the used files, that differ from the commit or are missing.
         untracked: the used files that the commit lacks, and that git does not ignore.
         stale_submodules: the submodules with such files that are empty, or at another commit than the checkout specifies.
+        outside: the required files that are not in this repository, and so were not compared.
     """
 
     directory: str
@@ -56,6 +59,7 @@ class Checkout:
     modified: list[str]
     untracked: list[str]
     stale_submodules: list[str]
+    outside: list[str] = field(default_factory=list)
 
     @property
     def uncommitted(self) -> bool:
@@ -113,6 +117,8 @@ def find(directory: str, files: UsedFiles | None = None) -> Checkout | None:
     files = files or UsedFiles()
     found = Checkout(directory, commit, Path(_git(directory, "rev-parse", "--show-toplevel")), [], [], [])
     _compare(found.root, {Path(directory).resolve(), *files.required, *files.if_tracked}, files.required, found)
+    targets = {file.resolve() for file in files.required if file.is_file()}
+    found.outside.extend(sorted(str(file) for file in targets if not file.is_relative_to(found.root)))
     return found
 
 
@@ -172,7 +178,8 @@ def _not_ignored(root: Path, files: Collection[Path]) -> list[str]:
 
 
 def _git(directory: str, *arguments: str, index: str = "", stdin: str = "", codes: Collection[int] = (0,)) -> str:
-    environment = {name: value for name, value in os.environ.items() if name not in _OTHER_REPOSITORY} | {"LC_ALL": "C"}
+    ignored = (*_OTHER_REPOSITORY, *_PATHSPEC_MODES)
+    environment = {name: value for name, value in os.environ.items() if name not in ignored} | {"LC_ALL": "C"}
     environment |= {"GIT_INDEX_FILE": index} if index else {}
     settings = [word for setting in _PLAIN_INDEX if index for word in ("-c", setting)]
     command = ["git", "--no-optional-locks", *settings, "-C", directory, *arguments]

@@ -14,6 +14,7 @@ from ansible_collections.egi.secrets.plugins.module_utils.cluster.applied_invent
     Record,
     choose,
     decide,
+    outside_message,
     uncommitted_message,
 )
 from ansible_collections.egi.secrets.plugins.module_utils.cluster.checkout import UsedFiles
@@ -73,6 +74,29 @@ def test_uncommitted_changes_stop_other_operators_even_after_a_later_commit(fold
     commit(folder)
     assert compare(folder, head, uncommitted=True) == stopped("Ask alice to commit")
     assert compare(folder, head, uncommitted=True, required=False) == CURRENT
+
+
+@pytest.mark.parametrize("mode", ["LITERAL", "GLOB", "NOGLOB", "ICASE"])
+def test_the_pathspec_variables_of_git_are_ignored(folder, monkeypatch, mode):
+    (folder / "hosts.yml").write_text("changed")
+    (folder / "new.yml").touch()
+    monkeypatch.setenv(f"GIT_{mode}_PATHSPECS", "1")
+
+    found = checkout.find(str(folder), UsedFiles([folder / "new.yml"]))
+
+    assert (found.modified, found.untracked) == ([str(folder / "hosts.yml")], [str(folder / "new.yml")])
+
+
+def test_a_policy_beside_an_inventory_that_is_a_submodule_is_named_as_not_compared(folder):
+    add_submodule(folder)
+    (folder / "group_vars/all.yml").touch()
+    commit(folder / "group_vars")
+    (policy := folder / "personal.hcl").touch()
+    commit(folder)
+    files = UsedFiles([policy, folder / "operator.hcl"])  # the second one would override a built-in policy
+
+    assert outside_message(checkout.find(str(folder / "group_vars"), files)) == Mentions("not compared", f": {policy}. ")
+    assert outside_message(checkout.find(str(folder), files)) == ""
 
 
 @pytest.mark.parametrize("name", ["", "group_vars"], ids=["not in a submodule", "in a submodule"])
