@@ -24,6 +24,7 @@ from ansible_collections.egi.secrets.plugins.module_utils.errors import (
     SecretsError,
     UnknownLeaderError,
 )
+from ansible_collections.egi.secrets.plugins.module_utils.keys import backup_recipients
 from ansible_collections.egi.secrets.plugins.plugin_utils import arguments, declared_operators, specs, used_files
 from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Operation
 
@@ -50,8 +51,9 @@ class ActionModule(Operation):
     `egi_secrets_require_current_inventory` is false, it fails only for a removed operator. Runs on the controller, with
     the variables of the group `vault`. Set `run_once`. It never reports a change.
 
-    The result has `compared`, whether this run has read the records; `may_add_recipients`; and `removed_keys` with
-    `outdated_hosts`, the nodes that may still encrypt backups to one of them.
+    The result has `compared`, whether this run has read the records; `allowed_recipients`, the operators who may be
+    added to a node's backups; `problems`, for the end of the run; and `removed_keys` with `outdated_hosts`, the nodes that
+    may still encrypt backups to one of them.
     """
 
     OPTIONS: ClassVar[specs.Spec] = {
@@ -74,7 +76,10 @@ class ActionModule(Operation):
         self.logs_in = bool(self.variables.get("vault_cluster_lock", {}).get("held"))
         self.damage = ""  # why git cannot read the repository
         self.returning = ""  # the message about removed operators in the inventory
-        self.facts: dict[str, Any] = {"compared": False, "removed_keys": [], "outdated_hosts": []}
+        self.allowed = str(self.optional_variable(operator_record.OPTION) or "").split(",")
+        self.admission = ""  # the warning about those of them that `allowed` lists
+        self.facts: dict[str, Any] = {"compared": False, "removed_keys": [], "outdated_hosts": [], "problems": []}
+        self.facts["allowed_recipients"] = self.allowed
         try:
             if self.variables["groups"].get("vault"):  # an inventory of users' VMs or DNS servers needs no members
                 self._run(options)
@@ -92,12 +97,12 @@ class ActionModule(Operation):
             "summary": self.summary,
             "outdated": decision.outdated,
             "message": decision.message,
-            "may_add_recipients": not decision.stop and (self.facts["compared"] or not self.required),
+            "allowed_recipients": self.allowed if decision.stop else self.facts["allowed_recipients"],
         }
         stop = decision.message if decision.stop and options["state"] != "read" else ""
         if stop := stop or (uncommitted if self.records and self.logs_in else ""):
             return result | {"failed": True, "msg": f"{stop} This run stops before it applies your checkout."}
-        for message in filter(None, [decision.message, uncommitted]):
+        for message in filter(None, [decision.message, uncommitted, self._not_compared(), self.admission]):
             self.warn(message)  # Ansible prints a warning only once, although each part of site.yml runs this task
         return result
 
@@ -158,8 +163,10 @@ class ActionModule(Operation):
             stored, stored_version = operator_record.read(server)
             admitted = operator_record.admitted_subjects(server)
             known = stored or operator_record.empty()
-            allowed = str(self.optional_variable(operator_record.OPTION) or "").split(",")
-            self.returning = operator_record.returning(known, declared, admitted, allowed)
+            found = operator_record.returning(known, declared, admitted)
+            self.returning = operator_record.refusal(found, self.allowed)
+            if found and not self.returning:
+                self.admission = f"{operator_record.OPTION} brings back {'; and '.join(found.values())}."
             self.summary = applied_inventory.describe(content)
             own = self.own = applied_inventory.choose(checkouts, content)
             if why := self.damage or ("" if stored else applied_inventory.unreadable(operator_record.PATH)):
@@ -167,7 +174,16 @@ class ActionModule(Operation):
             else:
                 self.decision = applied_inventory.decide(content, own, operator, required=self.required)
             new = operator_record.updated(known, declared, admitted, self.variables["groups"]["vault"], by=operator, now=now)
-            self.facts = {"compared": True, "removed_keys": [*new["removed_keys"]], "outdated_hosts": new["outdated_hosts"]}
+            missing_files = (
+                declared.missing_files if new["keys"] else {}
+            )  # a service without any PGP key has nothing to lose
+            self.facts = {
+                "compared": True,
+                "removed_keys": [*new["removed_keys"]],
+                "outdated_hosts": new["outdated_hosts"],
+                "problems": [backup_recipients.missing_file(*each) for each in missing_files.items()],
+                "allowed_recipients": self._share_holders() if stored else self.allowed,
+            }
             if not self.records or self.returning or self.decision.stop or self._uncommitted():
                 return
             try:
@@ -182,8 +198,14 @@ class ActionModule(Operation):
                 return
         self.decision = applied_inventory.in_doubt("Other runs keep replacing the record.", required=self.required)
 
+    def _share_holders(self) -> list[str]:
+        return list(declared_operators.by_name(self._member_variable("vault_cluster_operators"), "pgp_key_file"))
+
     def _uncommitted(self) -> str:
         return applied_inventory.uncommitted_message(self.own) if self.own and self.required else ""
+
+    def _not_compared(self) -> str:
+        return applied_inventory.outside_message(self.own) if self.own and self.required else ""
 
     def _not_in_git(self, options: dict[str, Any]) -> str:
         return applied_inventory.NOT_IN_GIT if self.required and options["state"] != "read" else ""

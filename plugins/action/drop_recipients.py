@@ -10,9 +10,10 @@ from typing import Any, ClassVar
 
 from ansible.errors import AnsibleError
 
+from ansible_collections.egi.secrets.plugins.module_utils.cluster import operator_record
 from ansible_collections.egi.secrets.plugins.module_utils.errors import SecretsError
 from ansible_collections.egi.secrets.plugins.module_utils.keys import backup_recipients
-from ansible_collections.egi.secrets.plugins.plugin_utils import broken_hosts, specs
+from ansible_collections.egi.secrets.plugins.plugin_utils import broken_hosts, declared_operators, specs
 from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Operation
 
 _MODULE_SECONDS = 30  # a host that hangs must not hold back a revocation
@@ -21,17 +22,20 @@ _MODULE_SECONDS = 30  # a host that hangs must not hold back a revocation
 class ActionModule(Operation):
     """Stop encrypting a node's backups to PGP keys that the inventory lacks.
 
-    Removes those keys from the settings of the backup program, and installs renewed keys. It adds no recipient, and never
-    removes all of them. It does not fail if SSH or sudo does, because a revocation must work without them.
+    Removes those keys from the settings of the backup program, and installs renewed keys. It adds only the recipients in
+    `add`, and never removes all of them. It does not fail if SSH or sudo does, because a revocation must work without them.
 
-    If it could read the host, it returns `recipients`, the keys that the host has afterwards by name, and `missing`, the
-    operators whose key a host with recipients lacks.
+    If it could read the host, it returns `recipients`, the keys that the host has afterwards by name, and `problems`, the
+    reasons why a host with recipients lacks a key of the inventory.
     """
 
     OPTIONS: ClassVar[specs.Spec] = {
         "settings_file": {"type": "str", "required": True},  # The settings of the backup program on the node.
         # The operators, each with `name` and `pgp_key_file`.
         "operators": {"type": "list", "elements": "dict", "required": True},
+        # These two are `removed_keys` and `allowed_recipients` of applied_inventory.
+        "removed_keys": {"type": "list", "elements": "str", "default": []},
+        "add": {"type": "list", "elements": "str", "default": []},
     }
 
     def operate(self, options: dict[str, Any]) -> dict[str, Any]:
@@ -43,20 +47,51 @@ class ActionModule(Operation):
         try:
             settings = json.loads(base64.b64decode(read["content"]))
             installed = dict(zip(settings["operator_names"], settings["operators"], strict=True))
-        except (KeyError, ValueError):  # without usable settings, the host takes no backups
-            return {"changed": False, "recipients": {}, "missing": []}
-        declared = backup_recipients.exports({each["name"]: each["pgp_key_file"] for each in options["operators"]})
+        except (KeyError, ValueError):
+            installed = {}
+        if not installed:  # without usable settings, the host takes no backups
+            return {"changed": False, "recipients": {}, "problems": []}
+        files = declared_operators.by_name(options["operators"], "pgp_key_file")
+        declared, now = backup_recipients.exports(files), datetime.datetime.now(datetime.UTC)
+        problems = []
         try:
-            kept, dropped = backup_recipients.remaining(installed, declared, datetime.datetime.now(datetime.UTC))
+            kept, dropped = backup_recipients.updated(
+                installed, declared, now, removed=options["removed_keys"], add=options["add"]
+            )
+            problems = self._differences(host, kept, declared, files)
             if kept != installed:
                 self._write(options["settings_file"], settings, kept)
         except SecretsError as error:
-            self.warn(f"The backup recipients on {host} were not updated: {error} Run egi.secrets.deploy.backup.")
+            problems.append(f"The backup recipients on {host} were not updated: {error} Run egi.secrets.deploy.backup.")
+            self.warn(problems[-1])
             kept, dropped = installed, []
         if dropped and not self.check_mode:
             sys.stderr.write(f"New backups of {host} are not encrypted to the former PGP key of {' and '.join(dropped)}.\n")
-        missing = [name for name, export in declared.items() if kept and kept.get(name) != export]
-        return {"changed": kept != installed, "recipients": kept, "missing": missing}
+        return {"changed": kept != installed, "recipients": kept, "problems": problems}
+
+    def _differences(self, host: str, kept: dict[str, str], declared: dict[str, str], files: dict[str, str]) -> list[str]:
+        """Return a message for each key of the inventory that the host lacks. Only warn if the host has a newer export."""
+        problems, refused = [], []
+        for name, export in declared.items():
+            if kept.get(name) == export:
+                continue
+            if not backup_recipients.parse(export):
+                problems.append(backup_recipients.missing_file(name, files[name]))
+            elif name in kept:
+                self.warn(
+                    f"{files[name]} is older than the export of that key in the backup recipients, which stays. Run "
+                    "`git pull`. To take a subkey out of use, its owner must revoke it."
+                )
+            else:
+                refused.append(name)
+        if refused:
+            problems.append(
+                f"The PGP key of {' and '.join(refused)} was not added to the backup recipients on {host}, because this run "
+                "could not check whether that key was removed. Run `git pull`, log in as an operator, and run "
+                "egi.secrets.deploy.backup. If no login works, and you know that the key was not removed, add "
+                f"-e {operator_record.OPTION}={','.join(refused)}. See docs/runbooks/checkouts.md."
+            )
+        return problems
 
     def _write(self, file: str, settings: dict[str, Any], recipients: dict[str, str]) -> None:
         if not recipients:

@@ -23,6 +23,8 @@ def read(operators: object, share_holders: object) -> Declared:
         keys={key: name for name, found in keys.items() for key in backup_recipients.fingerprints(found)},
         usable_keys={key: name for name, found in keys.items() for key in backup_recipients.fingerprints(found, now)},
         unreadable=[name for name in key_files if not keys.get(name)],
+        revoked_keys={key for found in keys.values() for key in backup_recipients.revoked(found)},
+        missing_files={name: key_files[name] for name, found in keys.items() if not found},
     )
 
 

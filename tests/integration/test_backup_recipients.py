@@ -78,7 +78,7 @@ def test_a_key_is_dropped_only_if_the_inventory_has_neither_it_nor_its_renewal(t
     }
 
 
-def test_an_earlier_subkey_is_no_renewal(tmp_path, home):
+def test_an_older_export_changes_nothing_and_a_revoked_subkey_is_dropped(tmp_path, home):
     key = home.make_key("jo")
     earlier = {"jo": home.export(tmp_path / "jo", key).read_text()}
     add = ("--pinentry-mode", "loopback", "--passphrase", "", "--quick-add-key", key, "cv25519", "encr")
@@ -86,5 +86,23 @@ def test_an_earlier_subkey_is_no_renewal(tmp_path, home):
     wait_for(lambda: time.time() > created + 2, 5, "a later second than that of the first subkey")
     home.gpg(*add)
     later = {"jo": home.export(tmp_path / "jo", key).read_text()}
+    home.gpg("--command-fd", "0", "--edit-key", key, stdin=b"key 2\nrevkey\ny\n0\n\ny\nsave\n")
+    revoked = {"jo": home.export(tmp_path / "jo", key).read_text()}
 
-    assert backup_recipients.remaining(later, earlier, datetime.datetime.now(datetime.UTC)) == ({}, ["jo"])
+    def updated(installed, declared, add=()):
+        return backup_recipients.updated(installed, declared, datetime.datetime.now(datetime.UTC), removed=(), add=add)
+
+    assert updated(later, earlier) == updated(later, earlier, ["jo"]) == (later, [])
+    assert updated(revoked, later) == (revoked, [])
+    assert (updated(later, revoked), updated(later, revoked, ["jo"])) == (({}, ["jo"]), (revoked, ["jo"]))
+
+
+def test_a_missing_file_keeps_the_key_of_a_former_name_unless_it_is_recorded_as_removed(tmp_path, home):
+    installed = {"carol": home.export(tmp_path / "carol", home.make_key("carol")).read_text()}
+    keys, now = (
+        backup_recipients.fingerprints(backup_recipients.parse(installed["carol"])),
+        datetime.datetime.now(datetime.UTC),
+    )
+
+    assert backup_recipients.updated(installed, {"caro": ""}, now, removed=(), add=["caro"]) == (installed, [])
+    assert backup_recipients.updated(installed, {"caro": ""}, now, removed=keys, add=["caro"]) == ({}, ["carol"])

@@ -7,7 +7,7 @@ docs/runbooks/checkouts.md explains the rule.
 from __future__ import annotations
 
 from collections.abc import Collection, Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from typing import TypedDict
 
 from ..api.login import CLIENT_CLAIMS, OPERATORS_AUTH
@@ -40,13 +40,17 @@ class Declared:
         subjects: subject → name.
         keys: fingerprint → name, of their encryption keys that are not revoked. An expired key can be renewed.
         usable_keys: those of these keys that have not expired.
-        unreadable: the operators whose key file cannot be read.
+        unreadable: the operators whose key file cannot be read, also for lack of gpg.
+        revoked_keys: the fingerprints of the encryption keys that their files show as revoked.
+        missing_files: name → key file, if that is missing or has no key.
     """
 
     subjects: Mapping[str, str]
     keys: Mapping[str, str]
     usable_keys: Mapping[str, str]
     unreadable: Collection[str]
+    revoked_keys: Collection[str] = ()
+    missing_files: Mapping[str, str] = field(default_factory=dict)
 
 
 def empty() -> Record:
@@ -54,30 +58,34 @@ def empty() -> Record:
     return Record(format=FORMAT, subjects=[], keys={}, removed_subjects={}, removed_keys={}, outdated_hosts=[])
 
 
-def returning(record: Record, declared: Declared, admitted: Collection[str], allowed: Collection[str]) -> str:
-    """Return the message about removed operators and keys that an inventory would bring back; empty if there are none.
+def returning(record: Record, declared: Declared, admitted: Collection[str]) -> dict[str, str]:
+    """Return operator → their removed subject and each of their removed keys that an inventory would bring back, as text.
 
     Args:
         record: the stored record.
         declared: the inventory.
         admitted: the subjects that can log in as operators. A run that was refused has not removed them.
-        allowed: the names that `OPTION` lists.
     """
     subjects, keys = record["removed_subjects"], record["removed_keys"]
     found = {
-        name: f"{name}, whom {subjects[subject]}"
+        name: [f"{name}, whom {subjects[subject]}"]
         for subject, name in declared.subjects.items()
         if subject in subjects and subject not in admitted
     }
-    for key, name in declared.usable_keys.items():
+    for key, name in sorted(declared.usable_keys.items()):
         if key in keys:
-            found.setdefault(name, f"the PGP key {key} of {name}, which {keys[key]}")
+            found.setdefault(name, []).append(f"the PGP key {key} of {name}, which {keys[key]}")
+    return {name: "; and ".join(parts) for name, parts in found.items()}
+
+
+def refusal(found: Mapping[str, str], allowed: Collection[str]) -> str:
+    """Return the message about the result of `returning`; empty if `OPTION` lists all these operators in `allowed`."""
     if not (names := [name for name in found if name not in allowed]):
         return ""
     return (
         f"Your inventory would bring back {'; and '.join(found[name] for name in names)}. Run `git pull`, and remove that "
-        "entry or replace that key if it is still there. Only if the operator really returns, add "
-        f"-e {OPTION}={','.join(names)}. See docs/runbooks/checkouts.md."
+        "entry or replace that key if it is still there. Only if the operator really returns, and none of these keys was "
+        f"stolen, add -e {OPTION}={','.join(found)}. See docs/runbooks/checkouts.md."
     )
 
 
@@ -88,7 +96,7 @@ def updated(
 
     Args:
         record: the stored record.
-        declared: the inventory, for which `returning` has found nothing.
+        declared: the inventory, which `refusal` has accepted.
         admitted: the subjects that can log in as operators.
         nodes: the inventory names of the members.
         by: the operator of this run.
@@ -97,8 +105,9 @@ def updated(
     event = f"{by} removed at {format_time(now)}"
     known = {*record["subjects"], *admitted}
     subjects = set(declared.subjects) or known  # no run applies an empty list
-    unknown = {key: name for key, name in record["keys"].items() if name in declared.unreadable or not declared.keys}
-    keys = unknown | dict(declared.keys)
+    unseen = _owners_of_missing_files(record, declared) | _owners_of_older_exports(record, declared)
+    keys = {key: name for key, name in record["keys"].items() if name in unseen and key not in declared.revoked_keys}
+    keys |= declared.keys
     dropped = sorted(record["keys"].keys() - keys)
     removed_subjects = dict.fromkeys(sorted(known - subjects), event) | record["removed_subjects"]
     removed_keys = dict.fromkeys(dropped, event) | record["removed_keys"]
@@ -111,6 +120,28 @@ def updated(
         removed_keys=removed_keys,
         outdated_hosts=[node for node in nodes if removed_keys and (dropped or node in record["outdated_hosts"])],
     )
+
+
+def _owners_of_missing_files(record: Record, declared: Declared) -> set[str]:
+    """Return the names in the record whose keys may be in a file that cannot be read."""
+    recorded = set(record["keys"].values())
+    if not declared.keys:
+        return recorded
+    newcomers = {name for subject, name in declared.subjects.items() if subject not in record["subjects"]}
+    if set(declared.unreadable) - recorded - newcomers:  # that operator may have been renamed
+        return recorded - set(declared.keys.values())
+    return set(declared.unreadable)
+
+
+def _owners_of_older_exports(record: Record, declared: Declared) -> set[str]:
+    """Return the names in the record whose key file has no new key, so that it may only lack a later subkey."""
+    owners = set()
+    for name in set(declared.keys.values()):
+        keys = {key for key, owner in declared.keys.items() if owner == name}
+        former = record["removed_keys"].keys() - declared.usable_keys.keys()  # an old export can have them as expired
+        if keys <= record["keys"].keys() | former:
+            owners |= {record["keys"].get(key, name) for key in keys}
+    return owners
 
 
 def read(server: Server) -> tuple[Record | None, int]:

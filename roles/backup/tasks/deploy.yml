@@ -61,9 +61,9 @@
       egi.secrets.deploy.backup with all hosts.
   when: __backup_absent | length > 0 and __backup_keys.changed
 
-- name: Add no recipients unless this run has read who was removed
+- name: Decide who can decrypt new backups
   ansible.builtin.include_tasks: keep-recipients.yml
-  when: __backup_member and not vault_config_applied_inventory.may_add_recipients
+  when: __backup_member
 
 - name: Write the cluster's CA, the other hosts' keys and the settings
   egi.secrets.host_files:

@@ -2,11 +2,20 @@
 - name: Remove former operators from the recipients of backups
   egi.secrets.drop_recipients:
     settings_file: "{{ __backup_config_dir }}/settings.json"
+    removed_keys: "{{ vault_config_applied_inventory.removed_keys }}"
   vars: { ansible_ssh_retries: 0 }
   become: true
   register: __backup_recipients
   ignore_unreachable: true
   ignore_errors: true  # a broken host must not hold back a revocation. failed_when does not apply if sudo fails
+
+- name: Fail at the end of the run if the key file of an operator is missing
+  ansible.builtin.include_role:
+    name: reachability
+    tasks_from: fail-later
+  vars:
+    __reachability_problems: "{{ vault_config_applied_inventory.problems }}"  # noqa: var-naming[no-role-prefix] - for that role
+  when: vault_config_applied_inventory.problems | length > 0
 
 - name: Report the nodes that may still encrypt backups to a removed key
   when: vault_config_applied_inventory.outdated_hosts | length > 0 and not __backup_deployed_later | default(false)

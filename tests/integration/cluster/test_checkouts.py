@@ -66,6 +66,9 @@ class Clone(Repository):
 def two_clones(folder, people, variables):
     alice = Clone(folder / "alice", people)
     alice.set(**NO_HOSTS, **variables)
+    for name in [name for name in variables if name.endswith("_ca_file")]:  # a run names the files outside the repository
+        shutil.copy(variables[name], alice.folder / f"tls/{name}.crt")
+        alice.set(**{name: f"{{{{ vault_files_dir }}}}/tls/{name}.crt"})
     assert VARIABLE not in alice.variables, "these tests are about the default"
     git(alice.folder, "init")
     commit(alice.folder)
@@ -219,6 +222,13 @@ def test_the_policies_and_keys_in_use_are_compared_but_not_other_files(clones):
     assert alice.check(code=2) == Mentions(*map(str, files))
 
 
+def test_a_policy_outside_the_repository_is_named(clones, tmp_path):
+    alice, _ = clones
+    (tmp_path / "personal.hcl").touch()
+
+    assert alice.check(f"-e vault_config_policy_dir={tmp_path}") == Mentions("not compared", f"{tmp_path}/personal.hcl")
+
+
 def test_an_untracked_file_of_variables_stops_a_run(clones):
     alice, _ = clones
     (alice.folder / "inventory/group_vars/vault").mkdir()
@@ -262,6 +272,7 @@ def test_the_checkout_is_found_behind_another_source_or_a_link(clones, tmp_path)
     alice.check()
     (tmp_path / "ssh.yml").write_text("all: {hosts: {vault-iisas: {ansible_user: bob}}}")
     linked = shutil.copytree(bob.folder / "inventory", tmp_path / "linked")
+    (tmp_path / "tls").symlink_to(bob.folder / "tls")
     (linked / "hosts.yml").unlink()
     (linked / "hosts.yml").symlink_to(bob.folder / "inventory/hosts.yml")
 

@@ -11,6 +11,7 @@ import yaml
 
 from ansible_collections.egi.secrets.plugins.module_utils.cluster import operator_record
 from ansible_collections.egi.secrets.plugins.module_utils.cluster.applied_inventory import SKIPPED
+from ansible_collections.egi.secrets.plugins.module_utils.keys import backup_recipients
 from tests.clones import commit, git
 from tests.integration.cluster import test_checkouts
 from tests.integration.cluster.test_checkouts import APPLY, OVERRIDE, carol_is_an_operator
@@ -193,21 +194,25 @@ def deploy_recipients(clone, nodes, options="", code=0):
 
 
 @as_root
-def test_a_run_with_an_expired_token_drops_recipients_but_adds_none(clones, tmp_path):
+@pytest.mark.parametrize("options", ["", OVERRIDE], ids=["with git", "without git"])
+def test_a_run_with_an_expired_token_drops_recipients_but_adds_none(clones, tmp_path, options):
     alice, bob = clones
     nodes = Nodes(tmp_path, alice, ["alice", "bob"])
     bob.login = {"OIDC_ACCESS_TOKEN": "expired"}.copy
 
-    assert deploy_recipients(bob, nodes, code=2) == Mentions(SKIPPED, "key of carol was not added", OVERRIDE)
+    output = deploy_recipients(bob, nodes, options, code=2)
+
+    assert output == Mentions("key of carol was not added", "-e returning_operator=carol")
+    assert (SKIPPED in output) == (not options)
     assert nodes.recipients() == ["alice", "bob"]
 
     bob.set(**share_holders(bob, ["bob"]))
-    assert "not encrypted to the former PGP key of alice" in deploy_recipients(bob, nodes)
+    assert "not encrypted to the former PGP key of alice" in deploy_recipients(bob, nodes, options)
     assert nodes.recipients() == ["bob"]
 
 
 @as_root
-@pytest.mark.parametrize("case", ["login", "override", "new host"])
+@pytest.mark.parametrize("case", ["login", "named", "new host"])
 def test_a_recipient_is_added(clones, tmp_path, case):
     alice, _ = clones
     nodes = Nodes(tmp_path, alice, ["alice"])
@@ -216,9 +221,54 @@ def test_a_recipient_is_added(clones, tmp_path, case):
     if case == "new host":
         (tmp_path / HOSTS[0] / "settings.json").unlink()
 
-    deploy_recipients(alice, nodes, OVERRIDE if case == "override" else "")
+    deploy_recipients(
+        alice, nodes, "-e returning_operator=bob,carol" if case == "named" else "-e ansible_become_password=alice"
+    )
 
     assert nodes.recipients() == ["alice", "bob", "carol"]
+
+
+@as_root
+def test_a_run_that_cannot_parse_the_record_adds_no_recipient(service, clones, tmp_path):
+    alice, _ = clones
+    nodes = Nodes(tmp_path, alice, ["alice", "bob"])
+    service.server.client().write(operator_record.PATH, {"data": {"format": 99}})
+
+    assert "key of carol was not added" in deploy_recipients(alice, nodes, OVERRIDE, 2)
+    assert nodes.recipients() == ["alice", "bob"]
+
+
+@as_root
+def test_a_missing_file_removes_no_key_and_fails_the_run_at_its_end(clones, tmp_path):
+    alice, _ = clones
+    nodes = Nodes(tmp_path, alice, ["alice", "bob", "carol"])
+    alice.check()
+    *others, carol = alice.variables["vault_config_operators"]
+    alice.set(vault_config_operators=[*others, carol | {"name": "caro"}])
+    commit(alice.folder)
+    missing = Mentions("pgp/caro.asc, is missing")
+
+    assert alice.play(f"{APPLY} {nodes.options()}", 2) == missing
+    assert deploy_recipients(alice, nodes, code=2) == missing
+    assert nodes.recipients() == ["alice", "bob", "carol"]
+
+    git(alice.folder, "mv", "pgp/carol.asc", "pgp/caro.asc")
+    commit(alice.folder)
+    deploy_recipients(alice, nodes)
+    assert nodes.recipients() == ["alice", "bob", "caro"]
+
+
+def test_the_keys_of_a_returning_operator_are_named_with_and_without_the_option(clones):
+    alice, bob = clones
+    (key,) = backup_recipients.fingerprints(backup_recipients.parse((alice.folder / "pgp/carol.asc").read_text()))
+    alice.check()
+    alice.remove_carol()
+    commit(alice.folder)
+    alice.play(APPLY)
+    named = Mentions("carol, whom alice removed", f"the PGP key {key} of carol, which alice removed at")
+
+    assert bob.check(OVERRIDE, 2) == named
+    assert bob.check(f"{OVERRIDE} -e returning_operator=carol") == named
 
 
 def test_no_secret_is_in_a_task_title_or_in_the_log(service, clones):
