@@ -9,6 +9,7 @@ from cryptography import x509
 from ansible_collections.egi.secrets.plugins.module_utils.errors import DeclarationError
 from ansible_collections.egi.secrets.plugins.module_utils.reconcile import report
 from ansible_collections.egi.secrets.plugins.module_utils.reconcile.engines.paths import without_rights
+from tests.integration.configured import declared
 from tests.integration.reconcile.own_mounts import ADMINS, ROOT, WEB, pki, serving
 
 CA, GRACE = "root/generate/internal", "auto_rebuild_grace_period"
@@ -145,3 +146,12 @@ def test_a_misread_field_is_refused_but_delays_nothing_if_the_server_has_it(serv
     (problem,) = service.run(mount(given), {"path": f"{at}-kv", "type": "kv"}).problems
 
     assert (message in problem, f"{at}-kv/" in service.root.read("sys/mounts")) == (True, True)
+
+
+def test_the_validation_of_an_inventory_finds_a_misread_field(service):
+    given = declared(service.configured.provider)
+    given["mounts"].append(pki("pki", {CA: ROOT | {"postal_code": 567}}))
+
+    service.configured.run(given, validate_only=True).succeeded()
+
+    assert "postal_code is the number 567" in service.configured.run(given, validate_only=True, strict=True).refused()
