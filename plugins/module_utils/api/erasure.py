@@ -3,8 +3,10 @@
 from __future__ import annotations
 
 from collections.abc import Iterable
+from contextlib import suppress
 
-from ..errors import NodeError, ReconcileError, UnreachableError, shortened
+from ..common import extra_slashes
+from ..errors import NodeError, ReconcileError, RefusedError, UnreachableError, shortened
 from ..waiting import reporting
 from .server import Server
 
@@ -52,11 +54,19 @@ def erase(server: Server, folders: Iterable[str]) -> tuple[int, str]:
     deleted: list[str] = []
     errors: list[str] = []
 
+    def entries(folder: str) -> list[str]:
+        names = server.names(folder)
+        with suppress(RefusedError):  # a server that keeps extra slashes finds no policy for the test
+            if extra_slashes.hides_secrets(folder, names, server.names):
+                names.remove(extra_slashes.SUBFOLDER)
+                errors.append(f"{shortened(folder)}/ is left, because {extra_slashes.REASON}.")
+        return [folder + name for name in names]
+
     def visit(path: str) -> list[str]:
         """Delete a secret, or return the entries of a folder."""
         try:
             if path.endswith("/"):
-                return [path + name for name in server.names(path)]
+                return entries(path)
             server.delete(path)
             deleted.append(path)
         except UnreachableError:
@@ -76,7 +86,7 @@ def erase(server: Server, folders: Iterable[str]) -> tuple[int, str]:
         )
         batch, pending = (short, long) if short else (long, [])  # long paths come last
         listed, refused = server.try_each(batch, visit)
-        pending += [path for entries in listed for path in entries]
+        pending += [path for paths in listed for path in paths]
         errors += map(str, refused.values())
     count = len(deleted)
     return (

@@ -15,7 +15,9 @@ from tests.awkward_texts import AWKWARD_TEXTS
 from tests.integration import broken_network as network
 from tests.integration.fedcloud_client.faults import WRITE, failing
 from tests.integration.fedcloud_client.test_connections import one_request_in, variables_for_port
+from tests.integration.servers import server_binary
 from tests.integration.test_access import MEMBER, VO
+from tests.server.versions import LITERAL_PATHS, version_of
 
 OLD, NEW = {"k": "old"}, {"k": "new"}
 APP = {"db": OLD, "web/tls": {"key": "a\r\nb\n"}}
@@ -196,7 +198,8 @@ def test_mistakes_are_explained(user, line, code, expected):
 def test_path_with_an_extra_slash_makes_the_result_incomplete(user, command):
     user.store("app/c//d", OLD)
     result = user.tries(*command.split())
-    assert (result.code, "'app/c//' has an extra slash" in result.stderr) == (1, True), result.stderr
+    expected = (1, True) if LITERAL_PATHS.affects(version_of(server_binary())) else (0, False)  # stored as app/c/d
+    assert (result.code, "'app/c//' has an extra slash" in result.stderr) == expected, result.stderr
 
 
 def test_export_writes_the_rest_and_says_how_to_get_the_secrets_of_older_clients(user):

@@ -1,6 +1,7 @@
 """Tests blocking users, removing users, and the storage usage report. The server has the lab's configuration."""
 
 import json
+import re
 import secrets
 import sys
 import time
@@ -19,7 +20,7 @@ from tests.integration.plugins import run_plugin, start_plugin
 from tests.integration.servers import server_binary
 from tests.integration.test_access import MEMBER, VO, Service, play, service
 from tests.messages import Mentions
-from tests.server.versions import CASE_INSENSITIVE_ALIASES, version_of
+from tests.server.versions import CASE_INSENSITIVE_ALIASES, LITERAL_PATHS, version_of
 
 __all__ = ["service"]
 SHARED = f"secrets/vos/{VO}/shared"
@@ -465,6 +466,25 @@ def test_secrets_with_unusual_names_are_removed(person, service):
     for name, status in {"%FF": 500, "a%2F%2Fb": 204, "%2F%2F%2Fc": 204, "%252e": 204, "x" * 2000: 204}.items():
         assert send("POST", f"/v1/{person.secret}{name}", {"X-Vault-Token": token}, json={"a": "b"}).status_code == status
     assert "Deleted secrets: 5" in person.change("removed").succeeded()["messages"][0]
+
+
+def test_a_removal_ends_if_a_newer_server_cannot_reach_a_path_with_an_extra_slash(service, monkeypatch):
+    root, folder, request, sent = service.server.client(), "secrets/users/slash@egi.eu/", Server.request, []
+    for name in ("a//b", "a/c"):
+        root.write(folder + name, {"a": "b"})
+
+    def without_extra_slashes(self, method, path, *arguments, **options):
+        sent.append(path)
+        assert len(sent) < 100, "the removal does not end"
+        return request(self, method, re.sub("/+", "/", path), *arguments, **options)
+
+    monkeypatch.setattr(Server, "request", without_extra_slashes)
+
+    if LITERAL_PATHS.affects(version_of(server_binary())):
+        with pytest.raises(UserError, match=r"Deleted secrets: 1\. .*/a// is left, because its secrets have an extra slash"):
+            folders.remove(root, "slash@egi.eu")
+    else:
+        assert folders.remove(root, "slash@egi.eu") == 2
 
 
 def test_a_refused_entry_does_not_stop_the_removal_of_the_others(service):

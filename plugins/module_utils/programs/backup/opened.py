@@ -26,7 +26,7 @@ from functools import partial
 from pathlib import Path
 from typing import Any
 
-from ...common import json_files
+from ...common import extra_slashes, json_files
 from ...common.backup_errors import BackupError, ServerError
 from ...node_api import cluster
 from ...node_api.settings import Settings
@@ -110,10 +110,14 @@ class Opened:
 
         def names(folder: str) -> list[str]:
             try:
-                return self._names(folder, token)
+                found = self._names(folder, token)
+                if extra_slashes.hides_secrets(f"{folder}/", found, lambda path: self._names(path[:-1], token)):
+                    found.remove(extra_slashes.SUBFOLDER)
+                    unlisted[f"{folder}//"] = extra_slashes.REASON
             except ServerError as error:  # the other folders are still restored
                 unlisted[f"{folder}/"] = str(error)
                 return []
+            return found
 
         paths = list(cluster.tree(self.folder, names))
         parent, _, name = self.folder.rpartition("/")

@@ -10,6 +10,8 @@ import datetime as dt
 from collections.abc import Callable, Mapping, Sequence
 from typing import Any, Protocol, TypeVar
 
+from ...common import extra_slashes
+
 BUILT_IN = ("system", "identity", "cubbyhole", "token", "agent_registry")
 _BUILT_IN_POLICIES = ("root", "default-ceiling", "control-group")
 _ROLE_FIELDS = (
@@ -168,9 +170,15 @@ def _max_ttl(token: Mapping[str, Any], methods: Mapping[str, Any]) -> int:
 def secret_paths(server: Reader, mount: str, version: str) -> list[str]:
     """Return the API path for reading each secret in a KV mount."""
     root, data = (f"{mount}/", f"{mount}/") if version == "1" else (f"{mount}/metadata/", f"{mount}/data/")
+
+    def reachable_names(folder: str) -> list[str]:
+        names = server.names(folder)
+        hidden = extra_slashes.hides_secrets(folder, names, server.names)
+        return [name for name in names if not (hidden and name == extra_slashes.SUBFOLDER)]
+
     secrets, folders = [], [root]
     while folders:
-        listed = zip(folders, server.each(folders, server.names), strict=True)
+        listed = zip(folders, server.each(folders, reachable_names), strict=True)
         paths = [folder + name for folder, names in listed for name in names]
         folders = [path for path in paths if path.endswith("/")]
         secrets += [data + path.removeprefix(root) for path in paths if not path.endswith("/")]
