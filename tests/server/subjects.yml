@@ -75,6 +75,17 @@ permissions:
     - test_a_block_covers_every_auth_method_including_unused_ones
     - test_unblocking_does_not_revive_tokens_and_keeps_the_secrets
     - test_another_spelling_blocks_the_user_or_names_them
+    - test_secrets_with_unusual_names_are_removed
+  reconcile/test_vault_config.py:
+    - test_role_configurator_removes_the_policies_of_an_entity
+approvals:
+  teams/test_approvals.py:
+    - test_nothing_can_be_read_without_an_approval
+    - test_whether_an_approval_can_be_used_again_depends_on_the_release
+    - test_a_run_that_is_killed_while_it_changes_an_approval_locks_no_member_out
+audit:
+  test_monitoring.py:
+    - test_the_audit_entries_of_a_secret_with_many_keys_fit_into_a_forwarded_message
 lockers:
   test_access.py:
     - test_a_locker_inherits_nothing_from_the_web_login_of_its_owner
