@@ -38,6 +38,7 @@ class Product:
         oldest: first supported release, or empty.
         control_groups_since: first release that enforces `control_group` in a policy; empty: none does.
         plain_names_since: first release known to reject names with /, * or + in policy templates; empty if there is none.
+        case_sensitive_since: first release with the option `case_sensitive_alias`, for each minor version that got it.
         api: paths of endpoints, below /v1/.
     """
 
@@ -57,6 +58,7 @@ class Product:
     oldest: tuple[int, ...] = ()
     control_groups_since: tuple[int, ...] = ()
     plain_names_since: tuple[int, ...] = ()
+    case_sensitive_since: tuple[tuple[int, ...], ...] = ()
     api: Mapping[str, str] = field(default_factory=dict)
 
     @property
@@ -115,6 +117,7 @@ OPENBAO = Product(
     types={"auth": _AUTH_TYPES, "mount": _MOUNT_TYPES},
     control_groups_since=(2, 7),
     plain_names_since=(2, 7),
+    case_sensitive_since=((2, 6, 6), (2, 7, 3)),
     paths=_paths("openbao", "/etc/openbao"),
     api={
         "rekey_init": "sys/rotate/root/init",

@@ -10,6 +10,7 @@ from typing import Any
 from ..common import own_server
 from ..errors import DeclarationError
 from ..products import Product
+from ..values import boolean
 from .compare import seconds
 
 _SUBJECT_PATTERN_RE = re.compile(r"\*@[A-Za-z0-9.-]+|\*(-\*){4}")  # *@domain, or *-*-*-*-* for UUIDs: the only wildcard is *
@@ -120,6 +121,21 @@ def folder_problems(product: Product, version: str, subjects: str | Sequence[str
         for setting, used in risky.items()
         if used
     ]
+
+
+def case_problems(product: Product, version: str, case_sensitive: object) -> list[str]:
+    """Return a message if vault_config_case_sensitive_subjects is set, and is invalid or not supported by the release."""
+    name = "vault_config_case_sensitive_subjects"
+    if case_sensitive in ("", None):
+        return []
+    try:
+        boolean(case_sensitive)
+    except ValueError as error:
+        return [f"{name} {error}"]
+    release, firsts = tuple(map(int, re.findall(r"\d+", version))), product.case_sensitive_since
+    if firsts and (not release or release >= next((each for each in firsts if each[:2] == release[:2]), max(firsts))):
+        return []
+    return [f"{name} needs OpenBao 2.7.3 or later, not {product.title} {version}. Remove it, or upgrade the cluster first."]
 
 
 def lifetime_problems(lifetimes: Iterable[Sequence[str]]) -> list[str]:

@@ -38,7 +38,8 @@ def report(part_input: PartInput) -> Report:
         if output["hosts"] is None:  # the service is down, which was already reported above
             continue
         notes.append(f"Hosts in the Dynamic DNS for users: {output['hosts']}.")
-        if missing := [subject for subject in subjects if subject.lower() not in output.get("blocked", ())]:
+        any_case, exactly = output.get("blocked", ()), output.get("blocked_exactly", ())
+        if missing := [subject for subject in subjects if subject.lower() not in any_case and subject not in exactly]:
             findings.append(INCOMPLETE_BLOCK.found(f"{name} is still open to blocked users: {', '.join(missing)}. {_COPY}"))
         elif part_input.blocked is None and not output.get("blocks_copied"):
             notes.append(f"{name} has never received the list of blocked users. {_COPY}")

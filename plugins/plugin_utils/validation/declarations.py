@@ -71,10 +71,13 @@ def check_logins(task: Operation) -> Findings:
         # Each extra name becomes a redirect URI of the login.
         *inventory.extra_name_problems({host["inventory_hostname"]: host for host in task.hosts()}),
     ]
+    product = product_named(task.variable("vault_product"))
+    version = str(task.variable("vault_version")) if "vault_version" in task.variables else ""
+    problems += settings.case_problems(product, version, task.variable("vault_config_case_sensitive_subjects"))
     if not values.boolean(task.variable("vault_config_plain_subjects")):
         problems += settings.folder_problems(
-            product_named(task.variable("vault_product")),
-            str(task.variable("vault_version")) if "vault_version" in task.variables else "",
+            product,
+            version,
             task.variable("vault_config_subjects"),
             older_folders=values.boolean(task.variable("vault_config_older_folders")),
         )

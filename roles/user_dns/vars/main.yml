@@ -27,6 +27,9 @@ __user_dns_settings:
   reserved_names: "{{ user_dns_reserved_names | map('string') | map('lower') | list }}"
   blocked_hosts: "{{ user_dns_blocked_hosts | map('lower') | map('trim', '. ') | list }}"
   blocked_users: "{{ user_dns_blocked_users | map('trim') | list }}"
+  case_sensitive_subjects: >-
+    {{ (hostvars[groups['vault'][0]] if __user_dns_has_cluster else {}).vault_config_case_sensitive_subjects
+       | default(false, true) | egi.secrets.boolean }}
   acme_directory: "{{ user_dns_acme_directory | default('', true) | trim }}"
   acme_email: "{{ user_dns_acme_email }}"
   acme_eab_kid: "{{ user_dns_acme_eab_kid | trim }}"

@@ -49,6 +49,8 @@ vault_config_portals: []
 vault_config_service_accounts: []
 # Confirms that the identity provider never issues a subject that contains /, * or +.
 vault_config_plain_subjects: false
+# Whether subjects that differ only in upper and lower case are different users. If empty, the server's setting is not changed.
+vault_config_case_sensitive_subjects: ""
 # Whether users also get the folder secrets/<subject>/ and the role demo, which fedcloudclient 1.3.1 and earlier use.
 vault_config_older_folders: false
 # Services that log in with AppRole.

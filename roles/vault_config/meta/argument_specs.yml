@@ -191,6 +191,13 @@ argument_specs:
           Confirms that the identity provider never issues a subject that contains C(/), C(*) or C(+). Without this confirmation, UUID
           subjects and C(vault_config_older_folders) require OpenBao 2.7 or later, which gives no folder to a subject with those
           characters. See docs/other-providers.md.
+      vault_config_case_sensitive_subjects:
+        type: raw
+        default: ""
+        description: >-
+          Whether subjects that differ only in upper and lower case are different users. If empty, the server's setting is not changed.
+          C(true) or C(false) sets C(case_sensitive_alias) on the built-in logins, and needs OpenBao 2.7.3 or later.
+          See docs/other-providers.md.
       vault_config_older_folders:
         type: bool
         default: false

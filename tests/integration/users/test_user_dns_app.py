@@ -18,3 +18,29 @@ def test_a_user_has_full_access_until_the_command_blocks_them(dns):
     assert user.working_access_methods() == []
     assert f"The records of {user.fqdn} are removed." in output
     assert "written again" not in output
+
+
+@pytest.mark.long
+def test_with_case_sensitive_subjects_a_block_and_its_end_apply_to_one_spelling(dns):
+    user = User(dns)
+    namesake = user.subject.upper()
+
+    def is_blocked(subject):
+        return "is blocked in the Dynamic DNS" in dns.call("kept", subject)
+
+    dns.call("block", "Earlier@egi.eu")
+    dns.configure(case_sensitive_subjects=True)
+    try:
+        dns.call("block", namesake)
+        assert user.fqdn not in dns.call("repair")
+        assert (is_blocked(user.subject), is_blocked(namesake), is_blocked("Earlier@egi.eu")) == (False, True, True)
+
+        dns.call("block", "--all-of-cluster", user.subject, namesake, "Earlier@egi.eu")  # as the deployment does
+        for subject in (namesake, "earlier@egi.eu"):
+            dns.call("unblock", subject)
+        assert (is_blocked(user.subject), is_blocked(namesake), is_blocked("Earlier@egi.eu")) == (True, False, True)
+    finally:
+        dns.configure()
+    assert is_blocked("EARLIER@egi.eu"), "the block outlasts the setting"
+    dns.call("unblock", "earlier@egi.eu")
+    assert not is_blocked("Earlier@egi.eu")

@@ -12,7 +12,6 @@ import django
 django.setup()
 
 from . import blocks, hosts, repair  # noqa: E402 - needs django.setup()
-from .config import config  # noqa: E402 - the same
 
 _MAX_CHANGES_SHOWN = 10
 _PLAYBOOKS = "egi.secrets.operate"
@@ -34,37 +33,37 @@ def _print(report: repair.Report, options: argparse.Namespace, default: str = "N
 
 def _block_users(options: argparse.Namespace) -> int:
     """Block users. This needs neither the database nor DNS, so it also works while they are down."""
-    already_blocked, subjects = blocks.listed(), {key.lower(): key for key in options.subjects}
+    subjects = sorted({blocks.key(each): each for each in options.subjects}.values())
+    already_blocked = set(filter(blocks.is_listed, subjects))
     if not options.check:
-        blocks.add(subjects)
+        blocks.add(subjects, all_spellings=options.all_of_cluster)
     verb = "would be" if options.check else "is"
     report = repair.Report(
-        [f"{subjects[key]} {verb} blocked in the Dynamic DNS." for key in sorted(subjects.keys() - already_blocked)]
+        [f"{each} {verb} blocked in the Dynamic DNS." for each in subjects if each not in already_blocked]
     )
     if not options.all_of_cluster:
-        report.notes += [
-            f"{subjects[key]} was already blocked in the Dynamic DNS." for key in sorted(subjects.keys() & already_blocked)
-        ]
+        report.notes += [f"{each} was already blocked in the Dynamic DNS." for each in sorted(already_blocked)]
         return _print(report, options)
     if not options.check:
         blocks.COPIED.touch()
+    others = (blocks.for_every_spelling() - set(map(str.lower, subjects))) | (blocks.by_spelling() - set(subjects))
     report.notes += [
         f"{key} is blocked in the Dynamic DNS, but not in the cluster. Run {_PLAYBOOKS}.block_user or unblock_user."
-        for key in sorted(already_blocked - subjects.keys())
+        for key in sorted(others)
     ]
     return _print(report, options)
 
 
 def _unblock_user(options: argparse.Namespace) -> int:
     report, subject = repair.Report(), options.subject
-    is_listed = subject.lower() in blocks.listed()
+    is_listed = blocks.is_listed(subject)
     if is_listed and options.check:
         report.changed.append(f"{subject} would be unblocked in the Dynamic DNS.")
     elif is_listed:
         report.changed += repair.end_access()  # revoke old credentials first, in case block_user was interrupted
         blocks.remove(subject)
         report.changed.append(f"The block of {subject} in the Dynamic DNS has ended. Their hosts need new secrets.")
-    if subject.lower() in config().blocked_users:
+    if blocks.is_declared(subject):
         report.notes.append(
             f"WARNING: {subject} stays blocked in the Dynamic DNS by user_dns_blocked_users. To end that, remove the entry "
             "and run egi.secrets.deploy.user_dns."
@@ -76,7 +75,8 @@ def _unblock_user(options: argparse.Namespace) -> int:
 
 def _show_remaining_hosts(options: argparse.Namespace) -> int:
     subject = options.subject
-    names = ", ".join(entry.fqdn for entry in hosts.entries().filter(host__created_by__username__iexact=subject))
+    entries = hosts.entries().filter(host__created_by__username__iexact=subject)
+    names = ", ".join(each.fqdn for each in entries if blocks.key(each.host.created_by.username) == blocks.key(subject))
     if blocks.is_blocked(subject):
         note = f"{subject} is blocked in the Dynamic DNS. If that is not intended, run {_PLAYBOOKS}.unblock_user."
     elif names:

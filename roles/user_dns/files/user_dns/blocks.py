@@ -1,51 +1,86 @@
 """Tracks the users who are blocked by `user_dns_blocked_users` or by egi.secrets.operate.block_user.
 
 block_user creates an empty file per user. Using files means that restoring a database dump cannot unblock anyone. They are
-read on every request, so blocking needs no restart. As in the cluster, subjects are case-insensitive.
+read on every request, so blocking needs no restart. As in the cluster, subjects are case-insensitive, unless
+`vault_config_case_sensitive_subjects` is true.
 """
 
 from __future__ import annotations
 
 import os
-from collections.abc import Iterable
+from collections.abc import Collection
+from pathlib import Path
 from urllib.parse import quote, unquote
 
 from .config import STATE, config
 
-FOLDER = STATE / "blocked"
+FOLDER = STATE / "blocked"  # these blocks hold for every spelling, and their names are in lower case
+EXACT = STATE / "blocked-exactly"  # blocks that were made while subjects were case-sensitive
 COPIED = STATE / "blocks-copied"  # exists once the cluster's list of blocked users has been copied to this host
 
 
-def listed() -> set[str]:
-    """Return the subjects that block_user has blocked, in lower case."""
-    try:
-        return {unquote(file.name) for file in FOLDER.iterdir()}
-    except FileNotFoundError:  # nobody was blocked yet. Other errors propagate, to fail closed
-        return set()
+def key(subject: str) -> str:
+    """Return a text that is equal for all spellings that mean the same user."""
+    return subject if config().case_sensitive_subjects else subject.lower()
+
+
+def for_every_spelling() -> set[str]:
+    """Return the subjects that block_user has blocked whatever their case, in lower case."""
+    earlier = set() if config().case_sensitive_subjects else _subjects_in(EXACT)
+    return _subjects_in(FOLDER) | set(map(str.lower, earlier))
+
+
+def by_spelling() -> set[str]:
+    """Return the subjects that block_user has blocked in exactly this spelling."""
+    return _subjects_in(EXACT) if config().case_sensitive_subjects else set()
+
+
+def is_listed(subject: str) -> bool:
+    """Return whether block_user has blocked a user."""
+    return subject.lower() in for_every_spelling() or subject in by_spelling()
+
+
+def is_declared(subject: str) -> bool:
+    """Return whether the inventory blocks a user."""
+    return key(subject) in map(key, config().blocked_users)
 
 
 def is_blocked(subject: str) -> bool:
     """Return whether a user is blocked, by the inventory or by block_user."""
-    return subject.lower() in config().blocked_users or subject.lower() in listed()
+    return is_declared(subject) or is_listed(subject)
 
 
-def add(subjects: Iterable[str]) -> None:
-    """Block users."""
-    FOLDER.mkdir(exist_ok=True)
+def add(subjects: Collection[str], *, all_spellings: bool) -> None:
+    """Block users. `all_spellings` says that no other spelling of these subjects is blocked in the cluster."""
+    folder = EXACT if config().case_sensitive_subjects else FOLDER
+    folder.mkdir(exist_ok=True)
     for subject in subjects:
-        (FOLDER / _name(subject)).touch()
-    for folder in (FOLDER, STATE):  # sync the directories, so that the blocks survive a power failure
-        descriptor = os.open(folder, os.O_RDONLY)
+        _file(folder, key(subject)).touch()
+    for each in (folder, STATE):  # sync the directories, so that the blocks survive a power failure
+        descriptor = os.open(each, os.O_RDONLY)
         try:
             os.fsync(descriptor)
         finally:
             os.close(descriptor)
+    if all_spellings and folder == EXACT:
+        for subject in subjects:
+            _file(FOLDER, subject.lower()).unlink(missing_ok=True)
 
 
 def remove(subject: str) -> None:
     """Unblock a user."""
-    (FOLDER / _name(subject)).unlink(missing_ok=True)
+    _file(FOLDER, subject.lower()).unlink(missing_ok=True)
+    for spelling in _subjects_in(EXACT):
+        if key(spelling) == key(subject):
+            _file(EXACT, spelling).unlink(missing_ok=True)
 
 
-def _name(subject: str) -> str:
-    return quote(subject.lower(), safe="@")
+def _subjects_in(folder: Path) -> set[str]:
+    try:
+        return {unquote(file.name) for file in folder.iterdir()}
+    except FileNotFoundError:  # nobody was blocked yet. Other errors propagate, to fail closed
+        return set()
+
+
+def _file(folder: Path, subject: str) -> Path:
+    return folder / quote(subject, safe="@")

@@ -52,13 +52,14 @@ class Config:
     hosts_per_user: int
     reserved_names: list[str]
     blocked_hosts: list[str]
-    blocked_users: list[str]  # in lower case
+    blocked_users: list[str]
     acme_directory: str
     acme_email: str
     acme_eab_kid: str
     acme_eab_key: str
     certificates_per_week: int
     certificates_per_domain: int = 0
+    case_sensitive_subjects: bool = False
 
 
 @cache
@@ -70,5 +71,4 @@ def config() -> Config:
         domain["name"]: Zone(**domain | {"expire_days": int(domain.get("expire_days", 0))}, key=keys[domain["name"]])
         for domain in domains
     }
-    values["blocked_users"] = [subject.lower() for subject in values["blocked_users"]]
     return Config(zones=zones, **values)

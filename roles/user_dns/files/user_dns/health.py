@@ -34,7 +34,11 @@ def status(_: HttpRequest) -> HttpResponse:
     for name, (max_age, problem) in _JOB_AGE_LIMITS.items():
         if (last := touched(STATE / name)) is None or abs(time.time() - last) > max_age:
             problems.append(problem)
-    blocked = {"blocked": sorted(blocks.listed()), "blocks_copied": touched(blocks.COPIED) is not None}
+    blocked = {
+        "blocked": sorted(blocks.for_every_spelling()),
+        "blocked_exactly": sorted(blocks.by_spelling()),
+        "blocks_copied": touched(blocks.COPIED) is not None,
+    }
     try:
         return JsonResponse({"hosts": hosts.entries().count(), "problems": problems, **blocked})
     except DatabaseError:

@@ -72,8 +72,9 @@ def end_access() -> Iterator[str]:
 
     This is permanent, so that unblocking an account does not give an attacker their access back.
     """
-    is_blocked = Q(subject__in=config().blocked_users) | Q(subject__in=blocks.listed())
-    users = list(User.objects.annotate(subject=Lower("username")).filter(is_blocked))
+    subjects = {each.lower() for each in (*config().blocked_users, *blocks.for_every_spelling(), *blocks.by_spelling())}
+    similar = User.objects.annotate(subject=Lower("username")).filter(subject__in=subjects)
+    users = [user for user in similar if blocks.is_blocked(user.username)]
     for user in users:
         user.set_unusable_password()  # this changes the password hash, which invalidates the user's sessions
         user.save()
@@ -97,7 +98,8 @@ def _settings_mismatch_notes() -> Iterator[str]:
         if not hosts.find(name):
             yield f"The blocked host {name} is not registered. Nobody can register it."
     for subject in config().blocked_users:
-        if not User.objects.filter(username__iexact=subject).exists():
+        similar = User.objects.filter(username__iexact=subject)
+        if all(blocks.key(user.username) != blocks.key(subject) for user in similar):
             yield f"The blocked user {subject} has never logged in here."
     others = Entry.objects.exclude(host__domain__name__in=list(config().zones))
     for domain in others.values_list("host__domain__name", flat=True).distinct():

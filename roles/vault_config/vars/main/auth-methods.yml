@@ -9,6 +9,7 @@ __vault_config_base_auth:
   - path: jwt
     type: jwt
     description: EGI Check-in access tokens, for the command line
+    tune: "{{ __vault_config_login_tuning }}"
     settings:
       oidc_discovery_url: "{{ vault_config_issuer }}"
       oidc_discovery_ca_pem: "{{ __vault_config_ca }}"
@@ -26,7 +27,7 @@ __vault_config_base_web_auth:
   - path: oidc
     type: oidc
     description: EGI Check-in, for the web UI
-    tune: { listing_visibility: unauth }
+    tune: "{{ __vault_config_login_tuning | combine({'listing_visibility': 'unauth'}) }}"
     settings:
       oidc_discovery_url: "{{ vault_config_issuer }}"
       oidc_discovery_ca_pem: "{{ __vault_config_ca }}"
@@ -41,6 +42,7 @@ __vault_config_base_web_auth:
   - path: vo
     type: oidc
     description: EGI Check-in, for members of VOs on the command line
+    tune: "{{ __vault_config_login_tuning }}"
     settings:
       oidc_discovery_url: "{{ vault_config_issuer }}"
       oidc_discovery_ca_pem: "{{ __vault_config_ca }}"
@@ -49,6 +51,11 @@ __vault_config_base_web_auth:
       jwt_supported_algs: "{{ vault_config_signing_algorithms }}"
     secret_settings:
       oidc_client_secret: "{{ vault_config_web_client_secret }}"
+
+# A tuning field that is not declared keeps the server's value.
+__vault_config_login_tuning: >-
+  {{ {} if vault_config_case_sensitive_subjects in ('', none)
+     else {'case_sensitive_alias': vault_config_case_sensitive_subjects | egi.secrets.boolean} }}
 
 __vault_config_ca: >-
   {{ lookup('egi.secrets.pem', vault_config_issuer_ca_file, variable='vault_config_issuer_ca_file') | trim

@@ -9,6 +9,7 @@ __vault_config_review_objects:
     - path: egi_secrets_review
       type: jwt
       description: The job that reviews changes of the inventory
+      tune: "{{ __vault_config_login_tuning }}"
       settings:
         oidc_discovery_url: "{{ vault_config_review_issuer }}"
         oidc_discovery_ca_pem: >-

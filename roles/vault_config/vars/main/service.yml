@@ -33,6 +33,7 @@ __vault_config_for_teams:
   product: "{{ vault_product }}"
   version: "{{ vault_version | default('') }}"
   auth: "{{ __vault_config_base_auth[0].settings }}"
+  tune: "{{ __vault_config_login_tuning }}"
   role: "{{ __vault_config_cli_settings }}"
   operators: "{{ __vault_config_operator_claims }}"
   node_addresses: "{{ __vault_config_node_addresses }}"

@@ -3,6 +3,7 @@
 import pytest
 
 from ansible_collections.egi.secrets.plugins.module_utils.errors import DeclarationError
+from ansible_collections.egi.secrets.plugins.module_utils.products import OPENBAO, VAULT
 from ansible_collections.egi.secrets.plugins.module_utils.reconcile import settings
 from ansible_collections.egi.secrets.plugins.module_utils.reconcile.objects import DeclaredObject, Ident
 from ansible_collections.egi.secrets.plugins.module_utils.reconcile.plan import Plan, Step
@@ -153,3 +154,12 @@ def test_messages_about_kept_objects_explain_how_to_remove_them() -> None:
     messages = kept_objects(PLAN)
     assert [message.split()[0] for message in messages] == ["vo:one", "auth:ldap", "mount:old"]
     assert all("vault_config_remove" in message for message in messages)
+
+
+def test_case_sensitive_subjects_need_a_release_that_has_the_option() -> None:
+    versions = ["2.5.9", "2.6.5", "2.6.6", "2.7.2", "2.7.3", "2.8.0"]
+
+    assert [each for each in versions if not settings.case_problems(OPENBAO, each, "true")] == ["2.6.6", "2.7.3", "2.8.0"]
+    assert "not HashiCorp Vault" in settings.case_problems(VAULT, "2.8.0", "false")[0]
+    assert "Write true or false" in settings.case_problems(OPENBAO, "2.7.3", "ture")[0]
+    assert settings.case_problems(VAULT, "2.0.1", "") == []
