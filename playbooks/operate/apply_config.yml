@@ -5,7 +5,7 @@
 #                 that have a secret. SSH and sudo are needed only for the backups before the deletion of secrets and after the removal
 #                 of a login. Without them, the playbook deletes no secret, and fails at its end if it should have. It also needs them to
 #                 stop encrypting backups to a removed or replaced PGP key, and fails at its end until that is done.
-# Options         -e new_backup=false skips these backups.
+# Options         -e new_backup=false skips these backups, and one that an earlier run still owes.
 #                 -e egi_secrets_require_current_inventory=false applies a checkout that is behind, or has uncommitted changes
 #                 (docs/runbooks/checkouts.md).
 # Safety checks   The playbook rejects an invalid inventory, and any change that would lock the operators out. It does not run during
@@ -55,11 +55,6 @@
             tasks_from: drop-recipients
           when: vault_config_applied_inventory.compared
 
-        - name: Take a backup if the run will delete or convert secrets
-          ansible.builtin.import_role:
-            name: vault_config
-            tasks_from: back-up
-
         - name: Apply the changes
           ansible.builtin.import_role:
             name: vault_config
@@ -78,12 +73,9 @@
             tasks_from: unlock
 
     - name: Take a backup, so that a restore neither brings back revoked access nor loses a new key
-      ansible.builtin.include_role:
-        name: backup
-        tasks_from: after-revocation
-      when:
-        - not ansible_check_mode
-        - new_backup | default(vault_config_outcome.revokes | default(false)) | egi.secrets.boolean
+      ansible.builtin.import_role:
+        name: vault_config
+        tasks_from: take-owed-backup
 
     - name: Fail if a step has recorded a problem
       ansible.builtin.import_role:

@@ -15,13 +15,13 @@ from ansible_collections.egi.secrets.plugins.module_utils.errors import Declarat
 from ansible_collections.egi.secrets.plugins.module_utils.health.checks.users_path import MOUNT, lost_mount
 from ansible_collections.egi.secrets.plugins.module_utils.keys import bundle, root_token
 from ansible_collections.egi.secrets.plugins.module_utils.reconcile import (
-    access,
     approles,
     audit,
     budgets,
     declare,
     derived,
     grants,
+    guards,
     operator_clients,
     policies,
     postponed,
@@ -40,6 +40,8 @@ from ansible_collections.egi.secrets.plugins.plugin_utils import arguments, spec
 from ansible_collections.egi.secrets.plugins.plugin_utils.declared_spec import DECLARED
 from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Operation
 
+_RUN_OPTIONS = ("access_only", "lock_out_all_vos", "isolated", "backup_first", "keep_secrets")
+
 
 class ActionModule(Operation):
     """Make mounts, auth methods, policies, VOs and rate limits match a declaration.
@@ -51,7 +53,8 @@ class ActionModule(Operation):
     removed, but objects with users' data or logins only if `remove` names them. Other objects are not changed, and are
     returned as `foreign`. If the server refuses a write, undeclared roles and groups are still deleted, and the task fails.
 
-    The result `revokes` tells the playbook to take a backup: the run has revoked access, or has generated a key.
+    The result `owed_backup` is not empty if this run or an earlier one has revoked access or generated a key, and no backup
+    was taken since. A task that fails while a backup is owed also returns it, and has its message in `unfinished`.
     """
 
     OPTIONS: ClassVar[specs.Spec] = {
@@ -77,7 +80,9 @@ class ActionModule(Operation):
         "isolated": {"type": "bool", "default": False},
         # Allow a plan in which every VO loses one of its ways to log in.
         "lock_out_all_vos": {"type": "bool", "default": False},
-        # Postpone the deletion of mounts and VO folders, and conversions to KV version 2 with their policies.
+        # If the run would destroy secrets, change nothing, and return `endangered`: the `id` and `change` of each object.
+        "backup_first": {"type": "bool", "default": False},
+        # Postpone the changes that destroy secrets, and those that depend on them.
         "keep_secrets": {"type": "bool", "default": False},
         "accept_mount": {"type": "str", "default": ""},  # Accessor of a new mount that replaces a deleted one.
         # Also search entities, groups, aliases, token roles and auth methods for undeclared permissions.
@@ -102,7 +107,21 @@ class ActionModule(Operation):
         return secret_settings.values(options["declared"]["auth"])
 
     def operate(self, options: dict[str, Any]) -> dict[str, Any]:
-        """Apply the declared mounts, auth methods, policies, VOs and quotas."""
+        """Apply the declared mounts, auth methods, policies, VOs and quotas. After a failure, say what is in effect."""
+        self._run: Run | None = None
+        try:
+            return self._configure(options)
+        except (DeclarationError, ReconcileError) as error:
+            run = self._run
+            if run and run.has_begun and run.backup.stamp:
+                message = "\n".join([str(error), *run.backup.warnings])
+                return {"failed": True, "changed": True, "msg": message, "unfinished": message, **_owed(run)}
+            is_refused = not run.has_begun if run else isinstance(error, DeclarationError)
+            if not is_refused or self.check_mode or options["strict"] or options["bundle"]:
+                raise
+            raise type(error)(f"{error}\nNothing was changed in the logins and policies. {guards.IF_URGENT}") from None
+
+    def _configure(self, options: dict[str, Any]) -> dict[str, Any]:
         declared = derived.added_to(options["declared"])
         for warning in secret_settings.warnings(options["declared"]["auth"]):
             self.warn(warning)
@@ -137,10 +156,12 @@ class ActionModule(Operation):
                     audited = audit.enable(server, devices, check_mode=self.check_mode)
                 old = postponed.read(server)
                 declaration = old.applied_to(declaration)
-                limits = {name: options[name] for name in ("access_only", "lock_out_all_vos", "isolated", "keep_secrets")}
-                run = Run(server, declaration, access_token(options), **limits)
+                self._run = Run(server, declaration, access_token(options), **{each: options[each] for each in _RUN_OPTIONS})
                 recorded_mounts = {} if options["access_only"] else users_path.known_mounts(server)
-                result = run.run(check_mode=self.check_mode)
+                result = self._run.run(check_mode=self.check_mode)
+                if result.endangered:
+                    endangered = [{"id": str(ident), "change": change} for ident, change in result.endangered.items()]
+                    return {"changed": False, "endangered": endangered}
                 if not options["access_only"]:  # enable auditing only now, because the run above writes the required policy
                     audited = audit.enable(server, devices, check_mode=self.check_mode)
                     result = self._record_and_check_mounts(
@@ -163,12 +184,11 @@ class ActionModule(Operation):
             ],
             "problems": list(result.problems),
             "not_compared": not_compared,
-            "revokes": _needs_backup(result),
-            "upgraded": list(map(str, result.plan.upgraded)),
             "moved": old.moved,
             "acted_as": name,
             "diff": diff_of(result.plan) if self._task.diff else {},
             **outside,
+            **_owed(self._run),
         }
         if options["review"]:
             notes = [f"A run fails at its end: {each}" for each in result.problems if self.check_mode]
@@ -196,10 +216,9 @@ class ActionModule(Operation):
         return replace(result, changed=result.changed or bool(accepted), notes=[*notes, *result.notes], problems=problems)
 
 
-def _needs_backup(result: Result) -> bool:
-    """Return whether the restore of an older backup would bring back revoked access, or lose a new key."""
-    plan = result.plan
-    return bool(access.closed_logins(plan) or plan.removed_vos or result.revoked or plan.generates_keys)
+def _owed(run: Run | None) -> dict[str, Any]:
+    """Return the stamp of the backup that is owed, and whether an earlier run owes it."""
+    return {"owed_backup": run.backup.stamp if run else "", "owed_before": bool(run and run.owed_before)}
 
 
 def _validated(declared: dict[str, Any], declaration: declare.Declaration, options: dict[str, Any]) -> dict[str, Any]:

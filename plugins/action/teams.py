@@ -14,6 +14,7 @@ from ansible_collections.egi.secrets.plugins.module_utils.api.nodes import activ
 from ansible_collections.egi.secrets.plugins.module_utils.api.server import Server
 from ansible_collections.egi.secrets.plugins.module_utils.errors import DeclarationError
 from ansible_collections.egi.secrets.plugins.module_utils.keys import bundle, root_token
+from ansible_collections.egi.secrets.plugins.module_utils.reconcile import guards, owed
 from ansible_collections.egi.secrets.plugins.module_utils.reconcile.policies import read_template
 from ansible_collections.egi.secrets.plugins.module_utils.teams import bypass, declaration, objects, upkeep
 from ansible_collections.egi.secrets.plugins.plugin_utils import arguments, specs
@@ -51,6 +52,12 @@ class ActionModule(Operation):
 
     def operate(self, options: dict[str, Any]) -> dict[str, Any]:
         """Validate the teams, create their keys, revoke former members' tokens, and find approval bypasses."""
+        try:
+            return self._configure(options)
+        except DeclarationError as error:
+            raise DeclarationError(f"{error} {guards.IF_URGENT}") from None
+
+    def _configure(self, options: dict[str, Any]) -> dict[str, Any]:
         teams = declaration.read(options["teams"])
         declaration.refuse_server_without_approvals(teams, options["product"], options["version"])
         result = {
@@ -64,19 +71,21 @@ class ActionModule(Operation):
         leader, _ = active_node(arguments.connection(options))
         if not self.check_mode:
             leader = Api(leader.node, leader.ca_file, max(leader.timeout, _KEY_CREATION_TIMEOUT))
+        backup = owed.Backup()
         with _login(options, leader) as server:
             former = upkeep.former_members(server, teams) if options["former_members"] else {}
             for entity in () if self.check_mode else former:
                 server.delete(f"identity/entity/id/{entity}")  # this permanently invalidates its tokens
-            created = [] if self.check_mode else upkeep.create_keys(server, teams)
+            created = [] if self.check_mode else upkeep.create_keys(server, teams, backup)
             bypasses = bypass.in_policies(teams, upkeep.policy_texts(server)) if objects.approved_paths(teams) else []
-        messages = [f"The key {name} was created." for name in created]
+        messages = [f"The key {name} was created." for name in created] + backup.warnings
         messages += [
             f"{subject} is in no team any more, and their tokens {'would be' if self.check_mode else 'were'} revoked. For "
             f"the secrets to rotate, run egi.secrets.operate.ask_audit -e rotate=true -e path=teams -e person={subject}"
             for subject in former.values()
         ]
-        return result | {"changed": bool(messages), "messages": messages, "created": created, "bypasses": bypasses}
+        result |= {"changed": bool(messages), "messages": messages, "created": created, "bypasses": bypasses}
+        return result | {"owed_backup": backup.stamp}
 
     def _validate(self, teams: list[declaration.Team], options: dict[str, Any]) -> None:
         texts = {}

@@ -365,9 +365,23 @@
   new: pass
   test: tests/integration/reconcile/test_engines.py::test_another_ca_with_the_same_fields_is_reported_until_it_is_declared_again
 
+- fault: The backup after a revocation is forgotten if the run is killed
+  promise: docs/backup.md, "it records in the service that a backup is owed"
+  file: plugins/module_utils/reconcile/apply.py
+  old: owed.read(self.server, owed.BACKUP)
+  new: '""'
+  test: tests/integration/reconcile/test_owed_backup.py::test_a_backup_is_owed_if_the_run_is_killed_right_after_the_change
+
+- fault: Old versions of secrets are destroyed without a backup
+  promise: docs/declarations.md, "A lower `max_versions`"
+  file: plugins/module_utils/reconcile/backups.py
+  old: " or int(after) < int(before)"
+  new: ""
+  test: tests/integration/reconcile/test_keep_secrets.py::test_fewer_versions_are_announced_and_wait_for_a_backup
+
 - fault: No backup has a key that a run has generated
   promise: docs/engines.md, "A run that has generated a key"
-  file: plugins/action/configure.py
+  file: plugins/module_utils/reconcile/backups.py
   old: " or plan.generates_keys"
   new: ""
   test: tests/integration/reconcile/test_new_keys.py::test_the_backup_after_a_run_has_its_new_key

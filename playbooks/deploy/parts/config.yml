@@ -47,12 +47,6 @@
       when: vault_config_outcome.moved | default(0) > 0
 
     - name: Take a backup, so that a restore neither brings back revoked access nor loses a new key
-      ansible.builtin.include_role:
-        name: backup
-        tasks_from: after-revocation
-      when:
-        - not ansible_check_mode
-        # Backups cannot be deployed before the operators' first login, and their deployment takes the first one.
-        - >-
-          new_backup | default(vault_config_outcome.revokes | default(false) and __vault_config_first_login is skipped)
-          | egi.secrets.boolean
+      ansible.builtin.import_role:
+        name: vault_config
+        tasks_from: take-owed-backup

@@ -11,12 +11,19 @@ from ..api.server import Server
 from ..errors import DeclarationError, RefusedError
 from ..products import product_of
 from .candidate import OPERATORS_ROLES
+from .conflicts import in_the_way
 from .fields import JWT_TYPES, unknown_field
-from .ledger import VOS, Ledger
+from .ledger import MOUNT, VOS, Ledger
 from .live import Live
 from .objects import MOUNTED, DeclaredObject, Ident, about, api_path, quota_target
 from .operator_clients import clients_of
 from .plan import Plan, Step
+
+# Ends the message of a refused run.
+IF_URGENT = (
+    "Anybody whom your change removes still has access. If that is urgent, run egi.secrets.operate.block_user: "
+    "docs/runbooks/block-user.md."
+)
 
 
 def refuse_unknown_fields(server: Server, steps: Sequence[Step], live: Live) -> None:
@@ -52,26 +59,11 @@ def refuse_unknown_fields(server: Server, steps: Sequence[Step], live: Live) -> 
         raise DeclarationError("\n".join([*problems, "No role, policy or quota was written."]))
 
 
-def impossible_steps(plan: Plan, live: Live) -> Iterator[str]:
-    """Return a message for each change that the server cannot make to an existing object."""
+def impossible_steps(plan: Plan, live: Live, conflicts: Mapping[Ident, list[str]]) -> Iterator[str]:
+    """Return the messages of the conflicts that refuse a run: the inventory itself causes them, or no run can work."""
     for step in plan.steps:
-        if step.action == "create" and step.ident.kind in MOUNTED:
-            for other in sorted(each for each in live.present if each.kind == step.ident.kind and _nests(each, step.ident)):
-                yield (
-                    f"{step.ident} cannot be created while {other} exists, because one is inside the other. Declare another "
-                    f"path, or use two runs: first only add {other} to vault_config_remove, then declare {step.ident}."
-                )
-        if step.action != "update" or not step.declared:
-            continue
-        if step.ident.kind in MOUNTED and "type" in step.after:
-            yield (
-                f"{step.ident} has the type {step.before['type']}, but {step.after['type']} is declared. The type cannot be "
-                "changed without losing the content. Declare another path."
-            )
-        elif step.ident.kind == "mount" and step.before.get("options", {}).get("version") == "2":
-            yield about(step.ident, "it has KV version 2, which cannot be downgraded. Declare version 2, or another path.")
-        for name in (name for name, field in step.declared.fields.items() if field.fixed and name in step.after):
-            yield about(step.ident, f"{name} is {step.before[name]}, and cannot be changed. Keep it, or rename the role.")
+        if step.ident == Ident("mount", MOUNT) or any(other in plan.removed for other in in_the_way(step, live)):
+            yield from conflicts.get(step.ident, ())
 
 
 def missing_types(server: Server, plan: Plan) -> Iterator[str]:
@@ -90,30 +82,21 @@ def missing_types(server: Server, plan: Plan) -> Iterator[str]:
 
 
 def misplaced_quotas(server: Server, plan: Plan, live: Live) -> Iterator[str]:
-    """Return a message for each new rate limit whose path is in no mount, or has a limit that somebody else created."""
+    """Return a message for each new rate limit whose path is in no mount."""
     steps = [step for step in plan.steps if step.ident.kind == "quota" and {"path", "role"} & step.after.keys()]
-    others = [ident for ident in plan.foreign if ident.kind == "quota" and steps]
-    taken = {quota_target(server.read(api_path(ident)) or {}): ident for ident in others}
     mounted = (live.present | {step.ident for step in plan.steps}) - plan.removed
     prefixes = [
         f"{each.name}/" if each.kind == "mount" else f"auth/{each.name}/" for each in mounted if each.kind in MOUNTED
     ]
     prefixes += ["sys/", "identity/", "cubbyhole/", "auth/token/"]
     for step in steps:
-        path, role = quota_target(step.declared.content if step.declared else {})
-        if other := taken.get((path, role)):
-            advice = f"Use its name, or delete it: bao delete {api_path(other)}"
-            yield about(step.ident, f"{other} is not in the inventory, and already limits {path}. {advice}")
-        elif not f"{path}/".startswith(tuple(prefixes)) and not _is_namespace(server, path.partition("/")[0]):
+        path, _ = quota_target(step.declared.content if step.declared else {})
+        if not f"{path}/".startswith(tuple(prefixes)) and not _is_namespace(server, path.partition("/")[0]):
             yield about(step.ident, f"its path {path} is in no mount or auth method. Correct the path.")
 
 
 def _family(auth_type: str) -> str:
     return JWT_TYPES[0] if auth_type in JWT_TYPES else auth_type
-
-
-def _nests(one: Ident, other: Ident) -> bool:
-    return one.name.startswith(f"{other.name}/") or other.name.startswith(f"{one.name}/")
 
 
 def _is_namespace(server: Server, name: str) -> bool:
@@ -142,7 +125,7 @@ def change_of_the_user_claim(plan: Plan, ledger: Ledger) -> str:
 def write_without_secret(plan: Plan, incomplete: Collection[Ident]) -> str:
     """Return an error message if a plan writes an object whose secret is unknown; otherwise an empty string."""
     written = ", ".join(str(step.ident) for step in plan.steps if step.ident in incomplete)
-    return written and f"To change {written}, its secret is needed. Apply this with --ask-vault-pass. Nothing was changed."
+    return written and f"To change {written}, its secret is needed. Apply this with --ask-vault-pass."
 
 
 def lockout_of_all_vos(plan: Plan, live: Live, ledger: Ledger) -> str:

@@ -1,6 +1,6 @@
 """Revokes the tokens that a removed operator has of the operators' roles. Their other tokens and their lockers stay.
 
-A record is written before the roles are, and deleted after the revocation. So the next run repeats a failed revocation.
+The revocation is recorded as owed (owed.py) before the roles are written, so the next run repeats one that has failed.
 """
 
 from __future__ import annotations
@@ -14,27 +14,16 @@ from ..api.login import OPERATORS_AUTH, temporary_approle
 from ..api.server import Server
 from ..api.transport import Secret
 from ..errors import ReconcileError, SecretsError
+from . import owed
 from .access import ROLES_OF_OPERATORS, subjects_of
-from .ledger import MOUNT
 from .objects import api_path
 
-_RECORD = "ledger/revoke-operators"
 _APPROLE = "revoke-operators"
 _POLICY = f'{accessors.POLICY}path "auth/token/revoke-self" {{ capabilities = ["update"] }}\n'
 
 
-def is_pending(server: Server) -> bool:
-    """Return whether a run has begun to remove an operator, and has not revoked their tokens."""
-    return bool(server.read(f"{MOUNT}/data/{_RECORD}"))
-
-
-def mark_pending(server: Server) -> None:
-    """Record that tokens must be revoked."""
-    server.write(f"{MOUNT}/data/{_RECORD}", {"data": {"pending": True}})
-
-
 def revoke(server: Server) -> list[str]:
-    """Revoke each token of the operators' roles whose subject that role does not accept, and return messages.
+    """If that is owed, revoke each token of the operators' roles whose subject the role does not accept. Return messages.
 
     The roles on the server decide, and not the inventory, whose list may have failed the test of the login.
 
@@ -42,8 +31,10 @@ def revoke(server: Server) -> list[str]:
         server: the API, with the login of a configurator.
 
     Raises:
-        SecretsError: a token may still be valid. The revocation stays pending.
+        SecretsError: a token may still be valid. The revocation stays owed.
     """
+    if not (stamp := owed.read(server, owed.REVOCATION)):
+        return []
     accepted = {ident.name: _display_names(server, api_path(ident)) for ident in ROLES_OF_OPERATORS}
     with temporary_approle(server, _APPROLE, _POLICY) as login:
         token = Secret(server.write("auth/approle/login", login)["auth"]["client_token"])
@@ -54,7 +45,7 @@ def revoke(server: Server) -> list[str]:
             server.request("POST", "auth/token/revoke-self", token=token)
     if left:
         raise ReconcileError(f"The server did not revoke {len(left)} of them.")
-    server.delete(f"{MOUNT}/metadata/{_RECORD}")
+    owed.clear(server, owed.REVOCATION, stamp)
     return [f"Tokens of removed operators that were revoked: {len(found)}.", *listing.warnings]
 
 

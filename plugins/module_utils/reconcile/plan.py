@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping
-from dataclasses import dataclass, field
+from collections.abc import Collection, Iterable, Mapping
+from dataclasses import dataclass, field, replace
 from typing import Any
 
 from . import mounts
@@ -68,14 +68,19 @@ class Plan:
 
     @property
     def generates_keys(self) -> bool:
-        """Whether it generates a CA or a key."""
-        return any(step.action == "create" and step.ident.kind == "key" for step in self.steps)
+        """Whether it generates a CA or a key, or may do so because it could not read one."""
+        return any(step.action in ("create", COMPARE) and step.ident.kind == "key" for step in self.steps)
 
     @property
     def upgraded(self) -> list[Ident]:
         """The mounts that it converts from KV version 1 to 2."""
-        updates = (step for step in self.steps if step.action == "update" and step.ident.kind == "mount")
+        updates = (step for step in self.steps if step.ident.kind == "mount" and "type" not in step.after)
         return [step.ident for step in updates if step.after.get("options", {}).get("version") == "2"]
+
+    def without(self, skipped: Collection[Ident]) -> Plan:
+        """Return the plan without the changes of some objects. A VO has the kind `vo`."""
+        steps = [step for step in self.steps if step.ident not in skipped]
+        return replace(self, steps=steps, removed_vos=[vo for vo in self.removed_vos if Ident("vo", vo) not in skipped])
 
 
 NO_CHANGES = Plan([], [], [], [], [])

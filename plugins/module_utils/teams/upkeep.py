@@ -7,6 +7,7 @@ from collections.abc import Sequence
 from ..api.server import Server
 from ..api.transport import Secret
 from ..errors import ReconcileError
+from ..reconcile import owed
 from ..users import blocks
 from . import objects
 from .declaration import Team
@@ -18,12 +19,13 @@ def policy_texts(server: Server) -> dict[str, str]:
     return {name: str(each.get("policy") or "") for name, each in response["data"]["key_info"].items()}
 
 
-def create_keys(server: Server, teams: Sequence[Team]) -> list[str]:
+def create_keys(server: Server, teams: Sequence[Team], backup: owed.Backup) -> list[str]:
     """Create the declared keys that do not exist, and return their names. No key is ever deleted.
 
     Args:
         server: the API, with the login of a configurator.
         teams: the declared teams.
+        backup: is recorded as owed before a key is created.
 
     Raises:
         ReconcileError: a key has another type, or can be exported.
@@ -39,6 +41,7 @@ def create_keys(server: Server, teams: Sequence[Team]) -> list[str]:
         path = f"{objects.KEYS}/keys/{name}"
         key = (server.request("GET", path, token=token, missing_ok=True) or {}).get("data")
         if not key:
+            backup.record(server)
             server.request("POST", path, {"type": kind}, token=token)
             created.append(name)
         elif key["type"] != kind:

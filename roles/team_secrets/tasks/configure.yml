@@ -9,9 +9,9 @@
 
 - name: Request a backup of the new keys
   ansible.builtin.set_fact:  # noqa: var-naming[no-role-prefix] - the playbook takes its backup if this field is set
-    vault_config_outcome: "{{ vault_config_outcome | default({}) | combine({'revokes': true}) }}"
+    vault_config_outcome: "{{ vault_config_outcome | default({}) | combine({'owed_backup': __team_secrets_configured.owed_backup}) }}"
   run_once: true
-  when: __team_secrets_configured.created | length > 0
+  when: __team_secrets_configured.owed_backup | length > 0
 
 - name: Show new keys and former members
   egi.secrets.show:

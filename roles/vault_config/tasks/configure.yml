@@ -22,20 +22,10 @@
   register: __vault_config_first_login
   when: __vault_config_root_valid
 
-- name: Take a backup if the run will delete or convert secrets
-  ansible.builtin.import_tasks: back-up.yml
-
-- name: Configure mounts, auth methods, policies, VOs and quotas
-  egi.secrets.configure:
-    login_role: configurator
-    prefer_access_token: "{{ __vault_config_root_valid }}"  # tests the operators' login before the root token is revoked
-    keep_secrets: "{{ __vault_config_backup_failed | default(false) }}"
-    declared: "{{ __vault_config_declared }}"
-    policy_dir: "{{ vault_config_policy_dir }}"
-    remove: "{{ vault_config_remove }}"
-    concurrency: "{{ vault_config_concurrency }}"
-  run_once: true
-  register: vault_config_outcome
+- name: Apply the configuration
+  ansible.builtin.import_tasks: apply.yml
+  vars:
+    __vault_config_prefer_access_token: "{{ __vault_config_root_valid }}"  # tests the operators' login before the root token is revoked
   when: not (ansible_check_mode and __vault_config_root_valid)  # in check mode, the operators' login does not exist yet
 
 - name: Fail at the end of the run if the service is not as declared

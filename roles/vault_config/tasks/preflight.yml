@@ -5,6 +5,9 @@
     - name: Validate the settings of the auth methods
       egi.secrets.validate:
         what: logins
+        note: >-
+          Nothing was changed in the logins and policies. Anybody whom your change removes still has access. If that is
+          urgent, run egi.secrets.operate.block_user: docs/runbooks/block-user.md.
       run_once: true
 
     - name: Require the secret of the client at Check-in

@@ -1,20 +1,9 @@
 # Needs only the API, and a login with the role __vault_config_login_role. In check mode, it only prints the plan.
 - name: Plan or apply the changes of auth methods, policies and VOs
-  egi.secrets.configure:
-    review: true
-    keep_secrets: "{{ __vault_config_backup_failed | default(false) }}"
-    people: "{{ vault_config_operators | items2dict(key_name='subject', value_name='name') }}"
-    login_role: "{{ __vault_config_login_role }}"
-    declared: "{{ __vault_config_declared }}"
-    policy_dir: "{{ vault_config_policy_dir }}"
-    remove: "{{ vault_config_remove }}"
-    concurrency: "{{ vault_config_concurrency }}"
-    find_grants: "{{ __vault_config_login_role != 'configurator' }}"
-    accepted_grants: "{{ vault_config_accepted_grants }}"
+  ansible.builtin.import_tasks: apply.yml
   vars:
+    __vault_config_for_review: true
     __vault_config_comparing: true  # secrets that cannot be decrypted are left out
-  run_once: true
-  register: vault_config_outcome
 
 - name: Show the changes
   egi.secrets.show:

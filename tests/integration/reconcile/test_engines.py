@@ -395,7 +395,7 @@ def replace_the_ca(root, mount, **fields):
         root.write(f"{mount}/root/generate/internal", ROOT | fields)
 
 
-def test_a_rotated_ca_stops_only_the_writes_in_its_mount(service, at):
+def test_a_rotated_ca_stops_only_the_creations_in_its_mount(service, at):
     service.converge(*engines(at), auth=[{"path": at, "type": "userpass"}])
     service.root.write("auth/approle/role/leaked", {})
     stored = ledger.read(service.root)
@@ -407,7 +407,9 @@ def test_a_rotated_ca_stops_only_the_writes_in_its_mount(service, at):
 
     result = service.run(*mounts, remove=[f"auth:{at}"])
 
-    assert [each.partition(": ")[0] for each in result.problems] == [f"key:{at}/pki/root/generate/internal"]
+    conflict, skipped = result.problems
+    assert conflict.startswith(f"key:{at}/pki/root/generate/internal: ")
+    assert skipped.endswith(f": object:{at}/pki/roles/new.")
     assert steps(result, at) == {f"remove auth:{at}", f"create object:{at}/ssh/roles/new"}
     assert (service.root.read("auth/approle/role/leaked"), f"{at}/" in service.root.read("sys/auth")) == (None, False)
     assert (service.root.names(f"{at}/pki/roles"), service.root.names(f"{at}/ssh/roles")) == (["web"], ["admins", "new"])

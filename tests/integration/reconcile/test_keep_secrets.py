@@ -1,4 +1,4 @@
-"""After a failed backup, a run deletes and converts no secret, and still revokes."""
+"""After a failed backup, a run destroys no secret, and still revokes."""
 
 import shutil
 
@@ -8,6 +8,7 @@ from tests.integration.configured import Configured, declared
 from tests.integration.plugins import REPOSITORY
 from tests.integration.reconcile.declarations import JOB, role
 from tests.integration.servers import Cluster
+from tests.messages import Mentions
 
 SECRETS = ("secrets/vos/vo.two/x", "archive/x", "apps/x")
 
@@ -69,3 +70,49 @@ def test_deletions_and_conversions_wait_with_their_policies_and_all_else_is_appl
         *("policy:edited", "policy:new", "policy:old", "role:jwt/switched"),
     }
     assert [root.read(path) for path in SECRETS[:2]] == [None, None]
+
+
+def versioned(service, **config):
+    return with_more(service, {}, mounts=[{"path": "archive", "type": "kv-v2", "objects": {"config": config}}])
+
+
+@pytest.mark.parametrize("was_declared", [True, False])
+@pytest.mark.parametrize("lower", [2, 0], ids=["2", "the default"])
+def test_fewer_versions_are_announced_and_wait_for_a_backup(service, lower, was_declared):
+    root, wanted = service.client(), versioned(service, max_versions=lower)
+    service.run(versioned(service, max_versions=20)).succeeded()
+    if not was_declared:  # then the operators may not read the settings before the run
+        service.run(with_more(service, {}, mounts=[{"path": "archive", "type": "kv-v2"}])).succeeded()
+    wanted["vos"].pop()
+    login = {"jwt": service.operator_token}
+
+    plan = service.run(wanted, check_mode=True, review=True, **login).succeeded()["markdown"]
+    assert plan == Mentions("max_versions", f"destroys all but its newest {lower or 10} versions")
+
+    stopped = service.run(wanted, backup_first=True, **login).succeeded()
+    assert stopped["endangered"] == [{"id": "object:archive/config", "change": "limited to fewer versions"}]
+    assert root.read("auth/jwt/role/vo.two")
+
+    service.run(wanted, keep_secrets=True, **login).succeeded()
+    assert (root.read("archive/config")["max_versions"], root.read("auth/jwt/role/vo.two")) == (20, None)
+
+    service.run(wanted, **login).succeeded()
+    assert root.read("archive/config")["max_versions"] == lower
+
+
+def test_a_run_that_destroys_no_secret_needs_no_second_pass(service):
+    for number in (2, 20):
+        service.run(versioned(service, max_versions=number), backup_first=True).succeeded()
+        assert service.client().read("archive/config")["max_versions"] == number
+
+
+def test_a_conversion_is_refused_if_it_would_open_a_denied_secret(service):
+    rules = 'path "apps/*" { capabilities = ["read"] }\npath "${path}" { capabilities = ["deny"] }\n'
+    (service.policy_dir / "own.hcl").write_text(rules)
+    before, after = (
+        with_more(service, {"app": "apps/admin"}, mounts=[{"path": "apps", "type": kind}]) for kind in ("kv", "kv-v2")
+    )
+    service.run(before).succeeded()
+
+    assert "Write apps/data/admin" in service.run(after).refused()
+    assert not service.client().read("sys/mounts")["apps/"]["options"]

@@ -57,13 +57,15 @@ def test_removing_a_policy_revokes_its_permissions_immediately(service, apply):
 
 def test_the_login_of_a_removed_job_cannot_be_renewed(service, apply):
     role = {"auth": "approle", "name": "job", "settings": {"token_policies": [f"vo-{VO}-write"], "token_ttl": "10m"}}
-    assert not apply(roles=[*service.declared["roles"], role])["revokes"]
+    apply()
+    service.server.client().delete("operations/metadata/ledger/backup-owed")
+    assert not apply(roles=[*service.declared["roles"], role])["owed_backup"]
     token = service.service("job")
 
     result = apply()
 
     assert result["notes"][0].endswith(f"approle/job keep the policy vo-{VO}-write for up to 10 min.")
-    assert (result["revokes"], writes(service, token)) == (True, True)
+    assert (bool(result["owed_backup"]), writes(service, token)) == (True, True)
     with pytest.raises(RefusedError):
         service.server.client(token).write("auth/token/renew-self", {})
 
@@ -82,7 +84,7 @@ def test_the_plan_gives_the_lifetime_of_each_removed_login(service, change, life
     subjects = {"vault_config_subjects": [*service.variables["vault_config_subjects"], SERVICE_SUBJECT]}
     result = service.server.run(declared(service, **subjects, **change), check_mode=True).succeeded()
     assert [note.partition(" for up to ")[2] for note in result["notes"] if note.startswith("Existing")] == lifetimes
-    assert result["revokes"]
+    assert result["owed_backup"]
 
 
 def test_a_renewed_web_token_restores_vo_access_until_the_user_is_blocked(service):

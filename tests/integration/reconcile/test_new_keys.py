@@ -1,13 +1,15 @@
-"""A playbook that generates a key takes a backup. In place of the backup job, a script saves a snapshot of the server."""
+"""The backups that a playbook takes before and after a change. In place of the backup job, a script saves a snapshot."""
 
 import json
 import sys
 
 import pytest
 
+from tests.integration.reconcile.declarations import JOB, role
 from tests.integration.reconcile.test_pull_request import Repository
 from tests.integration.servers import server_binary, wait_for
 from tests.integration.test_access import OPERATOR, running
+from tests.messages import Mentions
 
 pytestmark = pytest.mark.long
 
@@ -36,6 +38,24 @@ def install_host(folder, service):
     return {"ansible_connection": "local", "ansible_become": False, "ansible_python_interpreter": f"{folder}/python"}
 
 
+def prepare(folder, people, service, playbook):
+    """Return the operator's repository, the folder of the only node that is up, and a function that runs the playbook."""
+    repository, host = Repository(folder / "my-secrets", people), folder / "host"
+    (repository.folder / "inventory/host_vars").mkdir(exist_ok=True)
+    (repository.folder / "inventory/host_vars/vault-infn.yml").write_text(json.dumps(install_host(host, service)))
+    repository.set(
+        **{key: value for key, value in service.variables.items() if not key.endswith("_operators")},
+        vault_config_vos=json.loads(json.dumps(service.declared["vos"])),
+    )
+
+    def play(code, options=""):
+        command = f"ansible-playbook -i inventory egi.secrets.{playbook} -e __backup_config_dir={host} {options}"
+        token = service.checkin.token(OPERATOR)
+        return repository.run(command, code, OIDC_ACCESS_TOKEN=token, ANSIBLE_SSH_EXECUTABLE=f"{host}/ssh")
+
+    return repository, host, play
+
+
 @pytest.mark.parametrize(
     ("playbook", "mount"),
     [
@@ -46,21 +66,13 @@ def install_host(folder, service):
 )
 def test_the_backup_after_a_run_has_its_new_key(tmp_path, people, playbook, mount):
     code = 4 if playbook == "deploy.config" else 0  # the other two nodes are down
-    repository, host = Repository(tmp_path / "my-secrets", people), tmp_path / "host"
     with running(tmp_path) as service:
-        (repository.folder / "inventory/host_vars").mkdir(exist_ok=True)
-        (repository.folder / "inventory/host_vars/vault-infn.yml").write_text(json.dumps(install_host(host, service)))
-        repository.set(
-            **{key: value for key, value in service.variables.items() if not key.endswith("_operators")},
-            vault_config_vos=json.loads(json.dumps(service.declared["vos"])),
-        )
-        command = f"ansible-playbook -i inventory egi.secrets.{playbook} -e __backup_config_dir={host}"
-        variables = {"OIDC_ACCESS_TOKEN": service.checkin.token(OPERATOR), "ANSIBLE_SSH_EXECUTABLE": f"{host}/ssh"}
-        repository.run(f"{command} -e new_backup=false", code, **variables)  # so that the next run revokes nothing
+        repository, host, play = prepare(tmp_path, people, service, playbook)
+        play(code, "-e new_backup=false")  # so that the next run revokes nothing
         repository.set(**(MOUNT if mount == "transit" else TEAM))
         root = service.server.client()
 
-        assert "new.backup has this change" in repository.run(command, code, **variables)
+        assert "new.backup has this change" in play(code)
 
         (key,) = root.names(f"{mount}/keys")
         ciphertext = root.write(f"{mount}/encrypt/{key}", {"plaintext": "c2VjcmV0"})["data"]["ciphertext"]
@@ -68,3 +80,47 @@ def test_the_backup_after_a_run_has_its_new_key(tmp_path, people, playbook, moun
         repository.run(f"{host}/bao operator raft snapshot restore {host}/snapshot")
         wait_for(lambda: service.server.is_active(root) and f"{mount}/" in root.read("sys/mounts"), 60)
         assert root.write(f"{mount}/decrypt/{key}", {"ciphertext": ciphertext})["data"]["plaintext"] == "c2VjcmV0"
+
+
+@pytest.mark.parametrize(("playbook", "code"), [("deploy.config", 4), ("operate.apply_config", 0)])
+def test_a_backup_is_owed_until_a_run_has_taken_or_declined_it(tmp_path, people, playbook, code):
+    with running(tmp_path) as service:
+        repository, host, play = prepare(tmp_path, people, service, playbook)
+        root, record = service.server.client(), "operations/data/ledger/backup-owed"
+        root.write(record, {"data": {"pending": True}})
+        repository.set(vault_config_roles=[role("approle", "leaked")])
+        play(code, "-e new_backup=false")
+        assert (root.read(record), (host / "snapshot").exists()) == (None, False)
+
+        (host / "settings.json").rename(host / "away")  # so that no backup can be taken
+        repository.set(vault_config_roles=[role("jwt", "refused", **JOB, token_period="900h")])
+        assert play(code or 2) == Mentions("no verified backup has it yet", "The server refused 1 of the changes")
+
+        repository.set(vault_config_roles=[])
+        (host / "away").rename(host / "settings.json")
+        assert play(code) == Mentions("An earlier run has revoked access", "new.backup has this change")
+        assert (root.read(record), (host / "snapshot").exists()) == (None, True)
+
+
+def test_only_a_run_that_destroys_secrets_reads_twice_and_takes_a_backup_first(tmp_path, people):
+    with running(tmp_path) as service:
+        repository, _, play = prepare(tmp_path, people, service, "operate.apply_config")
+        log = tmp_path / "logs/audit.log"
+
+        def keep(versions, options=""):
+            """Return the output of a run, and how often it has read the role of users."""
+            archive = {"path": "archive", "type": "kv-v2", "objects": {"config": {"max_versions": versions}}}
+            repository.set(vault_config_mounts=[archive])
+            before = len(log.read_text().splitlines())
+            output = play(0, options)
+            entries = map(json.loads, log.read_text().splitlines()[before:])
+            paths = [each["request"]["path"] for each in entries if each["type"] == "request"]
+            return output, paths.count("auth/jwt/role/personal")
+
+        keep(20, "-e new_backup=false")
+        assert keep(20)[1] == 1
+
+        output, _ = keep(2)
+
+        assert output == Mentions("new.backup has the secrets of object:archive/config", "lowers max_versions")
+        assert service.server.client().read("archive/config")["max_versions"] == 2

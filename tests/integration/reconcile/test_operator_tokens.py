@@ -80,7 +80,7 @@ def test_the_next_run_repeats_an_unfinished_revocation(service, carol, killed):
 
     result = remove_carol(service).succeeded()
 
-    assert (result["plan"], result["problems"], result["revokes"], valid(carol)) == ([], [], True, [False, False])
+    assert (result["plan"], result["problems"], valid(carol)) == ([], [], [False, False])
 
 
 def test_a_stored_record_of_a_pending_revocation_is_carried_out(service, carol):
@@ -88,8 +88,11 @@ def test_a_stored_record_of_a_pending_revocation_is_carried_out(service, carol):
     for role in declared(service.provider)["roles"][1:3]:
         root.write(f"auth/jwt/role/{role['name']}", role["settings"])
     root.write("operations/data/ledger/revoke-operators", {"data": json.loads(record)})
+    root.delete("operations/metadata/ledger/backup-owed")
 
-    assert (remove_carol(service).succeeded()["plan"], valid(carol)) == ([], [False, False])
+    result = remove_carol(service).succeeded()
+
+    assert (result["plan"], valid(carol), bool(result["owed_backup"])) == ([], [False, False], True)
 
 
 def test_a_refused_write_does_not_hold_back_the_revocation(service, carol):

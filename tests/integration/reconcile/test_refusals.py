@@ -59,7 +59,7 @@ def test_a_refused_policy_that_the_server_has_does_not_delay_a_revocation(servic
     result = service.run(wanted).succeeded()
 
     assert "A run fails at its end: Policy own has a heredoc" in plan["markdown"]
-    assert (root.read("auth/approle/role/leaked"), result["revokes"]) == (None, True)
+    assert (root.read("auth/approle/role/leaked"), bool(result["owed_backup"])) == (None, True)
     assert [each.partition(" (")[0] for each in result["problems"]] == ["Policy own has a heredoc"]
 
 

@@ -3,8 +3,8 @@
 The plan can be incomplete, because the mounts, or the permissions to read them, may come with the same run. So a run
 compares again after it has written both, and acts only on that second comparison.
 
-What the server has in one mount never delays a revocation. If it conflicts with the inventory, nothing is written in that
-mount, and the run fails at its end. That is not reported through the writer, whose failures hold back removals.
+What the server has in one mount never delays a revocation. An object that conflicts with the inventory is skipped
+(skipping.py), and the run fails at its end. That is not reported through the writer, whose failures hold back removals.
 """
 
 from __future__ import annotations
@@ -20,7 +20,7 @@ from ...common.polling import retry
 from ...errors import DeclarationError, RefusedError, SecretsError
 from .. import live as lives
 from .. import plan as plans
-from .. import refusals
+from .. import refusals, skipping
 from ..fields import Table
 from ..ledger import Ledger
 from ..live import Live
@@ -77,9 +77,11 @@ class Contents:
         declared: all declared objects, including the policies. If there are none, nothing is changed or forgotten.
         ledger: the ledger as it was read.
         live: the server's mounts and auth methods.
+        left_out: declared objects that are missing from `declared`, because their mount has another type or version.
 
     Attributes:
         objects: the declared objects inside mounts and auth methods.
+        waiting: the objects that were skipped because of a conflict that only the second comparison has found.
         unchanged: for each object that was written, the fields that did not take their values.
         fingerprints: the fingerprint of each declared CA, for the ledger. One that the ledger has is never replaced.
 
@@ -87,8 +89,13 @@ class Contents:
         DeclarationError: an object has an invalid field, or the run would write a refused object.
     """
 
-    def __init__(self, server: Server, declared: Sequence[DeclaredObject], ledger: Ledger, live: Live) -> None:
-        self._server, self._ledger = server, ledger
+    def __init__(
+        self, server: Server, declared: Sequence[DeclaredObject], ledger: Ledger, live: Live, *, left_out: Collection[Ident]
+    ) -> None:
+        self._server, self._ledger, self._all = server, ledger, declared
+        self.waiting: set[Ident] = set()
+        self._skipped: set[Ident] = set()
+        self._left_out = {ident for ident in left_out if ledger.has(ident)}
         self.objects = [each for each in declared if each.ident.kind in INNER]
         self.unchanged: dict[Ident, list[str]] = {}
         self._unread: dict[Ident, SecretsError] = {}
@@ -96,18 +103,30 @@ class Contents:
         self._policy = next((each.content["policy"] for each in declared if each.ident == _WRITER), "")
         self._places = paths.declared_places(declared)
         self._is_partial = not declared
-        self._dropped = {
-            Ident(kind, name) for kind in INNER for name in ledger.managed[kind] if declared
-        } - self._places.keys()
+        self._dropped = {Ident(kind, name) for kind in INNER for name in ledger.managed[kind] if declared} - {
+            *self._places,
+            *left_out,
+        }
         self._done: set[Ident] = set()
         self._found = self._compare(live)
         if problems := [about(ident, each) for ident, found in self._found.invalid.items() for each in found]:
             raise DeclarationError("\n".join(problems))
-        refusals.enforce(self._found.refused, refusals.written_by(self._found.plan.steps))  # `problems` has the others
+        written = refusals.written_by(self._found.plan.steps) - self._found.conflicts.keys()
+        refusals.enforce(self._found.refused, written)  # `problems` has the others
         self.fingerprints = self._found.fingerprints() | ledger.fingerprints
         self._staying = {
             ident: place for ident, place in paths.locate(self._dropped, live.content).items() if not place.form.folder
         }
+
+    @property
+    def conflicts(self) -> dict[Ident, Ident]:
+        """The mount of each object that is in conflict, according to the last comparison."""
+        return {ident: self._places[ident].mount for ident in self._found.conflicts}
+
+    def skip(self, idents: Collection[Ident]) -> None:
+        """Leave these objects out of the changes, also after the second comparison."""
+        self._skipped.update(idents)
+        self._found.plan = self._found.plan.without(self._skipped)
 
     def added_to(self, plan: Plan) -> Plan:
         """Return a plan with the results of the last comparison."""
@@ -122,14 +141,14 @@ class Contents:
         existing = (self._found.live.present - self._found.conflicts.keys()) | self._done
         idents = {each for each in self._places if each.kind != "key" or each in existing or self._ledger.has(each)}
         idents -= {each.ident for each in self.objects if each.implied}
-        idents |= self._found.plan.removed - self._done
+        idents |= (self._found.plan.removed - self._done) | self._left_out
         return {kind: {each.name for each in idents if each.kind == kind} for kind in INNER}
 
     def problems(self) -> list[str]:
         """Return the messages with which the run fails at its end, according to the last comparison."""
         found = self._found
         conflicts = [
-            f"{ident}: {' '.join(messages)} Until then, nothing is written in {self._places[ident].prefix}."
+            f"{ident}: {' '.join(messages)} Until then, nothing is created in {self._places[ident].prefix}."
             for ident, messages in sorted(found.conflicts.items())
         ]
         unread = [f"{ident}: {error}" for ident, error in sorted(self._unread.items()) if ident in self._places]
@@ -165,14 +184,17 @@ class Contents:
         mounts = lives.read(self._server, [], ())
         with self._permissions(writer, mounts):
             self._found = found = self._compare(mounts)
+            stopped = set(self.conflicts.values())
+            late = skipping.find(found.plan.without(self._skipped), found.conflicts, stopped, self._all, found.live)
+            self.waiting = late - found.conflicts.keys()
+            self.skip({*late, *found.refused})
             writer.live.content |= found.live.content
             self._unread, found.unknown = found.unknown, {}
             writer.failed |= {ident: DeclarationError(" ".join(each)) for ident, each in found.invalid.items()}
             # After a refused tuning, the server could shorten the lifetime of a new CA.
-            waiting = {ident for ident, place in self._places.items() if place.mount in writer.failed}
-            skipped = {*writer.failed, *waiting, *found.refused, *(self._unread.keys() & self._places.keys())}
-            steps = [step for step in found.plan.steps if step.ident not in skipped]
-            found.plan = replace(found.plan, steps=[step for step in found.plan.steps if step.ident not in found.refused])
+            untuned = {ident for ident, place in self._places.items() if place.mount in writer.failed}
+            missed = {*writer.failed, *untuned, *(self._unread.keys() & self._places.keys())}
+            steps = found.plan.without(missed).steps
             writer.delete(steps)
             for kind in INNER:
                 writer.write(steps, [kind], self._write)
@@ -253,15 +275,9 @@ class Contents:
         plan = plans.make(objects.values(), found.live, self._ledger, vos=(), remove=())
         steps = [_as_shown(step, found) for step in plan.steps]
         found.conflicts = {step.ident: each for step in steps if (each := _changes_of_a_key(step))} | found.conflicts
-        stopped = {self._places[ident].mount for ident in found.conflicts}
-        skipped = {ident for ident in refusals.written_by(steps) if self._places[ident].mount in stopped}
         # Settings exist as soon as their mount does, so they do not count as adopted.
         adopted = [each for each in plan.adopted if each.kind == "key" or self._places[each].form.folder]
-        found.plan = replace(
-            plan,
-            steps=[step for step in steps if step.ident not in skipped],
-            adopted=[each for each in adopted if each not in found.conflicts],
-        )
+        found.plan = replace(plan, steps=steps, adopted=[each for each in adopted if each not in found.conflicts])
         return found
 
     def _check_needs(self, item: DeclaredObject, found: _Comparison, *, exists: bool) -> None:

@@ -123,8 +123,8 @@ def declared_places(objects: Iterable[DeclaredObject]) -> dict[Ident, Place]:
 
 def misplaced(objects: Iterable[DeclaredObject], mounts: Mounts) -> dict[Ident, Place]:
     """Return the place of each declared object whose mount exists with another type or version."""
-    places = declared_places(objects)
-    return {ident: place for ident, place in places.items() if place.mount in mounts and not locate([ident], mounts)}
+    places, existing = declared_places(objects), places_of(mounts)
+    return {ident: place for ident, place in places.items() if place.mount in mounts and place not in existing}
 
 
 def paths_of_runs(objects: Collection[DeclaredObject]) -> set[str]:

@@ -10,9 +10,6 @@ __vault_config_members: "{{ ansible_play_hosts | map('extract', hostvars, 'vault
 __vault_config_seen_available: "{{ __vault_config_members | egi.secrets.serves_requests(groups['vault'] | length) }}"
 __vault_config_available: "{{ __vault_config_seen_available or __vault_config_asked.active | default('') | length > 0 }}"
 
-# Matches the ids of the objects whose removal deletes secrets.
-__vault_config_with_secrets: "(mount|vo):"
-
 # Why nothing was configured.
 __vault_config_not_ready: >-
   {{ __vault_config_no_issuer if not vault_config_issuer else (__vault_config_sealed if not __vault_config_available else '') }}

@@ -1,0 +1,116 @@
+"""The service remembers that it needs a backup, until a playbook says that this backup was taken or declined."""
+
+import json
+from unittest import mock
+
+import pytest
+
+from ansible_collections.egi.secrets.plugins.module_utils.api.server import Server
+from ansible_collections.egi.secrets.plugins.module_utils.errors import RefusedError
+from tests.integration.configured import Configured, declared
+from tests.integration.plugins import REPOSITORY, run_plugin
+from tests.integration.reconcile.declarations import JOB, role
+from tests.integration.servers import Cluster
+from tests.messages import Mentions
+
+RECORD = "operations/data/ledger/backup-owed"
+
+
+@pytest.fixture(scope="module")
+def server(tmp_path_factory, authority):
+    cluster = Cluster(tmp_path_factory.mktemp("owed"), ["one"], authority)
+    try:
+        yield Configured.start(cluster, REPOSITORY / "files/policies")
+    finally:
+        cluster.stop()
+
+
+def clear(service, stamp, **options):
+    connection = {"nodes": service.cluster.arguments, "ca_file": str(service.cluster.ca_file)}
+    login = {"jwt": service.operator_token, "login_role": "configurator"} | options
+    return run_plugin("clear_owed_backup", stamp=stamp, **connection, **login).succeeded()
+
+
+def apply(service, **more):
+    base = declared(service.provider)
+    return service.run(base | {kind: [*base[kind], *each] for kind, each in more.items()}, jwt=service.operator_token)
+
+
+@pytest.fixture
+def service(server):
+    """A server that has the AppRole `leaked`, and owes no backup."""
+    server.client().delete("sys/mounts/transit")
+    server.run().succeeded()
+    clear(server, apply(server, roles=[role("approle", "leaked")]).succeeded()["owed_backup"])
+    return server
+
+
+def test_a_run_that_only_adds_owes_no_backup(service):
+    assert not apply(service, roles=[role("approle", "leaked"), role("approle", "new")]).succeeded()["owed_backup"]
+
+
+def test_a_backup_is_owed_after_a_refused_write_until_it_is_cleared(service):
+    failed = apply(service, roles=[role("jwt", "lasting", **JOB, token_period="900h")])
+    assert (failed["unfinished"], service.client().read("auth/approle/role/leaked")) == (failed.refused(), None)
+    apply(service).succeeded()
+
+    unchanged = apply(service).succeeded()
+    assert (unchanged["changed"], unchanged["owed_before"]) == (False, True)
+    assert unchanged["owed_backup"] == failed["owed_backup"]
+
+    clear(service, unchanged["owed_backup"])
+    assert not apply(service).succeeded()["owed_backup"]
+
+
+@pytest.mark.parametrize("path", ["auth/approle/role/leaked", "transit/keys/app"])
+def test_a_backup_is_owed_if_the_run_is_killed_right_after_the_change(service, path):
+    request = Server.request
+    more = {"roles": [role("approle", "leaked")], "mounts": [{"path": "transit", "type": "transit"}]}
+    more["mounts"][0]["objects"] = {"keys/app": {}}
+    more = more if path.startswith("transit") else {}
+
+    def kill_after(server, method, at, *arguments, **options):
+        response = request(server, method, at, *arguments, **options)
+        if at == path and method != "GET":
+            raise SystemExit
+        return response
+
+    with mock.patch.object(Server, "request", kill_after), pytest.raises(SystemExit):
+        apply(service, **more)
+
+    result = apply(service, **more).succeeded()
+    assert (result["plan"], bool(result["owed_backup"])) == ([], True)
+
+
+def test_a_backup_does_not_count_for_a_later_revocation(service):
+    first = apply(service, roles=[role("approle", "second")]).succeeded()
+    apply(service).succeeded()
+
+    clear(service, first["owed_backup"])
+
+    assert apply(service).succeeded()["owed_backup"]
+
+
+def test_a_record_that_cannot_be_written_delays_no_revocation(service):
+    write = Server.write
+
+    def refuse(server, path, body):
+        if path == RECORD:
+            raise RefusedError("one", 500, [], "The write failed.")
+        return write(server, path, body)
+
+    with mock.patch.object(Server, "write", refuse):
+        result = apply(service).succeeded()
+
+    assert Mentions("WARNING", "The write failed.", "take_backup") in result["notes"]
+    assert (bool(result["owed_backup"]), service.client().read("auth/approle/role/leaked")) == (True, None)
+
+
+def test_a_record_that_cannot_be_cleared_is_a_warning(service):
+    stamp = apply(service).succeeded()["owed_backup"]
+    assert "The next run takes another backup" in clear(service, stamp, jwt=service.provider.token("nobody")).output
+
+
+def test_a_stored_record_is_honoured(service):
+    service.client().write(RECORD, {"data": json.loads((REPOSITORY / "tests/samples/backup-owed/1.json").read_text())})
+    assert apply(service, roles=[role("approle", "leaked")]).succeeded()["owed_backup"]
