@@ -238,3 +238,15 @@
   old: "if not unit or not _has_sealed_itself(invocation):"
   new: "if not unit:"
   test: tests/integration/auto_unseal/test_self_seal.py::test_a_server_that_a_person_has_sealed_is_not_restarted
+- fault: The status is green while a former operator has a share.
+  promise: docs/runbooks/operators.md
+  file: plugins/module_utils/health/checks/keys.py
+  old: if found else []
+  new: if False else []
+  test: tests/unit/module_utils/health/test_former_holders.py::test_each_operator_with_a_share_whom_the_inventory_lacks_is_named
+- fault: An older export of a PGP key makes its current subkey count as removed.
+  promise: docs/runbooks/checkouts.md
+  file: plugins/module_utils/cluster/operator_record.py
+  old: " | _owners_of_older_exports(record, declared)"
+  new: ""
+  test: tests/unit/module_utils/cluster/test_operator_record.py::test_an_export_without_the_latest_subkey_removes_nothing
