@@ -7,6 +7,7 @@ import re
 import ssl
 import sys
 import sysconfig
+from collections.abc import Iterator
 from importlib import import_module
 from importlib.util import find_spec
 from pathlib import Path
@@ -20,7 +21,12 @@ from ..base.settings import DEFAULT_SETTINGS, TOKEN_SETTINGS, setting
 from ..base.version import VERSION
 from .group import secret_group
 
-EGI_SUBCOMMANDS = ("config", "endpoint", "openstack", "openstack-int", "select", "site", "token")
+DESCRIPTION = "The command-line client of the EGI Cloud."
+# Each subcommand of EGI's client, and the module that defines it.
+EGI_SUBCOMMANDS = {
+    **{name: name for name in ("endpoint", "openstack", "select")},
+    **{"config": "conf", "openstack-int": "openstack", "site": "sites", "token": "checkin"},
+}
 EGI_CLIENT_MIN_PYTHON = (3, 11)
 
 
@@ -40,20 +46,32 @@ def main(arguments: list[str]) -> None:
         if is_installed:  # scripts expect this line first
             print(f"fedcloud, version {import_module('importlib.metadata').version('fedcloudclient')}")
         print(f"egi-secrets-client, version {VERSION}")
+    elif is_installed and arguments == ["--help"]:
+        group = click.Group(commands=[secret_group(), *_described_subcommands()], help=DESCRIPTION)
+        click.version_option()(group)(prog_name="fedcloud")
     elif is_installed and not completes_ours:
         _prepare_environment()  # must come first, because EGI's client reads its settings at import
         fedcloudclient_mend.install()
         group = import_module("fedcloudclient.cli").cli
         group.add_command(secret_group())
-        group.help = "The command-line client of the EGI Cloud."
+        group.help = DESCRIPTION
         group(prog_name="fedcloud")
-    elif completion or arguments == ["--help"]:
+    elif completion or arguments[:1] == ["--help"]:
         click.Group(commands=[secret_group()], epilog=_missing_client_message())(prog_name="fedcloud")
     elif arguments and arguments[0] in EGI_SUBCOMMANDS:
         sys.exit(f"Error: {_missing_client_message()}")
     else:
         inform("Error: Unknown or missing subcommand. Run: fedcloud secret --help")
         sys.exit(2)
+
+
+def _described_subcommands() -> Iterator[click.Command]:
+    """Yield EGI's subcommands with only their summaries. Reading their source is far faster than importing it."""
+    folder = Path(import_module("fedcloudclient").__path__[0])
+    for name, module in EGI_SUBCOMMANDS.items():
+        source = (folder / f"{module}.py").read_text(encoding="utf-8")
+        docstring = re.search(rf'(?ms)^def {name.replace("-", "_")}\(.*?"""\s*([^\n]*)', source)
+        yield click.Command(name, help=docstring[1] if docstring else None)
 
 
 def _missing_client_message() -> str:

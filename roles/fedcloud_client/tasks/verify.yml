@@ -1,8 +1,8 @@
-# On Python 3.11, `fedcloud --help` loads all of EGI's client.
+# With a subcommand after it, `fedcloud --help` loads all of EGI's client, if that is installed.
 - name: Test the fedcloud command as an unprivileged user
   ansible.builtin.command:
     argv: [runuser, -u, nobody, --, env, HOME=/nonexistent, sh, -ec,
-           /usr/local/bin/fedcloud secret --help; /usr/local/bin/fedcloud --help]
+           /usr/local/bin/fedcloud secret --help; /usr/local/bin/fedcloud --help site]
     chdir: /
   changed_when: false
 

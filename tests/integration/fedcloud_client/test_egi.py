@@ -39,7 +39,9 @@ def test_egis_subcommands_get_the_same_url_and_access_token(run):
 
 def test_egis_subcommands_find_the_openstack_that_is_installed_with_them(run):
     show = "import atexit, os; atexit.register(lambda: print(os.environ['PATH'])); import egi_secrets_client.__main__"
-    assert run(sys.executable, "-c", show, "--help").stdout.split()[-1] == f"/nowhere:{sysconfig.get_path('scripts')}"
+    assert (
+        run(sys.executable, "-c", show, "site", "--help").stdout.split()[-1] == f"/nowhere:{sysconfig.get_path('scripts')}"
+    )
 
 
 def test_egis_subcommands_save_no_account_and_no_token(run, tmp_path):
@@ -70,6 +72,12 @@ def test_a_missing_fedcloudclient_is_reported(run):
     result = run(*COMMAND, "openstack", "server", "list", PYTHONPATH=str(PACKAGE))
     assert (result.returncode, "fedcloudclient is not installed" in result.stderr) == (1, True)
     assert "Python" not in run(*COMMAND, "--help", PYTHONPATH=str(PACKAGE)).stdout
+
+
+def test_help_has_egis_texts_without_importing_its_subcommands(run):
+    quick = run(sys.executable, "-X", "importtime", *COMMAND[1:], "--help")
+    assert (quick.stdout, "requests" in quick.stderr) == (run(*COMMAND, "--help", "site").stdout, False)
+    assert run(*COMMAND, "--help", "site", PYTHONPATH=str(PACKAGE)).returncode == 0, "the role's test runs this on any VM"
 
 
 def test_help_and_version_need_no_writable_home(run):

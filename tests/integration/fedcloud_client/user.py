@@ -13,7 +13,7 @@ from pathlib import Path
 from typing import Any
 
 from tests.integration.plugins import REPOSITORY
-from tests.integration.test_access import Service
+from tests.integration.test_access import VO, Service
 from tests.tls_services import serving
 
 PACKAGE = REPOSITORY / "client"
@@ -27,6 +27,10 @@ def published() -> Path:
     options = ["--quiet", "--no-deps", "--require-hashes", f"--python={sys.executable}", f"--target={place}"]
     pins = REPOSITORY / "roles/fedcloud_client/files/requirements.txt"
     subprocess.run([Path(sys.executable).with_name("uv"), "pip", "install", *options, "--requirement", pins], check=True)
+    # fedcloudclient imports distutils. setuptools provides it with a .pth file, which Python ignores on PYTHONPATH.
+    shim = "import sys, _distutils_hack\ndel sys.modules['distutils']\n_distutils_hack.add_shim()\nimport distutils\n"
+    if not (place / "distutils.py").exists():
+        (place / "distutils.py").write_text(shim)
     return place
 
 
@@ -119,6 +123,9 @@ class User:
 
     def store(self, path: str, values: dict[str, Any]) -> None:
         self.service.server.client().write(f"secrets/users/{self.subject}/{path}", values)
+
+    def store_in_vo(self, path: str, values: dict[str, Any]) -> None:
+        self.service.server.client().write(f"secrets/vos/{VO}/{path}", values)
 
     def locker(self, *options: str) -> dict[str, str]:
         """Create a locker, and return the environment variable with its token."""
