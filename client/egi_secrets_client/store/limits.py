@@ -16,10 +16,10 @@ from ..base.values import Number, Values, as_compact_json, scalars
 MAX_STORED_SIZE = (1 << 20) - 85  # bytes: a Raft entry, minus what the server adds to the API path and the values
 ESCAPED_CHARS = "<>&\u2028\u2029"  # the server stores these as six-byte JSON escapes
 PIN_DIGITS = 4  # a number with at least this many digits may be a secret
-SECRET_KEY = re.compile("secret|pin|pass")
+SECRET_KEY = re.compile("(?<![a-z])(secret|pin|pincode|pass|password|passwd|passphrase|passcode)(e?s)?(?![a-z])")
 # The last words of the keys whose numbers are no secrets.
 ORDINARY_KEY = re.compile(
-    r"ports?$|(^|_)("
+    r"(?<!pass)ports?$|(^|_)("
     r"p?[ug]id|[ug]id_number|(user|group)(_id)?"
     r"|size|bytes|length|limit"
     r"|time|timestamp|timeout|lifetime|interval|ttl|age|seconds|ms|at|iat|exp|(expires|expiry)(_in|_on|_date)?"
@@ -73,5 +73,5 @@ def keys_with_long_numbers(new: object, old: object, key: str = "") -> Iterator[
 
 def _may_be_secret(key: str, number: str) -> bool:
     words = re.sub("[^A-Za-z0-9]|(?<=[a-z])(?=[A-Z])", "_", key).lower()  # max-age and maxAge become max_age
-    is_ordinary = ("." in number or ORDINARY_KEY.search(words)) and not SECRET_KEY.search(key.lower())
+    is_ordinary = ("." in number or ORDINARY_KEY.search(words)) and not SECRET_KEY.search(words)
     return sum(map(str.isdigit, number)) >= PIN_DIGITS and not is_ordinary

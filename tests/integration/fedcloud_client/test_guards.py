@@ -224,6 +224,7 @@ def test_long_number_needs_permission_until_it_is_stored(user, command, document
 def test_ordinary_numbers_and_copies_keep_their_types(user):
     values = {"PGPORT": 5432, "db": {"ports": [8080]}, "retries": 999, "text": "4815", "on": True, "lat": 48.15}
     values |= dict.fromkeys(["expires_in", "expires_at", "expiry_date", "uid", "runAsGroup", "max-size", "TIMEOUT_MS"], 3600)
+    values |= {"ping_interval": 3600, "mapping_size": 4096, "passive_port": 5000}
     user.runs("put", "x", "-", stdin=json.dumps(values).encode())
     user.runs("put", "sealed", "-", "-e", "phrase", stdin=b"pin: 4815")
     user.store("app/a", {"pin": 4815})
@@ -232,7 +233,21 @@ def test_ordinary_numbers_and_copies_keep_their_types(user):
     assert (user.stored("x"), user.stored("b"), user.stored("c/a")) == (values, {"pin": 4815}, {"pin": 4815})
 
 
-@pytest.mark.parametrize("key", ["passport", "secret_size", "PIN_uid", "one_time_code", "format", "user_code", "id"])
+@pytest.mark.parametrize(
+    "key",
+    [
+        "passport",
+        "secret_size",
+        "PIN_uid",
+        "one_time_code",
+        "format",
+        "user_code",
+        "id",
+        "pinsSize",
+        "pin2_size",
+        "passes_ttl",
+    ],
+)
 def test_key_that_only_resembles_an_ordinary_one_needs_permission(user, key):
     result = user.tries("put", "x", "-", stdin=json.dumps({key: 4815}).encode())
     assert (result.code, "--allow-numbers" in result.stderr, user.stored("x")) == (1, True, None)
