@@ -84,6 +84,8 @@ def unit(text: str) -> str:
     """Return the full name of a systemd service."""
     if not re.fullmatch(r"\w[\w@.-]*", text, re.ASCII):
         raise argparse.ArgumentTypeError("the value is not the name of a systemd service")
+    if re.search(r"\.(automount|device|mount|path|scope|slice|socket|swap|target|timer)$", text):
+        raise argparse.ArgumentTypeError("only a service can get secrets. Name the service that this unit starts")
     return text if text.endswith(".service") else f"{text}.service"
 
 

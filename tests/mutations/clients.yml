@@ -126,6 +126,18 @@
   old: if no_prefix and not all(
   new: if False and not all(
   test: tests/integration/fedcloud_client/test_applications.py::test_another_writer_cannot_choose_the_name_of_a_variable
+- fault: A writer of a VO chooses a part of a reference
+  promise: docs/client.md, Variables in a .env file
+  file: client/egi_secrets_client/formats/expansion.py
+  old: any(each.is_stored for each in values)
+  new: "False"
+  test: tests/unit/test_client_expansion.py::test_an_error_names_the_line_and_its_key_but_no_value
+- fault: The Tab key inserts shell code that a writer of a VO has chosen
+  promise: docs/client.md, Install
+  file: client/egi_secrets_client/commands/completion.py
+  old: " and re.fullmatch(SAFE_PATH, path)"
+  new: ""
+  test: tests/integration/fedcloud_client/test_completion.py::test_names_that_a_shell_or_the_command_would_interpret_are_not_offered
 - fault: A file in memory has mode 0777
   promise: docs/client.md, Files in memory
   file: client/egi_secrets_client/formats/memory_files.py

@@ -71,7 +71,7 @@ def test_another_encoding_is_refused_instead_of_guessed(read, suffix, encoding):
 @pytest.mark.parametrize("name", [".env", "prod.env", ".env.local", "values.txt"])
 def test_an_env_file_is_parsed(read, name):
     text = '# about\n\nexport A=012345\nB = a b # note\nC=\'$x \\n #\'\nD="1\n2\\n\\"\\d" # note\nE=\nF=#a=b#c\nG=${A}'
-    expected = {"A": "012345", "B": "a b", "C": "$x \\n #", "D": '1\n2\n"\\d', "E": "", "F": "#a=b#c", "G": "${A}"}
+    expected = {"A": "012345", "B": "a b", "C": "$x \\n #", "D": '1\n2\n"\\d', "E": "", "F": "#a=b#c", "G": "012345"}
     assert read(name, text) == expected
 
 
@@ -271,6 +271,7 @@ def test_empty_values_of_ordinary_keys_are_accepted(read):
         "AWS_SECRET_ACCESS_KEY",
         "ConnectionStrings__DefaultConnection",
         "spring.datasource.password",
+        "Azure__AdB2C__OAuth2ClientId",
     ]
     text = f"HEX={'0f' * 32}\n" + "".join(f"{key}=\n" for key in keys) + "averylongnamewithoutanyseparator=''\nSIGN='='"
     others = {"HEX": "0f" * 32, "averylongnamewithoutanyseparator": "", "SIGN": "="}
@@ -282,7 +283,22 @@ def test_json_that_is_large_only_through_its_spaces_and_escapes_is_accepted(read
     assert read("f.json", json.dumps(secret, indent=8)) == secret
 
 
-def test_a_variable_that_the_file_defines_gives_a_warning_and_is_not_expanded(read, capsys):
-    text = 'A=horse\nB=${A}/x\nC="${A:-y}"\nD=\'${A}\'\nE="\\${A}"\nF=${HOME}\n'
-    assert read(".env", text)["B"] == "${A}/x"
-    assert capsys.readouterr().err.startswith("Warning: ${NAME} is not expanded in the value of 'B', 'C'. ")
+@pytest.mark.parametrize(
+    ("name", "text"),
+    [
+        ("app.properties", "url=jdbc\\:pg\\://h\n"),
+        ("app.properties", "a=1\nname=Ren\\u00e9\n"),
+        ("app.properties", "url: jdbc\\:pg\n"),
+        ("app.properties", "password=a #b\n"),
+        ("app.properties", "password='a'\n"),
+        ("piped", "url=jdbc\\:pg\\://h\n"),
+        ("credentials", "[default]\naws_access_key_id = horse\n"),
+        ("my.cnf", "; note\n\n[client]\npassword=horse\n"),
+    ],
+)
+def test_a_file_of_another_format_is_to_be_stored_as_one_value(read, name, text):
+    assert "KEY=@FILE" in refusal(read, name, text)
+
+
+def test_properties_that_mean_the_same_as_an_env_file_are_stored(read):
+    assert read("app.properties", "# C:\\ isn't used\ndb.url=jdbc:pg://h\n") == {"db.url": "jdbc:pg://h"}

@@ -3,10 +3,11 @@
 from __future__ import annotations
 
 import json
+import re
 from contextlib import suppress
 from http import HTTPStatus
 
-from .messages import ProblemError
+from .messages import ProblemError, shortened
 from .service import RefusedError
 
 NO_DEVICE_GRANT = "Check-in does not allow device codes for this service. Ask its operators to allow that grant"
@@ -20,6 +21,10 @@ NO_SUBJECT = (
     "off lightweight access tokens for its client, and to check the client's scopes"
 )
 NO_PROVIDER = "The service gets no valid response from Check-in, which may be down. Try again later, or ask the operators"
+NO_CI_SYSTEM = (
+    "The service gets no valid response from the CI system, which may be down. Try again later, or ask the operators"
+)
+PROVIDER_ERRORS = ("error configuring token validator", "error getting provider", "fetching keys")
 # Substrings of the server's login errors, with their explanations. The first match is used.
 CAUSES = {
     "token is expired": "The access token has expired. Get a new access token",
@@ -50,12 +55,11 @@ CAUSES = {
     "invalid_scope": "Check-in does not allow a scope that this service asks for. Ask its operators",
     "error decoding issuer response": NO_PROVIDER,
     "no device auth endpoint": f"{NO_PROVIDER} whether it offers device logins",
-    "error configuring token validator": NO_PROVIDER,
-    "error getting provider": NO_PROVIDER,
-    "fetching keys": NO_PROVIDER,
+    **dict.fromkeys(PROVIDER_ERRORS, NO_PROVIDER),
 }
 APPROLE_CAUSES = {"": "Check VAULT_ROLE_ID and VAULT_SECRET_ID, or ask the operators of the service for a new secret ID"}
 JOB_CAUSES = {
+    **dict.fromkeys(PROVIDER_ERRORS, NO_CI_SYSTEM),
     "token is expired": "The ID token has expired. Log in earlier in the job",
     "audience": "Request the ID token with the audience that the operators have declared for the role {role}",
     "error validating claims": "The role {role} does not accept this job. Check its project and its branch",
@@ -67,9 +71,9 @@ def login_error(error: RefusedError, role: str, causes: dict[str, str]) -> Probl
     """Return the error for a refused login: the server's message, and the first matching explanation in `causes`."""
     if error.status == HTTPStatus.TOO_MANY_REQUESTS:  # rate limited, so the credentials are not the cause
         return error
-    description = error.description
+    description = re.split("<(?!nil>)[!?A-Za-z]", error.description)[0]  # the server quotes a provider's whole HTML page
     with suppress(ValueError, KeyError):  # the server includes Check-in's error response (RFC 6749, section 5.2)
         response, _ = json.JSONDecoder().raw_decode(description, description.index("{"))
         description = f"{response['error']}: {response.get('error_description') or 'no description'}"
     cause = next((f". {cause.format(role=role)}" for substring, cause in causes.items() if substring in description), "")
-    return ProblemError(f"Login refused: {description.rstrip('.')}{cause}")
+    return ProblemError(f"Login refused: {shortened(description).rstrip('. ')}{cause}")

@@ -29,6 +29,8 @@ def parse_path(text: str, kind: Literal["secret", "folder", "listing"] = "secret
         raise UsageError("The path has a line break, another control character, or invalid UTF-8. Remove them")
     if not text:
         raise UsageError(f"The path is empty. {form}")
+    if text.startswith(("secret://", "vo://")):
+        raise UsageError("Only `run` takes a reference, as NAME=REFERENCE. Give a path, as in: get [--vo VO] PATH KEY")
     path = text.removesuffix("/") if kind == "listing" else text
     if "" in path.split("/"):
         raise UsageError(f"The path has an empty part or an outer slash, so a variable in it may be empty. {form}")

@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Callable
 from contextlib import closing
-from typing import Any, TypeVar
+from typing import TYPE_CHECKING, Any, TypeVar
 
 import click
 
@@ -14,6 +14,9 @@ from ..base.messages import ProblemError, UsageError
 from ..base.service import Service
 from ..base.text import decode
 from ..store.folder import Folder
+
+if TYPE_CHECKING:
+    from click.shell_completion import CompletionItem
 
 Function = TypeVar("Function", bound=Callable[..., Any])
 
@@ -27,6 +30,20 @@ def together(*decorators: Callable[[Any], Any]) -> Callable[[Function], Function
         return function
 
     return decorate
+
+
+def complete_file(context: click.Context, parameter: click.Parameter, typed: str) -> list[CompletionItem]:
+    """Let the shell complete the name of a file."""
+    return click.Path().shell_complete(context, parameter, typed)
+
+
+def complete_path(context: click.Context, parameter: click.Parameter, typed: str) -> list[str]:
+    """Return the secrets or folders with which the Tab key can complete a path."""
+    from .completion import paths
+
+    given = context.params
+    vo = given.get({"typed_source": "from_vo", "typed_target": "to_vo"}.get(parameter.name or "", "vo")) or given.get("vo")
+    return paths(typed, vo or "", only_folders=bool(given.get("recursive")) or context.command.name in ("list", "whoami"))
 
 
 def format_option(*more: str) -> Callable[[Function], Function]:
@@ -48,7 +65,12 @@ folder_options = together(
     access_token_options,
 )
 passphrase_options = together(
-    click.option("--passphrase-file", metavar="FILE", help="Read the passphrase of the values from this file"),
+    click.option(
+        "--passphrase-file",
+        metavar="FILE",
+        shell_complete=complete_file,
+        help="Read the passphrase of the values from this file",
+    ),
     click.option("--ask-passphrase", is_flag=True, help="Read the passphrase of the values from a hidden prompt"),
 )
 decrypt_options = together(

@@ -11,19 +11,20 @@ import click
 
 from ..base import values
 from ..base.messages import ProblemError, UsageError, inform, redacted, warn
-from ..base.paths import TOP, parse_path
+from ..base.paths import TOP, SecretPath, parse_path
+from ..base.settings import setting
 from ..formats import output, variables
 from ..formats.destination import destination
 from ..store import encryption
 from ..store.folder import Folder
-from .options import connect, decrypt_options, folder_options, format_option, passphrase_of
+from .options import complete_path, connect, decrypt_options, folder_options, format_option, passphrase_of
 
 
 @click.command()
-@click.argument("typed", required=False, metavar="[PATH]")
+@click.argument("typed", required=False, metavar="[PATH]", shell_complete=complete_path)
 @click.argument("key", required=False)
 @click.option("--recursive", "-r", is_flag=True, help="Export the folder PATH as one JSON document. Default: all secrets")
-@format_option("env")
+@format_option("env", "references")
 @click.option("--no-prefix", is_flag=True, help="With -f env: name each variable like its key. Only in your personal folder")
 @decrypt_options
 @click.option("--binary-file", "-b", is_flag=True, help="Decode the value of KEY from base64")
@@ -49,7 +50,10 @@ def get(
     output_file: str | None,
     **options: str | None,
 ) -> None:
-    """Print a secret, or only the value of a key."""
+    """Print a secret, or only the value of a key.
+
+    -f env prints variables for a shell. -f references prints a file for `run --env-file`, without any value.
+    """
     _check_options(key, output_format, no_prefix=no_prefix, binary=binary_file)
     if recursive:
         from .recursive import export_folder
@@ -58,7 +62,7 @@ def get(
             {key, decrypt_key, passphrase_file} != {None}
             or ask_passphrase
             or binary_file
-            or output_format in ("yaml", "env")
+            or output_format not in ("text", "json")
         ):
             raise UsageError(
                 "--recursive exports whole secrets as JSON, as they are stored. Omit KEY, -f, -b and the passphrase"
@@ -67,14 +71,17 @@ def get(
         return
     if typed is None:
         raise click.MissingParameter(param_hint="'PATH'", param_type="argument")
-    path = parse_path(typed)
+    path = parse_path(typed, may_leave=output_format != "references")
     passphrase = passphrase_of(decrypt_key, passphrase_file, ask=ask_passphrase)
     with destination(output_file) as file:
         folder = Folder(connect(), options, read_only=True)
         folder.check_name(path)
         if no_prefix and not folder.is_personal(path):
             raise UsageError(variables.NOT_PERSONAL)
-        stored = folder.read(path)
+        if output_format == "references":
+            _write_variables(file, _references(folder, path, key))
+            return
+        stored = folder.read(path, ". For one key, write a space for the colon: get PATH KEY" * (":" in path))
         if output_format == "env":
             secret = encryption.in_clear(stored, passphrase, path)
         else:
@@ -93,10 +100,19 @@ def get(
 def _check_options(key: str | None, output_format: str, *, no_prefix: bool, binary: bool) -> None:
     if key == "":
         raise UsageError("KEY is empty. For all keys, omit it")
-    if output_format == "env" and binary:
-        raise UsageError("A variable cannot hold a binary file. Omit either -b or -f env")
+    if output_format in ("env", "references") and binary:
+        raise UsageError(f"A variable cannot hold a binary file. Omit either -b or -f {output_format}")
     if output_format != "env" and no_prefix:
         raise UsageError("--no-prefix works only with -f env")
+
+
+def _references(folder: Folder, path: SecretPath, key: str | None) -> str:
+    if folder.login.is_locker:
+        raise UsageError("References do not work in a locker. Unset FEDCLOUD_LOCKER_TOKEN")
+    keys = [name for name in folder.read(path) if name != setting("vault_salt") and key in (None, name)]
+    if not keys:
+        raise ProblemError(f"{redacted(key or 'A key')} not found in {redacted(path)}")
+    return variables.references(variables.Place(folder.vo, path), keys)
 
 
 def _decrypted_if_possible(
@@ -120,7 +136,7 @@ def _write_variables(file: IO[bytes], assignments: str) -> None:
 
 
 @click.command("list")
-@click.argument("typed", required=False, metavar="[PATH]")
+@click.argument("typed", required=False, metavar="[PATH]", shell_complete=complete_path)
 @click.option("--recursive", "-r", is_flag=True, help="Include subfolders. In a locker, each folder costs one use")
 @folder_options
 def list_(*, typed: str | None, recursive: bool, **options: str | None) -> None:

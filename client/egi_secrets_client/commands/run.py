@@ -7,13 +7,16 @@ import os
 import re
 import sys
 from collections.abc import Sequence
+from contextlib import suppress
 from pathlib import Path
-from typing import NoReturn
+from typing import TYPE_CHECKING, NoReturn
 
 import click
 
-from ..base.credentials import LOCKER, Options, given_credentials
-from ..base.messages import ProblemError, UsageError, inform, redacted
+from ..base.addresses import service_url
+from ..base.cached_logins import valid_logins
+from ..base.credentials import APPROLE, LOCKER, Options, given_credentials
+from ..base.messages import UsageError, inform, redacted
 from ..base.paths import check_vo, parse_path
 from ..base.settings import TOKEN_SETTINGS
 from ..base.values import Values
@@ -21,7 +24,10 @@ from ..formats.output import as_bytes
 from ..formats.variables import NAME, NOT_PERSONAL, Place, Wanted, parse_reference, variables
 from ..store import encryption
 from ..store.folder import Folder, check_same_user
-from .options import connect, decrypt_options, folder_options, passphrase_of
+from .options import complete_file, complete_path, connect, decrypt_options, folder_options, passphrase_of
+
+if TYPE_CHECKING:
+    from click.shell_completion import CompletionItem
 
 TOKENS = {
     *("OIDC_ACCESS_TOKEN", "VAULT_TOKEN", "BAO_TOKEN", "VAULT_ROLE_ID", "VAULT_SECRET_ID"),
@@ -42,17 +48,32 @@ class RunCommand(click.Command):
             end += 2 if any(args[end] in option.opts for option in options) else 1
         rest = super().parse_args(ctx, args[:end])
         ctx.params["command"] = args[end + 1 :]
+        ctx.meta["has_command"] = end < len(args)
         return rest
 
 
+def _complete(context: click.Context, parameter: click.Parameter, typed: str) -> list[CompletionItem] | list[str]:
+    return (complete_file if context.meta["has_command"] else complete_path)(context, parameter, typed)
+
+
 @click.command(cls=RunCommand)
-@click.argument("arguments", nargs=-1, metavar="[PATH]... -- COMMAND...")
+@click.argument("arguments", nargs=-1, metavar="[PATH]... -- COMMAND...", shell_complete=_complete)
 @click.option("--no-prefix", is_flag=True, help="Name each variable like its key. Only in your personal folder")
-@click.option("--env-file", "env_files", multiple=True, metavar="FILE", help="Set the variables of this .env file")
+@click.option(
+    "--env-file",
+    "env_files",
+    multiple=True,
+    metavar="FILE",
+    shell_complete=complete_file,
+    help="Set the variables of this .env file",
+)
 @click.option(
     "--file", "files", multiple=True, metavar="NAME=PATH:KEY", help="Put a value in a file in memory, and its name in NAME"
 )
-@click.option("--binary-file", "-b", is_flag=True, help="Decode the values of --file from base64")
+@click.option(
+    "--decoded-file", "decoded", multiple=True, metavar="NAME=PATH:KEY", help="Like --file, for a value stored with -b"
+)
+@click.option("--binary-file", "-b", is_flag=True, help="Decode the values of all --file options from base64")
 @decrypt_options
 @folder_options
 def run(
@@ -62,6 +83,7 @@ def run(
     no_prefix: bool,
     env_files: tuple[str, ...],
     files: tuple[str, ...],
+    decoded: tuple[str, ...],
     binary_file: bool,
     decrypt_key: str | None,
     passphrase_file: str | None,
@@ -75,42 +97,79 @@ def run(
     NAME=PATH:KEY  one value, as the variable NAME
 
     \b
-    In the file of --env-file, a value can be a reference:
+    Here, after --file, and in the file of --env-file, a value can be a reference:
     NAME=secret://PATH:KEY  a value from your personal folder
     NAME=vo://VO/PATH:KEY   a value from the folder of a VO
 
+    \b
+    In the file of --env-file, ${NAME} and ${NAME:-DEFAULT} are expanded.
     --env-file and --file can be repeated.
 
     Your tokens are removed from the command's environment. This is not a sandbox: the command can still read your files.
     """
     check_vo(options["vo"])
-    wanted = [_parse_argument(argument, options["vo"] or "") for argument in arguments]
-    in_files = [_parse_named(argument, options["vo"] or "")._replace(is_file=True) for argument in files]
-    if not (wanted or in_files or env_files) or not command:
+    file_arguments = [(each, binary_file) for each in files] + [(each, True) for each in decoded]
+    wanted = _parse_arguments(arguments, file_arguments, options)
+    if not (wanted or env_files) or not command:
         raise UsageError("The path or the command is missing. Usage: fedcloud secret run [OPTIONS] PATH... -- COMMAND...")
-    if binary_file and not in_files:
+    if binary_file and not file_arguments:
         raise UsageError("A variable cannot hold a binary file. Omit -b, or write --file NAME=PATH:KEY")
-    literals, references = _read_env_files(env_files, options)
+    inherited, references = _inherited_environment(), []
+    if env_files:
+        from ..formats.expansion import EnvFiles
+        from ..formats.reading import read_env_files
+
+        _refuse_locker("--env-file", options)
+        entries = EnvFiles(read_env_files(env_files), inherited)
+        references = entries.references(wanted)
+    if options["vo"] is None and (vos := {each.place.vo for each in wanted + references} - {""}) and _is_job(options):
+        wanted = _parse_arguments(arguments, file_arguments, {**options, "vo": min(vos)})
     program = _find_program(command[0])  # before a secret can override PATH, or a use of a locker is spent
     passphrase = passphrase_of(decrypt_key, passphrase_file, ask=ask_passphrase)
-    inherited = {name: value for name, value in os.environ.items() if name.upper() not in TOKENS}
-    memory = _memory_files(len(in_files), inherited)
+    memory = _memory_files(len(file_arguments), inherited)
 
-    wanted += references + in_files
-    stored = _read_secrets(wanted, options, no_prefix=no_prefix)
+    stored = _read_secrets(wanted + references, options, no_prefix=no_prefix)
     secrets = {place: encryption.in_clear(secret, passphrase, place.path) for place, secret in stored.items()}
     environment = variables(wanted, secrets, no_prefix=no_prefix)
-    if both := environment.keys() & literals.keys():
-        raise ProblemError(f"Both a secret and the file of --env-file set {min(both)}. Remove one")
-    for request, file in zip(in_files, memory):
+    for request, file in zip((each for each in wanted if each.is_file), memory):
         source = f"{redacted(request.key)} in {redacted(request.place.path)}"
-        file.write_bytes(as_bytes(secrets[request.place][request.key], source, binary=binary_file))
+        file.write_bytes(as_bytes(secrets[request.place][request.key], source, binary=request.is_binary))
         environment[request.name] = str(file)
+    if env_files:
+        environment |= entries.expanded(environment, {each: variables([each], secrets)[each.name] for each in references})
     try:
-        _execute(program, command, inherited, literals | environment)
+        _execute(program, command, inherited, environment)
+    except FileNotFoundError:
+        _exit_cannot_start(command[0], _why_missing(program), NOT_FOUND)
     except OSError as error:
         too_large = ". A variable is limited to 128 KiB. Pass a larger value with --file"
         _exit_cannot_start(command[0], f"{error.strerror}{too_large * (error.errno == errno.E2BIG)}", NOT_STARTED)
+
+
+def _inherited_environment() -> dict[str, str]:
+    """Return the user's environment without the tokens, and without the LC_CTYPE that Python sets in the locale C."""
+    inherited = {name: value for name, value in os.environ.items() if name.upper() not in TOKENS}
+    with suppress(OSError):
+        if "LC_CTYPE" in inherited:
+            original = re.findall(b"(?:^|\0)LC_CTYPE=([^\0]*)", Path("/proc/self/environ").read_bytes())
+            del inherited["LC_CTYPE"]
+            inherited.update(("LC_CTYPE", os.fsdecode(value)) for value in original)
+    return inherited
+
+
+def _is_job(options: Options) -> bool:
+    """Return whether the command has only the login of a job, which has no personal folder."""
+    kinds = {credential.kind for credential in given_credentials(options)}
+    return options["role"] is not None or (kinds == {APPROLE} and not valid_logins(service_url()))
+
+
+def _why_missing(program: str) -> str:
+    """Explain "No such file" for a program that exists."""
+    with suppress(OSError), Path(program).open("rb") as file:
+        if first := re.match(rb"#![ \t]*([^ \t\n]+)", file.read(256)):
+            advice = ". Save the script with Unix line endings" * first[1].endswith(b"\r")
+            return f"its interpreter {os.fsdecode(first[1])!r} was not found{advice}"
+    return "its interpreter or dynamic loader was not found"
 
 
 def _find_program(name: str) -> str:
@@ -171,10 +230,15 @@ def _execute(program: str, command: list[str], inherited: dict[str, str], secret
         signal.signal(signal.SIGINT, lambda *_: None)  # the command also gets Ctrl-C, and decides whether to exit
         sys.exit(subprocess.call([program, *command[1:]], env=inherited | secrets))
     environment = {os.fsencode(name): os.fsencode(value) for name, value in inherited.items()}
-    environment |= {name.encode(): value.encode() for name, value in secrets.items()}
+    environment |= {name.encode(): value.encode(errors="surrogateescape") for name, value in secrets.items()}
     for ignored in (signal.SIGPIPE, signal.SIGXFSZ):  # Python ignores them, and the command would inherit that
         signal.signal(ignored, signal.SIG_DFL)
-    os.execve(program, command, environment)  # noqa: S606
+    try:
+        os.execve(program, command, environment)  # noqa: S606
+    except OSError as error:
+        if error.errno != errno.ENOEXEC:
+            raise
+        os.execve("/bin/sh", ["/bin/sh", "--", program, *command[1:]], environment)  # noqa: S606 - a script without #!
 
 
 def _exit_cannot_start(program: str, reason: str, code: int) -> NoReturn:
@@ -182,30 +246,24 @@ def _exit_cannot_start(program: str, reason: str, code: int) -> NoReturn:
     sys.exit(code)
 
 
-def _parse_argument(argument: str, vo: str) -> Wanted:
-    return _parse_named(argument, vo) if re.match("[^/]*=", argument) else Wanted(Place(vo, parse_path(argument)))
+def _parse_arguments(arguments: Sequence[str], files: Sequence[tuple[str, bool]], options: Options) -> list[Wanted]:
+    """Return what the arguments select. Each of `files` is an argument, and whether its value is decoded."""
+    wanted = [
+        _parse_named(each, options) if re.match("[^/]*=", each) else Wanted(Place(options["vo"] or "", parse_path(each)))
+        for each in arguments
+    ]
+    return wanted + [_parse_named(each, options)._replace(is_file=True, is_binary=binary) for each, binary in files]
 
 
-def _parse_named(argument: str, vo: str) -> Wanted:
+def _parse_named(argument: str, options: Options) -> Wanted:
+    if named := re.fullmatch(f"({NAME})=((?:secret|vo)://.*)", argument):
+        _refuse_locker("A reference", options)
+        return parse_reference(named[1], named[2])
     if not (named := re.fullmatch(f"({NAME})=(.+):([^:]+)", argument)):
         raise UsageError("Write NAME=PATH:KEY, with letters, digits and _ in NAME. For a path with `=`, write ./PATH")
-    return Wanted(Place(vo, parse_path(named[2])), name=named[1], key=named[3])
+    return Wanted(Place(options["vo"] or "", parse_path(named[2])), name=named[1], key=named[3])
 
 
-def _read_env_files(names: Sequence[str], options: Options) -> tuple[dict[str, str], list[Wanted]]:
-    """Return the plain values and the references of .env files. A later file overrides an earlier one."""
-    if not names:
-        return {}, []
-    from ..formats.reading import read_env_file
-
+def _refuse_locker(subject: str, options: Options) -> None:
     if any(credential.kind == LOCKER and credential.value for credential in given_credentials(options)):
-        raise UsageError("--env-file does not work in a locker. Write NAME=PATH:KEY, or unset FEDCLOUD_LOCKER_TOKEN")
-    entries: dict[str, str | Wanted] = {}
-    for name in names:
-        for key, entry in read_env_file(name).items():
-            try:
-                entries[key] = parse_reference(key, entry.value) or entry.value
-            except UsageError as error:
-                raise ProblemError(f"{redacted(name)}, line {entry.line}: {error}. Nothing was started") from None
-    literals = {key: value for key, value in entries.items() if isinstance(value, str)}
-    return literals, [value for value in entries.values() if isinstance(value, Wanted)]
+        raise UsageError(f"{subject} does not work in a locker. Write NAME=PATH:KEY, or unset FEDCLOUD_LOCKER_TOKEN")

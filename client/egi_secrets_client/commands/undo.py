@@ -17,13 +17,13 @@ from ..store import encryption
 from ..store.changes import Writer
 from ..store.folder import Folder
 from ..store.undo_copies import ASK_OPERATORS_HINT, Copy, UndoCopies, fingerprint
-from .options import check_dry_run, connect, dry_run_option, folder_options
+from .options import check_dry_run, complete_path, connect, dry_run_option, folder_options
 
 ID_LENGTH = 8  # a copy's ID is a prefix of its name, because a list position would shift with each change
 
 
 @click.command()
-@click.argument("typed", metavar="PATH")
+@click.argument("typed", metavar="PATH", shell_complete=complete_path)
 @click.option("--list", "only_list", is_flag=True, help="List the copies of the secret, without values, and change nothing")
 @click.option("--to", "copy_id", metavar="ID", help="Restore the copy with this ID from --list")
 @click.option("--force", is_flag=True, help="Undo even if the secret has changed again. With --recursive: see above")

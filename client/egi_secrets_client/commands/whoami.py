@@ -19,7 +19,7 @@ from ..base.service import RefusedError
 from ..formats import output
 from ..formats.destination import destination
 from ..store.folder import Folder
-from .options import connect, folder_options, format_option
+from .options import complete_path, connect, folder_options, format_option
 
 
 class Ignored(TypedDict):
@@ -42,7 +42,7 @@ class Identity(TypedDict):
 
 
 @click.command()
-@click.argument("typed", required=False, metavar="[SUBFOLDER]")
+@click.argument("typed", required=False, metavar="[SUBFOLDER]", shell_complete=complete_path)
 @format_option()
 @folder_options
 def whoami(*, typed: str | None, output_format: str, **options: str | None) -> None:

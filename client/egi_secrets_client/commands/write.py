@@ -20,6 +20,7 @@ from ..store.import_records import record_attempt
 from ..store.losses import check_losses, check_numbers
 from .options import (
     check_dry_run,
+    complete_path,
     connect,
     dry_run_option,
     folder_options,
@@ -29,9 +30,16 @@ from .options import (
     together,
 )
 
+
+def _complete_value(context: click.Context, _: click.Parameter, typed: str) -> list[str]:
+    from .completion import files_after_at
+
+    return files_after_at([*(context.params.get("arguments") or [""])][-1], typed)
+
+
 value_options = together(
-    click.argument("typed", metavar="PATH"),
-    click.argument("arguments", nargs=-1, metavar="[KEY=VALUE]..."),
+    click.argument("typed", metavar="PATH", shell_complete=complete_path),
+    click.argument("arguments", nargs=-1, metavar="[KEY=VALUE]...", shell_complete=_complete_value),
     click.option("--ask", multiple=True, metavar="KEY", help="Read this key's value from a hidden prompt; can be repeated"),
     click.option("--encrypt-key", "-e", metavar="PASSPHRASE", help="Encrypt the values. Safer: --passphrase-file"),
     passphrase_options,
@@ -184,7 +192,7 @@ def patch(
 
 
 @click.command()
-@click.argument("typed", metavar="PATH")
+@click.argument("typed", metavar="PATH", shell_complete=complete_path)
 @click.option("--recursive", "-r", is_flag=True, help="Delete all secrets below the folder PATH. Write . for the top folder")
 @click.option("--force", is_flag=True, help="With --recursive: do not ask. This is required without a terminal")
 @dry_run_option
@@ -211,8 +219,8 @@ def delete(*, typed: str, recursive: bool, force: bool, dry_run: bool, **options
 
 
 @click.command()
-@click.argument("typed_source", metavar="SOURCE")
-@click.argument("typed_target", metavar="TARGET")
+@click.argument("typed_source", metavar="SOURCE", shell_complete=complete_path)
+@click.argument("typed_target", metavar="TARGET", shell_complete=complete_path)
 @click.option("--recursive", "-r", is_flag=True, help="Copy all secrets below the folder SOURCE. Write . for the top folder")
 @click.option("--from-vo", metavar="VO", help="Read SOURCE from the folder of this VO")
 @click.option("--to-vo", metavar="VO", help="Write TARGET to the folder of this VO")

@@ -1,9 +1,12 @@
-"""Reads .env files. Nothing is expanded, and a line that a shell and a dotenv library would read differently is refused."""
+"""Reads .env files. A line that a shell and a dotenv library would read differently is refused."""
 
 from __future__ import annotations
 
 import re
 from typing import NamedTuple
+
+from ..base.messages import shortened
+from .variables import HOLE, KEY, NAME
 
 APOSTROPHE = r"""'(?:"'"|\\')'"""  # the two shell idioms for an apostrophe inside a single-quoted string
 SINGLE_QUOTED_PATTERN = rf"[^']*(?:{APOSTROPHE}[^']*)*"
@@ -13,15 +16,16 @@ OUTPUT_RE = re.compile(rf"""(?:(?:\w+='{SINGLE_QUOTED_PATTERN}'|\w+="{DOUBLE_QUO
 # Matches one entry: KEY=VALUE, a comment, or a blank line. Apart from APOSTROPHE, this is the syntax on which dotenv
 # libraries and Docker Compose agree.
 ENTRY_RE = re.compile(
-    rf"""[ \t]*(?:(?P<export>export[ \t]+)?(?P<key>[\w.-]+)[ \t]*=
+    rf"""[ \t]*(?:(?P<export>export[ \t]+)?(?P<key>{KEY})[ \t]*=
           (?:[ \t]*(?:'(?P<single>{SINGLE_QUOTED_PATTERN})'|"(?P<double>{DOUBLE_QUOTED_PATTERN})")[ \t]*(?:\#[^\n]*)?
           |(?![ \t]*['"])(?P<plain>[^\n]*))
         |\#[^\n]*|)(?:\n|\Z)""",
     re.VERBOSE | re.DOTALL,
 )
 ESCAPES = {"n": "\n", "r": "\r", "t": "\t", '"': '"', "\\": "\\", "$": "$"}
+VARIABLE = rf"\$\{{(?P<name>{NAME})(?::-(?P<default>[^}}]*))?\}}|(?P<other_form>\$\{{)|\$(?P<without_braces>{NAME})"
 WINDOWS_PATH = r"[A-Za-z]:\\|\\\\"
-SHELL_ESCAPE = r"""\\([\\$`"' !#&;|<>()*?]|$)"""  # not \t or \., which are common in EGI\tom and in regular expressions
+SHELL_ESCAPE = r"""\\([\\$`"' !#&;|<>()*?:=]|$)"""  # not \t or \., which are common in EGI\tom and in regular expressions
 ENCODED_LENGTH = 22  # of 16 bytes in base64, without the padding
 # A full line of openssl (64 characters) or of base64 and base32 (76), but not a hexadecimal key.
 WRAPPED_LINE = r"(.*[^A-Za-z0-9+/])?(?![0-9A-Fa-f]+$)([A-Za-z0-9+/]{64}|[A-Za-z0-9+/]{76})"
@@ -32,12 +36,22 @@ class FormatError(Exception):
 
 
 class Entry(NamedTuple):
-    """An assignment. `variables` has each NAME of a ${NAME} that other readers would expand."""
+    """An assignment.
+
+    `text` has a HOLE for each of `variables`, which are pairs of a name and a default. `without_braces` has the name of
+    each $NAME, which stays in the text.
+    """
 
     line: int
     key: str
-    value: str
-    variables: tuple[str, ...]
+    text: str = ""
+    variables: tuple[tuple[str, str | None], ...] = ()
+    without_braces: tuple[str, ...] = ()
+    is_single_quoted: bool = False
+
+    def error(self, problem: str) -> FormatError:
+        """Return an error that names this entry."""
+        return FormatError(f"line {self.line}, key {shortened(self.key)}: {problem}")
 
 
 def is_encoded_value(key: str, value: str, previous: str) -> bool:
@@ -52,7 +66,8 @@ def is_encoded_value(key: str, value: str, previous: str) -> bool:
         return True
     # URL-safe base64 has separators as a name does, but many changes of case or to digits that begin no word.
     changes = len(re.findall("(?=[a-z][A-Z](?![a-z]{2})|[A-Z]{2}[a-z]|[a-z][0-9]|[0-9][a-z])", key))
-    return len(key) >= ENCODED_LENGTH and (not re.search("[_.-]", key) or changes > len(key) / 9)
+    is_url_safe = len(f"{key}=") % 4 == 0 and changes > len(key) / 9
+    return len(key) >= ENCODED_LENGTH and (not re.search("[_.-]", key) or is_url_safe)
 
 
 def with_linux_line_ends(text: str) -> str:
@@ -60,27 +75,45 @@ def with_linux_line_ends(text: str) -> str:
     return text if OUTPUT_RE.fullmatch(text) else re.sub("\r\n?", "\n", text)
 
 
-def parse(text: str) -> dict[str, Entry]:
-    """Return the last entry of each key. Raises FormatError."""
-    entries: dict[str, Entry] = {}
+def parse(text: str) -> list[Entry]:
+    """Return the entries of a text that has no zero byte. Raises FormatError."""
+    entries = []
     position, line, previous = 0, 1, ""
     while position < len(text):
         if not (match := ENTRY_RE.match(text, position)):
             raise FormatError(f"line {line} is not KEY=VALUE, or its quotes do not enclose the whole value")
-        value, expanded, plain = "", "", ""
+        entry, plain = Entry(line, match["key"]), ""
         if match["double"] is not None:
-            value = re.sub(r"\\(.)", lambda escape: ESCAPES.get(escape[1], escape[0]), match["double"])
-            expanded = re.sub(r"\\.", " ", match["double"])
+            entries.append(_with_value(entry, match["double"], rf"{VARIABLE}|\\."))
         elif match["single"] is not None:
-            value = re.sub(APOSTROPHE, "'", match["single"])
+            entries.append(entry._replace(text=re.sub(APOSTROPHE, "'", match["single"]), is_single_quoted=True))
         elif match["key"]:
-            value = expanded = plain = re.split("[ \t]#", match["plain"])[0].strip(" \t")
-            if problem := _why_ambiguous(match, value, previous):
+            plain = re.split("[ \t]#", match["plain"])[0].strip(" \t")
+            if problem := _why_ambiguous(match, plain, previous):
                 raise FormatError(f"line {line} {problem}")
-        if key := match["key"]:
-            entries[key] = Entry(line, key, value, tuple(re.findall(r"\$\{(\w+)[-:?+}]", expanded)))
+            entries.append(_with_value(entry, plain, VARIABLE))
         position, line, previous = match.end(), line + match[0].count("\n"), plain
     return entries
+
+
+def _with_value(entry: Entry, value: str, pattern: str) -> Entry:
+    """Add a value to an entry. `pattern` matches the variables and the escapes in it."""
+    variables: list[tuple[str, str | None]] = []
+    without_braces: list[str] = []
+
+    def replace(match: re.Match[str]) -> str:
+        if match["other_form"]:
+            raise entry.error("Write a variable as ${NAME} or ${NAME:-DEFAULT}, or put the value in single quotes")
+        if match["name"]:
+            variables.append((match["name"], match["default"] and re.sub(pattern, replace, match["default"])))
+            return HOLE
+        if match["without_braces"]:
+            without_braces.append(match["without_braces"])
+            return match[0]
+        return ESCAPES.get(match[0][1], match[0])
+
+    text = re.sub(pattern, replace, value)
+    return entry._replace(text=text, variables=tuple(variables), without_braces=tuple(without_braces))
 
 
 def _why_ambiguous(match: re.Match[str], value: str, previous: str) -> str:
@@ -97,6 +130,7 @@ def _why_ambiguous(match: re.Match[str], value: str, previous: str) -> str:
         return "exports several variables. Write each on its own line, or put the value in single quotes"
     if not re.match(WINDOWS_PATH, value) and re.search(SHELL_ESCAPE, value):
         return (
-            "has a backslash that a shell would remove. Write the exact value in single quotes, without continuing the line"
+            "has a backslash that a shell would remove. Write the exact value in single quotes, without continuing the "
+            "line. To store a file of another format as one value, write KEY=@FILE"
         )
     return ""

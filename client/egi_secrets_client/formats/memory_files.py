@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import ctypes
 import os
+import signal
 import subprocess
 import sys
 from collections.abc import Mapping
@@ -28,6 +29,19 @@ else:
     os.close(1)
     select.select([0], [], [])
 """
+# Process 1 of a container, with all signals blocked. It forwards them to the command, except those that the terminal has
+# already sent there, and exits as the command does.
+INIT = """\
+import os, signal, sys
+command = int(sys.argv[1])
+while info := signal.sigwaitinfo(signal.valid_signals()):
+    if info.si_signo != signal.SIGCHLD and info.si_code <= 0:
+        os.kill(command, info.si_signo)
+    while (ended := os.waitpid(-1, os.WNOHANG))[0]:
+        if ended[0] == command:
+            code = os.waitstatus_to_exitcode(ended[1])
+            sys.exit(code if code >= 0 else 128 - code)
+"""
 UNSUPPORTED = (
     "--file needs files in memory, which this system does not offer: {reason}. They need Linux 5.3 or later, with /proc. "
     "To write the value to a disk instead, use `get -o`"
@@ -40,6 +54,8 @@ def create(count: int, environment: Mapping[str, str]) -> list[Path]:
         raise ProblemError(UNSUPPORTED.format(reason="it is not Linux"))
     libc = ctypes.CDLL(None, use_errno=True)
     try:
+        if os.getpid() == 1:
+            _continue_as_child(environment)
         command = _checked(libc.syscall(SYS_PIDFD_OPEN, os.getpid(), 0))
         files = [_checked(libc.memfd_create(b"secret", MFD_CLOEXEC)) for _ in range(count)]
         for file in files:
@@ -61,6 +77,14 @@ def create(count: int, environment: Mapping[str, str]) -> list[Path]:
         reason = "their process has not started" if isinstance(error, subprocess.CalledProcessError) else error
         raise ProblemError(UNSUPPORTED.format(reason=reason)) from None
     return names
+
+
+def _continue_as_child(environment: Mapping[str, str]) -> None:
+    """Leave process 1 to INIT. That process adopts the holder, so a command in its place could wait for the holder."""
+    mask = signal.pthread_sigmask(signal.SIG_BLOCK, signal.valid_signals())
+    if child := os.fork():
+        os.execve(sys.executable, [sys.executable, "-I", "-S", "-c", INIT, str(child)], environment)  # noqa: S606
+    signal.pthread_sigmask(signal.SIG_SETMASK, mask)
 
 
 def _checked(descriptor: int) -> int:

@@ -8,17 +8,17 @@ import os
 import re
 import select
 import sys
-from collections.abc import Callable, Iterable, Sequence
+from collections.abc import Callable, Collection, Iterable, Sequence
 from pathlib import Path
 from typing import IO, Any, TypeVar
 
 from ..base import values
-from ..base.messages import ProblemError, UsageError, inform, is_at_terminal, quoted_names, redacted, warn
+from ..base.messages import ProblemError, UsageError, inform, is_at_terminal, redacted
 from ..base.private_files import expand_home
 from ..base.service import MAX_REQUEST
 from ..base.settings import setting
 from ..base.text import decode
-from . import env_files
+from . import env_files, expansion
 from .env_files import FormatError
 from .prompts import MAX_LINE, ask_hidden
 
@@ -30,6 +30,9 @@ LEADING_AT_HINT = (
 )
 # Matches a first entry with an `=` before any sign of JSON or YAML.
 ENV_START_RE = re.compile(r"""[^'"{\[:=]+=""")
+# An INI file has sections. In a .properties file, a backslash is an escape, and quotes and # are part of the value.
+SECTION = r"\[[^\[\]]+\]"
+OWN_PROPERTIES_SYNTAX = r"""(?m)^[^#=\n]*(\\|=[ \t]*['"]|=.*(\\|[ \t]#))"""
 PIPE = "-|@|@/dev/stdin|@/(dev|proc/self)/fd/[0-9]+"
 RESPONSE_FIELDS = {"request_id", "lease_duration", "data"}  # what `bao` and the HTTP API put around the values
 
@@ -54,7 +57,8 @@ def read(arguments: Sequence[str], asked: Sequence[str] = (), *, binary: bool) -
     for number, argument in enumerate(arguments, 1):
         key, equals, value = argument.partition("=")
         if argument == "-" or argument.startswith("@"):
-            more, salt = _parse_values_file(argument[1:], number), setting("vault_salt")
+            other_keys = {*secret, *asked, *(each.partition("=")[0] for each in arguments)}
+            more, salt = _parse_values_file(argument[1:], number, other_keys), setting("vault_salt")
             if salt in secret and more.get(salt, secret[salt]) != secret[salt] and secret.keys() - more.keys():
                 raise ProblemError("Two encrypted secrets cannot be merged. Get them with -d, and store them with -e")
             secret |= more
@@ -139,7 +143,7 @@ def _read_file_as_value(key: str, value: str, *, binary: bool) -> str:
         raise ProblemError(f"The file for the key {key!r} is not valid UTF-8. Add -b, both here and to `get`") from None
 
 
-def _parse_values_file(name: str, number: int) -> dict[str, Any]:
+def _parse_values_file(name: str, number: int, other_keys: Collection[str]) -> dict[str, Any]:
     try:
         data = read_file_or_stdin(name)
     except OSError as error:
@@ -147,18 +151,28 @@ def _parse_values_file(name: str, number: int) -> dict[str, Any]:
         is_name = re.search(r"\.(json|ya?ml|env(\.[^/]*)?)$", name, re.IGNORECASE)
         shown = name if is_name else f"The file in argument {number} after the path"
         raise ProblemError(f"{shown} cannot be read: {error.strerror}") from None
-    return _parse_file(name or "Standard input", data, lambda text: _parse(text, Path(name).suffix.lower()), "stored")
+    suffix = Path(name).suffix.lower()
+    return _parse_file(name or "Standard input", data, lambda text: _parse(text, suffix, other_keys), "stored")
 
 
-def read_env_file(name: str) -> dict[str, env_files.Entry]:
-    """Return the entries of the file of `run --env-file`."""
+def read_env_files(names: Sequence[str]) -> list[tuple[str, list[env_files.Entry]]]:
+    """Return the name and the entries of each file of `run --env-file`. One can be empty if another has entries."""
+    files = [(redacted(name), _read_env_file(name)) for name in names]
+    if (empty := [name for name, entries in files if entries is None]) and not any(entries for _, entries in files):
+        raise ProblemError(f"{empty[0]}: it is empty. Nothing was started")
+    return [(name, entries or []) for name, entries in files]
+
+
+def _read_env_file(name: str) -> list[env_files.Entry] | None:
     if not name:
         raise UsageError("The name after --env-file is empty")
     try:
         data = read_file_or_stdin(name, MAX_TEXT_LENGTH, "It is too large. A .env file is limited to 2 MiB")
     except OSError as error:
         raise ProblemError(f"{redacted(name)} cannot be read: {error.strerror}") from None
-    return _parse_file(redacted(name), data, lambda text: _parse_env(env_files.with_linux_line_ends(text)), "started")
+    if not decode(data, "replace").strip():
+        return None
+    return _parse_file(redacted(name), data, lambda text: env_files.parse(env_files.with_linux_line_ends(text)), "started")
 
 
 def _parse_file(source: str, data: bytearray, parse: Callable[[str], Content], action: str) -> Content:
@@ -176,7 +190,7 @@ def _parse_file(source: str, data: bytearray, parse: Callable[[str], Content], a
     raise ProblemError(f"{source}: {problem}. Nothing was {action}")
 
 
-def _parse(text: str, suffix: str) -> dict[str, Any]:
+def _parse(text: str, suffix: str, other_keys: Collection[str]) -> dict[str, Any]:
     """Parse JSON, YAML or .env. Unless the file's suffix names the format, the first entry decides."""
     if re.match(r"\s*[\[{]", text) and _least_json_size(text) > MAX_REQUEST:
         raise FormatError("it is too large. A secret is limited to 1 MiB")
@@ -188,9 +202,11 @@ def _parse(text: str, suffix: str) -> dict[str, Any]:
     if len(text) > MAX_TEXT_LENGTH:
         raise FormatError("it is too large. A secret is limited to 1 MiB, and its YAML or .env file to 2 MiB")
     text = env_files.with_linux_line_ends(text)
-    first = next((line for line in map(str.strip, text.split("\n")) if line and not line.startswith("#")), "")
+    first = next((line for line in map(str.strip, text.split("\n")) if line and not line.startswith(("#", ";"))), "")
+    if re.fullmatch(SECTION, first) or (suffix == ".properties" and re.search(OWN_PROPERTIES_SYNTAX, text)):
+        raise FormatError("it is not JSON, YAML or .env. To store the whole file as one value, write KEY=@FILE")
     if ENV_START_RE.match(first) and suffix not in (".yaml", ".yml"):
-        return {key: entry.value for key, entry in _parse_env(text).items()}
+        return expansion.for_storing(env_files.parse(text), other_keys)
     return _parse_yaml(text)
 
 
@@ -229,13 +245,3 @@ def _parse_yaml(text: str) -> dict[str, Any]:
         return _require_mapping(yaml_values.load(text))
     except yaml_values.YamlError as error:
         raise FormatError(str(error)) from None
-
-
-def _parse_env(text: str) -> dict[str, env_files.Entry]:
-    entries = env_files.parse(text)
-    if keys := [key for key, entry in entries.items() if any(name in entries for name in entry.variables)]:
-        warn(
-            f"${{NAME}} is not expanded in the value of {quoted_names(keys)}. Write the full value. If you want the text as "
-            "it is, put it in single quotes"
-        )
-    return entries

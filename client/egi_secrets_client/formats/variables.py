@@ -1,4 +1,4 @@
-"""Converts secrets to environment variables, for `run` and `get -f env`.
+"""Converts secrets to environment variables, for `run`, `get -f env` and `get -f references`.
 
 The name of a variable comes from the user, or has a prefix. So whoever can write a secret cannot set PATH or BASH_ENV.
 """
@@ -6,7 +6,7 @@ The name of a variable comes from the user, or has a prefix. So whoever can writ
 from __future__ import annotations
 
 import re
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from typing import NamedTuple
 
 from ..base import values
@@ -15,7 +15,11 @@ from ..base.paths import SecretPath, parse_path
 
 PREFIX = "SECRET_"
 NAME = "[A-Za-z_][A-Za-z0-9_]*"
-REFERENCE = r"(?:secret://|vo://(?P<vo>[A-Za-z0-9_][A-Za-z0-9_.-]*)/)(?P<path>.+):(?P<key>[^:\n]+)"
+KEY = r"[\w.-]+"  # the names that a .env file and a program can have, but not a shell
+HOLE = "\0"  # marks the place of a variable in a text. No file and no argument has this character
+VO = rf"[A-Za-z0-9_{HOLE}][A-Za-z0-9_.{HOLE}-]*"
+REFERENCE = rf"(?:secret://|vo://(?P<vo>{VO})/)(?P<path>.+):(?P<key>[^:\n]+)"
+NOT_A_REFERENCE = "A reference must be the whole value, in the form secret://PATH:KEY or vo://VO/PATH:KEY"
 # A value that was probably meant as a reference, or as a template with one. secrets/key.pem is an ordinary path.
 LIKE_REFERENCE = r"(?is)^\s*(secrets?|vos?)(\s*:\s*/|//|:.*:)|\b(secret|vo)://"
 NOT_PERSONAL = (
@@ -38,46 +42,62 @@ class Wanted(NamedTuple):
     name: str = ""
     key: str = ""
     is_file: bool = False
+    is_binary: bool = False
 
 
-def parse_reference(name: str, text: str) -> Wanted | None:
-    """Return what secret://PATH:KEY or vo://VO/PATH:KEY selects, or None for an ordinary value. Raises UsageError."""
+def filled(text: str, insertions: Iterable[str]) -> str:
+    """Replace each HOLE with the next of `insertions`."""
+    remaining = iter(insertions)
+    return re.sub(HOLE, lambda _: next(remaining), text)
+
+
+def parse_reference(name: str, text: str, insertions: Iterable[str] = ()) -> Wanted:
+    """Return what secret://PATH:KEY or vo://VO/PATH:KEY selects. Raises UsageError.
+
+    The text is split before it gets its `insertions`, so a colon or a slash in them cannot move the end of a part.
+    """
     if match := re.fullmatch(REFERENCE, text):
-        return Wanted(Place(match["vo"] or "", parse_path(match["path"], may_leave=False)), name, match["key"])
-    if re.search(LIKE_REFERENCE, text):
-        raise UsageError("A reference must be the whole value, in the form secret://PATH:KEY or vo://VO/PATH:KEY")
-    return None
+        remaining = iter(insertions)
+        vo, path, key = (filled(part, remaining) for part in match.groups(""))
+        if not vo or re.fullmatch(VO, vo):
+            return Wanted(Place(vo, parse_path(path, may_leave=False)), name, key)
+    raise UsageError(NOT_A_REFERENCE)
 
 
 def variables(
     wanted: Sequence[Wanted], secrets: Mapping[Place, values.Values], *, no_prefix: bool = False
 ) -> dict[str, str]:
-    """Return the values that `wanted` selects, by the name of their variable."""
-    environment: dict[str, str] = {}
+    """Return the values that `wanted` selects, by the name of their variable.
+
+    With `no_prefix`, a whole secret overrides an earlier one.
+    """
     sources: dict[str, Wanted] = {}
+    named = {request.name for request in wanted}
     for request in wanted:
         secret = secrets[request.place]
         if request.name and request.key not in secret:
             raise ProblemError(f"{redacted(request.key)} not found in {redacted(request.place.path)}")
         for key in [request.key] if request.name else secret:
             name = request.name or (key if no_prefix else PREFIX + re.sub("[^A-Za-z0-9]", "_", key).upper())
-            source, value = request._replace(name=name, key=key), values.as_text(secret[key])
-            if not request.name and not re.fullmatch(NAME, name):
+            source = request._replace(name=name, key=key)
+            if not re.fullmatch(KEY, name):
                 raise ProblemError(
-                    f"{_describe(source)} is not a valid name of a variable, which has only letters, digits and _, and "
-                    "does not begin with a digit. Rename the key, or omit --no-prefix"
+                    f"{_describe(source)} is not a valid name of a variable, which has only letters, digits and `_.-`. "
+                    "Rename the key, or omit --no-prefix"
                 )
-            if sources.setdefault(name, source) != source:
+            if sources.get(name, source) != source and (not no_prefix or name in named):
                 raise ProblemError(
                     f"{_describe(sources[name])} and {_describe(source)} would both be {shortened(name)}. "
                     "Rename one, or use: run NAME=PATH:KEY"
                 )
-            if "\0" in value and not request.is_file:
-                raise ProblemError(
-                    f"{_describe(source)} contains a zero byte, which an environment variable cannot hold. "
-                    "To select only the keys that you need, pass NAME=PATH:KEY to the `run` command."
-                )
-            environment[name] = value
+            sources[name] = source
+    environment = {name: values.as_text(secrets[source.place][source.key]) for name, source in sources.items()}
+    for name, source in sources.items():
+        if "\0" in environment[name] and not source.is_file:
+            raise ProblemError(
+                f"{_describe(source)} contains a zero byte, which an environment variable cannot hold. "
+                "To select only the keys that you need, pass NAME=PATH:KEY to the `run` command."
+            )
     return environment
 
 
@@ -87,8 +107,26 @@ def _describe(source: Wanted) -> str:
 
 def assignments(place: Place, secret: values.Values, *, no_prefix: bool) -> str:
     """Return the variables of a secret as assignments for a POSIX shell, systemd's EnvironmentFile and dotenv libraries."""
+    if no_prefix:
+        _check_names(place, secret, "Rename the key, or omit --no-prefix")
     environment = variables([Wanted(place)], {place: secret}, no_prefix=no_prefix)
     return "".join(f"{name}={_quoted(value)}\n" for name, value in environment.items())
+
+
+def references(place: Place, keys: Sequence[str]) -> str:
+    """Return a file for `run --env-file` that sets a variable for each key."""
+    _check_names(place, keys, "Rename the key, or write its line yourself")
+    start = f"vo://{place.vo}/" if place.vo else "secret://"
+    return "".join(f"{key}={_quoted(f'{start}{place.path}:{key}')}\n" for key in keys)
+
+
+def _check_names(place: Place, keys: Iterable[str], advice: str) -> None:
+    for key in keys:
+        if not re.fullmatch(NAME, key):
+            raise ProblemError(
+                f"{_describe(Wanted(place, key=key))} is not a valid name of a variable, which has only letters, digits "
+                f"and _, and does not begin with a digit. {advice}"
+            )
 
 
 def _quoted(value: str) -> str:

@@ -12,6 +12,7 @@ from unittest import mock
 
 import pytest
 from egi_secrets_client import fedcloud, secrets_for_vm
+from egi_secrets_client.commands import run
 
 from tests.integration.fedcloud_client.faults import SimulatedInterrupt
 from tests.integration.fedcloud_client.user import CommandResult, User
@@ -27,6 +28,15 @@ def client_service(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Service
 @pytest.fixture
 def user(client_service: Service, tmp_path: Path) -> User:
     return User(client_service, tmp_path, f"{secrets.token_hex(8)}@egi.eu")
+
+
+@pytest.fixture
+def started(monkeypatch):
+    """Collects the variables that `run` of `quick_user` would set, because the command would replace pytest."""
+    calls = []
+    monkeypatch.setattr(run, "_execute", lambda *arguments: calls.append(arguments[-1]))
+    monkeypatch.setattr(run, "_memory_files", lambda *_: [])
+    return calls
 
 
 def read_terminal(descriptor: int) -> str:

@@ -2,7 +2,6 @@
 
 import base64
 import http.server
-import json
 import os
 import signal
 import ssl
@@ -11,8 +10,8 @@ import sys
 import threading
 from pathlib import Path
 
+import dotenv
 import pytest
-from egi_secrets_client.commands import run
 from hypothesis import example, given
 from hypothesis import strategies as st
 
@@ -20,27 +19,15 @@ from shared.manual import Page
 from tests.integration.fedcloud_client.test_concurrency import watched
 from tests.integration.fedcloud_client.test_run import environment
 from tests.integration.fedcloud_client.test_values import EXAMPLES, TEXTS
+from tests.integration.fedcloud_client.user import COMMAND
 from tests.integration.servers import LOOPBACK, Authority, wait_for
 from tests.integration.sshd import ACCOUNT, sshd
 from tests.integration.test_access import MEMBER, VO
-from tests.system_programs import need
+from tests.system_programs import need, need_user_namespaces
 from tests.tls_services import context_of, serving
 
 VALUE = "Tr0ub4dor-in-memory"
 WAITS = ("sh", "-c", 'trap "cat $KEY; exit" INT TERM; echo "$KEY"; while :; do sleep 0.1; done')
-
-
-def store_in_vo(user, path, values):
-    user.service.server.client().write(f"secrets/vos/{VO}/{path}", values)
-
-
-@pytest.fixture
-def started(monkeypatch):
-    """Collects the variables that `run` of `quick_user` would set, because the command would replace pytest."""
-    calls = []
-    monkeypatch.setattr(run, "_execute", lambda *arguments: calls.append(arguments[-1]))
-    monkeypatch.setattr(run, "_memory_files", lambda *_: [])
-    return calls
 
 
 def test_a_stored_env_file_gives_the_program_its_own_variables(user):
@@ -48,26 +35,28 @@ def test_a_stored_env_file_gives_the_program_its_own_variables(user):
 
     seen = environment(user, "--no-prefix", "app/env", DB_PASSWORD="inherited")
 
-    new = {name: value for name, value in seen.items() if name not in {*user.variables, "LC_CTYPE"}}
+    new = {name: value for name, value in seen.items() if name not in user.variables}
     assert new == {"DB_PASSWORD": "a b", "http_user": "ada", "VAULT_TOKEN": "of-the-app"}
 
 
 def test_the_env_file_of_the_manual_mixes_personal_secrets_with_those_of_a_vo(user):
     user.store("app/db", {"password": "secret://app/other:not-resolved"})
-    store_in_vo(user, "ci/api", {"key": "shared", "LD_PRELOAD": "theirs"})
+    user.store_in_vo("ci/api", {"key": "shared", "LD_PRELOAD": "theirs"})
     user.caches_login(VO, [MEMBER])
-    (user.home / "app.env").write_text(Page("docs/client-guide.md").block("DB_HOST="))
+    (user.home / "app.env").write_text(Page("docs/client-guide.md").block("API_KEY="))
     (user.home / "local.env").write_text("DB_HOST=local\r\nVAULT_ADDR=https://localhost:1\r\nCERT=secrets/a.pem\r\n")
 
     seen = environment(user, "--env-file", "app.env", "--env-file", "local.env", API_KEY="inherited", LANG="C.UTF-8")
 
     own = {"DB_HOST": "local", "VAULT_ADDR": "https://localhost:1", "CERT": "secrets/a.pem", "LANG": "C.UTF-8"}
-    assert seen == user.variables | own | {"DB_PASSWORD": "secret://app/other:not-resolved", "API_KEY": "shared"}
+    password = "secret://app/other:not-resolved"
+    own["DATABASE_URL"] = f"postgres://app:{password}@localhost/shop"
+    assert seen == user.variables | own | {"DB_PASSWORD": password, "API_KEY": "shared"}
 
 
 def test_a_personal_reference_stays_personal_with_the_option_vo(quick_user, started):
     quick_user.store("both", {"k": "mine"})
-    store_in_vo(quick_user, "both", {"k": "shared"})
+    quick_user.store_in_vo("both", {"k": "shared"})
     quick_user.caches_login(VO, [MEMBER])
     Path("app.env").write_text("A=secret://both:k\nB=secret://both:k")
 
@@ -82,7 +71,7 @@ def test_a_personal_reference_stays_personal_with_the_option_vo(quick_user, star
     ("line", "options", "advice"),
     [
         *(
-            (f"A={text}", "", "line 2: A reference must be the whole value")
+            (f"A={text}", "", "line 2, key A: A reference must be the whole value")
             for text in (
                 "secrets://x:k",
                 "secret:/x:k",
@@ -105,16 +94,16 @@ def test_a_personal_reference_stays_personal_with_the_option_vo(quick_user, star
         (f"A=vo://{VO}/x:k\nB=vo://other/x:k", "", "only one VO"),
         (f"A=vo://{VO}/x:k", "--vo other", "only one VO"),
         ("SECRET_K=plain", "x", "Both a secret and the file"),
-        ("A=secret://x:k", "--file A=x:k", "would both be A"),
+        ("A=secret://x:k", "A=x:other", "Both a secret and the file"),
         ("A=secret://x:k", "--locker-token any", "does not work in a locker"),
         ("A=1", "--env-file=", "is empty"),
         ("A=1", "--env-file none.env", "cannot be read"),
         ("A=1", "x -b", "Omit -b"),
-        ("A=1", "x --no-prefix", "'api-key' of x is not a valid name"),
+        ("A=1", "x --no-prefix", "'api key' of x is not a valid name"),
     ],
 )
 def test_the_program_does_not_start_after_a_mistake(quick_user, started, line, options, advice):
-    quick_user.store("x", {"k": VALUE, "api-key": VALUE})
+    quick_user.store("x", {"k": VALUE, "api key": VALUE, "other": "value"})
     Path("app.env").write_text(f"# comment\n{line}\n")
 
     result = quick_user.tries("run", "--env-file", "app.env", *options.split(), "--", "true")
@@ -124,7 +113,7 @@ def test_the_program_does_not_start_after_a_mistake(quick_user, started, line, o
 
 def test_references_do_not_mix_two_users(quick_user, started):
     quick_user.store("x", {"k": "v"})
-    store_in_vo(quick_user, "x", {"k": "v"})
+    quick_user.store_in_vo("x", {"k": "v"})
     access_token, quick_user.subject = quick_user.variables["OIDC_ACCESS_TOKEN"], "other@egi.eu"
     quick_user.caches_login(VO, [MEMBER])
     Path("app.env").write_text(f"A=secret://x:k\nB=vo://{VO}/x:k")
@@ -137,7 +126,7 @@ def test_references_do_not_mix_two_users(quick_user, started):
 @pytest.mark.parametrize("command", ["run --no-prefix {} -- true", "get {} --no-prefix -f env"])
 @pytest.mark.parametrize("place", [f"names --vo {VO}", f"../../vos/{VO}/names", "names --locker-token {}"])
 def test_another_writer_cannot_choose_the_name_of_a_variable(quick_user, started, command, place):
-    store_in_vo(quick_user, "names", {"LD_PRELOAD": "theirs"})
+    quick_user.store_in_vo("names", {"LD_PRELOAD": "theirs"})
     quick_user.caches_login(VO, [MEMBER])
     locker = quick_user.locker()
     quick_user.runs("put", "names", "LD_PRELOAD=theirs", **locker)
@@ -162,16 +151,12 @@ def test_variables_without_a_prefix_survive_a_round_trip(quick_user, text):
     assert subprocess.check_output(["/bin/sh", "-c", '. ./x.env; printf %s "$export"']) == text.encode()
 
 
-@pytest.mark.long
 def test_python_dotenv_reads_the_variables(user):
     secret = {"A": "it's", "B": 'it\'s "a" #b\nc', "C": 'pa$$ "w" \\o`r!d', "D": ""}
     user.store("x", secret)
     user.runs("get", "x", "-f", "env", "--no-prefix", "-o", ".env")
-    install = [Path(sys.executable).with_name("uv"), "pip", "install", "--quiet", f"--python={sys.executable}"]
-    subprocess.run([*install, f"--target={user.home}", "python-dotenv==1.1.1"], check=True)
 
-    program = "import dotenv, json; print(json.dumps(dotenv.dotenv_values('.env')))"
-    assert json.loads(subprocess.check_output([sys.executable, "-c", program], cwd=user.home)) == secret
+    assert dotenv.dotenv_values(user.home / ".env") == secret
 
 
 @pytest.mark.parametrize(("uses", "at_once"), [(0, 10), (50, 1)])
@@ -234,6 +219,41 @@ def test_files_have_the_exact_bytes(user):
     assert (binary.code, binary.out) == (42, data * 2)
     assert user.tries("run", "--file", "F=x:text", "--", *twice).out == "é\0\r\n".encode() * 2
     assert "is not base64" in user.tries("run", "-b", "--file", "F=x:text", "--", *twice).stderr
+
+
+def test_one_file_is_decoded_and_another_is_not(user):
+    user.store("x", {"k": "abcd1234"})
+    result = user.tries("run", "--decoded-file", "A=x:k", "--file", "B=x:k", "--", "sh", "-c", 'cat "$A" "$B"')
+    assert result.out == base64.b64decode("abcd1234") + b"abcd1234"
+
+
+WAITS_FOR_ALL = """\
+import os, signal, sys
+if os.fork() == 0:
+    os._exit(0)
+os.wait()
+try:
+    os.waitpid(-1, os.WNOHANG)
+except ChildProcessError:
+    signal.signal(signal.SIGUSR1, lambda *_: sys.exit(42))
+    print(open(os.environ["KEY"]).read(), "OIDC_ACCESS_TOKEN" in open("/proc/1/environ").read(), flush=True)
+    sys.stdin.read()
+"""
+
+
+@pytest.mark.parametrize(("stop", "code"), [(signal.SIGUSR1, 42), (signal.SIGTERM, 128 + signal.SIGTERM)])
+def test_as_the_entry_point_of_a_container_the_command_has_no_extra_child_and_gets_signals(user, stop, code):
+    need_user_namespaces()
+    user.store("x", {"k": VALUE})
+    container = [need("unshare"), "--map-root-user", "--pid", "--mount-proc", "--kill-child"]
+    command = [*container, *COMMAND, "secret", "run", "--file", "KEY=x:k", "--", sys.executable, "-c", WAITS_FOR_ALL]
+    with subprocess.Popen(command, env=user.variables, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True) as process:
+        try:
+            assert process.stdout.readline() == f"{VALUE} False\n"
+            os.kill(int(Path(f"/proc/{process.pid}/task/{process.pid}/children").read_text()), stop)
+            assert process.wait(60) == code
+        finally:
+            process.kill()
 
 
 @pytest.mark.parametrize("stop", [signal.SIGINT, signal.SIGTERM, signal.SIGKILL])

@@ -1,5 +1,6 @@
 """A job logs in with the client alone, as docs/other-tools.md shows, with the logins of docs/runbooks/job-login.md."""
 
+import http.server
 import json
 import shlex
 import sys
@@ -12,6 +13,7 @@ from tests.integration.fedcloud_client.user import COMMAND, User
 from tests.integration.manual.terminal import PRODUCTION, environment, run
 from tests.integration.plugins import REPOSITORY
 from tests.integration.test_access import MEMBER, VO
+from tests.tls_services import serving
 
 RECIPE = Page("docs/other-tools.md").section("CI jobs")
 ROLE = ("--role", "gitlab/my-project")
@@ -79,7 +81,41 @@ def test_a_reference_names_the_vo_of_a_job(user, approle, method):
     options, credentials = (ROLE, id_token(user)) if method == "gitlab" else ((), approle)
     (user.home / "app.env").write_text(f"DB=vo://{VO}/ci/db:password\n")
 
-    assert user.runs("run", *options, "--env-file", "app.env", "--", "printenv", "DB", **credentials) == f"{PASSWORD}\n"
+    files = ("--file", "SHORT=ci/db:password", "--file", f"FULL=vo://{VO}/ci/db:password")
+    command = ("sh", "-c", 'echo "$DB"; cat "$SHORT" "$FULL"')
+
+    assert (
+        user.runs("run", *options, "--env-file", "app.env", *files, "--", *command, **credentials)
+        == f"{PASSWORD}\n{PASSWORD * 2}"
+    )
+
+
+def test_an_approle_does_not_turn_a_users_short_form_into_the_folder_of_a_vo(job, approle, started):
+    job.caches_login()
+    result = job.tries("run", f"A=vo://{VO}/ci/db:password", "B=ci/db:password", "--", "true", **approle)
+    assert ("two users" in result.stderr, started) == (True, [])
+
+
+@pytest.mark.parametrize("status", [200, 503])
+def test_an_html_page_in_place_of_the_keys_of_the_ci_system_is_not_shown(job, status):
+    class Keys(http.server.BaseHTTPRequestHandler):
+        is_down = False
+
+        def do_GET(self):
+            self.send_response(status if self.is_down else 200)
+            self.end_headers()
+            page = "<!DOCTYPE html>" + "<p>Dear audience, we will be back soon.</p>" * 80
+            self.wfile.write((page if self.is_down else json.dumps(job.service.checkin.answer("/certs", "", ""))).encode())
+
+    root, method = job.service.server.client(), f"ci{status}"
+    with serving(http.server.ThreadingHTTPServer(("127.0.0.1", 0), Keys)) as server:
+        root.write(f"sys/auth/{method}", {"type": "jwt"})
+        root.write(f"auth/{method}/config", {"jwks_url": f"http://127.0.0.1:{server.server_port}"})
+        root.write(f"auth/{method}/role/job", {"role_type": "jwt", "user_claim": "sub", "bound_audiences": CLAIMS["aud"]})
+        Keys.is_down = True
+        error = job.tries("list", "--vo", VO, "--role", f"{method}/job", **id_token(job)).stderr
+
+    assert ("from the CI system" in error, "<p>" in error, "--role" in error) == (True, False, False), error
 
 
 @pytest.mark.parametrize(
@@ -105,6 +141,12 @@ def test_a_job_delivers_a_secret_to_a_vm(job, approle):
         assert run(line, job.home, variables | credentials).returncode == 0
         assert f'"db": "secrets/vos/{VO}/ci/db"' in (job.home / "user-data").read_text()
     assert '"token"' in job.runs("secrets-for-vm", *ROLE, f"secrets/vos/{VO}/ci/db", **id_token(job))
+
+
+@pytest.mark.parametrize("unit", ["backup.timer", "app.socket", "multi-user.target"])
+def test_only_a_service_gets_the_secrets_of_a_vm(job, unit):
+    result = job.tries("secrets-for-vm", "ci/db", "--service", unit)
+    assert (result.code, "only a service" in result.stderr) == (2, True)
 
 
 def test_a_user_delivers_with_the_vo_option_and_never_from_a_locker(job):

@@ -118,7 +118,7 @@ FILES = {
             "DB_PORT": "3306",
             "DB_PASSWORD": "",
             "REDIS_PASSWORD": "null",
-            "MAIL_FROM_NAME": "${APP_NAME}",
+            "MAIL_FROM_NAME": "My Lab",
             "AWS_SECRET_ACCESS_KEY": "",
             "AWS_USE_PATH_STYLE_ENDPOINT": "false",
         },

@@ -82,7 +82,7 @@ def test_the_guide_starts_an_application_and_ssh_with_their_stored_files(user, p
     (user.home / ".env").write_text("DB_PASSWORD=horse\n")
     (user.home / "id_ed25519").write_text("first\nsecond\n")
 
-    assert paste(GUIDE.block("@.env")).stdout == "horse\n"
+    assert paste(GUIDE.block("app/env @.env")).stdout == "horse\n"
     assert paste(GUIDE.block("@id_ed25519")).stdout == "first\nsecond\n"
 
 
@@ -92,15 +92,29 @@ def test_the_guide_stores_and_shows_a_secret(answer):
     assert session.partition("get app/db\n")[2] in answer(typed_in(session), "correct-horse", "correct-horse")
 
 
-def test_the_guide_starts_an_application_with_an_env_file(user, paste):
-    (user.home / "app").write_text('#!/bin/sh\necho "$DB_PASSWORD"\n')
+def test_the_guide_gives_a_program_its_env_file_in_memory(user, paste):
+    (user.home / "app").write_text('#!/bin/sh\ncat "$2"\n')
     (user.home / "app").chmod(0o755)
-    (user.home / "app.env").write_text("DB_PASSWORD=secret://app/db:password\n")
+    (user.home / ".env").write_text("DATA=${HOME}/data\n")
+
+    assert paste(GUIDE.block("DOTENV")).stdout == "DATA=${HOME}/data\n"
+
+
+def test_the_guide_starts_an_application_with_an_env_file(user, paste):
+    (user.home / "app").write_text('#!/bin/sh\necho "$DATABASE_URL"\n')
+    (user.home / "app").chmod(0o755)
+    (user.home / "app.env").write_text(GUIDE.block("DATABASE_URL="))
+    user.store_in_vo("ci/api", {"key": "shared"})
+    user.caches_login(VO, [MEMBER])
     recipe = GUIDE.block("--env-file")
 
     assert paste(recipe).stdout == ""
     user.store("app/db", {"password": "horse"})
-    assert paste(recipe).stdout == "horse\n"
+    assert paste(recipe).stdout == "postgres://app:horse@localhost/shop\n"
+
+    (user.home / ".env").write_text("DB_PASSWORD=shared\nDATABASE_URL=postgres://app:${DB_PASSWORD}@db/shop\n")
+    assert paste(GUIDE.block("-f references") + recipe).stdout == "postgres://app:shared@db/shop\n"
+    assert "shared" not in (user.home / "app.env").read_text()
 
 
 def test_a_patch_changes_nothing_if_the_password_is_mistyped(user, answer):
@@ -135,6 +149,14 @@ def test_ssh_gets_its_key_as_a_file(user, paste):
     user.store("app/ssh", {"key": "first\nsecond\n"})
 
     assert paste(MANUAL.block("--file KEY")).stdout == "first\nsecond\n"
+
+
+def test_an_application_gets_a_binary_file_and_a_text_file(user, paste):
+    user.store("app/tls", {"p12": "aG9yc2U=", "password": "abcd1234"})
+    (user.home / "app").write_text('#!/bin/sh\ncat "$P12" "$PASS"\n')
+    (user.home / "app").chmod(0o755)
+
+    assert paste(MANUAL.block("--decoded-file")).stdout == "horseabcd1234"
 
 
 def test_a_deletion_is_undone(user, paste):

@@ -2,8 +2,13 @@
 
 import json
 import signal
+import subprocess
+import sys
+from pathlib import Path
 
 import pytest
+
+from tests.integration.plugins import REPOSITORY
 
 
 def environment(user, *arguments, **variables):
@@ -62,6 +67,45 @@ def test_exit_code_input_and_signals_pass_through(user):
         process.stdout.readline()
         process.send_signal(signal.SIGTERM)
         assert process.wait() == -signal.SIGTERM
+
+
+@pytest.mark.parametrize("locale", [{"LANG": "C"}, {"LC_CTYPE": "POSIX"}, {"LC_CTYPE": "C.UTF-8"}])
+def test_the_command_gets_the_locale_of_the_user(user, locale):
+    user.store("x", {"k": "v"})
+    assert environment(user, "x", **locale).get("LC_CTYPE") == locale.get("LC_CTYPE")
+
+
+@pytest.mark.parametrize(
+    ("script", "code", "expected"),
+    [
+        ('echo "$SECRET_K $1"\n', 0, "v argument\n"),
+        ("#!/bin/sh\r\necho\r\n", 127, r"interpreter '/bin/sh\r' was not found. Save the script with Unix line endings"),
+        ("#! /no/python -u\n", 127, "interpreter '/no/python' was not found\n"),
+    ],
+)
+def test_a_script_starts_as_with_env(user, script, code, expected):
+    user.store("x", {"k": "v"})
+    (user.home / "script").write_text(script)
+    (user.home / "script").chmod(0o755)
+
+    result = user.tries("run", "x", "--", "./script", "argument")
+
+    assert (result.code, expected in result.out.decode() + result.stderr) == (code, True), result
+
+
+@pytest.mark.parametrize(
+    ("script", "expected"), [('echo "[$LC_CTYPE]"; kill -PIPE $$; echo ignored', "[]\n"), ("#!/bin/sh\r\n", r"'/bin/sh\r'")]
+)
+def test_run_with_secrets_starts_a_script_in_the_same_way(quick_user, script, expected):
+    quick_user.store("x", {"k": "v"})
+    Path("script").write_text(script)
+    Path("script").chmod(0o755)
+    tokens = quick_user.runs("secrets-for-vm", "--tokens", "x")
+    command = [sys.executable, REPOSITORY / "files/delivery/run-with-secrets", "run", "./script"]
+
+    result = subprocess.run(command, env=quick_user.variables, input=tokens, capture_output=True, text=True, check=False)
+
+    assert (expected in result.stdout + result.stderr, "ignored" in result.stdout) == (True, False), result
 
 
 def test_without_posix_signals_as_on_windows_the_command_runs_as_a_child(user):
