@@ -9,7 +9,7 @@ import pytest
 
 from shared.manual import Page
 from tests.integration.fedcloud_client.user import COMMAND
-from tests.integration.manual.terminal import PRODUCTION, environment, run, terminal
+from tests.integration.manual.terminal import PRODUCTION, SHELL, environment, run, terminal
 from tests.integration.plugins import REPOSITORY
 from tests.integration.test_access import MEMBER, VO
 
@@ -18,11 +18,11 @@ FOR_VMS = Page("docs/vm-secrets.md")
 
 
 @pytest.fixture
-def programs(user):
+def programs(user, each_shell):
     programs = {"oidc-token": 'echo "$OIDC_ACCESS_TOKEN"', "fedcloud": f'exec {shlex.join(COMMAND)} "$@"'}
     programs["ssh"] = 'cat "$2"'  # test_applications.py has the real one
     programs["secrets-for-vm"] = f'exec {sys.executable} {REPOSITORY}/files/delivery/secrets-for-vm "$@"'
-    return environment(user.home, **programs)
+    return environment(user.home, **programs) | each_shell
 
 
 @pytest.fixture
@@ -66,6 +66,7 @@ def test_bao_uses_and_revokes_only_its_own_token(user, paste, password, variable
 
     assert (result.returncode == 0, user.stored("app/db")) == (stored == "horse", {"password": stored}), result.stderr
     assert (("update", "auth/token/revoke-self") in requests) == (stored == "horse")
+    assert ("password.txt is empty" in result.stderr) == (password == "\n")
     assert user.look_up(other)["ttl"] > 0
 
 
@@ -222,7 +223,9 @@ def test_a_vm_gets_new_tokens_only_after_the_password_has_changed(user, answer):
     assert (user.stored("app/db"), "db" in received.read_text()) == ({"password": "horse"}, True)
 
 
-def test_bash_completes_the_commands(paste):
-    for_bash = MANUAL.block("bash_source")
+def test_the_shell_completes_the_commands(paste, each_shell):
+    line = MANUAL.block("bash_source")
+    for_zsh = f"autoload compinit; compinit -u -D\n{line.replace('bash_source', 'zsh_source')}echo $_comps[fedcloud]"
+    commands = {"bash": f"{line}complete -p fedcloud", "zsh": for_zsh}
 
-    assert "_fedcloud_completion" in paste(f"{for_bash}\ncomplete -p fedcloud").stdout
+    assert "_fedcloud_completion" in paste(commands[each_shell[SHELL]]).stdout
