@@ -61,27 +61,28 @@ def test_a_request_for_ipv6_alone_never_takes_the_callers_ipv4_address(action, q
         read(query, action, f"::ffff:{CALLER}", agent)
 
 
-def test_an_ipv6_prefix_is_accepted_for_an_update_but_not_for_a_registration():
-    assert read("myip=2001:db8::/64") == ["2001:db8::"]
+@pytest.mark.parametrize("query", ["myip=2001:db8::/64", "myip=2001:db8::"])
+def test_an_ipv6_prefix_is_accepted_for_an_update_but_not_for_a_registration(query):
+    assert read(query) == ["2001:db8::"]
     with pytest.raises(RefusedError, match="is a network"):
-        read("myip=2001:db8::/64", "register")
+        read(query, "register")
 
 
 @pytest.mark.parametrize("query", ["", "myip=2001:db8::/128"])
 def test_the_address_of_a_host_is_not_taken_for_a_prefix(query):
-    with pytest.raises(RefusedError, match="in the web UI"):
+    with pytest.raises(RefusedError, match="in the web UI, as 2001:db8::/128"):
         read(query, caller="2001:db8::")
 
 
 @pytest.mark.parametrize(
-    ("typed", "meant"), [("", ""), (f"{FOUR}/24", FOUR), (f"{SIX}/64", SIX), ("2001:db8::", "2001:db8::")]
+    ("typed", "meant"), [("", ""), (f"{FOUR}/24", FOUR), (f"{SIX}/64", SIX), ("2001:db8::/128", "2001:db8::")]
 )
 def test_a_form_ignores_the_prefix_length(typed, meant):
     assert addresses.from_form(typed) == meant
 
 
 @pytest.mark.parametrize(
-    "typed", ["/24", f"{FOUR}/33", "0.0.0.0/0", "::", "192.0.2.0/24", "2001:db8::/64", "2001:db8:0:1::/48"]
+    "typed", ["/24", f"{FOUR}/33", "0.0.0.0/0", "::", "192.0.2.0/24", "2001:db8::/64", "2001:db8:0:1::/48", "2001:db8::"]
 )
 def test_a_form_takes_no_invalid_address_for_an_empty_field(typed):
     with pytest.raises(RefusedError, match="address"):

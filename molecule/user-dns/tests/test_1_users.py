@@ -147,7 +147,8 @@ def test_a_stale_form_does_not_undo_newer_changes(lab: Lab, ada: User) -> None:
     fqdn, page = f"old-page.{DOMAIN}", ada.signed_in()
     register_in_web_ui(ada, "old-page")
     fields = Form(page.get(f"{URL}/hosts/{fqdn}").text).fields
-    first, again = (page.post(f"{URL}/hosts/{fqdn}/secret", data=fields).text for _ in range(2))
+    of_another_tab = Form(page.get(f"{URL}/hosts/{fqdn}").text).fields
+    first, again = (page.post(f"{URL}/hosts/{fqdn}/secret", data=each).text for each in (fields, of_another_tab))
     assert "already replaced" in again
     host = Host(lab, fqdn, re.findall(r'id="secret".*?>(\w+)', first)[0])
     assert host.update("192.0.2.7") == "good 192.0.2.7"

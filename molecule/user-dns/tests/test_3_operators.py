@@ -168,7 +168,7 @@ def test_blocking_a_user_needs_no_restart_and_survives_a_restore(lab: Lab, ada: 
         refused = [ben.nic("hosts"), bens.challenge("present", "v" * 43), ben.ask(f"/api/hosts/{bens.fqdn}/certificate")]
         assert [each.status_code for each in refused] == [403] * 3
         assert (bens.update("192.0.2.1"), values(lab, bens.fqdn, servers=SERVERS[:1])) == ("abuse", set())
-        assert "Sign in with" in page.get(URL).text
+        assert bens.fqdn not in page.get(URL).text
 
     adas, bens, page = ada.register("free"), ben.register("stolen"), ben.signed_in()
     dump = lab.ssh(HOST, "user-dns-dump --local").split()[-1].rstrip(".")

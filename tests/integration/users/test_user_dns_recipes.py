@@ -19,6 +19,7 @@ from tests.integration.manual.terminal import SHELL
 from tests.integration.renewal.sites import Pebble
 from tests.integration.servers import free_ports
 from tests.integration.users.test_user_dns import DOMAIN, NAME, Dns, User, python
+from tests.integration.users.user_dns_browser import sign_in, started
 from tests.integration.users.user_dns_servers import front
 from tests.system_programs import need
 
@@ -123,6 +124,21 @@ def test_the_order_for_a_second_host_keeps_the_files_of_the_first(dns, shell, re
     assert second.paste(recipe(second)).returncode == 0
 
     assert first.items() < shell.files().items()
+
+
+def test_the_commands_that_a_browser_shows_for_two_hosts_write_two_keys(dns, authority, tmp_path, tmp_path_factory):
+    shells = [Shell(User(dns), tmp_path_factory.mktemp("shell")) for _ in range(2)]
+    with started(NAME, dns.service.url, authority, tmp_path_factory.mktemp("browser")) as browser:
+        for shell in shells:
+            shell.directory = tmp_path
+            browser.forget()
+            browser.open(f"/hosts/{shell.user.fqdn}")
+            sign_in(browser, shell.user)
+
+            assert "bash" in browser.text()
+            assert shell.paste(browser.wait_for("#certificate").text).returncode == 0
+
+    assert shells[0].files().keys() == shells[0].working.keys() | shells[1].working.keys()
 
 
 @pytest.mark.parametrize(

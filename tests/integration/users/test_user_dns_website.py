@@ -10,12 +10,12 @@ from types import SimpleNamespace
 
 import pytest
 
-from shared import web
 from shared.sign_in import Form
 from tests.integration.checkin import checkin
 from tests.integration.servers import free_ports
 from tests.integration.users.test_user_dns import DOMAIN, NAME, Dns, User, python
 from tests.integration.users.test_user_dns_recipes import MANUAL, Shell
+from tests.integration.users.user_dns_browser import sign_in, started
 from tests.integration.users.user_dns_servers import Primary, SlowLink, front, postgresql
 from tests.system_programs import need
 from tests.tls_services import serving
@@ -25,6 +25,7 @@ pytestmark = pytest.mark.long
 
 FIRST = "192.0.2.1"  # the address of a new user's host
 PRIMARY_FAILED = f"A request to the primary DNS server of {DOMAIN} has failed"
+CHECKIN_IS_DOWN = "Check-in does not respond, so the sign-in has failed. Try again later."
 # The second click follows when the style sheet has failed to load. The page's security policy allows no other request.
 CLICK_TWICE = """
 const [button, link] = [document.querySelector(arguments[0]), document.createElement('link')];
@@ -65,9 +66,7 @@ def primary(dns):
 
 @pytest.fixture(scope="module")
 def chromium(dns, authority, tmp_path_factory):
-    need("chromedriver")
-    addresses = {NAME: "127.0.0.1", "localhost": "127.0.0.1", "*": "~NOTFOUND"}
-    with web.started([authority.ca_file], addresses, dns.service.url, tmp_path_factory.mktemp("browser")) as browser:
+    with started(NAME, dns.service.url, authority, tmp_path_factory.mktemp("browser")) as browser:
         yield browser
 
 
@@ -81,12 +80,6 @@ def browser(chromium, user):
     user.dns.service.front.slow_link = None
 
 
-def sign_in(browser, user):
-    browser.click_words("Sign in with EGI Check-in")
-    browser.wait_for("body > h1")  # Check-in's page
-    browser.open(f"/complete/egi-checkin/?{user.dns.service.checkin.authorize(browser.driver.current_url, user.subject)}")
-
-
 def click_twice(browser, dns, selector):
     dns.service.front.slow_link = SlowLink()
     browser.driver.execute_script(CLICK_TWICE, selector, SlowLink.PROCESSED)
@@ -98,6 +91,10 @@ def messages(browser):
 
 def update(user, myip, **more):
     return user.dns.ask("/nic/update", params={"myip": myip, **more}, auth=(user.fqdn, user.secret))
+
+
+def secret_in(page):
+    return next(iter(re.findall(r'id="secret".*?>(\w+)', page)), None)
 
 
 def stored(user):
@@ -136,8 +133,10 @@ def test_a_long_text_is_refused_and_not_cut(browser, user, field, length, limit)
 
 
 @pytest.mark.parametrize("again", ["click", "reload"])
-def test_a_repeated_registration_leads_to_the_host_and_asks_for_a_new_secret(dns, browser, user, again):
+def test_a_repeated_registration_shows_the_secret(dns, browser, user, again):
+    user.fqdn = f"{user.label}-2.{DOMAIN}"
     browser.type("#name", f"{user.label}-2")
+    browser.type("#address", "192.0.2.2")
     if again == "click":
         click_twice(browser, dns, "main button")
     else:
@@ -145,24 +144,85 @@ def test_a_repeated_registration_leads_to_the_host_and_asks_for_a_new_secret(dns
         browser.wait_for("#secret")
         browser.driver.refresh()
 
-    browser.wait_for_text("already yours")
-    assert "create a new secret" in browser.wait_for(".warning").text
-    assert browser.driver.current_url.endswith(f"/hosts/{user.label}-2.{DOMAIN}")
+    browser.wait_for("[role=status]")
+    assert messages(browser) == [f"{user.fqdn} is registered."]
+    user.secret = browser.wait_for("#secret").text
+    assert update(user, "192.0.2.2").text == "nochg 192.0.2.2"
 
 
-def test_a_double_click_for_a_secret_asks_for_another_one_which_works(dns, browser, user):
+def test_a_repeated_registration_keeps_a_newer_address(user, primary):
+    tab, user.fqdn = Tab(user, "/"), f"{user.label}-2.{DOMAIN}"
+    typed = {"name": f"{user.label}-2", "domain": DOMAIN, "address": "192.0.2.2"}
+    user.secret = secret_in(tab.submit(**typed))
+    update(user, "192.0.2.3")
+
+    assert secret_in(tab.submit(**typed)) == user.secret
+    assert primary.records[user.fqdn, "A"] == "192.0.2.3"
+
+
+def test_a_registration_of_an_own_name_leads_to_the_host_and_shows_no_secret(user):
+    page = Tab(user, "/").submit(name=user.label, domain=DOMAIN)
+
+    assert ("already yours" in page, f"<h1>{user.fqdn}</h1>" in page, secret_in(page)) == (True, True, None)
+
+
+def test_a_form_that_registers_a_deleted_host_again_gives_another_secret(user):
+    tab, typed = Tab(user, "/"), {"name": f"{user.label}-2", "domain": DOMAIN}
+    first = secret_in(tab.submit(**typed))
+    user.ask(f"/nic/unregister?fqdn={user.label}-2.{DOMAIN}")
+
+    assert secret_in(tab.submit(**typed)) not in (first, None)
+
+
+def test_a_double_click_for_a_secret_shows_the_one_that_works(dns, browser, user):
     browser.open(f"/hosts/{user.fqdn}")
     click_twice(browser, dns, "form[action$=secret] button")
 
-    browser.wait_for_text("already replaced")
-    assert "create another" in browser.text()
-    browser.click_words("Create a new secret")
+    browser.wait_for("[role=status]")
+    assert messages(browser) == ["The host has a new secret. The old one no longer works."]
+    assert update(user, "192.0.2.2").text == "badauth"
     user.secret = browser.wait_for("#secret").text
     assert update(user, "192.0.2.2").text == "good 192.0.2.2"
 
     browser.open(f"/hosts/{user.fqdn}/secret")
     assert browser.driver.current_url.endswith(f"/hosts/{user.fqdn}")
+    assert user.secret not in browser.text()
     assert update(user, "192.0.2.3").text == "good 192.0.2.3"
+
+
+@pytest.mark.parametrize("other", ["tab", "session", "secret"])
+def test_only_the_form_that_has_created_the_current_secret_shows_it_again(user, other):
+    tab, second = Tab(user), Tab(user)
+    tab.path = second.path = f"/hosts/{user.fqdn}/secret"
+    user.secret = secret_in(tab.submit())
+    if other == "tab":
+        tab = second
+    elif other == "session":
+        user.session["__Host-session"] = user.sign_in()["__Host-session"]
+    else:
+        user.secret = user.ask(f"/nic/generate_secret?fqdn={user.fqdn}").json()["secret"]
+
+    page = tab.submit()
+
+    assert ("already replaced" in page, secret_in(page)) == (True, None)
+    assert update(user, FIRST).text == f"nochg {FIRST}"
+
+
+@pytest.mark.parametrize(("page", "button"), [("/hosts/{}", "Save"), ("/hosts/{}/delete", "Delete"), ("/", "Register")])
+@pytest.mark.parametrize("sessions", ["revoked", "not revoked yet"])
+def test_a_form_of_a_blocked_user_names_the_block(dns, browser, user, *, page, button, sessions):
+    browser.open(page.format(user.fqdn))
+    if button == "Register":
+        browser.type("#name", f"{user.label}-2")
+    dns.call("block", user.subject)
+    if sessions == "revoked":  # `unblock` revokes them as `repair` does, and needs no zone transfer
+        dns.call("unblock", user.subject)
+        dns.call("block", user.subject)
+    browser.click_words(button)
+
+    assert browser.wait_for(".error").text == "The operators have blocked your account. Ask them to unblock it."
+    dns.call("unblock", user.subject)
+    assert list(stored(user)) == [user.fqdn]
 
 
 @pytest.mark.parametrize(("page", "button"), [("", "Save"), ("", "Create a new secret"), ("/delete", "Delete")])
@@ -229,7 +289,9 @@ def test_the_back_button_does_not_bring_back_a_saved_address(browser, user, prim
     assert (primary.records[user.fqdn, "A"], stored(user)[user.fqdn]["comment"]) == ("192.0.2.3", "new")
 
 
-@pytest.mark.parametrize(("field", "network"), [("#ipv4", "192.0.2.0/24"), ("#ipv6", "2001:db8::/64")])
+@pytest.mark.parametrize(
+    ("field", "network"), [("#ipv4", "192.0.2.0/24"), ("#ipv6", "2001:db8::/64"), ("#ipv6", "2001:db8::")]
+)
 def test_a_network_is_refused_by_both_forms_and_by_the_api(browser, user, field, network):
     before, refusal = stored(user), f"{network} is a network"
     browser.type("#name", f"{user.label}-2")
@@ -246,14 +308,27 @@ def test_a_network_is_refused_by_both_forms_and_by_the_api(browser, user, field,
     assert stored(user) == before
 
 
+def test_a_host_whose_address_looks_like_a_network_can_be_edited(user, primary):
+    Tab(user).submit(ipv6="2001:db8::/128")
+
+    page = Tab(user).submit(comment="new")
+
+    assert ("The changes are saved" in page, "kept" in page) == (True, False)
+    assert primary.records[user.fqdn, "AAAA"] == "2001:db8::"
+
+
 @pytest.mark.parametrize(
     ("name", "message"),
     [
+        (
+            "www.myvm.org",
+            "A name has no dots, because the domain is added to it. The name www is reserved. Choose another one.",
+        ),
         (f"https://myvm.{DOMAIN}/", "This is a URL, not a name. Write myvm."),
         ("192.0.2.7", "This is an IP address, not a name. Choose a name, such as myvm, and enter the address separately."),
     ],
 )
-def test_a_url_or_an_address_as_the_name_is_explained(browser, name, message):
+def test_a_full_name_a_url_or_an_address_as_the_name_is_explained(browser, name, message):
     browser.type("#name", name)
     browser.click_words("Register")
 
@@ -301,7 +376,18 @@ def test_a_delete_of_another_users_host_is_not_called_done(dns, user):
     assert list(stored(other)) == [other.fqdn]
 
 
-def test_a_sign_in_while_checkin_is_down_can_be_repeated(dns, browser, user):
+def test_a_sign_in_that_begins_while_checkin_is_down_stays_on_our_page_and_can_be_repeated(dns, browser, user):
+    browser.forget()  # the app has cached Check-in's settings during the first sign-in
+    browser.open(f"/hosts/{user.fqdn}")
+    with dns.service.checkin.away():
+        browser.click_words("Sign in with EGI Check-in")
+        assert browser.wait_for_text(CHECKIN_IS_DOWN, "ERR_") == CHECKIN_IS_DOWN
+
+    sign_in(browser, user)
+    assert browser.driver.current_url.endswith(f"/hosts/{user.fqdn}")
+
+
+def test_a_sign_in_that_ends_while_checkin_is_down_can_be_repeated(dns, browser, user):
     browser.click_words("Sign out")
     browser.click_words("Sign in with EGI Check-in")
     browser.wait_for("body > h1")
@@ -309,7 +395,7 @@ def test_a_sign_in_while_checkin_is_down_can_be_repeated(dns, browser, user):
     with dns.service.checkin.away():
         browser.open(f"/complete/egi-checkin/?{back}")
 
-    assert messages(browser) == ["Check-in does not respond, so the sign-in has failed. Try again later."]
+    assert messages(browser) == [CHECKIN_IS_DOWN]
     sign_in(browser, user)
     browser.wait_for_text("Your hosts")
 

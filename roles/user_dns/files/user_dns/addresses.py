@@ -53,14 +53,15 @@ def from_form(text: str) -> str:
 
 
 def _host_address(text: str) -> str:
-    """Return an address without its prefix length. Refuse it if the prefix length shows that no host can have it."""
+    """Return an address without its prefix length. Refuse a network and its broadcast address."""
     address, network = _split(text)
     parsed = ipaddress.ip_address(rules.host_address(address))
-    if network.num_addresses > _POINT_TO_POINT:
-        if parsed == network.network_address or _is_router_prefix(address):
-            raise RefusedError(f"{text} is a network. Give the address of the host.")
-        if rules.family(address) == "ipv4" and parsed == network.broadcast_address:
-            raise RefusedError(f"{text} is a broadcast address. Give the address of the host.")
+    if "/" in text and network.num_addresses <= _POINT_TO_POINT:
+        return address
+    if _is_router_prefix(address) or ("/" in text and parsed == network.network_address):
+        raise RefusedError(f"{text} is a network. Give the address of the host.")
+    if "/" in text and rules.family(address) == "ipv4" and parsed == network.broadcast_address:
+        raise RefusedError(f"{text} is a broadcast address. Give the address of the host.")
     return address
 
 
@@ -89,7 +90,7 @@ def _address(parameter: str, text: str, action: str) -> str:
     # nsupdate.info treats an update to a router's prefix as a request to delete the record.
     if action == "update" and _is_router_prefix(address):
         if "/" in text and network.num_addresses == 1 and address != "::":
-            raise RefusedError(f"{address} looks like a router's prefix. Set this address in the web UI.")
+            raise RefusedError(f"{address} looks like a router's prefix. Set it in the web UI, as {address}/128.")
         return address
     return _host_address(text)
 

@@ -69,6 +69,8 @@ class Changes(forms.Form):
         return [field.label for field in unedited if self.cleaned_data[field.name] != field.initial]
 
     def _address(self, family: str) -> str:
+        if family not in self.changed_data:  # a stored address has lost the /128 that shows that it is not a network
+            return str(self.cleaned_data[family])
         with _as_form_error():
             address = addresses.from_form(self.cleaned_data[family])
         if address and rules.family(address) != family:

@@ -2,8 +2,10 @@
 
 from __future__ import annotations
 
+import base64
 import logging
 import re
+import secrets
 import time
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import AbstractContextManager, contextmanager, suppress
@@ -13,7 +15,8 @@ from django.contrib.auth.models import User
 from django.db import transaction
 from django.db.models import QuerySet
 from django.utils import timezone
-from nsupdate.main.models import Domain, Host, make_random_password
+from django.utils.crypto import salted_hmac
+from nsupdate.main.models import Domain, Host
 
 from . import rules, turns, zone
 from .config import Zone, config
@@ -110,9 +113,13 @@ def refuse_blocked(entry: Entry) -> None:
 
 
 def register(
-    account: Account, name: str, domain: str, *, addresses: Sequence[str], wildcard: bool, comment: str
+    account: Account, name: str, domain: str, *, addresses: Sequence[str], wildcard: bool, comment: str, seed: str = ""
 ) -> tuple[Entry, str]:
-    """Register a name, and return the host and its secret. `addresses` may contain one IPv4 and one IPv6 address."""
+    """Register a name, and return the host and its secret.
+
+    `addresses` may contain one IPv4 and one IPv6 address. A second call with the same `seed` (see `new_secret`) returns the
+    same host and secret, and sets only the addresses that are still missing.
+    """
     dns_zone = _usable_zone(account, name, domain)
     rules.check_name(name, dns_zone.name, config().reserved_names)
     rules.check_comment(comment)
@@ -128,11 +135,15 @@ def register(
         # Lock the user's row, so that concurrent requests cannot exceed their host limit.
         User.objects.select_for_update(no_key=True).get(pk=account.user.pk)
         row = locked_domain(dns_zone)
-        _check_can_register(account, name, dns_zone, in_dns=in_dns)
-        host = Host.objects.create(name=name, domain=row, comment=comment, created_by=account.user)
-        entry = Entry.objects.create(host=host, shape=rules.shape(name), wildcard=wildcard)
-        secret = new_secret(entry)
-    log.info("%s is registered by %s", entry.fqdn, account.user.username)
+        entry = find(f"{name}.{dns_zone.name}")
+        if entry and entry.host.created_by_id == account.user.pk and (secret := secret_from(entry, seed)):
+            by_family = {family: address for family, address in by_family.items() if not getattr(entry, family)}
+        else:
+            _check_can_register(account, name, dns_zone, in_dns=in_dns)
+            host = Host.objects.create(name=name, domain=row, comment=comment, created_by=account.user)
+            entry = Entry.objects.create(host=host, shape=rules.shape(name), wildcard=wildcard)
+            secret = new_secret(entry, seed)
+            transaction.on_commit(lambda: log.info("%s is registered by %s", host, account.user.username))
     if by_family:
         try:
             with owned(entry.fqdn, account) as entry:
@@ -181,9 +192,24 @@ def _check_can_register(account: Account, name: str, dns_zone: Zone, *, in_dns: 
         raise RefusedError(f"You have {limit} hosts, which is the limit. Delete one first.", code="formerr")
 
 
-def new_secret(entry: Entry) -> str:
-    """Replace the secret of a host, and return it. Only its hash is stored."""
-    return str(entry.host.generate_secret(make_random_password(32)))
+def new_secret(entry: Entry, seed: str = "") -> str:
+    """Replace the secret of a host, and return it. Only its hash is stored.
+
+    The secret is random, or derived from `seed`: an unpredictable text that only the sender of the request has.
+    """
+    return str(entry.host.generate_secret(_derive_secret(entry, seed or secrets.token_hex())))
+
+
+def secret_from(entry: Entry, seed: str) -> str:
+    """Return the current secret of a host if it was derived from this seed; otherwise an empty string."""
+    candidate = _derive_secret(entry, seed)
+    return candidate if seed and check_password(candidate, entry.host.update_secret) else ""
+
+
+def _derive_secret(entry: Entry, seed: str) -> str:
+    # With the primary key, a name that is deleted and registered again never gets its old secret.
+    digest = salted_hmac("user_dns.host-secret", f"{entry.pk} {seed}", algorithm="sha256").digest()
+    return base64.b32encode(digest[:20]).decode().lower()
 
 
 def set_addresses(entry: Entry, **addresses: str) -> None:

@@ -21,6 +21,7 @@ from . import blocks
 from .config import config
 from .errors import RefusedError
 
+CHECKIN_IS_DOWN = "Check-in does not respond, so the sign-in has failed. Try again later."
 _TIMEOUT = 3  # seconds for a request to Check-in
 _MAX_SUBJECT_LENGTH = 150  # Django's limit for a user name
 
@@ -56,8 +57,15 @@ def by_token(request: HttpRequest) -> Account:
 
 
 def by_session(request: HttpRequest) -> Account | None:
-    """Return the user who is signed in to the web UI."""
-    if not request.user.is_authenticated or blocks.is_blocked(request.user.username):
+    """Return the user who is signed in to the web UI.
+
+    Raises:
+        RefusedError: the user is blocked.
+    """
+    # A block revokes the session, and the first use of request.user then forgets whose session it was.
+    if owner := User.objects.filter(pk=request.session.get(auth.SESSION_KEY)).first():
+        _refuse_blocked(owner.username)
+    if not request.user.is_authenticated:
         return None
     # Enforce an absolute session lifetime, because Django renews the cookie whenever the session changes.
     if request.session.get("signed_in", 0) < time.time() - settings.SESSION_COOKIE_AGE:
@@ -109,9 +117,13 @@ def _account_from_userinfo(info: Mapping[str, Any]) -> Account:
     subject = info.get("sub")
     if not isinstance(subject, str) or not 0 < len(subject) <= _MAX_SUBJECT_LENGTH or subject == "inventory":
         raise _authentication_error("Check-in has not sent a valid subject (user identifier) for your account.")
-    if blocks.is_blocked(subject):
-        raise RefusedError("The operators have blocked your account.", 403, "abuse")
+    _refuse_blocked(subject)
     return Account(User.objects.get_or_create(username=subject)[0], _string_list(info.get(config().claim)))
+
+
+def _refuse_blocked(subject: str) -> None:
+    if blocks.is_blocked(subject):
+        raise RefusedError("The operators have blocked your account. Ask them to unblock it.", 403, "abuse")
 
 
 def _string_list(claim: object) -> list[str]:

@@ -8,6 +8,7 @@ from social_django.middleware import SocialAuthExceptionMiddleware
 
 from .answers import View, refusal
 from .errors import RefusedError
+from .logins import CHECKIN_IS_DOWN
 
 
 def from_nginx(view: View) -> View:
@@ -33,6 +34,6 @@ class FailedSignIn(SocialAuthExceptionMiddleware):
     def get_message(self, _: HttpRequest, exception: SocialAuthBaseException) -> str:
         """Return what has happened, and what to do."""
         if exception.recovery == "retry_later":
-            return "Check-in does not respond, so the sign-in has failed. Try again later."
+            return CHECKIN_IS_DOWN
         cause = str(exception).removesuffix(".")
         return f"The sign-in has failed ({cause}). Sign in again. If it fails again, send this message to the operators."

@@ -4,17 +4,20 @@ from __future__ import annotations
 
 import datetime
 import hashlib
+import secrets
 from collections.abc import Callable, Mapping
 from functools import wraps
 from http import HTTPStatus
 from typing import Any
 
+import requests
 from django.contrib import auth, messages
 from django.contrib.auth.views import redirect_to_login
 from django.http import HttpRequest, HttpResponse
 from django.shortcuts import redirect, render
 from django.urls import reverse
 from django.views.decorators.http import require_http_methods, require_POST
+from social_django import views as social
 
 from . import forms, hosts, logins
 from .answers import View
@@ -28,6 +31,19 @@ _get_or_post = require_http_methods(["GET", "POST"])
 _NOT_SAVED = "The change is not saved, although DNS may serve it for ten minutes. Try again later."
 
 
+def _show_refusals(page: View) -> View:
+    """Decorate a view so that a refusal, such as a block, is shown as a page."""
+
+    @wraps(page)
+    def view(request: HttpRequest, *arguments: str, **named: str) -> HttpResponse:
+        try:
+            return page(request, *arguments, **named)
+        except RefusedError as error:
+            return _render_error(request, str(error), error.status)
+
+    return view
+
+
 def _require_host_owner(page: Callable[[HttpRequest, Entry], HttpResponse]) -> View:
     """Decorate a view so that it gets the requested host, locked, and only if the signed-in user owns it."""
 
@@ -37,16 +53,14 @@ def _require_host_owner(page: Callable[[HttpRequest, Entry], HttpResponse]) -> V
             return _ask_to_sign_in(request, reverse("host", args=[fqdn]))
         if request.method == "POST":
             list(messages.get_messages(request))  # discard the outdated result of the first click of a double click
-        try:
-            with hosts.owned(fqdn, account) as entry:
-                return page(request, entry)
-        except RefusedError as error:
-            return _render_error(request, str(error), error.status)
+        with hosts.owned(fqdn, account) as entry:
+            return page(request, entry)
 
-    return view
+    return _show_refusals(view)
 
 
 @_get_or_post
+@_show_refusals
 def home(request: HttpRequest) -> HttpResponse:
     """Show the user's hosts, and register a name."""
     account = logins.by_session(request)
@@ -66,6 +80,7 @@ def home(request: HttpRequest) -> HttpResponse:
             addresses=[typed["address"]] if typed["address"] else [],
             wildcard=typed["wildcard"],
             comment=typed["comment"],
+            seed=_seed(request),
         )
     except OwnHostError as error:
         messages.warning(request, str(error))
@@ -104,15 +119,17 @@ def host(request: HttpRequest, entry: Entry) -> HttpResponse:
 @_get_or_post
 @_require_host_owner
 def secret(request: HttpRequest, entry: Entry) -> HttpResponse:
-    """Replace the secret of a host, and show it once."""
+    """Replace the secret of a host, and show it. The second click of a double click shows the same secret."""
     if request.method == "GET":
         return redirect("host", entry.fqdn)
-    if request.POST.get("old") != _secret_fingerprint(entry):  # the browser has sent the form again
+    if request.POST.get("old") == _secret_fingerprint(entry):
+        shown = hosts.new_secret(entry, _seed(request))
+    elif not (shown := hosts.secret_from(entry, _seed(request))):
         text = "The secret was already replaced, and cannot be shown again. If you have not copied it, create another one."
         messages.warning(request, text)
         return redirect("host", entry.fqdn)
     messages.success(request, "The host has a new secret. The old one no longer works.")
-    return _render_host(request, entry, forms.Changes(entry), secret=hosts.new_secret(entry))
+    return _render_host(request, entry, forms.Changes(entry), secret=shown)
 
 
 @_get_or_post
@@ -138,6 +155,17 @@ def _delete(request: HttpRequest, entry: Entry) -> HttpResponse:
 def _report_deleted(request: HttpRequest, fqdn: str) -> HttpResponse:
     messages.success(request, f"{fqdn} is deleted.")
     return redirect("/")
+
+
+@require_POST
+def sign_in(request: HttpRequest, backend: str) -> HttpResponse:
+    """Send the browser to Check-in, if that responds. The library would not notice, because it caches Check-in's URLs."""
+    try:
+        logins.discover()
+    except requests.RequestException:
+        messages.error(request, logins.CHECKIN_IS_DOWN)
+        return redirect_to_login(request.POST.get("next", "/"))
+    return social.auth(request, backend)
 
 
 @require_POST
@@ -171,6 +199,16 @@ def _save(entry: Entry, edited: Mapping[str, Any]) -> None:
         entry.host.poke(family, True)
 
 
+def _seed(request: HttpRequest) -> str:
+    """Return the seed of a new secret. It is the same only if the same session sends the same form again.
+
+    A browser shows only the response to the last click, so each click must return the same secret. The server does not store
+    the nonce, so it cannot derive the secret later.
+    """
+    nonce = request.POST.get("nonce", "")
+    return nonce and f"{request.session.session_key} {request.POST.get('old', '')} {nonce}"
+
+
 def _secret_fingerprint(entry: Entry) -> str:
     return hashlib.sha256(entry.host.update_secret.encode()).hexdigest()
 
@@ -180,6 +218,7 @@ def _render_list(request: HttpRequest, account: Account, form: forms.Registratio
         "entries": hosts.entries().filter(host__created_by=account.user),
         "zones": [zone for zone in config().zones.values() if zone.is_open_to(account.entitlements)],
         "most": config().hosts_per_user,
+        "nonce": secrets.token_hex(),
         "form": form,
     }
     return render(request, "user_dns/home.html", context, status=status)
@@ -192,6 +231,7 @@ def _render_host(
         "entry": entry,
         "secret": secret,
         "fingerprint": _secret_fingerprint(entry),
+        "nonce": secrets.token_hex(),
         "url": config().url,
         "server": config().url.removeprefix("https://"),
         "orders": bool(config().acme_directory),

@@ -42,8 +42,11 @@ def check_name(name: str, domain: str, reserved: Iterable[str]) -> None:
     if not LABEL.fullmatch(name):
         problem, proposal = _correction(name)
         if name.isascii() and LABEL.fullmatch(proposal):
-            check_name(proposal, domain, reserved)  # never propose a name that would be refused
-            problem += f" Write {proposal}."
+            try:
+                check_name(proposal, domain, reserved)
+                problem += f" Write {proposal}."
+            except RefusedError as error:  # never propose a name that would be refused
+                problem += f" {error}"
         raise RefusedError(problem, code="formerr")
     if len(f"{name}.{domain}") > _MAX_NAME_LENGTH:
         raise RefusedError(f"With its domain, a name has at most {_MAX_NAME_LENGTH} characters.", code="formerr")

@@ -10,7 +10,7 @@ from social_django import views as social
 from . import answers, api, certificates, dns01, dyndns2, health, listings, pages
 
 _sign_in = [
-    path("login/<str:backend>/", social.auth, name="begin"),
+    path("login/<str:backend>/", pages.sign_in, name="begin"),
     path("complete/<str:backend>/", social.complete, name="complete"),
 ]
 urlpatterns = [
