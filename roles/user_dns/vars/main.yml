@@ -66,6 +66,22 @@ __user_dns_locations: |
   location / {
     limit_req zone=updates burst=100 nodelay;
     proxy_pass http://unix:/run/dyndns/gunicorn.sock;
+    error_page 502 504 @down;  # only nginx's own errors: those of the app pass unchanged
+  }
+  location @down {
+    types {}
+    default_type text/html;
+    add_header X-Reason "The Dynamic DNS service does not respond. Try again later." always;
+    return 502 '<!doctype html>
+  <html lang="en">
+  <meta name="viewport" content="width=device-width, initial-scale=1">
+  <title>Dynamic DNS</title>
+  <body style="max-width: 54rem; margin: auto; padding: 1rem; font: 1rem/1.5 system-ui, sans-serif">
+  <h1>The Dynamic DNS service does not respond</h1>
+  <p>Your names still resolve, but you cannot change them at the moment.
+  <p>Try again in a few minutes. If you have just sent a change, check then whether it was saved.
+  <p>If this lasts, tell the operators.
+  ';
   }
 
 # If this run has found a DNS server down, the rest of the deployment must still reach this host.
