@@ -61,13 +61,18 @@ class ActionModule(Operation):
         leader, health = active_node(arguments.connection(options))
         with session.as_operator(options, leader) as server:
             self.subject = blocks.subject_of(server, user, options["subjects"], urgent=state == "blocked")
-            operator = str((server.read("auth/token/lookup-self") or {}).get("display_name")).removeprefix("jwt-")
+            token = server.read("auth/token/lookup-self") or {}
+            operator = str(token.get("display_name")).removeprefix("jwt-")
+            is_own = self.subject == operator or (
+                self.subject.lower() == operator.lower()
+                and any(each["id"] == token["entity_id"] for each in blocks.entities_of(server, self.subject).values())
+            )
             expected = self._predict_result(server, state, all_wrapped=options["all_wrapped"]) if self.check_mode else {}
             if self.check_mode and state != "unblocked":
                 expected["messages"] += approles.notes_for_user(server, self.subject)
         if state == "removed" and self.subject != user:
             raise UserError(f"A removal needs the whole subject: -e person={self.subject}. Nothing was changed.")
-        if state != "unblocked" and self.subject == operator:
+        if state != "unblocked" and is_own:
             raise UserError(
                 "This is your own account, which this playbook needs. Ask another operator. Nothing was changed."
             )
@@ -105,6 +110,7 @@ class ActionModule(Operation):
         ended = tokens.revoke_all(server, self.subject, block.entities, all_wrapped=self.options["all_wrapped"])
         changed = block.changed or ended.logins + ended.lockers + ended.wrapped > 0
         messages = list(self._report(block, ended, approles.notes_for_user(server, self.subject)))
+        messages[1:1] = blocks.namesake_warnings(server, self.subject)
         return {"changed": changed, "messages": messages, "still_open": ended.still_open}
 
     def _report(self, block: blocks.Block, ended: tokens.Revoked, of_approles: list[str]) -> Iterator[str]:
@@ -128,7 +134,7 @@ class ActionModule(Operation):
         """Unblock the user."""
         changed = blocks.unblock(server, self.subject)
         done = "can log in again. Tokens and lockers from before the block stay invalid" if changed else "is not blocked"
-        return {"changed": changed, "messages": [f"{self.subject} {done}."]}
+        return {"changed": changed, "messages": [f"{self.subject} {done}.", *blocks.namesake_warnings(server, self.subject)]}
 
     def removed(self, server: Server) -> Result:
         """Delete the user's folder and entities. The user is blocked during the removal, to prevent new writes."""
@@ -138,7 +144,7 @@ class ActionModule(Operation):
         if is_empty and not entities:
             nothing = f"{subject} has no secret and no login. Nothing was removed."
             return {"changed": False, "messages": [nothing, *of_approles]}
-        by_hand = any(each["disabled"] for each in entities.values())
+        by_hand = blocks.is_blocked(server, subject)
         reason = self.reason | {"why": "blocked earlier" if by_hand else blocks.REMOVAL}
         if (backup := self.options["backup"]) and not is_empty:
             reason[blocks.BACKUP] = json.dumps({key: backup[key] for key in ("name", "taken", "received")})

@@ -453,9 +453,15 @@
 - fault: With case-sensitive aliases, a block with another spelling blocks nobody and is reported as verified
   promise: docs/security.md, "Advisories for OpenBao"
   file: plugins/module_utils/users/blocks.py
-  old: if not spellings and (others
+  old: if not accepted and (others
   new: if False and (others
   test: tests/integration/users/test_people.py::test_another_spelling_is_named_if_aliases_are_case_sensitive
+- fault: With case-sensitive aliases, the end of a block also ends that of a subject that differs only in case
+  promise: docs/other-providers.md, "Upper and lower case"
+  file: plugins/module_utils/users/blocks.py
+  old: if record and not (_has_namesakes(methods) and _is_namesakes_record(record, subject, methods))
+  new: if record
+  test: tests/integration/users/test_namesakes.py::test_unblocking_a_namesake_leaves_the_block_alone
 
 - fault: A run writes a policy that grants more than its plan shows
   promise: docs/declarations.md, "Declarations that are refused"

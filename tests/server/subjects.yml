@@ -83,6 +83,12 @@ approvals:
     - test_nothing_can_be_read_without_an_approval
     - test_whether_an_approval_can_be_used_again_depends_on_the_release
     - test_a_run_that_is_killed_while_it_changes_an_approval_locks_no_member_out
+aliases:
+  users/test_namesakes.py:
+    - test_unblocking_a_namesake_leaves_the_block_alone
+    - test_two_namesakes_are_blocked_and_one_is_unblocked[the first-one method]
+    - test_a_block_of_release_2_1_holds_and_can_be_ended[as made]
+    - test_the_variable_sets_the_built_in_logins_and_without_it_the_servers_value_stays
 audit:
   test_monitoring.py:
     - test_the_audit_entries_of_a_secret_with_many_keys_fit_into_a_forwarded_message

@@ -55,14 +55,14 @@ def create_keys(server: Server, teams: Sequence[Team], backup: owed.Backup) -> l
 
 def former_members(server: Server, teams: Sequence[Team]) -> dict[str, str]:
     """Return entity id → subject of the users who have used the teams' auth method, and are in no team now."""
-    current = {subject.casefold() for subject in objects.members(teams).values()}
-    accessors = {accessor for accessor, path in blocks.logins(server).items() if path == objects.AUTH}
+    methods = {accessor: each for accessor, each in blocks.logins(server).items() if each.path == objects.AUTH}
+    current = {each.key(subject) for each in methods.values() for subject in objects.members(teams).values()}
     return {
         key: aliases[0]["name"]
         for key, entity in blocks.all_entities(server).items()
         # Skip the entity that keeps a user blocked, which has an alias for every auth method and must not be deleted.
         if len(aliases := entity.get("aliases") or []) == 1
-        and aliases[0]["mount_accessor"] in accessors
-        and aliases[0]["name"].casefold() not in current
+        and (method := methods.get(aliases[0]["mount_accessor"]))
+        and method.key(aliases[0]["name"]) not in current
         and not entity["name"].startswith(blocks.PREFIX)
     }

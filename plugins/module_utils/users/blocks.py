@@ -5,12 +5,17 @@ enabled, but not after it was deleted. So a block moves the user's aliases to on
 the other entities. That entity is the only record of the block. Its metadata says who, when and why, and lists what to
 delete, so that an interrupted run can be repeated. No step re-enables an auth method for the user.
 
+If any auth method has `case_sensitive_alias`, subjects that differ only in case are different users, called namesakes here.
+The names of entities always ignore case, so a record that is found by its name can be that of a namesake. At a method
+without that option, namesakes share one alias, which stays disabled while any of them is blocked.
+
 Source of the API: https://openbao.org/api-docs/secret/identity/
 """
 
 from __future__ import annotations
 
 import fnmatch
+import hashlib
 import re
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
@@ -21,7 +26,7 @@ from ..api.server import Server
 from ..errors import NodeError, UserError
 
 PLAYBOOK = "egi.secrets.operate.block_user"
-PREFIX = "blocked-"  # the disabled entity is named PREFIX + subject
+PREFIX = "blocked-"  # the disabled entity is named PREFIX + subject, with `+<digest>` if a namesake has that name
 REMOVAL = "the folder is being removed"  # reason that is recorded for the temporary block while a user is being removed
 BACKUP = "backup"  # key in the metadata, while a removal is unfinished: the backup from before its first deletion, as JSON
 POLICY = """
@@ -57,14 +62,33 @@ class Block:
     entities: list[str]
 
 
-def logins(server: Server) -> dict[str, str]:
-    """Return accessor → path of the auth methods through which users log in."""
+@dataclass(frozen=True)
+class Login:
+    """An auth method through which users log in."""
+
+    path: str
+    case_sensitive: bool
+
+    def key(self, subject: str) -> str:
+        """Return a text that is equal for all subjects that are one user at this method."""
+        return subject if self.case_sensitive else subject.lower()
+
+
+Logins = Mapping[str, Login]
+
+
+def logins(server: Server) -> Logins:
+    """Return the auth methods through which users log in, by accessor."""
     methods = (server.read("sys/auth") or {}).items()
     return {
-        each["accessor"]: path.rstrip("/")
+        each["accessor"]: Login(path.rstrip("/"), bool((each.get("config") or {}).get("case_sensitive_alias")))
         for path, each in methods
         if isinstance(each, dict) and each["type"] in _LOGIN_TYPES
     }
+
+
+def _has_namesakes(methods: Logins) -> bool:
+    return any(each.case_sensitive for each in methods.values())
 
 
 def subject_of(server: Server, user: str, patterns: Sequence[str], *, urgent: bool = False) -> str:
@@ -74,7 +98,7 @@ def subject_of(server: Server, user: str, patterns: Sequence[str], *, urgent: bo
         server: the API.
         user: a subject, one that a table has shortened, or the id of an entity.
         patterns: the subjects that can log in.
-        urgent: accept an unknown subject even if the search for other spellings fails.
+        urgent: accept an unknown subject even if it shares an alias with a namesake, or the search for namesakes fails.
 
     Raises:
         UserError: `user` does not identify exactly one user.
@@ -92,14 +116,16 @@ def subject_of(server: Server, user: str, patterns: Sequence[str], *, urgent: bo
         listed = f"several users: {', '.join(sorted(matches))}" if matches else "nobody who has logged in"
         raise UserError(f"person is {text!r}, which is {listed}. Write the whole subject. Nothing was changed.")
     subject = matches.pop()
-    # Use the capitalisation that the server has stored: aliases can be case-insensitive, but folder names are not.
-    spellings = _spellings(subject, entities_of(server, subject).values(), logins(server))
-    if not spellings and (others := _other_spellings(server, subject, urgent=urgent)):
+    methods = logins(server)
+    spellings = _spellings(subject, entities_of(server, subject).values(), methods)
+    if spellings and subject not in spellings and not _has_namesakes(methods):
+        subject = spellings[0]  # aliases ignore case, but the names of folders do not
+    accepted = subject in spellings or (urgent and spellings)
+    if not accepted and (others := spellings or _other_spellings(server, subject, urgent=urgent)):
         raise UserError(
             f"Nobody has logged in as {subject!r}, and the server distinguishes upper and lower case. If you mean the user "
             f"with another spelling, use {' or '.join(f'-e person={each}' for each in others)}. Nothing was changed."
         )
-    subject = spellings[0] if spellings and subject not in spellings else subject
     if not _SUBJECT.fullmatch(subject) or not (spellings or any(fnmatch.fnmatchcase(subject, each) for each in patterns)):
         raise UserError(
             f"person is {subject!r}, which is not a subject like {' or '.join(patterns)}. Copy it from "
@@ -117,11 +143,11 @@ def _other_spellings(server: Server, subject: str, *, urgent: bool) -> list[str]
         return []  # the report of a block warns that nobody has logged in with this subject
 
 
-def _spellings(subject: str, entities: Iterable[Entity], accessors: Mapping[str, str]) -> list[str]:
+def _spellings(subject: str, entities: Iterable[Entity], accessors: Logins) -> list[str]:
     return sorted(each for each in _subjects(entities, accessors) if each.lower() == subject.lower())
 
 
-def _subjects(entities: Iterable[Entity], accessors: Mapping[str, str]) -> set[str]:
+def _subjects(entities: Iterable[Entity], accessors: Logins) -> set[str]:
     return {
         alias["name"] for each in entities for alias in each.get("aliases") or () if alias["mount_accessor"] in accessors
     }
@@ -141,7 +167,69 @@ def entities_of(server: Server, subject: str) -> dict[str, Entity]:
 
 def record_of(server: Server, subject: str) -> Entity:
     """Return the disabled entity that records that this user is blocked, or {} if there is none."""
-    return _look_up(server, name=PREFIX + subject)
+    methods = logins(server)
+    for name in _record_names(subject):
+        record = _look_up(server, name=name)
+        if record and not (_has_namesakes(methods) and _is_namesakes_record(record, subject, methods)):
+            return record
+    return {}
+
+
+def _record_names(subject: str) -> tuple[str, str]:
+    return PREFIX + subject, f"{PREFIX}{subject}+{hashlib.sha256(subject.encode()).hexdigest()[:12]}"
+
+
+def _free_name(server: Server, subject: str) -> str:
+    plain, with_digest = _record_names(subject)
+    taken = _look_up(server, name=plain)  # by a namesake, or by a concurrent block of the same user
+    return with_digest if taken and _is_namesakes_record(taken, subject, logins(server)) else plain
+
+
+def _owner(entity: Entity, methods: Logins) -> str:
+    """Return the subject that an entity keeps blocked, or "" if it is no record. The aliases count more than the name."""
+    if not entity["name"].startswith(PREFIX):
+        return ""
+    named: str = entity["name"].removeprefix(PREFIX).partition("+")[0]
+    exact = _spellings(named, [entity], {accessor: each for accessor, each in methods.items() if each.case_sensitive})
+    return exact[0] if exact and named not in exact else named
+
+
+def _is_namesakes_record(entity: Entity, subject: str, methods: Logins) -> bool:
+    owner = _owner(entity, methods)
+    return owner != subject and owner.lower() == subject.lower()
+
+
+def _aliases(entity: Entity) -> dict[str, Mapping[str, str]]:
+    return {alias["mount_accessor"]: alias for alias in entity.get("aliases") or ()}
+
+
+def _move(server: Server, alias: Mapping[str, str], entity_id: str) -> None:
+    body = {"name": alias["name"], "mount_accessor": alias["mount_accessor"], "canonical_id": entity_id}
+    server.write(f"identity/entity-alias/id/{alias['id']}", body)
+
+
+def _still_to_move(server: Server, subject: str, record: Entity, methods: Logins) -> dict[str, Entity]:
+    """Return accessor → entity for the user's aliases that are neither in their own record nor in that of a namesake."""
+    return {
+        accessor: each
+        for accessor, each in entities_of(server, subject).items()
+        if each["id"] != record.get("id") and not (each["disabled"] and _is_namesakes_record(each, subject, methods))
+    }
+
+
+def namesake_warnings(server: Server, subject: str) -> list[str]:
+    """Return a warning for each namesake with whom a user shares a blocked alias."""
+    methods = logins(server)
+    shared: dict[str, list[str]] = {}
+    for accessor, entity in entities_of(server, subject).items() if _has_namesakes(methods) else ():
+        names = {_aliases(entity)[accessor]["name"], _owner(entity, methods)} - {subject, ""}
+        for name in names if entity["disabled"] and accessor in methods else ():
+            shared.setdefault(name, []).append(f"auth/{methods[accessor].path}")
+    return [
+        f"WARNING: {subject} and {name} are one user at {', '.join(sorted(paths))}, and cannot log in there while either is "
+        f"blocked. The other logins distinguish upper and lower case. If you mean {name}, run this with -e person={name}."
+        for name, paths in sorted(shared.items())
+    ]
 
 
 def _look_up(server: Server, **criteria: str) -> Entity:
@@ -168,7 +256,7 @@ def block(server: Server, subject: str, reason: Mapping[str, str], replaces: str
     # Create the missing aliases first, so that a concurrent login cannot create a new, enabled entity.
     for accessor in methods.keys() - before.keys():
         server.write("identity/entity-alias", {"name": subject, "mount_accessor": accessor})
-    moving = {key: each for key, each in entities_of(server, subject).items() if each["id"] != record.get("id")}
+    moving = _still_to_move(server, subject, record, methods)
     former = list(dict.fromkeys([*_former_entity_ids(record), *(each["id"] for each in moving.values())]))
     metadata = {**reason, "known": "yes" if before else "no", **(record.get("metadata") or {})}
     if metadata.get("why") == replaces:
@@ -176,24 +264,36 @@ def block(server: Server, subject: str, reason: Mapping[str, str], replaces: str
     changed = bool(moving) or not record.get("disabled") or metadata != record.get("metadata")
     if changed:
         metadata["entities"] = " ".join(former[-_MAX_STORED_IDS:])
-        server.write("identity/entity", {"name": PREFIX + subject, "disabled": True, "metadata": metadata})
+        name = record["name"] if record else _free_name(server, subject)
+        server.write("identity/entity", {"name": name, "disabled": True, "metadata": metadata})
     disabled = record_of(server, subject)["id"]
     for accessor, entity in moving.items():
-        alias = next(each for each in entity["aliases"] if each["mount_accessor"] == accessor)
-        body = {"name": alias["name"], "mount_accessor": accessor, "canonical_id": disabled}
-        server.write(f"identity/entity-alias/id/{alias['id']}", body)
+        _move(server, _aliases(entity)[accessor], disabled)
     changed |= _delete(server, former)
 
     after = entities_of(server, subject)
-    still_open = [path for accessor, path in methods.items() if not after.get(accessor, {}).get("disabled")]
+    still_open = [each.path for accessor, each in methods.items() if not after.get(accessor, {}).get("disabled")]
     if still_open or any(server.read(f"identity/entity/id/{each}") for each in former):
         raise UserError(f"{subject} is NOT blocked at {', '.join(still_open) or 'all logins'}. Run {PLAYBOOK} again.")
-    return Block(changed, metadata["known"] == "yes", sorted(methods.values()), [*former, disabled])
+    return Block(changed, metadata["known"] == "yes", sorted(each.path for each in methods.values()), [*former, disabled])
 
 
 def unblock(server: Server, subject: str) -> bool:
     """Delete a user's disabled entities, so that the next login creates new ones. Return whether there were any."""
+    _hand_over_shared_aliases(server, subject)
     return _delete(server, _blocked_entity_ids(server, subject))
+
+
+def _hand_over_shared_aliases(server: Server, subject: str) -> None:
+    """Move the aliases that a user shares with a blocked namesake to that namesake's record, so that their block holds."""
+    methods = logins(server)
+    shared = {accessor for accessor, each in methods.items() if not each.case_sensitive}
+    if not (shared and _has_namesakes(methods) and (aliases := _aliases(record_of(server, subject)))):
+        return
+    records = {key: each for key, each in all_entities(server).items() if _is_namesakes_record(each, subject, methods)}
+    if heir := min(records, default=""):
+        for accessor in (shared & aliases.keys()) - _aliases(records[heir]).keys():
+            _move(server, aliases[accessor], heir)
 
 
 def forget_backup(server: Server, record: Entity) -> None:
@@ -209,10 +309,10 @@ def is_blocked(server: Server, subject: str) -> bool:
 
 def is_complete(server: Server, subject: str) -> bool:
     """Return whether a user is fully blocked, so that `block` has nothing left to do."""
-    record, entities = record_of(server, subject), entities_of(server, subject)
+    methods, record = logins(server), record_of(server, subject)
     if not record.get("disabled") or not stays_blocked(server, subject):
         return False
-    moved = all(entities.get(accessor, {}).get("id") == record["id"] for accessor in logins(server))
+    moved = methods.keys() <= entities_of(server, subject).keys() and not _still_to_move(server, subject, record, methods)
     return moved and not any(server.read(f"identity/entity/id/{each}") for each in _former_entity_ids(record))
 
 
@@ -233,10 +333,14 @@ def blocked_subjects(server: Server) -> list[str]:
 
 def _blocked_entity_ids(server: Server, subject: str) -> list[str]:
     """Return the ids of the entities that `unblock` deletes."""
-    record = record_of(server, subject)
-    disabled = [
-        each["id"] for each in entities_of(server, subject).values() if each["disabled"] and each["id"] != record.get("id")
-    ]
+    methods, record = logins(server), record_of(server, subject)
+
+    def is_own(entity: Entity) -> bool:
+        is_named = subject in _subjects([entity], methods) and not _is_namesakes_record(entity, subject, methods)
+        return is_named or not _has_namesakes(methods)
+
+    entities = entities_of(server, subject).values()
+    disabled = [each["id"] for each in entities if each["disabled"] and each["id"] != record.get("id") and is_own(each)]
     return [*_former_entity_ids(record), *disabled, *([record["id"]] if record else [])]
 
 
@@ -248,7 +352,7 @@ def _delete(server: Server, ids: Iterable[str]) -> bool:
 
 
 def describe(
-    entities: Mapping[str, Entity], existing: Iterable[str], methods: Mapping[str, str]
+    entities: Mapping[str, Entity], existing: Iterable[str], methods: Logins
 ) -> tuple[list[dict[str, str]], list[str]]:
     """Return the blocked users, and a message for each incomplete block. Pure function.
 
@@ -258,17 +362,22 @@ def describe(
         methods: as `logins` returns them.
     """
     by_subject: dict[str, list[Entity]] = {}
+    disabled_aliases = set()
     for entity in entities.values():
-        named = {entity["name"].removeprefix(PREFIX)} if entity["name"].startswith(PREFIX) else set()
-        for subject in named or (_subjects([entity], methods) if entity["disabled"] else ()):
+        owner = _owner(entity, methods)
+        for subject in [owner] if owner else (_subjects([entity], methods) if entity["disabled"] else ()):
             by_subject.setdefault(subject, []).append(entity)
+        for accessor, alias in _aliases(entity).items() if entity["disabled"] else ():
+            if accessor in methods:
+                disabled_aliases.add((accessor, methods[accessor].key(alias["name"])))
     blocked, problems, ids = [], [], set(existing)
     for subject, user_entities in sorted(by_subject.items()):
         metadata = {key: value for each in user_entities for key, value in (each.get("metadata") or {}).items()}
         blocked.append({"subject": subject, **{key: metadata.get(key, "") for key in ("by", "since", "why")}})
-        closed = {alias["mount_accessor"] for each in user_entities if each["disabled"] for alias in each["aliases"] or ()}
         missing = [
-            f"the user can still log in through auth/{path}" for accessor, path in methods.items() if accessor not in closed
+            f"the user can still log in through auth/{each.path}"
+            for accessor, each in methods.items()
+            if (accessor, each.key(subject)) not in disabled_aliases
         ]
         missing += ["old tokens still work"] if ids.intersection(_former_entity_ids({"metadata": metadata})) else []
         if missing:
