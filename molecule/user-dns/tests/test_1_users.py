@@ -91,7 +91,7 @@ def test_the_web_ui_works_with_a_keyboard_on_a_phone_screen(lab: Lab, eve: User,
         browser.open("/")
         assert MARKUP in browser.text()
         assert driver.execute_script(WIDTH) <= 360
-        driver.execute_cdp_cmd("Emulation.setDeviceMetricsOverride", phone | {"width": 900, "height": 1284, "mobile": False})
+        driver.execute_cdp_cmd("Emulation.setDeviceMetricsOverride", phone | {"width": 900, "height": 1308, "mobile": False})
         browser.open(f"/hosts/{fqdn}")
         browser.type("#comment", "our web shop")
         browser.picture("user-dns")  # for docs/img
