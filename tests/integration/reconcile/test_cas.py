@@ -6,6 +6,7 @@ import itertools
 import pytest
 from cryptography import x509
 
+from ansible_collections.egi.secrets.plugins.module_utils.api.server import Server
 from ansible_collections.egi.secrets.plugins.module_utils.errors import DeclarationError
 from ansible_collections.egi.secrets.plugins.module_utils.reconcile import report
 from ansible_collections.egi.secrets.plugins.module_utils.reconcile.engines.paths import without_rights
@@ -77,6 +78,19 @@ def test_rebuilds_that_are_on_stay_as_they_are_and_are_never_called_undeclared(s
 
     assert service.run(pki(at, {})).changed is False
     assert [each for each in service.run().notes if f"{at}/" in each] == []
+
+
+def test_a_refused_rebuild_does_not_fail_the_run(service, at, monkeypatch):
+    send = Server.request
+
+    def forbidden(server, method, path, *args, **more):
+        return send(server, method, path.replace("crl/rotate", "crl/rotate-delta"), *args, **more)
+
+    monkeypatch.setattr(Server, "request", forbidden)
+
+    service.converge(pki(at, {CA: ROOT}))
+
+    assert service.root.read(f"{at}/config/crl")["auto_rebuild"] is True
 
 
 def test_the_plan_that_removes_a_mount_says_that_its_key_is_deleted(service, at):

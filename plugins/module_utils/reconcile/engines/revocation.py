@@ -8,10 +8,12 @@ So that period is almost as long as `expiry`.
 from __future__ import annotations
 
 from collections.abc import Mapping
+from contextlib import suppress
 from dataclasses import replace
 from typing import Any
 
 from ...api.server import Server
+from ...errors import RefusedError
 from ..compare import same, seconds
 from ..objects import DeclaredObject
 from .paths import PKI_CRL, Place
@@ -20,6 +22,7 @@ GRACE = "auto_rebuild_grace_period"
 _HOUR = 3600  # seconds between two rebuilds
 _SHARE = 1 / 4  # of `expiry`, if that is less than an hour
 _DEFAULT_EXPIRY = 72 * _HOUR
+_TIMEOUT = 90.0  # seconds for a rebuild, which reads each revoked certificate
 
 Json = Mapping[str, Any]
 
@@ -47,7 +50,9 @@ def expiry(settings: Json) -> int:
 
 def rebuild(server: Server, place: Place) -> None:
     """Rebuild the list after its settings have changed. The old one may have expired, or last much longer than `expiry`."""
-    server.request("GET", f"{place.prefix}crl/rotate")
+    # A failed write would hold back the removals of the run. The nodes report a list that is not valid.
+    with suppress(RefusedError):
+        server.request("GET", f"{place.prefix}crl/rotate", timeout=_TIMEOUT)
 
 
 def _rebuilds(settings: Json) -> dict[str, Any]:
