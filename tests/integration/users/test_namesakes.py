@@ -1,5 +1,6 @@
 """Blocks of subjects that differ only in upper and lower case, and the variable that makes them different users."""
 
+import json
 import secrets
 from dataclasses import dataclass
 from typing import Any
@@ -10,7 +11,7 @@ from ansible.template import trust_as_template
 from ansible_collections.egi.secrets.plugins.module_utils.errors import RefusedError
 from ansible_collections.egi.secrets.plugins.module_utils.users import blocks
 from tests.integration.configured import OPERATOR
-from tests.integration.plugins import run_plugin
+from tests.integration.plugins import REPOSITORY, run_plugin
 from tests.integration.test_access import Service, service
 from tests.integration.users.case_sensitive import has_the_option, make_case_sensitive
 from tests.inventories import Inventory
@@ -136,6 +137,15 @@ def test_a_block_of_release_2_1_holds_and_can_be_ended(namesakes, service, renam
 
     two.change(two.upper, "unblocked").succeeded()
     assert (two.open_logins(two.upper), two.status()) == (BOTH_LOGINS, (set(), []))
+
+
+def test_a_stored_record_with_a_digest_in_its_name_is_found(service):
+    root, sample = service.server.client(), REPOSITORY / "tests/samples/3ce91a43/blocked-entity.json"
+    root.write("identity/entity", json.loads(sample.read_text()))
+
+    assert "Sample@egi.eu" in blocks.blocked_subjects(root)
+    assert blocks.unblock(root, "Sample@egi.eu")
+    assert "Sample@egi.eu" not in blocks.blocked_subjects(root)
 
 
 def declared(service, **variables):
