@@ -108,10 +108,16 @@
   old: 'path "secrets/{{identity.groups.names.${group}.metadata.folder}}'
   new: "# ${group}\npath \"secrets/vos"
   test: tests/integration/reconcile/test_programs.py::test_service_accounts_vo_access_excludes_its_lockers_and_other_users_of_its_client
+- fault: A role of a replaced CA keeps the permissions that the inventory has removed
+  promise: docs/engines.md, "It still updates and deletes the roles there"
+  file: plugins/module_utils/reconcile/skipping.py
+  old: ' and (step.action == "create" or not self._has_the_declared_fields())'
+  new: ""
+  test: tests/integration/reconcile/test_conflicts.py::test_roles_of_a_replaced_ca_are_narrowed_and_deleted_but_not_created
 - fault: Another claim gives users the folders of others
   promise: docs/other-providers.md
-  file: plugins/module_utils/reconcile/apply.py
-  old: "guards.change_of_the_user_claim(plan, stored) or "
+  file: plugins/module_utils/reconcile/planner.py
+  old: "guards.change_of_the_user_claim(plan, stored),"
   new: ""
   test: tests/integration/reconcile/test_providers.py::test_the_user_claim_of_a_running_service_cannot_be_changed
 - fault: A star among the operators or clients lets anybody in
@@ -237,7 +243,7 @@
 - fault: Operators are locked out by a mistake in how they log in
   promise: docs/design.md, "Login changes are tested on a copy"
   file: plugins/module_utils/reconcile/apply.py
-  old: critical = {step.ident for step in self._login_changes(plan)}
+  old: critical = {step.ident for step in self._planner.login_changes(plan)}
   new: critical = set()
   test: tests/integration/reconcile/test_vault_config.py::test_role_that_locks_operators_out_is_not_written
 - fault: A run leaves the operator's login behind, with which anybody could configure
