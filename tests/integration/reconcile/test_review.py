@@ -122,6 +122,7 @@ def test_the_plan_shows_a_new_role_even_if_it_grants_no_new_access(service):
         "role_type": "jwt",
         "user_claim": "email",
         "bound_claims": {"sub": "*@egi.eu"},
+        "bound_claims_type": "glob",
         "token_policies": ["personal"],
     }
     roles = [*service.declared["roles"], {"auth": "jwt", "name": "open", "settings": settings}]
