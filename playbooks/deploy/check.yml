@@ -102,9 +102,12 @@
       vars:
         recorded: "{{ ansible_play_hosts | map('extract', hostvars, '__reachability_platform') | map(attribute='deployed', default='') }}"
         found: "{{ ansible_play_hosts | map('extract', hostvars, '__deployed_version') | map(attribute='version', default='') }}"
-        too_old: "{{ dict(ansible_play_hosts | zip(recorded | zip(found) | map('join'))) | egi.secrets.too_old }}"  # a host has only one
+        versions: "{{ recorded | zip(found) | map('join') }}"  # a host has only one of them, and a new host has none
+        too_old: "{{ ansible_play_hosts | zip(versions) | selectattr(1) | selectattr(1, 'version', '1.7.0', '<') | map('join', ' with ') }}"
       run_once: true
-      when: too_old | length > 0
+      when:
+        - too_old | length > 0
+        - lookup('egi.secrets.version') not in versions  # after the upgrade, a host that returns late must be able to catch up
 
 - name: Check the nodes and the settings of the service
   hosts: vault

@@ -69,8 +69,7 @@
           - "{{ inventory_hostname ~ '.' ~ lab_zone if lab_name_on_loopback else '' }}"
       environment: "{{ lab_environment }}"
       become: "{{ lab_become }}"
-      register: lab_host_started
-      changed_when: lab_host_started.stdout | length > 0
+      changed_when: _task.result.stdout | length > 0
 
     - name: Add delay and loss between the sites  # noqa: run-once[task]
       ansible.builtin.command:
@@ -78,5 +77,4 @@
       become: "{{ lab_become }}"
       when: lab_delay
       run_once: true
-      register: lab_delay_added
-      changed_when: lab_delay_added.stdout | length > 0
+      changed_when: _task.result.stdout | length > 0

@@ -15,8 +15,7 @@
       environment:
         LAB_KEEP_IMAGES: "{{ lookup('ansible.builtin.env', 'LAB_KEEP_IMAGES') }}"
       become: "{{ lab_become }}"
-      register: lab_removed
-      changed_when: lab_removed.stdout | length > 0
+      changed_when: _task.result.stdout | length > 0
 
     - name: Remove the lab's keys
       ansible.builtin.file:

@@ -50,8 +50,7 @@
       ansible.builtin.command:
         argv: [dig, +time=2, +tries=1, "@127.0.0.1", "{{ item }}", SOA]
       loop: "{{ lab_zones }}"
-      register: lab_resolver_answered
-      until: "'status: NOERROR' in lab_resolver_answered.stdout"
+      until: "'status: NOERROR' in _task.result.stdout"
       retries: 60
       delay: 1
       changed_when: false

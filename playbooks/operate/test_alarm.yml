@@ -17,7 +17,7 @@
   vars:
     __test_alarm_node: >-
       {{ node | default((ansible_play_hosts_all | reject('in', __reachability_down) | list + __reachability_down) | first) }}
-    __test_alarm_lasts: "{{ lookup('ansible.builtin.vars', 'for', default='30m') | egi.secrets.duration }}"
+    __test_alarm_lasts: "{{ lookup('ansible.builtin.vars', 'for', default='30m') | egi.secrets.duration_text }}"
   tasks:
     - name: Check the options and the variables
       egi.secrets.check_input:

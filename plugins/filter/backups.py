@@ -5,8 +5,9 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from typing import Any
 
+from ansible_collections.egi.secrets.plugins.module_utils.cluster.view import HostVars
 from ansible_collections.egi.secrets.plugins.module_utils.recovery import backup_verdict, lost_hosts
-from ansible_collections.egi.secrets.plugins.plugin_utils.host_results import HostVars, results_of
+from ansible_collections.egi.secrets.plugins.plugin_utils.host_results import results_of
 
 DOCUMENTATION = """
 name: backups
@@ -18,12 +19,12 @@ description:
 Result = Mapping[str, Any]
 
 
-def verdict(hosts: Iterable[HostVars], sender: str, request: Result | None) -> backup_verdict.Verdict:
+def judge_backup(hosts: Iterable[HostVars], sender: str, request: Result | None) -> backup_verdict.Verdict:
     """Return the verdict on a backup, from the variables of the hosts of the play that store backups."""
     return backup_verdict.verdict(results_of(hosts, "backup_status"), sender=sender, request=request)
 
 
-def first_sender(nodes: Iterable[HostVars]) -> str:
+def backup_sender(nodes: Iterable[HostVars]) -> str:
     """Return the first of the nodes that can take a backup; empty if there is none."""
     return backup_verdict.first_sender(results_of(nodes, "__backup_deployed"))
 
@@ -36,7 +37,7 @@ def recipient_warnings(read: Result, node: str, operators: Iterable[Mapping[str,
     return backup_recipients.warnings(node, read, key_files)
 
 
-def lost(hosts: Iterable[HostVars], answers: Sequence[Result] = ()) -> lost_hosts.LostHosts:
+def sort_lost_hosts(hosts: Iterable[HostVars], answers: Sequence[Result] = ()) -> lost_hosts.LostHosts:
     """Sort the lost hosts of a quorum recovery by what is known about their data."""
     return lost_hosts.verdict(results_of(hosts, "__recovery_raft_log"), answers)
 
@@ -48,9 +49,9 @@ class FilterModule:
         """Return the filters by name."""
         return {
             "awaits_verification": backup_verdict.awaits_verification,
-            "backup_attempt": backup_verdict.attempt,
-            "backup_sender": first_sender,
-            "backup_verdict": verdict,
-            "lost_hosts": lost,
+            "backup_attempt": backup_verdict.backup_attempt,
+            "backup_sender": backup_sender,
+            "judge_backup": judge_backup,
+            "sort_lost_hosts": sort_lost_hosts,
             "recipient_warnings": recipient_warnings,
         }

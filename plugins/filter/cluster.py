@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable
 
 from ansible_collections.egi.secrets.plugins.module_utils.cluster import steps, view
+from ansible_collections.egi.secrets.plugins.module_utils.keys import decisions
 
 DOCUMENTATION = """
 name: cluster
@@ -20,9 +21,9 @@ class FilterModule:
     def filters(self) -> dict[str, Callable[..., object]]:
         """Return the filters by name."""
         return {
-            "abandoned_restore": steps.for_abandoned_restore,
-            "after_rekey": steps.after_rekey,
-            "cluster_view": view.of_cluster,
-            "membership_hosts": steps.for_membership,
-            "restart_decisions": steps.for_restart,
+            "abandoned_restore": steps.abandoned_restore,
+            "after_rekey": decisions.after_rekey,
+            "cluster_view": view.cluster_view,
+            "membership_hosts": steps.membership_hosts,
+            "restart_decisions": steps.restart_decisions,
         }

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable
 
 from ansible_collections.egi.secrets.plugins.module_utils.cluster import configurable
+from ansible_collections.egi.secrets.plugins.module_utils.keys import decisions
 
 DOCUMENTATION = """
 name: configurable
@@ -20,6 +21,6 @@ class FilterModule:
     def filters(self) -> dict[str, Callable[..., object]]:
         """Return the filters by name."""
         return {
-            "first_root_token_is_valid": configurable.first_root_token_is_valid,
+            "first_root_token_is_valid": decisions.first_root_token_is_valid,
             "serves_requests": configurable.serves_requests,
         }

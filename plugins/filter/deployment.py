@@ -1,10 +1,9 @@
-"""The filters with which a deployment decides to refuse, to wait, or to delete."""
+"""The filters with which a deployment decides to wait or to delete."""
 
 from __future__ import annotations
 
 from collections.abc import Callable
 
-from ansible_collections.egi.secrets.plugins.module_utils.cluster import oldest_upgrade
 from ansible_collections.egi.secrets.plugins.module_utils.failover import first_check
 from ansible_collections.egi.secrets.plugins.module_utils.node import removal
 
@@ -21,4 +20,4 @@ class FilterModule:
 
     def filters(self) -> dict[str, Callable[..., object]]:
         """Return the filters by name."""
-        return {"first_check": first_check.judge, "removal_plan": removal.plan, "too_old": oldest_upgrade.too_old}
+        return {"judge_first_check": first_check.judge_first_check, "removal_plan": removal.removal_plan}

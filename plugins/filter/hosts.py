@@ -8,6 +8,7 @@ from typing import Any, cast
 
 from ansible_collections.egi.secrets.plugins.module_utils import products, values
 from ansible_collections.egi.secrets.plugins.module_utils.cluster import decisions
+from ansible_collections.egi.secrets.plugins.module_utils.cluster.view import HostVars
 from ansible_collections.egi.secrets.plugins.module_utils.node import members, recoveries
 from ansible_collections.egi.secrets.plugins.module_utils.node.members import Member
 from ansible_collections.egi.secrets.plugins.plugin_utils.host_results import failure_of
@@ -19,7 +20,6 @@ description:
   - Internal to this collection. It can change in any release.
 """
 
-HostVars = Mapping[str, Any]
 
 _PARTS = {
     "state": "vault_server_state",
@@ -136,16 +136,16 @@ class FilterModule:
     def filters(self) -> dict[str, Callable[..., object]]:
         """Return the filters by name."""
         return {
-            "deployment_decisions": decisions.for_deployment,
+            "deployment_decisions": decisions.deployment_decisions,
             "disks_of_members": disks_of_members,
             "doubtful_members": decisions.doubtful_members,
             "first_candidate": first_candidate,
             "has_active_node": has_active_node,
             "mute_problems": mute_problems,
             "newest_recovery": newest_recovery,
-            "product_profile": products.profile,
+            "product_profile": products.product_profile,
             "raft_members": raft_members,
             "root_records": root_records,
-            "server_decisions": decisions.for_server,
+            "server_decisions": decisions.server_decisions,
             "tls_listeners": tls_listeners,
         }

@@ -21,6 +21,6 @@ class FilterModule:
         """Return the filters by name."""
         return {
             "aliases": generic_names.aliases,
-            "movable_names": generic_names.movable,
-            "name_problems": generic_names.problems,
+            "movable_names": generic_names.movable_names,
+            "name_problems": generic_names.name_problems,
         }

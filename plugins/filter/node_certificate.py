@@ -19,4 +19,4 @@ class FilterModule:
 
     def filters(self) -> dict[str, Callable[..., object]]:
         """Return the filters by name."""
-        return {"node_certificate_problems": renewal_settings.problems}
+        return {"node_certificate_problems": renewal_settings.node_certificate_problems}

@@ -20,8 +20,8 @@ class FilterModule:
     def filters(self) -> dict[str, Callable[..., object]]:
         """Return the filters by name."""
         return {
-            "newer_release_pattern": newest_release.newer_pattern,
-            "release_list_url": newest_release.list_url,
+            "newer_release_pattern": newest_release.newer_release_pattern,
+            "release_list_url": newest_release.release_list_url,
             "releases_in_use": rolling.releases_in_use,
-            "usable_release": faulty_releases.usable,
+            "usable_release": faulty_releases.usable_release,
         }

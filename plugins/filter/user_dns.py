@@ -19,4 +19,4 @@ class FilterModule:
 
     def filters(self) -> dict[str, Callable[..., object]]:
         """Return the filters by name."""
-        return {"user_dns_problems": dns_settings.problems}
+        return {"user_dns_problems": dns_settings.user_dns_problems}

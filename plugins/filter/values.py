@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable
+from functools import wraps
 
 from ansible.errors import AnsibleFilterError
 
@@ -17,6 +18,7 @@ description:
 
 
 def _parser_as_filter(read: Callable[..., object]) -> Callable[..., object]:
+    @wraps(read)
     def checked(*given: object) -> object:
         try:
             return read(*given)
@@ -36,5 +38,5 @@ class FilterModule:
             "boolean": _parser_as_filter(values.boolean),
             "integer": _parser_as_filter(values.integer),
             "number": _parser_as_filter(values.number),
-            "duration": _parser_as_filter(values.duration_text),
+            "duration_text": _parser_as_filter(values.duration_text),
         }

@@ -202,7 +202,7 @@ def product_of(version: str, *, has_vault_field: bool) -> Product:
     return VAULT if version.startswith("1.") or has_vault_field else OPENBAO
 
 
-def profile(name: str) -> dict[str, object]:
+def product_profile(name: str) -> dict[str, object]:
     """Return a product as a dictionary for templates, with its properties."""
     product = product_named(name)
     return asdict(product) | {

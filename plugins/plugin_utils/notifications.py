@@ -3,11 +3,10 @@
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
-from typing import Any
 
 from ansible.errors import AnsibleError
 
-HostVars = Mapping[str, Any]
+from ansible_collections.egi.secrets.plugins.module_utils.cluster.view import HostVars
 
 _DOCS_HINT = "See docs/monitoring.md."
 

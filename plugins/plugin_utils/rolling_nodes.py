@@ -7,11 +7,10 @@ from typing import Any
 
 from ansible_collections.egi.secrets.plugins.module_utils.cluster import rolling
 from ansible_collections.egi.secrets.plugins.module_utils.cluster.standbys import HostFacts
+from ansible_collections.egi.secrets.plugins.module_utils.cluster.view import HostVars
 from ansible_collections.egi.secrets.plugins.module_utils.failover import moves
 from ansible_collections.egi.secrets.plugins.module_utils.node.takeover import MISSED_ROTATION
 from ansible_collections.egi.secrets.plugins.module_utils.node.updates import HostUpdates
-
-HostVars = Mapping[str, Any]
 
 
 def rolling_nodes(hosts: Iterable[HostVars], report: Mapping[str, Any] | None = None) -> list[rolling.Node]:

@@ -9,6 +9,7 @@ from typing import Any
 
 from ansible.errors import AnsibleError
 
+from ansible_collections.egi.secrets.plugins.module_utils.cluster.view import HostVars
 from ansible_collections.egi.secrets.plugins.module_utils.errors import BundleError
 from ansible_collections.egi.secrets.plugins.module_utils.failover import generic_names
 from ansible_collections.egi.secrets.plugins.module_utils.failover.moves import checker_reports
@@ -25,7 +26,7 @@ from ansible_collections.egi.secrets.plugins.module_utils.node.deployed import R
 from ansible_collections.egi.secrets.plugins.module_utils.node.updates import HostUpdates
 from ansible_collections.egi.secrets.plugins.module_utils.status.report import Status, status_of
 from ansible_collections.egi.secrets.plugins.plugin_utils import declared_operators
-from ansible_collections.egi.secrets.plugins.plugin_utils.host_results import HostVars, is_left_out, one_line, read_error
+from ansible_collections.egi.secrets.plugins.plugin_utils.host_results import is_left_out, one_line, read_error
 
 
 def backup_reports(hosts: Iterable[HostVars]) -> dict[str, Any]:
@@ -39,7 +40,7 @@ def _movable_names(host: HostVars) -> list[generic_names.Entry]:
         url = str(host.get("endpoint_failover_dyndns_url") or "")
     except AnsibleError:  # it is set, but refers to hostvars, which cannot be read from here
         url = "any"
-    return generic_names.movable(host.get("endpoint_failover_names"), url)
+    return generic_names.movable_names(host.get("endpoint_failover_names"), url)
 
 
 def _recipients(hosts: list[HostVars]) -> Recipients | None:

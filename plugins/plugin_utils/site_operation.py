@@ -75,7 +75,7 @@ class SiteOperation(Operation):
             for host in self.hosts(options["members"])
         }
         options["aliases"] = generic_names.aliases(options["generic_names"])
-        options["generic_names"] = generic_names.movable(options["generic_names"], self._dyndns_url())
+        options["generic_names"] = generic_names.movable_names(options["generic_names"], self._dyndns_url())
         if site not in options["sites"]:
             raise HoldError(
                 f"site is '{site}'. Set it to one of the sites {', '.join(options['sites'])}. Nothing was changed."

@@ -8,10 +8,9 @@ from collections.abc import Iterable, Mapping, Sequence
 from typing import Any
 from urllib.parse import urlsplit
 
+from ansible_collections.egi.secrets.plugins.module_utils.cluster.view import HostVars
 from ansible_collections.egi.secrets.plugins.module_utils.node import certificates, pem
 from ansible_collections.egi.secrets.plugins.module_utils.tls import rotation
-
-HostVars = Mapping[str, Any]
 
 
 def external_services(services: Iterable[Mapping[str, str]]) -> list[dict[str, Any]]:

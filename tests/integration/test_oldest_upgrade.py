@@ -42,11 +42,12 @@ def check(tmp_path, versions, *arguments):
 @pytest.mark.parametrize(
     ("versions", "arguments", "expected"),
     [
-        ({"one": "1.6.0", "two": "1.0.0"}, (), "one (1.6.0), two (1.0.0)."),
-        pytest.param({"ns": "1.6.9"}, (), "ns (1.6.9).", marks=pytest.mark.long),
+        ({"one": "1.6.0", "two": "1.0.0"}, (), "one with 1.6.0, two with 1.0.0."),
+        pytest.param({"one": "1.6.9", "two": "1.7.0"}, (), "one with 1.6.9.", marks=pytest.mark.long),
+        pytest.param({"ns": "1.6.9"}, (), "ns with 1.6.9.", marks=pytest.mark.long),
         pytest.param({"one": "1.6.0", "two": VERSION}, ("--limit", "one"), "add it to --limit", marks=pytest.mark.long),
     ],
-    ids=["nodes", "DNS server", "limit"],
+    ids=["nodes", "one node", "DNS server", "limit"],
 )
 def test_an_older_service_is_refused_with_the_commit_to_upgrade_through(tmp_path, versions, arguments, expected):
     last_task = check(tmp_path, versions, *arguments).rpartition("TASK [")[2]

@@ -57,7 +57,7 @@
 - fault: An older server opens data that a newer one has written.
   promise: docs/runbooks/upgrade-cluster.md, downgrade
   file: plugins/module_utils/cluster/rolling.py
-  old: "if new < old:"
+  old: "if new < old and node.wanted != oldest:"
   new: "if not new:"
   test: tests/unit/module_utils/cluster/test_rolling.py::test_version_changes_that_upstream_does_not_support_are_refused
 - fault: An incomplete snapshot is accepted.

@@ -4,10 +4,12 @@ import json
 import os
 import subprocess
 import sys
+from importlib import import_module
 from pathlib import Path
 from typing import Any
 
 ROOT = Path(__file__).resolve().parents[2]
+FILTERS = "ansible_collections.egi.secrets.plugins.filter"
 
 
 def ansible_doc(*arguments: str) -> dict[str, Any]:
@@ -31,3 +33,10 @@ def test_each_filter_is_documented_and_only_the_public_one_is_not_marked_as_inte
     shown = ansible_doc(*listed)
     assert shown.keys() == listed.keys()
     assert "_input" in shown["egi.secrets.web_redirect_uris"]["doc"]["options"]
+
+
+def test_each_filter_has_the_name_of_its_function() -> None:
+    modules = (import_module(f"{FILTERS}.{file.stem}") for file in ROOT.glob("plugins/filter/*.py"))
+    filters = {name: function for module in modules for name, function in module.FilterModule().filters().items()}
+
+    assert {name: function.__name__ for name, function in filters.items() if function.__name__ != name} == {}

@@ -27,8 +27,7 @@
   loop_control:
     label: "{{ item.item }}"
   become: "{{ lab_become }}"
-  register: lab_image_built
-  until: lab_image_built is finished
+  until: _task.result is finished
   retries: 225
   delay: 4
 

@@ -1,9 +1,8 @@
-"""Whether the role vault_config can configure the cluster, and whether it must use the first root token."""
+"""Whether the role vault_config can configure the cluster."""
 
 from __future__ import annotations
 
-import json
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Mapping, Sequence
 from typing import Any
 
 from ..common.quorum import is_majority
@@ -19,9 +18,3 @@ def serves_requests(results: Sequence[Mapping[str, Any]], members: int) -> bool:
     """
     unsealed = sum(field(each, "server", "health", "sealed") is False for each in results)
     return any(field(each, "server", "leader", "is_self") for each in results) or is_majority(unsealed, members)
-
-
-def first_root_token_is_valid(bundles: Iterable[str]) -> bool:
-    """Return whether there is an unseal bundle, and none of its copies (JSON text) records the revocation."""
-    revoked = [json.loads(bundle)["root_token"]["revoked_at"] for bundle in bundles]
-    return bool(revoked) and not any(revoked)

@@ -1,7 +1,7 @@
 """What the role vault_server does on a node, decided from the state that the module node_state has read.
 
-`for_server` needs only that state. `for_deployment` also needs the inventory's TLS files, which a playbook that only
-unseals or repairs a node does not read.
+`server_decisions` needs only that state. `deployment_decisions` also needs the inventory's TLS files, which a
+playbook that only unseals or repairs a node does not read.
 """
 
 from __future__ import annotations
@@ -74,7 +74,7 @@ class DeploymentDecisions(TypedDict):
     certificate_pending: bool  # rotate_tls has work to do on this node
 
 
-def for_server(state: State, *, version: str, binary: str) -> ServerDecisions:
+def server_decisions(state: State, *, version: str, binary: str) -> ServerDecisions:
     """Decide which releases a node uses, and whether its server can use its data.
 
     Args:
@@ -98,7 +98,7 @@ def for_server(state: State, *, version: str, binary: str) -> ServerDecisions:
     }
 
 
-def for_deployment(
+def deployment_decisions(
     state: State,
     *,
     owns_pair: bool,

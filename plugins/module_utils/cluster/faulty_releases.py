@@ -36,7 +36,7 @@ FAULTY: Mapping[str, Mapping[str, Fault]] = {
 }
 
 
-def usable(version: str, product: str) -> str:
+def usable_release(version: str, product: str) -> str:
     """Return the release to use in place of a listed one. Any other version is returned unchanged."""
     fault = FAULTY[product].get(version)
     return fault.use if fault else version

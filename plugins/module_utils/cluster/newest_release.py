@@ -17,7 +17,7 @@ from collections.abc import Iterator, Sequence
 
 from ..common.http_client import FAILURES
 from ..node.version import numbers
-from .faulty_releases import FAULTY, usable
+from .faulty_releases import FAULTY, usable_release
 
 _TIMEOUT = 3  # seconds. Short, because operators wait for the status during an incident.
 _LATEST_RELEASE_URL_RE = re.compile(r"(https://api\.github\.com/repos/[^/]+/[^/]+/releases)/latest/?")
@@ -27,7 +27,7 @@ class UnknownError(Exception):
     """The newest release cannot be read from the URL."""
 
 
-def list_url(url: str) -> str:
+def release_list_url(url: str) -> str:
     """Convert GitHub's latest-release URL to the URL of the release list. Other URLs are returned unchanged."""
     found = _LATEST_RELEASE_URL_RE.fullmatch(url)
     return f"{found[1]}?per_page=10" if found else url
@@ -40,7 +40,7 @@ def newest(url: str, product: str) -> str:
         UnknownError: there is no response, or it has no release.
     """
     try:
-        request = urllib.request.Request(list_url(url), headers={"Accept-Encoding": "gzip"})  # noqa: S310
+        request = urllib.request.Request(release_list_url(url), headers={"Accept-Encoding": "gzip"})  # noqa: S310
         with urllib.request.urlopen(request, timeout=_TIMEOUT) as response:  # noqa: S310 - the inventory may name a file
             content = json.load(gzip.open(response) if response.headers["Content-Encoding"] == "gzip" else response)  # noqa: SIM115
         tags = [
@@ -52,10 +52,10 @@ def newest(url: str, product: str) -> str:
         raise UnknownError(f"Cannot read the newest release from vault_newest_release_url: {error}.") from None
     if not tags:
         raise UnknownError("Cannot read the newest release from vault_newest_release_url: the response has no version.")
-    return max((usable(tag.removeprefix("v"), product) for tag in tags), key=numbers)
+    return max((usable_release(tag.removeprefix("v"), product) for tag in tags), key=numbers)
 
 
-def newer_pattern(version: str, product: str) -> str:
+def newer_release_pattern(version: str, product: str) -> str:
     """Return a regular expression that matches newer release tags, because the blackbox exporter cannot compare versions."""
     ours = numbers(version)
     omitted = [numbers(faulty) for faulty, fault in FAULTY[product].items() if numbers(fault.use) <= ours]

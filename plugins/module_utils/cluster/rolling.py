@@ -115,7 +115,7 @@ def _order(version: str) -> Numbers:
 
 
 def _change_problems(product: Product, node: Node, old: Numbers, new: Numbers) -> list[str]:
-    oldest = faulty_releases.usable(node.running or "", product.name)
+    oldest = faulty_releases.usable_release(node.running or "", product.name)
     if new < old and node.wanted != oldest:
         return [
             f"{node.name} runs {product.title} {node.running} and vault_version is '{node.wanted}', which is older. An "

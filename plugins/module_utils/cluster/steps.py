@@ -2,8 +2,7 @@
 
 from __future__ import annotations
 
-import json
-from collections.abc import Mapping, Sequence
+from collections.abc import Sequence
 from typing import TypedDict
 
 from .view import Hold, HostVars, View, field
@@ -31,14 +30,7 @@ class MembershipHosts(TypedDict):
     participants: list[str]  # members that can be reached, and the host of the next change
 
 
-class AfterRekey(TypedDict):
-    """What the role auto_unseal does after the steps of a rekey."""
-
-    test: bool  # check that the nodes can decrypt their new shares
-    may_remove: bool  # no valid or pending share needs the keys of the nodes
-
-
-def for_restart(view: View, members: Sequence[HostVars], *, holder: str) -> RestartDecisions:
+def restart_decisions(view: View, members: Sequence[HostVars], *, holder: str) -> RestartDecisions:
     """Decide which holds stop a rolling restart, and what an interrupted run has left to do.
 
     Args:
@@ -54,7 +46,7 @@ def for_restart(view: View, members: Sequence[HostVars], *, holder: str) -> Rest
     }
 
 
-def for_abandoned_restore(view: View, hosts: Sequence[HostVars], *, restore_id: str) -> AbandonedRestore:
+def abandoned_restore(view: View, hosts: Sequence[HostVars], *, restore_id: str) -> AbandonedRestore:
     """Decide whether a restore is abandoned. It is not if a node has joined with an empty disk and received its data again.
 
     Args:
@@ -69,7 +61,7 @@ def for_abandoned_restore(view: View, hosts: Sequence[HostVars], *, restore_id: 
     }
 
 
-def for_membership(hosts: Sequence[HostVars], *, peers: Sequence[str], changing: str) -> MembershipHosts:
+def membership_hosts(hosts: Sequence[HostVars], *, peers: Sequence[str], changing: str) -> MembershipHosts:
     """Decide which hosts take part in a change of the members.
 
     Args:
@@ -82,16 +74,3 @@ def for_membership(hosts: Sequence[HostVars], *, peers: Sequence[str], changing:
         "staying": [host["inventory_hostname"] for host in members if host["vault_server_state"]["has_raft_data"]],
         "participants": [host["inventory_hostname"] for host in hosts if host["vault_node_id"] in (*peers, changing)],
     }
-
-
-def after_rekey(bundle: str) -> AfterRekey:
-    """Decide whether the nodes need their keys for auto-unseal.
-
-    Args:
-        bundle: the unseal bundle, as JSON.
-    """
-    content = json.loads(bundle)
-    shares: Sequence[Mapping[str, str]] = content["shares"]
-    finished = content.get("pending") is None
-    nodes_hold_shares = any(share["operator"].startswith("node:") for share in shares)
-    return {"test": finished and nodes_hold_shares, "may_remove": finished and not nodes_hold_shares}

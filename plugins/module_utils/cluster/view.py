@@ -1,6 +1,6 @@
 """The view of the cluster: which node is active, and which members are sealed, down, absent or held.
 
-Tasks collect results, `of_cluster` combines them, and later tasks act on its fields.
+Tasks collect results, `cluster_view` combines them, and later tasks act on its fields.
 """
 
 from __future__ import annotations
@@ -63,7 +63,7 @@ class View(TypedDict):
     held: NotRequired[dict[str, Hold]]  # by site name, without the sites that have left the inventory
 
 
-def of_cluster(
+def cluster_view(
     members: Sequence[str],
     hostvars: Mapping[str, HostVars],
     in_play: Sequence[str],

@@ -16,7 +16,7 @@ class FirstCheck(TypedDict):
     cnames: dict[str, str]  # the generic names that are CNAMEs in DNS, with their targets
 
 
-def judge(result: Mapping[str, Any], sites: Sequence[str] = ()) -> FirstCheck:
+def judge_first_check(result: Mapping[str, Any], sites: Sequence[str] = ()) -> FirstCheck:
     """Judge a checker by its report. A checker that has printed no report has made no check, and shows nothing else.
 
     Args:

@@ -12,7 +12,7 @@ _HOST_NAME_RE = re.compile(r"[a-z0-9_-]+(\.[a-z0-9_-]+)*\.?", re.IGNORECASE)
 _FAILOVER_ONLY_FIELDS = ("candidates", "dyndns_host", "dyndns_url", "dns_servers", "dns_primary")
 
 
-def movable(names: Iterable[Entry] | None, dyndns_url: str | None) -> list[Entry]:
+def movable_names(names: Iterable[Entry] | None, dyndns_url: str | None) -> list[Entry]:
     """Return the generic names that the checkers move: all except aliases, or none if no DynDNS service is configured.
 
     Args:
@@ -28,7 +28,7 @@ def aliases(names: Iterable[Entry] | None) -> dict[str, str]:
     return {entry["name"]: entry["alias_of"] for entry in names or () if entry.get("alias_of")}
 
 
-def problems(names: Sequence[Entry]) -> list[str]:
+def name_problems(names: Sequence[Entry]) -> list[str]:
     """Return a message for each invalid entry of endpoint_names. These checks apply even without a DynDNS service."""
     host_names = [str(entry.get("name") or "") for entry in names]
     messages = [

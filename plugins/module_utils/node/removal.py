@@ -15,7 +15,7 @@ class Removal(TypedDict):
     paths: list[str]  # to delete, in this order
 
 
-def plan(search: Mapping[str, Any], *, marker: str, unit_files: Sequence[str], paths: Sequence[str]) -> Removal:
+def removal_plan(search: Mapping[str, Any], *, marker: str, unit_files: Sequence[str], paths: Sequence[str]) -> Removal:
     """Decide which units to stop, and which paths to delete.
 
     Args:

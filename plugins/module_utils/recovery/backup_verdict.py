@@ -105,7 +105,7 @@ def first_sender(probes: Mapping[str, Result | None]) -> str:
     return next((node for node, probe in probes.items() if probe and probe.get("rc") == 0), "")
 
 
-def attempt(sender: str, found: Verdict | None, warnings: Sequence[str]) -> Attempt:
+def backup_attempt(sender: str, found: Verdict | None, warnings: Sequence[str]) -> Attempt:
     """Summarise an attempt to take a backup where that is possible.
 
     Args:

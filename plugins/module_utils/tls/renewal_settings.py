@@ -10,7 +10,7 @@ from typing import Any
 _SHORTEST, _LONGEST = 10, 86400  # allowed range for the renewal timer, in seconds
 
 
-def problems(settings: Mapping[str, Any]) -> list[str]:
+def node_certificate_problems(settings: Mapping[str, Any]) -> list[str]:
     """Return a message for each invalid setting. Settings for certificate sources that the node does not use are ignored.
 
     Args:

@@ -16,7 +16,7 @@ _DNS_NAME_RE = re.compile("([a-z0-9]([a-z0-9-]*[a-z0-9])?[.])+[a-z][a-z0-9-]*$")
 _TSIG_KEY_RE = re.compile("([A-Za-z0-9+/]{4}){10,}([A-Za-z0-9+/]{2}==|[A-Za-z0-9+/]{3}=)?$")  # base64 of 30 bytes or more
 
 
-def problems(settings: Mapping[str, Any]) -> list[str]:
+def user_dns_problems(settings: Mapping[str, Any]) -> list[str]:
     """Return a message for each mistake.
 
     Args:

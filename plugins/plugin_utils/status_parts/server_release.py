@@ -22,7 +22,7 @@ def report(part_input: PartInput) -> Report:
     running = {node["vault_server_state"]["versions"]["running"] for node in nodes if node.get("vault_server_state")}
     for version in sorted(filter(None, running)):
         if fault := faulty_releases.description(version, product := nodes[0]["vault_product"]):
-            use = faulty_releases.usable(version, product)
+            use = faulty_releases.usable_release(version, product)
             remedy = f"Set vault_version to {use}, and run egi.secrets.operate.upgrade_cluster."
             result.findings.append(RELEASE_FAULTY.found(f"The servers run {version}. {fault} {remedy}"))
     if not (url := nodes and nodes[0].get("vault_newest_release_url")):

@@ -41,7 +41,7 @@ def _has_checkers(task: Operation) -> bool:
         task.optional_variable("endpoint_failover_names"),
         task.optional_variable("endpoint_failover_dyndns_url"),
     )
-    return bool(generic_names.movable(names, url))
+    return bool(generic_names.movable_names(names, url))
 
 
 def check_logins(task: Operation) -> Findings:

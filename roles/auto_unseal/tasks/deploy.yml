@@ -48,10 +48,7 @@
   ansible.builtin.command:
     argv: ["{{ __auto_unseal_command }}", public-key]
     removes: "{{ __auto_unseal_config_dir }}/settings.json"  # missing in check mode on a new host
-  register: __auto_unseal_key
+  register:
+    auto_unseal_public_key: _task.result.stdout if 'BEGIN PGP' in _task.result.stdout | default('') else ''
   changed_when: false
   check_mode: false
-
-- name: Set the node's public key
-  ansible.builtin.set_fact:
-    auto_unseal_public_key: "{{ __auto_unseal_key.stdout if 'BEGIN PGP' in __auto_unseal_key.stdout else '' }}"

@@ -49,6 +49,7 @@
 - name: Read the keys of the hosts that are not in this run
   ansible.builtin.slurp:
     src: "{{ __backup_config_dir }}/{{ item }}"
+    armor: false
   loop: [settings.json, known_hosts, .ssh/authorized_keys]
   register: __backup_installed
   failed_when: __backup_installed is failed and 'not found' not in __backup_installed.msg  # a new host has no files yet

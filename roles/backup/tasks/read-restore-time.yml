@@ -2,12 +2,9 @@
 - name: Read the time of the last restore
   ansible.builtin.command:
     argv: [grep, --no-filename, -sxE, "[0-9]+([.][0-9]+)?", "{{ __backup_state_dir }}/restored", "{{ __backup_state_dir }}/restore-missed"]
-  register: __backup_restores
+  register:
+    # Times in the future are ignored, because a wrong clock would make all backups look older than the restore.
+    __backup_restored: (_task.result.stdout_lines | default([]) + [0]) | map('float') | select('le', now().timestamp()) | max
   changed_when: false
   failed_when: false  # usually there are no such files. The backup job reports one that it cannot read
   check_mode: false
-
-# A time from a wrong clock would make all backups look older than the restore.
-- name: Ignore times in the future
-  ansible.builtin.set_fact:
-    __backup_restored: "{{ (__backup_restores.stdout_lines | default([]) + [0]) | map('float') | select('le', now().timestamp()) | max }}"

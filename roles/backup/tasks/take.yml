@@ -37,5 +37,5 @@
   vars:
     __backup_found: >-
       {{ __backup_in_run | map('extract', hostvars)
-         | egi.secrets.backup_verdict(inventory_hostname, __backup_request if __backup_take_new else none) }}
+         | egi.secrets.judge_backup(inventory_hostname, __backup_request if __backup_take_new else none) }}
   run_once: true

@@ -35,9 +35,9 @@ __backup_members_in_run: "{{ groups['vault'] | select('in', ansible_play_hosts) 
 # Hosts that have not reported their keys in this run, and the installed files, from which the templates copy their entries.
 __backup_absent: >-
   {{ __backup_hosts | map('extract', hostvars) | rejectattr('backup_host', 'defined') | map(attribute='inventory_hostname') }}
-__backup_installed_settings: "{{ __backup_installed.results[0].content | default('') | b64decode | default('{}', true) | from_json }}"
-__backup_installed_known_hosts: "{{ (__backup_installed.results[1].content | default('') | b64decode).splitlines() }}"
-__backup_installed_authorized_keys: "{{ (__backup_installed.results[2].content | default('') | b64decode).splitlines() }}"
+__backup_installed_settings: "{{ __backup_installed.results[0].content | default('{}', true) | from_json }}"
+__backup_installed_known_hosts: "{{ (__backup_installed.results[1].content | default('')).splitlines() }}"
+__backup_installed_authorized_keys: "{{ (__backup_installed.results[2].content | default('')).splitlines() }}"
 __backup_others: "{{ __backup_hosts | reject('eq', inventory_hostname) }}"
 __backup_unreached: >-
   {{ ansible_play_hosts | map('extract', hostvars, '__backup_reach') | map(attribute='stdout_lines', default=[]) | flatten }}

@@ -11,6 +11,7 @@
 - name: Read the new TSIG key
   ansible.builtin.slurp:
     src: /etc/bind/operator.key
+    armor: false
   register: __dns_server_key_file
   no_log: "{{ hide_secrets }}"
   when: not (ansible_check_mode and __dns_server_new_key is changed)

@@ -14,6 +14,7 @@
 - name: Read this role's TSIG key
   ansible.builtin.slurp:
     src: /etc/bind/operator.key
+    armor: false
   register: __dns_server_key_file
   failed_when: false  # the next task creates it
   no_log: "{{ hide_secrets }}"
@@ -50,8 +51,7 @@
   ansible.builtin.command:
     argv: [rndc, reconfig]
   changed_when: __dns_server_configured is changed or __dns_server_missing_zones | length > 0
-  register: __dns_server_reconfigured
-  until: __dns_server_reconfigured is succeeded
+  until: _task.result is succeeded
   retries: 30
   delay: 1
 
@@ -78,10 +78,9 @@
     argv: >-
       {{ ['dig', '+time=1', '+tries=1', '+norecurse', '+noall', '+comments', '+answer', '@' ~ dns_server_address]
          + __dns_server_zone_names | product(['SOA']) | flatten }}
-  register: __dns_server_answer
   changed_when: false
   check_mode: false
-  until: __dns_server_answer.stdout | regex_findall('flags:[a-z ]* aa[ ;].* ANSWER. 1,') | length == __dns_server_zone_names | length
+  until: _task.result.stdout | regex_findall('flags:[a-z ]* aa[ ;].* ANSWER. 1,') | length == __dns_server_zone_names | length
   retries: 60
   delay: 1
   when: not ansible_check_mode and __dns_server_zone_names | length > 0

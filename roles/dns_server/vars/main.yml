@@ -11,7 +11,7 @@ __dns_server_exempt: "{{ dns_server_rate_limit_exempt + __dns_server_hosts | map
 
 __dns_server_installed: "{{ __dns_server_packages is not changed }}"  # whether it was installed before this run
 # TSIG key for the updates of this role. It is created on the primary and stays there.
-__dns_server_operator_key: "{{ __dns_server_key_file.content | default('') | b64decode | trim }}"
+__dns_server_operator_key: "{{ __dns_server_key_file.content | default('') | trim }}"
 __dns_server_missing_zones: "{{ __dns_server_zone_names | difference(__dns_server_has_zones) if __dns_server_is_primary else [] }}"
 __dns_server_unreachable: "{{ groups['dns'] | difference(ansible_play_hosts) }}"
 # Addresses of the secondaries that had the zone dns_zone in the preflight. Those that have left the run since then come last.

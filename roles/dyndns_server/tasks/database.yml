@@ -19,9 +19,8 @@
         psql -qtAc "REVOKE CONNECT ON DATABASE $0 FROM PUBLIC"
       - dyndns
     chdir: /
-  register: __dyndns_server_database
-  changed_when: __dyndns_server_database.stdout | length > 0
-  until: __dyndns_server_database.rc == 0
+  changed_when: _task.result.stdout | length > 0
+  until: _task.result.rc == 0
   retries: 10
   delay: 1
 
@@ -29,6 +28,5 @@
   ansible.builtin.command:
     argv: "{{ __dyndns_server_manage + ['-P', '-m', 'django', 'migrate', '--no-input'] }}"
     chdir: /
-  register: __dyndns_server_migrated
-  changed_when: "'Applying' in __dyndns_server_migrated.stdout"
+  changed_when: "'Applying' in _task.result.stdout"
   when: not ansible_check_mode

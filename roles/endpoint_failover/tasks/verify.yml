@@ -5,7 +5,7 @@
   changed_when: false
   failed_when: false  # the command fails until the first check has run; the next task reports a missing check
   check_mode: false
-  until: (__endpoint_failover_first_status | egi.secrets.first_check).made
+  until: (__endpoint_failover_first_status | egi.secrets.judge_first_check).made
   retries: 90
   delay: 1
   when:
@@ -15,7 +15,7 @@
 
 - name: Check that the checker runs
   ansible.builtin.assert:
-    that: (__endpoint_failover_first_status | egi.secrets.first_check).made
+    that: (__endpoint_failover_first_status | egi.secrets.judge_first_check).made
     fail_msg: >-
       The checker on {{ inventory_hostname }} made no check within 90 s
       ({{ __endpoint_failover_first_status.stderr | default('') | trim }}). Run `journalctl -t endpoint-failover` there. If it shows no
@@ -31,7 +31,8 @@
   changed_when: false
   failed_when: false  # a checker that does not report must not stop the deployment of the others; show_status lists it
   until: >-
-    (__endpoint_failover_joined_status | egi.secrets.first_check(ansible_play_hosts | map('extract', hostvars, 'site_name'))).unheard == []
+    (__endpoint_failover_joined_status
+     | egi.secrets.judge_first_check(ansible_play_hosts | map('extract', hostvars, 'site_name'))).unheard == []
   retries: 30
   delay: 2
   when:
@@ -67,7 +68,7 @@
   vars:
     __endpoint_failover_latest: >-
       {{ __endpoint_failover_first_status if __endpoint_failover_joined_status is skipped else __endpoint_failover_joined_status }}
-    __endpoint_failover_cnames: "{{ (__endpoint_failover_latest | egi.secrets.first_check).cnames }}"
+    __endpoint_failover_cnames: "{{ (__endpoint_failover_latest | egi.secrets.judge_first_check).cnames }}"
   run_once: true
   when: __endpoint_failover_first_status is not skipped and not ansible_check_mode
 

@@ -12,8 +12,7 @@
       umask 022 && {{ (python_environment_home ~ '/bin/python') | quote }} -I -m compileall
       {{ (__fedcloud_client_packages ~ '/egi_secrets_client') | quote }}
       {{ (__fedcloud_client_packages ~ '/fedcloudclient_mend') | quote }}
-  register: __fedcloud_client_compiled
-  changed_when: "'Compiling' in __fedcloud_client_compiled.stdout"
+  changed_when: "'Compiling' in _task.result.stdout"
 
 - name: Write the settings, and the commands fedcloud and secrets-for-vm
   egi.secrets.host_files:

@@ -25,14 +25,12 @@
 - name: Remove the links to undeclared CAs from the system's CA store
   ansible.builtin.command:
     argv: [find, "{{ __fedcloud_client_ca_store }}", -xtype, l, -lname, "*{{ __fedcloud_client_ca_prefix }}*", -print, -delete]
-  register: __fedcloud_client_old_links
-  changed_when: __fedcloud_client_old_links.stdout | length > 0
+  changed_when: _task.result.stdout | length > 0
 
 - name: Update the system's CA store
   ansible.builtin.command:
     argv: [update-ca-certificates]
-  register: __fedcloud_client_store
-  changed_when: __fedcloud_client_store.stdout is not search('(?m)^0 added, 0 removed')
+  changed_when: _task.result.stdout is not search('(?m)^0 added, 0 removed')
 
 # update-ca-certificates does this only if it has added a CA.
 - name: Update the links by hash in the CA store

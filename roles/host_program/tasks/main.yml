@@ -66,8 +66,7 @@
     chdir: /
   vars:
     __host_program_python_files: "{{ __host_program_package | selectattr('content', 'defined') | map(attribute='path') }}"
-  register: __host_program_compiled
-  changed_when: __host_program_compiled.stdout | length > 0
+  changed_when: _task.result.stdout | length > 0
   when:
     - not ansible_check_mode
     - __host_program_written is changed or __host_program_state.compiled | symmetric_difference(__host_program_python_files) != []

@@ -7,7 +7,6 @@
             '!', '-user', __host_program_owner, '(', '-type', 'd', '-o', '-links', '1', ')', '-print']
          + ([] if ansible_check_mode else ['-execdir', 'chown', '--no-dereference', __host_program_owner ~ ':', '{}', '+']) }}
     chdir: /
-  register: __host_program_owners
-  changed_when: __host_program_owners.stdout | length > 0
-  failed_when: __host_program_owners.rc != 0 and not ansible_check_mode  # check mode has not created the directories
+  changed_when: _task.result.stdout | length > 0
+  failed_when: _task.result.rc != 0 and not ansible_check_mode  # check mode has not created the directories
   check_mode: false

@@ -2,6 +2,7 @@
 - name: Read the firewall files of the old hosts
   ansible.builtin.slurp:
     src: /etc/secrets-migration-fence.nft
+    armor: false
   delegate_to: "{{ item }}"
   loop: "{{ __migration_old_up }}"
   run_once: true
@@ -18,4 +19,4 @@
   loop_control: { label: "{{ item.item }}" }
   run_once: true
   vars:
-    __migration_reached: "{{ item.content | b64decode | regex_findall('(?m)^# Host: (.+)$') }}"
+    __migration_reached: "{{ item.content | regex_findall('(?m)^# Host: (.+)$') }}"

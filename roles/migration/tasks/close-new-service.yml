@@ -13,7 +13,7 @@
 
         - name: Check that no user has written to the new service
           egi.secrets.check_no_writes:
-            bundle: "{{ migration_bundle.content | b64decode }}"
+            bundle: "{{ migration_bundle.content }}"
             snapshot: "{{ migration_snapshot_file }}"
           run_once: true
   rescue:

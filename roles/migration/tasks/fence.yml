@@ -12,8 +12,7 @@
   delegate_to: "{{ item }}"
   loop: "{{ __migration_old_up if migration_side == 'old' else __migration_new_up }}"
   run_once: true
-  register: __migration_fenced
-  failed_when: __migration_fenced is failed and (migration_closed or 'not find' not in __migration_fenced.msg | default(''))
+  failed_when: _task.result is failed and (migration_closed or 'not find' not in _task.result.msg | default(''))
 
 # Each node checks itself, without delegation. Only the firewall of a new node has this chain.
 - name: Check that each new node has loaded its firewall

@@ -3,7 +3,7 @@
 
 - name: Save the unseal bundle on this controller
   ansible.builtin.copy:
-    content: "{{ migration_bundle.content | b64decode }}"
+    content: "{{ migration_bundle.content }}"
     dest: "{{ vault_cluster_bundle_file | expanduser | realpath }}"
     mode: "0600"
     force: false

@@ -43,8 +43,7 @@
     name: "{{ __migration_profile.unit }}"
     state: stopped
     enabled: false
-  register: __migration_disabled  # a host that was reinstalled has no server
-  failed_when: __migration_disabled is failed and 'not find' not in __migration_disabled.msg | default('')
+  failed_when: _task.result is failed and 'not find' not in _task.result.msg | default('')  # a reinstalled host has no server
 
 # The bundle is needed for the backups of the abandoned cluster, but would block the next migration if it stayed in place.
 - name: Move this controller's unseal bundle away
@@ -62,8 +61,7 @@
     argv: [bash, -s, "{{ __migration_data_dir }}", "{{ __migration_profile.paths.config_dir }}", "{{ __migration_kept_dir }}"]
     stdin: "{{ lookup('ansible.builtin.file', 'keep-data') }}"
     removes: "{{ __migration_data_dir }}"
-  register: __migration_kept
-  changed_when: __migration_kept is changed and __migration_kept.stdout | length > 0
+  changed_when: _task.result is changed and _task.result.stdout | length > 0
 
 - name: Empty the data directory for the next migration
   ansible.builtin.import_tasks: wipe.yml

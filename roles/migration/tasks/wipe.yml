@@ -3,8 +3,7 @@
   ansible.builtin.systemd_service:
     name: "{{ __migration_profile.unit }}"
     state: stopped
-  register: __migration_stopped
-  failed_when: __migration_stopped is failed and 'not find' not in __migration_stopped.msg | default('')
+  failed_when: _task.result is failed and 'not find' not in _task.result.msg | default('')
 
 - name: Delete the copy and its unseal bundle
   ansible.builtin.shell:
@@ -13,5 +12,4 @@
       rm --force --verbose {{ __migration_bundle | quote }}
       test ! -d {{ __migration_data_dir | quote }} || find {{ __migration_data_dir | quote }} -mindepth 1 -print -delete
       systemctl reset-failed {{ __migration_profile.unit }} || true  # the unit allows five starts in five minutes
-  register: __migration_wiped
-  changed_when: __migration_wiped.stdout | length > 0
+  changed_when: _task.result.stdout | length > 0

@@ -50,7 +50,7 @@ __migration_old_scripts: "{{ __migration_scripts.results | egi.secrets.scripts_w
 __migration_all_uses: >-
   {{ dict(groups['vault'] | zip(groups['vault'] | map('extract', hostvars) | map(attribute='__migration_uses.content', default=''))) }}
 __migration_without_uses: "{{ __migration_all_uses | dict2items | rejectattr('value') | map(attribute='key') }}"
-__migration_known_uses: "{{ __migration_all_uses.values() | select | map('b64decode') | map('from_json') | list }}"
+__migration_known_uses: "{{ __migration_all_uses.values() | select | map('from_json') | list }}"
 __migration_unknown_uses: >-
   {{ ['The last uses of old logins on ' ~ __migration_without_uses | join(', ') ~ ' are not known.'] if __migration_without_uses else [] }}
 __migration_uses_note: "{{ __migration_unknown_uses if __migration_open.notes | default([]) | length > 1 else [] }}"

@@ -21,9 +21,8 @@
 - name: Remove the user of rsyslog from the group of the node's key
   ansible.builtin.command:
     argv: [gpasswd, --delete, "{{ __monitoring_rsyslog_user }}", "{{ __monitoring_profile.user }}"]
-  register: __monitoring_rsyslog_left
-  changed_when: __monitoring_rsyslog_left.rc == 0
-  failed_when: __monitoring_rsyslog_left.rc not in [0, 3]  # 3: the user is not in the group
+  changed_when: _task.result.rc == 0
+  failed_when: _task.result.rc not in [0, 3]  # 3: the user is not in the group
   when: __monitoring_rsyslog_user | length > 0
 
 - name: Remove the rules for AppArmor

@@ -13,7 +13,7 @@
       - path: /etc/default/prometheus
         content: >
           ARGS="--web.listen-address={{ monitoring_server_address }}:9090
-          --storage.tsdb.retention.time={{ monitoring_server_retention | egi.secrets.duration }}
+          --storage.tsdb.retention.time={{ monitoring_server_retention | egi.secrets.duration_text }}
           --web.console.templates=/etc/prometheus/consoles --web.console.libraries=/etc/prometheus/console_libraries"
       - path: /etc/default/prometheus-alertmanager
         content: |
@@ -52,8 +52,7 @@
 - name: Wait until Prometheus responds
   ansible.builtin.uri:
     url: "http://{{ monitoring_server_address }}:9090/-/ready"
-  register: __monitoring_server_ready
-  until: __monitoring_server_ready is succeeded
+  until: _task.result is succeeded
   retries: 60
   delay: 2
   when: not ansible_check_mode

@@ -1,7 +1,7 @@
 # Changes nothing, and needs no cluster.
 - name: Validate the retention
   ansible.builtin.assert:
-    that: monitoring_server_retention | string is match('.*[a-z]$') and monitoring_server_retention | egi.secrets.duration | length > 0
+    that: monitoring_server_retention | string is match('.*[a-z]$') and monitoring_server_retention | egi.secrets.duration_text | length > 0
     fail_msg: "monitoring_server_retention is '{{ monitoring_server_retention }}'. Set it to a duration, such as 90d. Nothing was changed."
     quiet: true
 

@@ -9,13 +9,10 @@
   loop: "{{ endpoint_failover_names | default([]) }}"
   loop_control: { label: "{{ item.name }}" }
   run_once: true
-  register: __node_certificate_names
+  register:
+    __node_certificate_names_in_use: _task.loop_result.results | default([]) | selectattr('msg', 'defined') | map(attribute='item.name')
   failed_when: false  # the result decides on the next tasks
   when: not node_certificate_take_names | egi.secrets.boolean
-
-- name: List the generic names that are in use
-  ansible.builtin.set_fact:
-    __node_certificate_names_in_use: "{{ __node_certificate_names.results | selectattr('msg', 'defined') | map(attribute='item.name') }}"
 
 - name: Report generic names that were not moved
   ansible.builtin.debug:

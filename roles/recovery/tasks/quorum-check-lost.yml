@@ -8,7 +8,7 @@
     quiet: true
   run_once: true
   vars:
-    unknown: "{{ (__recovery_lost_vars | egi.secrets.lost_hosts).not_examined }}"
+    unknown: "{{ (__recovery_lost_vars | egi.secrets.sort_lost_hosts).not_examined }}"
 
 # Test from this host and from the controller, because a network failure may affect one of them.
 - name: Check whether the lost servers respond
@@ -43,7 +43,7 @@
       off, and run this again. Nothing was changed.
     quiet: true
   vars:
-    alive: "{{ (__recovery_lost_vars | egi.secrets.lost_hosts(__recovery_answers.results + __recovery_answers_here.results)).alive }}"
+    alive: "{{ (__recovery_lost_vars | egi.secrets.sort_lost_hosts(__recovery_answers.results + __recovery_answers_here.results)).alive }}"
 
 - name: Require that the lost hosts are wiped or isolated, if auto-unseal is installed
   ansible.builtin.include_role:
@@ -51,4 +51,4 @@
     tasks_from: require-fenced
   vars:
     auto_unseal_lost: "{{ __recovery_lost }}"
-    auto_unseal_unfenced: "{{ (__recovery_lost_vars | egi.secrets.lost_hosts).down | reject('in', __recovery_fenced) }}"
+    auto_unseal_unfenced: "{{ (__recovery_lost_vars | egi.secrets.sort_lost_hosts).down | reject('in', __recovery_fenced) }}"

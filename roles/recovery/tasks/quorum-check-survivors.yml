@@ -50,6 +50,7 @@
 - name: Read the configuration of the server
   ansible.builtin.slurp:
     src: "{{ __recovery_config_dir }}/{{ __recovery_profile.config_file }}"
+    armor: false
   register: __recovery_configuration
 
 - name: Check that all other members are listed as lost
@@ -60,7 +61,7 @@
       -e lost=. If not, put them into the group vault. Nothing was changed.
     quiet: true
   vars:
-    members: "{{ __recovery_configuration.content | b64decode | regex_findall('leader_api_addr *= *\"([^\"]+)\"') }}"
+    members: "{{ __recovery_configuration.content | regex_findall('leader_api_addr *= *\"([^\"]+)\"') }}"
     unnamed: "{{ members | difference((groups['vault'] + __recovery_lost) | map('extract', hostvars, 'vault_api_address')) }}"
 
 - name: Check that this node is not active

@@ -7,5 +7,4 @@
   ansible.builtin.command:
     argv: [bash, -s, "{{ __recovery_data_dir }}"]
     stdin: "{{ lookup('ansible.builtin.file', 'copy-data') }}"
-  register: __recovery_copied
-  changed_when: __recovery_copied.stdout | length > 0
+  changed_when: _task.result.stdout | length > 0

@@ -30,8 +30,7 @@
   egi.secrets.check_drain:
     site: "{{ hostvars[item].site_name }}"
   loop: "{{ rolling_restart_plan.order[:1] if rolling_restart_takeover.repairs else rolling_restart_plan.order }}"
-  loop_control: { break_when: [__rolling_restart_drainable is failed] }
+  loop_control: { break_when: [_task.result is failed] }
   run_once: true
-  register: __rolling_restart_drainable
   # Check mode has not ended the hold of an interrupted run.
   when: not (ansible_check_mode and __rolling_restart_decided.own_holds)

@@ -5,8 +5,7 @@
     name: "{{ __vault_server_profile.unit }}"
     state: stopped
     enabled: false
-  register: __vault_server_stopped
-  failed_when: __vault_server_stopped is failed and 'not find' not in __vault_server_stopped.msg | default('')
+  failed_when: _task.result is failed and 'not find' not in _task.result.msg | default('')
 
 - name: Remove the database
   ansible.builtin.file:
@@ -30,9 +29,8 @@
     argv:
       [find, "{{ __vault_server_paths.config_dir }}", -maxdepth, "1", "(", -name, "unseal-bundle*.json*", -o, -name, root-attempt.json,
        ")", -print, -delete]
-  register: __vault_server_removed_records
-  changed_when: __vault_server_removed_records.stdout | length > 0
-  failed_when: __vault_server_removed_records is failed and 'No such file' not in __vault_server_removed_records.stderr | default('')
+  changed_when: _task.result.stdout | length > 0
+  failed_when: _task.result is failed and 'No such file' not in _task.result.stderr | default('')
   when: vault_server_wipe
 
 # Late, because the Raft log shows that the host has data: after an interruption, the next run continues. The directory itself stays;
@@ -40,9 +38,8 @@
 - name: Remove the Raft log and all other data
   ansible.builtin.command:
     argv: [find, "{{ vault_server_data_dir }}", -mindepth, "1", "!", -path, "{{ vault_server_data_dir }}/restore.json", -print, -delete]
-  register: __vault_server_removed_data
-  changed_when: __vault_server_removed_data.stdout | length > 0
-  failed_when: __vault_server_removed_data is failed and 'No such file' not in __vault_server_removed_data.stderr | default('')
+  changed_when: _task.result.stdout | length > 0
+  failed_when: _task.result is failed and 'No such file' not in _task.result.stderr | default('')
   when: vault_server_wipe
 
 # Last, so that the record describes the data for as long as any is left.

@@ -1,12 +1,10 @@
 # The members come from the active node's autopilot gauges, which need no token. They show a removed member for up to a minute.
 - name: Wait until autopilot no longer lists removed members
   egi.secrets.run_module: {module: egi.secrets.node_state, options: "{{ __vault_server_state_options }}"}
-  register: __vault_server_answer
+  register:
+    __vault_server_answer: _task.result
+    vault_server_state: _task.result.state | default(vault_server_state)
   until: __vault_server_doubtful_members | length == 0
   retries: 14
   delay: 5
   failed_when: false  # the next task of the caller fails, with the reason
-
-- name: Set the state of the node
-  ansible.builtin.set_fact:
-    vault_server_state: "{{ __vault_server_answer.state }}"

@@ -34,7 +34,7 @@ def ceremony(unsealed):
 def unseal(ceremony, tmp_path):
     """Runs the playbook with enough shares, and returns its exit code and its output."""
     need_user_namespaces()
-    profile = products.profile("openbao")
+    profile = products.product_profile("openbao")
     paths = {name: f"{HERE}/{name}" for name in profile["paths"]}
     profile["paths"] = paths | {"config_dir": HERE, "data_dir": f"{HERE}/raft", "socket": f"{HERE}/bao.sock"}
     variables = {

@@ -56,7 +56,7 @@ class Hosts:
         self._environment(server)
         shutil.copytree(self.ceremony.controller, home / "etc")
         (home / "etc/server.hcl").write_text((home / "server.hcl").read_text() + TELEMETRY)
-        profile = products.profile("openbao")
+        profile = products.product_profile("openbao")
         paths = {name: f"{home}/{name}" for name in profile["paths"]}
         paths |= {"config_dir": f"{home}/etc", "data_dir": f"{home}/raft", "socket": str(server.socket)}
         return {

@@ -10,7 +10,7 @@ def test_an_unknown_product_is_refused_with_the_known_names() -> None:
 
 @pytest.mark.parametrize("name", ["openbao", "vault"])
 def test_a_product_profile_has_all_fields_of_the_product(name: str) -> None:
-    profile = products.profile(name)
+    profile = products.product_profile(name)
 
     assert profile["unit"] == f"{name}.service"
     assert set(products.Product.__dataclass_fields__) < set(profile)

@@ -1,6 +1,4 @@
-"""When the role vault_config configures the cluster, and when it uses the first root token."""
-
-import json
+"""When the role vault_config configures the cluster."""
 
 import pytest
 
@@ -17,10 +15,3 @@ def test_a_node_that_is_absent_skipped_down_or_sealed_does_not_count_for_the_maj
     assert configurable.serves_requests([ACTIVE, *others], 3)
     assert configurable.serves_requests([UNSEALED, UNSEALED, *others], 3)
     assert not configurable.serves_requests([UNSEALED, *others], 3)
-
-
-@pytest.mark.parametrize(("revoked", "valid"), [([], False), ([None, None], True), ([None, "2027-01-05"], False)])
-def test_one_copy_that_records_the_revocation_is_enough(revoked, valid):
-    bundles = [json.dumps({"root_token": {"revoked_at": each}}) for each in revoked]
-
-    assert configurable.first_root_token_is_valid(bundles) is valid

@@ -27,12 +27,12 @@ INVENTORY: Any = {"owns_pair": False, "some_own_pairs": False, "tls_files": [CA,
 
 
 def server(**changes):
-    return decisions.for_server(STATE | changes, version="2.7.2", binary=BINARY)
+    return decisions.server_decisions(STATE | changes, version="2.7.2", binary=BINARY)
 
 
 def steps(state, **inventory):
     """Return the names of the deployment's decisions that are true."""
-    return {name for name, taken in decisions.for_deployment(STATE | state, **INVENTORY | inventory).items() if taken}
+    return {name for name, taken in decisions.deployment_decisions(STATE | state, **INVENTORY | inventory).items() if taken}
 
 
 def tls(**changes):

@@ -45,8 +45,8 @@ def test_response_without_a_release_is_an_error(tmp_path, response):
 
 def test_the_release_list_replaces_the_latest_release_url_only_for_github():
     releases = "https://api.github.com/repos/openbao/openbao/releases"
-    assert newest_release.list_url(f"{releases}/latest") == f"{releases}?per_page=10"
-    assert newest_release.list_url("https://mirror.test/releases/latest") == "https://mirror.test/releases/latest"
+    assert newest_release.release_list_url(f"{releases}/latest") == f"{releases}?per_page=10"
+    assert newest_release.release_list_url("https://mirror.test/releases/latest") == "https://mirror.test/releases/latest"
 
 
 @pytest.mark.parametrize(
@@ -70,14 +70,17 @@ def test_the_alert_pattern_matches_exactly_the_higher_versions(monkeypatch, faul
     monkeypatch.setitem(FAULTY, "openbao", {text(each): Fault("", text(use)) for each, use in faulty.items()})
     versions = list(itertools.product((1, 2, 10), (0, 7, 9, 19, 20), (0, 9, 10, 28, 100)))
     for ours in versions:
-        pattern = re.compile(newest_release.newer_pattern(text(ours), "openbao"))
+        pattern = re.compile(newest_release.newer_release_pattern(text(ours), "openbao"))
         found = [version for version in versions if pattern.search(f'"tag_name":"v{text(version)}"')]
         assert found == [version for version in versions if faulty.get(version, version) > ours]
 
 
 @pytest.mark.parametrize(("version", "is_behind"), [("2.9.3", True), ("2.10.0", False)])
 def test_the_alert_pattern_ignores_backports_prereleases_and_free_text(version, is_behind):
-    assert bool(re.search(newest_release.newer_pattern(version, "openbao"), json.dumps(RELEASES, indent=2))) == is_behind
+    assert (
+        bool(re.search(newest_release.newer_release_pattern(version, "openbao"), json.dumps(RELEASES, indent=2)))
+        == is_behind
+    )
 
 
 def test_the_manual_has_the_alert_pattern_for_the_version_of_the_example():
@@ -85,4 +88,4 @@ def test_the_manual_has_the_alert_pattern_for_the_version_of_the_example():
     version = re.search(r"(?m)^vault_version: (\S+)", example)[1]
     probe = yaml.safe_load(Page("docs/prometheus.md").block("newest_release:"))["newest_release"]["http"]
 
-    assert probe["fail_if_body_matches_regexp"] == [newest_release.newer_pattern(version, "openbao")]
+    assert probe["fail_if_body_matches_regexp"] == [newest_release.newer_release_pattern(version, "openbao")]

@@ -1,6 +1,5 @@
 """The decisions of the operations on the cluster."""
 
-import json
 from typing import Any
 
 import pytest
@@ -30,13 +29,13 @@ def host(name: str, state: dict[str, Any] | None) -> dict[str, Any]:
 def test_a_restart_reads_the_nodes_again_unless_all_were_unsealed(state: dict[str, Any] | None, again: bool) -> None:
     members = [host("a", {"server": {"health": {"sealed": False}}}), host("b", state)]
 
-    assert steps.for_restart(VIEW, members, holder="us")["read_again"] is again
+    assert steps.restart_decisions(VIEW, members, holder="us")["read_again"] is again
 
 
 def test_a_restart_releases_only_its_own_holds() -> None:
     view: View = {**VIEW, "held": {"infn": {"by": "us", "why": ""}, "ifca": {"by": "", "why": ""}}}
 
-    decided = steps.for_restart(view, [], holder="us")
+    decided = steps.restart_decisions(view, [], holder="us")
 
     assert (decided["own_holds"], list(decided["other_holds"])) == (["infn"], ["ifca"])
 
@@ -57,30 +56,13 @@ def test_a_restore_is_abandoned_if_no_unsealed_node_has_its_data(
 ) -> None:
     hosts = [host(name, {"restore_ids": ids} if ids else None)]
 
-    assert steps.for_abandoned_restore(VIEW, hosts, restore_id="id") == {"abandoned": abandoned, "recorded": recorded}
+    assert steps.abandoned_restore(VIEW, hosts, restore_id="id") == {"abandoned": abandoned, "recorded": recorded}
 
 
 def test_a_reinstalled_member_takes_part_in_a_change_but_does_not_stay() -> None:
     disks = {"a": True, "reinstalled": False, "new": False, "later": False, "former": True}
     hosts = [host(name, {"has_raft_data": has_data}) for name, has_data in disks.items()]
 
-    decided = steps.for_membership(hosts, peers=["vault-a", "vault-reinstalled", "vault-down"], changing="vault-new")
+    decided = steps.membership_hosts(hosts, peers=["vault-a", "vault-reinstalled", "vault-down"], changing="vault-new")
 
     assert decided == {"staying": ["a"], "participants": ["a", "reinstalled", "new"]}
-
-
-@pytest.mark.parametrize(
-    ("holders", "pending", "test", "may_remove"),
-    [
-        (["alice", "node:vault-a"], {"pending": None}, True, False),
-        (["alice"], {}, False, True),
-        (["alice"], {"pending": {"shares": []}}, False, False),
-        (["alice", "node:vault-a"], {"pending": {"shares": []}}, False, False),
-    ],
-)
-def test_the_nodes_keep_their_keys_until_a_finished_rekey_has_left_them_no_share(
-    holders: list[str], pending: dict[str, Any], test: bool, may_remove: bool
-) -> None:
-    bundle = json.dumps({"shares": [{"operator": holder} for holder in holders], **pending})
-
-    assert steps.after_rekey(bundle) == {"test": test, "may_remove": may_remove}

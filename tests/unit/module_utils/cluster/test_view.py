@@ -36,7 +36,7 @@ def seen(in_play: str = "abc", reports: tuple[Any, ...] = (STANDBY, ACTIVE, STAN
         | ({"vault_cluster_member": report} if report else {})
         for host, report in zip(HOSTS, reports, strict=True)
     }
-    return view.of_cluster(HOSTS, hostvars, list(in_play), **results)
+    return view.cluster_view(HOSTS, hostvars, list(in_play), **results)
 
 
 def test_a_healthy_cluster_needs_no_unseal_and_no_wait() -> None:

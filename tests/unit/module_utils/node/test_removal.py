@@ -7,7 +7,7 @@ PATHS = ["/etc/job/secret-id", TIMER, JOB, "/etc/job"]
 
 
 def plan(*found):
-    return removal.plan({"stdout_lines": found}, marker="/etc/job", unit_files=[EXPORTER, TIMER, JOB], paths=PATHS)
+    return removal.removal_plan({"stdout_lines": found}, marker="/etc/job", unit_files=[EXPORTER, TIMER, JOB], paths=PATHS)
 
 
 def test_the_order_is_the_declared_one_and_the_unit_of_a_package_is_only_stopped():
@@ -21,7 +21,7 @@ def test_a_host_without_the_marker_keeps_everything():
 
 
 def test_nothing_is_removed_from_a_host_that_is_down():
-    removed = removal.plan({"unreachable": True}, marker="/", unit_files=[JOB], paths=PATHS)
+    removed = removal.removal_plan({"unreachable": True}, marker="/", unit_files=[JOB], paths=PATHS)
 
     assert removed == {"installed": False, "units": [], "paths": []}
 

@@ -92,13 +92,15 @@ def test_the_first_working_node_is_the_sender(probe):
 
 
 def test_an_attempt_warns_about_a_host_that_lacks_the_backup():
-    attempt = backup_verdict.attempt("a", verdict(a=status("a", problems=["c is down"]), b=status("b", NEW)), ["Old key."])
+    attempt = backup_verdict.backup_attempt(
+        "a", verdict(a=status("a", problems=["c is down"]), b=status("b", NEW)), ["Old key."]
+    )
 
     assert attempt["name"] == "new"
     assert attempt["warnings"] == ["WARNING: not all hosts have received it. c is down.", "Old key."]
-    assert backup_verdict.attempt("a", verdict(b=status("b", NEW)), [])["warnings"] == []
+    assert backup_verdict.backup_attempt("a", verdict(b=status("b", NEW)), [])["warnings"] == []
 
 
 def test_an_attempt_has_no_backup_in_check_mode_or_without_a_sender():
-    assert backup_verdict.attempt("a", None, []) == {"sender": "a", "name": "", "problem": "", "warnings": []}
-    assert backup_verdict.attempt("", None, [])["problem"].startswith("A backup needs SSH, sudo")
+    assert backup_verdict.backup_attempt("a", None, []) == {"sender": "a", "name": "", "problem": "", "warnings": []}
+    assert backup_verdict.backup_attempt("", None, [])["problem"].startswith("A backup needs SSH, sudo")
