@@ -25,8 +25,8 @@ from ansible_collections.egi.secrets.plugins.module_utils.errors import (
     UnknownLeaderError,
 )
 from ansible_collections.egi.secrets.plugins.module_utils.keys import backup_recipients
-from ansible_collections.egi.secrets.plugins.plugin_utils import arguments, declared_operators, specs, used_files
-from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Operation
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import arguments, declared_operators, specs, used_files
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.operation import Operation
 
 _ATTEMPTS = 5
 _PATIENCE, _PAUSE = 3.0, 0.5  # seconds in which a failed read is repeated, and between its attempts

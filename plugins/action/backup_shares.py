@@ -13,8 +13,8 @@ from ansible_collections.egi.secrets.plugins.module_utils.keys import bundle
 from ansible_collections.egi.secrets.plugins.module_utils.keys.operator_shares import OperatorShares
 from ansible_collections.egi.secrets.plugins.module_utils.keys.shares import KeySet
 from ansible_collections.egi.secrets.plugins.module_utils.recovery import lost_secrets, rehearsal_record
-from ansible_collections.egi.secrets.plugins.plugin_utils import arguments, specs
-from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Operation
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import arguments, specs
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.operation import Operation
 
 _BACKUP_MODULE = "egi.secrets.opened_backup"
 

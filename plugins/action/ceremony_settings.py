@@ -9,8 +9,8 @@ from typing import Any, ClassVar
 from ansible_collections.egi.secrets.plugins.module_utils.api.nodes import observe_nodes
 from ansible_collections.egi.secrets.plugins.module_utils.keys import bundle, node_holders, preflight
 from ansible_collections.egi.secrets.plugins.module_utils.node import pem
-from ansible_collections.egi.secrets.plugins.plugin_utils import arguments, specs
-from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Operation
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import arguments, specs
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.operation import Operation
 
 
 class ActionModule(Operation):

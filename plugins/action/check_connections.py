@@ -13,7 +13,7 @@ from ansible.plugins.action import ActionBase
 
 from ansible_collections.egi.secrets.plugins.module_utils import values
 from ansible_collections.egi.secrets.plugins.module_utils.node import connections
-from ansible_collections.egi.secrets.plugins.plugin_utils import specs, terminal
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import specs, terminal
 
 _JOIN_PORT_VARIABLES = {"vault_api_port": "vault_api_address", "vault_cluster_port": "vault_cluster_address"}
 _SSH = "backup_ssh_port"

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from typing import Any, ClassVar
 
-from ansible_collections.egi.secrets.plugins.plugin_utils import specs
-from ansible_collections.egi.secrets.plugins.plugin_utils.site_operation import SiteOperation
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import specs
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.site_operation import SiteOperation
 
 
 class ActionModule(SiteOperation):

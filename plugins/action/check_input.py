@@ -12,7 +12,7 @@ from ansible.errors import AnsibleError
 from ansible.plugins.action import ActionBase
 
 from ansible_collections.egi.secrets.plugins.module_utils.common.file_types import is_dir, is_file
-from ansible_collections.egi.secrets.plugins.plugin_utils import (
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import (
     ansible_options,
     known_variables,
     preload,
@@ -21,8 +21,8 @@ from ansible_collections.egi.secrets.plugins.plugin_utils import (
     typed_input,
     unread_files,
 )
-from ansible_collections.egi.secrets.plugins.plugin_utils.known_variables import OWN, KnownVariables
-from ansible_collections.egi.secrets.plugins.plugin_utils.typed_input import Finding
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.known_variables import OWN, KnownVariables
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.typed_input import Finding
 
 # Every playbook accepts the options that take over the lock, and that admit a removed operator again.
 _COMMON_OPTIONS = {"take_over": "str", "returning_operator": "str"}

@@ -6,7 +6,7 @@ from typing import Any
 
 from ansible.plugins.action import ActionBase
 
-from ansible_collections.egi.secrets.plugins.plugin_utils import notifications, terminal
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import notifications, terminal
 
 
 class ActionModule(ActionBase):

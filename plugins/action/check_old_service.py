@@ -12,7 +12,7 @@ from ansible_collections.egi.secrets.plugins.module_utils.migration import (
     old_service,
     records,
 )
-from ansible_collections.egi.secrets.plugins.plugin_utils import arguments, migration_step, specs
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import arguments, migration_step, specs
 
 
 class ActionModule(migration_step.MigrationStep):

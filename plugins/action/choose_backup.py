@@ -9,9 +9,9 @@ from ansible_collections.egi.secrets.plugins.module_utils import values
 from ansible_collections.egi.secrets.plugins.module_utils.common.backup_errors import BackupError
 from ansible_collections.egi.secrets.plugins.module_utils.recovery import lost_secrets, rehearsal_record
 from ansible_collections.egi.secrets.plugins.module_utils.status.backups import to_open
-from ansible_collections.egi.secrets.plugins.plugin_utils import specs
-from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Operation
-from ansible_collections.egi.secrets.plugins.plugin_utils.service_status import backup_reports
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import specs
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.operation import Operation
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.service_status import backup_reports
 
 
 class ActionModule(Operation):

@@ -8,8 +8,8 @@ from ansible_collections.egi.secrets.plugins.module_utils.api import session
 from ansible_collections.egi.secrets.plugins.module_utils.api.nodes import active_node
 from ansible_collections.egi.secrets.plugins.module_utils.errors import SecretsError
 from ansible_collections.egi.secrets.plugins.module_utils.reconcile import owed
-from ansible_collections.egi.secrets.plugins.plugin_utils import arguments, specs
-from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Operation
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import arguments, specs
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.operation import Operation
 
 
 class ActionModule(Operation):

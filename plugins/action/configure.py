@@ -36,9 +36,9 @@ from ansible_collections.egi.secrets.plugins.module_utils.reconcile.objects impo
 from ansible_collections.egi.secrets.plugins.module_utils.reconcile.plan import NO_CHANGES, Plan
 from ansible_collections.egi.secrets.plugins.module_utils.reconcile.report import diff_of, kept_objects, steps_of
 from ansible_collections.egi.secrets.plugins.module_utils.users import blocks
-from ansible_collections.egi.secrets.plugins.plugin_utils import arguments, specs
-from ansible_collections.egi.secrets.plugins.plugin_utils.declared_spec import DECLARED
-from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Operation
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import arguments, specs
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.declared_spec import DECLARED
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.operation import Operation
 
 _RUN_OPTIONS = ("access_only", "lock_out_all_vos", "isolated", "backup_first", "keep_secrets")
 

@@ -11,8 +11,8 @@ from ansible_collections.egi.secrets.plugins.module_utils.api.server import Serv
 from ansible_collections.egi.secrets.plugins.module_utils.cluster import operator_record
 from ansible_collections.egi.secrets.plugins.module_utils.errors import RefusedError, SecretsError
 from ansible_collections.egi.secrets.plugins.module_utils.keys import backup_recipients
-from ansible_collections.egi.secrets.plugins.plugin_utils import arguments, specs
-from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Operation
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import arguments, specs
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.operation import Operation
 
 _CREDENTIALS = "auth/approle/role/backup/secret-id"  # each node that takes backups has one
 

@@ -7,7 +7,7 @@ from typing import Any
 from ansible.errors import AnsibleConnectionFailure
 from ansible.plugins.action import ActionBase
 
-from ansible_collections.egi.secrets.plugins.plugin_utils import broken_hosts
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import broken_hosts
 
 # If no other host remains in the play, this is the last message that the operator sees.
 _ADVICE = "This run does nothing on this host. See docs/runbooks/site-down.md."

@@ -13,8 +13,8 @@ from ansible.errors import AnsibleError
 from ansible_collections.egi.secrets.plugins.module_utils.cluster import operator_record
 from ansible_collections.egi.secrets.plugins.module_utils.errors import SecretsError
 from ansible_collections.egi.secrets.plugins.module_utils.keys import backup_recipients
-from ansible_collections.egi.secrets.plugins.plugin_utils import broken_hosts, declared_operators, specs
-from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Operation
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import broken_hosts, declared_operators, specs
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.operation import Operation
 
 _MODULE_SECONDS = 30  # a host that hangs must not hold back a revocation
 

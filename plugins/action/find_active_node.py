@@ -6,8 +6,8 @@ from typing import Any, ClassVar
 
 from ansible_collections.egi.secrets.plugins.module_utils.api.nodes import active_node
 from ansible_collections.egi.secrets.plugins.module_utils.errors import NoLeaderError
-from ansible_collections.egi.secrets.plugins.plugin_utils import arguments, specs
-from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Operation
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import arguments, specs
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.operation import Operation
 
 
 class ActionModule(Operation):

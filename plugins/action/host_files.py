@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any
 
-from ansible_collections.egi.secrets.plugins.plugin_utils import pipelining
-from ansible_collections.egi.secrets.plugins.plugin_utils.task_arguments import SecretAction
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import pipelining
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.task_arguments import SecretAction
 
 
 class ActionModule(SecretAction):

@@ -19,7 +19,12 @@ from ansible_collections.egi.secrets.plugins.module_utils.errors import SecretsE
 from ansible_collections.egi.secrets.plugins.module_utils.keys.preflight import measure_clock
 from ansible_collections.egi.secrets.plugins.module_utils.reconcile import ledger
 from ansible_collections.egi.secrets.plugins.module_utils.status import ports
-from ansible_collections.egi.secrets.plugins.plugin_utils import broken_hosts, login_options, part_reports, spare_hosts
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import (
+    broken_hosts,
+    login_options,
+    part_reports,
+    spare_hosts,
+)
 
 _TIMEOUT = 2.0  # seconds per API request
 _REPORT_SECONDS = 90  # the module allows 30 s for each of its commands

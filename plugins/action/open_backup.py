@@ -12,9 +12,9 @@ from ansible_collections.egi.secrets.plugins.module_utils.keys import pgp
 from ansible_collections.egi.secrets.plugins.module_utils.programs.backup import package
 from ansible_collections.egi.secrets.plugins.module_utils.recovery import plain_snapshot, restore_plan, survivors
 from ansible_collections.egi.secrets.plugins.module_utils.snapshots import snapshots
-from ansible_collections.egi.secrets.plugins.plugin_utils import specs
-from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Operation
-from ansible_collections.egi.secrets.plugins.plugin_utils.service_status import backup_reports
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import specs
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.operation import Operation
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.service_status import backup_reports
 
 
 class ActionModule(Operation):

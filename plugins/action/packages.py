@@ -9,7 +9,7 @@ from typing import Any, ClassVar
 from ansible.errors import AnsibleActionFail
 from ansible.plugins.action import ActionBase
 
-from ansible_collections.egi.secrets.plugins.plugin_utils import specs, terminal
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import specs, terminal
 
 _APT_CACHE_MAX_AGE = 600  # seconds; long enough for all roles in a run to share one `apt update`
 _ABSENT_STATES = ("not-installed", "config-files")  # package states in dpkg-query(1)

@@ -14,8 +14,8 @@ from ansible_collections.egi.secrets.plugins.module_utils.api.server import Serv
 from ansible_collections.egi.secrets.plugins.module_utils.errors import UserError, shortened
 from ansible_collections.egi.secrets.plugins.module_utils.reconcile import approles
 from ansible_collections.egi.secrets.plugins.module_utils.users import blocks, folders, permissions, tokens
-from ansible_collections.egi.secrets.plugins.plugin_utils import arguments, specs
-from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Operation
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import arguments, specs
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.operation import Operation
 
 Result = dict[str, Any]
 

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from typing import Any, ClassVar
 
-from ansible_collections.egi.secrets.plugins.plugin_utils import pipelining, specs
-from ansible_collections.egi.secrets.plugins.plugin_utils.task_arguments import SecretAction
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import pipelining, specs
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.task_arguments import SecretAction
 
 
 class ActionModule(SecretAction):

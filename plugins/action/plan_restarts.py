@@ -7,8 +7,8 @@ from typing import Any
 from ansible_collections.egi.secrets.plugins.module_utils.cluster import rolling
 from ansible_collections.egi.secrets.plugins.module_utils.failover import moves
 from ansible_collections.egi.secrets.plugins.module_utils.node.checker_reports import freshest
-from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Operation
-from ansible_collections.egi.secrets.plugins.plugin_utils.rolling_nodes import rolling_nodes
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.operation import Operation
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.rolling_nodes import rolling_nodes
 
 
 class ActionModule(Operation):

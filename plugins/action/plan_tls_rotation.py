@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from typing import Any, ClassVar
 
-from ansible_collections.egi.secrets.plugins.plugin_utils import specs, tls_rotation
-from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Operation
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import specs, tls_rotation
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.operation import Operation
 
 
 class ActionModule(Operation):

@@ -8,7 +8,7 @@ from ansible.errors import AnsibleConnectionFailure
 from ansible.plugins.action import ActionBase
 
 from ansible_collections.egi.secrets.plugins.module_utils.node import version
-from ansible_collections.egi.secrets.plugins.plugin_utils import older_controller
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import older_controller
 
 SUPPORTED_PLATFORMS_HINT = (
     "Supported: Debian 12 or later. Other distributions need apt, systemd and Python 3.11 or later; "

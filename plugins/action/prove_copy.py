@@ -11,7 +11,7 @@ from ansible_collections.egi.secrets.plugins.module_utils.migration import (
     rehearsal,
 )
 from ansible_collections.egi.secrets.plugins.module_utils.products import OPENBAO, product_named
-from ansible_collections.egi.secrets.plugins.plugin_utils import arguments, migration_step, specs
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import arguments, migration_step, specs
 
 
 class ActionModule(migration_step.MigrationStep):

@@ -6,7 +6,7 @@ from typing import Any, ClassVar
 
 from ansible_collections.egi.secrets.plugins.module_utils.failover import pointing
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.settings import parse
-from ansible_collections.egi.secrets.plugins.plugin_utils import migration_step, specs
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import migration_step, specs
 
 
 class ActionModule(migration_step.MigrationStep):

@@ -11,8 +11,8 @@ from ansible_collections.egi.secrets.plugins.module_utils.cluster import leaders
 from ansible_collections.egi.secrets.plugins.module_utils.errors import CeremonyError
 from ansible_collections.egi.secrets.plugins.module_utils.keys import bundle, initialise, node_holders, rekey, root_token
 from ansible_collections.egi.secrets.plugins.module_utils.products import Product, product_named
-from ansible_collections.egi.secrets.plugins.plugin_utils import arguments, specs
-from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Operation
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import arguments, specs
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.operation import Operation
 
 
 class ActionModule(Operation):

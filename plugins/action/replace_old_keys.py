@@ -9,7 +9,7 @@ from ansible_collections.egi.secrets.plugins.module_utils.migration import (
     new_keys,
 )
 from ansible_collections.egi.secrets.plugins.module_utils.reconcile import audit
-from ansible_collections.egi.secrets.plugins.plugin_utils import migration_step, specs
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import migration_step, specs
 
 
 class ActionModule(migration_step.MigrationStep):

@@ -18,8 +18,8 @@ from ansible_collections.egi.secrets.plugins.module_utils.errors import (
 )
 from ansible_collections.egi.secrets.plugins.module_utils.raft import ELECTION
 from ansible_collections.egi.secrets.plugins.module_utils.reconcile import ledger
-from ansible_collections.egi.secrets.plugins.plugin_utils import arguments, lock_renewal, older_controller, specs
-from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Operation
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import arguments, lock_renewal, older_controller, specs
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.operation import Operation
 
 _BRIEFLY = 1.0  # seconds to wait for a sealed cluster. Any patience above 0 also waits for a long takeover
 

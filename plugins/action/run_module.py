@@ -6,7 +6,7 @@ from typing import Any, ClassVar
 
 from ansible.plugins.action import ActionBase
 
-from ansible_collections.egi.secrets.plugins.plugin_utils import specs
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import specs
 
 
 class ActionModule(ActionBase):

@@ -13,8 +13,8 @@ from ansible_collections.egi.secrets.plugins.module_utils.errors import HoldErro
 from ansible_collections.egi.secrets.plugins.module_utils.failover import bookings, drain, holds
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.bookings import Booking, shown
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.settings import Rules
-from ansible_collections.egi.secrets.plugins.plugin_utils import arguments, specs
-from ansible_collections.egi.secrets.plugins.plugin_utils.site_operation import SiteOperation
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import arguments, specs
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.site_operation import SiteOperation
 
 _FALLBACK_DNS_TTL = 60  # seconds; assumed if a name's TTL cannot be looked up. EGI's Dynamic DNS uses this value
 

@@ -12,8 +12,8 @@ from ansible_collections.egi.secrets.plugins.module_utils.failover import bookin
 from ansible_collections.egi.secrets.plugins.module_utils.node.checker_reports import ROLLING_RESTART
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.bookings import WARN_AHEAD
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.model import Hold
-from ansible_collections.egi.secrets.plugins.plugin_utils import arguments, specs
-from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Operation
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import arguments, specs
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.operation import Operation
 
 
 class ActionModule(Operation):

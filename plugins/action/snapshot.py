@@ -9,8 +9,8 @@ from ansible_collections.egi.secrets.plugins.module_utils.api import session
 from ansible_collections.egi.secrets.plugins.module_utils.api.nodes import active_node
 from ansible_collections.egi.secrets.plugins.module_utils.keys.operator_shares import OperatorShares
 from ansible_collections.egi.secrets.plugins.module_utils.recovery import snapshot
-from ansible_collections.egi.secrets.plugins.plugin_utils import arguments, specs
-from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Operation
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import arguments, specs
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.operation import Operation
 
 
 class ActionModule(Operation):

@@ -8,9 +8,9 @@ from typing import Any, ClassVar
 from ansible_collections.egi.secrets.plugins.module_utils.api import session
 from ansible_collections.egi.secrets.plugins.module_utils.api.nodes import active_node
 from ansible_collections.egi.secrets.plugins.module_utils.cluster import leadership
-from ansible_collections.egi.secrets.plugins.plugin_utils import arguments, specs
-from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Operation
-from ansible_collections.egi.secrets.plugins.plugin_utils.rolling_nodes import host_facts
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import arguments, specs
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.operation import Operation
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.rolling_nodes import host_facts
 
 
 class ActionModule(Operation):

@@ -17,8 +17,8 @@ from ansible_collections.egi.secrets.plugins.module_utils.keys import bundle, ro
 from ansible_collections.egi.secrets.plugins.module_utils.reconcile import guards, owed
 from ansible_collections.egi.secrets.plugins.module_utils.reconcile.policies import read_template
 from ansible_collections.egi.secrets.plugins.module_utils.teams import bypass, declaration, objects, upkeep
-from ansible_collections.egi.secrets.plugins.plugin_utils import arguments, specs
-from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Operation
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import arguments, specs
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.operation import Operation
 
 _KEY_CREATION_TIMEOUT = 90.0  # seconds; RSA key generation takes an unpredictable time, often more than 5 s
 

@@ -11,9 +11,9 @@ from ansible_collections.egi.secrets.plugins.module_utils.api.login import acces
 from ansible_collections.egi.secrets.plugins.module_utils.reconcile import secret_settings
 from ansible_collections.egi.secrets.plugins.module_utils.try_services.claims import Settings
 from ansible_collections.egi.secrets.plugins.module_utils.try_services.logins import Trial
-from ansible_collections.egi.secrets.plugins.plugin_utils import specs, terminal
-from ansible_collections.egi.secrets.plugins.plugin_utils.declared_spec import DECLARED
-from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Operation
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import specs, terminal
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.declared_spec import DECLARED
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.operation import Operation
 
 
 class ActionModule(Operation):

@@ -10,9 +10,9 @@ from ansible_collections.egi.secrets.plugins.module_utils.common.backup_errors i
 from ansible_collections.egi.secrets.plugins.module_utils.errors import SecretsError
 from ansible_collections.egi.secrets.plugins.module_utils.reconcile import secret_settings
 from ansible_collections.egi.secrets.plugins.module_utils.try_services import release
-from ansible_collections.egi.secrets.plugins.plugin_utils import specs
-from ansible_collections.egi.secrets.plugins.plugin_utils.declared_spec import DECLARED
-from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Operation
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import specs
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.declared_spec import DECLARED
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.operation import Operation
 
 _RUNBOOK = "docs/runbooks/upgrade-cluster.md#the-test-of-a-release"
 

@@ -12,8 +12,8 @@ from ansible_collections.egi.secrets.plugins.module_utils.keys import abandoned_
 from ansible_collections.egi.secrets.plugins.module_utils.keys.unseal_waits import Timeouts
 from ansible_collections.egi.secrets.plugins.module_utils.node import damage, members
 from ansible_collections.egi.secrets.plugins.module_utils.products import product_named
-from ansible_collections.egi.secrets.plugins.plugin_utils import arguments, recovery_guard, specs
-from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Operation
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import arguments, recovery_guard, specs
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.operation import Operation
 
 _ALLOW_EMPTY = "vault_server_allow_empty_disk"
 

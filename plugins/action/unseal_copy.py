@@ -7,7 +7,7 @@ from typing import Any, ClassVar
 from ansible_collections.egi.secrets.plugins.module_utils.migration import (
     new_keys,
 )
-from ansible_collections.egi.secrets.plugins.plugin_utils import arguments, migration_step, specs
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import arguments, migration_step, specs
 
 
 class ActionModule(migration_step.MigrationStep):

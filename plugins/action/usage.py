@@ -14,8 +14,8 @@ from ansible_collections.egi.secrets.plugins.module_utils.common.backup_errors i
 from ansible_collections.egi.secrets.plugins.module_utils.errors import UserError
 from ansible_collections.egi.secrets.plugins.module_utils.snapshots import snapshots
 from ansible_collections.egi.secrets.plugins.module_utils.users import folders
-from ansible_collections.egi.secrets.plugins.plugin_utils import arguments, specs
-from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Operation
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import arguments, specs
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.operation import Operation
 
 
 class ActionModule(Operation):

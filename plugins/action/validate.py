@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Callable
 from typing import Any, ClassVar
 
-from ansible_collections.egi.secrets.plugins.plugin_utils import specs
-from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Operation
-from ansible_collections.egi.secrets.plugins.plugin_utils.validation import (
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import specs
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.operation import Operation
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.validation import (
     checker,
     cluster,
     committed_keys,
@@ -15,7 +15,7 @@ from ansible_collections.egi.secrets.plugins.plugin_utils.validation import (
     recovery,
     server,
 )
-from ansible_collections.egi.secrets.plugins.plugin_utils.validation.findings import Findings
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.validation.findings import Findings
 
 
 class ActionModule(Operation):

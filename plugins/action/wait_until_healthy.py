@@ -6,9 +6,9 @@ import time
 from typing import Any, ClassVar
 
 from ansible_collections.egi.secrets.plugins.module_utils.cluster import health as gate
-from ansible_collections.egi.secrets.plugins.plugin_utils import arguments, specs
-from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Operation
-from ansible_collections.egi.secrets.plugins.plugin_utils.rolling_nodes import host_facts
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import arguments, specs
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.operation import Operation
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.rolling_nodes import host_facts
 
 
 class ActionModule(Operation):

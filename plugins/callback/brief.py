@@ -15,7 +15,7 @@ from ansible.executor.task_result import CallbackTaskResult
 from ansible.plugins.callback.default import CallbackModule as Default
 from ansible.utils.display import Display
 
-from ansible_collections.egi.secrets.plugins.plugin_utils import masking, terminal
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import masking, terminal
 
 if TYPE_CHECKING:
     from ansible.executor.stats import AggregateStats

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 
 class ModuleDocFragment:
-    """Documentation of the options in plugins/plugin_utils/specs.py."""
+    """Documentation of the options in plugins/plugin_utils/adapters/specs.py."""
 
     DOCUMENTATION = r"""
 options:

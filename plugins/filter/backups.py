@@ -7,7 +7,7 @@ from typing import Any
 
 from ansible_collections.egi.secrets.plugins.module_utils.cluster.view import HostVars
 from ansible_collections.egi.secrets.plugins.module_utils.recovery import backup_verdict, lost_hosts
-from ansible_collections.egi.secrets.plugins.plugin_utils.host_results import results_of
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.host_results import results_of
 
 DOCUMENTATION = """
 name: backups

@@ -8,7 +8,7 @@ from pathlib import Path
 from ansible.parsing.vault import EncryptedString, is_encrypted
 
 from ansible_collections.egi.secrets.plugins.module_utils.common.file_types import is_file
-from ansible_collections.egi.secrets.plugins.plugin_utils import program_imports
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import program_imports
 
 DOCUMENTATION = """
 name: files

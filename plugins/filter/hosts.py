@@ -11,7 +11,7 @@ from ansible_collections.egi.secrets.plugins.module_utils.cluster import decisio
 from ansible_collections.egi.secrets.plugins.module_utils.cluster.view import HostVars
 from ansible_collections.egi.secrets.plugins.module_utils.node import members, recoveries
 from ansible_collections.egi.secrets.plugins.module_utils.node.members import Member
-from ansible_collections.egi.secrets.plugins.plugin_utils.host_results import failure_of
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.host_results import failure_of
 
 DOCUMENTATION = """
 name: hosts
@@ -125,7 +125,7 @@ def mute_problems(entries: object, groups: Mapping[str, list[str]], hostvars: Ma
     if not entries:
         return []
     # Imported here, because each task that uses one of our filters loads this file.
-    from ansible_collections.egi.secrets.plugins.plugin_utils import muted_warnings  # noqa: PLC0415
+    from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import muted_warnings  # noqa: PLC0415
 
     return muted_warnings.read(entries, groups, hostvars)[1]
 

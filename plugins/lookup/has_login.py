@@ -6,7 +6,7 @@ from collections.abc import Mapping, Sequence
 
 from ansible.plugins.lookup import LookupBase
 
-from ansible_collections.egi.secrets.plugins.plugin_utils import login_options, terminal
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import login_options, terminal
 
 DOCUMENTATION = """
 name: has_login

@@ -14,7 +14,7 @@ from ansible.errors import AnsibleError
 from ansible.plugins.lookup import LookupBase
 from ansible.utils.display import Display
 
-from ansible_collections.egi.secrets.plugins.plugin_utils import ansible_options, unread_files
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import ansible_options, unread_files
 
 DOCUMENTATION = r"""
 name: hosts

@@ -22,7 +22,7 @@ OPERATION = """
 import os, sys, time
 from pathlib import Path
 from ansible_collections.egi.secrets.plugins.module_utils.api.transport import Secret
-from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Operation
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.operation import Operation
 class ActionModule(Operation):
     OPTIONS = {"does": {"type": "str"}, "place": {"type": "path"}}
     def operate(self, given):

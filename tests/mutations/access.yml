@@ -254,7 +254,7 @@
   test: tests/unit/module_utils/api/test_login.py::test_logout_is_retried_during_an_election
 - fault: Ansible prints an operator's access token
   promise: docs/security.md, Secrets and Ansible
-  file: plugins/plugin_utils/operation.py
+  file: plugins/plugin_utils/adapters/operation.py
   old: secrets = {options["token"], options["jwt"], *self.secrets(options)}
   new: secrets = {*self.secrets(options)}
   test: tests/integration/test_operation.py::test_token_is_never_printed_and_options_have_plain_python_types

@@ -204,7 +204,7 @@
   test: tests/unit/module_utils/node/test_recoveries.py::test_nodes_left_out_of_a_recovery_are_detected
 - fault: A limit hides the record of a quorum recovery.
   promise: docs/playbooks.md, run on some hosts
-  file: plugins/plugin_utils/recovery_guard.py
+  file: plugins/plugin_utils/adapters/recovery_guard.py
   old: 'recoveries.problems(known, roles)'
   new: 'recoveries.problems(states, roles)'
   test: tests/integration/cluster/test_limit.py::test_lost_members_get_no_share_while_the_survivor_is_sealed
@@ -294,7 +294,7 @@
   test: tests/unit/module_utils/keys/test_abandoned_data.py::test_only_nodes_that_may_have_abandoned_data_get_no_share
 - fault: A deployment starts the lost members while SSH does not reach the survivor.
   promise: docs/runbooks/recover-quorum.md, two clusters
-  file: plugins/plugin_utils/validation/recovery.py
+  file: plugins/plugin_utils/adapters/validation/recovery.py
   old: 'if not ((stopped or sealed) and ca_file) or all(states.values()):'
   new: 'if True:'
   test: tests/integration/cluster/test_limit.py::test_a_deployment_does_not_start_lost_members_while_only_the_survivors_api_responds

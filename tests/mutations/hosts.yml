@@ -140,7 +140,7 @@
   test: tests/unit/module_utils/cluster/test_releases.py::test_a_revocation_certificate_in_the_key_file_is_applied
 - fault: A killed playbook leaves a server that has received a real token.
   promise: docs/runbooks/try-services.md
-  file: plugins/plugin_utils/operation.py
+  file: plugins/plugin_utils/adapters/operation.py
   old: processes.end_with_parent(playbook.pid, signal.SIGTERM)
   new: pass
   test: tests/integration/try_services/test_isolation.py::test_the_server_is_private_and_ends_with_the_playbook

@@ -152,7 +152,7 @@
   test: tests/unit/module_utils/keys/test_generate_root.py::test_a_cancelled_attempt_stays_recorded_for_the_next_run
 - fault: Ansible writes unseal shares to a file on the node.
   promise: docs/runbooks/generate-root.md, what can go wrong
-  file: plugins/plugin_utils/operation.py
+  file: plugins/plugin_utils/adapters/operation.py
   old: if secret and (problem
   new: if not options and (problem
   test: tests/integration/keys/test_generate_root.py::test_playbook_submits_shares_without_printing_them

@@ -12,7 +12,7 @@ from ansible_collections.egi.secrets.plugins.module_utils.reconcile.declare impo
 from ansible_collections.egi.secrets.plugins.module_utils.reconcile.plan import NO_CHANGES
 from ansible_collections.egi.secrets.plugins.module_utils.status.screen import screen
 from ansible_collections.egi.secrets.plugins.module_utils.users import folders
-from ansible_collections.egi.secrets.plugins.plugin_utils import terminal
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import terminal
 from tests.awkward_texts import each_awkward_text, unprintable
 from tests.unit.module_utils.node.test_audit_log import NOW, line, search_output
 from tests.unit.module_utils.status.test_report import status_with_facts

@@ -5,7 +5,7 @@ from pathlib import Path
 import pytest
 from ansible.parsing.dataloader import DataLoader
 
-from ansible_collections.egi.secrets.plugins.plugin_utils.inventory_sources import directories, files
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.inventory_sources import directories, files
 
 
 def create(folder, *names):

@@ -6,7 +6,7 @@ from typing import Any
 import pytest
 from ansible.template import trust_as_template
 
-from ansible_collections.egi.secrets.plugins.plugin_utils import tls_rotation
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import tls_rotation
 from tests.integration.servers import Authority
 from tests.inventories import Inventory
 from tests.unit.module_utils.cluster.test_decisions import STATE

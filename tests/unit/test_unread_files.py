@@ -5,7 +5,7 @@ from pathlib import Path
 import pytest
 from ansible.parsing.dataloader import DataLoader
 
-from ansible_collections.egi.secrets.plugins.plugin_utils import unread_files
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import unread_files
 
 GROUPS = {"all": ["one.test"], "vault": ["one.test"]}
 

@@ -10,7 +10,7 @@ import pytest
 import yaml
 from jinja2 import nodes
 
-from ansible_collections.egi.secrets.plugins.plugin_utils import known_variables
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import known_variables
 
 ROOT = Path(__file__).resolve().parents[2]
 KNOWN = known_variables.load()

@@ -2,7 +2,7 @@
 
 The lock is a lease in `operations/data/lock/run`, because a killed run cannot release it. Each write names the version that
 it replaces (check-and-set), so only one of two simultaneous runs gets it. The clock of the active node decides when it
-expires. A run renews it between its steps, and stops if another run has taken it. plugin_utils/lock_renewal.py renews it
+expires. A run renews it between its steps, and stops if another run has taken it. adapters/lock_renewal.py renews it
 during a long step.
 
 A released lock is an empty document. Content that cannot be parsed may be a lock that another version of this collection

@@ -1,5 +1,5 @@
 # For show_status, which must not fail: vault_server_report has the error.
-# It also reads the backup hosts, and the optional parts: plugins/plugin_utils/status_parts/.
+# It also reads the backup hosts, and the optional parts: plugins/plugin_utils/adapters/status_parts/.
 - name: Read the server, the checker, the backups, the updates and the alerts
   egi.secrets.host_report:
     node: "{{ __vault_server_state_options if 'vault' in group_names else {} }}"

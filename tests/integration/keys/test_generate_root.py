@@ -28,7 +28,7 @@ from ansible_collections.egi.secrets.plugins.module_utils.keys import root_share
 from ansible_collections.egi.secrets.plugins.module_utils.keys.pgp import encrypt, load_public_key
 from ansible_collections.egi.secrets.plugins.module_utils.node import root_record
 from ansible_collections.egi.secrets.plugins.module_utils.products import OPENBAO
-from ansible_collections.egi.secrets.plugins.plugin_utils import arguments
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import arguments
 from tests.integration.ceremony import OPERATORS, Ceremony
 from tests.integration.interrupt import interrupted
 from tests.integration.plugins import REPOSITORY, Result, run_plugin

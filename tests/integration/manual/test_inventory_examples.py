@@ -7,7 +7,7 @@ from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
 from ansible.parsing.dataloader import DataLoader
 from ansible.template import trust_as_template
 
-from ansible_collections.egi.secrets.plugins.plugin_utils import known_variables
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import known_variables
 from shared.manual import Page
 from tests.integration.checkin import CLIENT
 from tests.integration.configured import OPERATOR

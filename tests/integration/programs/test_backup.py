@@ -50,7 +50,7 @@ from ansible_collections.egi.secrets.plugins.module_utils.programs.backup import
 from ansible_collections.egi.secrets.plugins.module_utils.recovery import lost_secrets
 from ansible_collections.egi.secrets.plugins.module_utils.snapshots import control_socket, snapshots
 from ansible_collections.egi.secrets.plugins.module_utils.status.backups import to_open
-from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Operation
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.operation import Operation
 from tests.integration import secrets
 from tests.integration.configured import OPERATOR, Configured
 from tests.integration.plugins import Result, run_plugin

@@ -9,7 +9,7 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.egi.secrets.plugins.plugin_utils import spare_hosts
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import spare_hosts
 from tests.integration.ceremony import Ceremony
 from tests.integration.plugins import REPOSITORY
 from tests.integration.servers import LOOPBACK, Cluster

@@ -16,7 +16,7 @@ import pytest
 import yaml
 from ansible.module_utils import basic
 
-from ansible_collections.egi.secrets.plugins.plugin_utils import preload
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import preload
 
 ROOT = Path(__file__).resolve().parents[3]
 CODE = {path.stem: path.read_text() for path in sorted((ROOT / "plugins/modules").glob("*.py"))}

@@ -1,6 +1,6 @@
 """The Dynamic DNS for users, if it is declared.
 
-Its host runs these checks. plugin_utils/status_parts/user_dns.py reads the result for the status.
+Its host runs these checks. plugin_utils/adapters/status_parts/user_dns.py reads the result for the status.
 """
 
 from __future__ import annotations

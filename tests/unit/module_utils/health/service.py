@@ -10,7 +10,7 @@ from ansible_collections.egi.secrets.plugins.module_utils.health import local
 from ansible_collections.egi.secrets.plugins.module_utils.node.peers import Peer
 from ansible_collections.egi.secrets.plugins.module_utils.programs.heartbeat import main as heartbeat
 from ansible_collections.egi.secrets.plugins.module_utils.status.report import with_reports
-from ansible_collections.egi.secrets.plugins.plugin_utils.service_status import service_status
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.service_status import service_status
 from tests.unit.module_utils.status import test_report as healthy
 from tests.unit.module_utils.status.test_report import NODES, NOW
 

@@ -112,7 +112,9 @@ def test_a_muted_unit_does_not_suppress_the_problem_that_it_causes():
 
 @pytest.mark.parametrize(("days", "notes"), [(2, 1), (-2, 0)])
 def test_the_status_names_a_node_whose_mutes_differ_from_the_inventory(days, notes, monkeypatch):
-    monkeypatch.setattr("ansible_collections.egi.secrets.plugins.plugin_utils.notifications.has_heartbeat", lambda *_: True)
+    monkeypatch.setattr(
+        "ansible_collections.egi.secrets.plugins.plugin_utils.adapters.notifications.has_heartbeat", lambda *_: True
+    )
     entry = ENTRY | {"until": time.strftime("%Y-%m-%d", time.gmtime(time.time() + days * 86_400))}
     found = status_with("heartbeat", "vault", {LAST: {"problems": [], "mutes": [entry]}})
     assert ["deploy.monitoring" in note for note in found.notes] == [True] * notes

@@ -19,7 +19,7 @@ from ansible_collections.egi.secrets.plugins.module_utils.keys.bundle import (
     reconcile,
 )
 from ansible_collections.egi.secrets.plugins.module_utils.keys.shares import Retired, Share
-from ansible_collections.egi.secrets.plugins.plugin_utils import arguments
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import arguments
 
 
 def message(seed: str) -> str:

@@ -11,7 +11,7 @@ from ansible_collections.egi.secrets.plugins.module_utils.errors import Migratio
 from ansible_collections.egi.secrets.plugins.module_utils.keys.rekey_plan import DeclaredKeys, decide
 from ansible_collections.egi.secrets.plugins.module_utils.keys.shares import Pending, Previous, RecordedAttempt, Retired
 from ansible_collections.egi.secrets.plugins.module_utils.migration import new_keys
-from ansible_collections.egi.secrets.plugins.plugin_utils import service_status
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import service_status
 from tests.unit.module_utils.keys.test_rekey import first_bundle
 from tests.unit.module_utils.keys.test_unseal import NEW, OLD, Keyring, Member, unsealed_by
 

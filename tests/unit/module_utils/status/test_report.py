@@ -15,8 +15,8 @@ from ansible_collections.egi.secrets.plugins.module_utils.node.updates import Ho
 from ansible_collections.egi.secrets.plugins.module_utils.node.version import VERSION
 from ansible_collections.egi.secrets.plugins.module_utils.status.report import ServiceFacts, Status, status_of
 from ansible_collections.egi.secrets.plugins.module_utils.status.screen import WIDTH, clock, duration, screen
-from ansible_collections.egi.secrets.plugins.plugin_utils import notifications
-from ansible_collections.egi.secrets.plugins.plugin_utils.service_status import service_status
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import notifications
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.service_status import service_status
 from tests.messages import Mentions
 
 NOW = 1_800_000_000.0

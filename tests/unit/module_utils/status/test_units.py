@@ -12,7 +12,7 @@ from ansible_collections.egi.secrets.plugins.module_utils.node import program_ve
 from ansible_collections.egi.secrets.plugins.module_utils.node.updates import HostUpdates
 from ansible_collections.egi.secrets.plugins.module_utils.products import PRODUCTS
 from ansible_collections.egi.secrets.plugins.module_utils.status.report import Status, with_reports
-from ansible_collections.egi.secrets.plugins.plugin_utils import notifications, units_status
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import notifications, units_status
 from tests.inventories import ROOT, Inventory
 from tests.status_parts import evaluated
 from tests.unit.module_utils.status.test_report import NODES, NOW, SEALED, server, state, status_with_facts

@@ -7,9 +7,9 @@ import yaml
 
 from ansible_collections.egi.secrets.plugins.module_utils.health.model import Report
 from ansible_collections.egi.secrets.plugins.module_utils.node import version
-from ansible_collections.egi.secrets.plugins.plugin_utils import older_controller
-from ansible_collections.egi.secrets.plugins.plugin_utils.part_reports import PartInput
-from ansible_collections.egi.secrets.plugins.plugin_utils.status_parts import server_release
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import older_controller
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.part_reports import PartInput
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.status_parts import server_release
 from tests.messages import Mentions
 
 

@@ -1,0 +1,51 @@
+"""Checks the state of the cluster before and after a change."""
+
+from __future__ import annotations
+
+from ansible_collections.egi.secrets.plugins.module_utils import values
+from ansible_collections.egi.secrets.plugins.module_utils.api.nodes import unknown_leader_message
+from ansible_collections.egi.secrets.plugins.module_utils.cluster import faulty_releases, rolling
+from ansible_collections.egi.secrets.plugins.module_utils.node import members
+from ansible_collections.egi.secrets.plugins.module_utils.products import product_named
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.operation import Operation
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.rolling_nodes import rolling_nodes
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.validation.findings import Findings
+
+
+def check_versions(task: Operation) -> Findings:
+    """Check that the hosts of the play can change to vault_version."""
+    nodes = rolling_nodes(task.hosts(task.variable("ansible_play_hosts")))
+    return Findings(rolling.version_problems(product_named(task.variable("vault_product")), nodes))
+
+
+def check_join(task: Operation) -> Findings:
+    """Check the versions, and that no new host would be the first member that runs a faulty release."""
+    problems, wanted = list(check_versions(task).problems), str(task.variable("vault_version"))
+    states = [host["vault_server_state"] for host in task.hosts(task.variable("ansible_play_hosts"))]
+    has_new_host = any(not state["has_raft_data"] or state["versions"]["current"] is None for state in states)
+    if has_new_host and task.optional_variable(faulty_releases.OVERRIDE) != wanted:
+        problems += rolling.join_problems(
+            product_named(task.variable("vault_product")), wanted, rolling.releases_in_use(task.hosts())
+        )
+    return Findings(problems)
+
+
+def check_restart(task: Operation) -> Findings:
+    """Check the versions, and the free disk space."""
+    min_free = values.number(task.variable("rolling_restart_min_free"))
+    return Findings([*check_versions(task).problems, *rolling.disk_problems(rolling_nodes(task.hosts()), min_free)])
+
+
+def check_cluster(task: Operation) -> Findings:
+    """Check that the hosts of the play form one cluster, in which all members are healthy voters."""
+    reached = task.hosts(task.variable("ansible_play_hosts"))
+    found = [members.Member.from_node_state(host["vault_node_id"], host.get("vault_cluster_member")) for host in reached]
+    hosts = task.hosts(task.variable("vault_cluster_hosts"))
+    # These tasks have asked the API of every member, including those without SSH and those that --limit excludes.
+    asked = [task.variables.get(result, {}) for result in ("vault_cluster_preflight", "vault_cluster_unseal")]
+    roles = {node["name"]: node["role"] for result in asked for node in result.get("nodes", [])}
+    unknown = members.unknown_leaders(found, [host["vault_api_address"] for host in hosts])
+    if unknown and "active" not in roles.values():
+        return Findings([unknown_leader_message(unknown)])
+    unsealed = [name for name, role in roles.items() if role in ("active", "standby")]
+    return Findings(members.member_problems(found, sorted(host["vault_node_id"] for host in hosts), unsealed))

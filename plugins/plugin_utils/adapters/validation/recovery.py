@@ -1,0 +1,47 @@
+"""Checks the data of the nodes for a restore, or for a recovery of the quorum."""
+
+from __future__ import annotations
+
+from pathlib import Path
+from secrets import token_hex
+
+from ansible_collections.egi.secrets.plugins.module_utils import values
+from ansible_collections.egi.secrets.plugins.module_utils.api.nodes import observe_nodes
+from ansible_collections.egi.secrets.plugins.module_utils.node import members
+from ansible_collections.egi.secrets.plugins.module_utils.recovery import restore_plan, survivors
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import arguments, recovery_guard
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.operation import Operation
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.service_status import backup_reports
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.validation.findings import Findings
+
+
+def check_recovery(task: Operation) -> Findings:
+    """Check that no node has data from before the last recovery of the quorum."""
+    states, ca_file = task.node_states(None), task.optional_variable("vault_cluster_ca_file")
+    with_data = {name: state for name, state in states.items() if state and state.get("has_raft_data")}
+    stopped = [name for name, state in with_data.items() if not state.get("running")]
+    sealed = any(members.Member.from_node_state(name, state).sealed for name, state in with_data.items())
+    if not ((stopped or sealed) and ca_file) or all(states.values()):
+        return Findings(recovery_guard.problems([], states, {}, task.excluded_recoveries()))
+    # A member that SSH has not read may be the survivor. Stopped servers count as sealed, because the run starts them.
+    timeout = values.number(task.optional_variable("vault_cluster_request_timeout") or 5)
+    apis = arguments.connection({"nodes": task.nodes(None), "ca_file": str(Path(ca_file).expanduser()), "timeout": timeout})
+    roles = {node.name: node.role for node in observe_nodes(apis)} | dict.fromkeys(stopped, "sealed")
+    return Findings(recovery_guard.problems(apis, states, roles, task.excluded_recoveries()))
+
+
+def plan_restore(task: Operation, backup: str, first_node: str) -> Findings:
+    """Return the phase with which a restore begins. Raise SecretsError if a node has other data."""
+    states = {host["inventory_hostname"]: host["vault_server_state"] for host in task.hosts()}
+    phase = restore_plan.next_phase(states, first_node, restore_plan.checksum_of(Path(backup).expanduser()))
+    restore_id = token_hex(32) if phase is restore_plan.Phase.LOAD else states[first_node]["restore"]["id"]
+    return Findings(returned={"phase": phase.value, "restore_id": restore_id})
+
+
+def compare_survivors(task: Operation, *, accept_data_loss: bool, restored: float = 0) -> Findings:
+    """Compare the data of the surviving nodes with the backups. Raise SecretsError if a backup has later data."""
+    indexes = {host["inventory_hostname"]: host["vault_server_state"]["raft_index"] for host in task.hosts()}
+    reports = backup_reports(task.variables["hostvars"].values())
+    unread = survivors.unread_warning(task.variables["groups"].get("backup", []), reports)
+    compared = survivors.compare_with_backups(indexes, reports, restored, accepted=values.boolean(accept_data_loss))
+    return Findings(warnings=[unread, compared] if unread else [compared])
