@@ -3,9 +3,9 @@
 from collections.abc import Iterator
 from contextlib import contextmanager, suppress
 
-from ansible_collections.egi.secrets.plugins.module_utils.api.server import Server
-from ansible_collections.egi.secrets.plugins.module_utils.api.transport import Node, Secret
 from ansible_collections.egi.secrets.plugins.module_utils.errors import SecretsError
+from ansible_collections.egi.secrets.plugins.plugin_utils.api.server import Server
+from ansible_collections.egi.secrets.plugins.plugin_utils.api.transport import Node, Secret
 from shared.lab import Lab, wait_for
 
 PORT = 8300

@@ -16,7 +16,7 @@ from typing import Any
 
 sys.path.insert(0, str(Path(__file__).parents[1] / "collections"))
 
-from ansible_collections.egi.secrets.plugins.module_utils.api.server import Server
+from ansible_collections.egi.secrets.plugins.plugin_utils.api.server import Server
 from bench.bare_cluster import PORT, add_syslog, bare_cluster, client
 from bench.rounds import Run, alternate, summary
 from shared.lab import PROJECT, Lab

@@ -22,15 +22,15 @@ from pathlib import Path
 from bench.service import POLICIES, PROJECT
 
 # isort: split
-from ansible_collections.egi.secrets.plugins.module_utils.api.api import Api
-from ansible_collections.egi.secrets.plugins.module_utils.api.nodes import active_node
-from ansible_collections.egi.secrets.plugins.module_utils.api.server import Server
-from ansible_collections.egi.secrets.plugins.module_utils.api.transport import Secret
 from ansible_collections.egi.secrets.plugins.module_utils.common import background
 from ansible_collections.egi.secrets.plugins.module_utils.errors import NodeError
 from ansible_collections.egi.secrets.plugins.module_utils.node_api import cluster as backups
 from ansible_collections.egi.secrets.plugins.module_utils.node_api.settings import Member, Settings
 from ansible_collections.egi.secrets.plugins.module_utils.snapshots.trial import temporary_server
+from ansible_collections.egi.secrets.plugins.plugin_utils.api.api import Api
+from ansible_collections.egi.secrets.plugins.plugin_utils.api.nodes import active_node
+from ansible_collections.egi.secrets.plugins.plugin_utils.api.server import Server
+from ansible_collections.egi.secrets.plugins.plugin_utils.api.transport import Secret
 from tests.integration.configured import Configured, declared
 from tests.integration.plugins import run_plugin
 from tests.integration.servers import LOOPBACK, Authority, Cluster, server_binary, wait_for

@@ -8,7 +8,7 @@ import subprocess
 import sys
 import time
 
-from ansible_collections.egi.secrets.plugins.module_utils.cluster.releases import ReleaseError
+from ansible_collections.egi.secrets.plugins.plugin_utils.cluster.releases import ReleaseError
 from demo import clients
 from demo.places import ENV, HOME, PORTS, STATE, USAGE
 from demo.service import Service, address_of, obtain_server

@@ -17,7 +17,7 @@ from urllib.parse import unquote
 
 import requests
 
-from ansible_collections.egi.secrets.plugins.module_utils.api.transport import Transport
+from ansible_collections.egi.secrets.plugins.plugin_utils.api.transport import Transport
 
 ERRORS = {"missing": errno.ENOENT, "denied": errno.EACCES}
 CONTENTS = {"empty": b"", "damaged": b'{"data": {"ke'}

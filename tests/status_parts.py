@@ -5,9 +5,9 @@ import json
 from ansible_collections.egi.secrets.plugins.module_utils.health import catalogue, parsing
 from ansible_collections.egi.secrets.plugins.module_utils.health.facts import ServiceFacts
 from ansible_collections.egi.secrets.plugins.module_utils.health.model import Report
-from ansible_collections.egi.secrets.plugins.module_utils.status.report import Status, with_reports
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import part_reports
-from tests.unit.module_utils.status.test_report import NO_BACKUPS, SEALED, state
+from ansible_collections.egi.secrets.plugins.plugin_utils.status.report import Status, with_reports
+from tests.unit.plugin_utils.status.test_report import NO_BACKUPS, SEALED, state
 
 
 def evaluated(subject, states, **service):

@@ -11,7 +11,7 @@ from shared.user_dns import DOMAIN, HOST, django
 from shared.user_vm import Account
 
 # isort: split
-from ansible_collections.egi.secrets.plugins.module_utils.api.transport import Secret
+from ansible_collections.egi.secrets.plugins.plugin_utils.api.transport import Secret
 from bench.bare_cluster import client
 
 USERS = 70  # each has a token and ten secrets

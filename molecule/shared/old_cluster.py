@@ -9,8 +9,8 @@ from pathlib import Path
 import dns.message
 import dns.query
 
-from ansible_collections.egi.secrets.plugins.module_utils.api.server import Server
-from ansible_collections.egi.secrets.plugins.module_utils.api.transport import Node, Secret
+from ansible_collections.egi.secrets.plugins.plugin_utils.api.server import Server
+from ansible_collections.egi.secrets.plugins.plugin_utils.api.transport import Node, Secret
 from shared import old_vault
 from shared.checkin import PORTAL, WITH_ENTITLEMENTS, Checkin
 from shared.lab import PROJECT, wait_for

@@ -9,12 +9,6 @@ from typing import Any, ClassVar, TypeVar
 from ansible.errors import AnsibleError
 
 from ansible_collections.egi.secrets.plugins.module_utils import values
-from ansible_collections.egi.secrets.plugins.module_utils.api import session
-from ansible_collections.egi.secrets.plugins.module_utils.api.api import Api
-from ansible_collections.egi.secrets.plugins.module_utils.api.nodes import active_node
-from ansible_collections.egi.secrets.plugins.module_utils.api.server import FORBIDDEN, Server
-from ansible_collections.egi.secrets.plugins.module_utils.cluster import applied_inventory, checkout, lock, operator_record
-from ansible_collections.egi.secrets.plugins.module_utils.cluster.applied_inventory import Decision, Record
 from ansible_collections.egi.secrets.plugins.module_utils.common.polling import retry
 from ansible_collections.egi.secrets.plugins.module_utils.errors import (
     NodeError,
@@ -24,9 +18,15 @@ from ansible_collections.egi.secrets.plugins.module_utils.errors import (
     SecretsError,
     UnknownLeaderError,
 )
-from ansible_collections.egi.secrets.plugins.module_utils.keys import backup_recipients
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import arguments, declared_operators, specs, used_files
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.operation import Operation
+from ansible_collections.egi.secrets.plugins.plugin_utils.api import session
+from ansible_collections.egi.secrets.plugins.plugin_utils.api.api import Api
+from ansible_collections.egi.secrets.plugins.plugin_utils.api.nodes import active_node
+from ansible_collections.egi.secrets.plugins.plugin_utils.api.server import FORBIDDEN, Server
+from ansible_collections.egi.secrets.plugins.plugin_utils.cluster import applied_inventory, checkout, lock, operator_record
+from ansible_collections.egi.secrets.plugins.plugin_utils.cluster.applied_inventory import Decision, Record
+from ansible_collections.egi.secrets.plugins.plugin_utils.keys import backup_recipients
 
 _ATTEMPTS = 5
 _PATIENCE, _PAUSE = 3.0, 0.5  # seconds in which a failed read is repeated, and between its attempts

@@ -6,15 +6,15 @@ import time
 from pathlib import Path
 from typing import Any, ClassVar
 
-from ansible_collections.egi.secrets.plugins.module_utils.api import session
-from ansible_collections.egi.secrets.plugins.module_utils.api.nodes import active_node
 from ansible_collections.egi.secrets.plugins.module_utils.errors import CeremonyError
-from ansible_collections.egi.secrets.plugins.module_utils.keys import bundle
-from ansible_collections.egi.secrets.plugins.module_utils.keys.operator_shares import OperatorShares
-from ansible_collections.egi.secrets.plugins.module_utils.keys.shares import KeySet
-from ansible_collections.egi.secrets.plugins.module_utils.recovery import lost_secrets, rehearsal_record
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import arguments, specs
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.operation import Operation
+from ansible_collections.egi.secrets.plugins.plugin_utils.api import session
+from ansible_collections.egi.secrets.plugins.plugin_utils.api.nodes import active_node
+from ansible_collections.egi.secrets.plugins.plugin_utils.keys import bundle
+from ansible_collections.egi.secrets.plugins.plugin_utils.keys.operator_shares import OperatorShares
+from ansible_collections.egi.secrets.plugins.plugin_utils.keys.shares import KeySet
+from ansible_collections.egi.secrets.plugins.plugin_utils.recovery import lost_secrets, rehearsal_record
 
 _BACKUP_MODULE = "egi.secrets.opened_backup"
 

@@ -6,11 +6,11 @@ import datetime
 from pathlib import Path
 from typing import Any, ClassVar
 
-from ansible_collections.egi.secrets.plugins.module_utils.api.nodes import observe_nodes
-from ansible_collections.egi.secrets.plugins.module_utils.keys import bundle, node_holders, preflight
 from ansible_collections.egi.secrets.plugins.module_utils.node import pem
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import arguments, specs
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.operation import Operation
+from ansible_collections.egi.secrets.plugins.plugin_utils.api.nodes import observe_nodes
+from ansible_collections.egi.secrets.plugins.plugin_utils.keys import bundle, node_holders, preflight
 
 
 class ActionModule(Operation):

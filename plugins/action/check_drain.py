@@ -1,4 +1,4 @@
-"""Refuse to drain a site that the service needs. The reasons are in `drain_problems` of module_utils/failover/drain.py."""
+"""Refuse to drain a site that the service needs. The reasons are in `drain_problems` of plugin_utils/failover/drain.py."""
 
 from __future__ import annotations
 

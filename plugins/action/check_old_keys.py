@@ -5,11 +5,11 @@ from __future__ import annotations
 from typing import Any, ClassVar
 
 from ansible_collections.egi.secrets.plugins.module_utils.errors import MigrationError
-from ansible_collections.egi.secrets.plugins.module_utils.migration import (
-    new_keys,
-)
 from ansible_collections.egi.secrets.plugins.module_utils.products import product_named
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import migration_step, specs
+from ansible_collections.egi.secrets.plugins.plugin_utils.migration import (
+    new_keys,
+)
 
 
 class ActionModule(migration_step.MigrationStep):

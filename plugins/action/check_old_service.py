@@ -7,12 +7,12 @@ from pathlib import Path
 from typing import Any, ClassVar
 
 from ansible_collections.egi.secrets.plugins.module_utils.errors import MigrationError
-from ansible_collections.egi.secrets.plugins.module_utils.migration import (
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import arguments, migration_step, specs
+from ansible_collections.egi.secrets.plugins.plugin_utils.migration import (
     obstacles,
     old_service,
     records,
 )
-from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import arguments, migration_step, specs
 
 
 class ActionModule(migration_step.MigrationStep):

@@ -7,11 +7,11 @@ from typing import Any, ClassVar
 
 from ansible_collections.egi.secrets.plugins.module_utils import values
 from ansible_collections.egi.secrets.plugins.module_utils.common.backup_errors import BackupError
-from ansible_collections.egi.secrets.plugins.module_utils.recovery import lost_secrets, rehearsal_record
-from ansible_collections.egi.secrets.plugins.module_utils.status.backups import to_open
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import specs
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.operation import Operation
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.service_status import backup_reports
+from ansible_collections.egi.secrets.plugins.plugin_utils.recovery import lost_secrets, rehearsal_record
+from ansible_collections.egi.secrets.plugins.plugin_utils.status.backups import to_open
 
 
 class ActionModule(Operation):

@@ -5,9 +5,9 @@ from __future__ import annotations
 import time
 from typing import Any, ClassVar
 
-from ansible_collections.egi.secrets.plugins.module_utils.keys.preflight import measure_clocks
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import arguments, specs
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.operation import Operation
+from ansible_collections.egi.secrets.plugins.plugin_utils.keys.preflight import measure_clocks
 
 
 class ActionModule(Operation):

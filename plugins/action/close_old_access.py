@@ -4,15 +4,15 @@ from __future__ import annotations
 
 from typing import Any, ClassVar
 
-from ansible_collections.egi.secrets.plugins.module_utils.api import session
-from ansible_collections.egi.secrets.plugins.module_utils.api.nodes import active_node
 from ansible_collections.egi.secrets.plugins.module_utils.errors import MigrationError
-from ansible_collections.egi.secrets.plugins.module_utils.migration import (
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import arguments, migration_step, specs
+from ansible_collections.egi.secrets.plugins.plugin_utils.api import session
+from ansible_collections.egi.secrets.plugins.plugin_utils.api.nodes import active_node
+from ansible_collections.egi.secrets.plugins.plugin_utils.migration import (
     closing,
     old_access,
     rehearsal,
 )
-from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import arguments, migration_step, specs
 
 
 class ActionModule(migration_step.MigrationStep):

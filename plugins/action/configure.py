@@ -7,14 +7,17 @@ from dataclasses import replace
 from pathlib import Path
 from typing import Any, ClassVar
 
-from ansible_collections.egi.secrets.plugins.module_utils.api.login import REVIEW, Credentials, access_token, logged_in
-from ansible_collections.egi.secrets.plugins.module_utils.api.nodes import active_node
-from ansible_collections.egi.secrets.plugins.module_utils.api.server import FORBIDDEN, Server
-from ansible_collections.egi.secrets.plugins.module_utils.api.transport import Secret
 from ansible_collections.egi.secrets.plugins.module_utils.errors import DeclarationError, ReconcileError, RefusedError
 from ansible_collections.egi.secrets.plugins.module_utils.health.checks.users_path import MOUNT, lost_mount
-from ansible_collections.egi.secrets.plugins.module_utils.keys import bundle, root_token
-from ansible_collections.egi.secrets.plugins.module_utils.reconcile import (
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import arguments, specs
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.declared_spec import DECLARED
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.operation import Operation
+from ansible_collections.egi.secrets.plugins.plugin_utils.api.login import REVIEW, Credentials, access_token, logged_in
+from ansible_collections.egi.secrets.plugins.plugin_utils.api.nodes import active_node
+from ansible_collections.egi.secrets.plugins.plugin_utils.api.server import FORBIDDEN, Server
+from ansible_collections.egi.secrets.plugins.plugin_utils.api.transport import Secret
+from ansible_collections.egi.secrets.plugins.plugin_utils.keys import bundle, root_token
+from ansible_collections.egi.secrets.plugins.plugin_utils.reconcile import (
     approles,
     audit,
     budgets,
@@ -30,15 +33,12 @@ from ansible_collections.egi.secrets.plugins.module_utils.reconcile import (
     secret_settings,
     users_path,
 )
-from ansible_collections.egi.secrets.plugins.module_utils.reconcile.apply import Result, Run
-from ansible_collections.egi.secrets.plugins.module_utils.reconcile.engines import mistakes
-from ansible_collections.egi.secrets.plugins.module_utils.reconcile.objects import Ident
-from ansible_collections.egi.secrets.plugins.module_utils.reconcile.plan import NO_CHANGES, Plan
-from ansible_collections.egi.secrets.plugins.module_utils.reconcile.report import diff_of, kept_objects, steps_of
-from ansible_collections.egi.secrets.plugins.module_utils.users import blocks
-from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import arguments, specs
-from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.declared_spec import DECLARED
-from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.operation import Operation
+from ansible_collections.egi.secrets.plugins.plugin_utils.reconcile.apply import Result, Run
+from ansible_collections.egi.secrets.plugins.plugin_utils.reconcile.engines import mistakes
+from ansible_collections.egi.secrets.plugins.plugin_utils.reconcile.objects import Ident
+from ansible_collections.egi.secrets.plugins.plugin_utils.reconcile.plan import NO_CHANGES, Plan
+from ansible_collections.egi.secrets.plugins.plugin_utils.reconcile.report import diff_of, kept_objects, steps_of
+from ansible_collections.egi.secrets.plugins.plugin_utils.users import blocks
 
 _RUN_OPTIONS = ("access_only", "lock_out_all_vos", "isolated", "backup_first", "keep_secrets")
 

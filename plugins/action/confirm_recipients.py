@@ -5,14 +5,14 @@ from __future__ import annotations
 from contextlib import suppress
 from typing import Any, ClassVar
 
-from ansible_collections.egi.secrets.plugins.module_utils.api import session
-from ansible_collections.egi.secrets.plugins.module_utils.api.nodes import active_node, observe_nodes
-from ansible_collections.egi.secrets.plugins.module_utils.api.server import Server
-from ansible_collections.egi.secrets.plugins.module_utils.cluster import operator_record
 from ansible_collections.egi.secrets.plugins.module_utils.errors import RefusedError, SecretsError
-from ansible_collections.egi.secrets.plugins.module_utils.keys import backup_recipients
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import arguments, specs
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.operation import Operation
+from ansible_collections.egi.secrets.plugins.plugin_utils.api import session
+from ansible_collections.egi.secrets.plugins.plugin_utils.api.nodes import active_node, observe_nodes
+from ansible_collections.egi.secrets.plugins.plugin_utils.api.server import Server
+from ansible_collections.egi.secrets.plugins.plugin_utils.cluster import operator_record
+from ansible_collections.egi.secrets.plugins.plugin_utils.keys import backup_recipients
 
 _CREDENTIALS = "auth/approle/role/backup/secret-id"  # each node that takes backups has one
 

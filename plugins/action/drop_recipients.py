@@ -10,11 +10,11 @@ from typing import Any, ClassVar
 
 from ansible.errors import AnsibleError
 
-from ansible_collections.egi.secrets.plugins.module_utils.cluster import operator_record
 from ansible_collections.egi.secrets.plugins.module_utils.errors import SecretsError
-from ansible_collections.egi.secrets.plugins.module_utils.keys import backup_recipients
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import broken_hosts, declared_operators, specs
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.operation import Operation
+from ansible_collections.egi.secrets.plugins.plugin_utils.cluster import operator_record
+from ansible_collections.egi.secrets.plugins.plugin_utils.keys import backup_recipients
 
 _MODULE_SECONDS = 30  # a host that hangs must not hold back a revocation
 

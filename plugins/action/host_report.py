@@ -11,20 +11,20 @@ from urllib.parse import urlsplit
 from ansible.errors import AnsibleConnectionFailure, AnsibleError
 from ansible.plugins.action import ActionBase
 
-from ansible_collections.egi.secrets.plugins.module_utils.api import session
-from ansible_collections.egi.secrets.plugins.module_utils.api.api import Api
-from ansible_collections.egi.secrets.plugins.module_utils.api.transport import Node
-from ansible_collections.egi.secrets.plugins.module_utils.cluster import lock
 from ansible_collections.egi.secrets.plugins.module_utils.errors import SecretsError
-from ansible_collections.egi.secrets.plugins.module_utils.keys.preflight import measure_clock
-from ansible_collections.egi.secrets.plugins.module_utils.reconcile import ledger
-from ansible_collections.egi.secrets.plugins.module_utils.status import ports
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import (
     broken_hosts,
     login_options,
     part_reports,
     spare_hosts,
 )
+from ansible_collections.egi.secrets.plugins.plugin_utils.api import session
+from ansible_collections.egi.secrets.plugins.plugin_utils.api.api import Api
+from ansible_collections.egi.secrets.plugins.plugin_utils.api.transport import Node
+from ansible_collections.egi.secrets.plugins.plugin_utils.cluster import lock
+from ansible_collections.egi.secrets.plugins.plugin_utils.keys.preflight import measure_clock
+from ansible_collections.egi.secrets.plugins.plugin_utils.reconcile import ledger
+from ansible_collections.egi.secrets.plugins.plugin_utils.status import ports
 
 _TIMEOUT = 2.0  # seconds per API request
 _REPORT_SECONDS = 90  # the module allows 30 s for each of its commands

@@ -6,10 +6,10 @@ from pathlib import Path
 from typing import Any, ClassVar
 
 from ansible_collections.egi.secrets.plugins.module_utils.errors import BundleNotWrittenError, CeremonyError
-from ansible_collections.egi.secrets.plugins.module_utils.keys import initialise, node_holders, retired_keys, root_token
 from ansible_collections.egi.secrets.plugins.module_utils.node import retired_bundles
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import arguments, specs
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.operation import Operation
+from ansible_collections.egi.secrets.plugins.plugin_utils.keys import initialise, node_holders, retired_keys, root_token
 
 
 class ActionModule(Operation):

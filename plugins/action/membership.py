@@ -5,9 +5,9 @@ from __future__ import annotations
 from dataclasses import asdict
 from typing import Any, ClassVar
 
-from ansible_collections.egi.secrets.plugins.module_utils.cluster import membership, membership_server
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import arguments, specs
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.operation import Operation
+from ansible_collections.egi.secrets.plugins.plugin_utils.cluster import membership, membership_server
 
 
 class ActionModule(Operation):

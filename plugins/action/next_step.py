@@ -6,8 +6,8 @@ from typing import Any, ClassVar
 
 from ansible.plugins.action import ActionBase
 
-from ansible_collections.egi.secrets.plugins.module_utils.keys import next_step
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import specs, terminal
+from ansible_collections.egi.secrets.plugins.plugin_utils.keys import next_step
 
 
 class ActionModule(ActionBase):

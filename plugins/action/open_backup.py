@@ -7,14 +7,14 @@ from pathlib import Path
 from typing import Any, ClassVar
 
 from ansible_collections.egi.secrets.plugins.module_utils.common.backup_errors import BackupError
-from ansible_collections.egi.secrets.plugins.module_utils.keys import bundle as bundles
-from ansible_collections.egi.secrets.plugins.module_utils.keys import pgp
 from ansible_collections.egi.secrets.plugins.module_utils.programs.backup import package
-from ansible_collections.egi.secrets.plugins.module_utils.recovery import plain_snapshot, restore_plan, survivors
 from ansible_collections.egi.secrets.plugins.module_utils.snapshots import snapshots
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import specs
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.operation import Operation
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.service_status import backup_reports
+from ansible_collections.egi.secrets.plugins.plugin_utils.keys import bundle as bundles
+from ansible_collections.egi.secrets.plugins.plugin_utils.keys import pgp
+from ansible_collections.egi.secrets.plugins.plugin_utils.recovery import plain_snapshot, restore_plan, survivors
 
 
 class ActionModule(Operation):

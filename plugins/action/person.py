@@ -8,14 +8,14 @@ from collections.abc import Iterator
 from datetime import UTC, datetime
 from typing import Any, ClassVar
 
-from ansible_collections.egi.secrets.plugins.module_utils.api import accessors, session
-from ansible_collections.egi.secrets.plugins.module_utils.api.nodes import active_node
-from ansible_collections.egi.secrets.plugins.module_utils.api.server import Server
 from ansible_collections.egi.secrets.plugins.module_utils.errors import UserError, shortened
-from ansible_collections.egi.secrets.plugins.module_utils.reconcile import approles
-from ansible_collections.egi.secrets.plugins.module_utils.users import blocks, folders, permissions, tokens
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import arguments, specs
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.operation import Operation
+from ansible_collections.egi.secrets.plugins.plugin_utils.api import accessors, session
+from ansible_collections.egi.secrets.plugins.plugin_utils.api.nodes import active_node
+from ansible_collections.egi.secrets.plugins.plugin_utils.api.server import Server
+from ansible_collections.egi.secrets.plugins.plugin_utils.reconcile import approles
+from ansible_collections.egi.secrets.plugins.plugin_utils.users import blocks, folders, permissions, tokens
 
 Result = dict[str, Any]
 

@@ -4,11 +4,11 @@ from __future__ import annotations
 
 from typing import Any
 
-from ansible_collections.egi.secrets.plugins.module_utils.cluster import rolling
-from ansible_collections.egi.secrets.plugins.module_utils.failover import moves
 from ansible_collections.egi.secrets.plugins.module_utils.node.checker_reports import freshest
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.operation import Operation
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.rolling_nodes import rolling_nodes
+from ansible_collections.egi.secrets.plugins.plugin_utils.cluster import rolling
+from ansible_collections.egi.secrets.plugins.plugin_utils.failover import moves
 
 
 class ActionModule(Operation):

@@ -6,10 +6,10 @@ from functools import partial
 from typing import Any, ClassVar
 
 from ansible_collections.egi.secrets.plugins.module_utils.errors import DnsError
-from ansible_collections.egi.secrets.plugins.module_utils.failover import pointing
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.settings import Name, parse
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import specs
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.operation import Operation
+from ansible_collections.egi.secrets.plugins.plugin_utils.failover import pointing
 
 
 class ActionModule(Operation):

@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from typing import Any, ClassVar
 
-from ansible_collections.egi.secrets.plugins.module_utils.keys import preflight
 from ansible_collections.egi.secrets.plugins.module_utils.node import damage
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import arguments, specs
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.operation import Operation
+from ansible_collections.egi.secrets.plugins.plugin_utils.keys import preflight
 
 
 class ActionModule(Operation):

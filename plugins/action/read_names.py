@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from typing import Any, ClassVar
 
-from ansible_collections.egi.secrets.plugins.module_utils.failover import pointing
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.settings import parse
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import migration_step, specs
+from ansible_collections.egi.secrets.plugins.plugin_utils.failover import pointing
 
 
 class ActionModule(migration_step.MigrationStep):

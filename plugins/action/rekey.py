@@ -4,15 +4,15 @@ from __future__ import annotations
 
 from typing import Any, ClassVar
 
-from ansible_collections.egi.secrets.plugins.module_utils.api import session
-from ansible_collections.egi.secrets.plugins.module_utils.api.api import Api
-from ansible_collections.egi.secrets.plugins.module_utils.api.nodes import active_node
-from ansible_collections.egi.secrets.plugins.module_utils.cluster import leadership
 from ansible_collections.egi.secrets.plugins.module_utils.errors import CeremonyError
-from ansible_collections.egi.secrets.plugins.module_utils.keys import bundle, initialise, node_holders, rekey, root_token
 from ansible_collections.egi.secrets.plugins.module_utils.products import Product, product_named
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import arguments, specs
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.operation import Operation
+from ansible_collections.egi.secrets.plugins.plugin_utils.api import session
+from ansible_collections.egi.secrets.plugins.plugin_utils.api.api import Api
+from ansible_collections.egi.secrets.plugins.plugin_utils.api.nodes import active_node
+from ansible_collections.egi.secrets.plugins.plugin_utils.cluster import leadership
+from ansible_collections.egi.secrets.plugins.plugin_utils.keys import bundle, initialise, node_holders, rekey, root_token
 
 
 class ActionModule(Operation):

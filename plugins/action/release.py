@@ -6,10 +6,10 @@ import subprocess
 from pathlib import Path
 from typing import Any, ClassVar
 
-from ansible_collections.egi.secrets.plugins.module_utils.cluster import newest_release, releases, upstream
 from ansible_collections.egi.secrets.plugins.module_utils.node.version import numbers
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import specs
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.operation import Operation
+from ansible_collections.egi.secrets.plugins.plugin_utils.cluster import newest_release, releases, upstream
 
 
 class ActionModule(Operation):

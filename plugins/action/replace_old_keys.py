@@ -4,12 +4,12 @@ from __future__ import annotations
 
 from typing import Any, ClassVar
 
-from ansible_collections.egi.secrets.plugins.module_utils.migration import (
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import migration_step, specs
+from ansible_collections.egi.secrets.plugins.plugin_utils.migration import (
     adoption,
     new_keys,
 )
-from ansible_collections.egi.secrets.plugins.module_utils.reconcile import audit
-from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import migration_step, specs
+from ansible_collections.egi.secrets.plugins.plugin_utils.reconcile import audit
 
 
 class ActionModule(migration_step.MigrationStep):

@@ -7,10 +7,10 @@ from typing import Any, ClassVar
 
 from ansible_collections.egi.secrets.plugins.module_utils.common.file_types import is_file
 from ansible_collections.egi.secrets.plugins.module_utils.errors import CeremonyError
-from ansible_collections.egi.secrets.plugins.module_utils.keys import root_grant, root_shares
 from ansible_collections.egi.secrets.plugins.module_utils.node import root_record
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import arguments, specs
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.operation import Operation
+from ansible_collections.egi.secrets.plugins.plugin_utils.keys import root_grant, root_shares
 
 
 class ActionModule(Operation):

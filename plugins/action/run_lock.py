@@ -5,10 +5,6 @@ from __future__ import annotations
 from dataclasses import asdict
 from typing import Any, ClassVar
 
-from ansible_collections.egi.secrets.plugins.module_utils.api import session
-from ansible_collections.egi.secrets.plugins.module_utils.api.nodes import active_node
-from ansible_collections.egi.secrets.plugins.module_utils.api.server import FORBIDDEN, NOT_FOUND
-from ansible_collections.egi.secrets.plugins.module_utils.cluster import lock, lock_owner
 from ansible_collections.egi.secrets.plugins.module_utils.errors import (
     LockedError,
     NoLeaderError,
@@ -17,9 +13,13 @@ from ansible_collections.egi.secrets.plugins.module_utils.errors import (
     SecretsError,
 )
 from ansible_collections.egi.secrets.plugins.module_utils.raft import ELECTION
-from ansible_collections.egi.secrets.plugins.module_utils.reconcile import ledger
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import arguments, lock_renewal, older_controller, specs
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.operation import Operation
+from ansible_collections.egi.secrets.plugins.plugin_utils.api import session
+from ansible_collections.egi.secrets.plugins.plugin_utils.api.nodes import active_node
+from ansible_collections.egi.secrets.plugins.plugin_utils.api.server import FORBIDDEN, NOT_FOUND
+from ansible_collections.egi.secrets.plugins.plugin_utils.cluster import lock, lock_owner
+from ansible_collections.egi.secrets.plugins.plugin_utils.reconcile import ledger
 
 _BRIEFLY = 1.0  # seconds to wait for a sealed cluster. Any patience above 0 also waits for a long takeover
 

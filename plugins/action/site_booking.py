@@ -6,15 +6,15 @@ from collections.abc import Callable, Mapping
 from dataclasses import asdict, replace
 from typing import Any, ClassVar
 
-from ansible_collections.egi.secrets.plugins.module_utils.api import session
-from ansible_collections.egi.secrets.plugins.module_utils.api.nodes import active_node
-from ansible_collections.egi.secrets.plugins.module_utils.api.server import Server
 from ansible_collections.egi.secrets.plugins.module_utils.errors import HoldError
-from ansible_collections.egi.secrets.plugins.module_utils.failover import bookings, drain, holds
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.bookings import Booking, shown
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.settings import Rules
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import arguments, specs
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.site_operation import SiteOperation
+from ansible_collections.egi.secrets.plugins.plugin_utils.api import session
+from ansible_collections.egi.secrets.plugins.plugin_utils.api.nodes import active_node
+from ansible_collections.egi.secrets.plugins.plugin_utils.api.server import Server
+from ansible_collections.egi.secrets.plugins.plugin_utils.failover import bookings, drain, holds
 
 _FALLBACK_DNS_TTL = 60  # seconds; assumed if a name's TTL cannot be looked up. EGI's Dynamic DNS uses this value
 

@@ -5,15 +5,15 @@ from __future__ import annotations
 from dataclasses import asdict
 from typing import Any, ClassVar
 
-from ansible_collections.egi.secrets.plugins.module_utils.api import session
-from ansible_collections.egi.secrets.plugins.module_utils.api.nodes import active_node
 from ansible_collections.egi.secrets.plugins.module_utils.errors import HoldError
-from ansible_collections.egi.secrets.plugins.module_utils.failover import bookings, holds
 from ansible_collections.egi.secrets.plugins.module_utils.node.checker_reports import ROLLING_RESTART
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.bookings import WARN_AHEAD
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.model import Hold
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import arguments, specs
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.operation import Operation
+from ansible_collections.egi.secrets.plugins.plugin_utils.api import session
+from ansible_collections.egi.secrets.plugins.plugin_utils.api.nodes import active_node
+from ansible_collections.egi.secrets.plugins.plugin_utils.failover import bookings, holds
 
 
 class ActionModule(Operation):

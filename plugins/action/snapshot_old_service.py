@@ -5,10 +5,10 @@ from __future__ import annotations
 from pathlib import Path
 from typing import Any, ClassVar
 
-from ansible_collections.egi.secrets.plugins.module_utils.migration import (
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import migration_step, specs
+from ansible_collections.egi.secrets.plugins.plugin_utils.migration import (
     old_service,
 )
-from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import migration_step, specs
 
 
 class ActionModule(migration_step.MigrationStep):

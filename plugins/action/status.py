@@ -9,8 +9,6 @@ from typing import Any
 
 from ansible_collections.egi.secrets.plugins.filter.hosts import with_report
 from ansible_collections.egi.secrets.plugins.module_utils.health import mutes
-from ansible_collections.egi.secrets.plugins.module_utils.status.report import with_reports
-from ansible_collections.egi.secrets.plugins.module_utils.status.screen import screen
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import (
     muted_warnings,
     notifications,
@@ -19,6 +17,8 @@ from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import (
 )
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.operation import Operation
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.service_status import service_status
+from ansible_collections.egi.secrets.plugins.plugin_utils.status.report import with_reports
+from ansible_collections.egi.secrets.plugins.plugin_utils.status.screen import screen
 
 
 class ActionModule(Operation):

@@ -5,12 +5,12 @@ from __future__ import annotations
 import base64
 from typing import Any, ClassVar
 
-from ansible_collections.egi.secrets.plugins.module_utils.keys.bundle import Bundle
-from ansible_collections.egi.secrets.plugins.module_utils.migration import (
-    new_keys,
-)
 from ansible_collections.egi.secrets.plugins.module_utils.programs.migration import holder
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import arguments, migration_step, specs
+from ansible_collections.egi.secrets.plugins.plugin_utils.keys.bundle import Bundle
+from ansible_collections.egi.secrets.plugins.plugin_utils.migration import (
+    new_keys,
+)
 
 
 class ActionModule(migration_step.MigrationStep):

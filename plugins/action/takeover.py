@@ -4,13 +4,13 @@ from __future__ import annotations
 
 from typing import Any, ClassVar
 
-from ansible_collections.egi.secrets.plugins.module_utils.api import session
-from ansible_collections.egi.secrets.plugins.module_utils.api.nodes import active_node, observe_nodes
-from ansible_collections.egi.secrets.plugins.module_utils.cluster import key_rotation, standbys
 from ansible_collections.egi.secrets.plugins.module_utils.node import takeover
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import arguments, specs
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.operation import Operation
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.rolling_nodes import host_facts
+from ansible_collections.egi.secrets.plugins.plugin_utils.api import session
+from ansible_collections.egi.secrets.plugins.plugin_utils.api.nodes import active_node, observe_nodes
+from ansible_collections.egi.secrets.plugins.plugin_utils.cluster import key_rotation, standbys
 
 
 class ActionModule(Operation):

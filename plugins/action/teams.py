@@ -8,17 +8,17 @@ from pathlib import Path
 from string import Template
 from typing import Any, ClassVar
 
-from ansible_collections.egi.secrets.plugins.module_utils.api import session
-from ansible_collections.egi.secrets.plugins.module_utils.api.api import Api
-from ansible_collections.egi.secrets.plugins.module_utils.api.nodes import active_node
-from ansible_collections.egi.secrets.plugins.module_utils.api.server import Server
 from ansible_collections.egi.secrets.plugins.module_utils.errors import DeclarationError
-from ansible_collections.egi.secrets.plugins.module_utils.keys import bundle, root_token
-from ansible_collections.egi.secrets.plugins.module_utils.reconcile import guards, owed
-from ansible_collections.egi.secrets.plugins.module_utils.reconcile.policies import read_template
-from ansible_collections.egi.secrets.plugins.module_utils.teams import bypass, declaration, objects, upkeep
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import arguments, specs
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.operation import Operation
+from ansible_collections.egi.secrets.plugins.plugin_utils.api import session
+from ansible_collections.egi.secrets.plugins.plugin_utils.api.api import Api
+from ansible_collections.egi.secrets.plugins.plugin_utils.api.nodes import active_node
+from ansible_collections.egi.secrets.plugins.plugin_utils.api.server import Server
+from ansible_collections.egi.secrets.plugins.plugin_utils.keys import bundle, root_token
+from ansible_collections.egi.secrets.plugins.plugin_utils.reconcile import guards, owed
+from ansible_collections.egi.secrets.plugins.plugin_utils.reconcile.policies import read_template
+from ansible_collections.egi.secrets.plugins.plugin_utils.teams import bypass, declaration, objects, upkeep
 
 _KEY_CREATION_TIMEOUT = 90.0  # seconds; RSA key generation takes an unpredictable time, often more than 5 s
 

@@ -7,9 +7,9 @@ from typing import Any, ClassVar
 
 from ansible_collections.egi.secrets.plugins.module_utils.errors import PemError
 from ansible_collections.egi.secrets.plugins.module_utils.node import pem
-from ansible_collections.egi.secrets.plugins.module_utils.tls import validate
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import specs
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.operation import Operation
+from ansible_collections.egi.secrets.plugins.plugin_utils.tls import validate
 
 SYSTEM_CA_FILE = "/etc/ssl/certs/ca-certificates.crt"
 

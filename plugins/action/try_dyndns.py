@@ -5,10 +5,10 @@ from __future__ import annotations
 from dataclasses import asdict
 from typing import Any, ClassVar
 
-from ansible_collections.egi.secrets.plugins.module_utils.try_services import host_secret
-from ansible_collections.egi.secrets.plugins.module_utils.try_services.steps import Step
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import specs
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.operation import Operation
+from ansible_collections.egi.secrets.plugins.plugin_utils.try_services import host_secret
+from ansible_collections.egi.secrets.plugins.plugin_utils.try_services.steps import Step
 
 
 class ActionModule(Operation):

@@ -7,13 +7,13 @@ from functools import partial
 from pathlib import Path
 from typing import Any, ClassVar
 
-from ansible_collections.egi.secrets.plugins.module_utils.api.login import access_token
-from ansible_collections.egi.secrets.plugins.module_utils.reconcile import secret_settings
-from ansible_collections.egi.secrets.plugins.module_utils.try_services.claims import Settings
-from ansible_collections.egi.secrets.plugins.module_utils.try_services.logins import Trial
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import specs, terminal
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.declared_spec import DECLARED
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.operation import Operation
+from ansible_collections.egi.secrets.plugins.plugin_utils.api.login import access_token
+from ansible_collections.egi.secrets.plugins.plugin_utils.reconcile import secret_settings
+from ansible_collections.egi.secrets.plugins.plugin_utils.try_services.claims import Settings
+from ansible_collections.egi.secrets.plugins.plugin_utils.try_services.logins import Trial
 
 
 class ActionModule(Operation):

@@ -5,14 +5,14 @@ from __future__ import annotations
 from pathlib import Path
 from typing import Any, ClassVar
 
-from ansible_collections.egi.secrets.plugins.module_utils.cluster import faulty_releases
 from ansible_collections.egi.secrets.plugins.module_utils.common.backup_errors import CannotRunError, ServerError
 from ansible_collections.egi.secrets.plugins.module_utils.errors import SecretsError
-from ansible_collections.egi.secrets.plugins.module_utils.reconcile import secret_settings
-from ansible_collections.egi.secrets.plugins.module_utils.try_services import release
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import specs
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.declared_spec import DECLARED
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.operation import Operation
+from ansible_collections.egi.secrets.plugins.plugin_utils.cluster import faulty_releases
+from ansible_collections.egi.secrets.plugins.plugin_utils.reconcile import secret_settings
+from ansible_collections.egi.secrets.plugins.plugin_utils.try_services import release
 
 _RUNBOOK = "docs/runbooks/upgrade-cluster.md#the-test-of-a-release"
 

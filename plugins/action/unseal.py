@@ -6,14 +6,14 @@ from pathlib import Path
 from typing import Any, ClassVar
 
 from ansible_collections.egi.secrets.plugins.module_utils import values
-from ansible_collections.egi.secrets.plugins.module_utils.api.nodes import observe_nodes
 from ansible_collections.egi.secrets.plugins.module_utils.errors import CeremonyError
-from ansible_collections.egi.secrets.plugins.module_utils.keys import abandoned_data, other_keys, unseal
-from ansible_collections.egi.secrets.plugins.module_utils.keys.unseal_waits import Timeouts
 from ansible_collections.egi.secrets.plugins.module_utils.node import damage, members
 from ansible_collections.egi.secrets.plugins.module_utils.products import product_named
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import arguments, recovery_guard, specs
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.operation import Operation
+from ansible_collections.egi.secrets.plugins.plugin_utils.api.nodes import observe_nodes
+from ansible_collections.egi.secrets.plugins.plugin_utils.keys import abandoned_data, other_keys, unseal
+from ansible_collections.egi.secrets.plugins.plugin_utils.keys.unseal_waits import Timeouts
 
 _ALLOW_EMPTY = "vault_server_allow_empty_disk"
 

@@ -6,9 +6,9 @@ import sys
 import time
 from typing import Any, ClassVar
 
-from ansible_collections.egi.secrets.plugins.module_utils.failover import drain
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import specs
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.site_operation import SiteOperation
+from ansible_collections.egi.secrets.plugins.plugin_utils.failover import drain
 
 STILL_HELD_HINT = (
     "The site stays held, and the checkers keep trying. `endpoint-failover status --now` on a node shows the reason. Then "

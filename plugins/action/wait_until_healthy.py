@@ -5,10 +5,10 @@ from __future__ import annotations
 import time
 from typing import Any, ClassVar
 
-from ansible_collections.egi.secrets.plugins.module_utils.cluster import health as gate
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import arguments, specs
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.operation import Operation
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.rolling_nodes import host_facts
+from ansible_collections.egi.secrets.plugins.plugin_utils.cluster import health as gate
 
 
 class ActionModule(Operation):

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Callable
 
-from ansible_collections.egi.secrets.plugins.module_utils.cluster import configurable
-from ansible_collections.egi.secrets.plugins.module_utils.keys import decisions
+from ansible_collections.egi.secrets.plugins.plugin_utils.cluster import configurable
+from ansible_collections.egi.secrets.plugins.plugin_utils.keys import decisions
 
 DOCUMENTATION = """
 name: configurable

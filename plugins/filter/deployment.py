@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Callable
 
-from ansible_collections.egi.secrets.plugins.module_utils.failover import first_check
 from ansible_collections.egi.secrets.plugins.module_utils.node import removal
+from ansible_collections.egi.secrets.plugins.plugin_utils.failover import first_check
 
 DOCUMENTATION = """
 name: deployment

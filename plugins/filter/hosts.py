@@ -7,11 +7,11 @@ from collections.abc import Callable, Iterable, Mapping
 from typing import Any, cast
 
 from ansible_collections.egi.secrets.plugins.module_utils import products, values
-from ansible_collections.egi.secrets.plugins.module_utils.cluster import decisions
-from ansible_collections.egi.secrets.plugins.module_utils.cluster.view import HostVars
 from ansible_collections.egi.secrets.plugins.module_utils.node import members, recoveries
 from ansible_collections.egi.secrets.plugins.module_utils.node.members import Member
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.host_results import failure_of
+from ansible_collections.egi.secrets.plugins.plugin_utils.cluster import decisions
+from ansible_collections.egi.secrets.plugins.plugin_utils.cluster.view import HostVars
 
 DOCUMENTATION = """
 name: hosts

@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Mapping
 from typing import Any
 
-from ansible_collections.egi.secrets.plugins.module_utils.migration import decisions
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.host_results import results_of
+from ansible_collections.egi.secrets.plugins.plugin_utils.migration import decisions
 
 DOCUMENTATION = """
 name: migration

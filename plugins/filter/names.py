@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable
 
-from ansible_collections.egi.secrets.plugins.module_utils.failover import generic_names
+from ansible_collections.egi.secrets.plugins.plugin_utils.failover import generic_names
 
 DOCUMENTATION = """
 name: names

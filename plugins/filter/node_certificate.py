@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable
 
-from ansible_collections.egi.secrets.plugins.module_utils.tls import renewal_settings
+from ansible_collections.egi.secrets.plugins.plugin_utils.tls import renewal_settings
 
 DOCUMENTATION = """
 name: node_certificate

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable
 
-from ansible_collections.egi.secrets.plugins.module_utils.cluster.view import HostVars
-from ansible_collections.egi.secrets.plugins.module_utils.keys.node_revocation import Revocation, verdict
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.host_results import results_of
+from ansible_collections.egi.secrets.plugins.plugin_utils.cluster.view import HostVars
+from ansible_collections.egi.secrets.plugins.plugin_utils.keys.node_revocation import Revocation, verdict
 
 DOCUMENTATION = """
 name: node_revocation

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable
 
-from ansible_collections.egi.secrets.plugins.module_utils.cluster import faulty_releases, newest_release, rolling
+from ansible_collections.egi.secrets.plugins.plugin_utils.cluster import faulty_releases, newest_release, rolling
 
 DOCUMENTATION = """
 name: releases

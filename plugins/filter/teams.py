@@ -8,7 +8,7 @@ from typing import Any
 from ansible.errors import AnsibleFilterError
 
 from ansible_collections.egi.secrets.plugins.module_utils.errors import DeclarationError
-from ansible_collections.egi.secrets.plugins.module_utils.teams import declaration, objects
+from ansible_collections.egi.secrets.plugins.plugin_utils.teams import declaration, objects
 
 DOCUMENTATION = """
 name: teams

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable
 
-from ansible_collections.egi.secrets.plugins.module_utils.users import dns_settings
+from ansible_collections.egi.secrets.plugins.plugin_utils.users import dns_settings
 
 DOCUMENTATION = """
 name: user_dns

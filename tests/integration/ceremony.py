@@ -6,9 +6,9 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.egi.secrets.plugins.module_utils.api.api import Api
-from ansible_collections.egi.secrets.plugins.module_utils.api.server import Server as Client
-from ansible_collections.egi.secrets.plugins.module_utils.api.transport import Secret
+from ansible_collections.egi.secrets.plugins.plugin_utils.api.api import Api
+from ansible_collections.egi.secrets.plugins.plugin_utils.api.server import Server as Client
+from ansible_collections.egi.secrets.plugins.plugin_utils.api.transport import Secret
 from tests.integration.plugins import Result, run_plugin
 from tests.integration.servers import Cluster, Server, wait_for
 from tests.pgp_homes import PgpHome

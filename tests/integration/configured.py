@@ -11,9 +11,9 @@ from cryptography.hazmat.primitives import serialization
 from cryptography.hazmat.primitives.asymmetric import ec
 
 from ansible_collections.egi.secrets.plugins.module_utils import products
-from ansible_collections.egi.secrets.plugins.module_utils.api.server import Server as Client
-from ansible_collections.egi.secrets.plugins.module_utils.api.transport import Secret
 from ansible_collections.egi.secrets.plugins.module_utils.errors import NodeError, RefusedError
+from ansible_collections.egi.secrets.plugins.plugin_utils.api.server import Server as Client
+from ansible_collections.egi.secrets.plugins.plugin_utils.api.transport import Secret
 from tests.integration.plugins import Result, run_plugin
 from tests.integration.servers import Cluster, Server, wait_for
 

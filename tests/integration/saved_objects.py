@@ -2,7 +2,7 @@
 
 from urllib.parse import unquote
 
-from ansible_collections.egi.secrets.plugins.module_utils.api.transport import Transport
+from ansible_collections.egi.secrets.plugins.plugin_utils.api.transport import Transport
 
 _FOLDERS = ("sys/policies/acl", "auth/jwt/role", "auth/approle/role", "sys/quotas/rate-limit")
 

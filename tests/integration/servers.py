@@ -21,7 +21,7 @@ from cryptography.hazmat.primitives import hashes, serialization
 from cryptography.hazmat.primitives.asymmetric import ec, rsa
 from cryptography.x509.oid import NameOID
 
-from ansible_collections.egi.secrets.plugins.module_utils.api.transport import Node
+from ansible_collections.egi.secrets.plugins.plugin_utils.api.transport import Node
 
 LOOPBACK = "127.0.0.1"
 Key = ec.EllipticCurvePrivateKey | rsa.RSAPrivateKey

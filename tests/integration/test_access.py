@@ -17,9 +17,9 @@ from ansible.parsing.vault import VaultLib, VaultSecret
 from ansible.template import trust_as_template
 from cryptography.hazmat.primitives.asymmetric import rsa
 
-from ansible_collections.egi.secrets.plugins.module_utils.api import server as requests
-from ansible_collections.egi.secrets.plugins.module_utils.api.transport import Transport
 from ansible_collections.egi.secrets.plugins.module_utils.errors import RefusedError
+from ansible_collections.egi.secrets.plugins.plugin_utils.api import server as requests
+from ansible_collections.egi.secrets.plugins.plugin_utils.api.transport import Transport
 from shared.matrix import read_matrix
 from tests.integration.checkin import CLIENT, PORTAL, SERVICE_SUBJECT, WITH_ENTITLEMENTS, Checkin, checkin
 from tests.integration.configured import OPERATOR, Configured

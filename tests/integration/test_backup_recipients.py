@@ -10,7 +10,7 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.egi.secrets.plugins.module_utils.keys import backup_recipients
+from ansible_collections.egi.secrets.plugins.plugin_utils.keys import backup_recipients
 from shared.lab import wait_for
 from tests.integration.plugins import REPOSITORY
 from tests.pgp_homes import PgpHome

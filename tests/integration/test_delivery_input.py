@@ -15,7 +15,7 @@ from pathlib import Path
 import certifi
 import pytest
 
-from ansible_collections.egi.secrets.plugins.module_utils.api import accessors
+from ansible_collections.egi.secrets.plugins.plugin_utils.api import accessors
 from tests.integration import secrets
 from tests.integration.configured import Configured
 from tests.integration.plugins import REPOSITORY

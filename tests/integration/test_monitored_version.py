@@ -9,7 +9,7 @@ from pathlib import Path
 import pytest
 import yaml
 
-from ansible_collections.egi.secrets.plugins.module_utils.cluster.newest_release import newer_release_pattern
+from ansible_collections.egi.secrets.plugins.plugin_utils.cluster.newest_release import newer_release_pattern
 from tests.integration.plugins import REPOSITORY
 from tests.integration.servers import free_ports
 

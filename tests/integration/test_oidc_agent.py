@@ -9,7 +9,7 @@ from pathlib import Path
 import pytest
 from ansible import constants
 
-from ansible_collections.egi.secrets.plugins.module_utils.api import oidc_agent
+from ansible_collections.egi.secrets.plugins.plugin_utils.api import oidc_agent
 from tests.integration.configured import Configured, declared
 from tests.integration.plugins import REPOSITORY, run_plugin
 from tests.integration.servers import Cluster

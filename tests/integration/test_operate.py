@@ -10,11 +10,11 @@ from typing import Any
 import pytest
 
 from ansible_collections.egi.secrets.plugins.module_utils.errors import RefusedError
-from ansible_collections.egi.secrets.plugins.module_utils.failover import holds
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.errors import UnreachableError
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.https import Connection, tls_context
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.probe import PING
-from ansible_collections.egi.secrets.plugins.module_utils.recovery import lost_secrets
+from ansible_collections.egi.secrets.plugins.plugin_utils.failover import holds
+from ansible_collections.egi.secrets.plugins.plugin_utils.recovery import lost_secrets
 from tests.integration.ceremony import Ceremony
 from tests.integration.configured import Configured, declared
 from tests.integration.interrupt import interrupted

@@ -12,7 +12,7 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.egi.secrets.plugins.module_utils.cluster.lock_owner import read_proc
+from ansible_collections.egi.secrets.plugins.plugin_utils.cluster.lock_owner import read_proc
 from tests.integration.servers import Authority, wait_for
 
 ROOT = Path(__file__).resolve().parents[2]
@@ -21,7 +21,7 @@ NODE = {"vault_node_id": "one", "vault_api_address": "https://one.test:9", "vaul
 OPERATION = """
 import os, sys, time
 from pathlib import Path
-from ansible_collections.egi.secrets.plugins.module_utils.api.transport import Secret
+from ansible_collections.egi.secrets.plugins.plugin_utils.api.transport import Secret
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.operation import Operation
 class ActionModule(Operation):
     OPTIONS = {"does": {"type": "str"}, "place": {"type": "path"}}

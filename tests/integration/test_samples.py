@@ -8,10 +8,6 @@ from dataclasses import asdict, replace
 import pytest
 from cryptography.hazmat.primitives import serialization
 
-from ansible_collections.egi.secrets.plugins.module_utils.cluster import lock
-from ansible_collections.egi.secrets.plugins.module_utils.failover import holds
-from ansible_collections.egi.secrets.plugins.module_utils.keys import bundle as bundles
-from ansible_collections.egi.secrets.plugins.module_utils.keys.operator_shares import OperatorShares
 from ansible_collections.egi.secrets.plugins.module_utils.node import root_record
 from ansible_collections.egi.secrets.plugins.module_utils.node_api.settings import Settings
 from ansible_collections.egi.secrets.plugins.module_utils.programs.backup import (
@@ -27,7 +23,11 @@ from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_fail
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.https import tls_context
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.model import View
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.settings import Site
-from ansible_collections.egi.secrets.plugins.module_utils.reconcile import ledger
+from ansible_collections.egi.secrets.plugins.plugin_utils.cluster import lock
+from ansible_collections.egi.secrets.plugins.plugin_utils.failover import holds
+from ansible_collections.egi.secrets.plugins.plugin_utils.keys import bundle as bundles
+from ansible_collections.egi.secrets.plugins.plugin_utils.keys.operator_shares import OperatorShares
+from ansible_collections.egi.secrets.plugins.plugin_utils.reconcile import ledger
 from tests.integration import test_delivery as delivery
 from tests.integration.configured import ISSUER, Configured, Provider
 from tests.integration.plugins import REPOSITORY, run_plugin

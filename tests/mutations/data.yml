@@ -2,43 +2,43 @@
 
 - fault: What others made on the service is removed
   promise: docs/runbooks/show-drift.md, "Objects that this project did not create"
-  file: plugins/module_utils/reconcile/plan.py
+  file: plugins/plugin_utils/reconcile/plan.py
   old: (ledger.has(ident) and (ident.kind
   new: ((ident.kind
   test: tests/integration/reconcile/test_vault_config.py::test_undeclared_objects_are_removed_unless_they_have_data
 - fault: A mount that the inventory lost is removed with all that users keep there
   promise: docs/design.md, "A ledger of managed objects"
-  file: plugins/module_utils/reconcile/objects.py
+  file: plugins/plugin_utils/reconcile/objects.py
   old: KEPT_KINDS = ("mount", "auth", "config")
   new: KEPT_KINDS = ("config",)
-  test: tests/unit/module_utils/reconcile/test_plan.py::test_objects_with_data_are_removed_only_on_explicit_request
+  test: tests/unit/plugin_utils/reconcile/test_plan.py::test_objects_with_data_are_removed_only_on_explicit_request
 - fault: A VO that the inventory lost loses its secrets
   promise: docs/runbooks/show-drift.md
-  file: plugins/module_utils/reconcile/plan.py
+  file: plugins/plugin_utils/reconcile/plan.py
   old: if f"vo:{name}" in removable]
   new: "]"
   test: tests/integration/reconcile/test_vault_config.py::test_undeclared_objects_are_removed_unless_they_have_data
 - fault: What is declared can be named for removal at the same time, and is emptied
   promise: docs/variables.md, vault_config_remove
-  file: plugins/module_utils/reconcile/declare.py
+  file: plugins/plugin_utils/reconcile/declare.py
   old: elif removal in declared
   new: elif removal in ()
-  test: tests/unit/module_utils/reconcile/test_declare.py::test_invalid_removal_is_refused
+  test: tests/unit/plugin_utils/reconcile/test_declare.py::test_invalid_removal_is_refused
 - fault: The old default role is deleted although its successor could not be written.
   promise: docs/migration.md, If the closing fails
-  file: plugins/module_utils/migration/closing.py
+  file: plugins/plugin_utils/migration/closing.py
   old: " if name not in needed]"
   new: "]"
   test: tests/integration/migration/test_closing.py::test_the_old_default_role_works_until_its_successor_is_written[role]
 - fault: Without a part of the ledger, the closing deletes declared objects.
   promise: docs/migration.md, Close the old access
-  file: plugins/module_utils/migration/closing.py
+  file: plugins/plugin_utils/migration/closing.py
   old: "        if not managed.managed[kind]:"
   new: "        if False:"
   test: tests/integration/migration/test_closing.py::test_a_failing_read_destroys_nothing_that_the_closing_keeps[quick]
 - fault: A group that could not be read is deleted, and loses its members.
   promise: docs/architecture.md
-  file: plugins/module_utils/reconcile/write.py
+  file: plugins/plugin_utils/reconcile/write.py
   old: 'and step.action != "create"'
   new: ""
   test: tests/integration/reconcile/test_pruning.py::test_a_failing_read_destroys_nothing_that_the_pruning_keeps
@@ -56,25 +56,25 @@
   test: tests/unit/module_utils/node/test_leftovers.py::test_only_the_backups_and_their_key_are_deleted
 - fault: An older server opens data that a newer one has written.
   promise: docs/runbooks/upgrade-cluster.md, downgrade
-  file: plugins/module_utils/cluster/rolling.py
+  file: plugins/plugin_utils/cluster/rolling.py
   old: "if new < old and node.wanted != oldest:"
   new: "if not new:"
-  test: tests/unit/module_utils/cluster/test_rolling.py::test_version_changes_that_upstream_does_not_support_are_refused
+  test: tests/unit/plugin_utils/cluster/test_rolling.py::test_version_changes_that_upstream_does_not_support_are_refused
 - fault: An incomplete snapshot is accepted.
   promise: docs/runbooks/upgrade-cluster.md, what it does
   file: plugins/module_utils/snapshots/snapshots.py
   old: or any(sums.get(name) != digest
   new: or any(name not in sums and not digest
-  test: tests/unit/module_utils/recovery/test_snapshot.py::test_an_incomplete_snapshot_is_refused
+  test: tests/unit/plugin_utils/recovery/test_snapshot.py::test_an_incomplete_snapshot_is_refused
 - fault: A snapshot of another cluster passes the test.
   promise: docs/runbooks/upgrade-cluster.md, what it does
-  file: plugins/module_utils/recovery/snapshot.py
+  file: plugins/plugin_utils/recovery/snapshot.py
   old: "if restored != cluster_id:"
   new: "if not restored:"
   test: tests/integration/cluster/test_rolling.py::test_a_snapshot_of_another_cluster_is_refused
 - fault: A snapshot that failed the test replaces an older one.
   promise: A snapshot gets its name only after it was test-restored
-  file: plugins/module_utils/recovery/snapshot.py
+  file: plugins/plugin_utils/recovery/snapshot.py
   old: |-
     with suppress(OSError):
                 self.path.unlink(missing_ok=True)
@@ -96,28 +96,28 @@
   test: tests/integration/cluster/test_rolling.py::test_a_snapshot_is_restored_and_unsealed_as_a_test
 - fault: Every user of the controller can list and copy its snapshots.
   promise: docs/security.md, what is where
-  file: plugins/module_utils/recovery/snapshot.py
+  file: plugins/plugin_utils/recovery/snapshot.py
   old: directory.mkdir(mode=0o700
   new: directory.mkdir(mode=0o755
   test: tests/integration/cluster/test_rolling.py::test_a_snapshot_is_restored_and_unsealed_as_a_test
 - fault: A reinstalled host votes with an empty log, and written data is lost.
   promise: docs/runbooks/replace-site.md
-  file: plugins/module_utils/cluster/membership.py
+  file: plugins/plugin_utils/cluster/membership.py
   old: "if host.empty:"
   new: "if host.lost and host.empty:"
-  test: tests/unit/module_utils/cluster/test_membership.py::test_a_host_with_an_empty_disk_does_not_rejoin_as_the_old_voter
+  test: tests/unit/plugin_utils/cluster/test_membership.py::test_a_host_with_an_empty_disk_does_not_rejoin_as_the_old_voter
 - fault: A member that the inventory names and that has its data is removed.
   promise: docs/runbooks/replace-site.md, what can go wrong
-  file: plugins/module_utils/cluster/membership.py
+  file: plugins/plugin_utils/cluster/membership.py
   old: if name in self.peers and (name not in self.hosts or self.hosts[name].empty or self.hosts[name].lost)
   new: if name in self.peers
-  test: tests/unit/module_utils/cluster/test_membership.py::test_a_member_with_its_data_is_never_removed
+  test: tests/unit/plugin_utils/cluster/test_membership.py::test_a_member_with_its_data_is_never_removed
 - fault: A disk is emptied although the operator did not ask for it.
   promise: docs/runbooks/replace-site.md
-  file: plugins/module_utils/cluster/membership.py
+  file: plugins/plugin_utils/cluster/membership.py
   old: if self.request.wipe and name in self.request.remove
   new: if name in self.hosts
-  test: tests/unit/module_utils/cluster/test_membership.py::test_the_plan_refuses_or_waits_if_the_cluster_has_a_problem
+  test: tests/unit/plugin_utils/cluster/test_membership.py::test_the_plan_refuses_or_waits_if_the_cluster_has_a_problem
 - fault: A host can overwrite the backups that it sent.
   promise: docs/backup.md, a stolen member cannot change backups
   file: plugins/module_utils/programs/backup/receive.py
@@ -138,10 +138,10 @@
   test: tests/unit/module_utils/programs/backup/test_retention.py::test_a_flood_removes_older_backups_slowly
 - fault: A backup with keys of a stranger is restored, who then knows the keys of the service.
   promise: docs/runbooks/restore-cluster.md, the keys in the backup are compared
-  file: plugins/module_utils/keys/bundle.py
+  file: plugins/plugin_utils/keys/bundle.py
   old: "if backup.bundle_id == accepted:"
   new: "if backup:"
-  test: tests/unit/module_utils/keys/test_bundle.py::test_restoring_a_backup_with_unknown_keys_requires_its_bundle_id
+  test: tests/unit/plugin_utils/keys/test_bundle.py::test_restoring_a_backup_with_unknown_keys_requires_its_bundle_id
 - fault: An old snapshot counts as a new backup.
   promise: docs/backup.md, an old snapshot is refused
   file: plugins/module_utils/programs/backup/verify.py
@@ -162,7 +162,7 @@
   test: tests/integration/programs/test_backup.py::test_lost_secrets_of_one_folder_are_written_back
 - fault: A folder with a wildcard gives the login permissions on other users' secrets.
   promise: docs/runbooks/restore-secrets.md, the login is for this folder
-  file: plugins/module_utils/recovery/lost_secrets.py
+  file: plugins/plugin_utils/recovery/lost_secrets.py
   old: not _SAFE_SEGMENT_RE.fullmatch(parts[1])
   new: not parts[1]
   test: tests/unit/module_utils/test_values.py::test_only_the_folder_of_one_user_or_vo_is_restored
@@ -192,7 +192,7 @@
   test: tests/unit/module_utils/node/test_identity.py
 - fault: A repeated download is appended to the incomplete one.
   promise: docs/failover.md, snapshots and elections
-  file: plugins/module_utils/api/snapshot.py
+  file: plugins/plugin_utils/api/snapshot.py
   old: target.seek(0)
   new: pass
   test: tests/integration/cluster/test_snapshot_downloads.py::test_the_controllers_download_gives_way_to_a_step_down
@@ -222,28 +222,28 @@
   test: tests/integration/manual/test_node_data.py::test_data_that_was_moved_aside_survives_a_repetition_and_a_wipe_until_it_is_deleted
 - fault: An abandoned restore replaces the valid shares on every node.
   promise: docs/runbooks/restore-cluster.md
-  file: plugins/module_utils/keys/bundle_choice.py
+  file: plugins/plugin_utils/keys/bundle_choice.py
   old: 'if not deciding:'
   new: 'if copies:'
-  test: tests/unit/module_utils/keys/test_bundle_choice.py::test_the_keys_of_the_nodes_data_win
+  test: tests/unit/plugin_utils/keys/test_bundle_choice.py::test_the_keys_of_the_nodes_data_win
 - fault: A node's keys are replaced without an archive.
   promise: docs/runbooks/restore-cluster.md
-  file: plugins/module_utils/keys/bundle.py
+  file: plugins/plugin_utils/keys/bundle.py
   old: 'if old.bundle_id != new.bundle_id:'
   new: 'if False:'
-  test: tests/unit/module_utils/keys/test_bundle_choice.py::test_a_node_gets_an_archive_of_the_keys_that_it_loses
+  test: tests/unit/plugin_utils/keys/test_bundle_choice.py::test_a_node_gets_an_archive_of_the_keys_that_it_loses
 - fault: The marker of another backup skips the restore.
   promise: docs/runbooks/restore-cluster.md
-  file: plugins/module_utils/recovery/restore_plan.py
+  file: plugins/plugin_utils/recovery/restore_plan.py
   old: "marker[\"backup\"] != backup"
   new: "False"
-  test: tests/unit/module_utils/recovery/test_restore_plan.py::test_data_that_is_not_from_this_restore_is_left_alone
+  test: tests/unit/plugin_utils/recovery/test_restore_plan.py::test_data_that_is_not_from_this_restore_is_left_alone
 - fault: A quorum recovery silently loses data that a backup has.
   promise: docs/runbooks/recover-quorum.md
-  file: plugins/module_utils/recovery/survivors.py
+  file: plugins/plugin_utils/recovery/survivors.py
   old: "verified = _verified_after(restored, reports)"
   new: "verified = []"
-  test: tests/unit/module_utils/recovery/test_survivors.py::test_a_backup_with_later_data_is_named_and_needs_the_option
+  test: tests/unit/plugin_utils/recovery/test_survivors.py::test_a_backup_with_later_data_is_named_and_needs_the_option
 - fault: A voter with an empty disk is unsealed while the active node has no SSH.
   promise: docs/runbooks/unseal.md
   file: plugins/module_utils/node/members.py
@@ -252,22 +252,22 @@
   test: tests/unit/module_utils/node/test_join_objections.py::test_a_node_joins_only_if_it_cannot_be_a_voter
 - fault: The bundle of an abandoned restore outvotes the valid one.
   promise: docs/runbooks/restore-cluster.md
-  file: plugins/module_utils/keys/bundle_choice.py
+  file: plugins/plugin_utils/keys/bundle_choice.py
   old: 'copy.bundle_id == keys.get("left_behind")'
   new: 'False'
-  test: tests/unit/module_utils/keys/test_bundle_choice.py::test_the_keys_of_the_nodes_data_win
+  test: tests/unit/plugin_utils/keys/test_bundle_choice.py::test_the_keys_of_the_nodes_data_win
 - fault: Keys that no server has accepted replace those of a controller.
   promise: docs/runbooks/unseal.md
-  file: plugins/module_utils/keys/initialise.py
+  file: plugins/plugin_utils/keys/initialise.py
   old: 'changed = not keep_own and'
   new: 'changed = True and'
-  test: tests/unit/module_utils/keys/test_bundle_choice.py::test_keys_replace_a_controllers_or_a_working_copy_only_with_proof
+  test: tests/unit/plugin_utils/keys/test_bundle_choice.py::test_keys_replace_a_controllers_or_a_working_copy_only_with_proof
 - fault: Root follows a link that the server's user has put in place of the record.
   promise: docs/runbooks/restore-cluster.md
   file: plugins/module_utils/node/restore_marker.py
   old: 'os.O_NOFOLLOW'
   new: '0'
-  test: tests/unit/module_utils/recovery/test_restore_plan.py::test_a_link_or_a_damaged_record_counts_as_absent
+  test: tests/unit/plugin_utils/recovery/test_restore_plan.py::test_a_link_or_a_damaged_record_counts_as_absent
 - fault: A repeated quorum recovery deletes the only copy from before it.
   promise: docs/runbooks/recover-quorum.md
   file: roles/recovery/files/copy-data
@@ -276,22 +276,22 @@
   test: tests/unit/test_recovery_copies.py::test_a_repeated_recovery_keeps_the_first_copy_and_adds_only_new_data
 - fault: A guess replaces the valid unseal bundle on all nodes.
   promise: docs/runbooks/unseal.md, several key sets
-  file: plugins/module_utils/keys/initialise.py
+  file: plugins/plugin_utils/keys/initialise.py
   old: 'for_unseal and bool(bundle_id) and'
   new: 'for_unseal and'
-  test: tests/unit/module_utils/keys/test_bundle_choice.py::test_a_guess_changes_nothing_on_the_nodes
+  test: tests/unit/plugin_utils/keys/test_bundle_choice.py::test_a_guess_changes_nothing_on_the_nodes
 - fault: A node with the data of an abandoned restore is unsealed when it returns.
   promise: docs/runbooks/restore-cluster.md, if a member is down
-  file: plugins/module_utils/keys/abandoned_data.py
+  file: plugins/plugin_utils/keys/abandoned_data.py
   old: '{ids["left_behind"], ids["abandoned"]}'
   new: '{ids["left_behind"]}'
-  test: tests/unit/module_utils/keys/test_abandoned_data.py::test_only_nodes_that_may_have_abandoned_data_get_no_share
+  test: tests/unit/plugin_utils/keys/test_abandoned_data.py::test_only_nodes_that_may_have_abandoned_data_get_no_share
 - fault: A limit hides the node with the data of an abandoned restore.
   promise: docs/runbooks/restore-cluster.md, if a member is down
-  file: plugins/module_utils/keys/abandoned_data.py
+  file: plugins/plugin_utils/keys/abandoned_data.py
   old: "unread = [name for name, state in states.items() if not state]"
   new: "unread = []"
-  test: tests/unit/module_utils/keys/test_abandoned_data.py::test_only_nodes_that_may_have_abandoned_data_get_no_share
+  test: tests/unit/plugin_utils/keys/test_abandoned_data.py::test_only_nodes_that_may_have_abandoned_data_get_no_share
 - fault: A deployment starts the lost members while SSH does not reach the survivor.
   promise: docs/runbooks/recover-quorum.md, two clusters
   file: plugins/plugin_utils/adapters/validation/recovery.py
@@ -360,28 +360,28 @@
 
 - fault: A replaced CA is not noticed
   promise: docs/engines.md, "Runs record the fingerprint of each CA"
-  file: plugins/module_utils/reconcile/ledger.py
+  file: plugins/plugin_utils/reconcile/ledger.py
   old: ledger.fingerprints |= content.get("fingerprints") or {}
   new: pass
   test: tests/integration/reconcile/test_engines.py::test_another_ca_with_the_same_fields_is_reported_until_it_is_declared_again
 
 - fault: The backup after a revocation is forgotten if the run is killed
   promise: docs/backup.md, "it records in the service that a backup is owed"
-  file: plugins/module_utils/reconcile/apply.py
+  file: plugins/plugin_utils/reconcile/apply.py
   old: owed.read(self.server, owed.BACKUP)
   new: '""'
   test: tests/integration/reconcile/test_owed_backup.py::test_a_backup_is_owed_if_the_run_is_killed_right_after_the_change
 
 - fault: Old versions of secrets are destroyed without a backup
   promise: docs/declarations.md, "A lower `max_versions`"
-  file: plugins/module_utils/reconcile/backups.py
+  file: plugins/plugin_utils/reconcile/backups.py
   old: " or int(after) < int(before)"
   new: ""
   test: tests/integration/reconcile/test_keep_secrets.py::test_fewer_versions_are_announced_and_wait_for_a_backup
 
 - fault: No backup has a key that a run has generated
   promise: docs/engines.md, "A run that has generated a key"
-  file: plugins/module_utils/reconcile/backups.py
+  file: plugins/plugin_utils/reconcile/backups.py
   old: " or plan.generates_keys"
   new: ""
   test: tests/integration/reconcile/test_new_keys.py::test_the_backup_after_a_run_has_its_new_key

@@ -20,28 +20,28 @@
   test: tests/unit/module_utils/node/test_pem.py::test_private_key_in_a_certificate_file_is_refused_and_not_quoted
 - fault: A release that is not what was pinned is installed.
   promise: docs/connections.md, "The controller verifies the release"
-  file: plugins/module_utils/cluster/releases.py
+  file: plugins/plugin_utils/cluster/releases.py
   old: if found != release.sha256
   new: if not found
-  test: tests/unit/module_utils/cluster/test_releases.py::test_a_wrong_checksum_is_reported_and_leaves_no_file
+  test: tests/unit/plugin_utils/cluster/test_releases.py::test_a_wrong_checksum_is_reported_and_leaves_no_file
 - fault: A binary that was changed in the controller's cache is installed.
   promise: docs/connections.md, "The controller verifies the release"
-  file: plugins/module_utils/cluster/releases.py
+  file: plugins/plugin_utils/cluster/releases.py
   old: if cached_digest == digest_of(binary)
   new: if cached_digest and binary.exists()
-  test: tests/unit/module_utils/cluster/test_releases.py::test_a_changed_binary_in_the_cache_is_replaced
+  test: tests/unit/plugin_utils/cluster/test_releases.py::test_a_changed_binary_in_the_cache_is_replaced
 - fault: A release signed by somebody else than its publisher is installed.
   promise: docs/security.md, release
-  file: plugins/module_utils/cluster/releases.py
+  file: plugins/plugin_utils/cluster/releases.py
   old: "if done.returncode != 0:"
   new: "if done.returncode is None:"
-  test: tests/unit/module_utils/cluster/test_releases.py::test_only_the_publishers_key_is_accepted
+  test: tests/unit/plugin_utils/cluster/test_releases.py::test_only_the_publishers_key_is_accepted
 - fault: A release whose signing key is revoked is installed.
   promise: docs/security.md, release
-  file: plugins/module_utils/cluster/releases.py
+  file: plugins/plugin_utils/cluster/releases.py
   old: 'if "r" in by_validity:'
   new: "if False:"
-  test: tests/unit/module_utils/cluster/test_releases.py::test_a_revoked_signing_key_is_refused
+  test: tests/unit/plugin_utils/cluster/test_releases.py::test_a_revoked_signing_key_is_refused
 - fault: Raft's port is open to strangers.
   promise: docs/security.md, firewall
   file: roles/vault_server/templates/peers.nft.j2
@@ -74,10 +74,10 @@
   test: tests/unit/module_utils/node/test_host_files.py::test_a_link_of_another_user_is_not_followed
 - fault: A listener option can turn TLS off.
   promise: docs/server-options.md
-  file: plugins/module_utils/cluster/server_options.py
+  file: plugins/plugin_utils/cluster/server_options.py
   old: '"tls_disable": _TLS,'
   new: ''
-  test: tests/unit/module_utils/cluster/test_server_options.py::test_tls_cannot_be_turned_off
+  test: tests/unit/plugin_utils/cluster/test_server_options.py::test_tls_cannot_be_turned_off
 - fault: A private key in a team's field `certificate` gets into a file that all users can read
   promise: docs/teams.md, "it gets only the certificates"
   file: plugins/module_utils/programs/teams/certificates.py
@@ -122,7 +122,7 @@
   test: tests/integration/test_secrets_in_errors.py::test_a_wrong_secret_is_not_shown[dns_server]
 - fault: A secret in the `settings` of an auth method is shown in the plan
   promise: docs/security.md, "Secrets and Ansible"
-  file: plugins/module_utils/reconcile/secret_settings.py
+  file: plugins/plugin_utils/reconcile/secret_settings.py
   old: if method["settings"].get(key)]
   new: if False]
   test: tests/integration/reconcile/test_vault_config.py::test_a_secret_among_the_settings_is_hidden_with_a_warning
@@ -134,10 +134,10 @@
   test: tests/unit/module_utils/health/test_missed_changes.py::test_a_report_does_not_allow_guessing_the_host_secret
 - fault: A revocation certificate in the key file is ignored
   promise: docs/security.md, "Release verification"
-  file: plugins/module_utils/cluster/releases.py
+  file: plugins/plugin_utils/cluster/releases.py
   old: _ARMORED_BLOCK_RE.findall(keys)
   new: ()
-  test: tests/unit/module_utils/cluster/test_releases.py::test_a_revocation_certificate_in_the_key_file_is_applied
+  test: tests/unit/plugin_utils/cluster/test_releases.py::test_a_revocation_certificate_in_the_key_file_is_applied
 - fault: A killed playbook leaves a server that has received a real token.
   promise: docs/runbooks/try-services.md
   file: plugins/plugin_utils/adapters/operation.py

@@ -9,8 +9,8 @@ from pathlib import Path
 
 import yaml
 
-from ansible_collections.egi.secrets.plugins.module_utils.cluster import newest_release
-from ansible_collections.egi.secrets.plugins.module_utils.cluster.releases import ReleaseError
+from ansible_collections.egi.secrets.plugins.plugin_utils.cluster import newest_release
+from ansible_collections.egi.secrets.plugins.plugin_utils.cluster.releases import ReleaseError
 from tests.server import binaries
 from tests.server.verdict import SUBJECTS
 from tests.server.versions import ROOT, version_of

@@ -6,7 +6,7 @@ from typing import Any
 
 import yaml
 
-from ansible_collections.egi.secrets.plugins.module_utils.cluster import releases, upstream
+from ansible_collections.egi.secrets.plugins.plugin_utils.cluster import releases, upstream
 from tests.server.versions import ROOT
 
 CACHE = ROOT / ".cache/releases"

@@ -7,15 +7,15 @@ import pytest
 
 from ansible_collections.egi.secrets.plugins.module_utils.common import audit_files, metrics
 from ansible_collections.egi.secrets.plugins.module_utils.programs.teams import watch
-from ansible_collections.egi.secrets.plugins.module_utils.reconcile import review
-from ansible_collections.egi.secrets.plugins.module_utils.reconcile.declare import Declaration
-from ansible_collections.egi.secrets.plugins.module_utils.reconcile.plan import NO_CHANGES
-from ansible_collections.egi.secrets.plugins.module_utils.status.screen import screen
-from ansible_collections.egi.secrets.plugins.module_utils.users import folders
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import terminal
+from ansible_collections.egi.secrets.plugins.plugin_utils.reconcile import review
+from ansible_collections.egi.secrets.plugins.plugin_utils.reconcile.declare import Declaration
+from ansible_collections.egi.secrets.plugins.plugin_utils.reconcile.plan import NO_CHANGES
+from ansible_collections.egi.secrets.plugins.plugin_utils.status.screen import screen
+from ansible_collections.egi.secrets.plugins.plugin_utils.users import folders
 from tests.awkward_texts import each_awkward_text, unprintable
 from tests.unit.module_utils.node.test_audit_log import NOW, line, search_output
-from tests.unit.module_utils.status.test_report import status_with_facts
+from tests.unit.plugin_utils.status.test_report import status_with_facts
 
 
 def audit_requests(text):

@@ -126,12 +126,10 @@ def test_the_map_of_the_code_names_paths_that_exist():
     named = re.findall(r"`([\w/-]+/[\w.-]*)`", (ROOT / "docs/code-map.md").read_text())
 
     assert named
-    assert [
-        path for path in named if not (ROOT / path).exists() and not (ROOT / "plugins/module_utils" / path).exists()
-    ] == []
+    assert [path for path in named if not (ROOT / path).exists() and not any(ROOT.glob(f"plugins/*_utils/{path}"))] == []
 
 
-def test_the_map_of_the_code_has_every_folder_of_module_utils():
+def test_the_map_of_the_code_has_every_layer():
     listed = re.findall(r"\| `(\w+)/` \|", (ROOT / "docs/code-map.md").read_text())
 
-    assert set(listed) == {file.parent.name for file in ROOT.glob("plugins/module_utils/*/__init__.py")}
+    assert set(listed) == {file.parent.name for file in ROOT.glob("plugins/*_utils/*/__init__.py")}

@@ -10,9 +10,9 @@ import pytest
 from ansible_collections.egi.secrets.plugins.filter.files import secrets_of
 from ansible_collections.egi.secrets.plugins.module_utils.common import file_types
 from ansible_collections.egi.secrets.plugins.module_utils.errors import BundleError, CeremonyError, DeclarationError
-from ansible_collections.egi.secrets.plugins.module_utils.keys import bundle
-from ansible_collections.egi.secrets.plugins.module_utils.reconcile.policies import read_template
-from ansible_collections.egi.secrets.plugins.module_utils.recovery import rehearsal_record
+from ansible_collections.egi.secrets.plugins.plugin_utils.keys import bundle
+from ansible_collections.egi.secrets.plugins.plugin_utils.reconcile.policies import read_template
+from ansible_collections.egi.secrets.plugins.plugin_utils.recovery import rehearsal_record
 from tests.project_files import ROOT, project_files
 
 METHODS = ("exists", "is_file", "is_dir", "is_symlink")

@@ -5,9 +5,9 @@ from dataclasses import replace
 
 import pytest
 
-from ansible_collections.egi.secrets.plugins.module_utils.keys.bundle import Bundle, RootToken
-from ansible_collections.egi.secrets.plugins.module_utils.keys.shares import Pending, RecordedAttempt, Share
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.service_status import service_status
+from ansible_collections.egi.secrets.plugins.plugin_utils.keys.bundle import Bundle, RootToken
+from ansible_collections.egi.secrets.plugins.plugin_utils.keys.shares import Pending, RecordedAttempt, Share
 from plugins.filter.hosts import raft_members
 from tests.integration.plugins import run_plugin
 

@@ -9,7 +9,7 @@ from ansible.template import trust_as_template
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import tls_rotation
 from tests.integration.servers import Authority
 from tests.inventories import Inventory
-from tests.unit.module_utils.cluster.test_decisions import STATE
+from tests.unit.plugin_utils.cluster.test_decisions import STATE
 from tests.unit.test_role_variables import value
 from tests.unit.test_tls_rotation import host, listener_reports, new, old
 

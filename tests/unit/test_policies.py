@@ -6,7 +6,7 @@ from pathlib import Path
 import pytest
 
 from ansible_collections.egi.secrets.plugins.module_utils.errors import DeclarationError
-from ansible_collections.egi.secrets.plugins.module_utils.reconcile.policies import (
+from ansible_collections.egi.secrets.plugins.plugin_utils.reconcile.policies import (
     BUILT_IN,
     override_warnings,
     problems,

@@ -6,7 +6,7 @@ import pytest
 from ansible.template import trust_as_template
 
 from tests.inventories import Inventory
-from tests.unit.module_utils.cluster.test_decisions import STATE
+from tests.unit.plugin_utils.cluster.test_decisions import STATE
 
 
 def value(role: str, name: str, **facts: Any) -> Any:

@@ -6,7 +6,7 @@ from typing import Any
 import pytest
 from ansible.template import trust_as_template
 
-from ansible_collections.egi.secrets.plugins.module_utils.cluster.server_options import LISTENER, TOP_LEVEL, as_hcl
+from ansible_collections.egi.secrets.plugins.plugin_utils.cluster.server_options import LISTENER, TOP_LEVEL, as_hcl
 from tests.inventories import ROOT, Inventory
 
 TEMPLATES = ROOT / "roles/vault_server/templates"

@@ -85,7 +85,7 @@ def test_vo_is_added_and_removed_but_keeps_its_secrets(lab: Lab, personas: Perso
     assert lab.play("operate/show_drift.yml", jwt=jwt).returncode == 0
 
 
-# Well-formed settings that break logins, which only a test login can detect. tests/unit/module_utils/reconcile covers
+# Well-formed settings that break logins, which only a test login can detect. tests/unit/plugin_utils/reconcile covers
 # malformed values.
 LOCKING_OUT: list[dict[str, Any]] = [
     {"vault_config_issuer": "https://checkin.lab.test/auth/realms/elsewhere"},

@@ -16,9 +16,9 @@ import dns.query
 import pytest
 import yaml
 
-from ansible_collections.egi.secrets.plugins.module_utils.keys import bundle as bundles
-from ansible_collections.egi.secrets.plugins.module_utils.keys.shares import Retired
 from ansible_collections.egi.secrets.plugins.module_utils.node import raft_key
+from ansible_collections.egi.secrets.plugins.plugin_utils.keys import bundle as bundles
+from ansible_collections.egi.secrets.plugins.plugin_utils.keys.shares import Retired
 from shared.backups import REQUEST
 from shared.backups import verified as verified_backups
 from shared.checkin import Checkin

@@ -6,11 +6,11 @@ import json
 from collections.abc import Mapping
 from typing import Any
 
-from ansible_collections.egi.secrets.plugins.module_utils.api.api import Api, connect
-from ansible_collections.egi.secrets.plugins.module_utils.api.transport import Node
-from ansible_collections.egi.secrets.plugins.module_utils.keys import bundle as bundles
-from ansible_collections.egi.secrets.plugins.module_utils.keys.bundle import Bundle
-from ansible_collections.egi.secrets.plugins.module_utils.keys.preflight import Operator
+from ansible_collections.egi.secrets.plugins.plugin_utils.api.api import Api, connect
+from ansible_collections.egi.secrets.plugins.plugin_utils.api.transport import Node
+from ansible_collections.egi.secrets.plugins.plugin_utils.keys import bundle as bundles
+from ansible_collections.egi.secrets.plugins.plugin_utils.keys.bundle import Bundle
+from ansible_collections.egi.secrets.plugins.plugin_utils.keys.preflight import Operator
 
 
 def connection(params: Mapping[str, Any]) -> list[Api]:

@@ -6,9 +6,9 @@ import datetime
 from collections.abc import Mapping
 from contextlib import suppress
 
-from ansible_collections.egi.secrets.plugins.module_utils.cluster.operator_record import Declared
 from ansible_collections.egi.secrets.plugins.module_utils.errors import PgpError
-from ansible_collections.egi.secrets.plugins.module_utils.keys import backup_recipients
+from ansible_collections.egi.secrets.plugins.plugin_utils.cluster.operator_record import Declared
+from ansible_collections.egi.secrets.plugins.plugin_utils.keys import backup_recipients
 
 
 def read(operators: object, share_holders: object) -> Declared:

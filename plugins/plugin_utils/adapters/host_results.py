@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping
 from typing import Any
 
-from ansible_collections.egi.secrets.plugins.module_utils.cluster.view import HostVars
+from ansible_collections.egi.secrets.plugins.plugin_utils.cluster.view import HostVars
 
 _SSH = "ssh: "  # in Ansible's error message, the reason follows this text
 

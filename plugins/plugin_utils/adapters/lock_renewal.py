@@ -60,9 +60,9 @@ def _renew_until(ended: threading.Event, options: Mapping[str, Any]) -> None:
 
 def _renew(options: Mapping[str, Any]) -> None:
     # Imported here, because every operation loads this file, and some need no API client.
-    from ansible_collections.egi.secrets.plugins.module_utils.api import nodes, session  # noqa: PLC0415
-    from ansible_collections.egi.secrets.plugins.module_utils.cluster import lock, lock_owner  # noqa: PLC0415
     from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import arguments  # noqa: PLC0415
+    from ansible_collections.egi.secrets.plugins.plugin_utils.api import nodes, session  # noqa: PLC0415
+    from ansible_collections.egi.secrets.plugins.plugin_utils.cluster import lock, lock_owner  # noqa: PLC0415
 
     leader, health = nodes.active_node(arguments.connection(options), patience=0.0)
     with session.as_operator(options, leader) as server:

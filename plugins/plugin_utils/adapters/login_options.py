@@ -8,7 +8,7 @@ from typing import Any
 
 from ansible import constants
 
-from ansible_collections.egi.secrets.plugins.module_utils.api.oidc_agent import Agent
+from ansible_collections.egi.secrets.plugins.plugin_utils.api.oidc_agent import Agent
 
 
 def from_environment() -> dict[str, Any]:

@@ -9,18 +9,18 @@ from contextlib import AbstractContextManager, contextmanager
 from typing import Any
 
 from ansible_collections.egi.secrets.plugins.module_utils import values
-from ansible_collections.egi.secrets.plugins.module_utils.api.nodes import active_node
-from ansible_collections.egi.secrets.plugins.module_utils.api.server import Server
 from ansible_collections.egi.secrets.plugins.module_utils.common.backup_errors import BackupError
 from ansible_collections.egi.secrets.plugins.module_utils.errors import MigrationError
-from ansible_collections.egi.secrets.plugins.module_utils.keys import bundle as bundles
-from ansible_collections.egi.secrets.plugins.module_utils.keys import root_token
-from ansible_collections.egi.secrets.plugins.module_utils.keys.initialise import Plan
-from ansible_collections.egi.secrets.plugins.module_utils.migration import old_service
-from ansible_collections.egi.secrets.plugins.module_utils.migration.target import Target
 from ansible_collections.egi.secrets.plugins.module_utils.products import product_named
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import arguments
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.operation import Operation
+from ansible_collections.egi.secrets.plugins.plugin_utils.api.nodes import active_node
+from ansible_collections.egi.secrets.plugins.plugin_utils.api.server import Server
+from ansible_collections.egi.secrets.plugins.plugin_utils.keys import bundle as bundles
+from ansible_collections.egi.secrets.plugins.plugin_utils.keys import root_token
+from ansible_collections.egi.secrets.plugins.plugin_utils.keys.initialise import Plan
+from ansible_collections.egi.secrets.plugins.plugin_utils.migration import old_service
+from ansible_collections.egi.secrets.plugins.plugin_utils.migration.target import Target
 
 _CONCURRENCY = 4
 

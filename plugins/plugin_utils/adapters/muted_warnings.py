@@ -5,8 +5,8 @@ from __future__ import annotations
 import time
 from collections.abc import Mapping, Sequence
 
-from ansible_collections.egi.secrets.plugins.module_utils.cluster.view import HostVars
 from ansible_collections.egi.secrets.plugins.module_utils.health import mutes
+from ansible_collections.egi.secrets.plugins.plugin_utils.cluster.view import HostVars
 
 
 def read(

@@ -6,7 +6,7 @@ from collections.abc import Mapping, Sequence
 
 from ansible.errors import AnsibleError
 
-from ansible_collections.egi.secrets.plugins.module_utils.cluster.view import HostVars
+from ansible_collections.egi.secrets.plugins.plugin_utils.cluster.view import HostVars
 
 _DOCS_HINT = "See docs/monitoring.md."
 

@@ -21,7 +21,6 @@ from typing import Any, ClassVar
 from ansible.errors import AnsibleActionFail, AnsibleError
 from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
 
-from ansible_collections.egi.secrets.plugins.module_utils.api.transport import Secret
 from ansible_collections.egi.secrets.plugins.module_utils.common import processes
 from ansible_collections.egi.secrets.plugins.module_utils.errors import CeremonyError, SecretsError
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import (
@@ -33,6 +32,7 @@ from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import (
     terminal,
 )
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.task_arguments import SecretAction
+from ansible_collections.egi.secrets.plugins.plugin_utils.api.transport import Secret
 
 # Option → the inventory variable that provides its default.
 VARIABLES = {

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
-from ansible_collections.egi.secrets.plugins.module_utils.api.api import Api, in_parallel
 from ansible_collections.egi.secrets.plugins.module_utils.node import recoveries
+from ansible_collections.egi.secrets.plugins.plugin_utils.api.api import Api, in_parallel
 
 
 def problems(apis: list[Api], states: recoveries.States, roles: Mapping[str, str], excluded: Mapping[str, str]) -> list[str]:

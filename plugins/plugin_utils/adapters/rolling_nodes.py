@@ -1,16 +1,16 @@
-"""Converts host variables to the input for planning a rolling restart (module_utils/cluster/rolling.py)."""
+"""Converts host variables to the input for planning a rolling restart (plugin_utils/cluster/rolling.py)."""
 
 from __future__ import annotations
 
 from collections.abc import Iterable, Mapping
 from typing import Any
 
-from ansible_collections.egi.secrets.plugins.module_utils.cluster import rolling
-from ansible_collections.egi.secrets.plugins.module_utils.cluster.standbys import HostFacts
-from ansible_collections.egi.secrets.plugins.module_utils.cluster.view import HostVars
-from ansible_collections.egi.secrets.plugins.module_utils.failover import moves
 from ansible_collections.egi.secrets.plugins.module_utils.node.takeover import MISSED_ROTATION
 from ansible_collections.egi.secrets.plugins.module_utils.node.updates import HostUpdates
+from ansible_collections.egi.secrets.plugins.plugin_utils.cluster import rolling
+from ansible_collections.egi.secrets.plugins.plugin_utils.cluster.standbys import HostFacts
+from ansible_collections.egi.secrets.plugins.plugin_utils.cluster.view import HostVars
+from ansible_collections.egi.secrets.plugins.plugin_utils.failover import moves
 
 
 def rolling_nodes(hosts: Iterable[HostVars], report: Mapping[str, Any] | None = None) -> list[rolling.Node]:

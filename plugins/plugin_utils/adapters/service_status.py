@@ -9,24 +9,24 @@ from typing import Any
 
 from ansible.errors import AnsibleError
 
-from ansible_collections.egi.secrets.plugins.module_utils.cluster.view import HostVars
 from ansible_collections.egi.secrets.plugins.module_utils.errors import BundleError
-from ansible_collections.egi.secrets.plugins.module_utils.failover import generic_names
-from ansible_collections.egi.secrets.plugins.module_utils.failover.moves import checker_reports
 from ansible_collections.egi.secrets.plugins.module_utils.health.checks import keys
 from ansible_collections.egi.secrets.plugins.module_utils.health.checks.backups import NOT_STORED
 from ansible_collections.egi.secrets.plugins.module_utils.health.facts import Difference, ServiceFacts
 from ansible_collections.egi.secrets.plugins.module_utils.health.model import (
     Finding,
 )
-from ansible_collections.egi.secrets.plugins.module_utils.keys import bundle as bundles
-from ansible_collections.egi.secrets.plugins.module_utils.keys import pgp, stored_numbers
 from ansible_collections.egi.secrets.plugins.module_utils.node.checker_reports import report_in
 from ansible_collections.egi.secrets.plugins.module_utils.node.deployed import Recipients, key_digest
 from ansible_collections.egi.secrets.plugins.module_utils.node.updates import HostUpdates
-from ansible_collections.egi.secrets.plugins.module_utils.status.report import Status, status_of
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import declared_operators
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.host_results import is_left_out, one_line, read_error
+from ansible_collections.egi.secrets.plugins.plugin_utils.cluster.view import HostVars
+from ansible_collections.egi.secrets.plugins.plugin_utils.failover import generic_names
+from ansible_collections.egi.secrets.plugins.plugin_utils.failover.moves import checker_reports
+from ansible_collections.egi.secrets.plugins.plugin_utils.keys import bundle as bundles
+from ansible_collections.egi.secrets.plugins.plugin_utils.keys import pgp, stored_numbers
+from ansible_collections.egi.secrets.plugins.plugin_utils.status.report import Status, status_of
 
 
 def backup_reports(hosts: Iterable[HostVars]) -> dict[str, Any]:

@@ -7,15 +7,15 @@ from collections.abc import Callable
 from functools import partial
 from typing import Any
 
-from ansible_collections.egi.secrets.plugins.module_utils.api.nodes import observe_nodes
-from ansible_collections.egi.secrets.plugins.module_utils.api.session import ActiveNode
 from ansible_collections.egi.secrets.plugins.module_utils.errors import HoldError
-from ansible_collections.egi.secrets.plugins.module_utils.failover import drain, generic_names
-from ansible_collections.egi.secrets.plugins.module_utils.failover.drain_server import read_service
-from ansible_collections.egi.secrets.plugins.module_utils.waiting import Wait
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import arguments
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.operation import Operation
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.rolling_nodes import host_facts
+from ansible_collections.egi.secrets.plugins.plugin_utils.api.nodes import observe_nodes
+from ansible_collections.egi.secrets.plugins.plugin_utils.api.session import ActiveNode
+from ansible_collections.egi.secrets.plugins.plugin_utils.failover import drain, generic_names
+from ansible_collections.egi.secrets.plugins.plugin_utils.failover.drain_server import read_service
+from ansible_collections.egi.secrets.plugins.plugin_utils.waiting import Wait
 
 Check = Callable[[drain.Service, str], list[str]]
 

@@ -10,9 +10,9 @@ from typing import Any
 
 from ansible.errors import AnsibleError
 
-from ansible_collections.egi.secrets.plugins.module_utils.api.api import Api
-from ansible_collections.egi.secrets.plugins.module_utils.api.transport import Node
 from ansible_collections.egi.secrets.plugins.module_utils.errors import SecretsError
+from ansible_collections.egi.secrets.plugins.plugin_utils.api.api import Api
+from ansible_collections.egi.secrets.plugins.plugin_utils.api.transport import Node
 
 MIN_SECONDS = 1.0  # time for a response, if a node's report takes even less
 TIMEOUT = 10.0

@@ -1,4 +1,4 @@
-"""Collects certificates and CAs from host variables, as input for planning a rotation (module_utils/tls/rotation.py)."""
+"""Collects certificates and CAs from host variables, as input for planning a rotation (plugin_utils/tls/rotation.py)."""
 
 from __future__ import annotations
 
@@ -8,9 +8,9 @@ from collections.abc import Iterable, Mapping, Sequence
 from typing import Any
 from urllib.parse import urlsplit
 
-from ansible_collections.egi.secrets.plugins.module_utils.cluster.view import HostVars
 from ansible_collections.egi.secrets.plugins.module_utils.node import certificates, pem
-from ansible_collections.egi.secrets.plugins.module_utils.tls import rotation
+from ansible_collections.egi.secrets.plugins.plugin_utils.cluster.view import HostVars
+from ansible_collections.egi.secrets.plugins.plugin_utils.tls import rotation
 
 
 def external_services(services: Iterable[Mapping[str, str]]) -> list[dict[str, Any]]:

@@ -6,7 +6,6 @@ from collections.abc import Iterator, Sequence
 from functools import cache
 from pathlib import Path
 
-from ansible_collections.egi.secrets.plugins.module_utils.cluster.view import HostVars
 from ansible_collections.egi.secrets.plugins.module_utils.common.file_types import is_dir
 from ansible_collections.egi.secrets.plugins.module_utils.health.checks.names import DNS_HOST
 from ansible_collections.egi.secrets.plugins.module_utils.health.checks.updates import OTHER_PROGRAMS
@@ -17,6 +16,7 @@ from ansible_collections.egi.secrets.plugins.module_utils.health.model import (
 from ansible_collections.egi.secrets.plugins.module_utils.node.program_versions import digest
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import program_imports
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.host_results import is_left_out, read_error
+from ansible_collections.egi.secrets.plugins.plugin_utils.cluster.view import HostVars
 
 GROUPS = ("vault", "backup", "dns", "dyndns", "user_dns", "monitoring", "team_hosts")
 _GROUPS_REPORTED_ELSEWHERE = {

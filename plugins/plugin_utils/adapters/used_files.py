@@ -9,11 +9,11 @@ from typing import Any
 
 from ansible.errors import AnsibleError
 
-from ansible_collections.egi.secrets.plugins.module_utils.cluster import checkout
 from ansible_collections.egi.secrets.plugins.module_utils.common.file_types import is_dir
-from ansible_collections.egi.secrets.plugins.module_utils.reconcile.policies import BUILT_IN
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import declared_operators, inventory_sources
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.operation import Operation
+from ansible_collections.egi.secrets.plugins.plugin_utils.cluster import checkout
+from ansible_collections.egi.secrets.plugins.plugin_utils.reconcile.policies import BUILT_IN
 
 # Group → the variables of its hosts that name a certificate or a public key.
 _PUBLIC_FILES = {

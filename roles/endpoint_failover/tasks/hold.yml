@@ -1,5 +1,5 @@
 # Drains a site. The caller must have just run read-status.yml, which makes the checkers test all sites.
-# The reasons for a refusal are in plugins/module_utils/failover/drain.py.
+# The reasons for a refusal are in plugins/plugin_utils/failover/drain.py.
 - name: Check that the other sites can take over
   egi.secrets.check_drain:
     site: "{{ endpoint_failover_site }}"

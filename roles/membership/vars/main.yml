@@ -2,7 +2,7 @@
 # Derived from the inventory and from the last plan. Do not set these in the inventory.
 __membership_playbook: egi.secrets.operate.replace_site
 
-# The hosts that take part in a change. plugins/module_utils/cluster/steps.py describes the fields.
+# The hosts that take part in a change. plugins/plugin_utils/cluster/steps.py describes the fields.
 __membership_hosts: >-
   {{ ansible_play_hosts | map('extract', hostvars)
      | egi.secrets.membership_hosts(peers=membership_plan.peers, changing=membership_plan.next.name) }}

@@ -19,7 +19,7 @@ __migration_target:
   user_claim: "{{ vault_config_user_claim }}"
   issuer: "{{ vault_config_issuer }}"
 
-# The migration state is in state.json on each new node. plugins/module_utils/migration/decisions.py explains the states.
+# The migration state is in state.json on each new node. plugins/plugin_utils/migration/decisions.py explains the states.
 __migration_record: "{{ ansible_play_hosts | map('extract', hostvars) | egi.secrets.migration_record }}"
 # A host without its own state has received no copy, so any data there is of another service.
 __migration_has_state: "{{ __migration_state_file.content | default('') | length > 0 }}"

@@ -1,4 +1,4 @@
-# Changes nothing. plugins/module_utils/recovery/restore_plan.py derives __recovery_plan.phase.
+# Changes nothing. plugins/plugin_utils/recovery/restore_plan.py derives __recovery_plan.phase.
 - name: Require SSH to every member
   ansible.builtin.import_role:
     name: reachability

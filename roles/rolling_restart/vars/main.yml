@@ -2,7 +2,7 @@
 # Derived from the inventory and from the state of the nodes. Do not set these in the inventory.
 __rolling_restart_members: "{{ groups['vault'] | map('extract', hostvars) }}"
 
-# plugins/module_utils/cluster/view.py and steps.py describe the fields.
+# plugins/plugin_utils/cluster/view.py and steps.py describe the fields.
 __rolling_restart_view: >-
   {{ groups['vault'] | egi.secrets.cluster_view(
        hostvars, ansible_play_hosts, unseal=rolling_restart_unseal | default(none), holds=rolling_restart_holds | default(none)) }}

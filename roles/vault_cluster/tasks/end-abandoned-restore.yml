@@ -1,5 +1,5 @@
 ---
-# Runs on an unsealed node whose data was exchanged after a restore. See plugins/module_utils/keys/abandoned_data.py.
+# Runs on an unsealed node whose data was exchanged after a restore. See plugins/plugin_utils/keys/abandoned_data.py.
 - name: Record that the restore is abandoned
   vars:
     __vault_cluster_old_restore: >-

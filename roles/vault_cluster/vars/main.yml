@@ -6,7 +6,7 @@ __vault_cluster_profile: "{{ vault_product | egi.secrets.product_profile }}"
 __vault_cluster_node_bundle: "{{ __vault_cluster_profile.paths.config_dir }}/unseal-bundle.json"
 __vault_cluster_root_record: "{{ __vault_cluster_profile.paths.config_dir }}/root-attempt.json"
 
-# Which node is active, and which are sealed, down or absent. plugins/module_utils/cluster/view.py describes the fields.
+# Which node is active, and which are sealed, down or absent. plugins/plugin_utils/cluster/view.py describes the fields.
 __vault_cluster_view: >-
   {{ vault_cluster_hosts | egi.secrets.cluster_view(
        hostvars, ansible_play_hosts, preflight=vault_cluster_preflight | default(none), unseal=vault_cluster_unseal | default(none)) }}

@@ -9,7 +9,7 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.egi.secrets.plugins.module_utils.api.transport import Secret
+from ansible_collections.egi.secrets.plugins.plugin_utils.api.transport import Secret
 from tests.integration.auto_unseal.sites import ADDRESSES, STRANGER, Sites, sites_with_keys
 from tests.integration.ceremony import Ceremony
 from tests.integration.keys.test_rekey import Rekey

@@ -16,7 +16,7 @@ from ansible_collections.egi.secrets.plugins.module_utils.budgets.stops import S
 from ansible_collections.egi.secrets.plugins.module_utils.common import audit_files
 from ansible_collections.egi.secrets.plugins.module_utils.errors import RefusedError
 from ansible_collections.egi.secrets.plugins.module_utils.node_api.settings import Member, Settings
-from ansible_collections.egi.secrets.plugins.module_utils.reconcile.budgets import POLICIES
+from ansible_collections.egi.secrets.plugins.plugin_utils.reconcile.budgets import POLICIES
 from tests.integration.checkin import WITH_ENTITLEMENTS
 from tests.integration.configured import OPERATOR
 from tests.integration.test_access import LOCKER, MEMBER, VO, Service, running

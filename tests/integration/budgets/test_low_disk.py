@@ -6,14 +6,14 @@ from dataclasses import dataclass
 
 import pytest
 
-from ansible_collections.egi.secrets.plugins.module_utils.api.server import Server as Client
-from ansible_collections.egi.secrets.plugins.module_utils.api.transport import Secret
 from ansible_collections.egi.secrets.plugins.module_utils.budgets import budgets, disks, settings
 from ansible_collections.egi.secrets.plugins.module_utils.budgets.api import QuotaApi
 from ansible_collections.egi.secrets.plugins.module_utils.budgets.settings import MB, Limits
 from ansible_collections.egi.secrets.plugins.module_utils.common.backup_errors import BackupError
 from ansible_collections.egi.secrets.plugins.module_utils.node.takeover_record import PATH, Position, Record
 from ansible_collections.egi.secrets.plugins.module_utils.node_api.settings import Member, Settings
+from ansible_collections.egi.secrets.plugins.plugin_utils.api.server import Server as Client
+from ansible_collections.egi.secrets.plugins.plugin_utils.api.transport import Secret
 from tests.integration.configured import Configured, declared
 from tests.integration.plugins import REPOSITORY
 from tests.integration.servers import LOOPBACK, Authority, Cluster, wait_for

@@ -13,9 +13,9 @@ from unittest.mock import ANY
 
 import pytest
 
-from ansible_collections.egi.secrets.plugins.module_utils.api import nodes
-from ansible_collections.egi.secrets.plugins.module_utils.cluster import applied_inventory, lock
-from ansible_collections.egi.secrets.plugins.module_utils.cluster.applied_inventory import PATH, SKIPPED, VARIABLE, Record
+from ansible_collections.egi.secrets.plugins.plugin_utils.api import nodes
+from ansible_collections.egi.secrets.plugins.plugin_utils.cluster import applied_inventory, lock
+from ansible_collections.egi.secrets.plugins.plugin_utils.cluster.applied_inventory import PATH, SKIPPED, VARIABLE, Record
 from shared.manual import Page
 from tests.clones import commit, git
 from tests.integration.ceremony import Ceremony

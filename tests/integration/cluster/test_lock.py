@@ -13,11 +13,11 @@ from typing import Any
 import pytest
 
 from ansible_collections.egi.secrets.plugins.action import clocks, host_report
-from ansible_collections.egi.secrets.plugins.module_utils.api.server import Server
-from ansible_collections.egi.secrets.plugins.module_utils.cluster import lock as locks
-from ansible_collections.egi.secrets.plugins.module_utils.cluster.lock_owner import Process
 from ansible_collections.egi.secrets.plugins.module_utils.errors import LockedError
 from ansible_collections.egi.secrets.plugins.module_utils.node.version import VERSION
+from ansible_collections.egi.secrets.plugins.plugin_utils.api.server import Server
+from ansible_collections.egi.secrets.plugins.plugin_utils.cluster import lock as locks
+from ansible_collections.egi.secrets.plugins.plugin_utils.cluster.lock_owner import Process
 from tests.integration.configured import OPERATOR, Configured
 from tests.integration.plugins import Result, run_plugin, start_python
 from tests.integration.servers import Authority, Cluster, wait_for

@@ -9,9 +9,9 @@ from contextlib import contextmanager
 import pytest
 import yaml
 
-from ansible_collections.egi.secrets.plugins.module_utils.cluster import operator_record
-from ansible_collections.egi.secrets.plugins.module_utils.cluster.applied_inventory import SKIPPED
-from ansible_collections.egi.secrets.plugins.module_utils.keys import backup_recipients
+from ansible_collections.egi.secrets.plugins.plugin_utils.cluster import operator_record
+from ansible_collections.egi.secrets.plugins.plugin_utils.cluster.applied_inventory import SKIPPED
+from ansible_collections.egi.secrets.plugins.plugin_utils.keys import backup_recipients
 from tests.clones import commit, git
 from tests.integration.cluster import test_checkouts
 from tests.integration.cluster.test_checkouts import APPLY, OVERRIDE, carol_is_an_operator

@@ -14,17 +14,17 @@ from types import SimpleNamespace
 
 import pytest
 
-from ansible_collections.egi.secrets.plugins.module_utils import waiting
-from ansible_collections.egi.secrets.plugins.module_utils.api.api import Api
-from ansible_collections.egi.secrets.plugins.module_utils.api.server import Server
-from ansible_collections.egi.secrets.plugins.module_utils.api.snapshot import download_snapshot
-from ansible_collections.egi.secrets.plugins.module_utils.api.transport import Node
 from ansible_collections.egi.secrets.plugins.module_utils.budgets import budgets
 from ansible_collections.egi.secrets.plugins.module_utils.budgets.settings import MB, Limits
-from ansible_collections.egi.secrets.plugins.module_utils.cluster import downloads, leadership
 from ansible_collections.egi.secrets.plugins.module_utils.common import background, json_files, snapshot_download
 from ansible_collections.egi.secrets.plugins.module_utils.node_api import cluster
 from ansible_collections.egi.secrets.plugins.module_utils.snapshots import snapshots
+from ansible_collections.egi.secrets.plugins.plugin_utils import waiting
+from ansible_collections.egi.secrets.plugins.plugin_utils.api.api import Api
+from ansible_collections.egi.secrets.plugins.plugin_utils.api.server import Server
+from ansible_collections.egi.secrets.plugins.plugin_utils.api.snapshot import download_snapshot
+from ansible_collections.egi.secrets.plugins.plugin_utils.api.transport import Node
+from ansible_collections.egi.secrets.plugins.plugin_utils.cluster import downloads, leadership
 from tests.integration.cluster.three_nodes import PATIENCE, three_nodes
 from tests.integration.plugins import REPOSITORY
 from tests.integration.servers import LOOPBACK, wait_for

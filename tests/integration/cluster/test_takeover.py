@@ -5,13 +5,13 @@ from dataclasses import replace
 
 import pytest
 
-from ansible_collections.egi.secrets.plugins.module_utils.api.api import Api
-from ansible_collections.egi.secrets.plugins.module_utils.api.server import Server
-from ansible_collections.egi.secrets.plugins.module_utils.cluster import standbys
 from ansible_collections.egi.secrets.plugins.module_utils.errors import UnreachableError
 from ansible_collections.egi.secrets.plugins.module_utils.node.takeover_record import Position, Record
 from ansible_collections.egi.secrets.plugins.module_utils.products import OPENBAO
 from ansible_collections.egi.secrets.plugins.module_utils.raft import BEHIND
+from ansible_collections.egi.secrets.plugins.plugin_utils.api.api import Api
+from ansible_collections.egi.secrets.plugins.plugin_utils.api.server import Server
+from ansible_collections.egi.secrets.plugins.plugin_utils.cluster import standbys
 from tests.integration.cluster.sequences import Steps
 from tests.integration.cluster.three_nodes import NAMES, three_nodes
 from tests.integration.servers import free_ports

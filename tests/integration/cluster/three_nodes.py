@@ -9,12 +9,12 @@ from collections.abc import Iterator
 from contextlib import contextmanager, suppress
 from pathlib import Path
 
-from ansible_collections.egi.secrets.plugins.module_utils.api.nodes import observe_nodes
 from ansible_collections.egi.secrets.plugins.module_utils.errors import NodeError
 from ansible_collections.egi.secrets.plugins.module_utils.node import damage, missing_key, settings, state
 from ansible_collections.egi.secrets.plugins.module_utils.node_api.api import Api
 from ansible_collections.egi.secrets.plugins.module_utils.node_api.settings import Member, Settings
 from ansible_collections.egi.secrets.plugins.module_utils.programs.users_path import standby
+from ansible_collections.egi.secrets.plugins.plugin_utils.api.nodes import observe_nodes
 from tests.integration.ceremony import Ceremony
 from tests.integration.cluster.network import Network
 from tests.integration.configured import OPERATOR, Provider, declared

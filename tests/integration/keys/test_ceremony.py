@@ -11,9 +11,9 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.egi.secrets.plugins.module_utils.api.api import Api
 from ansible_collections.egi.secrets.plugins.module_utils.errors import UnreachableError
-from ansible_collections.egi.secrets.plugins.module_utils.keys import next_step
+from ansible_collections.egi.secrets.plugins.plugin_utils.api.api import Api
+from ansible_collections.egi.secrets.plugins.plugin_utils.keys import next_step
 from tests.integration.ceremony import Ceremony
 from tests.integration.configured import OPERATOR, Provider, declared
 from tests.integration.interrupt import interrupted

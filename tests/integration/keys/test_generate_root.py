@@ -20,15 +20,15 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.egi.secrets.plugins.module_utils.api.transport import Secret
 from ansible_collections.egi.secrets.plugins.module_utils.common import http_client
 from ansible_collections.egi.secrets.plugins.module_utils.errors import CeremonyError, SecretsError
 from ansible_collections.egi.secrets.plugins.module_utils.health.checks.keys import root_token_findings
-from ansible_collections.egi.secrets.plugins.module_utils.keys import root_shares
-from ansible_collections.egi.secrets.plugins.module_utils.keys.pgp import encrypt, load_public_key
 from ansible_collections.egi.secrets.plugins.module_utils.node import root_record
 from ansible_collections.egi.secrets.plugins.module_utils.products import OPENBAO
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import arguments
+from ansible_collections.egi.secrets.plugins.plugin_utils.api.transport import Secret
+from ansible_collections.egi.secrets.plugins.plugin_utils.keys import root_shares
+from ansible_collections.egi.secrets.plugins.plugin_utils.keys.pgp import encrypt, load_public_key
 from tests.integration.ceremony import OPERATORS, Ceremony
 from tests.integration.interrupt import interrupted
 from tests.integration.plugins import REPOSITORY, Result, run_plugin

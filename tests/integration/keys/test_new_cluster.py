@@ -4,9 +4,9 @@ import json
 
 import pytest
 
-from ansible_collections.egi.secrets.plugins.module_utils.keys import bundle as bundles
+from ansible_collections.egi.secrets.plugins.plugin_utils.keys import bundle as bundles
 from tests.integration.programs.test_backup_on_request import run
-from tests.unit.module_utils.keys.test_bundle import make
+from tests.unit.plugin_utils.keys.test_bundle import make
 
 pytestmark = pytest.mark.long
 

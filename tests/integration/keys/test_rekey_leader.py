@@ -9,7 +9,7 @@ from itertools import pairwise
 
 import pytest
 
-from ansible_collections.egi.secrets.plugins.module_utils.cluster import leadership
+from ansible_collections.egi.secrets.plugins.plugin_utils.cluster import leadership
 from tests.integration.keys.test_rekey import running  # noqa: F401 - a fixture
 
 pytestmark = pytest.mark.long

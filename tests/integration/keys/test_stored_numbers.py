@@ -16,8 +16,8 @@ from typing import Any
 import jinja2
 import pytest
 
-from ansible_collections.egi.secrets.plugins.module_utils.api.transport import Transport
-from ansible_collections.egi.secrets.plugins.module_utils.keys import unseal_attempt, unseal_waits
+from ansible_collections.egi.secrets.plugins.plugin_utils.api.transport import Transport
+from ansible_collections.egi.secrets.plugins.plugin_utils.keys import unseal_attempt, unseal_waits
 from tests.integration.ceremony import Ceremony
 from tests.integration.keys.test_ceremony import wait_for_challenge
 from tests.integration.keys.test_rekey import STEPS, Rekey

@@ -2,7 +2,7 @@
 
 import pytest
 
-from ansible_collections.egi.secrets.plugins.module_utils.api import accessors
+from ansible_collections.egi.secrets.plugins.plugin_utils.api import accessors
 from shared.manual import Page
 from tests.integration.configured import OPERATOR, Configured
 from tests.integration.manual.terminal import PRODUCTION, environment, run, terminal

@@ -13,9 +13,9 @@ from socketserver import BaseRequestHandler, UnixDatagramServer
 import pytest
 from ansible.template import trust_as_template
 
-from ansible_collections.egi.secrets.plugins.module_utils.api.transport import Secret
 from ansible_collections.egi.secrets.plugins.module_utils.errors import RefusedError
 from ansible_collections.egi.secrets.plugins.module_utils.programs.backup import package
+from ansible_collections.egi.secrets.plugins.plugin_utils.api.transport import Secret
 from tests.integration.ceremony import OPERATORS, Ceremony
 from tests.integration.keys.test_rekey import Rekey
 from tests.integration.manual.terminal import environment, terminal

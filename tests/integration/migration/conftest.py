@@ -9,19 +9,19 @@ from types import SimpleNamespace
 import pytest
 
 from ansible_collections.egi.secrets.plugins.module_utils import products
-from ansible_collections.egi.secrets.plugins.module_utils.api.api import Api
-from ansible_collections.egi.secrets.plugins.module_utils.api.server import Server
-from ansible_collections.egi.secrets.plugins.module_utils.api.transport import Secret
-from ansible_collections.egi.secrets.plugins.module_utils.keys import bundle, root_token
-from ansible_collections.egi.secrets.plugins.module_utils.keys.initialise import Plan
-from ansible_collections.egi.secrets.plugins.module_utils.keys.preflight import Operator
-from ansible_collections.egi.secrets.plugins.module_utils.migration import (
+from ansible_collections.egi.secrets.plugins.module_utils.programs.migration.holder import Holder
+from ansible_collections.egi.secrets.plugins.module_utils.snapshots.local import LocalServer
+from ansible_collections.egi.secrets.plugins.plugin_utils.api.api import Api
+from ansible_collections.egi.secrets.plugins.plugin_utils.api.server import Server
+from ansible_collections.egi.secrets.plugins.plugin_utils.api.transport import Secret
+from ansible_collections.egi.secrets.plugins.plugin_utils.keys import bundle, root_token
+from ansible_collections.egi.secrets.plugins.plugin_utils.keys.initialise import Plan
+from ansible_collections.egi.secrets.plugins.plugin_utils.keys.preflight import Operator
+from ansible_collections.egi.secrets.plugins.plugin_utils.migration import (
     adoption,
     new_keys,
     old_service,
 )
-from ansible_collections.egi.secrets.plugins.module_utils.programs.migration.holder import Holder
-from ansible_collections.egi.secrets.plugins.module_utils.snapshots.local import LocalServer
 from shared import old_vault
 from tests.integration.ceremony import Ceremony
 from tests.integration.configured import ISSUER, Configured, Provider

@@ -5,8 +5,8 @@ from contextlib import suppress
 import pytest
 
 from ansible_collections.egi.secrets.plugins.module_utils.errors import MigrationError, RefusedError, SecretsError
-from ansible_collections.egi.secrets.plugins.module_utils.migration import closing, old_access, records
 from ansible_collections.egi.secrets.plugins.module_utils.programs.migration import uses
+from ansible_collections.egi.secrets.plugins.plugin_utils.migration import closing, old_access, records
 from tests import failing_reads
 from tests.integration.configured import Configured, declared
 from tests.integration.plugins import REPOSITORY, run_plugin

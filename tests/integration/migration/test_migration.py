@@ -7,11 +7,11 @@ import pytest
 
 from ansible_collections.egi.secrets.plugins.module_utils import products
 from ansible_collections.egi.secrets.plugins.module_utils.errors import MigrationError, RefusedError
-from ansible_collections.egi.secrets.plugins.module_utils.migration import closing, old_access, old_service, records, survey
-from ansible_collections.egi.secrets.plugins.module_utils.migration.target import Target
 from ansible_collections.egi.secrets.plugins.module_utils.programs.migration import uses
 from ansible_collections.egi.secrets.plugins.module_utils.programs.migration.holder import Holder
 from ansible_collections.egi.secrets.plugins.module_utils.snapshots import snapshots
+from ansible_collections.egi.secrets.plugins.plugin_utils.migration import closing, old_access, old_service, records, survey
+from ansible_collections.egi.secrets.plugins.plugin_utils.migration.target import Target
 from shared.old_vault import ENTITLEMENT, VO
 from tests.integration.ceremony import Ceremony
 from tests.integration.configured import ISSUER, Provider, declared

@@ -14,9 +14,9 @@ from ansible.template import trust_as_template
 
 from ansible_collections.egi.secrets.plugins.module_utils import products
 from ansible_collections.egi.secrets.plugins.module_utils.errors import RefusedError
-from ansible_collections.egi.secrets.plugins.module_utils.migration import closing, old_access, old_service, survey
-from ansible_collections.egi.secrets.plugins.module_utils.migration.target import Target
 from ansible_collections.egi.secrets.plugins.module_utils.programs.migration import uses
+from ansible_collections.egi.secrets.plugins.plugin_utils.migration import closing, old_access, old_service, survey
+from ansible_collections.egi.secrets.plugins.plugin_utils.migration.target import Target
 from shared.old_vault import ALL, ENTITLEMENT, VO
 from shared.programs import WORKING, Programs
 from tests.integration.checkin import CLIENT, PORTAL, SERVICE_SUBJECT, WEB_CLIENT, checkin

@@ -2,9 +2,9 @@
 
 import pytest
 
-from ansible_collections.egi.secrets.plugins.module_utils.keys import bundle, root_token
 from ansible_collections.egi.secrets.plugins.module_utils.products import OPENBAO
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.operation import Operation
+from ansible_collections.egi.secrets.plugins.plugin_utils.keys import bundle, root_token
 from tests.integration.ceremony import Ceremony
 from tests.integration.configured import Configured, Provider, declared
 from tests.integration.migration.conftest import POLICIES, client, old_server, opened, restored

@@ -5,7 +5,7 @@ import json
 import pytest
 
 from ansible_collections.egi.secrets.plugins.module_utils.errors import MigrationError
-from ansible_collections.egi.secrets.plugins.module_utils.migration import closing, old_access
+from ansible_collections.egi.secrets.plugins.plugin_utils.migration import closing, old_access
 from tests.integration.configured import Configured
 from tests.integration.plugins import REPOSITORY
 from tests.integration.servers import Cluster

@@ -11,16 +11,16 @@ from types import SimpleNamespace
 import pytest
 
 from ansible_collections.egi.secrets.plugins.module_utils.errors import RefusedError
-from ansible_collections.egi.secrets.plugins.module_utils.migration import (
+from ansible_collections.egi.secrets.plugins.module_utils.products import OPENBAO, VAULT
+from ansible_collections.egi.secrets.plugins.module_utils.programs.migration.holder import Holder
+from ansible_collections.egi.secrets.plugins.plugin_utils.migration import (
     closing,
     obstacles,
     old_access,
     old_service,
     survey,
 )
-from ansible_collections.egi.secrets.plugins.module_utils.migration.target import Target
-from ansible_collections.egi.secrets.plugins.module_utils.products import OPENBAO, VAULT
-from ansible_collections.egi.secrets.plugins.module_utils.programs.migration.holder import Holder
+from ansible_collections.egi.secrets.plugins.plugin_utils.migration.target import Target
 from shared import old_vault
 from tests.integration.checkin import CLIENT, checkin
 from tests.integration.manual import without_ansible

@@ -26,13 +26,8 @@ from unittest import mock
 import pytest
 
 from ansible_collections.egi.secrets.plugins.action import backup_shares
-from ansible_collections.egi.secrets.plugins.module_utils.api.transport import Secret
 from ansible_collections.egi.secrets.plugins.module_utils.common.backup_errors import BackupError
 from ansible_collections.egi.secrets.plugins.module_utils.errors import CeremonyError, RefusedError
-from ansible_collections.egi.secrets.plugins.module_utils.keys.bundle import Bundle
-from ansible_collections.egi.secrets.plugins.module_utils.keys.initialise import Plan, make_bundle
-from ansible_collections.egi.secrets.plugins.module_utils.keys.pgp import PublicKey
-from ansible_collections.egi.secrets.plugins.module_utils.keys.preflight import Operator
 from ansible_collections.egi.secrets.plugins.module_utils.node_api.settings import SSH_KEY, Member, Settings, load
 from ansible_collections.egi.secrets.plugins.module_utils.programs.backup import (
     audit,
@@ -47,10 +42,15 @@ from ansible_collections.egi.secrets.plugins.module_utils.programs.backup import
     storage,
     verify,
 )
-from ansible_collections.egi.secrets.plugins.module_utils.recovery import lost_secrets
 from ansible_collections.egi.secrets.plugins.module_utils.snapshots import control_socket, snapshots
-from ansible_collections.egi.secrets.plugins.module_utils.status.backups import to_open
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.operation import Operation
+from ansible_collections.egi.secrets.plugins.plugin_utils.api.transport import Secret
+from ansible_collections.egi.secrets.plugins.plugin_utils.keys.bundle import Bundle
+from ansible_collections.egi.secrets.plugins.plugin_utils.keys.initialise import Plan, make_bundle
+from ansible_collections.egi.secrets.plugins.plugin_utils.keys.pgp import PublicKey
+from ansible_collections.egi.secrets.plugins.plugin_utils.keys.preflight import Operator
+from ansible_collections.egi.secrets.plugins.plugin_utils.recovery import lost_secrets
+from ansible_collections.egi.secrets.plugins.plugin_utils.status.backups import to_open
 from tests.integration import secrets
 from tests.integration.configured import OPERATOR, Configured
 from tests.integration.plugins import Result, run_plugin

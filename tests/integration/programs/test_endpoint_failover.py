@@ -20,7 +20,6 @@ from urllib.parse import parse_qs, urlsplit
 import pytest
 
 from ansible_collections.egi.secrets.plugins.action import wait_for_site
-from ansible_collections.egi.secrets.plugins.module_utils.failover import drain_server
 from ansible_collections.egi.secrets.plugins.module_utils.node import takeover_record
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover import status, trials
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.bookings import shown
@@ -48,6 +47,7 @@ from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_fail
     Site,
 )
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.state import StateFile
+from ansible_collections.egi.secrets.plugins.plugin_utils.failover import drain_server
 from tests.integration.configured import Configured, declared
 from tests.integration.plugins import Result, run_plugin
 from tests.integration.servers import Authority, Cluster

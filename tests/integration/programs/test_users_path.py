@@ -19,13 +19,13 @@ from ansible_collections.egi.secrets.plugins.module_utils.common import shapes
 from ansible_collections.egi.secrets.plugins.module_utils.common.backup_errors import BackupError
 from ansible_collections.egi.secrets.plugins.module_utils.common.own_server import SOURCE
 from ansible_collections.egi.secrets.plugins.module_utils.errors import RefusedError
-from ansible_collections.egi.secrets.plugins.module_utils.migration import succession
 from ansible_collections.egi.secrets.plugins.module_utils.node_api import cluster
 from ansible_collections.egi.secrets.plugins.module_utils.node_api.api import Api
 from ansible_collections.egi.secrets.plugins.module_utils.node_api.settings import Settings
 from ansible_collections.egi.secrets.plugins.module_utils.programs.users_path import logins, main, provider
 from ansible_collections.egi.secrets.plugins.module_utils.programs.users_path.records import EXPECTED, RESULT, Expected
-from ansible_collections.egi.secrets.plugins.module_utils.reconcile import postponed
+from ansible_collections.egi.secrets.plugins.plugin_utils.migration import succession
+from ansible_collections.egi.secrets.plugins.plugin_utils.reconcile import postponed
 from shared.manual import Page
 from tests.integration.plugins import REPOSITORY
 from tests.integration.programs.users_path_job import job_settings, status_of

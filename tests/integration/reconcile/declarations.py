@@ -6,9 +6,9 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.egi.secrets.plugins.module_utils.api.server import Server as Client
-from ansible_collections.egi.secrets.plugins.module_utils.api.transport import Secret
-from ansible_collections.egi.secrets.plugins.module_utils.reconcile import apply, declare
+from ansible_collections.egi.secrets.plugins.plugin_utils.api.server import Server as Client
+from ansible_collections.egi.secrets.plugins.plugin_utils.api.transport import Secret
+from ansible_collections.egi.secrets.plugins.plugin_utils.reconcile import apply, declare
 from tests.integration.configured import Configured, complete, declared
 from tests.integration.plugins import REPOSITORY
 from tests.integration.servers import Authority, Cluster

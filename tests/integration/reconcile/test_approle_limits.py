@@ -3,8 +3,8 @@
 import pytest
 from ansible.template import trust_as_template
 
-from ansible_collections.egi.secrets.plugins.module_utils.reconcile import approles
-from ansible_collections.egi.secrets.plugins.module_utils.reconcile.objects import Ident
+from ansible_collections.egi.secrets.plugins.plugin_utils.reconcile import approles
+from ansible_collections.egi.secrets.plugins.plugin_utils.reconcile.objects import Ident
 from tests.integration.plugins import run_plugin
 from tests.inventories import Inventory
 

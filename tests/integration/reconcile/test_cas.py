@@ -6,10 +6,10 @@ import itertools
 import pytest
 from cryptography import x509
 
-from ansible_collections.egi.secrets.plugins.module_utils.api.server import Server
 from ansible_collections.egi.secrets.plugins.module_utils.errors import DeclarationError
-from ansible_collections.egi.secrets.plugins.module_utils.reconcile import report
-from ansible_collections.egi.secrets.plugins.module_utils.reconcile.engines.paths import without_rights
+from ansible_collections.egi.secrets.plugins.plugin_utils.api.server import Server
+from ansible_collections.egi.secrets.plugins.plugin_utils.reconcile import report
+from ansible_collections.egi.secrets.plugins.plugin_utils.reconcile.engines.paths import without_rights
 from tests.integration.configured import declared
 from tests.integration.reconcile.own_mounts import ADMINS, ROOT, WEB, pki, serving
 

@@ -10,15 +10,15 @@ import pytest
 from cryptography.hazmat.primitives import serialization
 from cryptography.hazmat.primitives.asymmetric import ed25519
 
-from ansible_collections.egi.secrets.plugins.module_utils.api.server import Server as Client
-from ansible_collections.egi.secrets.plugins.module_utils.api.transport import Secret, Transport
 from ansible_collections.egi.secrets.plugins.module_utils.errors import (
     DeclarationError,
     ReconcileError,
     RefusedError,
     SecretsError,
 )
-from ansible_collections.egi.secrets.plugins.module_utils.reconcile import access, apply, grants, ledger, review
+from ansible_collections.egi.secrets.plugins.plugin_utils.api.server import Server as Client
+from ansible_collections.egi.secrets.plugins.plugin_utils.api.transport import Secret, Transport
+from ansible_collections.egi.secrets.plugins.plugin_utils.reconcile import access, apply, grants, ledger, review
 from tests import failing_reads
 from tests.integration.plugins import REPOSITORY
 from tests.integration.reconcile.own_mounts import ADMINS, ROOT, WEB, engines, pki, serving

@@ -12,7 +12,7 @@ from typing import Any
 import pytest
 
 from ansible_collections.egi.secrets.plugins.module_utils.errors import DeclarationError, RefusedError
-from ansible_collections.egi.secrets.plugins.module_utils.reconcile import fields
+from ansible_collections.egi.secrets.plugins.plugin_utils.reconcile import fields
 from tests.integration.checkin import checkin
 from tests.integration.configured import Provider
 from tests.integration.reconcile.declarations import quota, role, running

@@ -5,8 +5,8 @@ from unittest import mock
 
 import pytest
 
-from ansible_collections.egi.secrets.plugins.module_utils.api import accessors
 from ansible_collections.egi.secrets.plugins.module_utils.errors import RefusedError
+from ansible_collections.egi.secrets.plugins.plugin_utils.api import accessors
 from tests.integration.configured import OPERATOR, Configured, declared
 from tests.integration.plugins import REPOSITORY
 from tests.integration.servers import Cluster

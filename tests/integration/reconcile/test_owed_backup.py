@@ -5,8 +5,8 @@ from unittest import mock
 
 import pytest
 
-from ansible_collections.egi.secrets.plugins.module_utils.api.server import Server
 from ansible_collections.egi.secrets.plugins.module_utils.errors import RefusedError
+from ansible_collections.egi.secrets.plugins.plugin_utils.api.server import Server
 from tests.integration.configured import Configured, declared
 from tests.integration.plugins import REPOSITORY, run_plugin
 from tests.integration.reconcile.declarations import JOB, role

@@ -7,7 +7,7 @@ from hypothesis import example, given, settings
 from hypothesis import strategies as st
 
 from ansible_collections.egi.secrets.plugins.module_utils.errors import RefusedError
-from ansible_collections.egi.secrets.plugins.module_utils.reconcile import policies
+from ansible_collections.egi.secrets.plugins.plugin_utils.reconcile import policies
 from tests.integration.reconcile.declarations import running
 
 READ = 'capabilities = ["read"]'

@@ -8,8 +8,8 @@ import yaml
 from ansible.template import trust_as_template
 
 from ansible_collections.egi.secrets.plugins.module_utils.errors import RefusedError
-from ansible_collections.egi.secrets.plugins.module_utils.reconcile import settings
-from ansible_collections.egi.secrets.plugins.module_utils.users import blocks
+from ansible_collections.egi.secrets.plugins.plugin_utils.reconcile import settings
+from ansible_collections.egi.secrets.plugins.plugin_utils.users import blocks
 from shared.manual import Page
 from tests.integration.checkin import checkin
 from tests.integration.configured import Configured

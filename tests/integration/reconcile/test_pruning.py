@@ -4,10 +4,10 @@ from unittest.mock import patch
 
 import pytest
 
-from ansible_collections.egi.secrets.plugins.module_utils.api.transport import Secret
 from ansible_collections.egi.secrets.plugins.module_utils.errors import SecretsError
-from ansible_collections.egi.secrets.plugins.module_utils.reconcile import ledger
-from ansible_collections.egi.secrets.plugins.module_utils.reconcile.apply import Run
+from ansible_collections.egi.secrets.plugins.plugin_utils.api.transport import Secret
+from ansible_collections.egi.secrets.plugins.plugin_utils.reconcile import ledger
+from ansible_collections.egi.secrets.plugins.plugin_utils.reconcile.apply import Run
 from tests import failing_reads
 from tests.integration.configured import Configured, declared
 from tests.integration.plugins import REPOSITORY

@@ -8,9 +8,9 @@ import yaml
 from ansible.template import trust_as_template
 from markdown_it import MarkdownIt
 
-from ansible_collections.egi.secrets.plugins.module_utils.api.login import REVIEW
 from ansible_collections.egi.secrets.plugins.module_utils.errors import RefusedError
-from ansible_collections.egi.secrets.plugins.module_utils.reconcile import policies
+from ansible_collections.egi.secrets.plugins.plugin_utils.api.login import REVIEW
+from ansible_collections.egi.secrets.plugins.plugin_utils.reconcile import policies
 from tests.integration.plugins import REPOSITORY
 from tests.integration.test_access import MATRIX, MEMBER, OPERATOR, SERVICE_SUBJECT, SUBJECTS, VO, running
 from tests.inventories import Inventory

@@ -10,10 +10,10 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.egi.secrets.plugins.module_utils.api.server import Server as Client
-from ansible_collections.egi.secrets.plugins.module_utils.api.transport import Secret
 from ansible_collections.egi.secrets.plugins.module_utils.errors import ReconcileError, RefusedError
-from ansible_collections.egi.secrets.plugins.module_utils.reconcile import apply, declare, ledger
+from ansible_collections.egi.secrets.plugins.plugin_utils.api.server import Server as Client
+from ansible_collections.egi.secrets.plugins.plugin_utils.api.transport import Secret
+from ansible_collections.egi.secrets.plugins.plugin_utils.reconcile import apply, declare, ledger
 from tests.integration.configured import OPERATOR, Configured, complete, declared
 from tests.integration.plugins import Result
 from tests.integration.servers import Authority, Cluster

@@ -11,9 +11,9 @@ from dataclasses import asdict
 import pytest
 import yaml
 
-from ansible_collections.egi.secrets.plugins.module_utils.api.transport import Secret
 from ansible_collections.egi.secrets.plugins.module_utils.node_api.settings import load
-from ansible_collections.egi.secrets.plugins.module_utils.recovery import survivors
+from ansible_collections.egi.secrets.plugins.plugin_utils.api.transport import Secret
+from ansible_collections.egi.secrets.plugins.plugin_utils.recovery import survivors
 from tests.integration.ceremony import OPERATORS, Ceremony
 from tests.integration.keys.test_rekey import Rekey
 from tests.integration.manual.terminal import environment, run
@@ -23,7 +23,7 @@ from tests.integration.programs.test_backup_on_request import run as run_playboo
 from tests.integration.recovery.hosts import Hosts
 from tests.integration.recovery.test_playbooks import ABANDON, MOVE_ASIDE
 from tests.integration.servers import LOOPBACK, Cluster, wait_for
-from tests.unit.module_utils.keys.test_bundle_choice import RESTORED
+from tests.unit.plugin_utils.keys.test_bundle_choice import RESTORED
 
 pytestmark = [pytest.mark.long, pytest.mark.skipif(os.geteuid() != 0, reason="the roles write files as root")]
 

@@ -5,8 +5,8 @@ from dataclasses import replace
 
 import pytest
 
-from ansible_collections.egi.secrets.plugins.module_utils.keys import bundle as bundles
-from ansible_collections.egi.secrets.plugins.module_utils.keys.shares import Retired
+from ansible_collections.egi.secrets.plugins.plugin_utils.keys import bundle as bundles
+from ansible_collections.egi.secrets.plugins.plugin_utils.keys.shares import Retired
 from tests.integration.keys.test_rekey import Rekey
 from tests.integration.recovery.test_lost_data import single  # noqa: F401
 

@@ -4,8 +4,8 @@ import shutil
 
 import pytest
 
-from ansible_collections.egi.secrets.plugins.module_utils.keys import bundle as bundles
 from ansible_collections.egi.secrets.plugins.module_utils.node import raft_index
+from ansible_collections.egi.secrets.plugins.plugin_utils.keys import bundle as bundles
 from tests.integration.ceremony import Ceremony
 from tests.integration.keys.test_rekey import Rekey
 from tests.integration.servers import Cluster

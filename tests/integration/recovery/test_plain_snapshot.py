@@ -5,13 +5,13 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.egi.secrets.plugins.module_utils.keys import bundle as bundles
-from ansible_collections.egi.secrets.plugins.module_utils.keys.shares import Retired
 from ansible_collections.egi.secrets.plugins.module_utils.snapshots.trial import temporary_server
+from ansible_collections.egi.secrets.plugins.plugin_utils.keys import bundle as bundles
+from ansible_collections.egi.secrets.plugins.plugin_utils.keys.shares import Retired
 from tests.integration.ceremony import Ceremony
 from tests.integration.plugins import run_plugin
 from tests.integration.servers import Cluster, server_binary
-from tests.unit.module_utils.keys.test_bundle import make
+from tests.unit.plugin_utils.keys.test_bundle import make
 
 pytestmark = pytest.mark.long
 

@@ -16,9 +16,9 @@ from unittest import mock
 
 import pytest
 
-from ansible_collections.egi.secrets.plugins.module_utils.api.transport import Transport
 from ansible_collections.egi.secrets.plugins.module_utils.errors import RefusedError
 from ansible_collections.egi.secrets.plugins.module_utils.node import audit_log
+from ansible_collections.egi.secrets.plugins.plugin_utils.api.transport import Transport
 from tests.integration import test_delivery as delivery
 from tests.integration.configured import Configured
 from tests.integration.plugins import REPOSITORY, run_plugin

@@ -7,8 +7,8 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.egi.secrets.plugins.module_utils.api.transport import Transport
 from ansible_collections.egi.secrets.plugins.module_utils.common import audit_files
+from ansible_collections.egi.secrets.plugins.plugin_utils.api.transport import Transport
 from shared.manual import Page
 from tests.awkward_texts import AWKWARD_TEXTS
 from tests.integration.configured import Configured

@@ -13,8 +13,8 @@ from typing import Any
 
 from ansible.template import trust_as_template
 
-from ansible_collections.egi.secrets.plugins.module_utils.api.server import Server
-from ansible_collections.egi.secrets.plugins.module_utils.teams import declaration, objects
+from ansible_collections.egi.secrets.plugins.plugin_utils.api.server import Server
+from ansible_collections.egi.secrets.plugins.plugin_utils.teams import declaration, objects
 from tests.integration.checkin import checkin
 from tests.integration.configured import OPERATOR, Configured
 from tests.integration.plugins import REPOSITORY, Result, run_plugin

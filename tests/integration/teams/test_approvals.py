@@ -8,7 +8,7 @@ import pytest
 from ansible.errors import AnsibleError
 
 from ansible_collections.egi.secrets.plugins.module_utils.errors import RefusedError
-from ansible_collections.egi.secrets.plugins.module_utils.reconcile.policies import fill_in
+from ansible_collections.egi.secrets.plugins.plugin_utils.reconcile.policies import fill_in
 from tests.integration.configured import OPERATOR, Configured
 from tests.integration.plugins import REPOSITORY, run_plugin
 from tests.integration.servers import Authority, Cluster, server_binary

@@ -3,7 +3,7 @@
 import pytest
 
 from ansible_collections.egi.secrets.plugins.module_utils.errors import RefusedError
-from ansible_collections.egi.secrets.plugins.module_utils.recovery import lost_secrets
+from ansible_collections.egi.secrets.plugins.plugin_utils.recovery import lost_secrets
 from tests.integration.programs.test_backup import opened_backup, restore, sites
 
 __all__ = ["opened_backup", "sites"]

@@ -13,10 +13,10 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.egi.secrets.plugins.module_utils.api.server import Server as Client
 from ansible_collections.egi.secrets.plugins.module_utils.errors import UnreachableError
 from ansible_collections.egi.secrets.plugins.module_utils.node import certificates, listeners
 from ansible_collections.egi.secrets.plugins.module_utils.node.listeners import Listener, ListenerState
+from ansible_collections.egi.secrets.plugins.plugin_utils.api.server import Server as Client
 from tests.integration.configured import Configured
 from tests.integration.plugins import Result, run_plugin
 from tests.integration.servers import LOOPBACK, Authority, Cluster, Server, free_ports

@@ -14,7 +14,7 @@ from typing import Any
 
 import yaml
 
-from ansible_collections.egi.secrets.plugins.module_utils.cluster.releases import digest_of
+from ansible_collections.egi.secrets.plugins.plugin_utils.cluster.releases import digest_of
 from shared.tried import Step, steps_in
 from tests.integration.plugins import REPOSITORY
 from tests.integration.servers import server_binary

@@ -15,7 +15,7 @@ import pytest
 from ansible_collections.egi.secrets.plugins.module_utils.programs.users_path import logins
 from ansible_collections.egi.secrets.plugins.module_utils.programs.users_path import provider as identity_provider
 from ansible_collections.egi.secrets.plugins.module_utils.snapshots.trial import temporary_server
-from ansible_collections.egi.secrets.plugins.module_utils.try_services import web_client
+from ansible_collections.egi.secrets.plugins.plugin_utils.try_services import web_client
 from tests.integration.servers import LOOPBACK, server_binary, wait_for
 from tests.integration.try_services.example import OPERATOR, PROMPT, VO
 from tests.system_programs import need

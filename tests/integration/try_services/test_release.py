@@ -8,10 +8,10 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.egi.secrets.plugins.module_utils.cluster import faulty_releases
-from ansible_collections.egi.secrets.plugins.module_utils.cluster.faulty_releases import OVERRIDE
-from ansible_collections.egi.secrets.plugins.module_utils.cluster.releases import digest_of
-from ansible_collections.egi.secrets.plugins.module_utils.reconcile.write import Writer
+from ansible_collections.egi.secrets.plugins.plugin_utils.cluster import faulty_releases
+from ansible_collections.egi.secrets.plugins.plugin_utils.cluster.faulty_releases import OVERRIDE
+from ansible_collections.egi.secrets.plugins.plugin_utils.cluster.releases import digest_of
+from ansible_collections.egi.secrets.plugins.plugin_utils.reconcile.write import Writer
 from shared.manual import Page
 from tests.integration.configured import Provider, declared
 from tests.integration.manual.terminal import environment, run

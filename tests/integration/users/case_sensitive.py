@@ -7,7 +7,7 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.egi.secrets.plugins.module_utils.api.server import Server
+from ansible_collections.egi.secrets.plugins.plugin_utils.api.server import Server
 from tests.integration.servers import server_binary
 from tests.server.versions import CASE_INSENSITIVE_ALIASES, version_of
 

@@ -9,7 +9,7 @@ import pytest
 from ansible.template import trust_as_template
 
 from ansible_collections.egi.secrets.plugins.module_utils.errors import RefusedError
-from ansible_collections.egi.secrets.plugins.module_utils.users import blocks
+from ansible_collections.egi.secrets.plugins.plugin_utils.users import blocks
 from tests.integration.configured import OPERATOR
 from tests.integration.plugins import REPOSITORY, run_plugin
 from tests.integration.test_access import Service, service

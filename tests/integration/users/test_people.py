@@ -9,11 +9,11 @@ from types import SimpleNamespace
 
 import pytest
 
-from ansible_collections.egi.secrets.plugins.module_utils.api import accessors
-from ansible_collections.egi.secrets.plugins.module_utils.api.server import Server
-from ansible_collections.egi.secrets.plugins.module_utils.api.transport import TimedOutError, Transport
 from ansible_collections.egi.secrets.plugins.module_utils.errors import RefusedError, UnreachableError, UserError
-from ansible_collections.egi.secrets.plugins.module_utils.users import blocks, folders
+from ansible_collections.egi.secrets.plugins.plugin_utils.api import accessors
+from ansible_collections.egi.secrets.plugins.plugin_utils.api.server import Server
+from ansible_collections.egi.secrets.plugins.plugin_utils.api.transport import TimedOutError, Transport
+from ansible_collections.egi.secrets.plugins.plugin_utils.users import blocks, folders
 from tests.integration import test_access
 from tests.integration.configured import OPERATOR
 from tests.integration.plugins import run_plugin, start_plugin

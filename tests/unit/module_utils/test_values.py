@@ -16,8 +16,8 @@ from hypothesis import strategies as st
 
 from ansible_collections.egi.secrets.plugins.module_utils import spelling, values
 from ansible_collections.egi.secrets.plugins.module_utils.errors import CeremonyError
-from ansible_collections.egi.secrets.plugins.module_utils.recovery import lost_secrets
-from ansible_collections.egi.secrets.plugins.module_utils.status import screen
+from ansible_collections.egi.secrets.plugins.plugin_utils.recovery import lost_secrets
+from ansible_collections.egi.secrets.plugins.plugin_utils.status import screen
 
 FOR_VM = runpy.run_path(str(Path(__file__).resolve().parents[3] / "files/delivery/secrets-for-vm"))
 READERS = (values.boolean, values.integer, values.number, values.duration, values.time, values.path)

@@ -2,13 +2,13 @@
 
 from __future__ import annotations
 
-from ansible_collections.egi.secrets.plugins.module_utils.cluster import faulty_releases, newest_release
 from ansible_collections.egi.secrets.plugins.module_utils.health.checks.updates import RELEASE_BEHIND, RELEASE_FAULTY
 from ansible_collections.egi.secrets.plugins.module_utils.health.model import (
     Report,
 )
 from ansible_collections.egi.secrets.plugins.module_utils.node.version import numbers
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.part_reports import PartInput
+from ansible_collections.egi.secrets.plugins.plugin_utils.cluster import faulty_releases, newest_release
 
 
 def report(part_input: PartInput) -> Report:

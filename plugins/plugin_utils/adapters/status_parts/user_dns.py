@@ -7,9 +7,9 @@ from ansible_collections.egi.secrets.plugins.module_utils.health.checks.user_dns
 from ansible_collections.egi.secrets.plugins.module_utils.health.model import (
     Report,
 )
-from ansible_collections.egi.secrets.plugins.module_utils.users.blocks import REMOVAL
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.host_results import is_left_out, read_error
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.part_reports import PartInput, Variable
+from ansible_collections.egi.secrets.plugins.plugin_utils.users.blocks import REMOVAL
 
 _COPY = "Run egi.secrets.deploy.user_dns with an operator's access token."
 

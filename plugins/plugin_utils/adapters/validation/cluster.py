@@ -3,13 +3,13 @@
 from __future__ import annotations
 
 from ansible_collections.egi.secrets.plugins.module_utils import values
-from ansible_collections.egi.secrets.plugins.module_utils.api.nodes import unknown_leader_message
-from ansible_collections.egi.secrets.plugins.module_utils.cluster import faulty_releases, rolling
 from ansible_collections.egi.secrets.plugins.module_utils.node import members
 from ansible_collections.egi.secrets.plugins.module_utils.products import product_named
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.operation import Operation
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.rolling_nodes import rolling_nodes
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.validation.findings import Findings
+from ansible_collections.egi.secrets.plugins.plugin_utils.api.nodes import unknown_leader_message
+from ansible_collections.egi.secrets.plugins.plugin_utils.cluster import faulty_releases, rolling
 
 
 def check_versions(task: Operation) -> Findings:

@@ -5,12 +5,12 @@ from __future__ import annotations
 from contextlib import suppress
 from pathlib import Path
 
-from ansible_collections.egi.secrets.plugins.module_utils.cluster import checkout
 from ansible_collections.egi.secrets.plugins.module_utils.errors import PemError
 from ansible_collections.egi.secrets.plugins.module_utils.node import pem
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import used_files
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.operation import Operation
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.validation.findings import Findings
+from ansible_collections.egi.secrets.plugins.plugin_utils.cluster import checkout
 
 
 def find(task: Operation) -> Findings:

@@ -3,13 +3,13 @@
 from __future__ import annotations
 
 from ansible_collections.egi.secrets.plugins.module_utils import values
-from ansible_collections.egi.secrets.plugins.module_utils.cluster import inventory
-from ansible_collections.egi.secrets.plugins.module_utils.failover import generic_names
 from ansible_collections.egi.secrets.plugins.module_utils.products import product_named
-from ansible_collections.egi.secrets.plugins.module_utils.reconcile import programs, settings
-from ansible_collections.egi.secrets.plugins.module_utils.users import budgets
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.operation import Operation
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.validation.findings import Findings
+from ansible_collections.egi.secrets.plugins.plugin_utils.cluster import inventory
+from ansible_collections.egi.secrets.plugins.plugin_utils.failover import generic_names
+from ansible_collections.egi.secrets.plugins.plugin_utils.reconcile import programs, settings
+from ansible_collections.egi.secrets.plugins.plugin_utils.users import budgets
 
 
 def check_members(task: Operation) -> Findings:

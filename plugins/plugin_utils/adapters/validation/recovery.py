@@ -6,13 +6,13 @@ from pathlib import Path
 from secrets import token_hex
 
 from ansible_collections.egi.secrets.plugins.module_utils import values
-from ansible_collections.egi.secrets.plugins.module_utils.api.nodes import observe_nodes
 from ansible_collections.egi.secrets.plugins.module_utils.node import members
-from ansible_collections.egi.secrets.plugins.module_utils.recovery import restore_plan, survivors
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import arguments, recovery_guard
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.operation import Operation
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.service_status import backup_reports
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.validation.findings import Findings
+from ansible_collections.egi.secrets.plugins.plugin_utils.api.nodes import observe_nodes
+from ansible_collections.egi.secrets.plugins.plugin_utils.recovery import restore_plan, survivors
 
 
 def check_recovery(task: Operation) -> Findings:

@@ -5,14 +5,14 @@ from __future__ import annotations
 from urllib.parse import urlsplit
 
 from ansible_collections.egi.secrets.plugins.module_utils import values
-from ansible_collections.egi.secrets.plugins.module_utils.cluster import server_options
-from ansible_collections.egi.secrets.plugins.module_utils.cluster import settings as server_settings
 from ansible_collections.egi.secrets.plugins.module_utils.node import ports
 from ansible_collections.egi.secrets.plugins.module_utils.products import product_named
-from ansible_collections.egi.secrets.plugins.module_utils.tls import rotation
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import tls_rotation
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.operation import Operation
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.validation.findings import Findings
+from ansible_collections.egi.secrets.plugins.plugin_utils.cluster import server_options
+from ansible_collections.egi.secrets.plugins.plugin_utils.cluster import settings as server_settings
+from ansible_collections.egi.secrets.plugins.plugin_utils.tls import rotation
 
 
 def check_options(task: Operation) -> Findings:

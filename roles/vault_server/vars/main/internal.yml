@@ -13,7 +13,7 @@ __vault_server_audit_files: "{{ vault_server_audit_devices | map(attribute='opti
 __vault_server_api_ports: "{{ vault_api_port | egi.secrets.api_ports(vault_server_extra_ports) }}"
 __vault_server_privileged: "{{ __vault_server_api_ports | min < 1024 }}"
 
-# The decisions, from plugins/module_utils/cluster/decisions.py. Each use decides again, from the state that was read last.
+# The decisions, from plugins/plugin_utils/cluster/decisions.py. Each use decides again, from the state that was read last.
 __vault_server_decided: "{{ vault_server_state | egi.secrets.server_decisions(version=vault_version, binary=__vault_server_binary) }}"
 __vault_server_deployment: >-  # needs check-tls.yml
   {{ vault_server_state | egi.secrets.deployment_decisions(

@@ -7,7 +7,7 @@ import pytest
 
 from ansible_collections.egi.secrets.plugins.module_utils.budgets.audit_log import Rotated, to_delete
 from ansible_collections.egi.secrets.plugins.module_utils.programs.backup import audit
-from ansible_collections.egi.secrets.plugins.module_utils.users import budgets
+from ansible_collections.egi.secrets.plugins.plugin_utils.users import budgets
 from tests.status_parts import limit_findings
 
 SETTINGS = {"person": 100, "vo": "500", "hourly": 1, "reserve": 1, "audit": 1, "interval": 15, "exceptions": {"vos/a": 1}}

@@ -9,10 +9,10 @@ from ansible_collections.egi.secrets.plugins.filter.hosts import with_report
 from ansible_collections.egi.secrets.plugins.module_utils.health import local
 from ansible_collections.egi.secrets.plugins.module_utils.node.peers import Peer
 from ansible_collections.egi.secrets.plugins.module_utils.programs.heartbeat import main as heartbeat
-from ansible_collections.egi.secrets.plugins.module_utils.status.report import with_reports
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.service_status import service_status
-from tests.unit.module_utils.status import test_report as healthy
-from tests.unit.module_utils.status.test_report import NODES, NOW
+from ansible_collections.egi.secrets.plugins.plugin_utils.status.report import with_reports
+from tests.unit.plugin_utils.status import test_report as healthy
+from tests.unit.plugin_utils.status.test_report import NODES, NOW
 
 FIRST, SECOND, LAST = NODES  # the first is active
 HEALTHY_PEER = Peer(sealed=False, clock=(0.2, 0.5))

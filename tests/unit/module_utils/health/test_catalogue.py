@@ -10,8 +10,8 @@ import sys
 import pytest
 
 from ansible_collections.egi.secrets.plugins.module_utils.health import alerts, catalogue, model
-from ansible_collections.egi.secrets.plugins.module_utils.status.screen import screen
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import program_imports
+from ansible_collections.egi.secrets.plugins.plugin_utils.status.screen import screen
 from shared.heartbeats import receiving
 from tests.inventories import ROOT
 from tests.unit.module_utils.health import service

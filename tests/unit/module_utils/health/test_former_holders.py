@@ -5,8 +5,8 @@ import base64
 import pytest
 
 from ansible_collections.egi.secrets.plugins.module_utils.health import mutes
-from ansible_collections.egi.secrets.plugins.module_utils.keys.bundle import Bundle, RootToken
-from ansible_collections.egi.secrets.plugins.module_utils.keys.shares import Share
+from ansible_collections.egi.secrets.plugins.plugin_utils.keys.bundle import Bundle, RootToken
+from ansible_collections.egi.secrets.plugins.plugin_utils.keys.shares import Share
 from tests.messages import Mentions
 from tests.pgp_homes import PgpHome
 from tests.unit.module_utils.health import service

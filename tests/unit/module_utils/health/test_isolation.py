@@ -15,9 +15,9 @@ from ansible_collections.egi.secrets.plugins.module_utils.health.facts import Se
 from ansible_collections.egi.secrets.plugins.module_utils.health.model import Source
 from ansible_collections.egi.secrets.plugins.module_utils.health.reports.host import System
 from ansible_collections.egi.secrets.plugins.module_utils.programs.node_check.main import metrics
-from ansible_collections.egi.secrets.plugins.module_utils.status.report import status_of
-from ansible_collections.egi.secrets.plugins.module_utils.status.screen import screen
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import part_reports
+from ansible_collections.egi.secrets.plugins.plugin_utils.status.report import status_of
+from ansible_collections.egi.secrets.plugins.plugin_utils.status.screen import screen
 from tests.inventories import ROOT
 from tests.status_parts import status_with
 from tests.unit.module_utils.health import service

@@ -8,8 +8,8 @@ import pytest
 import yaml
 
 from ansible_collections.egi.secrets.plugins.module_utils.health import catalogue, mutes
-from ansible_collections.egi.secrets.plugins.module_utils.status.report import with_reports
-from ansible_collections.egi.secrets.plugins.module_utils.status.screen import screen
+from ansible_collections.egi.secrets.plugins.plugin_utils.status.report import with_reports
+from ansible_collections.egi.secrets.plugins.plugin_utils.status.screen import screen
 from tests.status_parts import status_with
 from tests.unit.module_utils.health.cases import CASES, on_node
 from tests.unit.module_utils.health.service import FIRST, LAST, NODES, NOW, SECOND, status, url_of

@@ -4,7 +4,7 @@ import pytest
 
 from tests.messages import Mentions
 from tests.status_parts import evaluated
-from tests.unit.module_utils.status.test_report import state
+from tests.unit.plugin_utils.status.test_report import state
 
 
 def findings(**changes):

@@ -14,7 +14,7 @@ import pytest
 from ansible_collections.egi.secrets.plugins.module_utils.common import audit_files
 from ansible_collections.egi.secrets.plugins.module_utils.node import audit_log
 from ansible_collections.egi.secrets.plugins.module_utils.node.audit_log import Search
-from ansible_collections.egi.secrets.plugins.module_utils.status import audit_answer
+from ansible_collections.egi.secrets.plugins.plugin_utils.status import audit_answer
 from tests.messages import Mentions
 
 NOW = datetime(2026, 12, 2, 12, tzinfo=UTC)

@@ -5,13 +5,13 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.egi.secrets.plugins.module_utils.cluster import rolling
-from ansible_collections.egi.secrets.plugins.module_utils.cluster.health import AutopilotState
 from ansible_collections.egi.secrets.plugins.module_utils.node import missing_key, takeover
 from ansible_collections.egi.secrets.plugins.module_utils.node.takeover import Standby
 from ansible_collections.egi.secrets.plugins.module_utils.node.takeover_record import AUDIT_VALID, Position, Record
 from ansible_collections.egi.secrets.plugins.module_utils.raft import BEHIND, Peer
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.rolling_nodes import rolling_nodes
+from ansible_collections.egi.secrets.plugins.plugin_utils.cluster import rolling
+from ansible_collections.egi.secrets.plugins.plugin_utils.cluster.health import AutopilotState
 
 SAMPLE = Path(__file__).parents[3] / "samples/takeover/standbys.json"
 FAR = {"behind": BEHIND + 1}

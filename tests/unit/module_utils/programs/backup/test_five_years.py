@@ -17,7 +17,7 @@ from ansible_collections.egi.secrets.plugins.module_utils.programs.backup.histor
 from ansible_collections.egi.secrets.plugins.module_utils.programs.backup.receive import refusal
 from ansible_collections.egi.secrets.plugins.module_utils.programs.backup.storage import Stored
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.model import Hold
-from ansible_collections.egi.secrets.plugins.module_utils.status.backups import to_open
+from ansible_collections.egi.secrets.plugins.plugin_utils.status.backups import to_open
 from tests.status_parts import limit_findings
 from tests.unit.module_utils.programs.backup.receiver import BEGIN, GB, MB, MEMBERS, YEAR, Host, settings_of
 

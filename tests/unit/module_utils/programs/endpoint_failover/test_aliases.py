@@ -6,7 +6,6 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.egi.secrets.plugins.module_utils.failover import moves
 from ansible_collections.egi.secrets.plugins.module_utils.health.checks import names as status_names
 from ansible_collections.egi.secrets.plugins.module_utils.node.checker_reports import Report
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover import metrics, status
@@ -33,6 +32,7 @@ from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_fail
 )
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.simulation.faults import SITES
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.state import StateFile
+from ansible_collections.egi.secrets.plugins.plugin_utils.failover import moves
 from tests.unit.module_utils.programs.endpoint_failover.test_cycle import DEAD, GOOD, NAME, FakeEnvironment, only, reported
 
 ALIAS = Alias("alias.test", 443, NAME)

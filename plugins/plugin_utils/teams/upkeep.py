@@ -1,0 +1,68 @@
+"""Creates the keys of teams, and finds former members whose tokens must be revoked."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+from ...module_utils.errors import ReconcileError
+from ..api.server import Server
+from ..api.transport import Secret
+from ..reconcile import owed
+from ..users import blocks
+from . import objects
+from .declaration import Team
+
+
+def policy_texts(server: Server) -> dict[str, str]:
+    """Return name → text of all policies on the server."""
+    response = server.request("LIST", "sys/policies/detailed/acl") or {}
+    return {name: str(each.get("policy") or "") for name, each in response["data"]["key_info"].items()}
+
+
+def create_keys(server: Server, teams: Sequence[Team], backup: owed.Backup) -> list[str]:
+    """Create the declared keys that do not exist, and return their names. No key is ever deleted.
+
+    Args:
+        server: the API, with the login of a configurator.
+        teams: the declared teams.
+        backup: is recorded as owed before a key is created.
+
+    Raises:
+        ReconcileError: a key has another type, or can be exported.
+    """
+    wanted, role = objects.key_types(teams), f"auth/approle/role/{objects.KEYS_ROLE}"
+    if not wanted:
+        return []
+    login = {"role_id": (server.read(f"{role}/role-id") or {})["role_id"]}
+    login["secret_id"] = server.write(f"{role}/secret-id", {})["data"]["secret_id"]
+    token = Secret(server.write("auth/approle/login", login)["auth"]["client_token"])
+    created = []
+    for name, kind in wanted.items():
+        path = f"{objects.KEYS}/keys/{name}"
+        key = (server.request("GET", path, token=token, missing_ok=True) or {}).get("data")
+        if not key:
+            backup.record(server)
+            server.request("POST", path, {"type": kind}, token=token)
+            created.append(name)
+        elif key["type"] != kind:
+            raise ReconcileError(f"The key {name} exists with the type {key['type']}, not {kind}. Declare another name.")
+        elif key["exportable"] or key["allow_plaintext_backup"] or key.get("imported_key"):
+            raise ReconcileError(
+                f"The key {name} can be exported or was imported, so a copy may exist. Declare a new key in its place."
+            )
+    return created
+
+
+def former_members(server: Server, teams: Sequence[Team]) -> dict[str, str]:
+    """Return entity id → subject of the users who have used the teams' auth method, and are in no team now."""
+    methods = {accessor: each for accessor, each in blocks.logins(server).items() if each.path == objects.AUTH}
+    current = {each.key(subject) for each in methods.values() for subject in objects.members(teams).values()}
+    return {
+        key: aliases[0]["name"]
+        for key, entity in blocks.all_entities(server).items()
+        # Skip the entity that keeps a user blocked, which has an alias for every auth method and must not be deleted.
+        if len(aliases := entity.get("aliases") or []) == 1
+        and (method := methods.get(aliases[0]["mount_accessor"]))
+        and method.key(aliases[0]["name"]) not in current
+        and not entity["name"].startswith(blocks.PREFIX)
+    }

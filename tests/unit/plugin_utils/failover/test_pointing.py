@@ -1,0 +1,15 @@
+"""Updating the generic names directly, without the failover checkers."""
+
+from types import SimpleNamespace
+
+from ansible_collections.egi.secrets.plugins.plugin_utils.failover import pointing
+
+
+def test_check_mode_sends_no_update_and_waits_for_none(monkeypatch):
+    monkeypatch.setattr(pointing, "_answers", lambda _: [("192.0.2.1",)])
+    wanted, sent = {"right.test": ["192.0.2.1"], "wrong.test": ["192.0.2.2"]}, []
+    names = [SimpleNamespace(name=name) for name in wanted]
+
+    moved = pointing.point(names, wanted, lambda *update: sent.append(update), check_mode=True)
+
+    assert (moved, sent) == (["wrong.test"], [])
