@@ -12,12 +12,14 @@ from tests.project_files import project_files
 from tests.system_programs import need
 
 ROOT = Path(__file__).resolve().parents[1]
+PYTHON = (ROOT / ".python-version").read_text().strip()
+PLUGINS = "collections/ansible_collections/egi/secrets/plugins"
 CHECKS = {
     "ruff": "ruff check --quiet .",
     "ruff-format": "ruff format --quiet --check .",
     "yamllint": "yamllint --strict .",
-    "mypy": "mypy",
-    "mypy-of-tools": f"mypy --python-version {(ROOT / '.python-version').read_text().strip()} .ci bench demo docs",
+    "mypy-of-hosts": "mypy",
+    "mypy-of-controller": f"mypy --python-version {PYTHON} {PLUGINS} .ci bench demo docs",
     "imports": "env PYTHONPATH=collections lint-imports --no-cache --no-logo",
     "variables-page-is-fresh": "python docs/make_variables.py --check",
     "access-page-is-fresh": "python docs/make_access_matrix.py --check",

@@ -1,7 +1,5 @@
 """Compare the checkout with the inventory that was applied last, and record it."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from pathlib import Path
 from typing import Any, ClassVar, TypeVar
@@ -226,7 +224,7 @@ class ActionModule(Operation):
         return self.hosts()[0].get(name)
 
 
-def _briefly(read: Callable[[], Result]) -> Result:
+def _briefly[Result](read: Callable[[], Result]) -> Result:
     """Return the result of requests, and repeat them for a short time if the node fails."""
 
     def is_temporary(error: Exception) -> bool:

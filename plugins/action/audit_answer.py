@@ -1,7 +1,5 @@
 """Combine what the nodes found in their audit logs."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any, ClassVar
 

@@ -1,7 +1,5 @@
 """Convert the options of ask_audit to an audit log query."""
 
-from __future__ import annotations
-
 from datetime import UTC, datetime
 from typing import Any, ClassVar
 

@@ -1,7 +1,5 @@
 """Submit an operator's key shares to unseal a backup on a temporary server."""
 
-from __future__ import annotations
-
 import time
 from pathlib import Path
 from typing import Any, ClassVar

@@ -1,7 +1,5 @@
 """Validate the key ceremony settings. This works before any node is running."""
 
-from __future__ import annotations
-
 import datetime
 from pathlib import Path
 from typing import Any, ClassVar

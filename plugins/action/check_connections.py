@@ -1,7 +1,5 @@
 """Report the ports of the service that a firewall blocks."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from contextlib import suppress
 from dataclasses import dataclass

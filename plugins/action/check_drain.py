@@ -1,7 +1,5 @@
 """Refuse to drain a site that the service needs. The reasons are in `drain_problems` of plugin_utils/failover/drain.py."""
 
-from __future__ import annotations
-
 from typing import Any, ClassVar
 
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import specs

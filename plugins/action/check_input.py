@@ -1,7 +1,5 @@
 """Check the options and the variables of a run, before anything changes."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from contextlib import suppress
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Refuse a rollback to the old Vault that would lose writes of users."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import Any, ClassVar
 

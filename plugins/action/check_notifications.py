@@ -1,7 +1,5 @@
 """Warn if the inventory configures no notifications."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from ansible.plugins.action import ActionBase

@@ -1,7 +1,5 @@
 """Check that enough old unseal keys were submitted."""
 
-from __future__ import annotations
-
 from typing import Any, ClassVar
 
 from ansible_collections.egi.secrets.plugins.module_utils.errors import MigrationError

@@ -1,7 +1,5 @@
 """Check that an old Vault is available, can be migrated, and has not changed."""
 
-from __future__ import annotations
-
 import time
 from pathlib import Path
 from typing import Any, ClassVar

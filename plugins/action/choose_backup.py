@@ -1,7 +1,5 @@
 """Choose the backup that operators open with their shares."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import Any, ClassVar
 

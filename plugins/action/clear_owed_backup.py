@@ -1,7 +1,5 @@
 """Delete the record that the service needs a backup."""
 
-from __future__ import annotations
-
 from typing import Any, ClassVar
 
 from ansible_collections.egi.secrets.plugins.module_utils.errors import SecretsError

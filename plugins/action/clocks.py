@@ -1,7 +1,5 @@
 """Compare the clocks of the nodes with the controller's."""
 
-from __future__ import annotations
-
 import time
 from typing import Any, ClassVar
 

@@ -1,7 +1,5 @@
 """Revoke the old Vault's tokens, and delete its auth methods, roles, policies and groups."""
 
-from __future__ import annotations
-
 from typing import Any, ClassVar
 
 from ansible_collections.egi.secrets.plugins.module_utils.errors import MigrationError

@@ -1,7 +1,5 @@
 """Apply the declared mounts, auth methods, policies, VOs and quotas."""
 
-from __future__ import annotations
-
 from contextlib import AbstractContextManager
 from dataclasses import replace
 from pathlib import Path

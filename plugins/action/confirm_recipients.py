@@ -1,7 +1,5 @@
 """Record which nodes have stopped encrypting backups to removed PGP keys, and name the others."""
 
-from __future__ import annotations
-
 from contextlib import suppress
 from typing import Any, ClassVar
 

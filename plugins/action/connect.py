@@ -1,7 +1,5 @@
 """Test the SSH connection to a host, and say how to proceed if the host is down."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from ansible.errors import AnsibleConnectionFailure

@@ -1,7 +1,5 @@
 """Stop encrypting a node's backups to PGP keys that the inventory lacks."""
 
-from __future__ import annotations
-
 import base64
 import datetime
 import json
@@ -47,7 +45,7 @@ class ActionModule(Operation):
         try:
             settings = json.loads(base64.b64decode(read["content"]))
             installed = dict(zip(settings["operator_names"], settings["operators"], strict=True))
-        except (KeyError, ValueError):
+        except KeyError, ValueError:
             installed = {}
         if not installed:  # without usable settings, the host takes no backups
             return {"changed": False, "recipients": {}, "problems": []}

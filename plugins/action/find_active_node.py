@@ -1,7 +1,5 @@
 """Ask the nodes' APIs which node is active."""
 
-from __future__ import annotations
-
 from typing import Any, ClassVar
 
 from ansible_collections.egi.secrets.plugins.module_utils.errors import NoLeaderError

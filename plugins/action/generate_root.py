@@ -4,8 +4,6 @@ The shares never appear in Ansible variables, task arguments or results. This pr
 passes them directly to the SSH connection.
 """
 
-from __future__ import annotations
-
 from typing import Any, ClassVar
 
 from ansible_collections.egi.secrets.plugins.module_utils.products import product_named

@@ -1,7 +1,5 @@
 """Run the host_files module, using pipelining so that no secret is written to Ansible's temporary files."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Collect a host's status over SSH, and query its API from the controller in parallel."""
 
-from __future__ import annotations
-
 import re
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress

@@ -1,7 +1,5 @@
 """Initialise a cluster with PGP-encrypted shares, or compare the copies of its unseal bundle."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import Any, ClassVar
 

@@ -1,7 +1,5 @@
 """Plan the changes that make the Raft members match the inventory, and remove a peer."""
 
-from __future__ import annotations
-
 from dataclasses import asdict
 from typing import Any, ClassVar
 

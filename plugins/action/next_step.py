@@ -1,7 +1,5 @@
 """Print the next step of the first key ceremony, and which operator must run it."""
 
-from __future__ import annotations
-
 from typing import Any, ClassVar
 
 from ansible.plugins.action import ActionBase

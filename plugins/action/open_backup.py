@@ -1,7 +1,5 @@
 """Decrypt a backup on the controller."""
 
-from __future__ import annotations
-
 import datetime as dt
 from pathlib import Path
 from typing import Any, ClassVar

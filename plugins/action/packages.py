@@ -1,7 +1,5 @@
 """Install the Debian packages that a host does not have."""
 
-from __future__ import annotations
-
 import shlex
 from collections.abc import Sequence
 from typing import Any, ClassVar

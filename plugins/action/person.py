@@ -1,7 +1,5 @@
 """Block, unblock or remove a user."""
 
-from __future__ import annotations
-
 import json
 import sys
 from collections.abc import Iterator

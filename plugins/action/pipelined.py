@@ -1,7 +1,5 @@
 """Run a module that has a secret in its options."""
 
-from __future__ import annotations
-
 from typing import Any, ClassVar
 
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import pipelining, specs

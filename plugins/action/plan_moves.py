@@ -1,7 +1,5 @@
 """Decide which generic names move to which site."""
 
-from __future__ import annotations
-
 from typing import Any, ClassVar
 
 from ansible_collections.egi.secrets.plugins.module_utils.node.checker_reports import freshest

@@ -1,7 +1,5 @@
 """Decide which nodes are restarted, and in which order."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from ansible_collections.egi.secrets.plugins.module_utils.node.checker_reports import freshest

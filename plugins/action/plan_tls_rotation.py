@@ -1,7 +1,5 @@
 """Decide on the next step of a change of certificates or CAs."""
 
-from __future__ import annotations
-
 from typing import Any, ClassVar
 
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import specs, tls_rotation

@@ -1,7 +1,5 @@
 """Check the host's platform. If the check fails or cannot run, list the supported platforms in the error."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from ansible.errors import AnsibleConnectionFailure

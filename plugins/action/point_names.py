@@ -1,7 +1,5 @@
 """Update the DNS records of the generic names directly, for use while no failover checkers are running."""
 
-from __future__ import annotations
-
 from functools import partial
 from typing import Any, ClassVar
 

@@ -1,7 +1,5 @@
 """Check nodes, clocks, threshold and the operators' PGP keys."""
 
-from __future__ import annotations
-
 from typing import Any, ClassVar
 
 from ansible_collections.egi.secrets.plugins.module_utils.node import damage

@@ -1,7 +1,5 @@
 """Verify that the restored copy of the old Vault has every secret, and wait until all nodes are voters."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import Any, ClassVar
 

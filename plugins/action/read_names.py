@@ -1,7 +1,5 @@
 """Read where the generic names point."""
 
-from __future__ import annotations
-
 from typing import Any, ClassVar
 
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.settings import parse

@@ -1,7 +1,5 @@
 """List the access from the old Vault that is still enabled after the migration."""
 
-from __future__ import annotations
-
 import time
 from typing import Any, ClassVar
 

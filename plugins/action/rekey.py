@@ -1,7 +1,5 @@
 """Replace the key shares of a cluster, one step at a time."""
 
-from __future__ import annotations
-
 from typing import Any, ClassVar
 
 from ansible_collections.egi.secrets.plugins.module_utils.errors import CeremonyError

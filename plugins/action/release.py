@@ -1,7 +1,5 @@
 """Download a server release to the controller, and verify it."""
 
-from __future__ import annotations
-
 import subprocess
 from pathlib import Path
 from typing import Any, ClassVar

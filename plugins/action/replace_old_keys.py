@@ -1,7 +1,5 @@
 """Unseal the restored copy of the old Vault with its old keys, and rekey it to PGP-encrypted shares."""
 
-from __future__ import annotations
-
 from typing import Any, ClassVar
 
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import migration_step, specs

@@ -1,7 +1,5 @@
 """Check that the collection's dependencies are installed on the controller. This file must not import any of them."""
 
-from __future__ import annotations
-
 import importlib.metadata
 import re
 import shutil

@@ -1,7 +1,5 @@
 """Revoke the first root token, and verify that it is gone."""
 
-from __future__ import annotations
-
 from typing import Any, ClassVar
 
 from ansible_collections.egi.secrets.plugins.module_utils.errors import CeremonyError

@@ -1,7 +1,5 @@
 """Exchange the root token from generate_root for one that expires, or revoke it."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import Any, ClassVar
 

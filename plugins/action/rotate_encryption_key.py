@@ -1,7 +1,5 @@
 """Rotate the key with which the cluster encrypts new data."""
 
-from __future__ import annotations
-
 from typing import Any, ClassVar
 
 from ansible_collections.egi.secrets.plugins.module_utils.products import product_named

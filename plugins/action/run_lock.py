@@ -1,7 +1,5 @@
 """Take, renew or release the lock of a run that changes the service."""
 
-from __future__ import annotations
-
 from dataclasses import asdict
 from typing import Any, ClassVar
 

@@ -1,7 +1,5 @@
 """Run a module whose options are all given in a single variable."""
 
-from __future__ import annotations
-
 from typing import Any, ClassVar
 
 from ansible.plugins.action import ActionBase

@@ -1,7 +1,5 @@
 """Issue AppRole credentials to each host on which a program must log in to the cluster."""
 
-from __future__ import annotations
-
 from typing import Any, ClassVar
 
 from ansible_collections.egi.secrets.plugins.module_utils.errors import NoLeaderError, SecretsError

@@ -1,7 +1,5 @@
 """Print text that has several lines."""
 
-from __future__ import annotations
-
 from typing import Any, ClassVar
 
 from ansible.plugins.action import ActionBase

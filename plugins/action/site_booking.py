@@ -1,7 +1,5 @@
 """Book a downtime of a site, or cancel it."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from dataclasses import asdict, replace
 from typing import Any, ClassVar

@@ -1,7 +1,5 @@
 """Hold a site for maintenance, or release it."""
 
-from __future__ import annotations
-
 from dataclasses import asdict
 from typing import Any, ClassVar
 

@@ -1,7 +1,5 @@
 """Take a snapshot of the cluster, and verify it by restoring it."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import Any, ClassVar
 

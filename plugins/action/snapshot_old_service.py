@@ -1,7 +1,5 @@
 """Write a snapshot of an old Vault to the controller."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import Any, ClassVar
 

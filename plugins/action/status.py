@@ -1,7 +1,5 @@
 """Combine the results of the tasks of show_status.yml."""
 
-from __future__ import annotations
-
 import json
 import time
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Make the active node step down."""
 
-from __future__ import annotations
-
 from dataclasses import asdict
 from typing import Any, ClassVar
 

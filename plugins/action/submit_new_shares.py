@@ -1,7 +1,5 @@
 """Submit the new shares while another operator runs the rehearsal or the cutover."""
 
-from __future__ import annotations
-
 import base64
 from typing import Any, ClassVar
 

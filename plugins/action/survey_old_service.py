@@ -1,7 +1,5 @@
 """Describe an old Vault, and what the migration will change."""
 
-from __future__ import annotations
-
 from typing import Any, ClassVar
 
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import migration_step, specs

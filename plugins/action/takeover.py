@@ -1,7 +1,5 @@
 """Find the standbys that could not become active if the active node failed."""
 
-from __future__ import annotations
-
 from typing import Any, ClassVar
 
 from ansible_collections.egi.secrets.plugins.module_utils.node import takeover

@@ -1,7 +1,5 @@
 """Validate the teams, create their keys, revoke former members' tokens, and find approval bypasses."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import contextmanager
 from pathlib import Path

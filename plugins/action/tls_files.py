@@ -1,7 +1,5 @@
 """Check certificates, keys and CA files before they are installed."""
 
-from __future__ import annotations
-
 import datetime as dt
 from typing import Any, ClassVar
 

@@ -1,7 +1,5 @@
 """Try the host secret of a generic name from the controller."""
 
-from __future__ import annotations
-
 from dataclasses import asdict
 from typing import Any, ClassVar
 

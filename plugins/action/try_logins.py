@@ -1,7 +1,5 @@
 """Try the inventory's logins on a temporary server on the controller."""
 
-from __future__ import annotations
-
 from dataclasses import asdict
 from functools import partial
 from pathlib import Path

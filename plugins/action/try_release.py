@@ -1,7 +1,5 @@
 """Test a release of the server on the controller, before any member runs it."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import Any, ClassVar
 

@@ -1,7 +1,5 @@
 """Submit the operator's key shares to sealed nodes."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import Any, ClassVar
 

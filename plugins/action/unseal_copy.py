@@ -1,7 +1,5 @@
 """Submit the new shares, and wait until all nodes with the restored copy of the old Vault are unsealed."""
 
-from __future__ import annotations
-
 from typing import Any, ClassVar
 
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import arguments, migration_step, specs

@@ -1,7 +1,5 @@
 """Find the largest folders of users and VOs."""
 
-from __future__ import annotations
-
 import tempfile
 from dataclasses import asdict
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Fail if the inventory or the state of the nodes does not allow a run."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Any, ClassVar
 

@@ -1,7 +1,5 @@
 """Wait until a site is drained, or is available again."""
 
-from __future__ import annotations
-
 import sys
 import time
 from typing import Any, ClassVar

@@ -1,7 +1,5 @@
 """Wait until the cluster is healthy enough to restart the next node."""
 
-from __future__ import annotations
-
 import time
 from typing import Any, ClassVar
 

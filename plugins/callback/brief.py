@@ -1,7 +1,5 @@
 """A stdout callback that shows only the current task, messages, changes and problems."""
 
-from __future__ import annotations
-
 import functools
 import os
 import shutil

@@ -1,7 +1,5 @@
 """Options that several operations on the cluster share."""
 
-from __future__ import annotations
-
 
 class ModuleDocFragment:
     """Documentation of the options in plugins/plugin_utils/adapters/specs.py."""

@@ -1,7 +1,5 @@
 """Filters for the roles backup and recovery. Keep imports light: every task that uses a filter loads this file."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from typing import Any
 

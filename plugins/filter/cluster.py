@@ -1,7 +1,5 @@
 """Filters for the view of the cluster, and for the decisions of the operations on it."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from ansible_collections.egi.secrets.plugins.plugin_utils.cluster import steps, view

@@ -1,7 +1,5 @@
 """Filters for the role vault_config."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from ansible_collections.egi.secrets.plugins.plugin_utils.cluster import configurable

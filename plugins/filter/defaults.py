@@ -1,7 +1,5 @@
 """Filters for files/inventory-defaults.yml."""
 
-from __future__ import annotations
-
 import ipaddress
 import socket
 from collections.abc import Callable, Iterable, Mapping

@@ -1,7 +1,5 @@
 """The filters with which a deployment decides to wait or to delete."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from ansible_collections.egi.secrets.plugins.module_utils.node import removal

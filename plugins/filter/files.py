@@ -1,7 +1,5 @@
 """Filters that read files on the controller, or describe files for hosts."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Mapping
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Filters for host variables and host reports. Keep imports light: every task that uses a filter loads this file."""
 
-from __future__ import annotations
-
 from collections import ChainMap
 from collections.abc import Callable, Iterable, Mapping
 from typing import Any, cast

@@ -1,7 +1,5 @@
 """The filter with which roles validate IP addresses."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from ansible_collections.egi.secrets.plugins.module_utils import values

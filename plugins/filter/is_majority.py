@@ -1,7 +1,5 @@
 """The filter with which roles decide whether some nodes are a majority."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from ansible_collections.egi.secrets.plugins.module_utils.common import quorum

@@ -1,7 +1,5 @@
 """Filters for the role migration."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Mapping
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Filters for the generic names."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from ansible_collections.egi.secrets.plugins.plugin_utils.failover import generic_names

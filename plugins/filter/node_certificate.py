@@ -1,7 +1,5 @@
 """The filter that validates the settings of the role node_certificate."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from ansible_collections.egi.secrets.plugins.plugin_utils.tls import renewal_settings

@@ -1,7 +1,5 @@
 """The filter with which revoke_node_key decides whether it has succeeded."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable
 
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.host_results import results_of

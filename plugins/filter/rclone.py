@@ -1,7 +1,5 @@
 """The filter that makes rclone check the host keys of SFTP servers."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable
 

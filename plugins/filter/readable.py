@@ -1,7 +1,5 @@
 """A filter that skips undecryptable secrets, so that drift can be checked without the ansible-vault password."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Mapping
 from typing import Any
 

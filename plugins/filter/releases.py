@@ -1,7 +1,5 @@
 """Filters for the releases of the server."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from ansible_collections.egi.secrets.plugins.plugin_utils.cluster import faulty_releases, newest_release, rolling

@@ -1,7 +1,5 @@
 """Filters for `team_secrets_teams`."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Filters that parse booleans, numbers, ports and durations. Values from `-e name=value` are always strings."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from functools import wraps
 

@@ -1,7 +1,5 @@
 """The filter that lists the redirect URIs to register at Check-in."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Mapping
 from typing import Any
 

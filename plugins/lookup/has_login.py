@@ -1,7 +1,5 @@
 """Returns whether credentials for the cluster are available."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 
 from ansible.plugins.lookup import LookupBase

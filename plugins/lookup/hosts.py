@@ -5,8 +5,6 @@
 A task could not do this validation, because Ansible would skip it if no hosts match or --tags is given.
 """
 
-from __future__ import annotations
-
 from typing import Any
 
 from ansible import context

@@ -1,7 +1,5 @@
 """Reads certificates or a private key from PEM files on the controller."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from pathlib import Path
 from typing import Any

@@ -1,7 +1,5 @@
 """Returns the version of this collection."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 
 from ansible.plugins.lookup import LookupBase

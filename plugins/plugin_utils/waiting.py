@@ -3,8 +3,6 @@
 Progress goes to standard error, which a playbook shows immediately.
 """
 
-from __future__ import annotations
-
 import sys
 import threading
 import time

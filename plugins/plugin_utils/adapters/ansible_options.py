@@ -1,7 +1,5 @@
 """Finds options of Ansible with which a playbook of this collection would skip required tasks."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Converts options that several operations share to typed values."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Mapping
 from typing import Any

@@ -1,7 +1,5 @@
 """Detects hosts that accept SSH, but cannot run Ansible's modules. They count as unreachable."""
 
-from __future__ import annotations
-
 import contextvars
 import os
 import re

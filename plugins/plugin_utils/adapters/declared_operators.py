@@ -1,7 +1,5 @@
 """Reads the subjects and PGP keys of an inventory's operators, before any role has validated them."""
 
-from __future__ import annotations
-
 import datetime
 from collections.abc import Mapping
 from contextlib import suppress

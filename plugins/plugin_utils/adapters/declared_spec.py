@@ -1,7 +1,5 @@
 """The option `declared` of the actions configure and try_logins: the configuration that the inventory declares."""
 
-from __future__ import annotations
-
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.specs import Spec
 
 DECLARED: Spec = {

@@ -1,7 +1,5 @@
 """Reads the task results of hosts, and determines why a host's status could not be collected."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Finds the directory of the service's inventory among the sources of a run, and the files that Ansible reads from them."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from pathlib import Path

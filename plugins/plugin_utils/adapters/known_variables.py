@@ -1,7 +1,5 @@
 """The variables of the collection, and the parser for each type of value."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass

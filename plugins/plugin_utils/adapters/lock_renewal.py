@@ -1,7 +1,5 @@
 """Renews the run's lock in the background, so that it does not expire during a long operation, such as a join."""
 
-from __future__ import annotations
-
 import sys
 import threading
 from collections.abc import Iterator, Mapping

@@ -1,7 +1,5 @@
 """Finds what a task can log in with."""
 
-from __future__ import annotations
-
 import os
 from pathlib import Path
 from typing import Any

@@ -4,8 +4,6 @@ ansible-core registers every value of an encrypted file, and the sudo password. 
 masked in the name `vo2`, and `warn` in the key `warnings` of a result. Variables and written files are not masked.
 """
 
-from __future__ import annotations
-
 from collections.abc import MutableMapping
 from typing import Any
 

@@ -1,7 +1,5 @@
 """The base class for migration actions, with helpers for logging in to the old and the new service."""
 
-from __future__ import annotations
-
 import os
 from abc import abstractmethod
 from collections.abc import Iterator, Mapping

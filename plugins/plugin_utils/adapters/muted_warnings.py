@@ -1,7 +1,5 @@
 """Parses monitoring_muted_warnings, the inventory's list of health warnings to suppress."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Mapping, Sequence
 

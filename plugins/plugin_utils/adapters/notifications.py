@@ -1,7 +1,5 @@
 """Checks that the inventory configures notifications. This does not need the ansible-vault password."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 
 from ansible.errors import AnsibleError

@@ -1,7 +1,5 @@
 """Keeps an older version of this collection from undoing what a newer one has deployed."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from typing import Any
 

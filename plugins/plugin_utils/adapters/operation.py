@@ -4,8 +4,6 @@ An operation runs once, on the controller, and calls the cluster's API. Common o
 default to inventory variables. Credentials come from the environment.
 """
 
-from __future__ import annotations
-
 import contextlib
 import copy
 import io

@@ -5,8 +5,6 @@ command(variable) -> str      Optional. A shell command that prints a JSON objec
 report(part_input) -> Report     What the status shows. Hosts may still run the programs of an earlier release.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass

@@ -4,8 +4,6 @@ Without pipelining, Ansible writes a module with its arguments to a file on the 
 default, so an action that sends a secret turns it on for its own task.
 """
 
-from __future__ import annotations
-
 import contextlib
 
 from ansible import constants as C  # noqa: N812 - as in Ansible itself

@@ -3,8 +3,6 @@
 Ansible forks a worker for each task and host. A worker inherits what the main process has loaded, and loses what it loads.
 """
 
-from __future__ import annotations
-
 import gc
 import importlib
 import os

@@ -1,7 +1,5 @@
 """Finds the files of module_utils that a program needs on a host."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Asks the nodes' APIs for what SSH could not tell about a recovery of the quorum. See module_utils/node/recoveries.py."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from ansible_collections.egi.secrets.plugins.module_utils.node import recoveries

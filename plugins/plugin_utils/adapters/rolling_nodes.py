@@ -1,7 +1,5 @@
 """Converts host variables to the input for planning a rolling restart (plugin_utils/cluster/rolling.py)."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Builds the service status from the task results that show_status.yml has collected."""
 
-from __future__ import annotations
-
 import dataclasses
 from collections.abc import Iterable, Mapping
 from pathlib import Path
@@ -50,7 +48,7 @@ def _recipients(hosts: list[HostVars]) -> Recipients | None:
             key_digest(Path(operator["pgp_key_file"]).expanduser().read_text(encoding="utf-8")): str(operator["name"])
             for operator in hosts[0]["vault_cluster_operators"]
         }
-    except (AnsibleError, LookupError, OSError, TypeError, ValueError):  # the status must work with a broken inventory
+    except AnsibleError, LookupError, OSError, TypeError, ValueError:  # the status must work with a broken inventory
         return None
     return Recipients(operators=operators, hosts=[host["inventory_hostname"] for host in hosts]) if operators else None
 
@@ -60,7 +58,7 @@ def _share_holders(host: HostVars) -> dict[str, list[str]]:
     try:
         files = declared_operators.by_name(host.get("vault_cluster_operators"), "pgp_key_file")
         return {name: pgp.fingerprints_in(str(Path(file).expanduser())) for name, file in files.items()}
-    except (AnsibleError, RuntimeError):  # the status must work with a broken inventory
+    except AnsibleError, RuntimeError:  # the status must work with a broken inventory
         return {}
 
 

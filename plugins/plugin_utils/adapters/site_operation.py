@@ -1,7 +1,5 @@
 """The base class for actions that poll the service until a site passes the checks in failover/drain.py."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Callable
 from functools import partial

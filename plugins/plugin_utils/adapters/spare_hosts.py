@@ -1,7 +1,5 @@
 """Finds the hosts of the group spare whose server is active."""
 
-from __future__ import annotations
-
 import threading
 import time
 from collections.abc import Mapping

@@ -3,8 +3,6 @@
 `VARIABLES` in operation.py lists the inventory variables that provide their values.
 """
 
-from __future__ import annotations
-
 from typing import Any
 
 Spec = dict[str, dict[str, Any]]

@@ -1,7 +1,5 @@
 """Keeps the arguments of a task, which can contain secrets, away from Ansible's callbacks."""
 
-from __future__ import annotations
-
 from abc import abstractmethod
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Prints text without garbling the progress line that the `brief` callback shows at the bottom of the terminal."""
 
-from __future__ import annotations
-
 import os
 from contextlib import suppress
 from pathlib import Path

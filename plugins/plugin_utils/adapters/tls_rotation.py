@@ -1,7 +1,5 @@
 """Collects certificates and CAs from host variables, as input for planning a rotation (plugin_utils/tls/rotation.py)."""
 
-from __future__ import annotations
-
 import base64
 import dataclasses
 from collections.abc import Iterable, Mapping, Sequence
@@ -219,7 +217,7 @@ class _Authorities:
         """Return the SHA-256 of the certificates in a PEM text; none if the text is damaged."""
         try:
             found = [certificates.read(der) for der in certificates.from_pem(pem)]
-        except (ValueError, IndexError):
+        except ValueError, IndexError:
             return frozenset()
         return self._remember_names({ca.sha256: ca.subject for ca in found})
 

@@ -1,7 +1,5 @@
 """Finds mistakes in the command line and the inventory that Ansible does not report. docs/playbooks.md has the rules."""
 
-from __future__ import annotations
-
 import fnmatch
 import re
 from collections.abc import Collection, Iterable, Iterator, Mapping

@@ -1,7 +1,5 @@
 """Reports hosts whose systemd units could not be read, or whose programs are from a different release of this collection."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from functools import cache
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Finds files of an inventory that Ansible silently ignores."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection, Iterable, Iterator, Mapping
 from contextlib import suppress

@@ -1,7 +1,5 @@
 """Finds the files on the controller that a run uses, and the git checkouts that should have them."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping
 from contextlib import suppress
 from pathlib import Path

@@ -4,8 +4,6 @@ Any user can create such an entry. If the server fails to wrap a response, it ke
 not exist, and answers its look-up with `permission denied`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass
 from typing import Any

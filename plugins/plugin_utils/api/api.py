@@ -6,8 +6,6 @@ not idempotent, and a health check must report a failure.
 Source of the calls: https://openbao.org/api-docs/system/ (the same in HashiCorp Vault).
 """
 
-from __future__ import annotations
-
 import ssl
 from collections.abc import Callable, Iterable, Mapping
 from concurrent.futures import ThreadPoolExecutor
@@ -300,7 +298,7 @@ def connect(nodes: Iterable[Node], ca_file: str, timeout: float) -> list[Api]:
     return apis
 
 
-def in_parallel(items: list[Item], call: Callable[[Item], Result]) -> list[Result | SecretsError]:
+def in_parallel[Item, Result](items: list[Item], call: Callable[[Item], Result]) -> list[Result | SecretsError]:
     """Run `call` on all items in parallel, and return the results in order. A SecretsError is returned, not raised."""
 
     def guarded(item: Item) -> Result | SecretsError:

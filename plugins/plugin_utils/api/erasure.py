@@ -1,7 +1,5 @@
 """Deletes mounts, and folders of secrets. One secret or subfolder that fails does not stop the others."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from contextlib import suppress
 

@@ -1,7 +1,5 @@
 """Logs a playbook run in and out, with either a token of the service or an operator's access token."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from contextlib import contextmanager, suppress
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """The state of the nodes and the active node, as their APIs report them."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Iterator, Sequence
 from concurrent.futures import ThreadPoolExecutor, as_completed

@@ -1,7 +1,5 @@
 """Gets an operator's access tokens from oidc-agent, with its command `oidc-token`."""
 
-from __future__ import annotations
-
 import fcntl
 import time
 from pathlib import Path

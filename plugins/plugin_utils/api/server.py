@@ -1,7 +1,5 @@
 """An authenticated client for the active node. It sends requests in parallel, and retries on elections and rate limits."""
 
-from __future__ import annotations
-
 import json
 import re
 import ssl

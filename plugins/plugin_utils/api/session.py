@@ -1,7 +1,5 @@
 """Logs in to a node as an operator, for one task or as long as the node is active."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import ExitStack, contextmanager, suppress
 from typing import Any, TypeVar
@@ -126,7 +124,7 @@ class ActiveNode:
         except (RefusedError, UnreachableError) as error:  # the node may have stepped down, so log in again next time
             self.read_error = str(error)
             self._log_out()
-        except (KeyError, TypeError, ValueError):
+        except KeyError, TypeError, ValueError:
             pass
         return None
 

@@ -1,7 +1,5 @@
 """Downloads a snapshot to the controller. The download gives way to an election: see common/snapshot_download.py."""
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Sequence
 from typing import BinaryIO

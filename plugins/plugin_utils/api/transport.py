@@ -7,8 +7,6 @@ where a share or token is sent.
 Two layers use it: api.py for the calls that must not be repeated, and server.py, which repeats requests.
 """
 
-from __future__ import annotations
-
 import ssl
 from collections.abc import Callable
 from dataclasses import dataclass
@@ -137,7 +135,7 @@ class Transport(RawAdapter):  # type: ignore[misc]  # hvac has no types
         headers = {"X-Vault-Token": token.reveal()} if token else {}
         try:
             response: Response = self.request(method, api_path(path), headers, **options)
-        except (requests.exceptions.InvalidHeader, UnicodeError):  # replace the exception, which would leak the token
+        except requests.exceptions.InvalidHeader, UnicodeError:  # replace the exception, which would leak the token
             raise RefusedError(
                 self.node.name,
                 0,

@@ -1,7 +1,5 @@
 """A transport to a temporary server on the controller, through its Unix socket. It never opens a TCP connection."""
 
-from __future__ import annotations
-
 import io
 from pathlib import Path
 from typing import Any

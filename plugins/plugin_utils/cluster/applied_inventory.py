@@ -4,8 +4,6 @@ A run writes the record before its first change, because a run that fails or wai
 of its inventory. docs/runbooks/checkouts.md explains the rule.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping, Sequence
 from dataclasses import asdict, dataclass

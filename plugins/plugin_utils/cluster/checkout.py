@@ -1,7 +1,5 @@
 """Reads the git checkout that contains the inventory. No command changes it, or contacts a remote."""
 
-from __future__ import annotations
-
 import os
 import shutil
 import tempfile

@@ -1,7 +1,5 @@
 """Whether the role vault_config can configure the cluster."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from typing import Any
 

@@ -4,8 +4,6 @@
 playbook that only unseals or repairs a node does not read.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from typing import Any, TypedDict
 

@@ -1,7 +1,5 @@
 """Finds the snapshot downloads that a node is serving, whoever has started them."""
 
-from __future__ import annotations
-
 import re
 from datetime import datetime
 

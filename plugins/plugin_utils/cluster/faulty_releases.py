@@ -4,8 +4,6 @@ A listed release is not installed or recommended, and the status reports a clust
 to the named release, even if that is older. So name only a release that was seen to open the data of the faulty one.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass
 

@@ -1,7 +1,5 @@
 """Waits until the cluster is healthy enough to restart the next node."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass, replace

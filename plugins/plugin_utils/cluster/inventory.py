@@ -1,7 +1,5 @@
 """Validates the variables of the members in the inventory."""
 
-from __future__ import annotations
-
 import ipaddress
 import re
 from collections import Counter

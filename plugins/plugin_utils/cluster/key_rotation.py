@@ -1,7 +1,5 @@
 """Rotates the encryption key, and records which members did not receive the new key. See node/missing_key.py for why."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Collection, Sequence
 from contextlib import suppress

@@ -1,7 +1,5 @@
 """Makes the active node step down, and waits until another node is active."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Collection, Mapping, Sequence
 from contextlib import suppress

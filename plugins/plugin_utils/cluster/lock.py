@@ -11,8 +11,6 @@ wrote. Its expiry time is unknown, so it counts as held until an operator takes 
 Source of the calls: https://openbao.org/api-docs/secret/kv/kv-v2/
 """
 
-from __future__ import annotations
-
 import hashlib
 import time
 from collections.abc import Callable, Mapping
@@ -83,7 +81,7 @@ class Lease:
                 int(content["since"]),
                 int(content["until"]),
             )
-        except (KeyError, TypeError, ValueError):
+        except KeyError, TypeError, ValueError:
             return None
 
 

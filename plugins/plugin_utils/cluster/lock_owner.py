@@ -5,8 +5,6 @@ Process ids are reused, so a process is identified by its id, its start time, th
 Source: proc(5), proc_pid_stat(5), pid_namespaces(7).
 """
 
-from __future__ import annotations
-
 import getpass
 import os
 import re
@@ -122,7 +120,7 @@ def current() -> tuple[Process, str]:
 def _user() -> str:
     try:
         return getpass.getuser()
-    except (KeyError, OSError):
+    except KeyError, OSError:
         return str(os.getuid())
 
 

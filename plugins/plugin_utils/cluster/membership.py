@@ -12,8 +12,6 @@ A reinstalled host with the name of a member must not rejoin as that member: Raf
 the host joins as a new one.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace
 from enum import StrEnum

@@ -1,7 +1,5 @@
 """Reads the members of Raft from the cluster and removes one. The decisions are in membership.py."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace

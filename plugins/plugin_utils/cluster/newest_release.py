@@ -6,8 +6,6 @@ the last releases is read instead.
 Source: https://docs.github.com/en/rest/releases/releases#list-releases
 """
 
-from __future__ import annotations
-
 import gzip
 import json
 import re

@@ -4,8 +4,6 @@ An old inventory can pass the comparison of commits, for example in a copy witho
 docs/runbooks/checkouts.md explains the rule.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import TypedDict

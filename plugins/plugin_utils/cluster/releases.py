@@ -4,8 +4,6 @@ The checksum, and the signature if there is one, are verified before anything is
 the checksum of its release, so the next run does not download it again.
 """
 
-from __future__ import annotations
-
 import contextlib
 import hashlib
 import http.client

@@ -4,8 +4,6 @@ Pure functions over the state of the nodes; the role `rolling_restart` acts. The
 version, configuration and unit are all compared as what a node runs and what it should run.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field

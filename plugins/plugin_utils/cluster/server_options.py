@@ -1,7 +1,5 @@
 """Validates the server options that an inventory adds to ours, and writes them in HCL, the syntax of the configuration."""
 
-from __future__ import annotations
-
 import json
 import math
 import re

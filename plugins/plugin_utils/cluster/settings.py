@@ -3,8 +3,6 @@
 The changes that are refused here would not make a restart fail: the server starts and is unsealed, and fails only later.
 """
 
-from __future__ import annotations
-
 import ipaddress
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass

@@ -3,8 +3,6 @@
 Also reads and updates the takeover record, the KV entry that lists the standbys that cannot become active.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 

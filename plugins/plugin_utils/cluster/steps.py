@@ -1,7 +1,5 @@
 """Which steps the operations on the cluster take, decided from the results that their tasks have collected."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import TypedDict
 

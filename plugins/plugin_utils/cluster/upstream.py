@@ -3,8 +3,6 @@
 Source of the file names: scripts/release/archive.sh and checksums.sh in https://github.com/openbao/openbao
 """
 
-from __future__ import annotations
-
 import re
 import tempfile
 from dataclasses import dataclass, replace

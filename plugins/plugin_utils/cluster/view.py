@@ -3,8 +3,6 @@
 Tasks collect results, `cluster_view` combines them, and later tasks act on its fields.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from typing import Any, NotRequired, TypedDict
 

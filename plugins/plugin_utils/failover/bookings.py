@@ -1,7 +1,5 @@
 """Books and cancels downtimes of sites. The checkers carry them out: programs/endpoint_failover/bookings.py."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from ...module_utils import values

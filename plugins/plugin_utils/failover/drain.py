@@ -1,7 +1,5 @@
 """Decides whether a site can be drained, is fully drained, or can be released. drain_server.py reads the facts."""
 
-from __future__ import annotations
-
 import math
 from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass, replace

@@ -1,7 +1,5 @@
 """Collects the input for drain.py: node states, holds and checker reports from the cluster, and addresses from DNS."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Mapping, Sequence
 from contextlib import suppress

@@ -1,7 +1,5 @@
 """Judges a checker that the role endpoint_failover has just deployed."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from typing import Any, TypedDict
 

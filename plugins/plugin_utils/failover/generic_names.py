@@ -1,7 +1,5 @@
 """Validates the generic names in the inventory (endpoint_names), and selects those that the failover checkers move."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any

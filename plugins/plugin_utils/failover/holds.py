@@ -6,8 +6,6 @@ clock. Writes use check-and-set, so two operators cannot overwrite each other's 
 Source of the API: https://openbao.org/api-docs/secret/kv/kv-v2/
 """
 
-from __future__ import annotations
-
 import math
 from collections.abc import Mapping
 from dataclasses import asdict, replace

@@ -3,8 +3,6 @@
 The decisions are pure functions of the checkers' reports (`endpoint-failover status --json`). They need no login.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Points the generic names at an address from the controller, when no failover checker is running."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Callable, Mapping, Sequence
 

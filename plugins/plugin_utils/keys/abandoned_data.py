@@ -4,8 +4,6 @@ Both data sets have the same members, and often the same keys. If such a node is
 then replaces the data that operators have put back on the others.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any
 

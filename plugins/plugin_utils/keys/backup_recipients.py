@@ -1,7 +1,5 @@
 """Decides which of the PGP keys that a node encrypts its backups to still belong to an operator."""
 
-from __future__ import annotations
-
 import base64
 import datetime
 import json
@@ -135,7 +133,7 @@ def warnings(host: str, read: Mapping[str, Any], key_files: Mapping[str, str]) -
         settings = json.loads(base64.b64decode(read["content"]) if "content" in read else read["stdout"])
         installed = dict(zip(settings.get("operator_names", ()), settings["operators"], strict=False))
         former = remaining(installed, exports(key_files), datetime.datetime.now(datetime.UTC))[1]
-    except (KeyError, ValueError):
+    except KeyError, ValueError:
         return [f"{unknown} the settings of its backups are damaged. Run egi.secrets.deploy.backup."]
     except SecretsError as error:
         return [f"{unknown} {error}"]

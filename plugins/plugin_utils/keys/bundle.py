@@ -5,8 +5,6 @@ controller and every node have a copy. Two copies have the same keys if their `b
 records the progress of a rekey, so that another operator's run can continue it. bundle_choice.py selects the valid copy.
 """
 
-from __future__ import annotations
-
 import base64
 import json
 import os

@@ -6,8 +6,6 @@ become valid, and a restore writes its keys to the node that gets the snapshot. 
 its /etc, and then its copy is wrong too. So a choice is only a guess until a server has accepted the keys.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Collection, Iterable, Mapping
 from dataclasses import dataclass, field

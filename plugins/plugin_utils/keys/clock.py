@@ -9,8 +9,6 @@ changes between two requests, the intersection is as narrow as the time between 
 in each difference.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass
 from itertools import permutations

@@ -1,7 +1,5 @@
 """What the roles decide from the text of an unseal bundle. Only the fields that a decision needs must be valid."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterable, Mapping, Sequence
 from typing import TypedDict

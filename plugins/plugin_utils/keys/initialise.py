@@ -5,8 +5,6 @@ request, and signals are blocked until the bundle is on disk. If the response wa
 that is initialised and has no bundle, and says how to start again.
 """
 
-from __future__ import annotations
-
 import base64
 import datetime
 import signal

@@ -1,7 +1,5 @@
 """Determines the next step of the first key ceremony, and which operator must run it."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from typing import Any
 

@@ -5,8 +5,6 @@ vault_cluster_operators, and their public keys are read from the nodes. The oper
 threshold without the nodes' shares.
 """
 
-from __future__ import annotations
-
 import datetime
 import tempfile
 from collections.abc import Collection, Mapping

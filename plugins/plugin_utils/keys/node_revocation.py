@@ -1,7 +1,5 @@
 """Whether revoke_node_key has made the key on a stolen disk useless."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any, Literal, TypedDict
 

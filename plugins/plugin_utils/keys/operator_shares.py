@@ -1,7 +1,5 @@
 """Decrypts the shares for which the operator's keyrings have a secret key."""
 
-from __future__ import annotations
-
 from ...module_utils.errors import PgpError
 from ..api.transport import Secret
 from .bundle import shares_of

@@ -1,7 +1,5 @@
 """The key sets that a controller or a node has beside the one in use. Operators need them if a server rejects that one."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterable, Mapping, Sequence
 from contextlib import suppress

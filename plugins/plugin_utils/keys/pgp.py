@@ -4,8 +4,6 @@ Decrypted text exists only in the memory of this process. Source of the formats:
 lines).
 """
 
-from __future__ import annotations
-
 import datetime
 import os
 import subprocess
@@ -161,7 +159,7 @@ def fingerprints_in(path: str) -> list[str]:
     try:
         with tempfile.TemporaryDirectory(prefix=_HOME_PREFIX) as home:
             return [key.fingerprint for key in _keys_in(_normalised(Path(path).read_bytes()), home)]
-    except (OSError, PgpError):
+    except OSError, PgpError:
         return []
 
 

@@ -4,8 +4,6 @@ Reports all failures at once. On an initialised cluster, problems with one node,
 other members can still be unsealed.
 """
 
-from __future__ import annotations
-
 import datetime
 import time
 from collections.abc import Callable, Mapping

@@ -11,8 +11,6 @@ until the last share of `close` is submitted. If a run was interrupted then, the
 The active node must have been restarted since it joined the cluster: see stored_numbers.py.
 """
 
-from __future__ import annotations
-
 import base64
 import datetime
 from collections.abc import Collection, Mapping

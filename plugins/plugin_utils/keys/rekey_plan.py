@@ -1,7 +1,5 @@
 """Decides the next step of a rekey from the unseal bundle, the server's attempt and the inventory."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass, replace
 from typing import Literal
 

@@ -1,7 +1,5 @@
 """Checks which members may still need the old keys after a rekey. Once none does, the unseal bundle drops these keys."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Callable
 from dataclasses import replace

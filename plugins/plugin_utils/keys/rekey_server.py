@@ -15,8 +15,6 @@ Behaviour of the server (OpenBao 2.7.2) that this code depends on:
 Source of the calls: https://openbao.org/api-docs/system/rotate/. HashiCorp Vault has the same below sys/rekey.
 """
 
-from __future__ import annotations
-
 import tempfile
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace

@@ -1,7 +1,5 @@
 """Finds PGP keys in the inventory that a rekey has retired. Such a key may have been stolen."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Mapping, Sequence
 
 from ...module_utils.errors import CeremonyError

@@ -5,8 +5,6 @@ with a time to live, which is encrypted to its operator and written to a file. T
 root tokens that killed runs left. Tokens in clear text exist only in the memory of this process.
 """
 
-from __future__ import annotations
-
 import base64
 import hashlib
 from collections.abc import Mapping

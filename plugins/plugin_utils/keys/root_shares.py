@@ -4,8 +4,6 @@ Chooses the recipient, decrypts the operator's shares, and tracks the progress i
 can continue.
 """
 
-from __future__ import annotations
-
 import base64
 import datetime
 from collections.abc import Callable, Mapping, Sequence

@@ -1,7 +1,5 @@
 """Decrypts and revokes the first root token, which the unseal bundle contains encrypted to one operator."""
 
-from __future__ import annotations
-
 import datetime
 from collections.abc import Iterator
 from contextlib import contextmanager

@@ -6,8 +6,6 @@ new ones after it has caught up. So the old shares stay in the bundle until ever
 The field names of the dataclasses are the names in the bundle's JSON.
 """
 
-from __future__ import annotations
-
 import base64
 import binascii
 import hashlib

@@ -7,8 +7,6 @@ A sealed node reports the stored numbers, and so does a node that has become act
 disable_standby_reads reports those that it has read before, also after a correct rekey.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from .bundle import Bundle

@@ -17,8 +17,6 @@ Behaviour of the server (OpenBao 2.7.2) that this code depends on:
   be an older keyring. It then stays sealed, and needs the shares again.
 """
 
-from __future__ import annotations
-
 import time
 from collections.abc import Callable, Collection, Mapping
 from contextlib import suppress

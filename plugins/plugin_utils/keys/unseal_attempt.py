@@ -5,8 +5,6 @@ whether an unseal attempt contains old or new shares, but sees only its nonce. S
 encodes the key set: an attempt is restarted until its random nonce has the right bit.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from ...module_utils.errors import RefusedError

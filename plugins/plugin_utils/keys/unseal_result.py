@@ -1,7 +1,5 @@
 """What a run of unseal.py has done to each node."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field
 
 from ..api.nodes import NodeState

@@ -1,7 +1,5 @@
 """Waits for one node while it joins the cluster and unseals. unseal.py lists the behaviour of the server."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Callable
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """Adapts the old service's roles, policies and groups after a restore, so that applying the inventory removes no access."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Collection, Mapping, Sequence
 from typing import Any

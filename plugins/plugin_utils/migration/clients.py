@@ -1,7 +1,5 @@
 """Counts logins with old roles per OIDC client, and proposes inventory entries for clients that would be locked out."""
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence

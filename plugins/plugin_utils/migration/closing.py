@@ -1,7 +1,5 @@
 """Removes the old service's logins, tokens and policies ("legacy access"), and previews who would be locked out."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from contextlib import contextmanager

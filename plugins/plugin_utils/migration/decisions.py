@@ -1,7 +1,5 @@
 """What the role migration decides from the files that it has read on the hosts."""
 
-from __future__ import annotations
-
 import base64
 import json
 from collections.abc import Iterable, Mapping

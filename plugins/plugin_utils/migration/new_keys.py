@@ -1,7 +1,5 @@
 """The new cluster's key shares: who gets them, their bundle, and how they unseal the other nodes during the cutover."""
 
-from __future__ import annotations
-
 import base64
 import datetime as dt
 import hashlib

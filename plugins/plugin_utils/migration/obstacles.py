@@ -1,7 +1,5 @@
 """Finds the parts of an old service that cannot work on the new one."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from ...module_utils.products import OPENBAO, VAULT, Product, product_of

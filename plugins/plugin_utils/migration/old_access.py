@@ -3,8 +3,6 @@
 The cutover stores it beside the ledger. An object that is later added to the ledger no longer counts as legacy access.
 """
 
-from __future__ import annotations
-
 import datetime as dt
 import json
 import time

@@ -1,7 +1,5 @@
 """Reads the old service with a token. Nothing here changes it."""
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Callable, Collection, Iterator, Mapping
 from contextlib import contextmanager

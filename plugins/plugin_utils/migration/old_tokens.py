@@ -1,7 +1,5 @@
 """Finds the tokens that old auth methods, roles and tokens have created since the cutover."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Mapping, Sequence
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Reports the old service's settings that the inventory does not manage. None of them prevents the cutover."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from .target import Facts

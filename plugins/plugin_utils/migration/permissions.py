@@ -3,8 +3,6 @@
 It compares paths and capabilities, not limits on parameters, and not the priority among rules that overlap.
 """
 
-from __future__ import annotations
-
 import json
 import re
 from collections import Counter

@@ -4,8 +4,6 @@ A restore copies each storage entry unchanged. So a secret whose ciphertext is t
 even of the same value, gives another ciphertext.
 """
 
-from __future__ import annotations
-
 import hashlib
 import re
 from collections import Counter

@@ -1,7 +1,5 @@
 """Extra checks for a migration rehearsal. They run on the restored copy of the old service, with its root token."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from pathlib import Path
 

@@ -3,8 +3,6 @@
 It copies what egi.secrets.site has written to the server, and updates the ledger. Each function is idempotent.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Mapping, Sequence
 from contextlib import suppress
 from typing import Any

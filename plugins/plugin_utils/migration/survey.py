@@ -1,7 +1,5 @@
 """The survey of an old service: what it has, what becomes of it, and what its users will notice."""
 
-from __future__ import annotations
-
 import re
 import textwrap
 from collections.abc import Iterable, Iterator

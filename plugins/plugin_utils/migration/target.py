@@ -1,7 +1,5 @@
 """What the inventory declares for the new service, and how the old service's objects relate to it."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from fnmatch import fnmatchcase

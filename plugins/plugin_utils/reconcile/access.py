@@ -1,7 +1,5 @@
 """Computes who gains or loses access when a plan is applied. Pure functions."""
 
-from __future__ import annotations
-
 import math
 import re
 from collections import defaultdict

@@ -1,7 +1,5 @@
 """Applies planned configuration changes. Operators can log in throughout, and an interrupted run can be retried."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field, replace

@@ -6,8 +6,6 @@ or a removal cannot revoke them, and only the AppRole's own limits end that acce
 Source of the API: https://openbao.org/api-docs/auth/approle/
 """
 
-from __future__ import annotations
-
 import math
 import re
 from collections.abc import Iterable, Iterator, Mapping

@@ -1,7 +1,5 @@
 """Audit devices of HashiCorp Vault, which are enabled through its API. OpenBao has them in its configuration file."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field
 from typing import Any

@@ -1,7 +1,5 @@
 """Decides whether a plan needs a backup before it, or after it. Pure functions."""
 
-from __future__ import annotations
-
 from .access import closed_logins
 from .objects import Ident
 from .plan import COMPARE, Plan, Step

@@ -1,7 +1,5 @@
 """The groups and policies with which budgets/stops.py blocks writes. Group membership is not managed here."""
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Iterable

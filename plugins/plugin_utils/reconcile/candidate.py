@@ -4,8 +4,6 @@ The copy, the candidate, is another auth method with the new settings, tuning an
 An operator's access token logs in there. Users are not affected.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """Compares declared values with those that the server returns, by the types in fields.py."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from contextlib import suppress
 from typing import Any

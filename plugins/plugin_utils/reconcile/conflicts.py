@@ -4,8 +4,6 @@ Anybody with a root token can cause such a conflict, so it must not delay a revo
 applies the rest, and fails at its end. engines/contents.py finds the conflicts inside mounts.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from ..api.server import Server

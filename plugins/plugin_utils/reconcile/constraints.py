@@ -3,8 +3,6 @@
 Source: the jwt and approle auth methods of OpenBao, and its handlers for tuning and rate limits.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Iterator, Mapping
 from ipaddress import collapse_addresses, ip_network
 from typing import Any

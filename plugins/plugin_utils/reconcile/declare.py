@@ -1,7 +1,5 @@
 """Turns the inventory's declarations into objects, and validates them before the server is contacted."""
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping

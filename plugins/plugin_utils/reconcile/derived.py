@@ -1,7 +1,5 @@
 """Adds the objects that follow from the inventory's service accounts, older folders and services to a declaration."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any
 

@@ -3,8 +3,6 @@
 Source: sdk/framework/field_data.go of OpenBao.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass

@@ -5,8 +5,6 @@ a real server. A field that is missing here is sent and compared, but never rese
 turn off a protection that a newer server has added.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass
 from typing import Any

@@ -5,8 +5,6 @@ administrators may create such objects for their own mounts, so an object is rep
 this service.
 """
 
-from __future__ import annotations
-
 import json
 import re
 import shlex

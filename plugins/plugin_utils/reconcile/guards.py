@@ -1,7 +1,5 @@
 """Detects plans that the server cannot apply, or that are probably caused by a typing mistake."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from functools import cache
 from typing import Any

@@ -5,8 +5,6 @@ test_policy_syntax.py compares the result with the server.
 """
 # ruff: noqa: ANN401, D205, D403, D415 - the docstrings are rules, and the library has no types
 
-from __future__ import annotations
-
 import json
 from typing import Any
 

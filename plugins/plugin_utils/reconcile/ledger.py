@@ -6,8 +6,6 @@ names are one text with a line for each, because OpenBao refuses JSON with more 
 (max_request_json_strings).
 """
 
-from __future__ import annotations
-
 import base64
 import hashlib
 import hmac

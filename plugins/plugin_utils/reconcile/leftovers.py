@@ -1,7 +1,5 @@
 """Finds what is not declared, and stays in effect after a run: auth methods and fields. Pure functions."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterable
 

@@ -1,7 +1,5 @@
 """Reads the server's configuration: the names of all objects, and the content of the declared ones."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field
 from typing import Any

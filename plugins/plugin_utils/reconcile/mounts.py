@@ -1,7 +1,5 @@
 """Normalises, compares and writes mounts and auth methods, which have options and tuning instead of plain fields."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Kinds of configuration objects, and their API paths."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 from typing import Any

@@ -1,7 +1,5 @@
 """Supports EGI's older layout, in which a user's folder is `secrets/<subject>/` and clients log in with the role `demo`."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from copy import deepcopy
 from fnmatch import fnmatchcase

@@ -3,8 +3,6 @@
 Whoever runs a client at Check-in gets the access tokens of all who sign in there. A claim names that client.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 

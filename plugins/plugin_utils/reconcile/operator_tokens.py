@@ -3,8 +3,6 @@
 The revocation is recorded as owed (owed.py) before the roles are written, so the next run repeats one that has failed.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from contextlib import suppress
 from typing import Any

@@ -4,8 +4,6 @@ A record is written before the change, and deleted after that work. Its content 
 is its stamp, which tells it from a record that another run writes in the meantime.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field
 
 from ...module_utils.errors import SecretsError

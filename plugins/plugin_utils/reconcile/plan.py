@@ -1,7 +1,5 @@
 """Decides which changes turn the server's configuration into the declared one."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Mapping
 from dataclasses import dataclass, field, replace
 from typing import Any

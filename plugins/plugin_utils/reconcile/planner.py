@@ -1,7 +1,5 @@
 """Compares the server with a declaration. Refuses a plan that is wrong, and takes out the changes that must wait."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
 

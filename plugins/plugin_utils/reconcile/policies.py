@@ -1,7 +1,5 @@
 """Policies: fills in their templates, and validates them before they are sent to the server."""
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Collection, Iterator, Mapping

@@ -3,8 +3,6 @@
 Source: internal/vault/policy/policy.go, internal/builtin/logical/kv and sdk/helper/identitytpl/templating.go of OpenBao.
 """
 
-from __future__ import annotations
-
 import datetime as dt
 import re
 from collections.abc import Callable, Iterable, Iterator, Mapping

@@ -5,8 +5,6 @@ a declared one with the same name is written as `<name>.new`. So old users lose 
 migration/old_access.py writes the record, and migration/succession.py ends this state.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass, field, replace

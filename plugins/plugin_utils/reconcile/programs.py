@@ -5,8 +5,6 @@ can a group, because lockers inherit the policies of groups. So the role gets a 
 only for the member of the service account's group.
 """
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence

@@ -5,8 +5,6 @@ applies the rest, and fails at its end. Add each new check of a declaration to `
 if it needs the server.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Iterator, Mapping
 
 from ...module_utils.errors import DeclarationError

@@ -1,7 +1,5 @@
 """Describes a plan for the operator: its steps, its diff, and the objects that are kept."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any
 

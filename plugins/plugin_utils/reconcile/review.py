@@ -4,8 +4,6 @@ All text of the inventory and the server is in code spans, where GitHub reads no
 Source: https://spec.commonmark.org/0.31.2/#code-spans
 """
 
-from __future__ import annotations
-
 import json
 import re
 from collections import defaultdict

@@ -1,7 +1,5 @@
 """Separates the secrets of an auth method from its other settings, which plans and diffs show."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from typing import Any
 

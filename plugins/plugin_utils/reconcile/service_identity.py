@@ -6,8 +6,6 @@ secret id is still valid, and which secret ids no host has, for example after an
 Source of the API: https://openbao.org/api-docs/auth/approle/
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass
 

@@ -1,7 +1,5 @@
 """Builds the policies and AppRoles for services, and validates the login and lifetime settings of the role vault_config."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Mapping, Sequence
 from ipaddress import ip_network

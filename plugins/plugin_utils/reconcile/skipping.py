@@ -4,8 +4,6 @@ Nothing is created in the mount of such an object, and no policy, role or group 
 still use is not removed. Revocations and the operators' login never wait.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass

@@ -5,8 +5,6 @@ accessor reveals that a mount was deleted and created again. The record is store
 mounts after a restore.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator, Mapping
 
 from ...module_utils.common import shapes

@@ -1,7 +1,5 @@
 """Writes and deletes the objects of a plan. A write that the server refuses does not hold back a revocation."""
 
-from __future__ import annotations
-
 import uuid
 from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 from typing import Any

@@ -1,7 +1,5 @@
 """Whether a backup counts as taken, decided from the results that roles/backup/tasks/take.yml has collected."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Mapping, Sequence
 from typing import Any, Literal, NotRequired, TypedDict
@@ -137,5 +135,5 @@ def _earliest_time(request: Result) -> float:
     """Return the earliest timestamp of a new backup. If the request did not reach the sender, no backup is new."""
     try:
         return int(request["stdout_lines"][0]) - 1  # the timestamp comes from the clock of the active node
-    except (LookupError, ValueError):
+    except LookupError, ValueError:
         return float("inf")

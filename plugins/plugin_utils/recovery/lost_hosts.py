@@ -1,7 +1,5 @@
 """Whether the hosts that an operator calls lost could still form a cluster. recover_quorum refuses to run if they could."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from typing import Any, Literal, TypedDict
 

@@ -1,7 +1,5 @@
 """Supports the restore of one folder's secrets: creates the temporary AppRole, and builds the messages for operators."""
 
-from __future__ import annotations
-
 import datetime as dt
 import json
 import re

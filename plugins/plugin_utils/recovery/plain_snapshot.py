@@ -1,7 +1,5 @@
 """Makes a plain snapshot look like an unpacked backup. A snapshot has no unseal bundle, so the controller's is used."""
 
-from __future__ import annotations
-
 import shutil
 import tarfile
 from pathlib import Path

@@ -1,7 +1,5 @@
 """The record of a recovery test: a Markdown file on the controller, with a dated entry for each rehearsal."""
 
-from __future__ import annotations
-
 import datetime as dt
 import os
 from collections.abc import Mapping

@@ -1,7 +1,5 @@
 """Decides with which phase restore_cluster begins, or that it must leave the nodes' data alone."""
 
-from __future__ import annotations
-
 import hashlib
 from collections.abc import Mapping
 from enum import StrEnum

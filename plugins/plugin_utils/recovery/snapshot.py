@@ -1,7 +1,5 @@
 """Downloads a snapshot to the controller and verifies it. Until then it is a temporary file, and replaces no older one."""
 
-from __future__ import annotations
-
 import datetime as dt
 import fcntl
 import hashlib

@@ -1,7 +1,5 @@
 """Compares the data that a recovery would keep with the backups: that of the surviving members, or of a selected backup."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 
 from ...module_utils.errors import SecretsError

@@ -1,7 +1,5 @@
 """Validates an operator's audit log query, and formats the results of all nodes."""
 
-from __future__ import annotations
-
 import re
 from collections import Counter, defaultdict
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
@@ -99,7 +97,7 @@ def _api_paths(path: str, mounts: Iterable[str]) -> list[str]:
     return list(dict.fromkeys([path, *(f"{mount}/{kind}/{rest.removeprefix('data/')}" for kind in KV_SEGMENTS)]))
 
 
-def _parse_option(reader: Callable[[object], Value], name: str, value: object) -> Value:
+def _parse_option[Value](reader: Callable[[object], Value], name: str, value: object) -> Value:
     try:
         return reader(value)
     except ValueError as error:

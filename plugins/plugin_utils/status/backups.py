@@ -1,7 +1,5 @@
 """Selects the newest backup, or the one to restore, from the output of `secrets-backup status` on each host."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from typing import Any
 

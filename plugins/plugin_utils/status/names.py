@@ -1,7 +1,5 @@
 """Extracts from the failover checkers' reports where each generic name points, and when it last moved."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Sequence
 from typing import Any
 

@@ -3,8 +3,6 @@
 The failover checkers run on members, so they do not notice a firewall that admits only members.
 """
 
-from __future__ import annotations
-
 import socket
 import ssl
 from contextlib import suppress

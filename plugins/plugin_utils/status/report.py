@@ -3,8 +3,6 @@
 `Status` becomes the JSON of `-e output=json`, which docs/status-json.md describes. screen.py formats it.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from dataclasses import asdict, dataclass, field, replace
 from typing import TYPE_CHECKING, Any

@@ -1,7 +1,5 @@
 """Formats the status for a terminal of `WIDTH` columns: the verdict, the problems, the nodes, and other facts."""
 
-from __future__ import annotations
-
 import re
 import textwrap
 import time

@@ -4,8 +4,6 @@ The server uses only the most specific rule for a path, and of two rules with th
 only one. So any other rule that matches a protected path is reported as a bypass, whatever its capabilities.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import Any

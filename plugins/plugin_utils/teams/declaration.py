@@ -3,8 +3,6 @@
 Unknown fields are errors, because a misspelt `approve` would make secrets readable without an approval.
 """
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence

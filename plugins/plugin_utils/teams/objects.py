@@ -5,8 +5,6 @@ Each member is a group, whose alias is their subject. The group has the policies
 tokens. Control groups name these groups as approvers.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field

@@ -1,7 +1,5 @@
 """Creates the keys of teams, and finds former members whose tokens must be revoked."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from ...module_utils.errors import ReconcileError

@@ -1,7 +1,5 @@
 """Validates the settings of a node that renews its own certificate: docs/acme.md."""
 
-from __future__ import annotations
-
 import posixpath
 import re
 from collections.abc import Iterator, Mapping

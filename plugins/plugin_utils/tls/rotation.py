@@ -6,8 +6,6 @@ one. The decision depends only on the inventory's files and on the current state
 change nothing; the role `tls_rotation` does.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Literal

@@ -1,7 +1,5 @@
 """Validates a server's certificate, key and CA file on the controller, before they are copied to a host."""
 
-from __future__ import annotations
-
 import base64
 import datetime as dt
 from collections.abc import Iterator, Sequence
@@ -169,7 +167,7 @@ def _private_key(pem: Pem) -> PrivateKeyTypes:
         if _EXPLICIT_CURVE in base64.b64decode("".join(pem.text.splitlines()[1:-1])):
             raise PemError(f"{pem} has explicit curve parameters, which the server cannot read. {_CONVERT_CURVE}")
         return serialization.load_pem_private_key(pem.text.encode(), password=None)
-    except (ValueError, UnsupportedAlgorithm):
+    except ValueError, UnsupportedAlgorithm:
         # Omit the parser's message, which could contain a part of the key.
         raise PemError(f"{pem} contains an invalid private key. Copy the file again.") from None
 
@@ -310,7 +308,9 @@ def _issuers_key_id(cert: x509.Certificate) -> bytes | None:
     return found.value.key_identifier if found else None
 
 
-def _extension(cert: x509.Certificate, kind: type[Extension]) -> x509.Extension[Extension] | None:
+def _extension[Extension: x509.ExtensionType](
+    cert: x509.Certificate, kind: type[Extension]
+) -> x509.Extension[Extension] | None:
     try:
         return cert.extensions.get_extension_for_class(kind)
     except x509.ExtensionNotFound:
@@ -340,7 +340,7 @@ def _is_root(cert: x509.Certificate) -> bool:
 def _issued_by(child: x509.Certificate, parent: x509.Certificate) -> bool:
     try:
         child.verify_directly_issued_by(parent)
-    except (ValueError, TypeError, InvalidSignature, UnsupportedAlgorithm):
+    except ValueError, TypeError, InvalidSignature, UnsupportedAlgorithm:
         return False
     return True
 

@@ -4,8 +4,6 @@ The server names only the first claim that does not match, and not its value. Th
 in this file may decide that a login has passed.
 """
 
-from __future__ import annotations
-
 import base64
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass

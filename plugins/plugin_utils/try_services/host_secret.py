@@ -1,7 +1,5 @@
 """Tries the host secret of a generic name, with one DynDNS update to the address that the name already has."""
 
-from __future__ import annotations
-
 import ssl
 from collections.abc import Mapping, Sequence
 from typing import Any

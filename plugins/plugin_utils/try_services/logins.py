@@ -1,7 +1,5 @@
 """The order of the steps that try the identity provider. A step is left out only if it needs one that has failed."""
 
-from __future__ import annotations
-
 import secrets
 import time
 from collections.abc import Callable, Iterator, Mapping

@@ -1,7 +1,5 @@
 """Signs access tokens for a temporary server, in place of the identity provider."""
 
-from __future__ import annotations
-
 import base64
 import json
 import time

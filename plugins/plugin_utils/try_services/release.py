@@ -4,8 +4,6 @@ The release runs as an empty temporary server with the inventory's policies. The
 that it signs itself, so it needs no identity provider and no network.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass

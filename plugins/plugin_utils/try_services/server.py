@@ -4,8 +4,6 @@ It receives a real access token and the web client's secret. So it has no TCP li
 mode 0700, and its data is only in memory.
 """
 
-from __future__ import annotations
-
 import os
 from collections.abc import Collection, Iterator, Mapping
 from contextlib import contextmanager

@@ -1,7 +1,5 @@
 """The result of a step, as the playbook prints it."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Sequence
 from dataclasses import dataclass

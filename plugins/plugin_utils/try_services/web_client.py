@@ -1,7 +1,5 @@
 """Tries the web client: its registration at the identity provider, and the device login of a VO's member."""
 
-from __future__ import annotations
-
 import secrets
 import time
 from collections.abc import Callable, Mapping

@@ -12,8 +12,6 @@ without that option, namesakes share one alias, which stays disabled while any o
 Source of the API: https://openbao.org/api-docs/secret/identity/
 """
 
-from __future__ import annotations
-
 import fnmatch
 import hashlib
 import re

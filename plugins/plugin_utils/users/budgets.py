@@ -1,7 +1,5 @@
 """Validates the settings of the role `storage_limits`."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Mapping
 

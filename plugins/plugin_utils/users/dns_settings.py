@@ -4,8 +4,6 @@ The role's argument spec has already checked that the required settings exist. I
 for a string, but does not convert the variables, so these types are checked here.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Mapping
 from typing import Any

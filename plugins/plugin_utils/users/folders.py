@@ -1,7 +1,5 @@
 """Measures the size of each folder, and removes a user's folder. Neither reads a secret."""
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from collections.abc import Iterable

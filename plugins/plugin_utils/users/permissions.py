@@ -4,8 +4,6 @@ A block does not wait for the lock, so several runs can work at the same time. E
 `change-person-<digest of the subject>-<start time>-<random part>`.
 """
 
-from __future__ import annotations
-
 import hashlib
 import re
 import secrets
@@ -28,7 +26,9 @@ _OWN_TOKEN = "auth/token/lookup-self"  # noqa: S105 - a path
 Result = TypeVar("Result")
 
 
-def run_with(params: Mapping[str, Any], api: Api, subject: str, policy: str, change: Callable[[Server], Result]) -> Result:
+def run_with[Result](
+    params: Mapping[str, Any], api: Api, subject: str, policy: str, change: Callable[[Server], Result]
+) -> Result:
     """Change a user with temporary permissions, and then remove the permissions that killed runs have left.
 
     Args:

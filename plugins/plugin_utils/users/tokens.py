@@ -4,8 +4,6 @@ The server has no list of a user's tokens, so all tokens are looked up. A wrappi
 works after a block, and only its path shows who may have created it.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection
 from dataclasses import dataclass
 from datetime import UTC, datetime

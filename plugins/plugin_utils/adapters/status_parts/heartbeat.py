@@ -1,7 +1,5 @@
 """Adds the state of the nodes' heartbeats to the status report."""
 
-from __future__ import annotations
-
 from ansible.errors import AnsibleError
 
 from ansible_collections.egi.secrets.plugins.module_utils.health import mutes

@@ -1,7 +1,5 @@
 """Reports legacy access that is still enabled after a migration."""
 
-from __future__ import annotations
-
 from ansible_collections.egi.secrets.plugins.module_utils.health.checks.configuration import OLD_LOGINS
 from ansible_collections.egi.secrets.plugins.module_utils.health.model import (
     Report,

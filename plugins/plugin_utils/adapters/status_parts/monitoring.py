@@ -1,7 +1,5 @@
 """Adds firing Prometheus alerts to the status report. An alert counts as a problem unless its cause is already reported."""
 
-from __future__ import annotations
-
 import shlex
 from collections.abc import Mapping
 from pathlib import Path

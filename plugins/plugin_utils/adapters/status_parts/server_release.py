@@ -1,7 +1,5 @@
 """Reports the source of the server's release, a faulty release, and a newer release if vault_newest_release_url is set."""
 
-from __future__ import annotations
-
 from ansible_collections.egi.secrets.plugins.module_utils.health.checks.updates import RELEASE_BEHIND, RELEASE_FAULTY
 from ansible_collections.egi.secrets.plugins.module_utils.health.model import (
     Report,

@@ -1,7 +1,5 @@
 """Reports hosts of the group spare whose server is active, such as lost members that have formed a second cluster."""
 
-from __future__ import annotations
-
 from ansible_collections.egi.secrets.plugins.module_utils.health.checks.cluster import TWO_CLUSTERS
 from ansible_collections.egi.secrets.plugins.module_utils.health.model import Report
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.part_reports import PartInput

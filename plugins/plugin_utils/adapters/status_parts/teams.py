@@ -1,7 +1,5 @@
 """Reports policies that can bypass a team's approval. Finding them needs an operator's token."""
 
-from __future__ import annotations
-
 from ansible_collections.egi.secrets.plugins.module_utils.health.checks.teams import BYPASS
 from ansible_collections.egi.secrets.plugins.module_utils.health.model import Report
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.part_reports import PartInput

@@ -1,7 +1,5 @@
 """Adds the Dynamic DNS for users to the status report: its problems, its host count, and any missing user blocks."""
 
-from __future__ import annotations
-
 from ansible_collections.egi.secrets.plugins.module_utils.health.checks.configuration import INCOMPLETE_BLOCK
 from ansible_collections.egi.secrets.plugins.module_utils.health.checks.user_dns import PROBLEM, SILENT
 from ansible_collections.egi.secrets.plugins.module_utils.health.model import (

@@ -1,7 +1,5 @@
 """Checks the settings of a failover checker."""
 
-from __future__ import annotations
-
 from concurrent.futures import ThreadPoolExecutor
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Checks the state of the cluster before and after a change."""
 
-from __future__ import annotations
-
 from ansible_collections.egi.secrets.plugins.module_utils import values
 from ansible_collections.egi.secrets.plugins.module_utils.node import members
 from ansible_collections.egi.secrets.plugins.module_utils.products import product_named

@@ -1,7 +1,5 @@
 """Finds private keys that the inventory's commit has in plain text."""
 
-from __future__ import annotations
-
 from contextlib import suppress
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Checks what the inventory declares: members, logins and storage quotas. They need no result from a host."""
 
-from __future__ import annotations
-
 from ansible_collections.egi.secrets.plugins.module_utils import values
 from ansible_collections.egi.secrets.plugins.module_utils.products import product_named
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.operation import Operation

@@ -1,7 +1,5 @@
 """Checks the data of the nodes for a restore, or for a recovery of the quorum."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from secrets import token_hex
 

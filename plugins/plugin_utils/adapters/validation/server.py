@@ -1,7 +1,5 @@
 """Checks that this host's server can change to the options, ports, paths and CA of the inventory."""
 
-from __future__ import annotations
-
 from urllib.parse import urlsplit
 
 from ansible_collections.egi.secrets.plugins.module_utils import values

@@ -1,7 +1,5 @@
 """Says who can log in with a certificate of the auth method `cert`. Pure functions."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any
 

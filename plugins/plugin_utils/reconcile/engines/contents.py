@@ -7,8 +7,6 @@ What the server has in one mount never delays a revocation. An object that confl
 (skipping.py), and the run fails at its end. That is not reported through the writer, whose failures hold back removals.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from dataclasses import dataclass, field, replace

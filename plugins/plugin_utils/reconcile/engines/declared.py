@@ -1,7 +1,5 @@
 """Reads the key `objects`, and finds the errors that need no server."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from typing import Any
 

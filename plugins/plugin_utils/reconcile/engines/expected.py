@@ -1,7 +1,5 @@
 """Finds what the health check of the CAs (health/checks/pki.py) cannot see on the public paths of a `pki` mount."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Mapping
 from contextlib import suppress
 from typing import Any

@@ -4,8 +4,6 @@ A second request to generate a CA succeeds, and OpenBao then signs SSH keys with
 if the server says so in a response, and also lists no key. Every other response is an error.
 """
 
-from __future__ import annotations
-
 import base64
 import hashlib
 from collections.abc import Mapping

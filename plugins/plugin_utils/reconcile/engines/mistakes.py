@@ -3,8 +3,6 @@
 Release 2.1.0 accepted them, so they are refused as refusals.py describes.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Collection, Iterator, Mapping
 from dataclasses import replace

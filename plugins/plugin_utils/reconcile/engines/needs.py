@@ -1,7 +1,5 @@
 """Finds objects that the server would accept, although they cannot work without something else in their mount."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from typing import Any
 

@@ -1,7 +1,5 @@
 """The paths that `objects` accepts for each type of mount, and the permissions that they need."""
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Collection, Iterable, Mapping

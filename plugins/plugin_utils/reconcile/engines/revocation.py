@@ -5,8 +5,6 @@ By default, the server rebuilds the list only when a certificate is revoked, so 
 So that period is almost as long as `expiry`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from contextlib import suppress
 from dataclasses import replace

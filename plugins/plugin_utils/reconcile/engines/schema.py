@@ -1,7 +1,5 @@
 """Converts the server's own description of a path into a table of fields, with their types and defaults."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import replace
 from typing import Any
