@@ -99,7 +99,7 @@ test-image: $(CACHE)/packages
 	mkdir -p $(CACHE)/lab
 	[[ -f $$image ]] || $(SUDO) $$build bookworm "$$image"
 test-on-hosts: $(HOSTS_NEED) test-image  ## deploy the service on containers and fail it over: the Molecule scenario `short`; needs sudo
-	@MAKEFLAGS= .ci/stories short
+	@MAKEFLAGS= .ci/scenarios short
 
 .PHONY: test-server
 # Only from the command line, because other programs also set variables with these names.
@@ -117,10 +117,10 @@ mutations: $(CACHE)/openbao/bao  ## insert known faults into the code, and check
 	python tests/mutations/play.py
 
 # The parts of test-full, the longest first. The scheduled workflow runs each in a job of its own.
-FULL_STORIES := membership upgrade+failover site-down access auto-unseal keys tls acme site cluster monitoring+on-call heartbeat recovery migration keep-hosts installed new-release user-dns teams budgets downtime dns product delivery lab-itself
+FULL_SCENARIOS := membership upgrade+failover site-down access auto-unseal keys tls acme site cluster monitoring+on-call heartbeat recovery migration keep-hosts installed new-release user-dns teams budgets downtime dns product delivery lab-itself
 SEQUENCES := tests/integration/cluster/test_sequences.py
 FULL_KILLS := site upgrade-cluster rekey replace-site restore-cluster recover-quorum
-FULL_PARTS := $(addprefix kill-,$(FULL_KILLS)) $(FULL_STORIES) integration mutations sequences test minimal-debian keycloak simulation
+FULL_PARTS := $(addprefix kill-,$(FULL_KILLS)) $(FULL_SCENARIOS) integration mutations sequences test minimal-debian keycloak simulation
 FULL_NEEDS := $(HOSTS_NEED) test-programs $(CACHE)/openbao/bao $(CACHE)/acme $(CACHE)/browser-packages $(CACHE)/tang-packages $(CACHE)/python-3.9 $(CACHE)/python-3.11 $(CACHE)/postgresql $(CACHE)/opentofu
 PARTS ?= $(FULL_PARTS)
 export PART
@@ -147,15 +147,15 @@ test-part: $(FULL_NEEDS)  ## run one part of test-full in this checkout; a skipp
 	  keycloak) $(MAKE) $(CACHE)/keycloak/ready; pytest --quiet tests/keycloak ;;
 	  minimal-debian) .ci/minimal-debian ;;
 	  simulation) .ci/long-simulation ;;
-	  kill-*) LONG=1 KILLS=$${PART#kill-} .ci/stories every-kill ;;
-	  *) LONG=1 WITHOUT_SHORT=1 .ci/stories "$$PART" ;;  # the part `test` has the scenario `short`
+	  kill-*) LONG=1 KILLS=$${PART#kill-} .ci/scenarios every-kill ;;
+	  *) LONG=1 WITHOUT_SHORT=1 .ci/scenarios "$$PART" ;;  # the part `test` has the scenario `short`
 	esac
 test-parts:
 	@echo $(FULL_PARTS)
 
 .PHONY: test-vault
 test-vault: $(HOSTS_NEED) $(CACHE)/vault-1.21.3 $(CACHE)/vault-1.21.4  ## run failover, drain, rekey, upgrade and replace_site with HashiCorp Vault; needs micromamba
-	@.ci/stories vault-operations
+	@.ci/scenarios vault-operations
 
 .PHONY: bench
 bench: $(HOSTS_NEED) $(CACHE)/openbao/bao  ## measure deployment and configuration; writes bench/results

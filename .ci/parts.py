@@ -210,8 +210,8 @@ def _environment(copy: Path, part: str, lane: int) -> dict[str, str]:
     return inherited | {
         "PART": part,
         "PYTHONPATH": f"{copy}:{copy}/molecule",  # overrides the checkout's paths in the shared Python environment
-        "STORY_NAME": f"lane{first + lane}",
-        "STORY_SUBNET": f"10.213.{FIRST_SUBNET + first + lane}",
+        "SCENARIO_LAB_NAME": f"lane{first + lane}",
+        "SCENARIO_LAB_SUBNET": f"10.213.{FIRST_SUBNET + first + lane}",
         "LAB_KEEP_IMAGES": "1",  # another lane may be creating hosts from them
     }
 

@@ -1,7 +1,7 @@
 plugin: ansible.builtin.constructed
 strict: true
 use_vars_plugins: true
-# The optional parts are on, except in the lab of `make lab`. A story has the Dynamic DNS for users only if LAB_HOSTS names its host.
+# The optional parts are on, except in the lab of `make lab`. A scenario has the Dynamic DNS for users only if LAB_HOSTS names its host.
 groups:
   monitoring: inventory_hostname == 'monitor' and not lab_only_core
   user_dns: >-

@@ -5,6 +5,7 @@
 ansible:
   env:
     LAB_HOSTS: vault,identity_provider,dns,dyndns,monitoring,clients,jobs
+    LAB_SUBNET: "${LAB_SUBNET:-10.213.20}"  # 2.1.0 would take the subnet of `make lab` for a lab with this name
   playbooks:
     create: ../shared/destroy.yml  # only removes the hosts of an earlier scenario: the tests create theirs
 scenario:

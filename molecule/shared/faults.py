@@ -406,7 +406,7 @@ class Faults:
             raw = socket.create_connection((self.lab.addresses[DYNDNS_HOST], 443), timeout=timeout)
             with raw:
                 connection.sock = self.lab.trust.wrap_socket(raw, server_hostname=host)
-                connection.request("GET", path, headers={"User-Agent": "failover story"})
+                connection.request("GET", path, headers={"User-Agent": "failover scenario"})
                 response = connection.getresponse()
                 return response.status, response.read().decode().strip()
         except OSError, http.client.HTTPException:

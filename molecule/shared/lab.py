@@ -96,7 +96,7 @@ class Lab:
 
     def __init__(self) -> None:
         self.name = os.environ.get("LAB_NAME", "lab")
-        self.subnet = os.environ.get("LAB_SUBNET", "10.213.20" if self.name == "story" else "10.213.10")
+        self.subnet = os.environ.get("LAB_SUBNET", "10.213.20" if self.name == "scenario" else "10.213.10")
         self.resource = f"egi-secrets-{self.name}"
         self.state = PROJECT / ".lab" / self.name
         self.inventory = PROJECT / "inventories/lab"

@@ -6,7 +6,7 @@
 #   test_4_rollback        a release that does not start is rolled back
 #   test_5_upgrade         the upgrade to the new release loses no write
 #   test_6_interruptions   the next run completes one that was interrupted
-# Run all of it with `LONG=1 .ci/stories upgrade`. Without LONG=1, only the upgrade runs.
+# Run all of it with `LONG=1 .ci/scenarios upgrade`. Without LONG=1, only the upgrade runs.
 ansible:
   env:
     LAB_HOSTS: vault,identity_provider,clients,dns,dyndns,monitoring

@@ -16,12 +16,12 @@ def test_the_key_of_another_certificate_is_refused(lab: Lab) -> None:
 @pytest.mark.long
 def test_a_port_that_another_process_uses_is_refused(lab: Lab) -> None:
     holds = "import socket, time; s = socket.create_server(('127.0.0.1', 8201)); time.sleep(600)"
-    lab.ssh("vault-infn", f'systemd-run --quiet --unit=story-port python3 -c "{holds}"')
+    lab.ssh("vault-infn", f'systemd-run --quiet --unit=scenario-port python3 -c "{holds}"')
     try:
         wait_for(lambda: ":8201 " in lab.ssh("vault-infn", "ss -Hltn"), 10, "another process on the cluster port")
         refused(lab, says=["vault-infn", "8201 by python3 (pid ", "vault_cluster_port", "No server was changed"])
     finally:
-        lab.ssh("vault-infn", "systemctl stop story-port")
+        lab.ssh("vault-infn", "systemctl stop scenario-port")
 
 
 @pytest.mark.long

@@ -9,7 +9,7 @@ import pytest
 from shared.lab import Lab, wait_for
 from tests.server.versions import OPEN_STANDBYS
 
-FOLDER = "story"
+FOLDER = "scenario"
 
 
 @pytest.fixture(scope="module")

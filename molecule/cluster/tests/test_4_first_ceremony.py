@@ -24,13 +24,13 @@ def waiting(lab: Lab) -> None:
 
 
 def test_initialisation_is_refused_while_a_node_is_unreachable(lab: Lab, waiting: None) -> None:
-    cut = "table inet story { chain in { type filter hook input priority -300; tcp dport 8200 drop; }; }"
+    cut = "table inet scenario { chain in { type filter hook input priority -300; tcp dport 8200 drop; }; }"
     lab.ssh("vault-ifca", f"echo '{cut}' | nft -f -")
     try:
         refused(lab, says=["vault-ifca", "8200"])
         assert lab.api("vault-iisas", "GET", "sys/health").status == 501
     finally:
-        lab.ssh("vault-ifca", "nft delete table inet story")
+        lab.ssh("vault-ifca", "nft delete table inet scenario")
 
 
 @pytest.fixture

@@ -1,8 +1,8 @@
 # Settings of the lab. For a second lab on the same machine, set another LAB_NAME and LAB_SUBNET.
-# Molecule scenarios use the name `story`, which has its own subnet.
+# Molecule scenarios use the name `scenario`, which has its own subnet.
 lab_name: "{{ lookup('ansible.builtin.env', 'LAB_NAME', default='lab') }}"
 # The first three octets.
-lab_subnet: "{{ lookup('ansible.builtin.env', 'LAB_SUBNET', default='10.213.20' if lab_name == 'story' else '10.213.10') }}"
+lab_subnet: "{{ lookup('ansible.builtin.env', 'LAB_SUBNET', default='10.213.20' if lab_name == 'scenario' else '10.213.10') }}"
 lab_resource: "egi-secrets-{{ lab_name }}"  # name of the network, and prefix of container names
 lab_checkout: "{{ lookup('ansible.builtin.config', 'CONFIG_FILE') | dirname }}"
 lab_state_dir: "{{ lab_checkout }}/.lab/{{ lab_name }}"  # CA, SSH and PGP keys; 0700, ignored by git

@@ -1,2 +1,2 @@
-# All nodes of the lab share its processors, and each check starts Python twice. The story `budgets` has a short interval.
+# All nodes of the lab share its processors, and each check starts Python twice. The scenario `budgets` has a short interval.
 storage_limits_interval: 120
