@@ -1,20 +1,20 @@
 """Runs the parts of `make test-full` in a frozen copy of the checkout, and remembers which have passed.
 
 A part is skipped if it has passed with the same files. After a failure, the other parts continue.
+Ctrl-C, SIGTERM and SIGHUP end the run with its parts.
 """
 
 import argparse
 import hashlib
 import json
 import os
-import queue
 import shutil
+import signal
 import subprocess
 import sys
 import tempfile
 import time
 from collections.abc import Iterator, Sequence
-from concurrent.futures import ThreadPoolExecutor
 from contextlib import contextmanager, suppress
 from dataclasses import asdict, dataclass
 from pathlib import Path
@@ -58,6 +58,8 @@ READ_BY_SCENARIOS = (
     "tests/server/versions.py",
 )
 FIRST_SUBNET = 21  # the third octet in 10.213.x; `make test-on-hosts` uses 20
+CLEAN_UP_SECONDS = 180  # for an interrupted part to remove its hosts
+POLL_SECONDS = 0.1
 
 
 @dataclass(frozen=True)
@@ -68,6 +70,23 @@ class Result:
     inputs: str
     passed: bool
     minutes: float
+
+
+@dataclass(frozen=True)
+class Running:
+    """A part that has started. Its process leads a process group, and `began` is monotonic time."""
+
+    part: str
+    process: subprocess.Popen[bytes]
+    began: float
+
+    def send(self, number: int) -> bool:
+        """Send a signal to all processes of the part. Return whether there are any."""
+        self.process.poll()  # until then, a process that has ended stays in its group
+        with suppress(ProcessLookupError, PermissionError):
+            os.killpg(self.process.pid, number)
+            return True
+        return False
 
 
 def files_of(tree: Path) -> list[str]:
@@ -179,29 +198,62 @@ def run_parts(checkout: Path, parts: Sequence[str], lanes: int, command: Sequenc
     """
     ledger = Ledger(checkout)
     ledger.folder.mkdir(parents=True, exist_ok=True)
-    free: queue.Queue[int] = queue.Queue()
-    for lane in range(lanes):
-        free.put(lane)
-    with frozen(checkout) as copy:
+    running: dict[int, Running] = {}  # by lane
+    with _interruptions() as interruptions, frozen(checkout) as copy:
         inputs = digests(copy, parts)
+        waiting = [part for part in parts if not ledger.has_passed(part, inputs[part])]
 
-        def run(part: str) -> None:
-            lane, began, log = free.get(), time.monotonic(), ledger.folder / f"{part}.log"
+        def start(part: str, lane: int) -> Running:
+            log = ledger.folder / f"{part}.log"
             print(f"{time.strftime('%H:%M')} {part} starts: {log}", flush=True)
             with log.open("w") as output:
-                done = subprocess.run(
-                    command, cwd=copy, env=_environment(copy, part, lane), check=False,
+                process = subprocess.Popen(
+                    command, cwd=copy, env=_environment(copy, part, lane), start_new_session=True,
                     stdin=subprocess.DEVNULL, stdout=output, stderr=subprocess.STDOUT,
                 )  # fmt: skip
-            free.put(lane)
-            if done.returncode >= 0:  # not ended by Ctrl-C
-                ledger.add(Result(part, inputs[part], done.returncode == 0, round((time.monotonic() - began) / 60, 1)))
-                print(f"{time.strftime('%H:%M')} {part} {'FAILED' if done.returncode else 'passed'}", flush=True)
+            return Running(part, process, time.monotonic())
 
-        with ThreadPoolExecutor(lanes) as pool, suppress(KeyboardInterrupt):
-            list(pool.map(run, [part for part in parts if not ledger.has_passed(part, inputs[part])]))
+        def record(run: Running) -> None:
+            passed = run.process.returncode == 0
+            ledger.add(Result(run.part, inputs[run.part], passed, round((time.monotonic() - run.began) / 60, 1)))
+            print(f"{time.strftime('%H:%M')} {run.part} {'passed' if passed else 'FAILED'}", flush=True)
+
+        try:
+            while (waiting or running) and not interruptions:
+                for lane in range(lanes):
+                    if lane in running and running[lane].process.poll() is not None:
+                        record(running.pop(lane))
+                    if waiting and lane not in running:
+                        running[lane] = start(waiting.pop(0), lane)
+                time.sleep(POLL_SECONDS)
+        finally:
+            _end(list(running.values()))
     print(f"\n{ledger.table(inputs)}")
     return all(ledger.has_passed(part, inputs[part]) for part in parts)
+
+
+@contextmanager
+def _interruptions() -> Iterator[list[int]]:
+    """Yield a list that collects the signals which end a run. A signal that is ignored, as with nohup, stays ignored."""
+    received: list[int] = []
+    numbers = [each for each in (signal.SIGINT, signal.SIGTERM, signal.SIGHUP) if signal.getsignal(each) != signal.SIG_IGN]
+    before = {each: signal.signal(each, lambda number, _: received.append(number)) for each in numbers}
+    try:
+        yield received
+    finally:
+        for each, handler in before.items():
+            signal.signal(each, handler)
+
+
+def _end(runs: Sequence[Running]) -> None:
+    """End the parts, and wait for all their processes, because a scenario needs the copy to remove its hosts."""
+    deadline = time.monotonic() + CLEAN_UP_SECONDS
+    for run in runs:
+        run.send(signal.SIGTERM)
+    for run in runs:
+        while run.send(0) and time.monotonic() < deadline:
+            time.sleep(POLL_SECONDS)
+        run.send(signal.SIGKILL)
 
 
 def _environment(copy: Path, part: str, lane: int) -> dict[str, str]:
@@ -227,6 +279,8 @@ def main() -> int:
     parser.add_argument("--results", action="store_true", help="only print the results")
     parser.add_argument("parts", nargs="+")
     options = parser.parse_args()
+    if options.lanes < 1:
+        parser.error("--lanes must be at least 1")
     if options.results:
         ledger, inputs = Ledger(CHECKOUT), digests(CHECKOUT, options.parts)
         print(ledger.table(inputs), ledger.verdict(inputs), sep="\n\n")

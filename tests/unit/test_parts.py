@@ -2,11 +2,15 @@
 
 import os
 import runpy
+import shutil
+import signal
 import subprocess
 import sys
 from pathlib import Path
 
 import pytest
+
+from shared.lab import wait_for
 
 ROOT = Path(__file__).resolve().parents[2]
 PARTS = ["dns", "tls"]
@@ -73,6 +77,38 @@ def test_an_edit_during_the_run_does_not_affect_the_run(run, checkout):
     (checkout / "molecule/dns/tests/test.py").write_text(f"echo false > {checkout}/molecule/tls/tests/test.py")
 
     assert [run(), run()] == [(True, PARTS), (False, ["tls"])]
+
+
+@pytest.mark.parametrize("ending", [signal.SIGTERM, signal.SIGINT], ids=lambda number: number.name)
+def test_a_signal_ends_the_run_with_its_scenarios_and_their_hosts(checkout, ending):
+    (checkout / ".ci").mkdir()
+    for name in (".ci/parts.py", ".ci/scenarios"):
+        shutil.copy(ROOT / name, checkout / name)
+    (checkout / "Makefile").write_text(
+        "test-part:; .ci/scenarios $$PART; :\nlab-down:; touch artefacts/$$LAB_NAME.removed\n"
+    )
+    (molecule := checkout / ".ci/molecule").write_text(
+        '#!/bin/sh\nln -s "$$ $PWD" artefacts/$PART.started\nexec sleep 600\n'
+    )
+    molecule.chmod(0o755)
+    artefacts, environment = (
+        checkout / "artefacts",
+        os.environ | {"PATH": f".ci:{os.environ['PATH']}", "FIRST_LANE": "0", "KEEP": ""},
+    )
+
+    def started():
+        return {link.stem: str(link.readlink()).split() for link in artefacts.glob("*.started")}
+
+    with subprocess.Popen([sys.executable, checkout / ".ci/parts.py", *PARTS, "acme"], env=environment) as runner:
+        try:
+            wait_for(lambda: len(started()) == len(PARTS), 60, "a scenario in each lane")
+        finally:
+            runner.send_signal(ending)
+
+    assert (runner.returncode, sorted(started())) == (1, PARTS)
+    assert [(Path("/proc", pid).exists(), Path(copy).exists()) for pid, copy in started().values()] == [(False, False)] * 2
+    assert sorted(file.stem for file in artefacts.glob("*.removed")) == ["lane0", "lane1"]
+    assert not (artefacts / "parts/results.jsonl").exists(), "an interrupted part has not failed"
 
 
 def test_a_skipped_test_fails_the_part(tmp_path):
