@@ -1,6 +1,7 @@
 """Setup for all tests: makes the collection importable, as it is in Ansible."""
 
 import os
+import signal
 import socketserver
 import ssl
 import sys
@@ -17,6 +18,8 @@ os.environ["LAB_NAME"] = "none"
 os.environ.pop("OIDC_AGENT_ACCOUNT", None)
 # Tests run commands such as nft in user namespaces, but Debian puts these directories only on root's PATH.
 os.environ["PATH"] += ":/usr/sbin:/sbin"
+# A shell's background job ignores SIGINT. The programs that tests interrupt would inherit that.
+signal.signal(signal.SIGINT, signal.default_int_handler)
 init_plugin_loader([str(REPOSITORY / "collections")])
 
 # Hypothesis uses the same examples in every run, and does not fail a test because the machine is slow.

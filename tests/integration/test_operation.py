@@ -160,7 +160,7 @@ def working(place: Path, *before: dict[str, Any], launcher: tuple[str, ...] = ()
 
 @pytest.mark.parametrize("ending", [signal.SIGHUP, signal.SIGKILL])
 def test_operations_end_with_their_playbook(tmp_path: Path, ending: signal.Signals) -> None:
-    with working(tmp_path) as playbook:
+    with working(tmp_path, launcher=("env", "--default-signal=HUP")) as playbook:  # the tests may run under nohup
         workers = [int(file.name.removeprefix("worker-")) for file in tmp_path.glob("worker-*")]
 
         playbook.send_signal(ending)
