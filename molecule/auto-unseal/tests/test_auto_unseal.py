@@ -116,9 +116,13 @@ def test_auto_unseal_is_refused_until_the_risk_is_accepted(scenario: Scenario, l
 
 
 @pytest.mark.long
-def test_a_backup_is_taken_before_auto_unseal_is_enabled(scenario: Scenario) -> None:
+def test_only_operators_hold_shares_at_the_backup_before_auto_unseal(scenario: Scenario, lab: Lab) -> None:
+    """A later test restores this backup as the one without shares of nodes."""
     scenario.play("deploy/backup.yml", auto_unseal_enabled=False)
+
     scenario.keep_backup("before")
+
+    assert [share["operator"] for share in lab.bundle()["shares"]] == ["alice", "bob", "carol"]
 
 
 def test_a_rekey_enables_auto_unseal_without_a_restart(scenario: Scenario, lab: Lab) -> None:

@@ -59,7 +59,8 @@ def test_a_key_fails_the_validation_only_if_the_commit_has_it_in_plain_text(repo
     assert repository.run(VALIDATE, 2) == COMMITTED
 
 
-def test_site_continues_with_a_committed_key_and_fails_at_its_end(repository):
+def test_the_check_for_committed_keys_defers_its_failure_to_the_final_report(repository):
+    """Runs only the tasks of that check and the last play of site.yml, because the plays between them need hosts."""
     git(repository.folder, "add", "--force", KEY)
     commit(repository.folder)
     plays = yaml.safe_load((REPOSITORY / "playbooks/deploy/check.yml").read_text())
