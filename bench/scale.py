@@ -31,9 +31,10 @@ from ansible_collections.egi.secrets.plugins.plugin_utils.api.api import Api
 from ansible_collections.egi.secrets.plugins.plugin_utils.api.nodes import active_node
 from ansible_collections.egi.secrets.plugins.plugin_utils.api.server import Server
 from ansible_collections.egi.secrets.plugins.plugin_utils.api.transport import Secret
+from tests.authority import Authority
 from tests.integration.configured import Configured, declared
 from tests.integration.plugins import run_plugin
-from tests.integration.servers import LOOPBACK, Authority, Cluster, server_binary, wait_for
+from tests.integration.servers import LOOPBACK, Cluster, server_binary, wait_for
 
 SECRETS = 10  # of each user
 PATIENCE = 900.0  # seconds

@@ -16,8 +16,9 @@ from ansible.plugins.loader import init_plugin_loader  # noqa: E402
 init_plugin_loader([str(PROJECT / "collections")])  # makes ansible_collections.egi.secrets importable
 os.environ.setdefault("VAULT_TEST_BINARY", str(PROJECT / ".cache" / "openbao" / "bao"))
 
+from tests.authority import Authority  # noqa: E402
 from tests.integration.configured import Configured, declared  # noqa: E402
-from tests.integration.servers import LOOPBACK, Authority, Cluster, free_ports  # noqa: E402
+from tests.integration.servers import LOOPBACK, Cluster, free_ports  # noqa: E402
 
 POLICIES = PROJECT / "files" / "policies"
 # Settings that the lab's servers have and the tests' servers do not. The second listener is reached as localhost, because

@@ -11,9 +11,10 @@ from ansible_collections.egi.secrets.plugins.module_utils.errors import NodeErro
 from ansible_collections.egi.secrets.plugins.plugin_utils.api.server import Server as Client
 from ansible_collections.egi.secrets.plugins.plugin_utils.api.transport import Secret
 from demo.places import ROOT
+from tests.authority import Authority
 from tests.integration.checkin import Checkin
 from tests.integration.configured import OPERATOR, Configured
-from tests.integration.servers import LOOPBACK, Authority, Cluster, Server, wait_for
+from tests.integration.servers import LOOPBACK, Cluster, Server, wait_for
 from tests.server import binaries
 from tests.server.versions import TESTED
 

@@ -12,8 +12,9 @@ from ansible_collections.egi.secrets.plugins.plugin_utils.cluster.releases impor
 from demo import clients
 from demo.places import ENV, HOME, PORTS, STATE, USAGE
 from demo.service import Service, address_of, obtain_server
+from tests.authority import Authority
 from tests.integration.checkin import checkin
-from tests.integration.servers import Authority, free_ports
+from tests.integration.servers import free_ports
 
 LIFETIME = 23 * 3600  # seconds; the certificates last a day
 HOW_TO_USE = """\

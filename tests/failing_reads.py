@@ -8,6 +8,7 @@ import errno
 import io
 import os
 import shutil
+import sys
 import tempfile
 from contextlib import ExitStack, contextmanager, suppress
 from fnmatch import fnmatchcase
@@ -17,8 +18,7 @@ from urllib.parse import unquote
 
 import requests
 
-from ansible_collections.egi.secrets.plugins.plugin_utils.api.transport import Transport
-
+TRANSPORT = "ansible_collections.egi.secrets.plugins.plugin_utils.api.transport"
 ERRORS = {"missing": errno.ENOENT, "denied": errno.EACCES}
 CONTENTS = {"empty": b"", "damaged": b'{"data": {"ke'}
 STATUSES = {"missing": 404, "403": 403, "500": 500}
@@ -69,7 +69,9 @@ def losses(run, kept, *, directory=None, reset=lambda: None, legitimate=(), may_
 @contextmanager
 def _reads(directory, failing=None, fault=None):
     """Yield the set in which the reads are recorded. The read `failing` gets the fault each time."""
-    recorded, real_request = set(), Transport.request
+    recorded = set()
+    api = sys.modules.get(TRANSPORT)  # not imported here, because the tests of the hosts' code also run with their Python
+    real_request = api and api.Transport.request
 
     def fails(read):
         recorded.add(read)
@@ -107,7 +109,9 @@ def _reads(directory, failing=None, fault=None):
         "os.listdir": on_files("list", os.listdir),
         "os.scandir": on_files("list", os.scandir),
     }
-    with patch.object(Transport, "request", request), ExitStack() as stack:
+    with ExitStack() as stack:
+        if api:
+            stack.enter_context(patch.object(api.Transport, "request", request))
         for name, replacement in replacements.items() if directory else ():
             stack.enter_context(patch(name, replacement))
         yield recorded

@@ -6,7 +6,7 @@ import threading
 from collections.abc import Iterator
 from contextlib import contextmanager
 
-from tests.integration.servers import Authority
+from tests.authority import Authority
 
 
 def context_of(authority: Authority, name: str) -> ssl.SSLContext:

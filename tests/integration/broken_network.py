@@ -13,7 +13,8 @@ from collections.abc import Iterator
 from contextlib import ExitStack, contextmanager, suppress
 from typing import Any
 
-from tests.integration.servers import LOOPBACK, Authority, Server
+from tests.authority import Authority
+from tests.integration.servers import LOOPBACK, Server
 from tests.tls_services import context_of, serving
 
 # A sitecustomize.py for clients: lookups of external names fail, and a lookup of hangs.test never returns.

@@ -14,8 +14,8 @@ from urllib.parse import parse_qs, urlsplit
 import jwt
 from cryptography.hazmat.primitives.asymmetric import rsa
 
+from tests.authority import Authority
 from tests.integration.configured import Provider
-from tests.integration.servers import Authority
 from tests.tls_services import context_of, serving
 
 CLIENT, WEB_CLIENT = "fedcloud-cli", "vault-web"

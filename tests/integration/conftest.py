@@ -3,10 +3,11 @@ from pathlib import Path
 
 import pytest
 
+from tests.authority import Authority
 from tests.integration.ceremony import OPERATORS, Ceremony
 from tests.integration.copies import Original, leave_n2_behind, start_with_n1_active
 from tests.integration.manual.terminal import SHELL
-from tests.integration.servers import Authority, Cluster
+from tests.integration.servers import Cluster
 from tests.pgp_homes import PgpHome
 from tests.system_programs import need
 

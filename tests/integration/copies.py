@@ -10,8 +10,9 @@ from pathlib import Path
 
 import pytest
 
+from tests.authority import Authority
 from tests.integration.ceremony import Ceremony
-from tests.integration.servers import Authority, Cluster, Server, is_free, wait_for
+from tests.integration.servers import Cluster, Server, is_free, wait_for
 from tests.pgp_homes import PgpHome
 
 

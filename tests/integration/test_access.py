@@ -21,10 +21,11 @@ from ansible_collections.egi.secrets.plugins.module_utils.errors import RefusedE
 from ansible_collections.egi.secrets.plugins.plugin_utils.api import server as requests
 from ansible_collections.egi.secrets.plugins.plugin_utils.api.transport import Transport
 from shared.matrix import read_matrix
+from tests.authority import Authority
 from tests.integration.checkin import CLIENT, PORTAL, SERVICE_SUBJECT, WITH_ENTITLEMENTS, Checkin, checkin
 from tests.integration.configured import OPERATOR, Configured
 from tests.integration.plugins import REPOSITORY, run_plugin
-from tests.integration.servers import LOOPBACK, Authority, Cluster, free_ports
+from tests.integration.servers import LOOPBACK, Cluster, free_ports
 from tests.inventories import Inventory
 from tests.system_programs import need
 

@@ -19,11 +19,12 @@ import pytest
 from ansible_collections.egi.secrets.plugins.plugin_utils.api.server import Server as Client
 from ansible_collections.egi.secrets.plugins.plugin_utils.api.transport import Secret
 from shared.manual import Page
+from tests.authority import Authority
 from tests.integration import broken_network as network
 from tests.integration.configured import Configured
 from tests.integration.fedcloud_client.user import COMMAND, PACKAGE
 from tests.integration.plugins import REPOSITORY
-from tests.integration.servers import LOOPBACK, Authority, Cluster, Server, free_ports, wait_for
+from tests.integration.servers import LOOPBACK, Cluster, Server, free_ports, wait_for
 from tests.integration.test_delivery import ADA, PASSWORD, Vm, user_data
 
 pytestmark = pytest.mark.long

@@ -7,9 +7,10 @@ import pytest
 
 from ansible_collections.egi.secrets.plugins.module_utils.errors import NodeError
 from demo.service import PATIENCE, Service, address_of
+from tests.authority import Authority
 from tests.integration.checkin import checkin
 from tests.integration.fedcloud_client.user import COMMAND, PACKAGE
-from tests.integration.servers import Authority, free_ports, server_binary, wait_for
+from tests.integration.servers import free_ports, server_binary, wait_for
 
 
 @pytest.fixture(scope="module")

@@ -14,10 +14,11 @@ from typing import Any
 import pytest
 import yaml
 
+from tests.authority import Authority
 from tests.integration import broken_network as network
 from tests.integration.configured import Configured, declared
 from tests.integration.plugins import REPOSITORY
-from tests.integration.servers import Authority, Cluster, wait_for
+from tests.integration.servers import Cluster, wait_for
 
 ADA = "ada@egi.eu"
 PASSWORD = "sesame-4711"

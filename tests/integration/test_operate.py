@@ -15,11 +15,12 @@ from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_fail
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.probe import PING
 from ansible_collections.egi.secrets.plugins.plugin_utils.failover import holds
 from ansible_collections.egi.secrets.plugins.plugin_utils.recovery import lost_secrets
+from tests.authority import Authority
 from tests.integration.ceremony import Ceremony
 from tests.integration.configured import Configured, declared
 from tests.integration.interrupt import interrupted
 from tests.integration.plugins import Result, run_plugin
-from tests.integration.servers import Authority, Cluster, wait_for
+from tests.integration.servers import Cluster, wait_for
 from tests.messages import Mentions
 
 POLICIES = Path(__file__).resolve().parents[2] / "files/policies"

@@ -10,10 +10,11 @@ import yaml
 from ansible.template import trust_as_template
 
 from shared.manual import Page
+from tests.authority import Authority
 from tests.integration.checkin import checkin
 from tests.integration.configured import OPERATOR, Configured
 from tests.integration.plugins import REPOSITORY
-from tests.integration.servers import LOOPBACK, Authority, Cluster, free_ports, server_binary, wait_for
+from tests.integration.servers import LOOPBACK, Cluster, free_ports, server_binary, wait_for
 from tests.inventories import Inventory
 
 pytestmark = pytest.mark.long

@@ -14,8 +14,9 @@ from typing import Any
 
 import pytest
 
+from tests.authority import Authority
 from tests.integration.programs.test_backup import bundle_of
-from tests.integration.servers import Authority, free_ports
+from tests.integration.servers import free_ports
 from tests.pgp_homes import PgpHome
 
 pytestmark = pytest.mark.long

@@ -13,11 +13,12 @@ import yaml
 
 from shared.lab import wait_for
 from shared.manual import Page
+from tests.authority import Authority
 from tests.integration.ceremony import Ceremony
 from tests.integration.configured import Configured, declared
 from tests.integration.manual.terminal import environment, output_of
 from tests.integration.plugins import REPOSITORY
-from tests.integration.servers import LOOPBACK, Authority, Cluster, Server
+from tests.integration.servers import LOOPBACK, Cluster, Server
 
 OK, WARNING, CRITICAL, UNKNOWN = range(4)
 PAGE = Page("docs/probe.md")

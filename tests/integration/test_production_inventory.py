@@ -13,7 +13,7 @@ import yaml
 from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
 from ansible.template import trust_as_template
 
-from tests.integration.servers import Authority
+from tests.authority import Authority
 from tests.inventories import ROOT, Inventory
 from tests.pgp_homes import PgpHome
 from tests.system_programs import need_user_namespaces

@@ -28,10 +28,11 @@ from ansible_collections.egi.secrets.plugins.plugin_utils.failover import holds
 from ansible_collections.egi.secrets.plugins.plugin_utils.keys import bundle as bundles
 from ansible_collections.egi.secrets.plugins.plugin_utils.keys.operator_shares import OperatorShares
 from ansible_collections.egi.secrets.plugins.plugin_utils.reconcile import ledger
+from tests.authority import Authority
 from tests.integration import test_delivery as delivery
 from tests.integration.configured import ISSUER, Configured, Provider
 from tests.integration.plugins import REPOSITORY, run_plugin
-from tests.integration.servers import LOOPBACK, Authority, Cluster, server_binary, wait_for
+from tests.integration.servers import LOOPBACK, Cluster, server_binary, wait_for
 from tests.pgp_homes import PgpHome
 from tests.unit.module_utils.programs.endpoint_failover import sites
 

@@ -10,8 +10,9 @@ from typing import Any
 
 import pytest
 
+from tests.authority import Authority
 from tests.integration.plugins import REPOSITORY
-from tests.integration.servers import LOOPBACK, Authority, free_ports
+from tests.integration.servers import LOOPBACK, free_ports
 from tests.system_programs import need
 
 LOCAL = {"ansible_connection": "local"}

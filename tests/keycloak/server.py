@@ -13,7 +13,8 @@ from typing import Any
 import requests
 
 from shared.sign_in import session
-from tests.integration.servers import LOOPBACK, Authority, free_ports, wait_for
+from tests.authority import Authority
+from tests.integration.servers import LOOPBACK, free_ports, wait_for
 from tests.system_programs import CACHE
 
 COMMAND = CACHE / "keycloak/bin/kc.sh"

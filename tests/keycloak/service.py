@@ -17,12 +17,13 @@ from ansible_collections.egi.secrets.plugins.module_utils.node_api.api import Ap
 from ansible_collections.egi.secrets.plugins.module_utils.programs.users_path import main
 from ansible_collections.egi.secrets.plugins.module_utils.programs.users_path.records import RESULT
 from shared.sign_in import Page, claims_of
+from tests.authority import Authority
 from tests.integration.configured import Configured
 from tests.integration.fedcloud_client.user import COMMAND, PACKAGE
 from tests.integration.plugins import REPOSITORY
 from tests.integration.programs.users_path_job import job_settings, status_of
 from tests.integration.reconcile.test_providers import SETTINGS
-from tests.integration.servers import LOOPBACK, Authority, Cluster
+from tests.integration.servers import LOOPBACK, Cluster
 from tests.inventories import Inventory
 from tests.keycloak.realm import CLI, ENTITLEMENT, OPERATOR, PIPELINE, WEB, CheckinRealm, Realm
 from tests.keycloak.server import Keycloak

@@ -14,8 +14,9 @@ import pytest
 from ansible.template import trust_as_template
 
 from shared.sign_in import Browser, CommandLine, claims_of, session
+from tests.authority import Authority
 from tests.integration.plugins import REPOSITORY
-from tests.integration.servers import LOOPBACK, Authority, free_ports
+from tests.integration.servers import LOOPBACK, free_ports
 from tests.inventories import Inventory
 from tests.keycloak.realm import DEVICE_GRANT, MEMBER, OPERATOR, WEB
 from tests.keycloak.service import Probe, configured, new_cluster, rendered, web_login

@@ -28,12 +28,13 @@ from tests.unit.endpoint_failover import servers
 
 from ansible_collections.egi.secrets.plugins.module_utils import bundle as bundles
 from ansible_collections.egi.secrets.plugins.module_utils.backup import audit, opened, package, send, settings, verify
+from tests.authority import Authority
 from tests.integration import test_backup, test_delivery, test_generate_root, test_rekey
 from tests.integration import test_endpoint_failover as failover
 from tests.integration.ceremony import OPERATORS, Ceremony
 from tests.integration.configured import OPERATOR, Configured, Provider, declared
 from tests.integration.plugins import REPOSITORY
-from tests.integration.servers import Authority, Cluster, server_binary
+from tests.integration.servers import Cluster, server_binary
 from tests.pgp_homes import PgpHome
 
 SECRETS = {

@@ -7,7 +7,7 @@ import pytest
 from ansible.template import trust_as_template
 
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import tls_rotation
-from tests.integration.servers import Authority
+from tests.authority import Authority
 from tests.inventories import Inventory
 from tests.unit.plugin_utils.cluster.test_decisions import STATE
 from tests.unit.test_role_variables import value

@@ -10,7 +10,7 @@ from ansible_collections.egi.secrets.plugins.module_utils.errors import PemError
 from ansible_collections.egi.secrets.plugins.module_utils.node import certificates
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import tls_rotation as tls
 from plugins.filter.hosts import tls_listeners
-from tests.integration.servers import Authority
+from tests.authority import Authority
 from tests.messages import Mentions
 
 

@@ -20,7 +20,7 @@ from ansible_collections.egi.secrets.plugins.plugin_utils.reconcile.budgets impo
 from tests.integration.checkin import WITH_ENTITLEMENTS
 from tests.integration.configured import OPERATOR
 from tests.integration.test_access import LOCKER, MEMBER, VO, Service, running
-from tests.status_parts import limit_findings
+from tests.node_reports import limit_findings
 
 pytestmark = pytest.mark.long
 

@@ -14,10 +14,11 @@ from ansible_collections.egi.secrets.plugins.module_utils.node.takeover_record i
 from ansible_collections.egi.secrets.plugins.module_utils.node_api.settings import Member, Settings
 from ansible_collections.egi.secrets.plugins.plugin_utils.api.server import Server as Client
 from ansible_collections.egi.secrets.plugins.plugin_utils.api.transport import Secret
+from tests.authority import Authority
 from tests.integration.configured import Configured, declared
 from tests.integration.plugins import REPOSITORY
-from tests.integration.servers import LOOPBACK, Authority, Cluster, wait_for
-from tests.status_parts import limit_findings
+from tests.integration.servers import LOOPBACK, Cluster, wait_for
+from tests.node_reports import limit_findings
 
 pytestmark = pytest.mark.long
 

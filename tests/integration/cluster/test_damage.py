@@ -13,8 +13,9 @@ from ansible_collections.egi.secrets.plugins.module_utils.common.backup_errors i
 from ansible_collections.egi.secrets.plugins.module_utils.node import state
 from ansible_collections.egi.secrets.plugins.module_utils.node_api import cluster as backup
 from ansible_collections.egi.secrets.plugins.module_utils.node_api.settings import Member
+from tests.authority import Authority
 from tests.integration.ceremony import Ceremony
-from tests.integration.servers import LOOPBACK, Authority, Cluster, Server, wait_for
+from tests.integration.servers import LOOPBACK, Cluster, Server, wait_for
 from tests.messages import Mentions
 from tests.pgp_homes import PgpHome
 

@@ -18,9 +18,10 @@ from ansible_collections.egi.secrets.plugins.module_utils.node.version import VE
 from ansible_collections.egi.secrets.plugins.plugin_utils.api.server import Server
 from ansible_collections.egi.secrets.plugins.plugin_utils.cluster import lock as locks
 from ansible_collections.egi.secrets.plugins.plugin_utils.cluster.lock_owner import Process
+from tests.authority import Authority
 from tests.integration.configured import OPERATOR, Configured
 from tests.integration.plugins import Result, run_plugin, start_python
-from tests.integration.servers import Authority, Cluster, wait_for
+from tests.integration.servers import Cluster, wait_for
 
 REPOSITORY = Path(__file__).resolve().parents[3]
 POLICIES = REPOSITORY / "files/policies"

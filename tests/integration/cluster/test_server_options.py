@@ -10,8 +10,9 @@ from typing import Any
 import yaml
 
 from shared.manual import Page
+from tests.authority import Authority
 from tests.integration.plugins import run_plugin
-from tests.integration.servers import LOOPBACK, Authority, Cluster, Server, server_binary
+from tests.integration.servers import LOOPBACK, Cluster, Server, server_binary
 
 
 def validated(top_level: object, listener: object) -> dict[str, Any]:

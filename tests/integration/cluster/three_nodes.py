@@ -15,11 +15,12 @@ from ansible_collections.egi.secrets.plugins.module_utils.node_api.api import Ap
 from ansible_collections.egi.secrets.plugins.module_utils.node_api.settings import Member, Settings
 from ansible_collections.egi.secrets.plugins.module_utils.programs.users_path import standby
 from ansible_collections.egi.secrets.plugins.plugin_utils.api.nodes import observe_nodes
+from tests.authority import Authority
 from tests.integration.ceremony import Ceremony
 from tests.integration.cluster.network import Network
 from tests.integration.configured import OPERATOR, Provider, declared
 from tests.integration.plugins import REPOSITORY, Result
-from tests.integration.servers import LOOPBACK, Authority, Cluster, wait_for
+from tests.integration.servers import LOOPBACK, Cluster, wait_for
 
 NAMES = ("n1", "n2", "n3")
 PATIENCE = 180  # seconds; only guards against a hanging test

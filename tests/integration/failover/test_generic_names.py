@@ -12,8 +12,8 @@ import dns.message
 import dns.rrset
 import pytest
 
+from tests.authority import Authority
 from tests.integration.plugins import REPOSITORY
-from tests.integration.servers import Authority
 from tests.unit.module_utils.programs.endpoint_failover import servers
 
 pytestmark = pytest.mark.long

@@ -16,11 +16,12 @@ from hypothesis import example, given
 from hypothesis import strategies as st
 
 from shared.manual import Page
+from tests.authority import Authority
 from tests.integration.fedcloud_client.test_concurrency import watched
 from tests.integration.fedcloud_client.test_run import environment
 from tests.integration.fedcloud_client.test_values import EXAMPLES, TEXTS
 from tests.integration.fedcloud_client.user import COMMAND
-from tests.integration.servers import LOOPBACK, Authority, wait_for
+from tests.integration.servers import LOOPBACK, wait_for
 from tests.integration.sshd import ACCOUNT, sshd
 from tests.integration.test_access import MEMBER, VO
 from tests.system_programs import need, need_user_namespaces

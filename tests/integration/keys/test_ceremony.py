@@ -14,11 +14,12 @@ import pytest
 from ansible_collections.egi.secrets.plugins.module_utils.errors import UnreachableError
 from ansible_collections.egi.secrets.plugins.plugin_utils.api.api import Api
 from ansible_collections.egi.secrets.plugins.plugin_utils.keys import next_step
+from tests.authority import Authority
 from tests.integration.ceremony import Ceremony
 from tests.integration.configured import OPERATOR, Provider, declared
 from tests.integration.interrupt import interrupted
 from tests.integration.plugins import REPOSITORY, Result, run_plugin, start_plugin
-from tests.integration.servers import LOOPBACK, Authority, Cluster, Server, free_ports
+from tests.integration.servers import LOOPBACK, Cluster, Server, free_ports
 from tests.messages import Mentions
 from tests.pgp_homes import PgpHome
 

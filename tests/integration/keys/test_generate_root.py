@@ -29,10 +29,11 @@ from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import argume
 from ansible_collections.egi.secrets.plugins.plugin_utils.api.transport import Secret
 from ansible_collections.egi.secrets.plugins.plugin_utils.keys import root_shares
 from ansible_collections.egi.secrets.plugins.plugin_utils.keys.pgp import encrypt, load_public_key
+from tests.authority import Authority
 from tests.integration.ceremony import OPERATORS, Ceremony
 from tests.integration.interrupt import interrupted
 from tests.integration.plugins import REPOSITORY, Result, run_plugin
-from tests.integration.servers import Authority, Cluster, Server
+from tests.integration.servers import Cluster, Server
 from tests.messages import Mentions
 from tests.pgp_homes import PgpHome
 from tests.server.versions import OPEN_STANDBYS

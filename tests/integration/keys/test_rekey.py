@@ -13,10 +13,11 @@ from ansible_collections.egi.secrets.plugins.module_utils.products import OPENBA
 from ansible_collections.egi.secrets.plugins.plugin_utils.api.server import Server as Client
 from ansible_collections.egi.secrets.plugins.plugin_utils.api.transport import Secret
 from ansible_collections.egi.secrets.plugins.plugin_utils.reconcile.policies import fill_in
+from tests.authority import Authority
 from tests.integration.ceremony import Ceremony
 from tests.integration.interrupt import interrupted
 from tests.integration.plugins import REPOSITORY, Result, run_plugin
-from tests.integration.servers import Authority, Cluster, wait_for
+from tests.integration.servers import Cluster, wait_for
 from tests.pgp_homes import PgpHome
 
 pytestmark = pytest.mark.long

@@ -18,11 +18,12 @@ import pytest
 
 from ansible_collections.egi.secrets.plugins.plugin_utils.api.transport import Transport
 from ansible_collections.egi.secrets.plugins.plugin_utils.keys import unseal_attempt, unseal_waits
+from tests.authority import Authority
 from tests.integration.ceremony import Ceremony
 from tests.integration.keys.test_ceremony import wait_for_challenge
 from tests.integration.keys.test_rekey import STEPS, Rekey
 from tests.integration.plugins import REPOSITORY, Result
-from tests.integration.servers import LOOPBACK, Authority, Cluster, Server, wait_for
+from tests.integration.servers import LOOPBACK, Cluster, Server, wait_for
 from tests.pgp_homes import PgpHome
 from tests.tls_services import serving
 

@@ -7,10 +7,11 @@ import pytest
 
 from demo.tour import HOW_TO_USE
 from shared.manual import Page, filled_in
+from tests.authority import Authority
 from tests.integration.configured import Configured
 from tests.integration.manual.terminal import PRODUCTION, environment, run
 from tests.integration.plugins import REPOSITORY
-from tests.integration.servers import LOOPBACK, Authority, Cluster, wait_for
+from tests.integration.servers import LOOPBACK, Cluster, wait_for
 from tests.system_programs import need
 
 CLIENT, ORCHESTRATORS = Page("docs/client.md"), Page("docs/orchestrators.md")

@@ -4,10 +4,11 @@ import pytest
 
 from ansible_collections.egi.secrets.plugins.plugin_utils.api import accessors
 from shared.manual import Page
+from tests.authority import Authority
 from tests.integration.configured import OPERATOR, Configured
 from tests.integration.manual.terminal import PRODUCTION, environment, run, terminal
 from tests.integration.plugins import REPOSITORY
-from tests.integration.servers import Authority, Cluster
+from tests.integration.servers import Cluster
 
 PAGE = Page("docs/runbooks/job-login.md")
 CREDENTIALS = PAGE.section("Create the credentials").block()

@@ -16,12 +16,13 @@ from ansible.template import trust_as_template
 from ansible_collections.egi.secrets.plugins.module_utils.errors import RefusedError
 from ansible_collections.egi.secrets.plugins.module_utils.programs.backup import package
 from ansible_collections.egi.secrets.plugins.plugin_utils.api.transport import Secret
+from tests.authority import Authority
 from tests.integration.ceremony import OPERATORS, Ceremony
 from tests.integration.keys.test_rekey import Rekey
 from tests.integration.manual.terminal import environment, terminal
 from tests.integration.manual.without_ansible import PAGE, SUDO, Operators, isolate, opened
 from tests.integration.plugins import REPOSITORY
-from tests.integration.servers import LOOPBACK, Authority, Cluster, server_binary
+from tests.integration.servers import LOOPBACK, Cluster, server_binary
 from tests.inventories import Inventory
 from tests.pgp_homes import PgpHome
 from tests.system_programs import need, need_user_namespaces

@@ -51,13 +51,14 @@ from ansible_collections.egi.secrets.plugins.plugin_utils.keys.pgp import Public
 from ansible_collections.egi.secrets.plugins.plugin_utils.keys.preflight import Operator
 from ansible_collections.egi.secrets.plugins.plugin_utils.recovery import lost_secrets
 from ansible_collections.egi.secrets.plugins.plugin_utils.status.backups import to_open
+from tests.authority import Authority
 from tests.integration import secrets
 from tests.integration.configured import OPERATOR, Configured
 from tests.integration.plugins import Result, run_plugin
-from tests.integration.servers import LOOPBACK, Authority, Cluster, free_ports, server_binary, wait_for
+from tests.integration.servers import LOOPBACK, Cluster, free_ports, server_binary, wait_for
 from tests.messages import Mentions
+from tests.node_reports import backup_findings
 from tests.pgp_homes import PgpHome
-from tests.status_parts import backup_findings
 from tests.system_programs import need
 
 PROGRAM = Path(__file__).resolve().parents[3] / "plugins"

@@ -48,9 +48,10 @@ from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_fail
 )
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.state import StateFile
 from ansible_collections.egi.secrets.plugins.plugin_utils.failover import drain_server
+from tests.authority import Authority
 from tests.integration.configured import Configured, declared
 from tests.integration.plugins import Result, run_plugin
-from tests.integration.servers import Authority, Cluster
+from tests.integration.servers import Cluster
 from tests.unit.module_utils.programs.endpoint_failover import servers
 from tests.unit.module_utils.programs.endpoint_failover.servers import (
     GENEROUS_TIMEOUT,

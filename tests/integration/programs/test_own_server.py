@@ -19,9 +19,10 @@ from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_fail
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.model import ProbeStatus
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.settings import ClusterLogin, Site
 from ansible_collections.egi.secrets.plugins.module_utils.programs.teams.api import Api
+from tests.authority import Authority
 from tests.integration.configured import Configured, declared
 from tests.integration.plugins import REPOSITORY
-from tests.integration.servers import LOOPBACK, Authority, Cluster, Server, free_ports, wait_for
+from tests.integration.servers import LOOPBACK, Cluster, Server, free_ports, wait_for
 from tests.unit.module_utils.programs.endpoint_failover import servers
 from tests.unit.module_utils.programs.endpoint_failover.sites import RULES, name_of, settings_of
 

@@ -27,9 +27,10 @@ from ansible_collections.egi.secrets.plugins.module_utils.programs.users_path.re
 from ansible_collections.egi.secrets.plugins.plugin_utils.migration import succession
 from ansible_collections.egi.secrets.plugins.plugin_utils.reconcile import postponed
 from shared.manual import Page
+from tests.authority import Authority
 from tests.integration.plugins import REPOSITORY
 from tests.integration.programs.users_path_job import job_settings, status_of
-from tests.integration.servers import Authority, wait_for
+from tests.integration.servers import wait_for
 from tests.integration.test_access import CALLBACK, Service, running
 from tests.integration.test_monitoring import mtail_counters
 from tests.tls_services import context_of

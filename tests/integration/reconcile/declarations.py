@@ -9,9 +9,10 @@ from typing import Any
 from ansible_collections.egi.secrets.plugins.plugin_utils.api.server import Server as Client
 from ansible_collections.egi.secrets.plugins.plugin_utils.api.transport import Secret
 from ansible_collections.egi.secrets.plugins.plugin_utils.reconcile import apply, declare
+from tests.authority import Authority
 from tests.integration.configured import Configured, complete, declared
 from tests.integration.plugins import REPOSITORY
-from tests.integration.servers import Authority, Cluster
+from tests.integration.servers import Cluster
 from tests.system_programs import need
 
 JOB = {"role_type": "jwt", "user_claim": "sub", "bound_subject": "job"}

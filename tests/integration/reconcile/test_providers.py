@@ -11,10 +11,11 @@ from ansible_collections.egi.secrets.plugins.module_utils.errors import RefusedE
 from ansible_collections.egi.secrets.plugins.plugin_utils.reconcile import settings
 from ansible_collections.egi.secrets.plugins.plugin_utils.users import blocks
 from shared.manual import Page
+from tests.authority import Authority
 from tests.integration.checkin import checkin
 from tests.integration.configured import Configured
 from tests.integration.plugins import REPOSITORY
-from tests.integration.servers import LOOPBACK, Authority, Cluster, free_ports, server_binary
+from tests.integration.servers import LOOPBACK, Cluster, free_ports, server_binary
 from tests.inventories import Inventory
 from tests.server.versions import CASE_INSENSITIVE_ALIASES, version_of
 

@@ -19,8 +19,9 @@ from cryptography import x509
 
 from ansible_collections.egi.secrets.plugins.filter.files import program_files
 from ansible_collections.egi.secrets.plugins.module_utils.node import certificates, listeners, renewal_record
+from tests.authority import Authority
 from tests.integration.plugins import REPOSITORY
-from tests.integration.servers import LOOPBACK, Authority, Server, free_ports, wait_for
+from tests.integration.servers import LOOPBACK, Server, free_ports, wait_for
 from tests.integration.tls.test_tls import GENERIC, Node
 from tests.inventories import Inventory
 from tests.system_programs import need_user_namespaces

@@ -6,9 +6,10 @@ import ssl
 import pytest
 from cryptography import x509
 
+from tests.authority import Authority
 from tests.integration.renewal.sites import GENERIC, Pebble, Site
 from tests.integration.renewal.test_renewal import ca, last_error, own, site, sites
-from tests.integration.servers import LOOPBACK, Authority
+from tests.integration.servers import LOOPBACK
 
 __all__ = ["ca", "site", "sites"]
 pytestmark = pytest.mark.long

@@ -7,9 +7,10 @@ from unittest.mock import Mock
 import pytest
 
 from ansible_collections.egi.secrets.plugins.module_utils.node import certificates
+from tests.authority import Authority
 from tests.integration.renewal.sites import GENERIC, Site
 from tests.integration.renewal.test_renewal import own
-from tests.integration.servers import LOOPBACK, Authority, Cluster, free_ports
+from tests.integration.servers import LOOPBACK, Cluster, free_ports
 
 
 @pytest.fixture

@@ -9,7 +9,8 @@ from pathlib import Path
 
 import pytest
 
-from tests.integration.servers import LOOPBACK, Authority, free_ports
+from tests.authority import Authority
+from tests.integration.servers import LOOPBACK, free_ports
 from tests.integration.test_preflight import PASSED, ROOT, Check, check
 from tests.messages import Mentions
 

@@ -18,8 +18,9 @@ from ansible_collections.egi.secrets.plugins.module_utils.health.checks.certific
 from ansible_collections.egi.secrets.plugins.module_utils.node import renewal_record
 from ansible_collections.egi.secrets.plugins.module_utils.programs.node_check import main as node_check
 from shared.manual import Page
+from tests.authority import Authority
 from tests.integration.renewal.sites import GENERIC, Pebble, Site
-from tests.integration.servers import LOOPBACK, Authority, Cluster, free_ports
+from tests.integration.servers import LOOPBACK, Cluster, free_ports
 from tests.odd_keys import unreadable_key
 
 pytestmark = pytest.mark.long

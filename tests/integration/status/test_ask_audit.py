@@ -19,10 +19,11 @@ import pytest
 from ansible_collections.egi.secrets.plugins.module_utils.errors import RefusedError
 from ansible_collections.egi.secrets.plugins.module_utils.node import audit_log
 from ansible_collections.egi.secrets.plugins.plugin_utils.api.transport import Transport
+from tests.authority import Authority
 from tests.integration import test_delivery as delivery
 from tests.integration.configured import Configured
 from tests.integration.plugins import REPOSITORY, run_plugin
-from tests.integration.servers import Authority, Cluster
+from tests.integration.servers import Cluster
 from tests.messages import Mentions
 from tests.system_programs import need
 

@@ -15,10 +15,11 @@ from ansible.template import trust_as_template
 
 from ansible_collections.egi.secrets.plugins.plugin_utils.api.server import Server
 from ansible_collections.egi.secrets.plugins.plugin_utils.teams import declaration, objects
+from tests.authority import Authority
 from tests.integration.checkin import checkin
 from tests.integration.configured import OPERATOR, Configured
 from tests.integration.plugins import REPOSITORY, Result, run_plugin
-from tests.integration.servers import LOOPBACK, Authority, Cluster, free_ports, server_binary
+from tests.integration.servers import LOOPBACK, Cluster, free_ports, server_binary
 from tests.integration.test_access import Service
 from tests.inventories import Inventory
 

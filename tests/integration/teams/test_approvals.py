@@ -9,9 +9,10 @@ from ansible.errors import AnsibleError
 
 from ansible_collections.egi.secrets.plugins.module_utils.errors import RefusedError
 from ansible_collections.egi.secrets.plugins.plugin_utils.reconcile.policies import fill_in
+from tests.authority import Authority
 from tests.integration.configured import OPERATOR, Configured
 from tests.integration.plugins import REPOSITORY, run_plugin
-from tests.integration.servers import Authority, Cluster, server_binary
+from tests.integration.servers import Cluster, server_binary
 from tests.integration.status.test_ask_audit import search_output
 from tests.integration.teams.service import INFRA, INFRA2, JOB, TEAMS, Watch, accessors, members
 from tests.integration.test_access import play

@@ -17,9 +17,10 @@ from ansible_collections.egi.secrets.plugins.module_utils.errors import Unreacha
 from ansible_collections.egi.secrets.plugins.module_utils.node import certificates, listeners
 from ansible_collections.egi.secrets.plugins.module_utils.node.listeners import Listener, ListenerState
 from ansible_collections.egi.secrets.plugins.plugin_utils.api.server import Server as Client
+from tests.authority import Authority
 from tests.integration.configured import Configured
 from tests.integration.plugins import Result, run_plugin
-from tests.integration.servers import LOOPBACK, Authority, Cluster, Server, free_ports
+from tests.integration.servers import LOOPBACK, Cluster, Server, free_ports
 from tests.odd_keys import unreadable_key
 
 pytestmark = pytest.mark.long

@@ -3,9 +3,10 @@
 import pytest
 
 from ansible_collections.egi.secrets.plugins.module_utils.errors import RefusedError
+from tests.authority import Authority
 from tests.integration.configured import Configured
 from tests.integration.plugins import REPOSITORY, run_plugin
-from tests.integration.servers import Authority, Cluster
+from tests.integration.servers import Cluster
 from tests.system_programs import need
 
 pytestmark = pytest.mark.long

@@ -11,7 +11,7 @@ from typing import Any
 import pytest
 
 from shared.name_client import Client
-from tests.integration.servers import Authority
+from tests.authority import Authority
 from tests.tls_services import context_of, serving
 
 NAME = "localhost"

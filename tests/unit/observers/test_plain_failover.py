@@ -15,7 +15,8 @@ from typing import Any
 
 import pytest
 
-from tests.integration.servers import Authority, free_ports
+from tests.authority import Authority
+from tests.integration.servers import free_ports
 
 PROGRAM = Path(__file__).resolve().parents[3] / "bench/plain_failover"
 NAME = "localhost"

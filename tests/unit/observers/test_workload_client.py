@@ -18,7 +18,7 @@ from shared.workload import client
 from shared.workload.client import KEYS, Lane, Result, Workload, keys
 from shared.workload.completeness import unread
 from shared.workload.history import Request, parse, violations
-from tests.integration.servers import Authority
+from tests.authority import Authority
 from tests.tls_services import context_of, serving
 
 NAME = "localhost"

@@ -11,7 +11,7 @@ from ansible_collections.egi.secrets.plugins.module_utils.common import json_fil
 from ansible_collections.egi.secrets.plugins.module_utils.common.clocks import DAY, HOUR
 from ansible_collections.egi.secrets.plugins.module_utils.programs.backup import audit
 from tests.failing_reads import losses
-from tests.inventories import ROOT
+from tests.project_files import ROOT
 from tests.unit.module_utils.programs.backup.receiver import BEGIN, GB, MB, YEAR
 
 

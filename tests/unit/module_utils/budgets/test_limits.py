@@ -1,4 +1,4 @@
-"""Which audit files are deleted first, which settings are refused, and how the status reports a failed job."""
+"""Which audit files are deleted first, and how the status reports a failed job."""
 
 import time
 from pathlib import Path
@@ -7,10 +7,7 @@ import pytest
 
 from ansible_collections.egi.secrets.plugins.module_utils.budgets.audit_log import Rotated, to_delete
 from ansible_collections.egi.secrets.plugins.module_utils.programs.backup import audit
-from ansible_collections.egi.secrets.plugins.plugin_utils.users import budgets
-from tests.status_parts import limit_findings
-
-SETTINGS = {"person": 100, "vo": "500", "hourly": 1, "reserve": 1, "audit": 1, "interval": 15, "exceptions": {"vos/a": 1}}
+from tests.node_reports import limit_findings
 
 
 @pytest.mark.parametrize(
@@ -26,25 +23,6 @@ def test_a_long_flood_does_not_make_backups_fail(tmp_path):
         sent = {f"audit.log-early-20260101-{int(time.time()) - 20_000 + start + each}": "digest" for each in range(3000)}
         audit.remember(tmp_path, "a", sent, 60, audit.Now(time.time(), 0))
     assert len(audit.problems(tmp_path, {"a": 60})["a"]["missing"]) == 1000
-
-
-@pytest.mark.parametrize(
-    ("wrong", "expected"),
-    [
-        ({"person": "1G"}, "without a unit"),
-        ({"reserve": 0}, "above 0"),
-        ({"interval": 3600}, "from 1 to 300"),
-        ({"exceptions": ["vos/a"]}, "not a mapping"),
-        ({"exceptions": {"vos/a": None}}, "vos/a is None"),
-        *(
-            ({"exceptions": {each: 1}}, "users/<subject>")
-            for each in ("a@egi.eu", "secrets/vos/a", "vos/a/", "users/a\u200b")
-        ),
-    ],
-)
-def test_a_wrong_setting_gives_one_message(wrong, expected):
-    (message,) = budgets.problems(SETTINGS | wrong)
-    assert expected in message
 
 
 def test_a_failed_job_is_reported_but_a_node_without_the_job_is_not():

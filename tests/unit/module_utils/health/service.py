@@ -11,8 +11,8 @@ from ansible_collections.egi.secrets.plugins.module_utils.node.peers import Peer
 from ansible_collections.egi.secrets.plugins.module_utils.programs.heartbeat import main as heartbeat
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.service_status import service_status
 from ansible_collections.egi.secrets.plugins.plugin_utils.status.report import with_reports
-from tests.unit.plugin_utils.status import test_report as healthy
-from tests.unit.plugin_utils.status.test_report import NODES, NOW
+from tests import node_reports as healthy
+from tests.node_reports import NODES, NOW
 
 FIRST, SECOND, LAST = NODES  # the first is active
 HEALTHY_PEER = Peer(sealed=False, clock=(0.2, 0.5))

@@ -13,7 +13,7 @@ from ansible_collections.egi.secrets.plugins.module_utils.health import alerts, 
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import program_imports
 from ansible_collections.egi.secrets.plugins.plugin_utils.status.screen import screen
 from shared.heartbeats import receiving
-from tests.inventories import ROOT
+from tests.project_files import ROOT
 from tests.unit.module_utils.health import service
 from tests.unit.module_utils.health.cases import CASES, on_node
 from tests.unit.module_utils.health.service import FIRST, LAST, NODES, NOW, SECOND, Heartbeats

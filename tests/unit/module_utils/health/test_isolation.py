@@ -18,7 +18,7 @@ from ansible_collections.egi.secrets.plugins.module_utils.programs.node_check.ma
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import part_reports
 from ansible_collections.egi.secrets.plugins.plugin_utils.status.report import status_of
 from ansible_collections.egi.secrets.plugins.plugin_utils.status.screen import screen
-from tests.inventories import ROOT
+from tests.project_files import ROOT
 from tests.status_parts import status_with
 from tests.unit.module_utils.health import service
 from tests.unit.module_utils.health.cases import CASES, on_node

@@ -8,7 +8,7 @@ import pytest
 from ansible_collections.egi.secrets.plugins.module_utils.health import local
 from ansible_collections.egi.secrets.plugins.module_utils.node import deployed
 from ansible_collections.egi.secrets.plugins.module_utils.node.peers import Peer
-from tests.inventories import ROOT
+from tests.project_files import ROOT
 from tests.unit.module_utils.health import service
 from tests.unit.module_utils.health.service import FIRST, LAST, NODES, NOW, SECOND
 

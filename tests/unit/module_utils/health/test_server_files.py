@@ -3,8 +3,7 @@
 import pytest
 
 from tests.messages import Mentions
-from tests.status_parts import evaluated
-from tests.unit.plugin_utils.status.test_report import state
+from tests.node_reports import evaluated, state
 
 
 def findings(**changes):

@@ -9,7 +9,7 @@ import pytest
 
 from ansible_collections.egi.secrets.plugins.module_utils.node import listeners
 from ansible_collections.egi.secrets.plugins.module_utils.node.listeners import Listener
-from tests.integration.servers import Authority
+from tests.authority import Authority
 from tests.tls_services import context_of
 
 

@@ -12,7 +12,7 @@ from cryptography.hazmat.primitives.asymmetric import rsa
 
 from ansible_collections.egi.secrets.plugins.module_utils.errors import PemError
 from ansible_collections.egi.secrets.plugins.module_utils.node import pem
-from tests.integration.servers import Authority
+from tests.authority import Authority
 from tests.system_programs import need
 
 Saved = Callable[[str, str], bytes]

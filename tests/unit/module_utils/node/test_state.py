@@ -9,7 +9,7 @@ import pytest
 from ansible_collections.egi.secrets.plugins.module_utils.node import certificates, damage, listeners, nft, state
 from ansible_collections.egi.secrets.plugins.module_utils.node.listeners import Listener, ListenerState
 from ansible_collections.egi.secrets.plugins.module_utils.node.state import Node
-from tests.integration.servers import Authority
+from tests.authority import Authority
 from tests.messages import Mentions
 
 METRICS = """\

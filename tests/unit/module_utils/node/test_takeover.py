@@ -8,10 +8,7 @@ import pytest
 from ansible_collections.egi.secrets.plugins.module_utils.node import missing_key, takeover
 from ansible_collections.egi.secrets.plugins.module_utils.node.takeover import Standby
 from ansible_collections.egi.secrets.plugins.module_utils.node.takeover_record import AUDIT_VALID, Position, Record
-from ansible_collections.egi.secrets.plugins.module_utils.raft import BEHIND, Peer
-from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.rolling_nodes import rolling_nodes
-from ansible_collections.egi.secrets.plugins.plugin_utils.cluster import rolling
-from ansible_collections.egi.secrets.plugins.plugin_utils.cluster.health import AutopilotState
+from ansible_collections.egi.secrets.plugins.module_utils.raft import BEHIND
 
 SAMPLE = Path(__file__).parents[3] / "samples/takeover/standbys.json"
 FAR = {"behind": BEHIND + 1}
@@ -37,26 +34,6 @@ def test_if_standbys_cannot_take_over_only_they_may_be_stopped(cause):
 def test_step_down_needs_a_ready_standby_and_none_that_would_fail_if_elected(cause):
     assert node_names(takeover.step_down_obstacles([Standby("a", **cause), Standby("b")])) == ([] if cause == FAR else ["a"])
     assert node_names(takeover.step_down_obstacles([Standby("a", **cause)])) == ["a"]
-
-
-@pytest.mark.parametrize(("other", "stopped", "tolerance"), [(2, "a", 1), (0, "a", 0), (2, "c", 0)])
-def test_standbys_with_a_missing_key_count_as_healthy_only_for_a_repair(other, stopped, tolerance):
-    raft = AutopilotState(0, {name: Peer(name, healthy=name == "c") for name in "abc"})
-
-    assert raft.for_repair([Standby("a", missing_key=2), Standby("b", missing_key=other)], stopped).tolerance == tolerance
-
-
-def test_a_node_that_missed_a_key_rotation_is_restarted_first():
-    state = {"server": None, "versions": {"running": "2.7.2"}, "filesystems": {}}
-    common = {"vault_version": "2.7.2", "rolling_restart_takeover": {"missed_rotation": ["id-b"], "repairs": ["id-b"]}}
-    hosts = [
-        {"inventory_hostname": name, "vault_node_id": f"id-{name}", "vault_server_state": state | {"restart_pending": why}}
-        for name, why in (("a", ["x changed"]), ("b", []), ("c", []))
-    ]
-
-    plan = rolling.plan(rolling_nodes(host | common for host in hosts))
-
-    assert plan == ["1. b: it has missed a rotation of the encryption key", "2. a: x changed"]
 
 
 def test_stored_record_is_read_and_its_audit_entry_expires():

@@ -19,7 +19,7 @@ from ansible_collections.egi.secrets.plugins.plugin_utils.cluster.releases impor
     architecture_of,
     obtain,
 )
-from tests.integration.servers import Authority
+from tests.authority import Authority
 from tests.pgp_homes import PgpHome
 from tests.tls_services import context_of, serving
 

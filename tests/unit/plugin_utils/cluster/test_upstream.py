@@ -7,8 +7,8 @@ from pathlib import Path
 import pytest
 
 from shared import mirror
+from tests.authority import Authority
 from tests.integration.plugins import run_plugin
-from tests.integration.servers import Authority
 from tests.system_programs import need
 from tests.tls_services import context_of, serving
 

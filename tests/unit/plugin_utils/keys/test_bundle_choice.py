@@ -15,8 +15,8 @@ from ansible_collections.egi.secrets.plugins.plugin_utils.api.transport import N
 from ansible_collections.egi.secrets.plugins.plugin_utils.keys import bundle as bundles
 from ansible_collections.egi.secrets.plugins.plugin_utils.keys import initialise
 from ansible_collections.egi.secrets.plugins.plugin_utils.keys.shares import Holder, Pending, RecordedAttempt, Retired
+from tests.authority import Authority
 from tests.failing_reads import losses
-from tests.integration.servers import Authority
 from tests.unit.plugin_utils.keys.test_abandoned_data import ids
 from tests.unit.plugin_utils.keys.test_bundle import make
 from tests.unit.plugin_utils.keys.test_initialise import PLAN, node

@@ -18,29 +18,22 @@ from ansible_collections.egi.secrets.plugins.plugin_utils.keys.bundle import Roo
 from ansible_collections.egi.secrets.plugins.plugin_utils.status.report import ServiceFacts, Status, status_of
 from ansible_collections.egi.secrets.plugins.plugin_utils.status.screen import WIDTH, clock, duration, screen
 from tests.messages import Mentions
+from tests.node_reports import (
+    BACKUPS,
+    NAMES,
+    NODES,
+    NOW,
+    REPORT,
+    SEALED,
+    STOPPED,
+    expiring_in,
+    server,
+    state,
+    tls,
+)
 
-NOW = 1_800_000_000.0
-NODES = ("vault-iisas", "vault-infn", "vault-ifca")
-SEALED = {"health": {"initialized": True, "sealed": True}, "leader": None, "autopilot": None}
-STOPPED = {"running": False, "process": None, "server": None, "ports": {"8200": None, "8201": None}}
 BARE = {**STOPPED, "has_raft_data": False}
 REVOKED = RootToken("alice", "F" * 40, "", revoked_at="2026-11-01T00:00:00Z")
-
-
-def tls(*days: float | None, ca: float = 3000.0, trust: tuple[str, ...] = ("a",), **errors: str) -> dict[str, Any]:
-    """TLS state of a node. For each port from 8200: days until its certificate expires; None if it does not respond."""
-    listeners = [
-        {"port": port, "certificate": None, "errors": {"": "Connection refused"}}
-        if each is None
-        else {"port": port, "certificate": expiring_in(each), "errors": errors}
-        for port, each in enumerate(days, 8200)
-    ]
-    return {
-        "file": expiring_in(150),
-        "listeners": listeners,
-        "trust": [{**expiring_in(ca), "sha256": each, "subject": f"CN={each}"} for each in trust],
-        "authorities": ["a"],
-    }
 
 
 def test_hosts_that_wait_for_updates_or_a_reboot_are_noted() -> None:
@@ -59,42 +52,6 @@ def test_an_intermediate_certificate_that_expires_first_is_reported() -> None:
     file = {**expiring_in(300.0), **{key: expiring_in(3.0)[key] for key in ("not_after", "not_after_seconds")}}
     state = {"running": True, "time": NOW, "tls": {**tls(300.0), "file": file}}
     assert "expires on in 3.0 days" in str(certificate_findings("vault-infn", state)[0])
-
-
-def expiring_in(days: float) -> dict[str, Any]:
-    times = {"not_after": f"in {days} days", "not_after_seconds": NOW + days * 86_400, "lifetime_seconds": 365 * 86_400}
-    return {"sha256": f"ends-{days}", **times}
-
-
-def server(
-    *, active: bool = False, leader: str | None = "https://vault-iisas:8200", applied: int | None = 42
-) -> dict[str, Any]:
-    """The report of an unsealed node."""
-    autopilot = {"healthy": True, "failure_tolerance": 1, "nodes": dict.fromkeys(NODES, True)}
-    return {
-        "health": {"initialized": True, "sealed": False, "cluster_id": "c"},
-        "leader": {"is_self": active, "leader_address": leader},
-        "autopilot": autopilot if active else None,
-        "applied_index": applied,
-    }
-
-
-def state(*, active: bool = False) -> dict[str, Any]:
-    return {
-        "time": NOW,
-        "running": True,
-        "starts_at_boot": True,
-        "firewall_correct": True,
-        "process": {"pid": 7, "started": NOW - 7200},
-        "versions": {"running": "2.7.2", "current": "2.7.2", "installed": ["2.7.2"]},
-        "restart_pending": [],
-        "reload_pending": [],
-        "server": server(active=active),
-        "ports": {"8200": {"pid": 7, "command": "bao"}, "8201": {"pid": 7, "command": "bao"}},
-        "tls": tls(100, 200),
-        "filesystems": {"/var/lib/openbao": {"free_percent": 60.0}},
-        "audit": {"/var/log/openbao/audit.log": {"modified": NOW - 3, "open": True}},
-    }
 
 
 def hosts() -> list[dict[str, Any]]:
@@ -251,30 +208,8 @@ def test_a_cluster_of_two_is_reported() -> None:
     assert finding.what == Mentions("2 members", "Add a site")
 
 
-REPORT: dict[str, Any] = {
-    "observer": "infn",
-    "age": 1.5,
-    "cluster_time": NOW,
-    "sites": {
-        site: {"address": "", "hold": None, "names": {"vault.example": {"serving": True, "why": "", "for": 60}}}
-        for site in ("iisas", "infn", "ifca")
-    },
-    "names": {
-        "vault.example": {
-            "candidates": ["infn", "ifca"],
-            "at": "infn",
-            "servers": {"192.0.2.1": {"at": "infn", "error": ""}, "192.0.2.2": {"at": "infn", "error": ""}},
-        }
-    },
-    "alarms": [],
-}
 CLOCKS = {"vault-iisas": (0.0, 0.01), "vault-infn": (0.1, 0.01), "vault-ifca": (-0.02, 0.01)}
-NAMES = ("vault.example",)
 REPORTS = [REPORT | {"observer": site} for site in ("infn", "iisas", "ifca")]
-STORED = {"name": "a", "verified": True, "received": NOW - 1500, "sender": "vault-infn", "problem": ""}
-NO_BACKUPS = {"now": NOW, "interval": 3600, "installed": 0, "backups": [], "sent": {}, "members": ["vault-infn"]}
-NO_BACKUPS |= {"unreadable": [], "low_room": {}, "operator_keys": [], "limits": {}}
-BACKUPS = {"vault-ifca": NO_BACKUPS | {"installed": NOW - 1e6, "backups": [STORED]}}
 HEALTHY = ServiceFacts(CLOCKS, checkers=REPORTS, backups=BACKUPS, lock="", names=NAMES)
 
 

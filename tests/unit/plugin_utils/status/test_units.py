@@ -14,8 +14,8 @@ from ansible_collections.egi.secrets.plugins.module_utils.products import PRODUC
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import notifications, units_status
 from ansible_collections.egi.secrets.plugins.plugin_utils.status.report import Status, with_reports
 from tests.inventories import ROOT, Inventory
-from tests.status_parts import evaluated
-from tests.unit.plugin_utils.status.test_report import NODES, NOW, SEALED, server, state, status_with_facts
+from tests.node_reports import NODES, NOW, SEALED, evaluated, server, state
+from tests.unit.plugin_utils.status.test_report import status_with_facts
 
 FAILED = {"unit": "secrets-budgets.service", "state": "failed", "reason": "No node is active", "ago": 20.0}
 DOWN = {"unreachable": True, "msg": "No route"}

@@ -1,6 +1,6 @@
 """Reports of secrets-users-path. tests/integration/programs/test_users_path.py makes them with a real server."""
 
-from tests.unit.plugin_utils.status.test_report import NODES, NOW
+from tests.node_reports import NODES, NOW
 
 FAILURE = {"cause": "unreachable", "detail": "Connection refused", "paths": ["jwt", "oidc"]}
 

@@ -8,8 +8,8 @@ import yaml
 from ansible_collections.egi.secrets.plugins.module_utils.common.clocks import DAY, HOUR
 from ansible_collections.egi.secrets.plugins.module_utils.node_api.settings import Receiver, Settings
 from ansible_collections.egi.secrets.plugins.module_utils.programs.backup import history, receive, retention, storage
-from tests.inventories import ROOT
-from tests.status_parts import backup_findings
+from tests.node_reports import backup_findings
+from tests.project_files import ROOT
 
 BEGIN, YEAR, MB, GB = 1_800_000_000, 365 * DAY, 10**6, 10**9
 MEMBERS = "abc"

@@ -29,7 +29,7 @@ from ansible_collections.egi.secrets.plugins.module_utils.programs.backup import
 from ansible_collections.egi.secrets.plugins.module_utils.snapshots import snapshots
 from tests.failing_reads import losses
 from tests.messages import Mentions
-from tests.status_parts import backup_findings
+from tests.node_reports import backup_findings
 from tests.unit.module_utils.programs.backup.receiver import BEGIN, GB, settings_of
 
 SIZE = 1000

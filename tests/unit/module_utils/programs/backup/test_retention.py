@@ -7,7 +7,7 @@ import pytest
 
 from ansible_collections.egi.secrets.plugins.module_utils.common.clocks import DAY, HOUR, Elapsed
 from ansible_collections.egi.secrets.plugins.module_utils.programs.backup import history, storage
-from tests.inventories import ROOT
+from tests.project_files import ROOT
 from tests.unit.module_utils.programs.backup.receiver import GB, MB, YEAR, Host
 
 

@@ -28,7 +28,7 @@ from cryptography.hazmat.primitives import hashes, serialization
 from cryptography.hazmat.primitives.asymmetric import ec
 from cryptography.x509.oid import NameOID
 
-from tests.integration.servers import SIGNS
+from tests.authority import SIGNS
 
 # Timeout in seconds for everything that must succeed. It is generous, because the machine may be busy.
 GENEROUS_TIMEOUT = 60.0

@@ -6,7 +6,7 @@ import pytest
 
 from ansible_collections.egi.secrets.plugins.module_utils.node.tls_rollback import Pair
 from ansible_collections.egi.secrets.plugins.module_utils.programs.renewal.check import missing_names, problem
-from tests.integration.servers import Authority
+from tests.authority import Authority
 from tests.system_programs import need
 
 

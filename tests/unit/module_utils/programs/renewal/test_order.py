@@ -7,7 +7,7 @@ import pytest
 
 from ansible_collections.egi.secrets.plugins.module_utils.node import tls_rollback
 from ansible_collections.egi.secrets.plugins.module_utils.programs.renewal import order
-from tests.unit.plugin_utils.tls.test_validate import NOW, ROOT
+from tests.issuers import NOW, ROOT
 
 DAY = 86_400
 
