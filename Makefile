@@ -80,7 +80,7 @@ PYTEST := pytest --quiet --numprocesses $(WORKERS) --dist loadfile --no-loadscop
 
 .PHONY: test check ansible-lint
 test: export VAULT_TEST_BINARY := $(CACHE)/openbao/bao
-test: $(CACHE)/openbao/bao  ## run the linters, the type checker, and the unit and integration tests; needs no root
+test: $(CACHE)/openbao/bao $(CACHE)/tests-3.11/ready  ## run the linters, the type checker, and the unit and integration tests; needs no root
 	@unset MAKEFLAGS  # some tests run make
 	echo "Running the linters, the type checker, the integration tests, and then the unit tests"
 	$(PYTEST) -p tests.summary -r fE tests/test_lint.py tests/integration tests/unit
@@ -91,8 +91,8 @@ ansible-lint: $(VENV)/ready  ## lint the roles and playbooks, which `make test` 
 	ansible-lint --offline -q
 
 .PHONY: test-programs test-on-hosts test-image
-test-programs: $(addprefix $(CACHE)/,packages monitoring sshd seaweedfs vault actionlint)  ## install the system programs without which `make test` skips some tests; needs sudo
-	@command -v micromamba > /dev/null || echo "Install micromamba to get vault, weed and actionlint too." >&2
+test-programs: $(addprefix $(CACHE)/,packages monitoring sshd seaweedfs vault actionlint python-3.11)  ## install the system programs without which `make test` skips some tests; needs sudo
+	@command -v micromamba > /dev/null || echo "Install micromamba to get vault, weed, actionlint and Python 3.11 too." >&2
 test-image: $(CACHE)/packages
 	@build=playbooks/lab/files/build-host-image
 	image=$(CACHE)/lab/bookworm-$$($$build --recipe).tar
@@ -121,7 +121,7 @@ FULL_SCENARIOS := membership upgrade+failover site-down access auto-unseal keys 
 SEQUENCES := tests/integration/cluster/test_sequences.py
 FULL_KILLS := site upgrade-cluster rekey replace-site restore-cluster recover-quorum
 FULL_PARTS := $(addprefix kill-,$(FULL_KILLS)) $(FULL_SCENARIOS) integration mutations sequences test minimal-debian keycloak simulation
-FULL_NEEDS := $(HOSTS_NEED) test-programs $(CACHE)/openbao/bao $(CACHE)/acme $(CACHE)/browser-packages $(CACHE)/tang-packages $(CACHE)/python-3.9 $(CACHE)/python-3.11 $(CACHE)/postgresql $(CACHE)/opentofu
+FULL_NEEDS := $(HOSTS_NEED) test-programs $(CACHE)/openbao/bao $(CACHE)/acme $(CACHE)/browser-packages $(CACHE)/tang-packages $(CACHE)/python-3.9 $(CACHE)/tests-3.9/ready $(CACHE)/postgresql $(CACHE)/opentofu
 PARTS ?= $(FULL_PARTS)
 export PART
 LANES ?= 2
@@ -189,6 +189,7 @@ requirements: $(VENV)/ready  ## update the pinned versions and hashes of all req
 	$$top --output-file $(requirements) .config/requirements.in
 	$$top --no-annotate --constraint $(requirements) --output-file demo/requirements.txt demo/requirements.in
 	$$top --no-annotate --output-file .ci/requirements-importer.txt .ci/requirements-importer.in
+	$${top/$(PYTHON_VERSION)/3.9.2} --no-annotate --output-file .config/requirements-oldest.txt .config/requirements-oldest.in
 	for role in dyndns_server user_dns fedcloud_client; do  # for hosts with the Python of Debian 12 or later
 	  (cd roles/$$role/files && $$pin --python-version 3.11 --output-file requirements.txt requirements.in)
 	done
@@ -270,7 +271,7 @@ $(CACHE)/vault-%:
 $(CACHE)/actionlint: | $(CACHE)/vault
 	@if command -v micromamba > /dev/null; then micromamba create --yes --quiet --prefix $@ --channel conda-forge actionlint; fi
 
-# The oldest Pythons of `fedcloud secret` and of the hosts, for the tests of its installation and of the Dynamic DNS for users.
+# The oldest Pythons of `fedcloud secret` and of the hosts.
 $(CACHE)/python-%: | $(CACHE)/actionlint
 	@if command -v micromamba > /dev/null; then micromamba create --yes --quiet --prefix $@ --channel conda-forge python=$*; fi
 
@@ -311,12 +312,15 @@ $(CACHE)/acme $(CACHE)/sshd: | $(CACHE)/monitoring
 define CREATE_ENVIRONMENT
 .ci/require python $(PYTHON)
 .ci/require venv $(PYTHON)
+$(call INSTALL_ENVIRONMENT,$(PYTHON))
+endef
+define INSTALL_ENVIRONMENT
 mkdir -p $(CACHE)
 exec 9> $(CACHE)/$(notdir $(@D)).lock
 flock --nonblock 9 || { flock 9; [[ ! -e $@ ]] || exit 0; }
 echo "Installing the packages of $< into $(patsubst $(CURDIR)/%,%,$(@D))" >&2
 rm -rf $(@D)
-$(PYTHON) -m venv $(@D) >&2
+$1 -m venv $(@D) >&2
 pip="$(@D)/bin/python -m pip --quiet --quiet --disable-pip-version-check"
 $$pip install --no-deps --no-compile --only-binary :all: --require-hashes --requirement $<
 endef
@@ -326,6 +330,13 @@ $(CACHE)/demo/ready: demo/requirements.txt
 $(CACHE)/importer/ready: .ci/requirements-importer.txt
 $(CACHE)/demo/ready $(CACHE)/importer/ready:
 	@$(CREATE_ENVIRONMENT)
+	touch $@
+
+# For the unit tests with an older Python, which are skipped where that Python is not installed.
+$(CACHE)/tests-%/ready: .config/requirements-oldest.txt | $(VENV)/ready
+	@python=$$(command -v $(CACHE)/python-$*/bin/python || echo python$*)
+	"$$python" -c 'import ensurepip' 2> /dev/null || exit 0
+	$(call INSTALL_ENVIRONMENT,"$$python")
 	touch $@
 
 $(VENV)/ready: $(requirements) molecule/lab_names.py

@@ -5,9 +5,9 @@ import signal
 import socketserver
 import ssl
 import sys
+from importlib.util import find_spec
 from pathlib import Path
 
-from ansible.plugins.loader import init_plugin_loader
 from hypothesis import HealthCheck, settings
 
 REPOSITORY = Path(__file__).resolve().parents[1]
@@ -20,7 +20,10 @@ os.environ.pop("OIDC_AGENT_ACCOUNT", None)
 os.environ["PATH"] += ":/usr/sbin:/sbin"
 # A shell's background job ignores SIGINT. The programs that tests interrupt would inherit that.
 signal.signal(signal.SIGINT, signal.default_int_handler)
-init_plugin_loader([str(REPOSITORY / "collections")])
+if find_spec("ansible"):  # integration/test_oldest_pythons.py runs some tests without it
+    from ansible.plugins.loader import init_plugin_loader
+
+    init_plugin_loader([str(REPOSITORY / "collections")])
 
 # Hypothesis uses the same examples in every run, and does not fail a test because the machine is slow.
 settings.register_profile(
@@ -31,7 +34,7 @@ settings.load_profile("project")
 
 def _report_unless_disconnected(server, request, address, report=socketserver.BaseServer.handle_error):
     """Clients may drop their connections to a mock. Its thread would print that between two tests, uncaptured."""
-    if not isinstance(sys.exception(), ConnectionError | ssl.SSLEOFError):
+    if not isinstance(sys.exc_info()[1], (ConnectionError, ssl.SSLEOFError)):
         report(server, request, address)
 
 

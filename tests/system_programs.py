@@ -54,6 +54,12 @@ def need(program: str) -> Path:
     return Path(cached or shutil.which(program) or _missing(f"the program {program}"))
 
 
+def need_python(version: str) -> Path:
+    """Return an older Python, in the environment that make creates for the unit tests."""
+    environment = CACHE / f"tests-{version}"
+    return environment / "bin/python" if (environment / "ready").exists() else _missing(f"Python {version}")
+
+
 def need_user_namespaces() -> None:
     """Skip the test without user namespaces. Ubuntu 24.04 and most containers deny them to unprivileged users."""
     probe = [str(need("unshare")), "--user", "--map-root-user", "--mount", "--net", "true"]

@@ -5,8 +5,11 @@ import ssl
 import threading
 from collections.abc import Iterator
 from contextlib import contextmanager
+from typing import TypeVar
 
 from tests.authority import Authority
+
+Server = TypeVar("Server", bound=http.server.HTTPServer)
 
 
 def context_of(authority: Authority, name: str) -> ssl.SSLContext:
@@ -17,7 +20,7 @@ def context_of(authority: Authority, name: str) -> ssl.SSLContext:
 
 
 @contextmanager
-def serving[Server: http.server.HTTPServer](server: Server) -> Iterator[Server]:
+def serving(server: Server) -> Iterator[Server]:
     """Run a server in a background thread."""
     with server:
         thread = threading.Thread(target=server.serve_forever, kwargs={"poll_interval": 0.02})

@@ -110,7 +110,7 @@ def test_another_users_file_in_a_shared_directory_is_refused(file):
 
 def test_a_hard_linked_file_is_updated_only_after_a_complete_download(file):
     link = file.with_name("link")
-    link.hardlink_to(file)
+    os.link(file, link)
     with pytest.raises(ProblemError), destination(str(file)) as opened:
         opened.write(b"half")
         raise ProblemError
@@ -178,7 +178,7 @@ def test_a_signal_leaves_no_mix_of_old_and_new_content(file, number):
 
 
 def test_file_with_a_hard_link_is_unchanged_if_the_new_content_does_not_fit(file):
-    file.with_name("link").hardlink_to(file)
+    os.link(file, file.with_name("link"))
     limits = resource.getrlimit(resource.RLIMIT_FSIZE)
     resource.setrlimit(resource.RLIMIT_FSIZE, (1 << 24, limits[1]))
     try:

@@ -61,7 +61,7 @@ def parser(request, monkeypatch):
 @pytest.mark.usefixtures("parser")
 @pytest.mark.parametrize("encoding", ["utf-8", "utf-8-sig", "utf-16"])
 def test_settings_that_windows_has_saved_are_read(config, encoding):
-    config.write_text(f"# mine\n\nvault_role: ''\nvault_endpoint: '{OTHER}' # é\nmytoken: null\n", encoding, newline="\r\n")
+    config.write_text(f"# mine\r\n\r\nvault_role: ''\r\nvault_endpoint: '{OTHER}' # é\r\nmytoken: null\r\n", encoding)
     assert (addresses.service_url(), settings.places_of("mytoken")) == (OTHER, {})
 
 

@@ -5,12 +5,9 @@ import json
 import time
 from types import SimpleNamespace
 
-from ansible_collections.egi.secrets.plugins.filter.hosts import with_report
 from ansible_collections.egi.secrets.plugins.module_utils.health import local
 from ansible_collections.egi.secrets.plugins.module_utils.node.peers import Peer
 from ansible_collections.egi.secrets.plugins.module_utils.programs.heartbeat import main as heartbeat
-from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.service_status import service_status
-from ansible_collections.egi.secrets.plugins.plugin_utils.status.report import with_reports
 from tests import node_reports as healthy
 from tests.node_reports import NODES, NOW
 
@@ -46,6 +43,11 @@ def facts(node, *, peers=(), nodes=NODES, **changes):
 
 def status(changes, nodes=NODES, peers=(), variables=(), *, mutes=(), unreachable_ports=()):
     """Return the status for node → the arguments of `parts`."""
+    # The controller's code is imported here, because the tests of the heartbeat also run with the hosts' Python.
+    from ansible_collections.egi.secrets.plugins.filter.hosts import with_report  # noqa: PLC0415
+    from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.service_status import service_status  # noqa: PLC0415
+    from ansible_collections.egi.secrets.plugins.plugin_utils.status.report import with_reports  # noqa: PLC0415
+
     hosts = [
         with_report(
             {

@@ -463,7 +463,7 @@ def eventually(condition: Callable[[], bool]) -> None:
         time.sleep(0.01)
 
 
-def with_growing_timeouts[Result](ask: Callable[[float], Result], expected: Result) -> Result:
+def with_growing_timeouts(ask: Callable[[float], object], expected: object) -> object:
     """Call `ask` with growing timeouts until it returns the expected result, because the machine may be busy.
 
     Args:
