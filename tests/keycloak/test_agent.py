@@ -138,7 +138,7 @@ def test_playbook_logs_in_with_only_the_agent_and_again_after_a_revocation(shell
         "vault_connect_address": "127.0.0.{{ groups['vault'].index(inventory_hostname) + 1 }}",  # only the first runs
     }
     (shell.home / "variables.json").write_text(json.dumps(variables))
-    profile = page.block("export OIDC_AGENT_ACCOUNT")
+    profile = page.block("export OIDC_AGENT_ACCOUNT", {"~/ansible": sys.prefix})
     ansible = f"LC_ALL=C.UTF-8 {Path(sys.executable).with_name('ansible-playbook')} -vvv -i inventories/lab"
     play = f"{profile}\ncd {REPOSITORY}\n{ansible} -e @$HOME/variables.json egi.secrets.operate.show_drift 2>&1"
     shell.type(profile)

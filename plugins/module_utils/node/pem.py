@@ -41,7 +41,8 @@ def certificates_in(file: str | Path, variable: str) -> str:
         return certificates(Path(file).read_bytes())
     except OSError as error:
         raise PemError(
-            f"{variable} ({Path(file).absolute()}) cannot be read ({error.strerror}). Correct the variable."
+            f"{variable} ({Path(file).absolute()}) cannot be read ({error.strerror}). "
+            "Save the certificates there as a readable PEM file, or set the variable to another file."
         ) from None
     except PemError as error:
         raise PemError(f"{variable} ({file}) {error}") from None

@@ -33,6 +33,7 @@ def keyring():
     ("recipe", "programs"),
     [
         (README.block("-m venv", RELEASE), ["python3.15", "pip", "ansible-galaxy", "pip"]),
+        (Page("docs/upgrading.md").block("-m venv"), ["python3.15", "mv", "python3.15"]),
         (Page("docs/upgrading.md").block("ansible-galaxy", RELEASE), ["pip", "ansible-galaxy", "pip"]),
         (Page("docs/runbooks/pull-request.md").block("git switch main"), ["git", "git", "ansible-playbook"]),
         (Page("docs/runbooks/identity-changes.md").block("secret logout"), ["fedcloud"] * 5 + ["rm"]),
@@ -46,6 +47,7 @@ def keyring():
     ],
     ids=[
         "install",
+        "new-python",
         "upgrade",
         "apply",
         "new-account",
