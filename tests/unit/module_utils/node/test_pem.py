@@ -89,6 +89,11 @@ def test_message_contains_variable_and_path(tmp_path: Path) -> None:
             pem.certificates_in(tmp_path / name, "some_ca_file")
 
 
+def test_the_remedy_for_a_missing_file_also_fits_a_variable_that_has_its_default(tmp_path: Path) -> None:
+    with pytest.raises(PemError, match="Save the certificates there"):
+        pem.certificates_in(tmp_path / "tls/ca.crt", "some_ca_file")
+
+
 def test_private_key_in_a_certificate_file_is_refused_and_not_quoted(two: tuple[str, str], key: str) -> None:
     message = refusal(pem.certificates, (two[0] + key).encode())
     assert "contains a private key" in message
