@@ -83,7 +83,7 @@ test: export VAULT_TEST_BINARY := $(CACHE)/openbao/bao
 test: $(CACHE)/openbao/bao $(CACHE)/tests-3.11/ready  ## run the linters, the type checker, and the unit and integration tests; needs no root
 	@unset MAKEFLAGS  # some tests run make
 	echo "Running the linters, the type checker, the integration tests, and then the unit tests"
-	$(PYTEST) -p tests.summary -r fE tests/test_lint.py tests/integration tests/unit
+	$(PYTEST) -p testkit.skip_summary -r fE tests/test_lint.py tests/integration tests/unit
 check: $(VENV)/ready  ## run all linters, type checks and unit tests
 	@MAKEFLAGS= $(PYTEST) tests/test_lint.py tests/integration/test_monitoring.py::test_alerts_fire_when_they_should tests/unit
 	$(MAKE) ansible-lint
@@ -136,7 +136,7 @@ test-full: $(FULL_NEEDS)  ## run all parts that have not passed with these files
 test-results: $(VENV)/ready  ## print the result and the minutes of each part of test-full
 	@python .ci/parts.py --results $(FULL_PARTS)
 test-part: export VAULT_TEST_BINARY := $(CACHE)/openbao/bao
-test-part: export PYTEST_ADDOPTS := -p shared.no_skips
+test-part: export PYTEST_ADDOPTS := -p testkit.no_skips
 test-part: $(FULL_NEEDS)  ## run one part of test-full in this checkout; a skipped test fails: make test-part PART=dns
 	@[[ " $(FULL_PARTS) " == *" $${PART:-?} "* ]] || { echo "PART must be one of: $(FULL_PARTS)" >&2; exit 2; }
 	case $$PART in
@@ -342,7 +342,7 @@ $(CACHE)/tests-%/ready: .config/requirements-oldest.txt | $(VENV)/ready
 $(VENV)/ready: $(requirements) molecule/lab_names.py
 	@$(CREATE_ENVIRONMENT)
 	$$pip check
-	# As an editable install does: scripts can import the packages bench, tests and shared (molecule/shared).
+	# As an editable install does: scripts can import the packages bench and testkit.
 	# lab_names resolves the names of the lab's hosts.
 	printf '%s\n' $(CURDIR) $(CURDIR)/molecule 'import lab_names' > "$$(echo $(VENV)/lib/python3*/site-packages)/checkout.pth"
 	touch $@

@@ -27,4 +27,5 @@ build_ignore:
   - pyproject.toml
   - requirements.txt
   - requirements.yml
+  - testkit
   - tests

@@ -21,7 +21,16 @@ from pathlib import Path
 
 CHECKOUT = Path(__file__).resolve().parents[1]
 # Scenarios read nothing below these paths, except the files in READ_BY_SCENARIOS.
-NOT_FOR_SCENARIOS = ("docs/", "tests/", ".github/", "README.md", "CHANGELOG.md", "CONTRIBUTING.md")
+NOT_FOR_SCENARIOS = (
+    "docs/",
+    "tests/",
+    "testkit/local/",
+    "testkit/unit/",
+    ".github/",
+    "README.md",
+    "CHANGELOG.md",
+    "CONTRIBUTING.md",
+)
 READ_BY_SCENARIOS = (
     "docs/acme.md",
     "docs/audit.md",
@@ -52,10 +61,7 @@ READ_BY_SCENARIOS = (
     "docs/teams.md",
     "docs/user-dns.md",
     "docs/vm-secrets.md",
-    "tests/clones.py",
-    "tests/odd_keys.py",
     "tests/samples/",
-    "tests/server/versions.py",
 )
 FIRST_SUBNET = 21  # the third octet in 10.213.x; `make test-on-hosts` uses 20
 CLEAN_UP_SECONDS = 180  # for an interrupted part to remove its hosts
@@ -98,7 +104,7 @@ def files_of(tree: Path) -> list[str]:
 def is_input(file: str, part: str) -> bool:
     """Return whether a file can affect the result of a part. Unknown files are assumed to affect it."""
     folders = file.split("/")
-    is_scenario_test = folders[0] == "molecule" and folders[1] != "shared" and "tests" in folders
+    is_scenario_test = folders[0] == "molecule" and "tests" in folders
     if part in ("test", "minimal-debian", "mutations"):
         return True
     if part in ("integration", "keycloak", "sequences", "simulation"):

@@ -6,7 +6,8 @@ from contextlib import contextmanager, suppress
 from ansible_collections.egi.secrets.plugins.module_utils.errors import SecretsError
 from ansible_collections.egi.secrets.plugins.plugin_utils.api.server import Server
 from ansible_collections.egi.secrets.plugins.plugin_utils.api.transport import Node, Secret
-from shared.lab import Lab, wait_for
+from testkit.lab.hosts import Lab
+from testkit.waiting import wait_for
 
 PORT = 8300
 _HOME = "/var/lib/bare"

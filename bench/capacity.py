@@ -19,9 +19,10 @@ sys.path.insert(0, str(Path(__file__).parents[1] / "collections"))
 from ansible_collections.egi.secrets.plugins.plugin_utils.api.server import Server
 from bench.bare_cluster import PORT, add_syslog, bare_cluster, client
 from bench.rounds import Run, alternate, summary
-from shared.lab import PROJECT, Lab
-from shared.personas import Personas
-from shared.sign_in import claims_of
+from testkit.lab.hosts import Lab
+from testkit.lab.personas import Personas
+from testkit.lab.sign_in import claims_of
+from testkit.paths import ROOT
 
 CONNECTIONS = 16
 PLAIN = "bench-plain"  # the name of a policy without templates, and of a role that has only this policy
@@ -34,7 +35,7 @@ def load(lab: Lab, node: str, port: int, tokens: Mapping[str, str], seconds: int
     with tempfile.NamedTemporaryFile("w", dir=lab.state) as users:
         users.writelines(f"{subject} {token}\n" for subject, token in tokens.items())
         users.flush()
-        options = ["-t1", f"-c{CONNECTIONS}", f"-d{seconds}", "--timeout=30", f"-s{PROJECT}/bench/capacity.lua"]
+        options = ["-t1", f"-c{CONNECTIONS}", f"-d{seconds}", "--timeout=30", f"-s{ROOT}/bench/capacity.lua"]
         command = ["wrk", *options, f"https://{lab.addresses[node]}:{port}", "--", users.name]
         row: Row = json.loads(subprocess.run(command, capture_output=True, text=True, check=True).stdout.splitlines()[-1])
     errors = row.pop("errors")
@@ -151,8 +152,8 @@ def main() -> None:
         rows += compare(cases, {}, options.rounds)
         note_footprint(len(many))
     assert lab.active() == active, "another node has become active"
-    (PROJECT / "bench/results").mkdir(exist_ok=True)
-    (PROJECT / "bench/results/capacity.json").write_text(json.dumps(rows, indent=1))
+    (ROOT / "bench/results").mkdir(exist_ok=True)
+    (ROOT / "bench/results/capacity.json").write_text(json.dumps(rows, indent=1))
 
 
 if __name__ == "__main__":

@@ -18,9 +18,9 @@ from pathlib import Path
 
 from bench.client_users import Client, User, install, install_release
 from bench.rounds import Run, alternate
-from bench.service import PROJECT, Service, declaration, service
-from shared.history import LAST_RELEASE
-from tests.integration.broken_network import link, silent
+from bench.service import PROJECT, BareServer, declaration, service
+from testkit.old_release import LAST_RELEASE
+from testkit.stand_ins.broken_network import link, silent
 
 SECRETS = {f"folder{number % 30}/secret{number}": {"password": f"bench {number}"} for number in range(300)}
 LARGE = {f"key{number}": base64.b64encode(os.urandom(1400)).decode() for number in range(450)}  # 850 kB
@@ -39,7 +39,7 @@ Clients = Mapping[str, Client]
 Table = dict[str, dict[str, float]]  # row → column → figure
 
 
-def port_of(server: Service) -> int:
+def port_of(server: BareServer) -> int:
     """Return the port that has no delay."""
     return int(server.url.rpartition(":")[2])
 
@@ -49,7 +49,7 @@ def medians(cases: Mapping[str, Callable[[], Run]], rounds: int, figure: str) ->
     return {name: statistics.median(run[figure] for run in runs) for name, runs in alternate(cases, rounds).items()}
 
 
-def after_large_import(server: Service, client: Client) -> User:
+def after_large_import(server: BareServer, client: Client) -> User:
     """Return a user whose undo journal has the lines that an import of JOURNAL_SECRETS secrets leaves."""
     user = User(server, port_of(server), port_of(server), undo=True)
     user.run([*client.secret, "put", "app", "password=first"])
@@ -66,7 +66,7 @@ def rotate(user: User, client: Client) -> Run:
     return user.run([*client.secret, "put", "app", f"password={os.urandom(8).hex()}"])
 
 
-def cpu_times(server: Service, clients: Clients, rounds: int) -> Table:
+def cpu_times(server: BareServer, clients: Clients, rounds: int) -> Table:
     """Return the CPU time of single commands in ms, and that of programs to compare them with."""
     port, bao = port_of(server), os.environ["VAULT_TEST_BINARY"]
     user, with_undo = User(server, port, port), User(server, port, port, undo=True)
@@ -104,7 +104,7 @@ def cpu_times(server: Service, clients: Clients, rounds: int) -> Table:
     return table
 
 
-def single_secret(server: Service, clients: Clients, round_trip: float, rounds: int) -> Table:
+def single_secret(server: BareServer, clients: Clients, round_trip: float, rounds: int) -> Table:
     """Return the seconds of commands for one secret, with a fallback node."""
     with link(port_of(server), round_trip) as slow, silent() as dead:
         user, cut_off = User(server, slow.port, slow.port), User(server, dead, slow.port)
@@ -122,7 +122,7 @@ def single_secret(server: Service, clients: Clients, round_trip: float, rounds: 
         }
 
 
-def run_command(server: Service, clients: Clients, round_trip: float, rounds: int) -> Table:
+def run_command(server: BareServer, clients: Clients, round_trip: float, rounds: int) -> Table:
     """Return the seconds of `run` with one secret and with ten, with a fallback node, and the factor between them."""
     with link(port_of(server), round_trip) as slow:
         user, paths = User(server, slow.port, slow.port), [f"app{number}" for number in range(10)]
@@ -137,7 +137,7 @@ def run_command(server: Service, clients: Clients, round_trip: float, rounds: in
     return {"one secret": one, "ten secrets": ten, "ten divided by one": {name: ten[name] / one[name] for name in clients}}
 
 
-def run_jobs(server: Service, round_trip: float, client: Client, setup: str, jobs: list[str]) -> dict[str, float]:
+def run_jobs(server: BareServer, round_trip: float, client: Client, setup: str, jobs: list[str]) -> dict[str, float]:
     """Run jobs one after another as a new user, and return the round trips for each secret."""
     is_full = SETUPS[setup]
     with link(port_of(server), round_trip) as slow:
@@ -151,7 +151,7 @@ def run_jobs(server: Service, round_trip: float, client: Client, setup: str, job
         }
 
 
-def folders(server: Service, clients: Clients, round_trip: float) -> Table:
+def folders(server: BareServer, clients: Clients, round_trip: float) -> Table:
     """Return the round trips for each secret of the commands for a folder."""
     run = partial(run_jobs, server, round_trip)
     table = {row: {"checkout": took} for setup in SETUPS for row, took in run(clients["checkout"], setup, [*JOBS]).items()}

@@ -16,7 +16,7 @@ import click
 import yaml
 
 from bench.rounds import Run
-from bench.service import PROJECT, Service
+from bench.service import PROJECT, BareServer
 
 
 class Client(NamedTuple):
@@ -58,7 +58,7 @@ class User:
         undo: whether the user has a cached token. A command then fails unless it can save its undo copies.
     """
 
-    def __init__(self, server: Service, port: int, fallback: int = 0, *, undo: bool = False) -> None:
+    def __init__(self, server: BareServer, port: int, fallback: int = 0, *, undo: bool = False) -> None:
         self.server, self.home = server, Path(tempfile.mkdtemp(dir=server.directory))
         subject, url = f"{os.urandom(8).hex()}@egi.eu", f"https://localhost:{port}"
         self.folder = f"secrets/users/{subject}"

@@ -20,7 +20,7 @@ from typing import Any
 import yaml
 
 from bench.logins import measure_logins
-from bench.service import POLICIES, Service, declaration, service
+from bench.service import POLICIES, BareServer, declaration, service
 
 PROJECT = Path(__file__).resolve().parents[1]
 SIZES = (10, 100, 1000)
@@ -65,7 +65,7 @@ class Playbooks:
         vos: number of declared VOs.
     """
 
-    def __init__(self, one: Service, vos: int) -> None:
+    def __init__(self, one: BareServer, vos: int) -> None:
         self.one = one
         self.declared = declaration(one, vos)
         members = {

@@ -29,10 +29,11 @@ from pathlib import Path
 
 from bench.node_clients import NodeClients, Served
 from bench.plot import strips
-from shared.faults import Faults
-from shared.lab import Lab, wait_for
-from shared.rounds import HEADER, NAMES, Round, Stage
-from shared.watch import AS_THE_CHECKER
+from testkit.lab.faults import Faults
+from testkit.lab.hosts import Lab
+from testkit.lab.observers import AS_THE_CHECKER
+from testkit.lab.rounds import HEADER, NAMES, Round, Stage
+from testkit.waiting import wait_for
 
 PROJECT = Path(__file__).resolve().parents[1]
 CRON = 60.0

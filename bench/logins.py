@@ -3,7 +3,7 @@
 import time
 from typing import Any
 
-from bench.service import Service, declaration, service
+from bench.service import BareServer, declaration, service
 
 PEOPLE = 100
 TTL = 60  # seconds
@@ -27,7 +27,7 @@ def measure_logins(logins: int) -> list[dict[str, Any]]:
     return rows
 
 
-def _log_in(server: Service, logins: int) -> float:
+def _log_in(server: BareServer, logins: int) -> float:
     client = server.configured.client()
     tokens = [server.configured.provider.token(f"{number:064x}@egi.eu") for number in range(PEOPLE)]
     start = time.monotonic()
@@ -37,7 +37,7 @@ def _log_in(server: Service, logins: int) -> float:
     return time.monotonic() - start
 
 
-def _wait_until_expired(server: Service) -> float:
+def _wait_until_expired(server: BareServer) -> float:
     client, start = server.configured.client(), time.monotonic()
     while client.names(LEASES):
         assert time.monotonic() - start < 20 * TTL, "logins do not expire"
@@ -45,7 +45,7 @@ def _wait_until_expired(server: Service) -> float:
     return time.monotonic() - start
 
 
-def _note(server: Service, rows: list[dict[str, Any]], moment: str, seconds: float) -> None:
+def _note(server: BareServer, rows: list[dict[str, Any]], moment: str, seconds: float) -> None:
     client, (database, log) = server.configured.client(), server.stored()
     row = {
         "moment": moment,

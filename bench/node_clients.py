@@ -8,9 +8,9 @@ from dataclasses import dataclass
 
 import yaml
 
-from shared.checkin import Checkin
-from shared.lab import Lab
-from shared.user_vm import Account
+from testkit.lab.checkin import Checkin
+from testkit.lab.hosts import Lab
+from testkit.lab.user_vm import Account
 
 VM = "vm"
 SECRET = "bench/db"  # noqa: S105 - a path

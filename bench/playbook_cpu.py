@@ -13,9 +13,11 @@ from functools import partial
 from pathlib import Path
 
 from bench.rounds import alternate, spread, summary
-from shared import history
-from shared.checkin import Checkin
-from shared.lab import PROJECT, Lab, Run, wait_for
+from testkit import old_release
+from testkit.lab.checkin import Checkin
+from testkit.lab.hosts import Lab, Run
+from testkit.paths import ROOT
+from testkit.waiting import wait_for
 
 _SSHD = "$(systemctl show --property MainPID --value ssh)"
 
@@ -66,13 +68,13 @@ def run(checkout: Path, playbook: str, hosts: Sequence[str], options: Mapping[st
 def compare(measure: Callable[[Path], Mapping[str, float]], commit: str, rounds: int, file: str) -> None:
     """Measure this checkout and a commit in turns. Print the ratio, and write all figures to `file` in bench/results."""
     with tempfile.TemporaryDirectory() as folder:
-        other = history.unpack(commit, Path(folder) / commit)
+        other = old_release.unpack(commit, Path(folder) / commit)
         for name in (".lab", ".cache"):
-            (other / name).symlink_to(PROJECT / name)
-        runs = alternate({"this": partial(measure, PROJECT), "other": partial(measure, other)}, rounds)
+            (other / name).symlink_to(ROOT / name)
+        runs = alternate({"this": partial(measure, ROOT), "other": partial(measure, other)}, rounds)
     ratio = spread([new["total"] / old["total"] for new, old in zip(runs["this"], runs["other"], strict=True)])
     print(f"this checkout / {commit}: {ratio}")
-    results = PROJECT / "bench/results"
+    results = ROOT / "bench/results"
     results.mkdir(exist_ok=True)
     figures = {name: summary(each) for name, each in runs.items()} | {"ratio": ratio}
     (results / file).write_text(json.dumps(figures, indent=1) + "\n")

@@ -19,8 +19,8 @@ from concurrent.futures import ThreadPoolExecutor
 from dataclasses import asdict, dataclass
 from pathlib import Path
 
-from shared.lab import Lab
-from shared.personas import Personas
+from testkit.lab.hosts import Lab
+from testkit.lab.personas import Personas
 
 PROJECT = Path(__file__).resolve().parents[1]
 BACKUPS = "/var/backups/secrets"

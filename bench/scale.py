@@ -31,10 +31,11 @@ from ansible_collections.egi.secrets.plugins.plugin_utils.api.api import Api
 from ansible_collections.egi.secrets.plugins.plugin_utils.api.nodes import active_node
 from ansible_collections.egi.secrets.plugins.plugin_utils.api.server import Server
 from ansible_collections.egi.secrets.plugins.plugin_utils.api.transport import Secret
-from tests.authority import Authority
-from tests.integration.configured import Configured, declared
-from tests.integration.plugins import run_plugin
-from tests.integration.servers import LOOPBACK, Cluster, server_binary, wait_for
+from testkit.authority import Authority
+from testkit.local.configured import Configured, declared
+from testkit.local.plugins import run_plugin
+from testkit.local.servers import LOOPBACK, Cluster, server_binary
+from testkit.waiting import wait_for
 
 SECRETS = 10  # of each user
 PATIENCE = 900.0  # seconds
@@ -52,7 +53,7 @@ class Cost:
     memory_mb: float
 
 
-class Service:
+class MeasuredCluster:
     """A configured cluster with three voters, and the operations to measure."""
 
     def __init__(self, cluster: Cluster) -> None:
@@ -188,7 +189,7 @@ def measure(users: int, operation: str, run: Callable[[], None]) -> Cost:
     return cost
 
 
-def measure_all(service: Service, users: int) -> Iterator[Cost]:
+def measure_all(service: MeasuredCluster, users: int) -> Iterator[Cost]:
     """Measure each operation once."""
     yield measure(users, "Backup: download", service.back_up)
     yield measure(users, f"Backup: verification of {service.snapshot.stat().st_size / 1e6:.1f} MB", service.verify)
@@ -211,7 +212,7 @@ def main() -> None:
     with tempfile.TemporaryDirectory(prefix="bench-", dir="/var/tmp") as directory:  # /tmp can be in memory
         cluster = Cluster(Path(directory), ["n1", "n2", "n3"], Authority(Path(directory)))
         try:
-            service = Service(cluster)
+            service = MeasuredCluster(cluster)
             for filled, users in pairwise([0, *sizes]):
                 service.fill(range(filled, users))
                 costs += measure_all(service, users)

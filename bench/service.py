@@ -16,9 +16,9 @@ from ansible.plugins.loader import init_plugin_loader  # noqa: E402
 init_plugin_loader([str(PROJECT / "collections")])  # makes ansible_collections.egi.secrets importable
 os.environ.setdefault("VAULT_TEST_BINARY", str(PROJECT / ".cache" / "openbao" / "bao"))
 
-from tests.authority import Authority  # noqa: E402
-from tests.integration.configured import Configured, declared  # noqa: E402
-from tests.integration.servers import LOOPBACK, Cluster, free_ports  # noqa: E402
+from testkit.authority import Authority  # noqa: E402
+from testkit.local.configured import Configured, declared  # noqa: E402
+from testkit.local.servers import LOOPBACK, Cluster, free_ports  # noqa: E402
 
 POLICIES = PROJECT / "files" / "policies"
 # Settings that the lab's servers have and the tests' servers do not. The second listener is reached as localhost, because
@@ -51,7 +51,7 @@ telemetry {{
 
 
 @dataclass
-class Service:
+class BareServer:
     """An unsealed server without configuration.
 
     Attributes:
@@ -90,7 +90,7 @@ class Service:
 
 
 @contextmanager
-def service() -> Iterator[Service]:
+def service() -> Iterator[BareServer]:
     """Start a server. Stop it and delete its files afterwards."""
     directory = Path(tempfile.mkdtemp(prefix="bench-"))
     authority = Authority(directory)
@@ -107,13 +107,13 @@ def service() -> Iterator[Service]:
             )
         )
     try:
-        yield Service(Configured.start(cluster, POLICIES), directory, f"https://localhost:{port}", audits[0])
+        yield BareServer(Configured.start(cluster, POLICIES), directory, f"https://localhost:{port}", audits[0])
     finally:
         cluster.stop()
         shutil.rmtree(directory)
 
 
-def declaration(server: Service, vos: int) -> dict[str, Any]:
+def declaration(server: BareServer, vos: int) -> dict[str, Any]:
     """Return the tests' declaration with this number of VOs. Members of every tenth VO can only read."""
     many = [_vo(number) for number in range(vos)]
     return declared(

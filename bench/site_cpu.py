@@ -8,8 +8,8 @@ import argparse
 from pathlib import Path
 
 from bench import playbook_cpu
-from shared.history import LAST_RELEASE
-from shared.lab import Lab
+from testkit.lab.hosts import Lab
+from testkit.old_release import LAST_RELEASE
 
 HOSTS = (*Lab.nodes, "ns-iisas", "ns-ifca", "dyndns-iisas")
 

@@ -17,7 +17,7 @@ from pathlib import Path
 
 os.environ |= {"LAB_NAME": "bench", "LAB_SUBNET": "10.213.30", "LAB_HOSTS": "vault"}
 
-from shared.lab import Lab, Run
+from testkit.lab.hosts import Lab, Run
 
 PROJECT = Path(__file__).resolve().parents[1]
 AUTOPILOT_SECONDS = 10.0  # server_stabilization_time: a new member must be stable for this time before it votes

@@ -15,8 +15,9 @@ from pathlib import Path
 
 import yaml
 
-from shared.checkin import Checkin
-from shared.lab import PROJECT, Lab
+from testkit.lab.checkin import Checkin
+from testkit.lab.hosts import Lab
+from testkit.paths import ROOT
 
 STATUS = "operate/show_status.yml"
 # Commands that cut a host off, and connect it again. Its server keeps running, so it needs no shares afterwards.
@@ -31,7 +32,7 @@ FAULTS = {
 
 def ping_playbook() -> str:
     """Return a playbook that pings the hosts that show_status reads, over new connections."""
-    first_play = yaml.safe_load((PROJECT / "playbooks" / STATUS).read_text())[0]
+    first_play = yaml.safe_load((ROOT / "playbooks" / STATUS).read_text())[0]
     play = {key: first_play[key] for key in ("hosts", "gather_facts", "become")}
     return json.dumps([play | {"vars": {"ansible_control_path": "none"}, "tasks": [{"ansible.builtin.ping": None}]}])
 
@@ -75,8 +76,8 @@ def main() -> None:
                     figures[f"{name}, {'with' if login else 'without'} a login"] = took
     for name, took in figures.items():
         print(f"{name:40}{took:6.1f} s{took / figures['ping']:6.1f} x ping")
-    (PROJECT / "bench/results").mkdir(exist_ok=True)
-    (PROJECT / "bench/results/status.json").write_text(json.dumps(figures, indent=1) + "\n")
+    (ROOT / "bench/results").mkdir(exist_ok=True)
+    (ROOT / "bench/results/status.json").write_text(json.dumps(figures, indent=1) + "\n")
 
 
 if __name__ == "__main__":

@@ -1,7 +1,7 @@
 """Measure how long users cannot write when the active node steps down, as it does in a drain and in a rolling restart.
 
 Needs a running lab (`make lab`). LAB_NAME and LAB_SUBNET select another one. Programs on the users' VM write ten times a
-second through each node (shared.workload). The pause of a step-down is the longest time without an acknowledged write, at
+second through each node (testkit.lab.load). The pause of a step-down is the longest time without an acknowledged write, at
 the node where that time is longest. Checks the history, and writes bench/results/step_down.json.
 
 The sites have delay and loss between them, unless --no-delay is given. The results contain the measured round trips.
@@ -12,10 +12,11 @@ import json
 import statistics
 import time
 
-from shared.checkin import Checkin
-from shared.lab import PROJECT, Lab
-from shared.load import Load
-from shared.workload.history import figures
+from testkit.lab.checkin import Checkin
+from testkit.lab.hosts import Lab
+from testkit.lab.load import Load
+from testkit.lab.request_history import figures
+from testkit.paths import ROOT
 
 BEFORE = 1  # seconds that are measured before a step-down, so that the last write before it is included
 AFTER = 15  # seconds; a node that has stepped down does not become active again for 10 s
@@ -53,7 +54,7 @@ def main() -> None:
     print(f"pauses in s: {', '.join(f'{pause:.2f}' for pause in pauses)}")
     print(f"median {median:.2f} s, worst {max(pauses):.2f} s")
     print(f"without a step-down {baseline:.2f} s; the median is {median / baseline:.1f} times as long")
-    results = PROJECT / "bench/results"
+    results = ROOT / "bench/results"
     results.mkdir(exist_ok=True)
     measured = {"pauses": pauses, "baseline": baseline, "round_trips_ms": round_trips}
     (results / "step_down.json").write_text(json.dumps(measured, indent=1) + "\n")

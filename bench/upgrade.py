@@ -1,7 +1,7 @@
 """Measure the effects of a rolling restart of all nodes on users, and its duration.
 
 Needs a running lab (`make lab-full`). LAB_NAME and LAB_SUBNET select another one. Programs on the users' VM write and read
-through each node and the generic name (shared.workload), while egi.secrets.operate.upgrade_cluster changes the log level
+through each node and the generic name (testkit.lab.load), while egi.secrets.operate.upgrade_cluster changes the log level
 of all nodes with two operators' keyrings. Prints for each run the longest time without an acknowledged write, failed
 requests without and with a retry, and the duration without the waits for the TTL. Checks the history. A last run without
 load shows how much of the time is due to the load on this machine. Writes bench/results/upgrade.json.
@@ -18,10 +18,10 @@ from contextlib import nullcontext
 from dataclasses import asdict, dataclass
 from pathlib import Path
 
-from shared.checkin import Checkin
-from shared.lab import Lab
-from shared.load import Load
-from shared.workload.history import Figures
+from testkit.lab.checkin import Checkin
+from testkit.lab.hosts import Lab
+from testkit.lab.load import Load
+from testkit.lab.request_history import Figures
 
 PROJECT = Path(__file__).resolve().parents[1]
 WAITED = re.compile(r"Waiting (\d+) s: resolvers")

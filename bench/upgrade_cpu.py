@@ -9,9 +9,9 @@ from functools import partial
 from pathlib import Path
 
 from bench import playbook_cpu
-from shared.history import LAST_RELEASE
-from shared.lab import Lab
-from shared.upgrades import log_level
+from testkit.lab.hosts import Lab
+from testkit.lab.upgrades import log_level
+from testkit.old_release import LAST_RELEASE
 
 
 def measure(checkout: Path, *, names: bool) -> dict[str, float]:

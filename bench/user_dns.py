@@ -20,9 +20,10 @@ from ipaddress import IPv4Address
 import dns.message
 import dns.query
 
-from shared.lab import PROJECT, Lab
-from shared.rounds import HEADER, Stage
-from shared.user_dns import DOMAIN, HOST, URL, connect, django
+from testkit.lab.hosts import Lab
+from testkit.lab.rounds import HEADER, Stage
+from testkit.lab.user_dns import DOMAIN, HOST, URL, connect, django
+from testkit.paths import ROOT
 
 CREATE = """
 from django.contrib.auth.hashers import make_password
@@ -112,8 +113,8 @@ def main() -> None:
         django(lab, REMOVE)
         lab.ssh(HOST, "user-dns repair --remove-unknown; systemctl start user-dns-repair.timer")
     print(json.dumps(figures, indent=1))
-    (PROJECT / "bench/results").mkdir(exist_ok=True)
-    (PROJECT / "bench/results/user-dns.json").write_text(json.dumps(figures, indent=1) + "\n")
+    (ROOT / "bench/results").mkdir(exist_ok=True)
+    (ROOT / "bench/results/user-dns.json").write_text(json.dumps(figures, indent=1) + "\n")
 
 
 if __name__ == "__main__":

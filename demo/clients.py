@@ -5,7 +5,7 @@ import sys
 from pathlib import Path
 
 from demo.places import ENV, HOME, ROOT, STATE
-from tests.integration.checkin import PORTAL, Checkin
+from testkit.stand_ins.checkin import PORTAL, Checkin
 
 MEMBER = ["urn:mace:egi.eu:group:vo.access.egi.eu:role=member#aai.egi.eu"]
 ADA, BEN = "ada@egi.eu", "ben@egi.eu"

@@ -11,12 +11,13 @@ from ansible_collections.egi.secrets.plugins.module_utils.errors import NodeErro
 from ansible_collections.egi.secrets.plugins.plugin_utils.api.server import Server as Client
 from ansible_collections.egi.secrets.plugins.plugin_utils.api.transport import Secret
 from demo.places import ROOT
-from tests.authority import Authority
-from tests.integration.checkin import Checkin
-from tests.integration.configured import OPERATOR, Configured
-from tests.integration.servers import LOOPBACK, Cluster, Server, wait_for
-from tests.server import binaries
-from tests.server.versions import TESTED
+from testkit.authority import Authority
+from testkit.local import binaries
+from testkit.local.configured import OPERATOR, Configured
+from testkit.local.servers import LOOPBACK, Cluster, Server
+from testkit.server_versions import TESTED
+from testkit.stand_ins.checkin import Checkin
+from testkit.waiting import wait_for
 
 NODES = ["vault-iisas", "vault-infn", "vault-ifca"]
 PATIENCE = 120  # seconds
@@ -35,7 +36,7 @@ def address_of(server: Server) -> str:
     return f"https://localhost:{server.port}"
 
 
-class Service:
+class DemoCluster:
     """Three servers, with their files in the working directory. The key share and the root token are only in memory."""
 
     def __init__(self, authority: Authority, binary: Path) -> None:

@@ -11,10 +11,10 @@ import time
 from ansible_collections.egi.secrets.plugins.plugin_utils.cluster.releases import ReleaseError
 from demo import clients
 from demo.places import ENV, HOME, PORTS, STATE, USAGE
-from demo.service import Service, address_of, obtain_server
-from tests.authority import Authority
-from tests.integration.checkin import checkin
-from tests.integration.servers import free_ports
+from demo.service import DemoCluster, address_of, obtain_server
+from testkit.authority import Authority
+from testkit.local.servers import free_ports
+from testkit.stand_ins.checkin import checkin
 
 LIFETIME = 23 * 3600  # seconds; the certificates last a day
 HOW_TO_USE = """\
@@ -62,7 +62,7 @@ def new_locker(command: str) -> str:
     return done.stdout.strip()
 
 
-def use(service: Service) -> None:
+def use(service: DemoCluster) -> None:
     """Show the main features: store a secret, pass it on in a locker, and read it after killing the active node."""
     password = secrets.token_hex(6)
     print("3. Ada stores a secret")
@@ -99,7 +99,7 @@ def main() -> None:
     (checkin_port,) = free_ports(1)
     with checkin(authority, checkin_port) as provider:
         print(f"1. Start three OpenBao {version} servers on loopback, and a stand-in for Check-in")
-        service = Service(authority, binary)
+        service = DemoCluster(authority, binary)
         print("2. Configure them with the role and the policies of production")
         service.configure(provider)
         addresses = [address_of(server) for server in service.servers]

@@ -5,7 +5,7 @@ import argparse
 import sys
 from pathlib import Path
 
-from shared.matrix import read_matrix
+from testkit.access_matrix import read_matrix
 
 ROOT = Path(__file__).resolve().parent.parent
 PAGE = ROOT / "docs/access.md"

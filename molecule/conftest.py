@@ -4,8 +4,8 @@ import os
 
 import pytest
 
-from shared.checkin import Checkin
-from shared.lab import Lab
+from testkit.lab.checkin import Checkin
+from testkit.lab.hosts import Lab
 
 # The order in which scenarios and test files run when they share hosts, as in the scenario `short`.
 ORDER = {"cluster": 1, "test_00_hand_over.py": 2, "test_00_deploy.py": 3, "access": 4, "failover": 5, "short": 6, "site": 7}

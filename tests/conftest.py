@@ -8,6 +8,7 @@ import sys
 from importlib.util import find_spec
 from pathlib import Path
 
+import pytest
 from hypothesis import HealthCheck, settings
 
 REPOSITORY = Path(__file__).resolve().parents[1]
@@ -24,6 +25,9 @@ if find_spec("ansible"):  # integration/test_oldest_pythons.py runs some tests w
     from ansible.plugins.loader import init_plugin_loader
 
     init_plugin_loader([str(REPOSITORY / "collections")])
+
+# A failed assertion in these helpers shows its values, as in a test.
+pytest.register_assert_rewrite("testkit.local", "testkit.unit")
 
 # Hypothesis uses the same examples in every run, and does not fail a test because the machine is slow.
 settings.register_profile(

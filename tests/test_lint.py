@@ -8,10 +8,10 @@ from pathlib import Path
 
 import pytest
 
-from tests.project_files import project_files
-from tests.system_programs import need
+from testkit.paths import ROOT
+from testkit.project_files import project_files
+from testkit.system_programs import need
 
-ROOT = Path(__file__).resolve().parents[1]
 PYTHON = (ROOT / ".python-version").read_text().strip()
 PLUGINS = "collections/ansible_collections/egi/secrets/plugins"
 CHECKS = {

@@ -10,7 +10,8 @@ from itertools import groupby
 
 from bench.features import commands, inputs, playbooks, routes
 from bench.features.stopwatch import RESULTS, SCALES, Stopwatch
-from shared.lab import PROJECT, Lab
+from testkit.lab.hosts import Lab
+from testkit.paths import ROOT
 
 CORE = (
     inputs.fill,
@@ -47,7 +48,7 @@ def table(medians: dict[str, dict[int, float]]) -> str:
 def _baseline(feature: str) -> str:
     if feature.startswith(("GET ", "POST ", "sign-in")):
         return "GET /style.css"
-    is_playbook = (PROJECT / "playbooks/operate" / f"{feature.partition(',')[0]}.yml").exists()
+    is_playbook = (ROOT / "playbooks/operate" / f"{feature.partition(',')[0]}.yml").exists()
     return playbooks.BASELINE if is_playbook or feature == playbooks.BASELINE else commands.BASELINE
 
 

@@ -3,14 +3,14 @@
 import json
 
 from bench.features.stopwatch import Stopwatch
-from shared.lab import PROJECT
-from shared.user_dns import DOMAIN
-from shared.user_dns import HOST as USER_DNS
-from shared.user_vm import Account
+from testkit.lab.user_dns import DOMAIN
+from testkit.lab.user_dns import HOST as USER_DNS
+from testkit.lab.user_vm import Account
+from testkit.paths import ROOT
 
 BASELINE = "baseline: one request in Python"
 ROUNDS = 3
-TEAM_INVENTORY = ("-i", str(PROJECT / "molecule/teams/inventory/teams.yml"))
+TEAM_INVENTORY = ("-i", str(ROOT / "molecule/teams/inventory/teams.yml"))
 TEAM_FILE_MB = 13  # in the small input
 TEAM_PASSWORDS = 6  # the same
 
@@ -90,7 +90,7 @@ def users(watch: Stopwatch) -> None:
     """Time ada's commands on her VM. She has logged in with a device code, so undo is on."""
     lab, ada = watch.lab, Account(watch.lab, "vm")
     for script in ("delivery/run-with-secrets", "probes/check_secrets"):
-        path = PROJECT / "files" / script
+        path = ROOT / "files" / script
         lab.ssh("vm", f"install -m 0755 /dev/stdin /usr/local/bin/{path.name}", stdin=path.read_text())
     for _ in range(ROUNDS):
         done = ada.try_device_login("fedcloud secret login", "ada")
@@ -117,7 +117,7 @@ def auto_unseal(watch: Stopwatch) -> None:
 def teams(watch: Stopwatch) -> None:
     """Declare a team, time the commands of its members and hosts, and remove a host's program."""
     lab = watch.lab
-    lab.podman("cp", str(PROJECT / ".cache/openbao/bao"), f"{lab.resource}-vm:/usr/local/bin/bao")
+    lab.podman("cp", str(ROOT / ".cache/openbao/bao"), f"{lab.resource}-vm:/usr/local/bin/bao")
     lab.ssh("vm", "apt-get update && apt-get install --yes --no-install-recommends pass gnupg")
     for playbook in ("deploy/config.yml", "deploy/teams.yml"):
         watch.prepare(playbook, *TEAM_INVENTORY, "-e", json.dumps({"team_host_certificates": []}))

@@ -6,9 +6,9 @@ import secrets
 from bench.capacity import log_in
 from bench.features.stopwatch import Stopwatch
 from bench.user_dns import CREATE, REMOVE
-from shared.personas import Personas
-from shared.user_dns import DOMAIN, HOST, django
-from shared.user_vm import Account
+from testkit.lab.personas import Personas
+from testkit.lab.user_dns import DOMAIN, HOST, django
+from testkit.lab.user_vm import Account
 
 # isort: split
 from ansible_collections.egi.secrets.plugins.plugin_utils.api.transport import Secret

@@ -7,8 +7,9 @@ from pathlib import Path
 from bench.features import inputs
 from bench.features.stopwatch import Stopwatch
 from bench.status import ping_playbook
-from shared.lab import wait_for, with_hosts_file
-from shared.user_dns import HOST as USER_DNS
+from testkit.lab.hosts import with_hosts_file
+from testkit.lab.user_dns import HOST as USER_DNS
+from testkit.waiting import wait_for
 
 BASELINE = "baseline: Ansible's ping"
 

@@ -8,9 +8,9 @@ import requests
 
 from bench.features.inputs import OWN_HOSTS
 from bench.features.stopwatch import Stopwatch
-from shared.csr import request_for
-from shared.sign_in import Form
-from shared.user_dns import DOMAIN, URL, User, connect
+from testkit.csr import request_for
+from testkit.lab.sign_in import Form
+from testkit.lab.user_dns import DOMAIN, URL, User, connect
 
 ROUNDS = 5
 NAME = f"timed.{DOMAIN}"

@@ -8,10 +8,11 @@ from collections.abc import Iterator, Mapping
 from contextlib import contextmanager
 from pathlib import Path
 
-from shared.checkin import Checkin
-from shared.lab import PROJECT, Lab, Run
+from testkit.lab.checkin import Checkin
+from testkit.lab.hosts import Lab, Run
+from testkit.paths import ROOT
 
-RESULTS = PROJECT / "bench/results"
+RESULTS = ROOT / "bench/results"
 SCALES = (1, 10)  # the small and the large input
 # Defines `timed NAME COMMAND…` in bash. It measures on the host, so that SSH does not count.
 _TIMED = """

@@ -2,9 +2,9 @@
 
 import pytest
 
-from shared.checkin import Checkin
-from shared.lab import Lab
-from shared.personas import Personas
+from testkit.lab.checkin import Checkin
+from testkit.lab.hosts import Lab
+from testkit.lab.personas import Personas
 
 
 @pytest.fixture(scope="module")

@@ -1,6 +1,6 @@
 ---
 # Kills operators' playbooks (make test-full). The next runs must complete the work, and leave no secret on a disk.
-# Each playbook has a walk in shared/kills.py or shared/recovery_kills.py. First comes its chain: each run is killed after
+# Each playbook has a walk in testkit/kills/. First comes its chain: each run is killed after
 # its first change in a task that was not killed before. Then come single kills, each from an untouched state.
 # Results: artefacts/kills-<walk>.json.
 #

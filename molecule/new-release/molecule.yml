@@ -1,6 +1,6 @@
 ---
 # The last release creates its own lab and deploys the service. Today's playbooks upgrade it, with that release's inventory.
-# Needs the history of the repository. shared/history.py names the commit, and OLD_RELEASE=<commit> selects another one.
+# Needs the history of the repository. testkit/old_release.py names the commit, and OLD_RELEASE=<commit> selects another one.
 # Its version must be lower than today's, and the tests follow only the newest upgrade steps of the changelog.
 ansible:
   env:

@@ -3,13 +3,13 @@ from pathlib import Path
 
 import pytest
 
-from tests.authority import Authority
-from tests.integration.ceremony import OPERATORS, Ceremony
-from tests.integration.copies import Original, leave_n2_behind, start_with_n1_active
-from tests.integration.manual.terminal import SHELL
-from tests.integration.servers import Cluster
-from tests.pgp_homes import PgpHome
-from tests.system_programs import need
+from testkit.authority import Authority
+from testkit.local.cluster.ceremony import OPERATORS, Ceremony
+from testkit.local.cluster.copies import Original, leave_n2_behind, start_with_n1_active
+from testkit.local.recipes.shells import SHELL
+from testkit.local.servers import Cluster
+from testkit.pgp_homes import PgpHome
+from testkit.system_programs import need
 
 
 @pytest.fixture(scope="session")

@@ -1,199 +1,46 @@
 """Permissions on one server with the configuration of the lab."""
 
 import json
-import os
 import subprocess
 import sys
 import time
-from collections.abc import Callable, Iterator
-from contextlib import contextmanager
-from dataclasses import dataclass
 from pathlib import Path
 from textwrap import indent
 from typing import Any
 
 import pytest
 from ansible.parsing.vault import VaultLib, VaultSecret
-from ansible.template import trust_as_template
 from cryptography.hazmat.primitives.asymmetric import rsa
 
 from ansible_collections.egi.secrets.plugins.module_utils.errors import RefusedError
 from ansible_collections.egi.secrets.plugins.plugin_utils.api import server as requests
 from ansible_collections.egi.secrets.plugins.plugin_utils.api.transport import Transport
-from shared.matrix import read_matrix
-from tests.authority import Authority
-from tests.integration.checkin import CLIENT, PORTAL, SERVICE_SUBJECT, WITH_ENTITLEMENTS, Checkin, checkin
-from tests.integration.configured import OPERATOR, Configured
-from tests.integration.plugins import REPOSITORY, run_plugin
-from tests.integration.servers import LOOPBACK, Cluster, free_ports
-from tests.inventories import Inventory
-from tests.system_programs import need
+from testkit.local.configured import OPERATOR
+from testkit.local.personas import (
+    CAPABILITY_LETTERS,
+    LOCKER,
+    MATRIX,
+    MEMBER,
+    PEOPLE,
+    READER,
+    SUBJECTS,
+    VO,
+    PersonaService,
+    play,
+    service,
+)
+from testkit.local.plugins import run_plugin
+from testkit.local.servers import free_ports
+from testkit.paths import ROOT
+from testkit.stand_ins.checkin import CLIENT
+
+__all__ = ["service"]  # fixture
 
 pytestmark = pytest.mark.long
 
-MATRIX = read_matrix(REPOSITORY / "files/access-matrix.yml")
-PEOPLE = {"ada": "ada@egi.eu", "ben": "ben@egi.eu", "dan": "dan@egi.eu"}
-OVER_QUOTA = "stopped@egi.eu"
-SUBJECTS = PEOPLE | {"account": SERVICE_SUBJECT, "eve": OVER_QUOTA}  # the subjects that appear in the access matrix's paths
-VO = "vo.access.egi.eu"
-MEMBER = f"urn:mace:egi.eu:group:{VO}:role=member#aai.egi.eu"
-READER = "urn:mace:egi.eu:group:vo.reading.egi.eu:role=member#aai.egi.eu"
-WRITER = "urn:mace:egi.eu:group:vo.reading.egi.eu:role=secrets-writer#aai.egi.eu"
-ENTITLEMENTS = {"ada": [MEMBER, READER, WRITER], "ben": [MEMBER, READER], "dan": []}
-CALLBACK = "https://vault-infn.lab.test:8200/ui/vault/auth/oidc/oidc/callback"
-LOCKER = {"policies": ["default"], "ttl": "1h", "renewable": False}
-DASHBOARD = {"renewable": True, "explicit_max_ttl": "1h"}  # what the Infrastructure Manager's dashboard adds
-CAPABILITY_LETTERS = {"create": "c", "read": "r", "update": "u", "delete": "d", "list": "l"}
-
-
-@dataclass
-class Service:
-    """The service, and the logins of all personas."""
-
-    server: Configured
-    checkin: Checkin
-    variables: dict[str, Any]
-    declared: dict[str, Any]
-
-    def login(self, name: str, role: str = "", **claims: Any) -> str:
-        """Log in with an access token that has the entitlements. Operators use their own client."""
-        client = WITH_ENTITLEMENTS if name in PEOPLE else CLIENT
-        all_claims = {"azp": client, "entitlements": ENTITLEMENTS.get(name, []), **claims}
-        return self.login_with(self.checkin.token(PEOPLE.get(name, OPERATOR), **all_claims), role)
-
-    def login_with(self, token: str, role: str = "") -> str:
-        response = self.server.client("none").write("auth/jwt/login", {"jwt": token, "role": role})
-        return str(response["auth"]["client_token"])
-
-    def web(self, name: str, role: str = "web", **claims: Any) -> str:
-        """Log in as the web UI does."""
-        client = self.server.client("none")
-        asked = client.write("auth/oidc/oidc/auth_url", {"role": role, "redirect_uri": CALLBACK})["data"]["auth_url"]
-        back = self.checkin.authorize(asked, PEOPLE[name], **{"entitlements": ENTITLEMENTS[name], **claims})
-        # client.read would quote the question mark.
-        response = client._transport.send("GET", "auth/oidc/oidc/callback", params=back)
-        assert response.status_code == 200, response.text
-        return str(response.json()["auth"]["client_token"])
-
-    def device(self, subject: str, role: str, entitlements: list[str] | None) -> str:
-        """Log in for a VO with a device code."""
-        client, nonce = self.server.client("none"), {"client_nonce": "once"}
-        asked = client.write("auth/vo/oidc/auth_url", {"role": role, **nonce})["data"]
-        self.checkin.confirm(asked["auth_url"], subject, entitlements=entitlements)
-        return str(client.write("auth/vo/oidc/poll", {"state": asked["state"], **nonce})["auth"]["client_token"])
-
-    @property
-    def environment(self) -> dict[str, str]:
-        """The variables with which a user's commands find the service."""
-        server = self.server.cluster.servers[0]
-        address = {"VAULT_ADDR": f"https://localhost:{server.port}", "SSL_CERT_FILE": str(server.ca_file)}
-        return {"PATH": os.environ["PATH"], **address}
-
-    def locker(self, owner: str, **more: object) -> str:
-        response = self.server.client(owner).write("auth/token/create", {**LOCKER, **more})
-        return str(response["auth"]["client_token"])
-
-    def stopped(self) -> tuple[str, str]:
-        """Return a token and a locker of a user who has exceeded the storage quota."""
-        root = self.server.client()
-        groups = [f"identity/group/name/egi-secrets-{name}" for name in ("stopped", "paused-lockers")]
-        for group in groups:
-            root.write(group, {"member_entity_ids": []})
-        login = self.login_with(self.checkin.token(OVER_QUOTA))
-        locker = self.locker(login)
-        entity = self.server.client(login).read("auth/token/lookup-self")["entity_id"]
-        for group in groups:
-            root.write(group, {"member_entity_ids": [entity]})
-        return login, locker
-
-    def service(self, name: str) -> str:
-        operator, role = self.server.client(self.login("alice", "configurator")), f"auth/approle/role/{name}"
-        credentials = {
-            "role_id": (operator.read(f"{role}/role-id") or {})["role_id"],
-            "secret_id": operator.write(f"{role}/secret-id", {})["data"]["secret_id"],
-        }
-        return str(self.server.client("none").write("auth/approle/login", credentials)["auth"]["client_token"])
-
-    def persona(self, name: str) -> str:
-        """Return a token of a persona of the access matrix."""
-        makers: dict[str, Callable[[], str]] = {
-            "ada": lambda: self.login("ada"),
-            "ben": lambda: self.login("ben"),
-            "ada-vo": lambda: self.login("ada", VO),
-            "ben-reader": lambda: self.login("ben", "vo.reading.egi.eu"),
-            "ada-writer": lambda: self.login("ada", "vo.reading.egi.eu.writers"),
-            "ada-device": lambda: self.device(PEOPLE["ada"], VO, ENTITLEMENTS["ada"]),
-            "ben-device": lambda: self.device(PEOPLE["ben"], "vo.reading.egi.eu", ENTITLEMENTS["ben"]),
-            "ada-login": lambda: self.device(PEOPLE["ada"], "personal", ENTITLEMENTS["ada"]),
-            "ada-web": lambda: self.web("ada"),
-            "dan-web": lambda: self.web("dan"),
-            "locker": lambda: self.locker(self.login("ada")),
-            "locker-vo": lambda: self.locker(self.login("ada", VO)),
-            "locker-device": lambda: self.locker(self.persona("ada-device")),
-            "locker-login": lambda: self.locker(self.persona("ada-login")),
-            "locker-once": lambda: self.locker(self.login("ada"), num_uses=1),
-            "ada-portal": lambda: self.login("ada", azp=PORTAL, entitlements=None),
-            "alice-portal": lambda: self.login("alice", azp=PORTAL, entitlements=None),
-            "account": lambda: self.login_with(self.checkin.service_token()),
-            "locker-portal": lambda: self.locker(self.persona("ada-portal"), **DASHBOARD),
-            "locker-account": lambda: self.locker(self.persona("account")),
-            "stopped": lambda: self.stopped()[0],
-            "locker-stopped": lambda: self.stopped()[1],
-            "operator": lambda: self.login("alice", "operator"),
-            "configurator": lambda: self.login("alice", "configurator"),
-        }
-        return makers[name]() if name in makers else self.service(name)
-
-
-@pytest.fixture(scope="module")
-def service(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Service]:
-    """The service with the lab's configuration. Tests share it, and must restore it."""
-    with running(tmp_path_factory.mktemp("access")) as service:
-        yield service
-
-
-@contextmanager
-def running(directory: Path, product: str = "openbao", **more: Any) -> Iterator[Service]:
-    """Start a server with the lab's configuration, and with `more` variables. Its audit file is logs/audit.log."""
-    authority = Authority(directory)
-    cluster = Cluster(directory, ["one"], authority)
-    log = directory / "logs/audit.log"
-    log.parent.mkdir()
-    with (directory / "one/server.hcl").open("a") as file:
-        if product == "vault":
-            cluster.servers[0].binary = need("vault")
-            device = {"name": "file", "type": "file", "options": {"file_path": str(log)}}
-            more |= {"vault_product": product, "vault_server_declared_audit_devices": [device]}
-            file.write("disable_mlock = true\n")
-        else:
-            file.write(f'audit "file" "file" {{\n  options {{\n    file_path = "{log}"\n  }}\n}}\n')
-    authority.issue(cluster.servers[0].fqdn, "localhost")
-    with checkin(authority, *free_ports(1)) as provider:
-        variables = {
-            "vault_config_issuer": provider.issuer,
-            "vault_config_issuer_ca_file": str(authority.ca_file),
-            "vault_config_operators": [{"name": "alice", "subject": OPERATOR}],
-            "vault_config_web_client_secret": "correct horse",
-            "vault_config_subjects": ["*@egi.eu", "*@community.test"],
-            "vault_peer_addresses": [LOOPBACK],
-            "vault_cluster_ca_file": str(authority.ca_file),
-            "vault_api_address": cluster.servers[0].url,
-            "vault_connect_address": "127.0.0.{{ groups['vault'].index(inventory_hostname) + 1 }}",  # only the first runs
-            **more,
-        }
-        role = Inventory("lab", **variables).templar("vault-iisas", "vault_config")
-        declared = role.template(trust_as_template("{{ __vault_config_declared }}"))
-        try:
-            server = Configured.start(cluster, REPOSITORY / "files/policies")
-            server.provider = provider
-            server.run(declared).succeeded()
-            yield Service(server, provider, variables, declared)
-        finally:
-            cluster.stop()
-
 
 @pytest.mark.parametrize("persona", [name for name in MATRIX.personas if name != "anonymous"])
-def test_access_matrix(service: Service, persona: str) -> None:
+def test_access_matrix(service: PersonaService, persona: str) -> None:
     rows = [row for row in MATRIX.rows if not row.refused_body]
     places = [place for row in rows for place in (row.place(SUBJECTS), row.list_place(SUBJECTS))]
     asker = service.server.client(service.login("alice", "configurator"))
@@ -209,7 +56,7 @@ def test_access_matrix(service: Service, persona: str) -> None:
     assert not wrong, "\n".join(wrong)
 
 
-def test_nobody_can_rewrap_a_wrapped_response(service: Service) -> None:
+def test_nobody_can_rewrap_a_wrapped_response(service: PersonaService) -> None:
     node = service.server.cluster.servers[0].node
     session = Transport(node, str(service.server.cluster.ca_file), 30).session
     headers = {"X-Vault-Token": service.login("ada"), "X-Vault-Wrap-TTL": "1h"}
@@ -221,23 +68,10 @@ def test_nobody_can_rewrap_a_wrapped_response(service: Service) -> None:
     assert service.server.client().write("sys/wrapping/rewrap", body)["wrap_info"], "root can, so the token is valid"
 
 
-def test_configured_service_has_no_drift(service: Service) -> None:
+def test_configured_service_has_no_drift(service: PersonaService) -> None:
     operator = {"jwt": service.checkin.token(OPERATOR), "login_role": "operator"}
     shown = service.server.run(service.declared, check_mode=True, **operator).succeeded()
     assert (shown["plan"], shown["foreign"]) == ([], [])
-
-
-def play(service: Service, playbook: str, *options: str, **environment: str) -> subprocess.CompletedProcess[str]:
-    ansible = Path(sys.executable).with_name("ansible-playbook")
-    login = {"OIDC_ACCESS_TOKEN": service.checkin.token(OPERATOR), "VAULT_TOKEN": ""}
-    return subprocess.run(
-        [ansible, "-i", "inventories/lab", "-e", json.dumps(service.variables), *options, playbook],
-        cwd=REPOSITORY,
-        env={**os.environ, "ANSIBLE_CONFIG": str(REPOSITORY / "ansible.cfg"), **login, **environment},
-        capture_output=True,
-        text=True,
-        check=False,
-    )
 
 
 def encrypted(directory: Path, secret: str) -> str:
@@ -248,7 +82,7 @@ def encrypted(directory: Path, secret: str) -> str:
     return f"@{directory}/secret.yml"
 
 
-def test_show_drift_compares_an_encrypted_secret_only_with_the_password(service: Service, tmp_path: Path) -> None:
+def test_show_drift_compares_an_encrypted_secret_only_with_the_password(service: PersonaService, tmp_path: Path) -> None:
     options = ("egi.secrets.operate.show_drift", "-e", encrypted(tmp_path, "another horse"))
     without = play(service, *options)
     compared = play(service, *options, "--vault-password-file", str(tmp_path / "password"))
@@ -272,7 +106,7 @@ def test_show_drift_compares_an_encrypted_secret_only_with_the_password(service:
     ],
     ids=str,
 )
-def test_preflight_needs_no_server(service: Service, tmp_path: Path, mistake: dict[str, Any], expected: str) -> None:
+def test_preflight_needs_no_server(service: PersonaService, tmp_path: Path, mistake: dict[str, Any], expected: str) -> None:
     task = {"import_role": {"name": "egi.secrets.vault_config", "tasks_from": "preflight"}}
     (tmp_path / "play.yml").write_text(json.dumps([{"hosts": "vault", "gather_facts": False, "tasks": [task]}]))
     closed = {"vault_api_address": f"https://localhost:{free_ports(1)[0]}"}
@@ -280,7 +114,7 @@ def test_preflight_needs_no_server(service: Service, tmp_path: Path, mistake: di
     assert (result.returncode, expected in result.stdout) == (2 if expected else 0, True), result.stdout + result.stderr
 
 
-def test_show_drift_fails_for_a_difference(service: Service, tmp_path: Path) -> None:
+def test_show_drift_fails_for_a_difference(service: PersonaService, tmp_path: Path) -> None:
     """Objects that others created are listed, but are not an error. The password of ansible-vault is not needed."""
     root = service.server.client()
     for policy in ("by-hand", "personal"):
@@ -306,7 +140,7 @@ FORGED: dict[str, dict[str, Any]] = {
 
 
 @pytest.mark.parametrize("claims", FORGED.values(), ids=FORGED)
-def test_access_tokens_with_wrong_claims_or_signature_are_refused(service: Service, claims: dict[str, Any]) -> None:
+def test_access_tokens_with_wrong_claims_or_signature_are_refused(service: PersonaService, claims: dict[str, Any]) -> None:
     with pytest.raises(RefusedError, match=r"HTTP 40[03]"):
         service.login_with(service.checkin.token(**{"subject": PEOPLE["ada"], **claims}))
 
@@ -319,7 +153,7 @@ WAITING: dict[str, dict[str, Any]] = {
 
 
 @pytest.mark.parametrize("operation", WAITING)
-def test_operations_fail_immediately_with_an_expired_access_token(service: Service, operation: str) -> None:
+def test_operations_fail_immediately_with_an_expired_access_token(service: PersonaService, operation: str) -> None:
     cluster = service.server.cluster
     expired = service.checkin.token(OPERATOR, **FORGED["expired half a minute ago"])
     nodes = [each | {"site_name": "ifca"} for each in cluster.arguments]
@@ -328,7 +162,9 @@ def test_operations_fail_immediately_with_an_expired_access_token(service: Servi
 
 
 @pytest.mark.parametrize("callback", ["egi.secrets.brief", "default"])
-def test_a_hidden_task_shows_that_the_access_token_has_expired(service: Service, tmp_path: Path, callback: str) -> None:
+def test_a_hidden_task_shows_that_the_access_token_has_expired(
+    service: PersonaService, tmp_path: Path, callback: str
+) -> None:
     expired = service.checkin.token(OPERATOR, **FORGED["expired half a minute ago"])
     task = {"egi.secrets.service_identity": {"service": "backup", "held": {}, "complete": False}, "no_log": True}
     (tmp_path / "play.yml").write_text(json.dumps([{"hosts": "vault[0]", "gather_facts": False, "tasks": [task]}]))
@@ -338,13 +174,15 @@ def test_a_hidden_task_shows_that_the_access_token_has_expired(service: Service,
 
 
 @pytest.mark.parametrize("role", ["operator", "configurator", "training.egi.eu", "vo.reading.egi.eu.writers"])
-def test_login_with_an_unauthorised_role_is_refused(service: Service, role: str) -> None:
+def test_login_with_an_unauthorised_role_is_refused(service: PersonaService, role: str) -> None:
     with pytest.raises(RefusedError, match=r"HTTP 40[03]"):
         service.login("ben", role, azp=CLIENT)  # operators may use this client, so the client is not the cause
 
 
 @pytest.mark.parametrize(("subject", "client"), [("ada@egi.eu", "mytoken"), ("ada@community.test", CLIENT)])
-def test_each_declared_client_and_pattern_of_subjects_is_accepted(service: Service, subject: str, client: str) -> None:
+def test_each_declared_client_and_pattern_of_subjects_is_accepted(
+    service: PersonaService, subject: str, client: str
+) -> None:
     user = service.server.client(service.login_with(service.checkin.token(subject, azp=client)))
     user.write(f"secrets/users/{subject}/own", {"a": "1"})
     assert user.read(f"secrets/users/{subject}/own") == {"a": "1"}
@@ -363,21 +201,21 @@ def test_each_declared_client_and_pattern_of_subjects_is_accepted(service: Servi
     ids=str,
 )
 def test_unauthorised_device_logins_are_refused(
-    service: Service, subject: str, role: str, entitlements: list[str] | None
+    service: PersonaService, subject: str, role: str, entitlements: list[str] | None
 ) -> None:
     with pytest.raises(RefusedError, match="HTTP 400"):
         service.device(subject, role, entitlements)
 
 
-def test_a_locker_inherits_nothing_from_the_web_login_of_its_owner(service: Service) -> None:
+def test_a_locker_inherits_nothing_from_the_web_login_of_its_owner(service: PersonaService) -> None:
     service.server.client(service.web("ada")).write(f"secrets/vos/{VO}/ours", {"a": "1"})
     with pytest.raises(RefusedError, match="403"):
         service.server.client(service.persona("locker-device")).read(f"secrets/vos/{VO}/ours")
 
 
-def log_in_by_command(service: Service, role: str, entitlements: list[str] | None) -> tuple[int, str, str]:
+def log_in_by_command(service: PersonaService, role: str, entitlements: list[str] | None) -> tuple[int, str, str]:
     """Run `secrets-for-vm --login`, and confirm its code as ada. Return exit code, standard output and error."""
-    command = [sys.executable, str(REPOSITORY / "files/delivery/secrets-for-vm"), "--login", role]
+    command = [sys.executable, str(ROOT / "files/delivery/secrets-for-vm"), "--login", role]
     with subprocess.Popen(
         command, env=service.environment, stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True
     ) as run:
@@ -389,7 +227,7 @@ def log_in_by_command(service: Service, role: str, entitlements: list[str] | Non
         return run.wait(), run.stdout.read(), stderr
 
 
-def test_a_vo_member_can_log_in_from_the_command_line(service: Service) -> None:
+def test_a_vo_member_can_log_in_from_the_command_line(service: PersonaService) -> None:
     code, token, stderr = log_in_by_command(service, VO, [MEMBER])
     assert (code, token.strip() in stderr) == (0, False), stderr
     member = service.server.client(token.strip())
@@ -402,7 +240,9 @@ def test_a_vo_member_can_log_in_from_the_command_line(service: Service) -> None:
     ("role", "entitlements", "expected"),
     [(VO, [READER], "not a member"), (VO, None, "sent no entitlements"), ("vo.unknown", [MEMBER], "has no folder")],
 )
-def test_a_refused_login_names_its_cause(service: Service, role: str, entitlements: list[str] | None, expected: str) -> None:
+def test_a_refused_login_names_its_cause(
+    service: PersonaService, role: str, entitlements: list[str] | None, expected: str
+) -> None:
     code, token, stderr = log_in_by_command(service, role, entitlements)
     assert (code, token, expected in stderr) == (1, "", True), stderr
 
@@ -419,7 +259,7 @@ def test_a_refused_login_names_its_cause(service: Service, role: str, entitlemen
     ],
 )
 def test_a_client_that_checkin_refuses_is_named(
-    service: Service, monkeypatch: pytest.MonkeyPatch, error: str, description: str, expected: str
+    service: PersonaService, monkeypatch: pytest.MonkeyPatch, error: str, description: str, expected: str
 ) -> None:
     monkeypatch.setitem(service.checkin.refusals, "/device", {"error": error, "error_description": description})
     code, token, stderr = log_in_by_command(service, VO, [MEMBER])
@@ -440,7 +280,9 @@ HOUR = 3600
         ("checker", 1 / 3, 24),
     ],
 )
-def test_login_tokens_have_the_expected_ttl_and_max_ttl(service: Service, persona: str, hours: float, at_most: int) -> None:
+def test_login_tokens_have_the_expected_ttl_and_max_ttl(
+    service: PersonaService, persona: str, hours: float, at_most: int
+) -> None:
     client = service.server.client(service.persona(persona))
     lasts = client.write("auth/token/renew-self", {})["auth"]["lease_duration"]
     longest = client.write("auth/token/renew-self", {"increment": "9999h"})["auth"]["lease_duration"]
@@ -448,7 +290,7 @@ def test_login_tokens_have_the_expected_ttl_and_max_ttl(service: Service, person
     assert at_most * HOUR - 60 <= longest <= at_most * HOUR
 
 
-def test_a_configurator_token_lasts_at_most_20_minutes(service: Service) -> None:
+def test_a_configurator_token_lasts_at_most_20_minutes(service: PersonaService) -> None:
     token_info = service.server.client(service.login("alice", "configurator")).read("auth/token/lookup-self") or {}
     assert 0 < token_info["ttl"] <= 20 * 60
 
@@ -461,12 +303,12 @@ def test_a_configurator_token_lasts_at_most_20_minutes(service: Service) -> None
     ],
     ids=str,
 )
-def test_lockers_with_disallowed_token_parameters_are_refused(service: Service, body: dict[str, Any]) -> None:
+def test_lockers_with_disallowed_token_parameters_are_refused(service: PersonaService, body: dict[str, Any]) -> None:
     with pytest.raises(RefusedError, match="HTTP 40"):
         service.server.client(service.login("ada")).write("auth/token/create", body)
 
 
-def test_locker_does_not_show_its_owner(service: Service) -> None:
+def test_locker_does_not_show_its_owner(service: PersonaService) -> None:
     token_info = service.server.client(service.persona("locker")).read("auth/token/lookup-self")
     assert token_info
     random = ("id", "accessor", "entity_id")  # these can contain "ada" by chance
@@ -474,7 +316,7 @@ def test_locker_does_not_show_its_owner(service: Service) -> None:
     assert PEOPLE["ada"] not in str(token_info)
 
 
-def test_a_locker_is_revoked_with_its_owners_token(service: Service) -> None:
+def test_a_locker_is_revoked_with_its_owners_token(service: PersonaService) -> None:
     owner = service.login("ada")
     locker = service.server.client(service.locker(owner))
     locker.write("cubbyhole/mine", {"a": "1"})
@@ -483,7 +325,7 @@ def test_a_locker_is_revoked_with_its_owners_token(service: Service) -> None:
         locker.read("cubbyhole/mine")
 
 
-def test_former_members_lose_access_with_the_next_login(service: Service) -> None:
+def test_former_members_lose_access_with_the_next_login(service: PersonaService) -> None:
     before = service.server.client(service.web("ben"))
     before.write(f"secrets/vos/{VO}/ours", {"a": "1"})
     service.web("ben", entitlements=[])
@@ -493,14 +335,14 @@ def test_former_members_lose_access_with_the_next_login(service: Service) -> Non
         service.login("ben", VO, entitlements=[])
 
 
-def test_an_account_without_entitlements_can_use_its_own_folder(service: Service) -> None:
+def test_an_account_without_entitlements_can_use_its_own_folder(service: PersonaService) -> None:
     own = f"secrets/users/{PEOPLE['dan']}/web"
     client = service.server.client(service.web("dan", "personal", entitlements=None))
     client.write(own, {"a": "1"})
     assert client.read(own) == {"a": "1"}
 
 
-def test_undeclared_redirect_uri_is_refused(service: Service) -> None:
+def test_undeclared_redirect_uri_is_refused(service: PersonaService) -> None:
     asked = {"role": "web", "redirect_uri": "https://elsewhere.test/ui/vault/auth/oidc/oidc/callback"}
     response = service.server.client("none").write("auth/oidc/oidc/auth_url", asked)
     assert not (response.get("data") or {}).get("auth_url")
@@ -517,7 +359,7 @@ def test_undeclared_redirect_uri_is_refused(service: Service) -> None:
     ids=str,
 )
 def test_logins_above_the_rate_limit_get_http_429(
-    service: Service, monkeypatch: pytest.MonkeyPatch, path: str, body: dict[str, str]
+    service: PersonaService, monkeypatch: pytest.MonkeyPatch, path: str, body: dict[str, str]
 ) -> None:
     monkeypatch.setattr(requests, "RATE_LIMIT_PATIENCE", 0.0)
     client = service.server.client("none")
@@ -533,7 +375,7 @@ def test_logins_above_the_rate_limit_get_http_429(
     assert set(client.each(range(150), status)) == {400, 429}
 
 
-def test_a_revoked_secret_id_does_not_lock_out_the_other_hosts(service: Service) -> None:
+def test_a_revoked_secret_id_does_not_lock_out_the_other_hosts(service: PersonaService) -> None:
     role = service.server.client().read("auth/approle/role/checker/role-id")
     for _ in range(6):
         with pytest.raises(RefusedError, match="400"):

@@ -6,32 +6,16 @@ import json
 import os
 import re
 import ssl
-import subprocess
 import sys
 from pathlib import Path
 from typing import Any
 
 import pytest
 
-ROOT = Path(__file__).resolve().parents[2]
+from testkit.local.playbooks.default_settings import play_tasks
+from testkit.paths import ROOT
+
 SECRET = "a-secret-of-this-test"
-
-
-def play(folder: Path, tasks: list[dict[str, Any]], *arguments: str, **settings: str) -> str:
-    """Run tasks on this machine with Ansible's default settings, and return the output."""
-    (folder / "play.yml").write_text(json.dumps([{"hosts": "localhost", "gather_facts": False, "tasks": tasks}]))
-    (folder / "empty.cfg").touch()
-    environment = {name: value for name, value in os.environ.items() if not name.startswith("ANSIBLE_")} | {
-        "ANSIBLE_CONFIG": str(folder / "empty.cfg"),
-        "ANSIBLE_COLLECTIONS_PATH": str(ROOT / "collections"),
-        "ANSIBLE_HOME": str(folder / "ansible"),
-        "ANSIBLE_REMOTE_TMP": str(folder / "ansible/remote"),
-    }
-    command = [str(Path(sys.executable).with_name("ansible-playbook")), "play.yml", *arguments]
-    return subprocess.run(
-        command, env=environment | settings, cwd=folder, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True,
-        check=False,
-    ).stdout  # fmt: skip
 
 
 def senders(folder: Path) -> list[dict[str, Any]]:
@@ -47,14 +31,14 @@ def senders(folder: Path) -> list[dict[str, Any]]:
 
 
 def test_no_secret_is_in_a_temporary_file_even_if_pipelining_is_turned_off(tmp_path: Path) -> None:
-    output = play(tmp_path, senders(tmp_path), "-e", "ansible_pipelining=false")
+    output = play_tasks(tmp_path, senders(tmp_path), "-e", "ansible_pipelining=false")
 
     assert [(tmp_path / name).read_text().strip() for name in ("key", "input", "found")] == [SECRET, SECRET, ""], output
 
 
 @pytest.mark.parametrize("setting", ["ANSIBLE_KEEP_REMOTE_FILES", pytest.param("ANSIBLE_DEBUG", marks=pytest.mark.long)])
 def test_no_secret_is_sent_with_keep_remote_files_or_debug_enabled(tmp_path: Path, setting: str) -> None:
-    output = play(tmp_path, [task | {"ignore_errors": True} for task in senders(tmp_path)], **{setting: "1"})
+    output = play_tasks(tmp_path, [task | {"ignore_errors": True} for task in senders(tmp_path)], **{setting: "1"})
 
     assert "No secret was sent" in output
     assert "ignored=2" in output
@@ -69,7 +53,7 @@ def test_no_secret_goes_to_the_journal_even_if_its_task_is_not_hidden(tmp_path: 
         f"syslog.syslog = lambda *entry: print(entry, file=open('{tmp_path}/journal', 'a'), flush=True)\n"
     )
     tasks = [task | {"no_log": False, "environment": {"PYTHONPATH": str(tmp_path)}} for task in senders(tmp_path)]
-    output = play(tmp_path, tasks)
+    output = play_tasks(tmp_path, tasks)
 
     assert (tmp_path / "input").read_text().strip() == SECRET, output
     journal = (tmp_path / "journal").read_text()
@@ -82,7 +66,7 @@ def test_output_keeps_line_breaks_and_drops_control_characters(tmp_path: Path) -
         {"egi.secrets.show": {"msg": ["one", "two"]}},
         {"egi.secrets.show": {"msg": SECRET}, "no_log": True},
     ]
-    output = play(tmp_path, tasks)
+    output = play_tasks(tmp_path, tasks)
 
     assert '\nnode  "a"\n  active \\x1b[2J\n' in output
     assert "\none\ntwo\n" in output
@@ -90,7 +74,7 @@ def test_output_keeps_line_breaks_and_drops_control_characters(tmp_path: Path) -
 
 
 def test_the_error_for_a_host_without_python_lists_supported_systems(tmp_path: Path) -> None:
-    output = play(tmp_path, [{"egi.secrets.platform": None}], "-e", "ansible_python_interpreter=/missing/python3")
+    output = play_tasks(tmp_path, [{"egi.secrets.platform": None}], "-e", "ansible_python_interpreter=/missing/python3")
 
     assert "localhost cannot be checked" in output
     assert "/missing/python3" in output
@@ -105,7 +89,7 @@ def test_programs_get_ansibles_interpreter_by_a_path_that_survives_an_upgrade(tm
             {"egi.secrets.platform": {"requires": []}, "vars": {"ansible_python_interpreter": python}},
             {"egi.secrets.show": {"msg": "uses {{ ansible_facts.egi_secrets_python }}"}},
         ]
-    used = [line for line in play(tmp_path, tasks).splitlines() if line.startswith("uses ")]
+    used = [line for line in play_tasks(tmp_path, tasks).splitlines() if line.startswith("uses ")]
 
     assert used == [f"uses {sys.executable}", "uses /usr/bin/python3"]
 
@@ -127,7 +111,7 @@ def test_a_run_without_an_active_node_warns_once(tmp_path: Path) -> None:
     module = {"module": "ansible.builtin.ping", "options": "{{ {'data': 'given'} }}"}
     tasks: list[dict[str, Any]] = [lock, lock, {"egi.secrets.run_module": module}]
 
-    output = play(tmp_path, tasks, "-i", "hosts.yml", "-v")
+    output = play_tasks(tmp_path, tasks, "-i", "hosts.yml", "-v")
 
     assert output.count("[WARNING]: This run works without a lock") == output.count("[WARNING]") == 1, output
     assert '"ping": "given"' in output

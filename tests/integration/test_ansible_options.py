@@ -6,10 +6,10 @@ import sys
 import pytest
 import yaml
 
-from tests.integration.plugins import REPOSITORY
-from tests.integration.test_check_input import play
+from testkit.local.playbooks.input_check import play_input_check
+from testkit.paths import ROOT
 
-PLAYBOOKS = REPOSITORY / "collections/ansible_collections/egi/secrets/playbooks"
+PLAYBOOKS = ROOT / "collections/ansible_collections/egi/secrets/playbooks"
 BLOCK = "egi.secrets.operate.block_user"
 # The misspelt option fails the first task, which shows that it ran.
 FIRST_TASK = ("-e", "persno=x")
@@ -41,7 +41,7 @@ def slow(*values):
     ],
 )
 def test_an_option_that_skips_work_is_refused(tmp_path, playbook, options, expected):
-    code, output = play(tmp_path, "", *options, playbook=playbook)
+    code, output = play_input_check(tmp_path, "", *options, playbook=playbook)
 
     assert code != 0, output
     assert (expected in output, "Nothing was changed." in output, "No mistake" in output) == (True, True, False), output
@@ -50,12 +50,12 @@ def test_an_option_that_skips_work_is_refused(tmp_path, playbook, options, expec
 @pytest.mark.long
 @pytest.mark.parametrize("options", [["--tags", "all,x", "--skip-tags", "y"], ["--limit", "one"]])
 def test_an_option_that_skips_nothing_is_accepted(tmp_path, options):
-    assert "Did you mean -e person=?" in play(tmp_path, "", *options, *FIRST_TASK, playbook=BLOCK)[1]
+    assert "Did you mean -e person=?" in play_input_check(tmp_path, "", *options, *FIRST_TASK, playbook=BLOCK)[1]
 
 
 @pytest.mark.long
 def test_playbook_runs_if_ansible_strategy_is_set_to_free(tmp_path):
-    _, output = play(tmp_path, "", *FIRST_TASK, playbook=BLOCK, ANSIBLE_STRATEGY="free")
+    _, output = play_input_check(tmp_path, "", *FIRST_TASK, playbook=BLOCK, ANSIBLE_STRATEGY="free")
 
     assert "Did you mean -e person=?" in output
     assert "free strategy" not in output, "Ansible warns of run_once with that strategy"
@@ -78,7 +78,7 @@ def test_tags_in_an_importing_playbook_select_all_of_our_tasks_or_none(tmp_path,
     (tmp_path / "own.yml").write_text(OWN)
     local = f"{{ansible_connection: local, ansible_python_interpreter: {sys.executable}}}"  # --start-at-task gathers facts
 
-    code, output = play(tmp_path, local, *options, *FIRST_TASK, playbook="own.yml")
+    code, output = play_input_check(tmp_path, local, *options, *FIRST_TASK, playbook="own.yml")
 
     assert (expected in output, code == 0) == (True, "theirs" not in options), output
 
@@ -86,27 +86,27 @@ def test_tags_in_an_importing_playbook_select_all_of_our_tasks_or_none(tmp_path,
 @pytest.mark.long
 def test_passing_only_the_hosts_file_suggests_a_working_inventory_directory(tmp_path):
     variables = 'ansible_ssh_host: "{{ vault_node_fqdn }}"\nservice_zone: invalid'
-    _, output = play(tmp_path, variables, *FIRST_TASK, playbook=BLOCK, inventory="inventory/hosts.yml")
+    _, output = play_input_check(tmp_path, variables, *FIRST_TASK, playbook=BLOCK, inventory="inventory/hosts.yml")
     folder = re.findall(r"has not read \S+/defaults.yml, .*? Pass the folder instead: -i (\S+)", output)[0]
 
-    _, again = play(tmp_path, variables, *FIRST_TASK, playbook=BLOCK, inventory=folder)
+    _, again = play_input_check(tmp_path, variables, *FIRST_TASK, playbook=BLOCK, inventory=folder)
 
     assert ("Did you mean -e person=?" in again, "has not read" in again) == (True, False), again
 
 
 @pytest.mark.long
 def test_single_inventory_file_is_accepted_if_it_needs_no_defaults(tmp_path):
-    assert play(tmp_path, "", inventory="inventory/hosts.yml")[0] == 0
+    assert play_input_check(tmp_path, "", inventory="inventory/hosts.yml")[0] == 0
 
 
 @pytest.mark.long
 def test_private_role_vars_stop_a_deployment_before_any_change_but_not_an_emergency(tmp_path):
     setting = {"ANSIBLE_PRIVATE_ROLE_VARS": "true"}
 
-    code, output = play(tmp_path, "", playbook="egi.secrets.operate.apply_config", **setting)
+    code, output = play_input_check(tmp_path, "", playbook="egi.secrets.operate.apply_config", **setting)
 
     assert (code, output.count("TASK ["), "with private_role_vars" in output) == (2, 1, True), output
-    assert play(tmp_path, "", **setting)[0] == 0
+    assert play_input_check(tmp_path, "", **setting)[0] == 0
 
 
 @pytest.mark.long
@@ -120,7 +120,7 @@ def test_display_args_to_stdout_shows_no_secret_argument(tmp_path):
     (tmp_path / "own.yml").write_text(yaml.safe_dump(own))
     settings = {"ANSIBLE_DISPLAY_ARGS_TO_STDOUT": "true", "ANSIBLE_DISPLAY_SKIPPED_HOSTS": "false"}
 
-    _, output = play(tmp_path, "", "-e", "word=sesame", playbook="own.yml", **settings)
+    _, output = play_input_check(tmp_path, "", "-e", "word=sesame", playbook="own.yml", **settings)
 
     titles = re.findall(r"TASK \[(.*?)\] \*", output)
     assert (len(titles), "sesame" in str(titles), '"ping": "sesame"' in output) == (2, False, True), output

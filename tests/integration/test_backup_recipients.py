@@ -11,9 +11,9 @@ from pathlib import Path
 import pytest
 
 from ansible_collections.egi.secrets.plugins.plugin_utils.keys import backup_recipients
-from shared.lab import wait_for
-from tests.integration.plugins import REPOSITORY
-from tests.pgp_homes import PgpHome
+from testkit.paths import ROOT
+from testkit.pgp_homes import PgpHome
+from testkit.waiting import wait_for
 
 pytestmark = pytest.mark.long
 
@@ -38,7 +38,7 @@ def test_a_replaced_key_causes_one_warning(tmp_path, home, tasks, change, warnin
     variables = {"ansible_become": False, "ansible_python_interpreter": sys.executable, "__backup_config_dir": str(tmp_path)}
     variables["vault_cluster_operators"] = [{"name": "jo", "pgp_key_file": str(tmp_path / "jo.asc")}]
     environment = {"PATH": f"{tmp_path}:{os.defpath}", "HOME": str(tmp_path), "LC_ALL": "C.UTF-8"}
-    environment["ANSIBLE_COLLECTIONS_PATH"] = str(REPOSITORY / "collections")
+    environment["ANSIBLE_COLLECTIONS_PATH"] = str(ROOT / "collections")
     command = [Path(sys.executable).with_name("ansible-playbook"), "-i", "hosts", "-e", json.dumps(variables), "play.yml"]
 
     done = subprocess.run(command, cwd=tmp_path, env=environment, capture_output=True, text=True, check=False)

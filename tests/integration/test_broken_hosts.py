@@ -8,8 +8,8 @@ from pathlib import Path
 
 import pytest
 
-from tests.integration.plugins import REPOSITORY
-from tests.system_programs import need_user_namespaces
+from testkit.paths import ROOT
+from testkit.system_programs import need_user_namespaces
 
 # The mounts exist only in the namespace of the command.
 FULL = """exec unshare --map-root-user --mount sh -c 'mount -t tmpfs -o size=4k tmpfs /tmp && exec sh -c "$0"' "$command\""""
@@ -37,7 +37,7 @@ def play(tmp_path):
         (tmp_path / "hosts.yml").write_text(json.dumps({"all": {"hosts": hosts, "vars": variables}}))
         (tmp_path / "play.yml").write_text(json.dumps([{"hosts": "all", "gather_facts": False, "tasks": tasks}]))
         environment = {name: value for name, value in os.environ.items() if not name.startswith("ANSIBLE_")}
-        environment |= {"ANSIBLE_COLLECTIONS_PATH": str(REPOSITORY / "collections"), "HOME": str(tmp_path)}
+        environment |= {"ANSIBLE_COLLECTIONS_PATH": str(ROOT / "collections"), "HOME": str(tmp_path)}
         command = [Path(sys.executable).with_name("ansible-playbook"), "-i", "hosts.yml", "--timeout=1", "play.yml"]
         result = subprocess.run(
             command, cwd=tmp_path, env=environment, capture_output=True, text=True, check=False, timeout=300

@@ -1,42 +1,15 @@
 """The first task of each playbook, with Ansible's default settings. No host is contacted."""
 
-import os
 import re
-import subprocess
-import sys
-from pathlib import Path
 
 import pytest
 import yaml
 
-from tests.integration.plugins import REPOSITORY
-from tests.messages import Mentions
+from testkit.local.playbooks.input_check import play_input_check
+from testkit.messages import Mentions
+from testkit.paths import ROOT
 
-PLAYBOOKS = list(REPOSITORY.glob("playbooks/[dom]*/*.yml"))
-HOSTS = "vault: {hosts: {one: {ansible_host: 127.0.0.1, ansible_port: 1}}}\n"
-HOSTS += "databases: {hosts: {other: {backup_interval: daily}}}\n"
-PLAY = """
-- hosts: vault
-  gather_facts: false
-  tasks:
-    - egi.secrets.check_input: {options: {site: str, for: duration, why: str, before: time}}
-      run_once: true
-"""
-
-
-def play(
-    folder: Path, variables: str, *arguments: str, playbook: str = "play.yml", inventory: str = "inventory", **settings: str
-) -> tuple[int, str]:
-    (folder / "inventory/group_vars").mkdir(parents=True, exist_ok=True)
-    (folder / "inventory/hosts.yml").write_text(HOSTS)
-    (folder / "inventory/defaults.yml").write_text("plugin: egi.secrets.defaults\n")
-    (folder / "inventory/group_vars/vault.yml").write_text(variables)
-    (folder / "play.yml").write_text(PLAY)
-    environment = {name: value for name, value in os.environ.items() if not name.startswith("ANSIBLE_")}
-    environment |= {"ANSIBLE_COLLECTIONS_PATH": str(REPOSITORY / "collections"), "HOME": str(folder)} | settings
-    command = [Path(sys.executable).with_name("ansible-playbook"), "-i", inventory, playbook, *arguments]
-    result = subprocess.run(command, cwd=folder, env=environment, capture_output=True, text=True, check=False)
-    return result.returncode, " ".join((result.stdout + result.stderr).split())
+PLAYBOOKS = list(ROOT.glob("playbooks/[dom]*/*.yml"))
 
 
 def test_mistakes_stop_a_playbook_at_its_first_task(tmp_path):
@@ -51,7 +24,7 @@ endpoint_names: [{name: x, port: "44 3"}]
     options = ["duration=2h", "why=disk change", "ansible_password=open sesame", "vault_server_extra_ports=443", "stie=x"]
     arguments = [word for each in options for word in ("-e", each)]
 
-    code, output = play(tmp_path, variables, *arguments, playbook="egi.secrets.operate.drain_site")
+    code, output = play_input_check(tmp_path, variables, *arguments, playbook="egi.secrets.operate.drain_site")
 
     assert (code, output.count("TASK [")) == (2, 1), output
     for fragment in (
@@ -72,7 +45,7 @@ endpoint_names: [{name: x, port: "44 3"}]
 
 @pytest.mark.long
 def test_invalid_duration_stops_a_playbook(tmp_path):
-    code, output = play(tmp_path, "vault_config_login_ttl: an hour", "-e", "for=soon")
+    code, output = play_input_check(tmp_path, "vault_config_login_ttl: an hour", "-e", "for=soon")
 
     assert code == 2, output
     assert "'soon', which is not a duration" in output
@@ -98,7 +71,7 @@ vault_server_afresh: "no"
     (tmp_path / "shared.yml").write_text("backup_month: 1")
     options.append("@shared.yml")
 
-    code, output = play(tmp_path, variables, *(word for each in options for word in ("-e", each)))
+    code, output = play_input_check(tmp_path, variables, *(word for each in options for word in ("-e", each)))
 
     assert code == 0, output
     assert "No role knows the variable vault_server_afresh" in output
@@ -117,7 +90,9 @@ def test_a_setting_that_has_no_effect_stops_only_a_playbook_that_applies_the_inv
     for name, text in files.items():
         (tmp_path / "inventory/group_vars" / name).write_text(text)
 
-    code, output = play(tmp_path, "vault_server_ui: false", playbook=f"egi.secrets.{playbook}" if stops else playbook)
+    code, output = play_input_check(
+        tmp_path, "vault_server_ui: false", playbook=f"egi.secrets.{playbook}" if stops else playbook
+    )
 
     assert (code, output.count("TASK [")) == (2 if stops else 0, 1), output
     assert output == Mentions("vault.yml, because vault is beside it", "Did you mean backup_copy_to?")
@@ -130,7 +105,7 @@ def test_an_option_with_two_values_stops_a_playbook_that_applies_the_inventory(t
     options = ["remove=a", "remove=b", "wipe=true", "wipe=true"]
     arguments = [word for each in options for word in ("-e", each)]
 
-    code, output = play(tmp_path, "", *arguments, playbook="egi.secrets.operate.replace_site")
+    code, output = play_input_check(tmp_path, "", *arguments, playbook="egi.secrets.operate.replace_site")
 
     assert (code, output.count("TASK ["), set(re.findall(r"(\w+)= is given twice", output))) == (2, 1, {"remove"}), output
 
@@ -152,13 +127,13 @@ def test_the_playbooks_that_record_the_inventory_stop_for_a_setting_that_has_no_
     [
         "example/inventory",
         *(
-            pytest.param(str(each.relative_to(REPOSITORY)), marks=pytest.mark.long)
-            for each in (*REPOSITORY.glob("inventories/*"), REPOSITORY / "tests/unit/inventory-without-plugin.yml")
+            pytest.param(str(each.relative_to(ROOT)), marks=pytest.mark.long)
+            for each in (*ROOT.glob("inventories/*"), ROOT / "tests/unit/inventory-without-plugin.yml")
         ),
     ],
 )
 def test_our_inventories_pass_the_input_check(tmp_path, inventory):
-    code, output = play(tmp_path, "{}", "-i", str(REPOSITORY / inventory), "-e", "lab_state_dir=lab")
+    code, output = play_input_check(tmp_path, "{}", "-i", str(ROOT / inventory), "-e", "lab_state_dir=lab")
     assert code == 0, output
     assert "No role knows" not in output
 
@@ -174,7 +149,7 @@ def test_first_remote_play_of_each_playbook_uses_the_hosts_lookup():
 @pytest.mark.parametrize("command_line", ["migrate.survey", "operate.show_status --limit one", "deploy.client", "site"])
 def test_an_inventory_that_does_not_exist_is_a_failure(tmp_path, command_line):
     name, *more = command_line.split()
-    code, output = play(tmp_path, "", *more, playbook=f"egi.secrets.{name}", inventory="missing")
+    code, output = play_input_check(tmp_path, "", *more, playbook=f"egi.secrets.{name}", inventory="missing")
 
     assert code != 0, output
     assert output == Mentions("vault.", f"{tmp_path}/missing.", "with -i")
@@ -185,7 +160,7 @@ def test_only_the_playbook_of_an_optional_group_warns_that_it_is_missing(tmp_pat
     others = [f"egi.secrets.operate.{name}" for name in ("show_status", "rotate_tls", "recover_quorum", "remove_user")]
     arguments = [*others, "egi.secrets.deploy.client", "--list-hosts"]
 
-    code, output = play(tmp_path, "", *arguments, playbook="egi.secrets.site", inventory="inventory/hosts.yml")
+    code, output = play_input_check(tmp_path, "", *arguments, playbook="egi.secrets.site", inventory="inventory/hosts.yml")
 
     assert code == 0, output
     assert re.findall(r"(?:ignoring:|no hosts in the group) (\w+)", output) == ["clients"]

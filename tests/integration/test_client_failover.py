@@ -18,14 +18,15 @@ import pytest
 
 from ansible_collections.egi.secrets.plugins.plugin_utils.api.server import Server as Client
 from ansible_collections.egi.secrets.plugins.plugin_utils.api.transport import Secret
-from shared.manual import Page
-from tests.authority import Authority
-from tests.integration import broken_network as network
-from tests.integration.configured import Configured
-from tests.integration.fedcloud_client.user import COMMAND, PACKAGE
-from tests.integration.plugins import REPOSITORY
-from tests.integration.servers import LOOPBACK, Cluster, Server, free_ports, wait_for
-from tests.integration.test_delivery import ADA, PASSWORD, Vm, user_data
+from testkit.authority import Authority
+from testkit.local.configured import Configured
+from testkit.local.delivery import ADA, PASSWORD, Vm, user_data
+from testkit.local.fedcloud.user import COMMAND, PACKAGE
+from testkit.local.servers import LOOPBACK, Cluster, Server, free_ports
+from testkit.manual import Page
+from testkit.paths import ROOT
+from testkit.stand_ins import broken_network as network
+from testkit.waiting import wait_for
 
 pytestmark = pytest.mark.long
 CLIENTS = ("secrets-for-vm", "vm", "fedcloud")
@@ -40,7 +41,7 @@ def service(tmp_path_factory: pytest.TempPathFactory, authority: Authority) -> I
     for server in cluster.servers:
         authority.issue(server.fqdn, *NAMES)
     try:
-        service = Configured.start(cluster, REPOSITORY / "files/policies")
+        service = Configured.start(cluster, ROOT / "files/policies")
         service.run().succeeded()
         root = service.client()
         root.write(f"secrets/users/{ADA}/app/db", {"password": PASSWORD})
@@ -73,7 +74,7 @@ class User:
         if client == "fedcloud":
             return [*COMMAND, "secret", *(arguments or ("get", "app/db", "password"))]
         if client == "secrets-for-vm":
-            return [sys.executable, str(REPOSITORY / "files/delivery/secrets-for-vm"), *(arguments or ("app/db",))]
+            return [sys.executable, str(ROOT / "files/delivery/secrets-for-vm"), *(arguments or ("app/db",))]
         vm, file = Vm(self.home, user_data(self.service, "app/db")), self.home / "etc/egi-secrets.json"
         file.write_text(json.dumps(json.loads(file.read_text()) | {"service": address, "nodes": nodes.split(",")}))
         return vm.command
@@ -270,7 +271,7 @@ def test_run_with_secrets_reports_no_stolen_token_after_a_lost_response(user, re
     tokens = user_data(user.service, "--tokens", "app/db")
     (tmp_path / "tokens").write_text(tokens.replace(name(user.ports[0]), name(relay.server_port)))
     relay.fault_on, relay.fault = "unwrap", "lost"
-    program = f"{sys.executable} {REPOSITORY}/files/delivery/run-with-secrets {tmp_path}/run true < {tmp_path}/tokens"
+    program = f"{sys.executable} {ROOT}/files/delivery/run-with-secrets {tmp_path}/run true < {tmp_path}/tokens"
     code, output = wait_for_exit(user.start(["/bin/sh", "-c", program], name(relay.server_port), ""))
     assert (code, "response was lost" in output, "SOMEBODY" in output) == (1, True, False), output
 

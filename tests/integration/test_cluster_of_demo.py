@@ -6,11 +6,12 @@ from contextlib import chdir, suppress
 import pytest
 
 from ansible_collections.egi.secrets.plugins.module_utils.errors import NodeError
-from demo.service import PATIENCE, Service, address_of
-from tests.authority import Authority
-from tests.integration.checkin import checkin
-from tests.integration.fedcloud_client.user import COMMAND, PACKAGE
-from tests.integration.servers import free_ports, server_binary, wait_for
+from demo.service import PATIENCE, DemoCluster, address_of
+from testkit.authority import Authority
+from testkit.local.fedcloud.user import COMMAND, PACKAGE
+from testkit.local.servers import free_ports, server_binary
+from testkit.stand_ins.checkin import checkin
+from testkit.waiting import wait_for
 
 
 @pytest.fixture(scope="module")
@@ -18,7 +19,7 @@ def demo(tmp_path_factory):
     directory = tmp_path_factory.mktemp("demo")
     authority = Authority(directory)
     with chdir(directory), checkin(authority, *free_ports(1)) as provider:
-        service = Service(authority, server_binary())
+        service = DemoCluster(authority, server_binary())
         try:
             service.configure(provider)
             yield service, provider

@@ -11,10 +11,10 @@ from pathlib import Path
 import pytest
 import yaml
 
-from shared.manual import Page
-from tests.project_files import commit_project, project_files
+from testkit.manual import Page
+from testkit.paths import ROOT
+from testkit.project_files import commit_project, project_files
 
-ROOT = Path(__file__).resolve().parents[2]
 PROGRAMS = Path(sys.executable).parent
 COLLECTION = "ansible_collections/egi/secrets"
 PLAYBOOKS = [ROOT / "playbooks/site.yml", *ROOT.glob("playbooks/deploy/*.yml"), *ROOT.glob("playbooks/operate/*.yml")]

@@ -7,9 +7,10 @@ from pathlib import Path
 import pytest
 from jinja2 import Environment
 
-from tests.system_programs import need, need_user_namespaces
+from testkit.paths import ROOT
+from testkit.system_programs import need, need_user_namespaces
 
-TEMPLATE = Path(__file__).resolve().parents[2] / "roles/connection_limit/templates/limit.nft.j2"
+TEMPLATE = ROOT / "roles/connection_limit/templates/limit.nft.j2"
 LIMIT = 10
 CONNECT = """
 import contextlib, socket, subprocess, sys

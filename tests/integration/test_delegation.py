@@ -9,7 +9,8 @@ from pathlib import Path
 
 import pytest
 
-ROOT = Path(__file__).resolve().parents[2]
+from testkit.paths import ROOT
+
 # Ansible's last two arguments are the host and the command.
 SSH = '#!/bin/bash\necho "connected to ${*: -2:1}."\n'
 DERIVED = "{{ [vault_node_id, site_name, vault_api_address, vault_server_tls_key_file | basename] | join(',') }}"

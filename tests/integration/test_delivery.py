@@ -4,9 +4,8 @@ import email
 import json
 import os
 import subprocess
-import sys
 import time
-from collections.abc import Iterator, Mapping
+from collections.abc import Mapping
 from datetime import UTC, datetime
 from pathlib import Path
 from typing import Any
@@ -14,94 +13,25 @@ from typing import Any
 import pytest
 import yaml
 
-from tests.authority import Authority
-from tests.integration import broken_network as network
-from tests.integration.configured import Configured, declared
-from tests.integration.plugins import REPOSITORY
-from tests.integration.servers import Cluster, wait_for
+from testkit.authority import Authority
+from testkit.local.configured import Configured, declared
+from testkit.local.delivery import (
+    ADA,
+    ORCHESTRATORS,
+    PASSWORD,
+    Vm,
+    command_arguments,
+    orchestrator,
+    orchestrator_login,
+    secrets_for_vm,
+    service,
+    start_program,
+    user_data,
+)
+from testkit.stand_ins import broken_network as network
+from testkit.waiting import wait_for
 
-ADA = "ada@egi.eu"
-PASSWORD = "sesame-4711"
-ORCHESTRATORS = [
-    {"name": "im", "secrets": ["secrets/vos/vo.one/im/*", "secrets/vos/vo.two/app"], "addresses": ["127.0.0.1"]}
-]
-
-
-@pytest.fixture(scope="module")
-def service(tmp_path_factory: pytest.TempPathFactory, request: pytest.FixtureRequest) -> Iterator[Configured]:
-    """A service with secrets of ada and of her VO."""
-    directory = tmp_path_factory.mktemp("delivery")
-    authority = Authority(directory)
-    cluster = Cluster(directory, ["one"], authority)
-    authority.issue(cluster.servers[0].fqdn, "localhost")
-    try:
-        with pytest.MonkeyPatch.context() as patch:
-            patch.setenv("TZ", getattr(request, "param", "Europe/Bratislava"))  # the API gives times in the server's zone
-            service = Configured.start(cluster, REPOSITORY / "files/policies")
-        declaration = declared(service.provider)
-        declaration["services"] = ORCHESTRATORS
-        service.run(declaration).succeeded()
-        root = service.client()
-        root.write(f"secrets/users/{ADA}/app/db", {"password": PASSWORD, "port": 5432})
-        root.write(f"secrets/users/{ADA}/app/web", {"key": PASSWORD})
-        for path in ("vo.one/shared", "vo.one/im/app", "vo.two/app", "vo.two/app/more"):
-            root.write(f"secrets/vos/{path}", {"key": PASSWORD})
-        yield service
-    finally:
-        cluster.stop()
-
-
-def command(service: Configured, *options: str, **login: str) -> dict[str, Any]:
-    """Return the arguments of `subprocess` for the user's command."""
-    server = service.cluster.servers[0]
-    where = {"VAULT_ADDR": f"https://localhost:{server.port}", "SSL_CERT_FILE": str(server.ca_file)}
-    return {
-        "args": [sys.executable, str(REPOSITORY / "files/delivery/secrets-for-vm"), *options],
-        "env": {"PATH": os.environ["PATH"], **where, **login},
-    }
-
-
-def run(service: Configured, *options: str, **environment: str) -> subprocess.CompletedProcess[str]:
-    """Run the user's command, by default as ada."""
-    login = environment or {"OIDC_ACCESS_TOKEN": service.provider.token(ADA, entitlements=["urn:one"])}
-    result = subprocess.run(**command(service, *options, **login), capture_output=True, text=True, check=False, timeout=120)
-    output = result.stdout + result.stderr
-    assert "Traceback" not in output
-    login = {name: value for name, value in login.items() if name != "VAULT_ADDR"}
-    assert not [secret for secret in (PASSWORD, *map(str.strip, login.values())) if secret in output], output
-    return result
-
-
-def user_data(service: Configured, *options: str, **environment: str) -> str:
-    result = run(service, "--ca-file", str(service.cluster.servers[0].ca_file), *options, **environment)
-    assert result.returncode == 0, result.stderr
-    return result.stdout
-
-
-class Vm:
-    """A directory with the files that cloud-init writes."""
-
-    def __init__(self, root: Path, data: str) -> None:
-        self.root = root
-        self.config = yaml.safe_load(data)
-        for file in self.config["write_files"]:
-            path = root / file["path"].lstrip("/")
-            path.parent.mkdir(parents=True, exist_ok=True)
-            path.write_text(file["content"].replace("/etc/egi-secrets", f"{root}/etc/egi-secrets"))
-            path.chmod(int(file["permissions"], 8))
-        self.command = [sys.executable, str(root / "usr/local/sbin/open-secrets")]
-
-    def start(self, *options: str, tokens: str = "") -> tuple[int, str]:
-        """Run the program of egi-secrets.service. Return its exit code and what it writes to the journal."""
-        result = subprocess.run(
-            [*self.command, *options], input=tokens, capture_output=True, text=True, check=False, timeout=120
-        )
-        return result.returncode, result.stdout + result.stderr
-
-    @property
-    def secrets(self) -> dict[str, str]:
-        folder = self.root / "etc/egi-secrets"
-        return {str(path.relative_to(folder)): path.read_text() for path in folder.rglob("*") if path.is_file()}
+__all__ = ["orchestrator", "service"]  # fixtures
 
 
 def tokens(data: str) -> dict[str, Any]:
@@ -154,7 +84,7 @@ def test_the_user_learns_whether_the_secrets_were_opened(service: Configured, tm
     for token in tokens(data).values():
         steal(service, token)
 
-    opened, unused = (run(service, "--wait", str(tmp_path / name)) for name in ("data", "late"))
+    opened, unused = (secrets_for_vm(service, "--wait", str(tmp_path / name)) for name in ("data", "late"))
 
     assert (opened.returncode, opened.stdout) == (0, "db: opened\nweb: opened\n"), opened.stderr
     assert (unused.returncode, "Check whether the VM has its secrets" in unused.stdout) == (1, True), unused
@@ -168,7 +98,9 @@ def test_the_user_learns_that_a_token_has_expired_while_they_waited(service: Con
     data = user_data(service, "app/db")
     token = tokens(data)["db"]
     (tmp_path / "data").write_text(data.replace(token["until"], "2020-01-01T00:00:00Z"))
-    waiting = subprocess.Popen(**command(service, "--wait", str(tmp_path / "data")), stdout=subprocess.PIPE, text=True)
+    waiting = subprocess.Popen(
+        **command_arguments(service, "--wait", str(tmp_path / "data")), stdout=subprocess.PIPE, text=True
+    )
     try:
         assert waiting.stdout
         assert "db: not opened yet" in waiting.stdout.readline()
@@ -223,11 +155,11 @@ def test_a_secret_is_delivered_from_a_locker(service: Configured, tmp_path: Path
 
     assert vm.start()[0] == 0
     assert vm.secrets == {"job/password": PASSWORD}
-    assert "cannot read it" in run(service, "job", FEDCLOUD_LOCKER_TOKEN=locker).stderr
+    assert "cannot read it" in secrets_for_vm(service, "job", FEDCLOUD_LOCKER_TOKEN=locker).stderr
 
 
 def test_a_missing_secret_is_found_before_the_vm_is_created(service: Configured) -> None:
-    result = run(service, "app/db", "app/dbb")
+    result = secrets_for_vm(service, "app/db", "app/dbb")
 
     assert (result.returncode, result.stdout) == (1, "")
     assert "app/dbb: there is no such secret" in result.stderr
@@ -244,7 +176,7 @@ def test_a_missing_secret_is_found_before_the_vm_is_created(service: Configured)
     ],
 )
 def test_a_refusal_names_its_cause(service: Configured, path: str, claims: dict[str, Any], expected: str) -> None:
-    result = run(service, path, OIDC_ACCESS_TOKEN=service.provider.token(ADA, **claims))
+    result = secrets_for_vm(service, path, OIDC_ACCESS_TOKEN=service.provider.token(ADA, **claims))
 
     assert (result.returncode, expected in result.stderr) == (1, True), result.stderr
     assert ("new access token" in result.stderr) == ("exp" in claims)
@@ -270,20 +202,6 @@ def test_the_users_own_user_data_is_included(service: Configured, tmp_path: Path
     assert '"token": "' in contents[1]
 
 
-@pytest.fixture(scope="module")
-def orchestrator(service: Configured) -> dict[str, str]:
-    return orchestrator_login(service, "im")
-
-
-def orchestrator_login(service: Configured, name: str) -> dict[str, str]:
-    """Return the environment with the login of an orchestrator."""
-    root, role = service.client(), f"auth/approle/role/{name}"
-    return {
-        "VAULT_ROLE_ID": (root.read(f"{role}/role-id") or {})["role_id"],
-        "VAULT_SECRET_ID": root.write(f"{role}/secret-id", {})["data"]["secret_id"],
-    }
-
-
 def test_an_orchestrator_gives_a_vm_its_secrets(service: Configured, orchestrator: dict[str, str], tmp_path: Path) -> None:
     paths = ("app=secrets/vos/vo.one/im/app", "other=secrets/vos/vo.two/app")
     vm = Vm(tmp_path, user_data(service, *paths, **orchestrator))
@@ -300,7 +218,7 @@ def test_a_removed_orchestrator_gets_nothing_new_but_its_wrapped_response_still_
 
     service.run(declaration | {"services": ORCHESTRATORS}).succeeded()
 
-    assert run(service, path, **login).returncode != 0
+    assert secrets_for_vm(service, path, **login).returncode != 0
     assert (vm.start()[0], vm.secrets) == (0, {"app/key": PASSWORD})
 
 
@@ -330,22 +248,6 @@ def test_an_orchestrator_is_denied_all_other_paths(
     response = service.client()._transport.request(method, f"/v1/{path}", headers, json={} if method[0] == "P" else None)
 
     assert response.status_code == 403, response.text
-
-
-def start_program(
-    service: Configured, folder: Path, tokens: str, *command: str, options: tuple[str, ...] = (), **variables: str
-) -> subprocess.CompletedProcess[str]:
-    server = service.cluster.servers[0]
-    environment = {"VAULT_ADDR": f"https://localhost:{server.port}", "SSL_CERT_FILE": str(server.ca_file)}
-    return subprocess.run(
-        [sys.executable, str(REPOSITORY / "files/delivery/run-with-secrets"), *options, str(folder), *command],
-        input=tokens,
-        env={"PATH": os.environ["PATH"], **environment, **variables},
-        capture_output=True,
-        text=True,
-        check=False,
-        timeout=20,
-    )
 
 
 def test_a_program_starts_with_its_secrets(service: Configured, orchestrator: dict[str, str], tmp_path: Path) -> None:
@@ -388,7 +290,7 @@ def test_a_token_goes_only_to_the_service_that_issued_it(service, other, tmp_pat
     (tmp_path / "tokens").write_text(data := user_data(service, "--tokens", "app/db"))
 
     started = start_program(service, tmp_path / "run", data, "cat", f"{tmp_path}/run/db_password", **other.variables)
-    waited = run(service, "--wait", str(tmp_path / "tokens"), **other.variables)
+    waited = secrets_for_vm(service, "--wait", str(tmp_path / "tokens"), **other.variables)
 
     assert (started.stdout, waited.stdout, other.seen) == (PASSWORD, "db: opened\n", [])
 
@@ -410,7 +312,7 @@ def test_tokens_without_a_service_are_refused(service, other, tmp_path):
     )
 
     started = start_program(service, tmp_path / "run", data, "true", **other.variables)
-    waited = run(service, "--wait", str(tmp_path / "tokens"), **other.variables)
+    waited = secrets_for_vm(service, "--wait", str(tmp_path / "tokens"), **other.variables)
     on_vm, _ = Vm(tmp_path, user_data(service, "app/db")).start("-", tokens=data)
 
     assert (started.returncode, waited.returncode, on_vm, other.seen) == (1, 2, 1, [])
@@ -471,6 +373,6 @@ def test_a_full_standard_output_is_not_blamed_on_the_service(service, tmp_path):
     (tmp_path / "tokens").write_text(user_data(service, "--tokens", "app/db"))
     for options in (["--tokens", "app/db"], ["app/db"], ["--wait", str(tmp_path / "tokens")]):
         with Path("/dev/full").open("w") as full:
-            arguments = command(service, *options, OIDC_ACCESS_TOKEN=service.provider.token(ADA))
+            arguments = command_arguments(service, *options, OIDC_ACCESS_TOKEN=service.provider.token(ADA))
             result = subprocess.run(**arguments, stdout=full, stderr=subprocess.PIPE, text=True, check=False, timeout=60)
         assert (result.returncode, result.stderr.splitlines()[-1]) == (1, "Error: Standard output: No space left on device")

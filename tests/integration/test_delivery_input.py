@@ -16,12 +16,12 @@ import certifi
 import pytest
 
 from ansible_collections.egi.secrets.plugins.plugin_utils.api import accessors
-from tests.integration import secrets
-from tests.integration.configured import Configured
-from tests.integration.plugins import REPOSITORY
-from tests.integration.test_delivery import ADA, PASSWORD, Vm, orchestrator, run, service, start_program, user_data
+from testkit.local import unusual_secrets
+from testkit.local.configured import Configured
+from testkit.local.delivery import ADA, PASSWORD, Vm, orchestrator, secrets_for_vm, service, start_program, user_data
+from testkit.paths import ROOT
 
-__all__ = ["orchestrator", "service"]
+__all__ = ["orchestrator", "service"]  # fixtures
 SHARED = "secrets/vos/vo.one/im"  # both ada and the orchestrator can pass it on
 
 
@@ -53,7 +53,7 @@ def test_an_unusable_key_is_reported_before_wrapping_or_else_on_the_vm(service, 
     values, options, key = case
     paths, before = store(service, **values), wrapping_tokens(service)
 
-    result = run(service, *paths, *options)
+    result = secrets_for_vm(service, *paths, *options)
     assert (result.returncode, key in result.stderr, wrapping_tokens(service)) == (1, True, before), result.stderr
 
     vm = Vm(tmp_path, user_data(service, *paths, *options, **orchestrator))  # the orchestrator cannot read the keys
@@ -63,7 +63,7 @@ def test_an_unusable_key_is_reported_before_wrapping_or_else_on_the_vm(service, 
 
 
 def test_any_secret_arrives_unchanged_or_its_unusable_key_is_reported(service, orchestrator, tmp_path):
-    examples = secrets.examples(14)
+    examples = unusual_secrets.examples(14)
     paths = store(service, **{f"s{number}": each for number, each in enumerate(examples)})
     vm, refused = Vm(tmp_path, user_data(service, *paths, **orchestrator)), ""
     for _ in examples:  # retry, because each run stops at the first secret that it refuses
@@ -71,7 +71,7 @@ def test_any_secret_arrives_unchanged_or_its_unusable_key_is_reported(service, o
         refused += journal
         if code == 0 or "no token for it" in journal:
             break
-    on_users_machine = run(service, *paths).stderr
+    on_users_machine = secrets_for_vm(service, *paths).stderr
 
     outcomes = set()
     for number, secret in enumerate(examples):
@@ -90,7 +90,9 @@ def test_any_secret_arrives_unchanged_or_its_unusable_key_is_reported(service, o
 
 
 def test_numbers_and_line_ends_stay_as_they_are(service, tmp_path):
-    secrets.write(service, f"{SHARED}/raw", rb'{"v": 1.10, "list": [1.10, {"a": "b"}], "tls/key": "a\r\nb", "a:b": ""}')
+    unusual_secrets.write(
+        service, f"{SHARED}/raw", rb'{"v": 1.10, "list": [1.10, {"a": "b"}], "tls/key": "a\r\nb", "a:b": ""}'
+    )
     expected = {"v": b"1.10", "list": b'[1.10, {"a": "b"}]', "tls_key": b"a\r\nb", "a:b": b""}
 
     assert Vm(tmp_path, user_data(service, f"{SHARED}/raw")).start()[0] == 0
@@ -101,7 +103,7 @@ def test_numbers_and_line_ends_stay_as_they_are(service, tmp_path):
 
 
 def test_a_program_gets_keys_that_are_not_valid_file_names(service, tmp_path):
-    result = run(service, "--tokens", *store(service, dots={".": "one", "..": "two", "": "none"}))
+    result = secrets_for_vm(service, "--tokens", *store(service, dots={".": "one", "..": "two", "": "none"}))
 
     assert "open-secrets cannot write the key '..' of dots" in result.stderr
     assert start_program(service, tmp_path / "run", result.stdout, "true").returncode == 0
@@ -110,7 +112,7 @@ def test_a_program_gets_keys_that_are_not_valid_file_names(service, tmp_path):
 
 
 def test_program_is_not_started_if_two_keys_map_to_the_same_file_name(service, tmp_path):
-    result = run(service, "--tokens", *store(service, db={"admin_password": "x"}, db_admin={"password": "y"}))
+    result = secrets_for_vm(service, "--tokens", *store(service, db={"admin_password": "x"}, db_admin={"password": "y"}))
     completed = start_program(service, tmp_path, result.stdout, "echo", "started")
 
     assert "would both be called db_admin_password" in result.stderr
@@ -163,7 +165,7 @@ def test_a_pasted_token_and_url_are_normalised(service, token):
     ],
 )
 def test_bad_input_gets_a_one_line_error(service, options, environment, expected):
-    result = run(service, "app/db", *options, **environment)
+    result = secrets_for_vm(service, "app/db", *options, **environment)
     assert (result.returncode != 0, result.stdout, expected in result.stderr.splitlines()[-1]) == (True, "", True), (
         result.stderr
     )
@@ -181,7 +183,9 @@ def test_ca_files_and_user_data_are_accepted_in_common_encodings(service, tmp_pa
     for ca, config in forms:
         (tmp_path / "ca").write_bytes(ca)
         (tmp_path / "own").write_bytes(config)
-        result = run(service, "app/db", "--ca-file", str(tmp_path / "ca"), "--cloud-config", str(tmp_path / "own"))
+        result = secrets_for_vm(
+            service, "app/db", "--ca-file", str(tmp_path / "ca"), "--cloud-config", str(tmp_path / "own")
+        )
         assert json.dumps(pem) in result.stdout, result.stderr
         assert "I2Nsb3VkLWNvbmZpZwpydW5jbWQ6IFtlY2hvIMSNXQo=" in result.stdout  # `own` in base64
 
@@ -205,7 +209,7 @@ def test_own_user_data_of_the_documented_size_fits(service, tmp_path, options):
     own = f"#!/bin/sh\n# {base64.b64encode(os.urandom(size)).decode()}"[:size]
     (tmp_path / "own").write_text(own)
 
-    result = run(service, "app/db", "--cloud-config", str(tmp_path / "own"), *options)
+    result = secrets_for_vm(service, "app/db", "--cloud-config", str(tmp_path / "own"), *options)
 
     assert result.returncode == 0 and len(base64.b64encode(result.stdout.encode())) <= 65535, result.stderr
     included, boothook, *_ = (part.get_payload() for part in email.message_from_string(result.stdout).get_payload())
@@ -222,28 +226,28 @@ def test_oversized_user_data_is_refused_before_a_token_is_created(service, tmp_p
     (tmp_path / "own").write_text(f"#!/bin/sh\n# {base64.b64encode(os.urandom(36000)).decode()}\n")
     options, before = ("app/db", "--cloud-config", str(tmp_path / "own")), wrapping_tokens(service)
 
-    result = run(service, *options)
+    result = secrets_for_vm(service, *options)
 
     assert (result.returncode, result.stdout) == (1, "") and "the limit is 49149" in result.stderr
     assert wrapping_tokens(service) == before
-    assert run(service, *options, "--max-size", "65536").returncode == 0
+    assert secrets_for_vm(service, *options, "--max-size", "65536").returncode == 0
 
 
 def test_own_user_data_that_cloud_init_would_drop_is_refused(service, tmp_path):
     (tmp_path / "own").write_text("# my VM\n#cloud-config\nruncmd: [date]\n")
-    assert "the first line" in run(service, "app/db", "--cloud-config", str(tmp_path / "own")).stderr
+    assert "the first line" in secrets_for_vm(service, "app/db", "--cloud-config", str(tmp_path / "own")).stderr
 
 
 @pytest.mark.parametrize("pack", [bytes, gzip.compress])
 def test_multipart_or_compressed_user_data_is_refused_with_what_to_do(service, tmp_path, pack):
     (tmp_path / "own").write_bytes(pack(b'Content-Type: multipart/mixed; boundary="b"\nMIME-Version: 1.0\n\n--b\n\xe4'))
-    result = run(service, "app/db", "--cloud-config", str(tmp_path / "own"))
+    result = secrets_for_vm(service, "app/db", "--cloud-config", str(tmp_path / "own"))
     assert (result.returncode, "Give one uncompressed part" in result.stderr) == (2, True), result.stderr
 
 
 @pytest.mark.parametrize("tokens", ["s.token", "[]", '{"db": "s.token"}', '{"db": {"token": "s.token\\n", "until": "x"}}'])
 def test_invalid_tokens_get_a_one_line_error(service, tmp_path: Path, tokens):
-    command = [sys.executable, REPOSITORY / "files/delivery/run-with-secrets", tmp_path, "true"]
+    command = [sys.executable, ROOT / "files/delivery/run-with-secrets", tmp_path, "true"]
     nowhere = {"VAULT_ADDR": "https://127.0.0.1:9"}
     result = subprocess.run(command, input=tokens, env=nowhere, capture_output=True, text=True, check=False, timeout=20)
     on_vm = Vm(tmp_path, user_data(service, "app/db")).start("-", tokens=tokens)
@@ -272,7 +276,7 @@ runpy.run_path(sys.argv[0], run_name="__main__")
 def test_the_pauses_between_attempts_are_random(service, tmp_path: Path, on_vm, shortest, longest):
     vm, settings = Vm(tmp_path, user_data(service, "app/db")), tmp_path / "etc/egi-secrets.json"
     tokens = json.loads((tmp_path / "etc/egi-secrets.tokens").read_text())["db"]
-    program = vm.command[1:] if on_vm else [REPOSITORY / "files/delivery/run-with-secrets", tmp_path / "run", "true"]
+    program = vm.command[1:] if on_vm else [ROOT / "files/delivery/run-with-secrets", tmp_path / "run", "true"]
     with socket.socket() as refusing:
         refusing.bind(("127.0.0.1", 0))
         url = f"https://127.0.0.1:{refusing.getsockname()[1]}"
@@ -288,14 +292,16 @@ def test_the_pauses_between_attempts_are_random(service, tmp_path: Path, on_vm, 
 
 def test_user_data_with_an_empty_script_has_no_cloud_config_that_could_replace_the_images(service, tmp_path):
     (tmp_path / "empty-script").write_text("#!/bin/sh\n")
-    archive = email.message_from_string(run(service, "app/db", "--cloud-config", str(tmp_path / "empty-script")).stdout)
+    archive = email.message_from_string(
+        secrets_for_vm(service, "app/db", "--cloud-config", str(tmp_path / "empty-script")).stdout
+    )
     assert {part.get_payload(decode=True).split()[0] for part in archive.get_payload()} == {b"#!/bin/sh", b"#cloud-boothook"}
 
 
 def test_a_huge_file_is_refused_with_its_limit(service, tmp_path):
     with (tmp_path / "own").open("wb") as file:
         file.truncate(1 << 30)
-    result = run(service, "app/db", "--cloud-config", str(tmp_path / "own"))
+    result = secrets_for_vm(service, "app/db", "--cloud-config", str(tmp_path / "own"))
     assert (result.returncode, "larger than 16 MiB" in result.stderr) == (2, True)
 
 
@@ -305,7 +311,7 @@ def test_an_encrypted_secret_is_delivered_only_on_request(service, tmp_path):
         wrapping_tokens(service),
     )
 
-    result = run(service, *paths)
+    result = secrets_for_vm(service, *paths)
     assert (result.returncode, "--allow-encrypted" in result.stderr, wrapping_tokens(service)) == (1, True, before)
 
     vm = Vm(tmp_path, user_data(service, *paths, "--allow-encrypted"))

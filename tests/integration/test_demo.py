@@ -14,10 +14,10 @@ from xml.etree import ElementTree
 
 import pytest
 
-from shared.manual import Page
-from tests.integration.plugins import REPOSITORY
-from tests.integration.servers import wait_for
-from tests.project_files import copy_project
+from testkit.manual import Page
+from testkit.paths import ROOT
+from testkit.project_files import copy_project
+from testkit.waiting import wait_for
 
 pytestmark = pytest.mark.long
 
@@ -28,8 +28,8 @@ def checkout(tmp_path: Path) -> Iterator[Path]:
     place = tmp_path / ("deep" * 25)
     copy_project(place)
     (place / ".cache").mkdir()
-    if (REPOSITORY / ".cache/releases").exists():
-        (place / ".cache/releases").symlink_to(REPOSITORY / ".cache/releases")
+    if (ROOT / ".cache/releases").exists():
+        (place / ".cache/releases").symlink_to(ROOT / ".cache/releases")
     yield place
     subprocess.run(["make", "demo-down"], cwd=place, check=True)
 
@@ -86,7 +86,7 @@ def test_demo_runs_and_the_commands_that_it_prints_work(
     def user(*lines: str, code: int = 0) -> str:
         return shell(point, *lines, code=code, HOME=str(home))
 
-    drawn = ElementTree.parse(REPOSITORY / "docs/img/demo.svg").iterfind("{*}text")  # noqa: S314 - our own file
+    drawn = ElementTree.parse(ROOT / "docs/img/demo.svg").iterfind("{*}text")  # noqa: S314 - our own file
     picture = "\n".join("".join(line.itertext()) for line in drawn)
     assert without_random_values(picture) == without_random_values(f"$ make demo\n{output}"), (
         "draw it again: demo/picture.py"

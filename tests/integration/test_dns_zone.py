@@ -8,7 +8,7 @@ from pathlib import Path
 
 import pytest
 
-from tests.integration.plugins import REPOSITORY
+from testkit.paths import ROOT
 
 pytestmark = pytest.mark.long
 
@@ -24,7 +24,7 @@ def create_zone(tmp_path, dig, zones_of_secondary):
     variables |= {"dns_zone": "zone.test", "dns_server_transfer_key": "key", "__dns_server_packages": {"changed": True}}
     hosts = {"one": {"dns_server_kind": "primary", "__dns_server_has_zones": []}, "down": {"dns_server_kind": "secondary"}}
     hosts["two"] = {"dns_server_kind": "secondary", "__dns_server_has_zones": zones_of_secondary}
-    template, zone = REPOSITORY / "roles/dns_server/templates/zone.j2", tmp_path / "zone"
+    template, zone = ROOT / "roles/dns_server/templates/zone.j2", tmp_path / "zone"
     tasks = [
         {"fail": {}, "when": "dns_server_kind == 'secondary'"},
         {"import_role": {"name": "egi.secrets.dns_server", "tasks_from": "create-zone"}},
@@ -35,7 +35,7 @@ def create_zone(tmp_path, dig, zones_of_secondary):
     playbook = Path(sys.executable).with_name("ansible-playbook")
     command = [playbook, "--check", "-i", tmp_path / "hosts.yml", tmp_path / "play.yml"]
     environment = os.environ | {"PATH": f"{tmp_path}:{os.environ['PATH']}"}
-    done = subprocess.run(command, cwd=REPOSITORY, env=environment, capture_output=True, text=True, check=False)
+    done = subprocess.run(command, cwd=ROOT, env=environment, capture_output=True, text=True, check=False)
     return zone.read_text() if zone.exists() else None, " ".join((done.stdout + done.stderr).split())
 
 

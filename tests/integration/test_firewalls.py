@@ -8,8 +8,8 @@ from pathlib import Path
 
 import pytest
 
-from tests.integration.plugins import REPOSITORY
-from tests.system_programs import need, need_user_namespaces
+from testkit.paths import ROOT
+from testkit.system_programs import need, need_user_namespaces
 
 PASSED = "The check has passed"
 REJECT = "ip daddr 127.0.0.3 tcp dport 8201 reject"
@@ -31,9 +31,9 @@ def run_behind_firewall(rules: str, *command: str | Path) -> str:
     need("ip")
     need_user_namespaces()
     apart = ["unshare", "--user", "--map-root-user", "--net", "sh", "-c", 'ip link set lo up && nft "$0" && exec "$@"']
-    environment = os.environ | {"ANSIBLE_CONFIG": str(REPOSITORY / "ansible.cfg")}
+    environment = os.environ | {"ANSIBLE_CONFIG": str(ROOT / "ansible.cfg")}
     result = subprocess.run(
-        [*apart, table, *command], cwd=REPOSITORY, env=environment, capture_output=True, text=True, check=False
+        [*apart, table, *command], cwd=ROOT, env=environment, capture_output=True, text=True, check=False
     )
     return " ".join((result.stdout + result.stderr).split())
 

@@ -7,11 +7,11 @@ import pytest
 
 from ansible_collections.egi.secrets.plugins.module_utils.health import catalogue
 from ansible_collections.egi.secrets.plugins.module_utils.programs.node_check.main import metrics
-from tests.integration.test_monitoring import run
-from tests.inventories import ROOT
-from tests.unit.module_utils.health import service
+from testkit.local.monitoring import output_of
+from testkit.paths import ROOT
+from testkit.unit import simulated_nodes
+from testkit.unit.simulated_nodes import FIRST, NODES
 from tests.unit.module_utils.health.cases import CASES, on_node
-from tests.unit.module_utils.health.service import FIRST, NODES
 
 RULES = ROOT / "files/alerts/secrets.yml"
 ACTIVE = {'vault_core_active{job="secrets"}': "1x5"}
@@ -19,7 +19,9 @@ BUNDLE = {"member": {"bundle": '{"root_token": {"revoked_at": "today"}}'}}
 
 
 def scraped(node, changes):
-    lines = (re.fullmatch(r"(\w+)(?:\{(.*)\})? (\S+)", each) for each in metrics(service.facts(node, **BUNDLE | changes)))
+    lines = (
+        re.fullmatch(r"(\w+)(?:\{(.*)\})? (\S+)", each) for each in metrics(simulated_nodes.facts(node, **BUNDLE | changes))
+    )
     return {f'{each[1]}{{job="secrets",instance="{node}",{each[2] or ""}}}': f"{each[3]}x5" for each in lines}
 
 
@@ -46,7 +48,7 @@ def expect(tmp_path, cases):
         for series, selector, alerts in cases
     ]
     (tmp_path / "test.yml").write_text(json.dumps({"rule_files": [str(RULES)], "evaluation_interval": "2m", "tests": tests}))
-    run("promtool", "test", "rules", tmp_path / "test.yml")
+    output_of("promtool", "test", "rules", tmp_path / "test.yml")
 
 
 @pytest.mark.long

@@ -9,7 +9,7 @@ from pathlib import Path
 import pytest
 from ansible.parsing.vault import VaultLib, VaultSecret
 
-from tests.integration.plugins import REPOSITORY
+from testkit.paths import ROOT
 
 EXPLANATION = "A part of the output is hidden"
 
@@ -25,7 +25,7 @@ def play(tmp_path):
         (tmp_path / "play.yml").write_text(json.dumps([{"hosts": "all", "gather_facts": False, "tasks": tasks}]))
         command = [Path(sys.executable).with_name("ansible-playbook"), "-i", "one,two,", "-c", "local", "play.yml"]
         command += ["-e", "@values.yml", "--vault-password-file", "password", *arguments]
-        environment = {"ANSIBLE_CONFIG": str(REPOSITORY / "ansible.cfg"), "ANSIBLE_INVENTORY_ENABLED": "host_list"}
+        environment = {"ANSIBLE_CONFIG": str(ROOT / "ansible.cfg"), "ANSIBLE_INVENTORY_ENABLED": "host_list"}
         environment |= {"ANSIBLE_STDOUT_CALLBACK": callback, "ANSIBLE_NOCOLOR": "1"}
         done = subprocess.run(command, cwd=tmp_path, env=os.environ | environment, capture_output=True, check=False)
         return " ".join((done.stdout + done.stderr).decode().split())

@@ -10,8 +10,8 @@ import pytest
 import yaml
 
 from ansible_collections.egi.secrets.plugins.plugin_utils.cluster.newest_release import newer_release_pattern
-from tests.integration.plugins import REPOSITORY
-from tests.integration.servers import free_ports
+from testkit.local.servers import free_ports
+from testkit.paths import ROOT
 
 pytestmark = pytest.mark.long
 
@@ -21,7 +21,7 @@ def last_play(tmp_path, playbook, monitoring, **node):
     node |= {"vault_product": "openbao", "vault_version": "2.8.1", "vault_newest_release_url": "file:///releases"}
     inventory = {"vault": {"hosts": {"one": node}}, "monitoring": {"hosts": monitoring}}
     (tmp_path / "hosts.yml").write_text(json.dumps(inventory))
-    plays = yaml.safe_load((REPOSITORY / f"playbooks/operate/{playbook}.yml").read_text())
+    plays = yaml.safe_load((ROOT / f"playbooks/operate/{playbook}.yml").read_text())
     (tmp_path / "play.yml").write_text(json.dumps(plays[-1:]))
     (tmp_path / "etc/prometheus").mkdir(parents=True)
     (tmp_path / "prometheus-blackbox-exporter").symlink_to("/bin/true")
@@ -29,7 +29,7 @@ def last_play(tmp_path, playbook, monitoring, **node):
     command = ["unshare", "--user", "--map-root-user", "--mount", "sh", "-c", mounts, tmp_path / "etc"]
     command += [Path(sys.executable).with_name("ansible-playbook"), "-i", tmp_path / "hosts.yml", tmp_path / "play.yml"]
     own = {"HOME": str(tmp_path), "ANSIBLE_REMOTE_TMP": str(tmp_path), "PATH": f"{tmp_path}:{os.environ['PATH']}"}
-    done = subprocess.run(command, cwd=REPOSITORY, env=os.environ | own, capture_output=True, text=True, check=False)
+    done = subprocess.run(command, cwd=ROOT, env=os.environ | own, capture_output=True, text=True, check=False)
     assert done.returncode == 0, done.stdout + done.stderr
     return " ".join(done.stdout.split())
 

@@ -2,38 +2,20 @@
 
 import json
 import re
-import subprocess
 from pathlib import Path
 
 import pytest
 
-from tests.integration.configured import Configured
-from tests.integration.plugins import REPOSITORY
-from tests.integration.status.test_ask_audit import log_dir, logged
-from tests.system_programs import need
+from testkit.local.audit_logs import log_dir, logged
+from testkit.local.configured import Configured
+from testkit.local.monitoring import mtail_counters, output_of
+from testkit.paths import ROOT
 
-__all__ = ["log_dir"]
-
-
-def run(*command: str | Path) -> str:
-    result = subprocess.run([need(str(command[0])), *command[1:]], capture_output=True, text=True, check=False)
-    assert result.returncode == 0, result.stdout + result.stderr
-    return result.stdout
+__all__ = ["log_dir"]  # fixture
 
 
 def test_alerts_fire_when_they_should() -> None:
-    run("promtool", "test", "rules", REPOSITORY / "tests/integration/alerts.yml")
-
-
-def mtail_counters(log: Path) -> list[tuple[str, str, float]]:
-    """Run mtail on a log, and return each counter as (name, label `token` or "", value)."""
-    programs = log.with_suffix(".programs")
-    programs.mkdir()
-    (programs / "audit.mtail").symlink_to(REPOSITORY / "roles/monitoring/files/audit.mtail")
-    once = ("--one_shot", "--one_shot_format=prometheus", "--emit_prog_label=false", "--port=0")
-    text = run("mtail", "--progs", programs, "--logs", log, *once)
-    found = re.findall(r"^(secrets_\w+)(?:{token=\"(\w+)\"})? ([\d.e+]+)$", text, re.MULTILINE)
-    return [(name, token, float(value)) for name, token, value in found]
+    output_of("promtool", "test", "rules", ROOT / "tests/integration/alerts.yml")
 
 
 def test_events_in_the_audit_log_are_counted(log_dir: Path) -> None:
@@ -96,5 +78,5 @@ def test_the_audit_entries_of_a_secret_with_many_keys_fit_into_a_forwarded_messa
     longest = max(map(len, (logged("openbao", tmp_path / "audit", write) / "audit.log").read_bytes().splitlines()))
 
     for file in ("roles/monitoring/templates/ship-audit.conf.j2", "docs/audit.md"):
-        (limit,) = re.findall(r'maxMessageSize="(\d+)k"', (REPOSITORY / file).read_text())
+        (limit,) = re.findall(r'maxMessageSize="(\d+)k"', (ROOT / file).read_text())
         assert 500 * 80 < longest < int(limit) * 1024, file

@@ -10,9 +10,10 @@ import pytest
 from ansible import constants
 
 from ansible_collections.egi.secrets.plugins.plugin_utils.api import oidc_agent
-from tests.integration.configured import Configured, declared
-from tests.integration.plugins import REPOSITORY, run_plugin
-from tests.integration.servers import Cluster
+from testkit.local.configured import Configured, declared
+from testkit.local.plugins import run_plugin
+from testkit.local.servers import Cluster
+from testkit.paths import ROOT
 
 FAILS = "echo 'Error: account not loaded' >&2; exit 1"
 
@@ -37,7 +38,7 @@ class Command:
 def service(tmp_path_factory, authority):
     cluster = Cluster(tmp_path_factory.mktemp("service"), ["one"], authority)
     try:
-        service = Configured.start(cluster, REPOSITORY / "files/policies")
+        service = Configured.start(cluster, ROOT / "files/policies")
         service.run().succeeded()
         yield service
     finally:
@@ -156,7 +157,7 @@ def test_playbook_skips_optional_steps_if_the_agent_gives_no_login(service, agen
 
     run = subprocess.run(
         [Path(sys.executable).with_name("ansible-playbook"), "-vvv", "--check", "-i", "hosts.yml", "play.yml"],
-        env=os.environ | {"ANSIBLE_CONFIG": str(REPOSITORY / "ansible.cfg"), "VAULT_TOKEN": "", "OIDC_ACCESS_TOKEN": ""},
+        env=os.environ | {"ANSIBLE_CONFIG": str(ROOT / "ansible.cfg"), "VAULT_TOKEN": "", "OIDC_ACCESS_TOKEN": ""},
         cwd=tmp_path, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, check=False,
     )  # fmt: skip
 

@@ -5,8 +5,9 @@ import subprocess
 
 import pytest
 
-from tests.project_files import ROOT, project_files
-from tests.system_programs import need_python
+from testkit.paths import ROOT
+from testkit.project_files import project_files
+from testkit.system_programs import need_python
 
 HOSTS = "tests/unit/module_utils"
 # These tests also call the controller's code or tools, so they run only with its Python.

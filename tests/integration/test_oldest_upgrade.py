@@ -9,9 +9,9 @@ from pathlib import Path
 import pytest
 
 from ansible_collections.egi.secrets.plugins.module_utils.node.version import VERSION
-from tests.integration.plugins import REPOSITORY
-from tests.integration.servers import free_ports
-from tests.system_programs import need
+from testkit.local.servers import free_ports
+from testkit.paths import ROOT
+from testkit.system_programs import need
 
 NEXT_PLAY = "PLAY [Check the nodes and the settings of the service]"
 
@@ -29,7 +29,7 @@ def check(tmp_path, versions, *arguments):
     (tmp_path / "inventory/hosts.yml").write_text(json.dumps(inventory))
     (tmp_path / "inventory/defaults.yml").write_text("plugin: egi.secrets.defaults\n")
     environment = {name: value for name, value in os.environ.items() if not name.startswith("ANSIBLE_")}
-    environment |= {"ANSIBLE_COLLECTIONS_PATH": str(REPOSITORY / "collections"), "HOME": str(tmp_path)}
+    environment |= {"ANSIBLE_COLLECTIONS_PATH": str(ROOT / "collections"), "HOME": str(tmp_path)}
     # The hosts share one /etc, so an extra variable replaces the registered result.
     reported = {"__deployed_version": {"version": f"{{{{ {versions}.get(inventory_hostname, '') }}}}"}}
     command = [Path(sys.executable).with_name("ansible-playbook"), "-i", "inventory", "egi.secrets.deploy.check", "--check"]

@@ -15,15 +15,17 @@ from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_fail
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.probe import PING
 from ansible_collections.egi.secrets.plugins.plugin_utils.failover import holds
 from ansible_collections.egi.secrets.plugins.plugin_utils.recovery import lost_secrets
-from tests.authority import Authority
-from tests.integration.ceremony import Ceremony
-from tests.integration.configured import Configured, declared
-from tests.integration.interrupt import interrupted
-from tests.integration.plugins import Result, run_plugin
-from tests.integration.servers import Cluster, wait_for
-from tests.messages import Mentions
+from testkit.authority import Authority
+from testkit.local.cluster.ceremony import Ceremony
+from testkit.local.configured import Configured, declared
+from testkit.local.interrupt import interrupted
+from testkit.local.plugins import Result, run_plugin
+from testkit.local.servers import Cluster
+from testkit.messages import Mentions
+from testkit.paths import ROOT
+from testkit.waiting import wait_for
 
-POLICIES = Path(__file__).resolve().parents[2] / "files/policies"
+POLICIES = ROOT / "files/policies"
 ROLE = "auth/approle/role/backup"
 IDENTITY = "service_identity"
 HOLD = "site_hold"

@@ -13,9 +13,10 @@ from typing import Any
 import pytest
 
 from ansible_collections.egi.secrets.plugins.plugin_utils.cluster.lock_owner import read_proc
-from tests.integration.servers import Authority, wait_for
+from testkit.authority import Authority
+from testkit.paths import ROOT
+from testkit.waiting import wait_for
 
-ROOT = Path(__file__).resolve().parents[2]
 TOKEN = "s.this-is-a-token-that-nobody-may-see"
 NODE = {"vault_node_id": "one", "vault_api_address": "https://one.test:9", "vault_connect_address": "127.0.0.1"}
 OPERATION = """

@@ -9,13 +9,14 @@ import pytest
 import yaml
 from ansible.template import trust_as_template
 
-from shared.manual import Page
-from tests.authority import Authority
-from tests.integration.checkin import checkin
-from tests.integration.configured import OPERATOR, Configured
-from tests.integration.plugins import REPOSITORY
-from tests.integration.servers import LOOPBACK, Cluster, free_ports, server_binary, wait_for
-from tests.inventories import Inventory
+from testkit.authority import Authority
+from testkit.inventories import Inventory
+from testkit.local.configured import OPERATOR, Configured
+from testkit.local.servers import LOOPBACK, Cluster, free_ports, server_binary
+from testkit.manual import Page
+from testkit.paths import ROOT
+from testkit.stand_ins.checkin import checkin
+from testkit.waiting import wait_for
 
 pytestmark = pytest.mark.long
 
@@ -55,7 +56,7 @@ def server(tmp_path_factory):
             trust_as_template("{{ __vault_config_declared }}")
         )
         try:
-            configured = Configured.start(cluster, REPOSITORY / "files/policies")
+            configured = Configured.start(cluster, ROOT / "files/policies")
             configured.provider = provider
             configured.run(declared).succeeded()
             assert configured.run(declared, check_mode=True).succeeded()["plan"] == []

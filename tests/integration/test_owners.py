@@ -9,7 +9,9 @@ import yaml
 from ansible.parsing.dataloader import DataLoader
 from ansible.template import Templar, trust_as_template
 
-TASKS = Path(__file__).parents[2] / "roles/host_program/tasks/repair-owner.yml"
+from testkit.paths import ROOT
+
+TASKS = ROOT / "roles/host_program/tasks/repair-owner.yml"
 
 pytestmark = pytest.mark.skipif(os.geteuid() != 0, reason="only root can change owners")
 

@@ -1,6 +1,6 @@
 """The check of a host's platform, in a real run."""
 
-from tests.integration.test_output import playbook, run
+from testkit.local.playbooks.brief_output import ansible_playbook, write_playbook
 
 
 def test_an_unreachable_host_is_neither_failed_nor_skipped(tmp_path):
@@ -14,6 +14,6 @@ def test_an_unreachable_host_is_neither_failed_nor_skipped(tmp_path):
         {"ansible.builtin.assert": {"that": ["result is not skipped", "'No route to host' in result.msg"]}},
     ]
 
-    result = run(playbook(tmp_path, tasks))
+    result = ansible_playbook(write_playbook(tmp_path, tasks))
 
     assert result.returncode == 0, result.stdout

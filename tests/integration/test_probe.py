@@ -11,14 +11,14 @@ from pathlib import Path
 import pytest
 import yaml
 
-from shared.lab import wait_for
-from shared.manual import Page
-from tests.authority import Authority
-from tests.integration.ceremony import Ceremony
-from tests.integration.configured import Configured, declared
-from tests.integration.manual.terminal import environment, output_of
-from tests.integration.plugins import REPOSITORY
-from tests.integration.servers import LOOPBACK, Cluster, Server
+from testkit.authority import Authority
+from testkit.local.cluster.ceremony import Ceremony
+from testkit.local.configured import Configured, declared
+from testkit.local.recipes.shells import environment, output_of
+from testkit.local.servers import LOOPBACK, Cluster, Server
+from testkit.manual import Page
+from testkit.paths import ROOT
+from testkit.waiting import wait_for
 
 OK, WARNING, CRITICAL, UNKNOWN = range(4)
 PAGE = Page("docs/probe.md")
@@ -30,7 +30,7 @@ def service(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Configured]:
     directory = tmp_path_factory.mktemp("probe")
     cluster = Cluster(directory, ["one"], Authority(directory))
     try:
-        service = Configured.start(cluster, REPOSITORY / "files/policies")
+        service = Configured.start(cluster, ROOT / "files/policies")
         declaration = declared(service.provider)
         declaration["roles"] += ROLES
         service.run(declaration).succeeded()
@@ -56,7 +56,7 @@ def credentials(service: Configured, tmp_path: Path) -> list[str]:
 def probe(server: Server, *options: str, limits: tuple[str, ...] = ("-C", "0")) -> tuple[int, str]:
     """Run the plugin. Return its exit code and output. The test certificates are valid for one day."""
     target = () if {"-u", "--url"} & set(options) else ("-H", server.fqdn, "-p", str(server.port))
-    command = [sys.executable, str(REPOSITORY / "files/probes/check_secrets"), *target]
+    command = [sys.executable, str(ROOT / "files/probes/check_secrets"), *target]
     arguments = ["--address", LOOPBACK, "--ca-file", str(server.ca_file), *limits, *options]
     result = subprocess.run([*command, *arguments], capture_output=True, text=True, check=False, timeout=20)
     assert result.stderr == ""
@@ -67,7 +67,7 @@ def probe(server: Server, *options: str, limits: tuple[str, ...] = ("-C", "0")) 
 def test_the_command_of_the_manual_commits_a_write(server: Server, tmp_path: Path) -> None:
     target = f"{server.fqdn} -p {server.port} --address {LOOPBACK} --ca-file {server.ca_file} -C 0"
     example = PAGE.block("SECRETS OK", {"vault.services.fedcloud.eu": target, "/etc/nagios/secrets": tmp_path})
-    variables = environment(tmp_path, check_secrets=f'exec {sys.executable} {REPOSITORY}/files/probes/check_secrets "$@"')
+    variables = environment(tmp_path, check_secrets=f'exec {sys.executable} {ROOT}/files/probes/check_secrets "$@"')
 
     output = output_of(example.partition("SECRETS OK")[0], tmp_path, variables)
 
@@ -91,7 +91,7 @@ def test_server_can_be_given_as_a_url(server: Server, option: str, end: str) -> 
 
 
 def test_a_url_without_a_port_means_443() -> None:
-    assert runpy.run_path(str(REPOSITORY / "files/probes/check_secrets"))["url"]("https://a.test/") == ("a.test", 443)
+    assert runpy.run_path(str(ROOT / "files/probes/check_secrets"))["url"]("https://a.test/") == ("a.test", 443)
 
 
 @pytest.mark.parametrize(

@@ -13,10 +13,11 @@ import yaml
 from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
 from ansible.template import trust_as_template
 
-from tests.authority import Authority
-from tests.inventories import ROOT, Inventory
-from tests.pgp_homes import PgpHome
-from tests.system_programs import need_user_namespaces
+from testkit.authority import Authority
+from testkit.inventories import Inventory
+from testkit.paths import ROOT
+from testkit.pgp_homes import PgpHome
+from testkit.system_programs import need_user_namespaces
 
 SITES = ("iisas", "infn", "ifca")
 PUBLISHED = [f"vault-{site}.services.fedcloud.eu" for site in SITES]

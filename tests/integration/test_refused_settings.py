@@ -8,7 +8,8 @@ from pathlib import Path
 
 import pytest
 
-ROOT = Path(__file__).resolve().parents[2]
+from testkit.paths import ROOT
+
 # The files of a lab that its inventory reads.
 KEYS = ["dns/transfer.key", "dns/update-services.lab.test.key", "dns/update-egi.lab.test.key"]
 KEYS += ["dyndns/vault.services.lab.test.secret", "dyndns/secrets.egi.lab.test.secret"]

@@ -28,15 +28,17 @@ from ansible_collections.egi.secrets.plugins.plugin_utils.failover import holds
 from ansible_collections.egi.secrets.plugins.plugin_utils.keys import bundle as bundles
 from ansible_collections.egi.secrets.plugins.plugin_utils.keys.operator_shares import OperatorShares
 from ansible_collections.egi.secrets.plugins.plugin_utils.reconcile import ledger
-from tests.authority import Authority
-from tests.integration import test_delivery as delivery
-from tests.integration.configured import ISSUER, Configured, Provider
-from tests.integration.plugins import REPOSITORY, run_plugin
-from tests.integration.servers import LOOPBACK, Cluster, server_binary, wait_for
-from tests.pgp_homes import PgpHome
-from tests.unit.module_utils.programs.endpoint_failover import sites
+from testkit.authority import Authority
+from testkit.local import delivery
+from testkit.local.configured import ISSUER, Configured, Provider
+from testkit.local.plugins import run_plugin
+from testkit.local.servers import LOOPBACK, Cluster, server_binary
+from testkit.paths import ROOT
+from testkit.pgp_homes import PgpHome
+from testkit.unit.failover import sites
+from testkit.waiting import wait_for
 
-SAMPLES = REPOSITORY / "tests/samples/fc409a7"
+SAMPLES = ROOT / "tests/samples/fc409a7"
 (BACKUP,) = SAMPLES.glob("backup/received/*.backup")
 NAME = "one.bao.test"
 FOR_EVER = 10**6  # days
@@ -182,7 +184,7 @@ def service(operators, tmp_path_factory):
         server.restart()
         where = {"nodes": cluster.arguments, "ca_file": str(cluster.ca_file)}
         run_plugin("unseal", bundle_file=backup["bundles"][package.BUNDLE], gnupg_homes=homes, **where).succeeded()
-        restored = Configured(cluster, provider, REPOSITORY / "files/policies", root="none")
+        restored = Configured(cluster, provider, ROOT / "files/policies", root="none")
         wait_for(lambda: Configured.is_active(restored.client()), 60, server.journal)
         yield restored
     finally:
@@ -287,5 +289,5 @@ def test_a_running_vm_gets_new_values(service, tmp_path):
 def test_wait_refuses_tokens_that_do_not_name_their_service(service, tmp_path):
     """Such tokens are from release 1.7.0 or older. A VM still opens them with the program in its own user data."""
     (tmp_path / "user-data").write_text(text("user-data").replace(":15599", f":{service.cluster.servers[0].port}"))
-    result = delivery.run(service, "--wait", str(tmp_path / "user-data"))
+    result = delivery.secrets_for_vm(service, "--wait", str(tmp_path / "user-data"))
     assert (result.returncode, result.stdout, "this version of the program" in result.stderr) == (2, "", True), result.stderr

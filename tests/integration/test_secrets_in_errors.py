@@ -10,7 +10,8 @@ from typing import Any
 import pytest
 import yaml
 
-from tests.integration.test_ansible_defaults import ROOT, play
+from testkit.local.playbooks.default_settings import play_tasks
+from testkit.paths import ROOT
 
 pytestmark = pytest.mark.long
 
@@ -85,7 +86,9 @@ def validate(folder: Path, role: str, cases: list[dict[str, object]]) -> str:
         yaml.safe_dump([{"hosts": f"{HOSTS.get(role, 'vault')}[0]", "gather_facts": False, "tasks": tasks}])
     )
     lab = {"LAB_NAME": "none", "LAB_HOSTS": "dns,dyndns", "ANSIBLE_SSH_EXECUTABLE": "false"}
-    return play(folder, [], "cases.yml", "-v", "-i", str(ROOT / "inventories/lab"), "-e", f"lab_state_dir={folder}", **lab)
+    return play_tasks(
+        folder, [], "cases.yml", "-v", "-i", str(ROOT / "inventories/lab"), "-e", f"lab_state_dir={folder}", **lab
+    )
 
 
 @pytest.mark.parametrize("role", [role for role, names in SECRETS.items() if names])

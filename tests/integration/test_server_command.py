@@ -7,11 +7,12 @@ import sys
 
 import pytest
 
-from shared import mirror
-from tests.integration.servers import server_binary
+from testkit.local.servers import server_binary
+from testkit.paths import ROOT
+from testkit.server_versions import OPEN_STANDBYS, version_of
+from testkit.stand_ins import mirror
+from testkit.system_programs import need
 from tests.server.verdict import SUBJECTS, verdict
-from tests.server.versions import OPEN_STANDBYS, ROOT, version_of
-from tests.system_programs import need
 
 # The real server, but its TLS listener lets anybody start to generate a root token.
 CARELESS = """#!/bin/sh

@@ -8,9 +8,9 @@ from pathlib import Path
 
 import pytest
 
-from shared import mirror
-from tests.messages import Mentions
-from tests.system_programs import need
+from testkit.messages import Mentions
+from testkit.stand_ins import mirror
+from testkit.system_programs import need
 
 pytestmark = pytest.mark.long
 

@@ -2,11 +2,12 @@
 
 import pytest
 
-from tests.integration.configured import Configured
-from tests.integration.plugins import REPOSITORY
-from tests.integration.servers import Cluster, wait_for
-from tests.server import binaries
-from tests.server.versions import TESTED
+from testkit.local import binaries
+from testkit.local.configured import Configured
+from testkit.local.servers import Cluster
+from testkit.paths import ROOT
+from testkit.server_versions import TESTED
+from testkit.waiting import wait_for
 
 SECRET, VALUE = "secrets/users/ada@egi.eu/db", {"password": "before the upgrade"}
 
@@ -17,7 +18,7 @@ def test_the_data_directory_of_the_tested_release_is_opened(tmp_path, authority,
     request.addfinalizer(cluster.stop)
     (server,) = cluster.servers
     server.binary = binaries.wheel(TESTED)
-    service = Configured.start(cluster, REPOSITORY / "files/policies")
+    service = Configured.start(cluster, ROOT / "files/policies")
     service.run().succeeded()
     ada = service.log_in("personal", "ada@egi.eu")
     ada.write(SECRET, VALUE)

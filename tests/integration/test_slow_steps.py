@@ -11,9 +11,11 @@ from ansible_collections.egi.secrets.plugins.module_utils.snapshots.trial import
 from ansible_collections.egi.secrets.plugins.plugin_utils import waiting
 from ansible_collections.egi.secrets.plugins.plugin_utils.api.transport import TimedOutError, Transport
 from ansible_collections.egi.secrets.plugins.plugin_utils.reconcile import users_path
-from tests.integration.configured import Configured, declared
-from tests.integration.plugins import REPOSITORY, run_plugin
-from tests.integration.servers import Cluster, server_binary, wait_for
+from testkit.local.configured import Configured, declared
+from testkit.local.plugins import run_plugin
+from testkit.local.servers import Cluster, server_binary
+from testkit.paths import ROOT
+from testkit.waiting import wait_for
 
 FOREVER = float("inf")
 
@@ -22,7 +24,7 @@ FOREVER = float("inf")
 def service(tmp_path_factory, authority):
     cluster = Cluster(tmp_path_factory.mktemp("slow"), ["one"], authority)
     try:
-        configured = Configured.start(cluster, REPOSITORY / "files/policies")
+        configured = Configured.start(cluster, ROOT / "files/policies")
         configured.run().succeeded()
         yield configured
     finally:

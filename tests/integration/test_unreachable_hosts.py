@@ -1,52 +1,20 @@
 """Playbooks whose first member is down, with Ansible's default settings. The other members are this machine."""
 
 import json
-import os
-import subprocess
-import sys
-from pathlib import Path
 
 import pytest
 
-from tests.integration.plugins import REPOSITORY
-from tests.integration.servers import free_ports
-from tests.system_programs import need
+from testkit.local.playbooks.unreachable_hosts import play, reachability_step
 
-
-@pytest.fixture
-def play(tmp_path):
-    """Runs a playbook, and returns its exit code and its output."""
-    need("ssh")
-    down = {"ansible_host": "127.0.0.1", "ansible_port": free_ports(1)[0], "ansible_connection": "ssh"}
-    variables = {"ansible_connection": "local", "ansible_become": False, "ansible_python_interpreter": sys.executable}
-    variables |= {"service_zone": "test", "vault_connect_address": "127.0.0.1", "vault_api_port": free_ports(1)[0]}
-    variables |= {"endpoint_names": [], "vault_version": "2.7.2", "ansible_remote_tmp": str(tmp_path / "remote")}
-    groups = {"vault": {"one": down, "two": {}, "three": {}}, "dyndns": {"names": down}, "spare": {"lost": down}}
-    (tmp_path / "inventory").mkdir()
-    inventory = {"all": {"vars": variables}} | {name: {"hosts": hosts} for name, hosts in groups.items()}
-    (tmp_path / "inventory/hosts.yml").write_text(json.dumps(inventory))
-    (tmp_path / "inventory/defaults.yml").write_text("plugin: egi.secrets.defaults\n")
-    environment = {name: value for name, value in os.environ.items() if not name.startswith("ANSIBLE_")}
-    environment |= {"ANSIBLE_COLLECTIONS_PATH": str(REPOSITORY / "collections"), "HOME": str(tmp_path)}
-
-    def run(*arguments):
-        command = [Path(sys.executable).with_name("ansible-playbook"), "-i", "inventory", *arguments]
-        result = subprocess.run(command, cwd=tmp_path, env=environment, capture_output=True, text=True, check=False)
-        return result.returncode, " ".join((result.stdout + result.stderr).split())
-
-    return run
-
-
-def step(name):
-    return {"import_role": {"name": "egi.secrets.reachability", "tasks_from": name}}
+__all__ = ["play"]  # fixture
 
 
 def test_later_plays_run_and_the_last_one_names_unreachable_and_failed_hosts(play, tmp_path):
     plays = [
-        {"hosts": "vault:dyndns", "any_errors_fatal": True, "tasks": [step("main")]},
+        {"hosts": "vault:dyndns", "any_errors_fatal": True, "tasks": [reachability_step("main")]},
         {"hosts": "dyndns", "tasks": [{"raw": "true"}]},
         {"hosts": "vault", "tasks": [{"raw": "true", "run_once": True}, {"fail": {}, "when": "site_name == 'three'"}]},
-        {"hosts": "vault:dyndns", "tasks": [step("report")]},
+        {"hosts": "vault:dyndns", "tasks": [reachability_step("report")]},
     ]
     (tmp_path / "play.yml").write_text(json.dumps([each | {"gather_facts": False} for each in plays]))
 

@@ -9,8 +9,8 @@ import tempfile
 import pytest
 import yaml
 
-from tests.inventories import ROOT
-from tests.system_programs import need, need_user_namespaces
+from testkit.paths import ROOT
+from testkit.system_programs import need, need_user_namespaces
 
 pytestmark = pytest.mark.long
 

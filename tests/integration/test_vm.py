@@ -10,10 +10,10 @@ from typing import Any
 
 import pytest
 
-from tests.authority import Authority
-from tests.integration.plugins import REPOSITORY
-from tests.integration.servers import LOOPBACK, free_ports
-from tests.system_programs import need
+from testkit.authority import Authority
+from testkit.local.servers import LOOPBACK, free_ports
+from testkit.paths import ROOT
+from testkit.system_programs import need
 
 LOCAL = {"ansible_connection": "local"}
 SHOW = {"debug": {"msg": "trusted: {{ fedcloud_client_trusted | length if fedcloud_client_trusted is defined else '?' }}"}}
@@ -31,7 +31,7 @@ def play(place: Path, *tasks: dict[str, Any], options: str = "", **variables: ob
     program = Path(sys.executable).with_name("ansible-playbook")
     run = subprocess.run(
         [program, *options.split(), "-i", place / "hosts.yml", "-e", json.dumps(variables), place / "play.json"],
-        env={**os.environ, "ANSIBLE_CONFIG": str(REPOSITORY / "ansible.cfg")}, capture_output=True, text=True, check=False,
+        env={**os.environ, "ANSIBLE_CONFIG": str(ROOT / "ansible.cfg")}, capture_output=True, text=True, check=False,
     )  # fmt: skip
     assert run.returncode == 0, run.stdout + run.stderr
     return run.stdout

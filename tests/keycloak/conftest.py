@@ -2,8 +2,8 @@
 
 import pytest
 
-from tests.keycloak import server
-from tests.keycloak.service import VARIANTS, running
+from testkit.local.keycloak import server
+from testkit.local.keycloak.service import VARIANTS, running
 
 
 @pytest.fixture(autouse=True)

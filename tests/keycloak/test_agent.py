@@ -8,12 +8,12 @@ from pathlib import Path
 
 import pytest
 
-from shared.manual import Page
-from shared.sign_in import claims_of
-from tests.integration.plugins import REPOSITORY
-from tests.keycloak.agent import MANUAL, Shell
-from tests.keycloak.realm import MEMBER, OPERATOR, OUTSIDER
-from tests.terminal import in_terminal
+from testkit.lab.sign_in import claims_of
+from testkit.local.keycloak.agent import MANUAL, Shell
+from testkit.local.keycloak.realm import MEMBER, OPERATOR, OUTSIDER
+from testkit.manual import Page
+from testkit.paths import ROOT
+from testkit.terminal import in_terminal
 
 REAUTHENTICATE = "oidc-gen egi --reauthenticate --flow device"
 
@@ -140,7 +140,7 @@ def test_playbook_logs_in_with_only_the_agent_and_again_after_a_revocation(shell
     (shell.home / "variables.json").write_text(json.dumps(variables))
     profile = page.block("export OIDC_AGENT_ACCOUNT", {"~/ansible": sys.prefix})
     ansible = f"LC_ALL=C.UTF-8 {Path(sys.executable).with_name('ansible-playbook')} -vvv -i inventories/lab"
-    play = f"{profile}\ncd {REPOSITORY}\n{ansible} -e @$HOME/variables.json egi.secrets.operate.show_drift 2>&1"
+    play = f"{profile}\ncd {ROOT}\n{ansible} -e @$HOME/variables.json egi.secrets.operate.show_drift 2>&1"
     shell.type(profile)
     shell.add_account(OPERATOR)
     service.realm.revoke_refresh_tokens(OPERATOR)

@@ -3,10 +3,10 @@
 import pytest
 
 from ansible_collections.egi.secrets.plugins.module_utils.errors import RefusedError
-from shared import web
-from shared.sign_in import claims_of, header_of
-from tests.integration.servers import LOOPBACK
-from tests.keycloak.realm import MEMBER, OPERATOR, OTHER, OUTSIDER
+from testkit.lab import web
+from testkit.lab.sign_in import claims_of, header_of
+from testkit.local.keycloak.realm import MEMBER, OPERATOR, OTHER, OUTSIDER
+from testkit.local.servers import LOOPBACK
 
 VALUE = {"password": "correct-horse"}
 PUT = ("put", "db", "password=correct-horse")

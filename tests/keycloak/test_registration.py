@@ -5,8 +5,8 @@ import sys
 
 import pytest
 
-from tests.integration.plugins import REPOSITORY
-from tests.keycloak.realm import CLI, DEVICE_GRANT, EVERYWHERE, MEMBER, OPERATOR, PIPELINE, WEB, audience
+from testkit.local.keycloak.realm import CLI, DEVICE_GRANT, EVERYWHERE, MEMBER, OPERATOR, PIPELINE, WEB, audience
+from testkit.paths import ROOT
 
 NO_DEVICE_GRANT = {"attributes": {DEVICE_GRANT: "false"}}
 PKCE = {"attributes": {"pkce.code.challenge.method": "S256"}}
@@ -103,13 +103,13 @@ def test_missing_audience_mapper_is_named_by_the_login(plain, tmp_path):
 def test_id_token_with_the_audience_is_accepted_as_the_manual_warns(plain):
     with plain.realm.with_audience(CLI, audience("secrets", EVERYWHERE)):
         assert plain.log_in(plain.realm.tokens(MEMBER).id).read("auth/token/lookup-self")
-    assert "Do not add the audience to ID tokens" in (REPOSITORY / "docs/other-providers.md").read_text()
+    assert "Do not add the audience to ID tokens" in (ROOT / "docs/other-providers.md").read_text()
 
 
 def test_lightweight_access_tokens_are_named_by_the_login(service, tmp_path):
     with service.realm.changed(CLI, attributes={"client.use.lightweight.access.token.enabled": "true"}):
         token = service.realm.tokens(OPERATOR).access
-    command = [sys.executable, REPOSITORY / "files/delivery/secrets-for-vm", "db"]
+    command = [sys.executable, ROOT / "files/delivery/secrets-for-vm", "db"]
     variables = service.environment(tmp_path) | {"OIDC_ACCESS_TOKEN": token}
     assert "lightweight" in service.server.run(service.declared, jwt=token).refused()
     assert "lightweight" in service.fedcloud(tmp_path, "list", token=token)[1]

@@ -13,15 +13,15 @@ from urllib.parse import parse_qs, urlsplit
 import pytest
 from ansible.template import trust_as_template
 
-from shared.sign_in import Browser, CommandLine, claims_of, session
-from tests.authority import Authority
-from tests.integration.plugins import REPOSITORY
-from tests.integration.servers import LOOPBACK, free_ports
-from tests.inventories import Inventory
-from tests.keycloak.realm import DEVICE_GRANT, MEMBER, OPERATOR, WEB
-from tests.keycloak.service import Probe, configured, new_cluster, rendered, web_login
+from testkit.authority import Authority
+from testkit.inventories import Inventory
+from testkit.lab.sign_in import Browser, CommandLine, claims_of, session
+from testkit.local.keycloak.realm import DEVICE_GRANT, MEMBER, OPERATOR, WEB
+from testkit.local.keycloak.service import Probe, configured, new_cluster, rendered, web_login
+from testkit.local.servers import LOOPBACK, free_ports
+from testkit.paths import ROOT
 
-LAB = REPOSITORY / "playbooks/lab"
+LAB = ROOT / "playbooks/lab"
 SUBJECT = f"{OPERATOR}@egi.eu"
 
 

@@ -2,9 +2,9 @@
 
 import pytest
 
-from tests.integration.try_services.example import Example
-from tests.keycloak.realm import CLI, DEVICE_GRANT, MEMBER, OPERATOR, WEB, audience
-from tests.messages import Mentions
+from testkit.local.example_controller import Example
+from testkit.local.keycloak.realm import CLI, DEVICE_GRANT, MEMBER, OPERATOR, WEB, audience
+from testkit.messages import Mentions
 
 
 @pytest.fixture

@@ -24,18 +24,17 @@ import tests.conftest  # noqa: F401 - makes the collection known, so it comes fi
 
 # isort: split
 from endpoint_failover import move_requests
-from tests.unit.endpoint_failover import servers
 
 from ansible_collections.egi.secrets.plugins.module_utils import bundle as bundles
 from ansible_collections.egi.secrets.plugins.module_utils.backup import audit, opened, package, send, settings, verify
-from tests.authority import Authority
 from tests.integration import test_backup, test_delivery, test_generate_root, test_rekey
 from tests.integration import test_endpoint_failover as failover
 from tests.integration.ceremony import OPERATORS, Ceremony
 from tests.integration.configured import OPERATOR, Configured, Provider, declared
 from tests.integration.plugins import REPOSITORY
-from tests.integration.servers import Cluster, server_binary
+from tests.integration.servers import Authority, Cluster, server_binary
 from tests.pgp_homes import PgpHome
+from tests.unit.endpoint_failover import servers
 
 SECRETS = {
     "secrets/users/ada@egi.eu/app/db": {"password": "sesame-4711 äß✓", "port": 5432},

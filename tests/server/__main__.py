@@ -11,9 +11,10 @@ import yaml
 
 from ansible_collections.egi.secrets.plugins.plugin_utils.cluster import newest_release
 from ansible_collections.egi.secrets.plugins.plugin_utils.cluster.releases import ReleaseError
-from tests.server import binaries
+from testkit.local import binaries
+from testkit.paths import ROOT
+from testkit.server_versions import version_of
 from tests.server.verdict import SUBJECTS
-from tests.server.versions import ROOT, version_of
 
 WORKERS = 3  # the tests often wait, but more clusters at once would cause elections on two cores
 # An operator's shell may have the address and the credentials of a real service.

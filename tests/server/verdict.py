@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 import yaml
 
-from tests.server.versions import version_of
+from testkit.server_versions import version_of
 
 SUBJECTS: dict[str, list[str]] = {
     subject: [f"tests/integration/{file}::{name}" for file, names in files.items() for name in names]

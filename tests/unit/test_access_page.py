@@ -4,8 +4,8 @@ import re
 
 import pytest
 
-from shared.matrix import read_matrix
-from tests.project_files import ROOT
+from testkit.access_matrix import read_matrix
+from testkit.paths import ROOT
 
 
 @pytest.mark.parametrize("file", ["access-matrix.yml", "teams/access-matrix.yml", "engines-access-matrix.yml"])

@@ -2,8 +2,8 @@
 
 import pytest
 
-from tests.awkward_texts import each_awkward_text, unprintable
-from tests.unit.test_pass_store import program
+from testkit.awkward_texts import each_awkward_text, unprintable
+from testkit.unit.team_secrets import program
 
 
 def request(name="cloud", data=None):

@@ -13,18 +13,18 @@ from ansible_collections.egi.secrets.plugins.plugin_utils.reconcile.declare impo
 from ansible_collections.egi.secrets.plugins.plugin_utils.reconcile.plan import NO_CHANGES
 from ansible_collections.egi.secrets.plugins.plugin_utils.status.screen import screen
 from ansible_collections.egi.secrets.plugins.plugin_utils.users import folders
-from tests.awkward_texts import each_awkward_text, unprintable
-from tests.unit.module_utils.node.test_audit_log import NOW, line, search_output
-from tests.unit.plugin_utils.status.test_report import status_with_facts
+from testkit.awkward_texts import each_awkward_text, unprintable
+from testkit.unit.audit_entries import NOW, audit_line, search_output
+from testkit.unit.statuses import status_with_facts
 
 
 def audit_requests(text):
-    return search_output(line(f"secrets/{text}"), path="secrets")
+    return search_output(audit_line(f"secrets/{text}"), path="secrets")
 
 
 def audit_tokens(text):
     wrapped = {"wrap_info": {"token": "a", "ttl": 1, "creation_path": f"secrets/{text}"}}
-    return search_output(line(f"secrets/{text}", response=wrapped), tokens=True)
+    return search_output(audit_line(f"secrets/{text}", response=wrapped), tokens=True)
 
 
 def usage(text):
@@ -75,7 +75,7 @@ def test_a_label_stays_one_label_of_one_metric(text):
 
 @each_awkward_text
 def test_a_deeply_nested_body_does_not_stop_the_jobs_that_follow_the_audit_log(text, tmp_path):
-    entry = line(f"secrets/[{text}", response={"data": {f"]{text}": "DEEP"}, "wrap_info": {"ttl": 1}})
+    entry = audit_line(f"secrets/[{text}", response={"data": {f"]{text}": "DEEP"}, "wrap_info": {"ttl": 1}})
     deep = entry.replace(b'"DEEP"', b'[{"}":' * 5000 + b"1" + b"}]" * 5000)
     (tmp_path / "audit.log").write_bytes(deep[:-8000] + b"\n" + deep)  # a crash has truncated the first line
     (found,) = audit_files.new_entries(tmp_path / "audit.log", {}, 0, [], re.compile(b""))
@@ -83,5 +83,5 @@ def test_a_deeply_nested_body_does_not_stop_the_jobs_that_follow_the_audit_log(t
 
 
 def test_a_change_of_a_role_with_the_name_login_is_a_change():
-    change = line("auth/jwt/role/login").replace(b'"read"', b'"update"')
+    change = audit_line("auth/jwt/role/login").replace(b'"read"', b'"update"')
     assert re.search("update .* ok +auth/jwt/role/login", search_output(change, path="auth", changes=True))

@@ -12,7 +12,7 @@ from egi_secrets_client.base.values import as_json
 from egi_secrets_client.formats import exports
 from egi_secrets_client.store.encryption import decrypted
 
-from tests.awkward_texts import each_awkward_text, unprintable
+from testkit.awkward_texts import each_awkward_text, unprintable
 
 DOCUMENT = '{"format": 1,\r\n"secrets": %s}'
 

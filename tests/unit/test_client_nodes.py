@@ -5,7 +5,8 @@ import runpy
 import pytest
 from ansible.template import trust_as_template
 
-from tests.inventories import ROOT, Inventory
+from testkit.inventories import Inventory
+from testkit.paths import ROOT
 
 FOR_VM = runpy.run_path(str(ROOT / "files/delivery/secrets-for-vm"))
 EGI = ("https://vault.services.fedcloud.eu:8200", "https://secrets.egi.eu", "https://secrets.egi.eu:443")

@@ -1,11 +1,10 @@
 """The file deploy.yml of a role checks nothing, so each playbook that calls it must have run the role's preflight."""
 
-from pathlib import Path
-
 import pytest
 import yaml
 
-ROOT = Path(__file__).resolve().parents[2]
+from testkit.paths import ROOT
+
 PLAYBOOKS = [ROOT / "playbooks/site.yml", *sorted(ROOT.glob("playbooks/deploy/*.yml"))]
 INPUT_CHECK = ("check_input", "")
 

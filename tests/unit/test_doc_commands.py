@@ -10,7 +10,9 @@ import pytest
 from ansible.cli.adhoc import AdHocCLI
 from ansible.cli.playbook import PlaybookCLI
 
-ROOT = Path(__file__).resolve().parents[2]
+from testkit.manual import ansible_commands_in
+from testkit.paths import ROOT
+
 PAGES = sorted([*ROOT.glob("*.md"), *ROOT.glob("docs/**/*.md"), *ROOT.glob("example/**/*.md")])
 # Playbooks that read TLS keys or other values that are encrypted in the production inventory.
 ENCRYPTED = re.compile(
@@ -21,17 +23,9 @@ VARIABLES = "\n".join(file.read_text() for file in ROOT.glob("roles/*/meta/argum
 DEFAULTS = "\n".join(file.read_text() for file in ROOT.glob("roles/*/defaults/main.yml"))
 
 
-def commands_in(text: str) -> list[str]:
-    """Return the Ansible commands in a text: whole lines, and inline code that names an inventory or a playbook."""
-    text = re.sub(r"\\\n\s*", "", text)
-    rest = r"(?: -a '[^']*'|.)*"  # a module's quoted arguments can span lines
-    lines = re.findall(rf"^ *(?:\w+=\S+ )*(ansible(?:-playbook)? +(?:-|egi\.|playbooks/){rest})$", text, re.MULTILINE)
-    return lines + re.findall(r"`(ansible(?:-playbook)? (?:-i |egi\.)[^`]+)`", text)
-
-
 def commands() -> Iterator[object]:
     for page in PAGES:
-        for command in commands_in(page.read_text()):
+        for command in ansible_commands_in(page.read_text()):
             yield pytest.param(command, id=f"{page.name}: {command[-60:]}")
 
 

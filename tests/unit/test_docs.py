@@ -5,7 +5,8 @@ import subprocess
 from functools import cache
 from pathlib import Path
 
-from tests.project_files import ROOT, project_files
+from testkit.paths import ROOT
+from testkit.project_files import project_files
 
 PAGES = project_files("*.md")
 

@@ -7,7 +7,7 @@ from ansible.parsing.dataloader import DataLoader
 from ansible.template import Templar
 
 from ansible_collections.egi.secrets.plugins.action.validate import ActionModule
-from tests.authority import Authority
+from testkit.authority import Authority
 
 
 def validate(what, own, **variables):

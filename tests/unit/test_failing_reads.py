@@ -2,7 +2,7 @@
 
 from contextlib import suppress
 
-from tests.failing_reads import losses
+from testkit.failing_reads import losses
 
 
 def test_careless_pruning_is_found_except_for_the_legitimate_case(tmp_path):

@@ -13,7 +13,8 @@ from ansible_collections.egi.secrets.plugins.module_utils.errors import BundleEr
 from ansible_collections.egi.secrets.plugins.plugin_utils.keys import bundle
 from ansible_collections.egi.secrets.plugins.plugin_utils.reconcile.policies import read_template
 from ansible_collections.egi.secrets.plugins.plugin_utils.recovery import rehearsal_record
-from tests.project_files import ROOT, project_files
+from testkit.paths import ROOT
+from testkit.project_files import project_files
 
 METHODS = ("exists", "is_file", "is_dir", "is_symlink")
 

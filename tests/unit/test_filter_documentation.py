@@ -8,7 +8,8 @@ from importlib import import_module
 from pathlib import Path
 from typing import Any
 
-ROOT = Path(__file__).resolve().parents[2]
+from testkit.paths import ROOT
+
 FILTERS = "ansible_collections.egi.secrets.plugins.filter"
 
 

@@ -9,7 +9,7 @@ from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.service_statu
 from ansible_collections.egi.secrets.plugins.plugin_utils.keys.bundle import Bundle, RootToken
 from ansible_collections.egi.secrets.plugins.plugin_utils.keys.shares import Pending, RecordedAttempt, Share
 from plugins.filter.hosts import raft_members
-from tests.integration.plugins import run_plugin
+from testkit.local.plugins import run_plugin
 
 
 @pytest.mark.parametrize(("names", "expected"), [([{"name": "vault.example"}], True), ([], False), (None, False)])

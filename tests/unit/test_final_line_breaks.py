@@ -3,7 +3,8 @@
 import pytest
 from ansible.template import trust_as_template
 
-from tests.inventories import ROOT, Inventory
+from testkit.inventories import Inventory
+from testkit.paths import ROOT
 
 URL, KEY, ZONE = "https://hook.lab.test/a", "k" * 43 + "=", "services.lab.test"
 OTHERS = {

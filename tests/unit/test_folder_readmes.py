@@ -1,11 +1,10 @@
 """The READMEs of three large folders list exactly what the folders contain. Sphinx does not read these pages."""
 
 import re
-from pathlib import Path
 
 import pytest
 
-ROOT = Path(__file__).resolve().parents[2]
+from testkit.paths import ROOT
 
 
 def listed(folder, column):

@@ -6,7 +6,8 @@ import pytest
 import yaml
 from ansible.template import trust_as_template
 
-from tests.inventories import ROOT, Inventory
+from testkit.inventories import Inventory
+from testkit.paths import ROOT
 
 PROXY = "http://user:p%40ss@proxy.example.org:3128"
 

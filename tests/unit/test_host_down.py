@@ -1,12 +1,12 @@
 """Each playbook declares what it does while a host is down. Its tasks and the runbook must agree with that."""
 
 import re
-from pathlib import Path
 
 import pytest
 import yaml
 
-ROOT = Path(__file__).resolve().parents[2]
+from testkit.paths import ROOT
+
 FILES = [ROOT / "playbooks/site.yml", *ROOT.glob("playbooks/*/*.yml")]
 PLAYBOOKS = {
     f"{file.parent.name}.{file.stem}".removeprefix("operate.").removeprefix("playbooks."): file

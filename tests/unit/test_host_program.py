@@ -10,9 +10,9 @@ import pytest
 from ansible.parsing.dataloader import DataLoader
 from ansible.template import Templar, trust_as_template
 
-from tests.installed_programs import install_program
+from testkit.installed_programs import install_program
+from testkit.paths import ROOT
 
-ROOT = Path(__file__).parents[2]
 ROLE = ROOT / "roles/host_program"
 PROGRAMS = sorted(file.parent.name for file in ROOT.glob("plugins/module_utils/programs/*/main.py"))
 

@@ -2,17 +2,16 @@
 
 import functools
 import re
-from pathlib import Path
 
 import pytest
 import yaml
 from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
 from ansible.parsing.dataloader import DataLoader
 
-from tests.inventories import Inventory
-from tests.project_files import project_files
+from testkit.inventories import Inventory
+from testkit.paths import ROOT
+from testkit.project_files import project_files
 
-ROOT = Path(__file__).resolve().parents[2]
 INVENTORIES = ("lab", "production")
 LAB_HOSTS = sorted(path.stem for path in (ROOT / "inventories/lab/host_vars").iterdir())
 ROLES = sorted(

@@ -10,7 +10,8 @@ from ansible.errors import AnsibleError
 from ansible.template import trust_as_template
 
 from ansible_collections.egi.secrets.plugins.filter.defaults import ipv4_addresses
-from tests.inventories import ROOT, Inventory
+from testkit.inventories import Inventory
+from testkit.paths import ROOT
 
 
 @pytest.fixture

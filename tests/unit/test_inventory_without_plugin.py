@@ -6,7 +6,8 @@ from pathlib import Path
 import yaml
 from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
 
-from tests.inventories import ROOT, Inventory
+from testkit.inventories import Inventory
+from testkit.paths import ROOT
 
 FILE = Path(__file__).with_name("inventory-without-plugin.yml")
 ROLES = "vault_server vault_cluster vault_config endpoint_failover backup monitoring rolling_restart membership tls_rotation"

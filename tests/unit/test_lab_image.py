@@ -3,7 +3,8 @@
 import os
 import subprocess
 
-from shared.lab import PROJECT, wait_for
+from testkit.paths import ROOT
+from testkit.waiting import wait_for
 
 MMDEBSTRAP = """#!/bin/bash
 printf first > "${!#}"
@@ -17,7 +18,7 @@ def test_a_second_lab_waits_for_the_build_of_the_first(tmp_path):
     (tmp_path / "mmdebstrap").write_text(MMDEBSTRAP)
     (tmp_path / "mmdebstrap").chmod(0o755)
     builds, told, image = tmp_path / "builds", tmp_path / "told", tmp_path / "image.tar"
-    command = [PROJECT / "playbooks/lab/files/build-host-image", "trixie", image]
+    command = [ROOT / "playbooks/lab/files/build-host-image", "trixie", image]
     environment = os.environ | {"PATH": f"{tmp_path}:{os.environ['PATH']}"}
 
     def started():

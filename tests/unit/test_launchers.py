@@ -10,7 +10,8 @@ import pytest
 from ansible.parsing.dataloader import DataLoader
 from ansible.template import Templar, trust_as_template
 
-ROOT = Path(__file__).parents[2]
+from testkit.paths import ROOT
+
 INTERPRETER = r"egi_secrets_python|ansible_playbook_python|sys\.executable|__dyndns_server_manage|\bpython[\d.]*"
 # With -m, -c and standard input, Python searches the working directory first. -P and -I prevent that.
 CALL = re.compile(rf"(?:{INTERPRETER})((?: -[A-Za-z]+)*?) (?:-([A-Za-z]*)[mc]|-|<+\w*)(?= |$)")

@@ -2,15 +2,15 @@
 
 import importlib.util
 import sys
-from pathlib import Path
 from types import ModuleType
 from typing import Any
 
 import pytest
 
-from tests.messages import Mentions
+from testkit.messages import Mentions
+from testkit.paths import ROOT
 
-SCRIPT = Path(__file__).resolve().parents[2] / "docs" / "make_variables.py"
+SCRIPT = ROOT / "docs" / "make_variables.py"
 
 
 @pytest.fixture(scope="module")

@@ -2,11 +2,11 @@
 
 import re
 import runpy
-from pathlib import Path
 
 import pytest
 
-from shared.manual import Page, filled_in
+from testkit.manual import Page, filled_in
+from testkit.paths import ROOT
 
 TEXT = """# Title
 ## First
@@ -55,7 +55,7 @@ def test_the_longest_key_wins_and_values_are_not_replaced_again():
 
 
 def test_a_change_of_a_page_repeats_the_scenarios_that_run_its_commands():
-    root = Path(__file__).resolve().parents[2]
+    root = ROOT
     sources = [file.read_text() for file in root.glob("molecule/**/*.py") if file.name != "manual.py"]
     pages = set(re.findall(r'Page\("(docs/[^"]+)"', "".join(sources)))
 

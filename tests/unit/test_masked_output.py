@@ -2,7 +2,7 @@
 
 import re
 
-from tests.project_files import project_files
+from testkit.project_files import project_files
 
 
 def test_no_task_gives_a_password_to_the_module_user():

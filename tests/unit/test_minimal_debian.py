@@ -6,9 +6,9 @@ from pathlib import Path
 
 import pytest
 
-from tests.integration.servers import wait_for
+from testkit.paths import ROOT
+from testkit.waiting import wait_for
 
-ROOT = Path(__file__).parents[2]
 STUBS = {
     "sudo": 'exec "$@"',
     "git": "",

@@ -2,7 +2,7 @@
 
 import pytest
 
-from tests.inventories import Inventory
+from testkit.inventories import Inventory
 
 
 def problems(clients):

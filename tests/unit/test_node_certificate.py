@@ -7,13 +7,13 @@ import pytest
 from ansible.template import trust_as_template
 
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import tls_rotation
-from tests.authority import Authority
-from tests.inventories import Inventory
-from tests.unit.plugin_utils.cluster.test_decisions import STATE
-from tests.unit.test_role_variables import value
-from tests.unit.test_tls_rotation import host, listener_reports, new, old
+from testkit.authority import Authority
+from testkit.inventories import Inventory
+from testkit.unit.node_state import STATE
+from testkit.unit.roles import role_variable
+from testkit.unit.tls_hosts import listener_reports, new, old, tls_host
 
-__all__ = ["new", "old"]
+__all__ = ["new", "old"]  # fixtures
 ACME = {"vault_server_tls_source": "acme", "node_certificate_acme_directory": "https://ca.test/directory"}
 OWN = {"vault_server_tls_source": "node", "node_certificate_file": "/a/crt", "node_certificate_key_file": "/a/key"}
 
@@ -65,26 +65,28 @@ def test_extra_names_are_in_the_settings_only_if_the_node_has_some() -> None:
 
 def test_the_inventory_needs_no_certificate_and_no_key() -> None:
     facts: dict[str, Any] = ACME | {"vault_server_state": STATE, "vault_server_tls_key_file": "/missing"}
-    key, deployment = (value("vault_server", name, **facts) for name in ("key", "deployment"))
+    key, deployment = (role_variable("vault_server", name, **facts) for name in ("key", "deployment"))
     assert (key, deployment["defer_certificate"], deployment["write_tls"]) == ("", False, True)
 
 
 def test_only_rotate_tls_gives_a_self_renewing_node_a_new_ca(old: Authority, new: Authority, tmp_path: Path) -> None:
     both = tmp_path / "both.crt"
     both.write_text(old.ca_file.read_text() + new.ca_file.read_text())
-    assert tls_rotation.self_renewal_ca_problems(host("n1", old.ca_file, old)) == []
+    assert tls_rotation.self_renewal_ca_problems(tls_host("n1", old.ca_file, old)) == []
     for declared in (both, new.ca_file):
-        (problem,) = tls_rotation.self_renewal_ca_problems(host("n1", declared, old))
+        (problem,) = tls_rotation.self_renewal_ca_problems(tls_host("n1", declared, old))
         assert "run egi.secrets.operate.rotate_tls first" in problem
 
 
 def test_rotate_tls_refuses_to_drop_the_ca_of_a_self_renewing_node(old: Authority, new: Authority) -> None:
-    plan = tls_rotation.next_step([host("n1", new.ca_file, old)], listener_reports("n1", by=old), {}, [], [], older=False)
+    plan = tls_rotation.next_step(
+        [tls_host("n1", new.ca_file, old)], listener_reports("n1", by=old), {}, [], [], older=False
+    )
     assert "n1:8200 and n1:443 still need" in " ".join(plan["problems"])
 
 
 def test_an_older_certificate_file_is_accepted_for_a_node_that_renews_by_acme(old: Authority) -> None:
-    node = host("n1", old.ca_file, old)
+    node = tls_host("n1", old.ca_file, old)
     tls = node["vault_server_state"]["tls"]
     tls["served"] |= {"serial": "2", "not_before": "today", "not_before_seconds": 2}
     files = {"n1": {"sha256": "file", "serial": "1", "not_before": "yesterday", "not_before_seconds": 1}}

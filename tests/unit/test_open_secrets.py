@@ -2,11 +2,12 @@
 
 import ast
 import runpy
-from pathlib import Path
 
 from egi_secrets_client.vm.user_data import minified
 
-EMBED = runpy.run_path(str(Path(__file__).resolve().parents[2] / ".ci/embed.py"))
+from testkit.paths import ROOT
+
+EMBED = runpy.run_path(str(ROOT / ".ci/embed.py"))
 PROGRAM = runpy.run_path(str(EMBED["COMMAND"]))["PROGRAM"]
 
 

@@ -10,7 +10,7 @@ import pytest
 from ansible.parsing.dataloader import DataLoader
 from ansible.template import Templar
 
-from tests.inventories import ROOT
+from testkit.paths import ROOT
 
 NODE = {"vault_node_id": "one", "vault_api_address": "https://one.test", "vault_connect_address": ""}
 NODE |= {"inventory_hostname": "one", "site_name": "one"}

@@ -8,10 +8,10 @@ from pathlib import Path
 
 import pytest
 
-from tests.project_files import project_files
-from tests.system_programs import PRESENT, SOURCES, need
+from testkit.paths import ROOT
+from testkit.project_files import project_files
+from testkit.system_programs import PRESENT, SOURCES, need
 
-ROOT = Path(__file__).parents[2]
 PYTHON_3_14 = f'exec {sys.executable} -c "import sys; sys.version_info = (3, 14, 0); $2"'
 
 
@@ -65,7 +65,7 @@ def test_a_missing_program_skips_a_test_but_fails_it_in_ci(monkeypatch, required
 
 def test_each_program_that_a_test_needs_has_a_source():
     """This also finds the programs of long tests, which CI does not run."""
-    texts = [file.read_text() for file in project_files("tests/*.py", "molecule/*.py")]
+    texts = [file.read_text() for file in project_files("testkit/*.py", "tests/*.py", "molecule/*.py")]
     needed = {program for text in texts for program in re.findall(r"""\bneed\(["']([\w-]+)""", text)}
 
     assert "gpg" in needed
@@ -74,7 +74,9 @@ def test_each_program_that_a_test_needs_has_a_source():
 
 def test_make_check_needs_no_user_namespaces():
     """The workflow Release runs it in an unprivileged container. Such a test belongs into tests/integration."""
-    files = set(project_files("tests/unit/*.py", "tests/test_lint.py", "tests/integration/test_monitoring.py"))
+    files = set(
+        project_files("testkit/unit/*.py", "tests/unit/*.py", "tests/test_lint.py", "tests/integration/test_monitoring.py")
+    )
     pattern = re.compile(r"need_user_namespaces|--map-(root-)?user|unshare\W+--user")
 
     assert [file for file in files - {Path(__file__).resolve()} if pattern.search(file.read_text())] == []

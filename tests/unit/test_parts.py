@@ -10,9 +10,9 @@ from pathlib import Path
 
 import pytest
 
-from shared.lab import wait_for
+from testkit.paths import ROOT
+from testkit.waiting import wait_for
 
-ROOT = Path(__file__).resolve().parents[2]
 PARTS = ["dns", "tls"]
 
 
@@ -115,7 +115,7 @@ def test_a_skipped_test_fails_the_part(tmp_path):
     (tmp_path / "test_one.py").write_text("import pytest\ndef test_it(): pytest.skip('no browser')\n")
 
     result = subprocess.run(
-        [sys.executable, "-m", "pytest", "-p", "shared.no_skips"],
+        [sys.executable, "-m", "pytest", "-p", "testkit.no_skips"],
         cwd=tmp_path, env=os.environ | {"PYTEST_DISABLE_PLUGIN_AUTOLOAD": "1"}, capture_output=True, text=True, check=False,
     )  # fmt: skip
 

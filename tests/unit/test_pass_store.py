@@ -1,18 +1,13 @@
 """How team-secrets reads a `pass` password store: folders, symlinks and entry formats."""
 
 import os
-import runpy
 import subprocess
 import sys
-from pathlib import Path
-from types import SimpleNamespace
 
 import pytest
 
-from tests.messages import Mentions
-
-FILE = Path(__file__).parents[2] / "files/teams/team-secrets"
-program = SimpleNamespace(**runpy.run_path(str(FILE)))
+from testkit.messages import Mentions
+from testkit.unit.team_secrets import FILE, program
 
 
 @pytest.mark.parametrize(

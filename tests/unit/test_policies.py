@@ -12,9 +12,10 @@ from ansible_collections.egi.secrets.plugins.plugin_utils.reconcile.policies imp
     problems,
     read_template,
 )
-from tests.messages import Mentions
+from testkit.messages import Mentions
+from testkit.paths import ROOT
 
-POLICIES = sorted((Path(__file__).resolve().parents[2] / "files/policies").glob("*.hcl"))
+POLICIES = sorted((ROOT / "files/policies").glob("*.hcl"))
 BLOCK = re.compile(r'^path "([^"]+)" {\n  capabilities = \[(.*)\]', re.MULTILINE)
 
 

@@ -6,7 +6,7 @@ import sys
 
 import pytest
 
-from tests.inventories import ROOT
+from testkit.paths import ROOT
 
 SCRIPT = """
 import sys

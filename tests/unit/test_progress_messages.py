@@ -7,7 +7,7 @@ from ansible.parsing.dataloader import DataLoader
 from ansible.template import Templar
 
 from ansible_collections.egi.secrets.plugins.callback import brief
-from tests.inventories import ROOT
+from testkit.paths import ROOT
 
 
 @pytest.mark.parametrize(

@@ -11,10 +11,9 @@ from pathlib import Path
 
 import yaml
 
-from shared.manual import Page
-from tests.unit.test_doc_commands import commands_in
+from testkit.manual import Page, ansible_commands_in
+from testkit.paths import ROOT
 
-ROOT = Path(__file__).resolve().parents[2]
 PAGES = [ROOT / "README.md", *ROOT.glob("docs/**/*.md"), *ROOT.glob("example/**/*.md")]
 UNTESTED = yaml.safe_load(Path(__file__).with_name("untested_recipes.yml").read_text())
 Recipe = tuple[str, str]  # the page and the code
@@ -72,7 +71,7 @@ def taken_by(file: Path) -> set[Recipe]:
 
 def is_one_ansible_command(code: str) -> bool:
     """test_doc_commands.py takes each of these, and checks its playbook and options."""
-    return "\n" not in code.replace("\\\n", "").strip() and len(commands_in(code)) == 1
+    return "\n" not in code.replace("\\\n", "").strip() and len(ansible_commands_in(code)) == 1
 
 
 def recipes() -> set[Recipe]:
@@ -81,7 +80,7 @@ def recipes() -> set[Recipe]:
 
 
 def not_taken() -> set[Recipe]:
-    sources = [file for folder in ("tests", "molecule") for file in (ROOT / folder).rglob("*.py")]
+    sources = [file for folder in ("testkit", "tests", "molecule") for file in (ROOT / folder).rglob("*.py")]
     taken = {recipe for file in sources if ".block" in file.read_text() for recipe in taken_by(file)}
     return {recipe for recipe in recipes() - taken if not is_one_ansible_command(recipe[1])}
 

@@ -4,7 +4,7 @@ import subprocess
 
 import pytest
 
-from tests.inventories import ROOT
+from testkit.paths import ROOT
 
 
 @pytest.fixture

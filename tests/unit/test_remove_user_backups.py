@@ -3,7 +3,8 @@
 import pytest
 from ansible.parsing.dataloader import DataLoader
 
-from tests.inventories import ROOT, Inventory
+from testkit.inventories import Inventory
+from testkit.paths import ROOT
 
 
 @pytest.mark.parametrize(

@@ -6,7 +6,8 @@ from pathlib import Path
 import pytest
 import yaml
 
-ROOT = Path(__file__).parents[2]
+from testkit.paths import ROOT
+
 PINNED = sorted(
     file.relative_to(ROOT)
     for folder in (".", ".ci", ".config", "demo", "playbooks/**", "roles/**")

@@ -1,13 +1,14 @@
 """Messages of the roles, rendered by Ansible itself."""
 
-from pathlib import Path
 from typing import Any
 
 import pytest
 from ansible.parsing.dataloader import DataLoader
 from ansible.template import Templar
 
-ROLES = Path(__file__).resolve().parents[2] / "roles"
+from testkit.paths import ROOT
+
+ROLES = ROOT / "roles"
 ROLE = ROLES / "vault_cluster"
 KEY = {"before": {"term": 1, "install_time": "2026-11-23T10:00:00Z", "encryptions": 4711}, "after": {"term": 2}}
 

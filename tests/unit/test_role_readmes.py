@@ -2,12 +2,12 @@
 
 import re
 from fnmatch import fnmatch
-from pathlib import Path
 
 import pytest
 import yaml
 
-ROOT = Path(__file__).resolve().parents[2]
+from testkit.paths import ROOT
+
 NOT_INSTALLED = yaml.safe_load((ROOT / "galaxy.yml").read_text())["build_ignore"]
 
 pytestmark = pytest.mark.parametrize("role", sorted(tasks.parent.name for tasks in ROOT.glob("roles/*/tasks")))

@@ -3,27 +3,26 @@
 from typing import Any
 
 import pytest
-from ansible.template import trust_as_template
 
-from tests.inventories import Inventory
-from tests.unit.plugin_utils.cluster.test_decisions import STATE
-
-
-def value(role: str, name: str, **facts: Any) -> Any:
-    """Return a variable of a role on a node of the lab."""
-    return Inventory("lab", **facts).templar("vault-infn", role).evaluate_expression(trust_as_template(f"__{role}_{name}"))
+from testkit.unit.node_state import STATE
+from testkit.unit.roles import role_variable
 
 
 @pytest.mark.parametrize(
     ("server", "responds"), [(None, False), ({"health": None}, False), ({"health": {"sealed": True}}, True)], ids=str
 )
 def test_a_process_that_does_not_respond_counts_as_stopped(server: dict[str, Any] | None, responds: bool) -> None:
-    assert value("rolling_restart", "server_answers", vault_server_state={"running": True, "server": server}) is responds
+    assert (
+        role_variable("rolling_restart", "server_answers", vault_server_state={"running": True, "server": server})
+        is responds
+    )
 
 
 def test_only_holds_placed_by_others_on_current_sites_block_a_restart() -> None:
     holds = {"infn": {"by": "the rolling restart"}, "ifca": {"by": "bob"}, "iisas": {"by": ""}, "removed": {"by": "bob"}}
-    found = value("rolling_restart", "decided", rolling_restart_holds={"holds": holds}, ansible_play_hosts=["vault-infn"])
+    found = role_variable(
+        "rolling_restart", "decided", rolling_restart_holds={"holds": holds}, ansible_play_hosts=["vault-infn"]
+    )
     assert (found["own_holds"], list(found["other_holds"])) == (["infn"], ["ifca", "iisas"])
 
 
@@ -31,6 +30,8 @@ def test_only_holds_placed_by_others_on_current_sites_block_a_restart() -> None:
 def test_only_openbao_has_a_command_that_checks_a_configuration(product: str, releases: list[str]) -> None:
     state = STATE | {"versions": {"installed": ["2.6.2"], "current": "2.6.2", "running": None}}
 
-    commands = value("vault_server", "validators", vault_server_state=state, vault_version="2.7.2", vault_product=product)
+    commands = role_variable(
+        "vault_server", "validators", vault_server_state=state, vault_version="2.7.2", vault_product=product
+    )
 
     assert commands == [[f"/opt/openbao/{version}/bao", "operator", "validate-config", "-config=%s"] for version in releases]

@@ -6,7 +6,7 @@ from pathlib import Path
 
 from ansible.parsing.vault import VaultLib, VaultSecret
 
-ROOT = Path(__file__).resolve().parents[2]
+from testkit.paths import ROOT
 
 
 def read(directory: Path, *arguments: str) -> subprocess.CompletedProcess[str]:

@@ -4,14 +4,13 @@ A block without a language is a shell block. Give any other block its language, 
 """
 
 import re
-from pathlib import Path
 
 import pytest
 
-from shared.manual import Page, typed
-from tests.project_files import project_files
+from testkit.manual import Page, typed
+from testkit.paths import ROOT
+from testkit.project_files import project_files
 
-ROOT = Path(__file__).resolve().parents[2]
 # A script that is saved as a file: a whole block, or a here-document.
 SCRIPT = re.compile(r"\A#!.*|<< ?'?(\w+)'?[^\n]*\n#!.*?\n\1$", re.DOTALL | re.MULTILINE)
 TRAPS = {

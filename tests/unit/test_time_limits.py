@@ -4,7 +4,7 @@ import re
 
 import pytest
 
-from tests.inventories import ROOT
+from testkit.paths import ROOT
 
 JOBS = [file for file in sorted(ROOT.glob("roles/*/templates/*.j2")) if "Type=oneshot" in file.read_text()]
 

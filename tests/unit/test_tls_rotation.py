@@ -1,72 +1,21 @@
 """Planning the next step of a certificate or CA rotation."""
 
-import base64
 from pathlib import Path
-from typing import Any
 
 import pytest
 
 from ansible_collections.egi.secrets.plugins.module_utils.errors import PemError
-from ansible_collections.egi.secrets.plugins.module_utils.node import certificates
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import tls_rotation as tls
 from plugins.filter.hosts import tls_listeners
-from tests.authority import Authority
-from tests.messages import Mentions
+from testkit.authority import Authority
+from testkit.messages import Mentions
+from testkit.unit.tls_hosts import ca_fingerprint, listener_reports, new, old, tls_host
 
-
-@pytest.fixture
-def old(tmp_path: Path) -> Authority:
-    (tmp_path / "old").mkdir()
-    return Authority(tmp_path / "old", "old CA")
-
-
-@pytest.fixture
-def new(tmp_path: Path) -> Authority:
-    (tmp_path / "new").mkdir()
-    return Authority(tmp_path / "new", "new CA")
-
-
-def sha(authority: Authority) -> str:
-    return certificates.fingerprints(authority.ca_file.read_text())[0]
-
-
-def host(name: str, ca_file: Path, trusts: Authority, *, leads: bool = False, pending: bool = False) -> dict[str, Any]:
-    """A node that trusts the CA `trusts`, like its checker, and serves a certificate of it."""
-    return {
-        "inventory_hostname": name,
-        "vault_node_fqdn": f"{name}.test",
-        "vault_connect_address": "",
-        "vault_api_port": 8200,
-        "vault_server_extra_ports": [443],
-        "vault_generic_names": ["vault.test"],
-        "vault_server_tls_ca_file": str(ca_file),
-        "vault_cluster_ca_file": str(ca_file),
-        "tls_rotation_pending": pending,
-        "vault_server_state": {
-            "running": True,
-            "server": {"leader": {"is_self": leads}},
-            "tls": {
-                "trust": [{"sha256": sha(trusts), "subject": "CN=old CA", "days_left": 900}],
-                "listeners": [{"port": port, "authorities": [sha(trusts)]} for port in (8200, 443)],
-                "served": {"days_left": 10, "sha256": "served"},
-                "error": None,
-                "authorities": [sha(trusts)],
-            },
-        },
-        "tls_rotation_checker_ca": {"content": base64.b64encode(trusts.ca_file.read_bytes()).decode()},
-    }
-
-
-def listener_reports(*names: str, by: Authority) -> list[dict[str, Any]]:
-    return [
-        {"node": name, "port": port, "certificate": {"serial": "1"}, "authorities": [sha(by)]}
-        for name in names
-        for port in (8200, 443)
-    ]
+__all__ = ["new", "old"]  # fixtures
 
 
 def test_listeners_have_all_ports_and_names(old: Authority) -> None:
-    found = tls_listeners([host("vault-infn", old.ca_file, old)])
+    found = tls_listeners([tls_host("vault-infn", old.ca_file, old)])
     assert [each["port"] for each in found] == [8200, 443]
     assert found[1]["names"] == ["vault-infn.test", "vault.test"]
     assert found[1]["address"] == "vault-infn.test"
@@ -75,7 +24,7 @@ def test_listeners_have_all_ports_and_names(old: Authority) -> None:
 def test_plan_includes_nodes_checkers_and_vms(old: Authority, new: Authority, tmp_path: Path) -> None:
     bundle = tmp_path / "both.crt"
     bundle.write_text(new.ca_file.read_text() + old.ca_file.read_text())
-    nodes = [host("vault-infn", bundle, old)]
+    nodes = [tls_host("vault-infn", bundle, old)]
     vm = {"inventory_hostname": "vm", "fedcloud_client_ca_file": str(bundle), "fedcloud_client_trusted": []}
     plan = tls.next_step(nodes, listener_reports("vault-infn", by=old), {}, [vm], [], older=True)
     assert plan["phase"] == "trust"
@@ -86,8 +35,8 @@ def test_plan_includes_nodes_checkers_and_vms(old: Authority, new: Authority, tm
 
 
 def test_the_active_node_gets_its_certificate_last(old: Authority) -> None:
-    nodes = [host("a", old.ca_file, old, leads=True, pending=True), host("b", old.ca_file, old, pending=True)]
-    judged = {name: {"authorities": [sha(old)], "sha256": name} for name in "ab"}
+    nodes = [tls_host("a", old.ca_file, old, leads=True, pending=True), tls_host("b", old.ca_file, old, pending=True)]
+    judged = {name: {"authorities": [ca_fingerprint(old)], "sha256": name} for name in "ab"}
     plan = tls.next_step(nodes, listener_reports("a", "b", by=old), judged, [], [], older=True)
     assert plan["nodes"] == ["b", "a"]
     assert plan["wanted"] == {"a": "a", "b": "b"}
@@ -95,7 +44,7 @@ def test_the_active_node_gets_its_certificate_last(old: Authority) -> None:
 
 def test_an_unreadable_ca_file_is_reported(old: Authority, tmp_path: Path) -> None:
     with pytest.raises(PemError, match=r"vault_cluster_ca_file .*cannot be read"):
-        node = host("a", old.ca_file, old) | {"vault_cluster_ca_file": str(tmp_path / "gone")}
+        node = tls_host("a", old.ca_file, old) | {"vault_cluster_ca_file": str(tmp_path / "gone")}
         tls.next_step([node], [], {}, [], [], older=True)
 
 
@@ -117,16 +66,16 @@ def test_certificates_of_external_services_are_checked(old: Authority) -> None:
 
 
 def test_expired_certificate_can_be_replaced_in_one_step(old: Authority, new: Authority) -> None:
-    node = host("vault-infn", new.ca_file, old)
-    judged = {"trust": [{"sha256": sha(new)}], "authorities": [sha(new)]}
+    node = tls_host("vault-infn", new.ca_file, old)
+    judged = {"trust": [{"sha256": ca_fingerprint(new)}], "authorities": [ca_fingerprint(new)]}
     assert tls.skips_steps(node, judged)
     node["vault_server_state"]["tls"]["served"] = {"days_left": -1}
     assert not tls.skips_steps(node, judged)
 
 
 def test_certificate_of_an_expired_ca_can_be_replaced_in_one_step(old: Authority, new: Authority) -> None:
-    node = host("vault-infn", new.ca_file, old)
-    judged = {"trust": [{"sha256": sha(new)}], "authorities": [sha(new)]}
+    node = tls_host("vault-infn", new.ca_file, old)
+    judged = {"trust": [{"sha256": ca_fingerprint(new)}], "authorities": [ca_fingerprint(new)]}
     for ca in node["vault_server_state"]["tls"]["trust"]:
         ca["days_left"] = -1
     assert not tls.skips_steps(node, judged)
@@ -140,7 +89,7 @@ def test_an_unresponsive_listener_is_reported_with_its_port() -> None:
 
 
 def test_older_certificate_is_refused(old: Authority) -> None:
-    node = host("vault-infn", old.ca_file, old)
+    node = tls_host("vault-infn", old.ca_file, old)
     served = {"sha256": "served", "serial": "2", "days_left": 10, "not_before": "2026-02-01", "not_before_seconds": 2.0}
     older = {"sha256": "older", "serial": "1", "not_before": "2026-01-01", "not_before_seconds": 1.0}
     node["vault_server_state"]["tls"]["served"] = served

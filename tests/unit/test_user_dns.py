@@ -9,7 +9,7 @@ from cryptography.hazmat.primitives.serialization import Encoding
 
 from roles.user_dns.files.user_dns import csr, rules
 from roles.user_dns.files.user_dns.errors import RefusedError
-from shared.csr import request_for
+from testkit.csr import request_for
 
 HOST = "web.vm.example.net"
 

@@ -6,8 +6,8 @@ import sys
 
 import pytest
 
-from tests.inventories import ROOT
-from tests.system_programs import need
+from testkit.paths import ROOT
+from testkit.system_programs import need
 
 TOOLS = """
 id() { echo dyndns; }

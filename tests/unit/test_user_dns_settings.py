@@ -5,7 +5,7 @@ import json
 import pytest
 from ansible.template import trust_as_template
 
-from tests.inventories import Inventory
+from testkit.inventories import Inventory
 
 KEY = "k" * 43 + "="
 DOMAIN = {"name": "vm.example.org", "primary": "192.0.2.1", "secondaries": ["2001:db8::2"]}

@@ -3,7 +3,6 @@
 import functools
 import re
 from collections.abc import Iterator
-from pathlib import Path
 
 import jinja2
 import pytest
@@ -11,8 +10,8 @@ import yaml
 from jinja2 import nodes
 
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import known_variables
+from testkit.paths import ROOT
 
-ROOT = Path(__file__).resolve().parents[2]
 KNOWN = known_variables.load()
 KINDS = {name: known_variables.kind(name, spec) for name, spec in KNOWN.specs.items()}
 FILTERS = {"bool": "egi.secrets.boolean", "int": "egi.secrets.integer", "float": "egi.secrets.number"}

@@ -1,33 +1,20 @@
 """The templates of roles/vault_server, rendered by Ansible for both products."""
 
 import re
-from typing import Any
 
 import pytest
-from ansible.template import trust_as_template
 
-from ansible_collections.egi.secrets.plugins.plugin_utils.cluster.server_options import LISTENER, TOP_LEVEL, as_hcl
-from tests.inventories import ROOT, Inventory
-
-TEMPLATES = ROOT / "roles/vault_server/templates"
-
-
-def rendered(**facts: Any) -> dict[str, str]:
-    """Return the text of every template for a member of the lab with these variables."""
-    hcl = {name: as_hcl(facts.get(name)) for name in (TOP_LEVEL, LISTENER)}  # as check-settings.yml registers it
-    templar = Inventory("lab", __vault_server_settings={"hcl": hcl}, **facts).templar("vault-iisas", "vault_server")
-    lookups = {file.stem: trust_as_template(f"{{{{ lookup('template', '{file}') }}}}") for file in TEMPLATES.glob("*.j2")}
-    return {name: templar.template(lookup) for name, lookup in lookups.items()}
+from testkit.unit.roles import server_templates
 
 
 @pytest.fixture(scope="module")
 def openbao() -> dict[str, str]:
-    return rendered()
+    return server_templates()
 
 
 @pytest.fixture(scope="module")
 def vault() -> dict[str, str]:
-    return rendered(vault_product="vault", vault_version="1.21.0")
+    return server_templates(vault_product="vault", vault_version="1.21.0")
 
 
 def keys_of(configuration: str) -> set[str]:
@@ -57,7 +44,7 @@ def test_vault_gets_no_unknown_setting(vault: dict[str, str]) -> None:
 
 
 def test_additional_options_are_in_each_tcp_listener_and_at_the_end(openbao: dict[str, str]) -> None:
-    text = rendered(
+    text = server_templates(
         vault_server_options={"max_lease_ttl": "8760h"}, vault_server_listener_options={"http_idle_timeout": "1m"}
     )["server.hcl"]
     listener = '\n  # From vault_server_listener_options\n  http_idle_timeout = "1m"\n'
@@ -87,7 +74,7 @@ def test_each_product_has_its_own_paths(openbao: dict[str, str], vault: dict[str
 
 
 def test_the_server_has_no_capability() -> None:
-    unit = rendered(vault_server_extra_ports=[])["server.service"]
+    unit = server_templates(vault_server_extra_ports=[])["server.service"]
 
     assert "CapabilityBoundingSet=\n" in unit
     assert "AmbientCapabilities" not in unit
@@ -100,7 +87,7 @@ def test_a_privileged_port_adds_one_capability_and_no_cluster_port(openbao: dict
 
 
 def test_only_members_reach_the_cluster_port() -> None:
-    table = rendered(vault_peer_addresses=["2001:db8::2", "192.0.2.7", "192.0.2.6"])["peers.nft"]
+    table = server_templates(vault_peer_addresses=["2001:db8::2", "192.0.2.7", "192.0.2.6"])["peers.nft"]
 
     assert "ip saddr { 192.0.2.6, 192.0.2.7 } accept" in table
     assert "ip6 saddr { 2001:db8::2 } accept" in table

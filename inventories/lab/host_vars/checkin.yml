@@ -44,7 +44,7 @@ checkin_clients:
     token_endpoint_auth_method: none
     grant_types: *command_line_grants
     redirect_uris: *command_line_redirects
-  # A service account. Its secret is also in molecule/shared/checkin.py.
+  # A service account. Its secret is also in testkit/lab/checkin.py.
   - client_id: pipeline
     token_endpoint_auth_method: client_secret_post
     client_secret: "{{ 'pipeline at the lab' | hash('sha256') }}"

@@ -5,9 +5,9 @@ In a lab that is configured already (`make lab`), some tests are skipped.
 
 import pytest
 
-from shared.checkin import Checkin
-from shared.lab import NODES, Lab, leaks
-from shared.personas import Personas
+from testkit.lab.checkin import Checkin
+from testkit.lab.hosts import NODES, Lab, leaks
+from testkit.lab.personas import Personas
 
 WRONG = "vault_config_issuer=https://checkin.lab.test/auth/realms/elsewhere"
 

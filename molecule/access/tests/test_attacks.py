@@ -7,10 +7,11 @@ from typing import Any
 
 import pytest
 
-from shared.checkin import OTHER_CLIENT, WITH_ENTITLEMENTS
-from shared.lab import Lab, wait_for
-from shared.personas import NODE, Personas
-from shared.sign_in import claims_of
+from testkit.lab.checkin import OTHER_CLIENT, WITH_ENTITLEMENTS
+from testkit.lab.hosts import Lab
+from testkit.lab.personas import NODE, Personas
+from testkit.lab.sign_in import claims_of
+from testkit.waiting import wait_for
 
 Claims = dict[str, Any]
 VO = "vo.access.egi.eu"

@@ -12,9 +12,9 @@ from cryptography.exceptions import InvalidSignature
 from cryptography.hazmat.primitives import hashes
 from cryptography.hazmat.primitives.asymmetric import padding, rsa
 
-from shared.checkin import ISSUER, OTHER_CLIENT, WITH_ENTITLEMENTS, Checkin
-from shared.lab import Lab
-from shared.sign_in import REDIRECT, Browser, SignInError, Tokens, claims_of, header_of, session
+from testkit.lab.checkin import ISSUER, OTHER_CLIENT, WITH_ENTITLEMENTS, Checkin
+from testkit.lab.hosts import Lab
+from testkit.lab.sign_in import REDIRECT, Browser, SignInError, Tokens, claims_of, header_of, session
 
 # Short runs can omit these tests, because the other files already log in through this provider.
 pytestmark = pytest.mark.long

@@ -10,13 +10,14 @@ from typing import Any
 import pytest
 import yaml
 
-from shared.checkin import ISSUER, WITH_ENTITLEMENTS, Checkin
-from shared.faults import Faults
-from shared.lab import Lab, wait_for
-from shared.manual import Page
-from shared.personas import Personas
-from shared.sign_in import SCOPES
-from shared.user_vm import Account
+from testkit.lab.checkin import ISSUER, WITH_ENTITLEMENTS, Checkin
+from testkit.lab.faults import Faults
+from testkit.lab.hosts import Lab
+from testkit.lab.personas import Personas
+from testkit.lab.sign_in import SCOPES
+from testkit.lab.user_vm import Account
+from testkit.manual import Page
+from testkit.waiting import wait_for
 
 SERVICE = "https://vault.services.lab.test:8200"
 VO = "vo.access.egi.eu"

@@ -6,9 +6,9 @@ from typing import Any
 
 import pytest
 
-from shared.checkin import WITH_ENTITLEMENTS, Checkin
-from shared.lab import Lab
-from shared.personas import NODE, Personas
+from testkit.lab.checkin import WITH_ENTITLEMENTS, Checkin
+from testkit.lab.hosts import Lab
+from testkit.lab.personas import NODE, Personas
 
 NARROW = 'path "x" { capabilities = ["read"] }'
 

@@ -8,8 +8,9 @@ from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 
-from shared.lab import Lab, wait_for
-from shared.personas import NODE, Personas
+from testkit.lab.hosts import Lab
+from testkit.lab.personas import NODE, Personas
+from testkit.waiting import wait_for
 
 KIB = 1024
 

@@ -4,12 +4,13 @@ from collections.abc import Iterator
 
 import pytest
 
-from shared.checkin import SERVICE_SUBJECT
-from shared.lab import PROJECT, Lab
-from shared.matrix import Row, read_matrix
-from shared.personas import NODE, Personas, Request
+from testkit.access_matrix import Row, read_matrix
+from testkit.lab.checkin import SERVICE_SUBJECT
+from testkit.lab.hosts import Lab
+from testkit.lab.personas import NODE, Personas, Request
+from testkit.paths import ROOT
 
-MATRIX = read_matrix(PROJECT / "files/access-matrix.yml")
+MATRIX = read_matrix(ROOT / "files/access-matrix.yml")
 DENIED = (403, 405)  # forbidden for this token; not supported for any token
 METHODS = {"c": "PUT", "r": "GET", "u": "PUT", "d": "DELETE", "l": "LIST"}
 SEEDER = "matrix-seeder"  # made for this test and removed after it

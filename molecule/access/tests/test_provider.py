@@ -4,8 +4,9 @@ from collections.abc import Iterator
 
 import pytest
 
-from shared.lab import Lab, wait_for
-from shared.personas import NODE, Personas
+from testkit.lab.hosts import Lab
+from testkit.lab.personas import NODE, Personas
+from testkit.waiting import wait_for
 
 
 def test_logins_work_after_check_in_changed_its_signing_keys(personas: Personas) -> None:

@@ -5,9 +5,10 @@ from urllib.parse import quote
 
 import pytest
 
-from shared.lab import Lab, wait_for
-from shared.personas import NODE, Personas
-from shared.web import Browser, chromium
+from testkit.lab.hosts import Lab
+from testkit.lab.personas import NODE, Personas
+from testkit.lab.web import Browser, chromium
+from testkit.waiting import wait_for
 
 LIST = "/ui/vault/secrets/secrets/list"
 SHOW = "/ui/vault/secrets/secrets/show"

@@ -12,13 +12,14 @@ from secrets import token_urlsafe
 import pytest
 from cryptography import x509
 
-from shared import backups
-from shared.checkin import Checkin
-from shared.faults import Faults
-from shared.lab import Lab, Run, leaks, wait_for
-from shared.load import Load
-from shared.manual import Page, typed
-from shared.watch import Checkers, ask
+from testkit.lab import backups
+from testkit.lab.checkin import Checkin
+from testkit.lab.faults import Faults
+from testkit.lab.hosts import Lab, Run, leaks
+from testkit.lab.load import Load
+from testkit.lab.observers import Checkers, ask
+from testkit.manual import Page, typed
+from testkit.waiting import wait_for
 
 ACME = ("-i", str(Path(__file__).parents[1] / "inventory/acme.yml"))
 NAMES = ("vault.services.lab.test", "secrets.egi.lab.test")

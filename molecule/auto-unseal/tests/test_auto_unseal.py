@@ -9,12 +9,13 @@ from collections.abc import Iterator
 
 import pytest
 
-from shared import backups
-from shared.checkin import Checkin
-from shared.faults import Faults
-from shared.lab import Lab, Run, happens_within, wait_for
-from shared.manual import Page, typed
-from shared.operator_shell import paste_on
+from testkit.lab import backups
+from testkit.lab.checkin import Checkin
+from testkit.lab.faults import Faults
+from testkit.lab.hosts import Lab, Run
+from testkit.lab.operator_shell import paste_on
+from testkit.manual import Page, typed
+from testkit.waiting import happens_within, wait_for
 
 REKEY, RECOVER, STATUS = "operate/rekey.yml", "operate/recover_quorum.yml", "operate/show_status.yml"
 ON = {"auto_unseal_enabled": True, "auto_unseal_risk_accepted": True, "endpoint_failover_dyndns_url": ""}

@@ -8,10 +8,11 @@ from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 
-from shared.checkin import Checkin
-from shared.lab import Lab, wait_for
-from shared.personas import Personas
-from shared.sign_in import claims_of
+from testkit.lab.checkin import Checkin
+from testkit.lab.hosts import Lab
+from testkit.lab.personas import Personas
+from testkit.lab.sign_in import claims_of
+from testkit.waiting import wait_for
 
 MB = 1_000_000
 LIMITS = {"person": 10, "hourly": 30, "reserve": 400, "audit": 15, "interval": 2}

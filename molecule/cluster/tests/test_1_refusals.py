@@ -5,8 +5,9 @@ tests/integration/test_preflight.py has the refusals that need no host.
 
 import pytest
 
-from shared.lab import Lab, wait_for
-from shared.refused import extra, refused
+from testkit.lab.hosts import Lab
+from testkit.lab.refusals import extra, refused
+from testkit.waiting import wait_for
 
 
 def test_the_key_of_another_certificate_is_refused(lab: Lab) -> None:

@@ -4,7 +4,7 @@ import base64
 
 import pytest
 
-from shared.lab import Lab, Run, leaks
+from testkit.lab.hosts import Lab, Run, leaks
 
 
 @pytest.fixture(scope="module")

@@ -6,8 +6,9 @@ from collections.abc import Iterator
 
 import pytest
 
-from shared.lab import Lab, wait_for
-from tests.server.versions import OPEN_STANDBYS
+from testkit.lab.hosts import Lab
+from testkit.server_versions import OPEN_STANDBYS
+from testkit.waiting import wait_for
 
 FOLDER = "scenario"
 

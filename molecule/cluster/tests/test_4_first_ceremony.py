@@ -8,8 +8,9 @@ from collections.abc import Iterator
 
 import pytest
 
-from shared.lab import Lab, wait_for
-from shared.refused import refused
+from testkit.lab.hosts import Lab
+from testkit.lab.refusals import refused
+from testkit.waiting import wait_for
 
 pytestmark = pytest.mark.long
 

@@ -9,20 +9,22 @@ from pathlib import Path
 
 import pytest
 
-from shared.alerts import Alerts
-from shared.checkin import Checkin
-from shared.cloud_init import APPLICATION, VM, first_boot, install
-from shared.faults import Faults
-from shared.lab import PROJECT, Lab, wait_for
-from shared.manual import Page, filled_in, typed
-from shared.operator_shell import paste_on
-from shared.user_vm import Account
+from testkit.lab.alerts import Alerts
+from testkit.lab.checkin import Checkin
+from testkit.lab.cloud_init import APPLICATION, VM, first_boot, install
+from testkit.lab.faults import Faults
+from testkit.lab.hosts import Lab
+from testkit.lab.operator_shell import paste_on
+from testkit.lab.user_vm import Account
+from testkit.manual import Page, filled_in, typed
+from testkit.paths import ROOT
+from testkit.waiting import wait_for
 
 USER = "vm"
 OLD = "vm-old"  # Debian 11
 SERVICE = "https://vault-infn.lab.test:8200"
 VM_SECRETS, ORCHESTRATORS = Page("docs/vm-secrets.md"), Page("docs/orchestrators.md")
-RUN_WITH_SECRETS = PROJECT / "files/delivery/run-with-secrets"
+RUN_WITH_SECRETS = ROOT / "files/delivery/run-with-secrets"
 
 
 @pytest.fixture(scope="module", autouse=True)

@@ -12,9 +12,10 @@ import dns.query
 import dns.rcode
 import pytest
 
-from shared.dyndns import DYNDNS, DYNDNS_NAME, update
-from shared.lab import Lab, wait_for
-from shared.tried import steps_in
+from testkit.lab.dyndns import DYNDNS, DYNDNS_NAME, update
+from testkit.lab.hosts import Lab
+from testkit.try_report import steps_in
+from testkit.waiting import wait_for
 
 NAME, OTHER = "vault.services.lab.test", "secrets.egi.lab.test"
 ZONE, OTHER_ZONE = "services.lab.test", "egi.lab.test"

@@ -6,11 +6,11 @@ import time
 
 import pytest
 
-from shared import fedcloud_user
-from shared.checkin import Checkin
-from shared.lab import wait_for
-from shared.load import HANG_SECONDS, STEP_DOWN_INTERRUPTIONS, count_interruptions, longest_interruption
-from shared.rounds import Stage
+from testkit.lab import fedcloud_user
+from testkit.lab.checkin import Checkin
+from testkit.lab.load import HANG_SECONDS, STEP_DOWN_INTERRUPTIONS, count_interruptions, longest_interruption
+from testkit.lab.rounds import Stage
+from testkit.waiting import wait_for
 
 
 @pytest.fixture(scope="module")

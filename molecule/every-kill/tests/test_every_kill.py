@@ -6,14 +6,14 @@ from pathlib import Path
 
 import pytest
 
-from shared import kills
-from shared.kill_plan import verdicts
-from shared.kill_report import clear, report
-from shared.lab import Lab
-from shared.recovery_kills import RECOVERY_WALKS
-from shared.walker import Walker
+from testkit.kills import walks
+from testkit.kills.plan import verdicts
+from testkit.kills.recovery_walks import RECOVERY_WALKS
+from testkit.kills.report import clear, report
+from testkit.kills.runner import Walker
+from testkit.lab.hosts import Lab
 
-WALKS = kills.WALKS | RECOVERY_WALKS
+WALKS = walks.WALKS | RECOVERY_WALKS
 
 
 @pytest.mark.parametrize("name", os.environ.get("KILLS", "").split() or list(WALKS))

@@ -4,8 +4,9 @@ from collections.abc import Iterator
 
 import pytest
 
-from shared.lab import PROJECT, Lab
-from shared.rounds import HEADER, Stage, keep, row
+from testkit.lab.hosts import Lab
+from testkit.lab.rounds import HEADER, Stage, keep, row
+from testkit.paths import ROOT
 
 STAGE = pytest.StashKey[Stage]()
 
@@ -18,7 +19,7 @@ def stage(lab: Lab, request: pytest.FixtureRequest) -> Iterator[Stage]:
     with observed.watched():
         observed.ready()
         yield observed
-    keep(observed.rounds, PROJECT / "artefacts/failover.json")
+    keep(observed.rounds, ROOT / "artefacts/failover.json")
 
 
 def pytest_terminal_summary(terminalreporter: pytest.TerminalReporter, config: pytest.Config) -> None:

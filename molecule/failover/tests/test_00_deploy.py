@@ -4,8 +4,9 @@ import json
 
 import pytest
 
-from shared.checkin import Checkin
-from shared.lab import Lab, leaks, wait_for
+from testkit.lab.checkin import Checkin
+from testkit.lab.hosts import Lab, leaks
+from testkit.waiting import wait_for
 
 PROGRAM = "runuser -u endpoint-failover -- endpoint-failover"
 # Places where a secret must not be visible.

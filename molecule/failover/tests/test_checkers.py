@@ -6,9 +6,9 @@ from contextlib import contextmanager
 
 import pytest
 
-from shared.lab import wait_for
-from shared.rounds import Stage
-from shared.watch import await_quiet
+from testkit.lab.observers import await_quiet
+from testkit.lab.rounds import Stage
+from testkit.waiting import wait_for
 
 pytestmark = pytest.mark.long
 CLOCK = "/run/endpoint-failover-clock"

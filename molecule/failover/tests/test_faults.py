@@ -13,11 +13,11 @@ from functools import partial
 
 import pytest
 
-from shared.faults import DYNDNS_HOST, SITES, Faults
-from shared.lab import wait_for
-from shared.load import timed_out
-from shared.rounds import Name, Round, Stage
-from shared.watch import await_quiet
+from testkit.lab.faults import DYNDNS_HOST, SITES, Faults
+from testkit.lab.load import timed_out
+from testkit.lab.observers import await_quiet
+from testkit.lab.rounds import Name, Round, Stage
+from testkit.waiting import wait_for
 
 Fault = Callable[[Faults], Callable[[str], AbstractContextManager[float]]]
 PRIMARY, SECONDARY = "ns-iisas", "ns-ifca"

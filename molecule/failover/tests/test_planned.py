@@ -6,10 +6,10 @@ from functools import partial
 
 import pytest
 
-from shared import fedcloud_user
-from shared.lab import Run
-from shared.load import HANG_SECONDS, STEP_DOWN_INTERRUPTIONS, count_interruptions, longest_interruption
-from shared.rounds import Stage
+from testkit.lab import fedcloud_user
+from testkit.lab.hosts import Run
+from testkit.lab.load import HANG_SECONDS, STEP_DOWN_INTERRUPTIONS, count_interruptions, longest_interruption
+from testkit.lab.rounds import Stage
 
 TTL = 10  # seconds, the default of dyndns_server_ttl
 

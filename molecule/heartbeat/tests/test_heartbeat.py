@@ -12,12 +12,13 @@ from itertools import pairwise
 
 import pytest
 
-from shared import backups
-from shared.checkin import Checkin
-from shared.controller import Controller
-from shared.heartbeats import Receiver, receiving
-from shared.lab import Lab, Run, leaks, wait_for
-from shared.new_operators import NAME, assert_all_is_well, controller_with_inventory
+from testkit.lab import backups
+from testkit.lab.checkin import Checkin
+from testkit.lab.controller import Controller
+from testkit.lab.hosts import Lab, Run, leaks
+from testkit.lab.new_operators import NAME, assert_all_is_well, controller_with_inventory
+from testkit.stand_ins.heartbeats import Receiver, receiving
+from testkit.waiting import wait_for
 
 GRACE = 30  # seconds. The nodes send a heartbeat every 10 s, but the machine may be busy
 LONG_GRACE = 120  # seconds; longer than a restart with its election, and than a node's record counts as fresh
@@ -33,7 +34,7 @@ TRY_DYNDNS = "endpoint-failover try-dyndns"
 
 
 @dataclass
-class Service:
+class LabWithHeartbeats:
     """The service, its operators, and the receiver."""
 
     lab: Lab
@@ -86,7 +87,7 @@ def short_delays(controller: Controller) -> Iterator[None]:
 
 
 @pytest.fixture(scope="module")
-def service(lab: Lab, tmp_path_factory: pytest.TempPathFactory) -> Iterator[Service]:
+def service(lab: Lab, tmp_path_factory: pytest.TempPathFactory) -> Iterator[LabWithHeartbeats]:
     """Install the service with the three runs of the README. The heartbeat URLs are added after the first run."""
     with receiving(f"{lab.subnet}.1", lab.nodes) as receiver:
         for controller in controller_with_inventory(lab, tmp_path_factory, "package"):
@@ -104,7 +105,7 @@ def service(lab: Lab, tmp_path_factory: pytest.TempPathFactory) -> Iterator[Serv
                 storage_limits_person=1,
             )
             with short_delays(controller):
-                deployed = Service(lab, controller, receiver, controller.play("site", password=True))
+                deployed = LabWithHeartbeats(lab, controller, receiver, controller.play("site", password=True))
                 controller.play("operate.unseal", operator="bob")
                 urls = {node: controller.encrypt(url) for node, url in receiver.urls.items()}
                 controller.set(monitoring_heartbeat_urls=urls)
@@ -114,7 +115,7 @@ def service(lab: Lab, tmp_path_factory: pytest.TempPathFactory) -> Iterator[Serv
 
 
 @pytest.fixture
-def undo(service: Service) -> Iterator[ExitStack]:
+def undo(service: LabWithHeartbeats) -> Iterator[ExitStack]:
     """Repairs what a test has broken. Afterwards, all nodes must send heartbeats again."""
     with ExitStack() as stack:
         yield stack
@@ -125,7 +126,7 @@ def undo(service: Service) -> Iterator[ExitStack]:
         service.expect_silence_of()
 
 
-def test_the_example_warns_until_notifications_are_configured(lab: Lab, service: Service) -> None:
+def test_the_example_warns_until_notifications_are_configured(lab: Lab, service: LabWithHeartbeats) -> None:
     assert NO_NOTIFICATIONS in service.first_run.text
     assert_all_is_well(lab, service.controller)
     senders = {
@@ -134,7 +135,7 @@ def test_the_example_warns_until_notifications_are_configured(lab: Lab, service:
     assert senders == set(lab.nodes)
 
 
-def test_only_root_can_read_the_urls_and_heartbeats_have_no_body(lab: Lab, service: Service) -> None:
+def test_only_root_can_read_the_urls_and_heartbeats_have_no_body(lab: Lab, service: LabWithHeartbeats) -> None:
     secrets, settings = list(service.receiver.checks), "/etc/secrets-heartbeat/settings.json"
     assert leaks((service.controller.home / "runs.log").read_text(), secrets) == []
     assert lab.secrets_on_host("vault-infn", secrets).split() == [settings]
@@ -142,14 +143,14 @@ def test_only_root_can_read_the_urls_and_heartbeats_have_no_body(lab: Lab, servi
     assert {(each.content, each.caller == lab.addresses[each.check]) for each in service.receiver.calls} == {(b"", True)}
 
 
-def test_two_nodes_with_one_url_are_refused(lab: Lab, service: Service) -> None:
+def test_two_nodes_with_one_url_are_refused(lab: Lab, service: LabWithHeartbeats) -> None:
     same = json.dumps({"monitoring_heartbeat_urls": dict.fromkeys(lab.nodes, service.receiver.urls["vault-infn"])})
     run = service.controller.run("deploy.monitoring", "-e", same, password=True)
     assert (run.returncode, "Two nodes have the same URL" in run.text, run.recap("changed")) == (2, True, 0)
     assert leaks(run.output, list(service.receiver.checks)) == []
 
 
-def test_failed_backups_and_a_test_alarm_stop_heartbeats(lab: Lab, service: Service, undo: ExitStack) -> None:
+def test_failed_backups_and_a_test_alarm_stop_heartbeats(lab: Lab, service: LabWithHeartbeats, undo: ExitStack) -> None:
     sender, tested, _ = service.order
     undo.callback(lab.ssh, sender, "systemctl start secrets-backup")
     for node in service.order[1:]:
@@ -168,7 +169,9 @@ def test_failed_backups_and_a_test_alarm_stop_heartbeats(lab: Lab, service: Serv
     assert f"UnitFailed on {sender}" in service.receiver.reasons[service.order[-1]]
 
 
-def test_an_outdated_program_on_a_node_is_reported_and_replaced(lab: Lab, service: Service, undo: ExitStack) -> None:
+def test_an_outdated_program_on_a_node_is_reported_and_replaced(
+    lab: Lab, service: LabWithHeartbeats, undo: ExitStack
+) -> None:
     """The program lacks a subcommand that a unit calls."""
     node, older = "vault-ifca", "#!/bin/sh\necho \"invalid choice: '$1'\" >&2\nexit 2\n"
     undo.callback(service.play, "deploy.verify")
@@ -181,7 +184,7 @@ def test_an_outdated_program_on_a_node_is_reported_and_replaced(lab: Lab, servic
     assert f"Programs of another release than this controller's are on {node}: secrets-backup." in status
 
 
-def test_a_wrong_dyndns_certificate_stops_a_heartbeat(lab: Lab, service: Service, undo: ExitStack) -> None:
+def test_a_wrong_dyndns_certificate_stops_a_heartbeat(lab: Lab, service: LabWithHeartbeats, undo: ExitStack) -> None:
     for node in lab.nodes:
         undo.callback(lab.ssh, node, TRY_DYNDNS)
     undo.callback(lab.ssh, "dyndns-iisas", "cp -p /root/server.* /etc/dyndns/ && systemctl restart nginx")
@@ -195,7 +198,7 @@ def test_a_wrong_dyndns_certificate_stops_a_heartbeat(lab: Lab, service: Service
 
 
 def test_quotas_and_backups_work_on_an_active_node_that_cannot_reach_its_own_address(
-    lab: Lab, service: Service, undo: ExitStack
+    lab: Lab, service: LabWithHeartbeats, undo: ExitStack
 ) -> None:
     node = lab.active()
     address, began = lab.addresses[node], time.monotonic()
@@ -221,7 +224,9 @@ def start_warning(lab: Lab, node: str, undo: ExitStack) -> None:
     lab.ssh(node, "systemctl disable cron")
 
 
-def test_an_empty_policy_and_a_changed_rate_limit_raise_alarms(lab: Lab, service: Service, undo: ExitStack) -> None:
+def test_an_empty_policy_and_a_changed_rate_limit_raise_alarms(
+    lab: Lab, service: LabWithHeartbeats, undo: ExitStack
+) -> None:
     first, _, last = service.order
     undo.callback(service.play, "deploy.config")
 
@@ -241,7 +246,9 @@ def test_an_empty_policy_and_a_changed_rate_limit_raise_alarms(lab: Lab, service
         assert words in status.text, status.output
 
 
-def test_status_reports_ports_that_the_controller_cannot_reach(lab: Lab, service: Service, undo: ExitStack) -> None:
+def test_status_reports_ports_that_the_controller_cannot_reach(
+    lab: Lab, service: LabWithHeartbeats, undo: ExitStack
+) -> None:
     rule = f"chain in {{ type filter hook input priority 0; ip saddr {lab.subnet}.1 tcp dport {{ 443, 8200 }} drop; }}"
     for node in ("vault-infn", "vault-ifca"):  # one of them has the generic name
         undo.callback(lab.ssh, node, "nft delete table inet only_members")
@@ -253,7 +260,9 @@ def test_status_reports_ports_that_the_controller_cannot_reach(lab: Lab, service
     assert "This controller cannot reach port 8200" in status.text
 
 
-def test_a_muted_warning_hides_no_other_and_returns_when_the_mute_ends(lab: Lab, service: Service, undo: ExitStack) -> None:
+def test_a_muted_warning_hides_no_other_and_returns_when_the_mute_ends(
+    lab: Lab, service: LabWithHeartbeats, undo: ExitStack
+) -> None:
     muted, other, last = service.order
     start_warning(lab, muted, undo)
     assert f"{{check: UnitFailed, host: {muted}, until:" in service.controller.run("operate.show_status").text
@@ -279,7 +288,7 @@ def test_a_muted_warning_hides_no_other_and_returns_when_the_mute_ends(lab: Lab,
     assert (service.receiver.reasons[last], time.time() > until.timestamp()) == (f"UnitFailed on {muted}", True)
 
 
-def test_a_misspelt_mute_is_refused(service: Service) -> None:
+def test_a_misspelt_mute_is_refused(service: LabWithHeartbeats) -> None:
     until = time.strftime("%Y-%m-%d", time.gmtime(time.time() + 2 * 86_400))
     entries = json.dumps({"monitoring_muted_warnings": [{"check": "UnitFaild", "until": until, "reason": "known"}]})
     for playbook in ("operate.validate_inventory", "deploy.monitoring"):
@@ -287,7 +296,7 @@ def test_a_misspelt_mute_is_refused(service: Service) -> None:
         assert (run.returncode, "Did you mean UnitFailed?" in run.text, run.recap("changed")) == (2, True, 0), run.output
 
 
-def test_an_expired_ca_stops_a_heartbeat_until_its_mount_is_removed(service: Service, undo: ExitStack) -> None:
+def test_an_expired_ca_stops_a_heartbeat_until_its_mount_is_removed(service: LabWithHeartbeats, undo: ExitStack) -> None:
     """The job reads the CA from inside the sandbox of its systemd unit."""
 
     def configure(**variables: object) -> None:
@@ -303,7 +312,9 @@ def test_an_expired_ca_stops_a_heartbeat_until_its_mount_is_removed(service: Ser
     assert "The CA of the mount pki/ expired" in service.controller.run("operate.show_status").text
 
 
-def test_a_quota_warning_does_not_mask_the_alarm_for_stopped_backups(lab: Lab, service: Service, undo: ExitStack) -> None:
+def test_a_quota_warning_does_not_mask_the_alarm_for_stopped_backups(
+    lab: Lab, service: LabWithHeartbeats, undo: ExitStack
+) -> None:
     shared = undo.enter_context(receiving(f"{lab.subnet}.1", ["service", "warning"]))
     undo.callback(service.play, "deploy.monitoring")
     urls = {f"monitoring_heartbeat_{kind}_url": url for kind, url in shared.urls.items()}
@@ -335,7 +346,9 @@ def test_a_quota_warning_does_not_mask_the_alarm_for_stopped_backups(lab: Lab, s
     service.expect_silence_of()
 
 
-def test_a_warning_hides_neither_a_checkin_outage_nor_a_dead_node(lab: Lab, service: Service, undo: ExitStack) -> None:
+def test_a_warning_hides_neither_a_checkin_outage_nor_a_dead_node(
+    lab: Lab, service: LabWithHeartbeats, undo: ExitStack
+) -> None:
     """The worst case: a node dies after a warning that no other node sees has already stopped its heartbeats."""
     first, second, last = service.order
     start_warning(lab, last, undo)
@@ -356,7 +369,7 @@ def test_a_warning_hides_neither_a_checkin_outage_nor_a_dead_node(lab: Lab, serv
 
 
 def test_a_warning_stops_only_the_warning_heartbeat_and_a_rolling_restart_stops_none(
-    lab: Lab, service: Service, undo: ExitStack
+    lab: Lab, service: LabWithHeartbeats, undo: ExitStack
 ) -> None:
     shared = undo.enter_context(receiving(f"{lab.subnet}.1", ["service", "warning"]))
     undo.callback(service.play, "deploy.monitoring")
@@ -387,7 +400,7 @@ def test_a_warning_stops_only_the_warning_heartbeat_and_a_rolling_restart_stops_
     service.expect_silence_of()
 
 
-def test_a_drained_node_raises_an_alarm_only_after_its_maintenance_ends(lab: Lab, service: Service) -> None:
+def test_a_drained_node_raises_an_alarm_only_after_its_maintenance_ends(lab: Lab, service: LabWithHeartbeats) -> None:
     node = service.standbys()[0]
     site, began = node.removeprefix("vault-"), time.monotonic()
     service.play("operate.drain_site", "-e", f"site={site} for=1h")

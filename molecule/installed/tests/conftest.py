@@ -4,8 +4,8 @@ from collections.abc import Iterator
 
 import pytest
 
-from shared.cloud import CloudLab
-from shared.heartbeats import Receiver, receiving
+from testkit.lab.cloud import CloudLab
+from testkit.stand_ins.heartbeats import Receiver, receiving
 
 
 @pytest.fixture(scope="session")

@@ -5,11 +5,12 @@ from collections.abc import Iterator
 
 import pytest
 
-from shared import central_log, ubuntu
-from shared.controller import Controller
-from shared.heartbeats import Receiver
-from shared.lab import Lab, Run, leaks, wait_for
-from shared.new_operators import assert_all_is_well, controller_with_inventory, stand_up
+from testkit.lab import central_log, ubuntu
+from testkit.lab.controller import Controller
+from testkit.lab.hosts import Lab, Run, leaks
+from testkit.lab.new_operators import assert_all_is_well, controller_with_inventory, stand_up
+from testkit.stand_ins.heartbeats import Receiver
+from testkit.waiting import wait_for
 
 UBUNTU = "vault-iisas"
 # Polls Ansible's temporary directories, and logs to /run/seen each file that contains a line from /run/watched.

@@ -11,15 +11,16 @@ from itertools import permutations
 
 import pytest
 
-from shared import backups, cloud_init
-from shared.checkin import Checkin
-from shared.cloud import JUMP_HOST, PRIVATE, CloudLab
-from shared.controller import Controller
-from shared.elections import make_active
-from shared.heartbeats import Receiver
-from shared.lab import Lab, wait_for
-from shared.new_operators import ALIAS, NAME, VO, assert_all_is_well, controller_with_inventory, stand_up
-from shared.user_vm import Account
+from testkit.lab import backups, cloud_init
+from testkit.lab.checkin import Checkin
+from testkit.lab.cloud import JUMP_HOST, PRIVATE, CloudLab
+from testkit.lab.controller import Controller
+from testkit.lab.elections import make_active
+from testkit.lab.hosts import Lab
+from testkit.lab.new_operators import ALIAS, NAME, VO, assert_all_is_well, controller_with_inventory, stand_up
+from testkit.lab.user_vm import Account
+from testkit.stand_ins.heartbeats import Receiver
+from testkit.waiting import wait_for
 
 BEHIND_NAT = "vault-ifca"
 

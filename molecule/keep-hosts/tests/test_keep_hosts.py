@@ -7,11 +7,12 @@ import shutil
 import pytest
 import yaml
 
-from shared.lab import PROJECT, wait_for
-from shared.manual import Page
-from shared.new_operators import controller_with_inventory
-from shared.old_cluster import NAMES, OldCluster
-from shared.programs import WORKING
+from testkit.lab.new_operators import controller_with_inventory
+from testkit.lab.old_cluster import NAMES, OldCluster
+from testkit.manual import Page
+from testkit.paths import ROOT
+from testkit.stand_ins.client_programs import WORKING
+from testkit.waiting import wait_for
 
 OLD, DOWN, SPARE = ["vault-iisas", "vault-infn", "vault-ifca"], "vault-ifca", "vault-cesnet"
 PAGE = Page("docs/migration.md")
@@ -66,7 +67,7 @@ def old(lab):
 def operators(lab, old, tmp_path_factory):
     for controller in controller_with_inventory(lab, tmp_path_factory, "git"):
         shutil.copy(controller.collection / "example/ansible.cfg", controller.service)
-        (controller.home / "venv/bin/vault").symlink_to(PROJECT / ".cache/vault/bin/vault")
+        (controller.home / "venv/bin/vault").symlink_to(ROOT / ".cache/vault/bin/vault")
         agent = controller.home / "venv/bin/oidc-token"
         agent.write_text('#!/bin/sh\necho "$FROM_AGENT"\n')
         agent.chmod(0o755)

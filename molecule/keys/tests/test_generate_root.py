@@ -9,7 +9,7 @@ from typing import Any
 
 import pytest
 
-from shared.lab import Lab, Run, leaks
+from testkit.lab.hosts import Lab, Run, leaks
 
 GENERATE, DISCARD = "operate/generate_root.yml", "operate/discard_root.yml"
 FOR_ALICE = ("-e", "operator=alice")

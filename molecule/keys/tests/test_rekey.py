@@ -6,9 +6,10 @@ from pathlib import Path
 
 import pytest
 
-from shared.checkin import Checkin
-from shared.lab import Lab, Run, leaks, wait_for
-from shared.load import Load, assert_served
+from testkit.lab.checkin import Checkin
+from testkit.lab.hosts import Lab, Run, leaks
+from testkit.lab.load import Load, assert_served
+from testkit.waiting import wait_for
 
 REKEY = "operate/rekey.yml"
 ANEW = ("-e", '{"vault_cluster_rekey_anew": true}')

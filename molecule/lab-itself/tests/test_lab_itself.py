@@ -8,8 +8,10 @@ import pytest
 from cryptography import x509
 from cryptography.x509.oid import ExtendedKeyUsageOID
 
-from shared.lab import PROJECT, Lab, wait_for
-from shared.manual import Page
+from testkit.lab.hosts import Lab
+from testkit.manual import Page
+from testkit.paths import ROOT
+from testkit.waiting import wait_for
 
 SHORTEST_ROUND_TRIP_MS = 25
 
@@ -70,9 +72,9 @@ def test_the_network_delay_can_be_switched_off_and_on(lab: Lab) -> None:
     values = {"egi-secrets-lab": lab.resource, ".lab/lab": lab.state, "sudo": "sudo" if os.geteuid() else ""}
     turn_on = Page("docs/lab.md").block("delay-sites", values)
 
-    subprocess.run(["bash", "-c", turn_on.replace(" on ", " off ")], cwd=PROJECT, check=True)
+    subprocess.run(["bash", "-c", turn_on.replace(" on ", " off ")], cwd=ROOT, check=True)
     assert list(Path("/sys/class/net").glob(f"{bridge}s*")) == []
     assert lab.ssh("vault-ifca", f"ssh-keyscan -t ed25519 {lab.addresses['vault-iisas']}")
 
-    subprocess.run(["bash", "-c", turn_on], cwd=PROJECT, check=True)
+    subprocess.run(["bash", "-c", turn_on], cwd=ROOT, check=True)
     await_delay(lab)

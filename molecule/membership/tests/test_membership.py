@@ -8,12 +8,14 @@ from collections.abc import Iterator
 import pytest
 import yaml
 
-from shared.checkin import Checkin
-from shared.elections import make_active
-from shared.lab import PROJECT, Lab, Run, wait_for
-from shared.load import Load
-from shared.manual import Page
-from shared.upgrades import checksums, server_pids
+from testkit.lab.checkin import Checkin
+from testkit.lab.elections import make_active
+from testkit.lab.hosts import Lab, Run
+from testkit.lab.load import Load
+from testkit.lab.upgrades import checksums, server_pids
+from testkit.manual import Page
+from testkit.paths import ROOT
+from testkit.waiting import wait_for
 
 REPLACE = "operate/replace_site.yml"
 THREE = ("vault-iisas", "vault-infn", "vault-ifca")
@@ -52,7 +54,7 @@ class Sites:
             folder = self.lab.inventory / "host_vars"
             folder.unlink()
             folder.mkdir()
-            for file in (PROJECT / "inventories/lab/host_vars").iterdir():
+            for file in (ROOT / "inventories/lab/host_vars").iterdir():
                 values = yaml.safe_load(file.read_text()) | ({"lab_address": MOVED} if file.stem == moved else {})
                 (folder / file.name).write_text(yaml.safe_dump(values))
             self.lab.addresses[moved] = f"{self.lab.subnet}.{MOVED}"

@@ -9,8 +9,10 @@ from pathlib import Path
 
 import pytest
 
-from shared.lab import PROJECT, kill_tree, leaks, record_time, wait_for
-from shared.old_cluster import NAMES, OldCluster
+from testkit.lab.hosts import kill_tree, leaks, record_time
+from testkit.lab.old_cluster import NAMES, OldCluster
+from testkit.paths import ROOT
+from testkit.waiting import wait_for
 
 OLD = {"old-iisas": 61, "old-infn": 62, "old-ifca": 63}
 INVENTORY = ("-i", str(Path(__file__).parents[1] / "inventory/old-hosts.yml"))
@@ -64,7 +66,7 @@ class Scenario(OldCluster):
         name = f"writer-{uuid.uuid4().hex[:8]}"
         settings = {"ca": Path(self.ca).read_text(), "name": NAMES[0], "dns": self.lab.addresses["ns-iisas"]}
         settings |= {"token": self.tokens["ada"], "folder": f"secrets/users/{self.ada}/{name}"}
-        self.lab.ssh("vm-job", "cat > /root/writer.py", stdin=(PROJECT / "molecule/shared/steady_writer.py").read_text())
+        self.lab.ssh("vm-job", "cat > /root/writer.py", stdin=(ROOT / "testkit/on_hosts/steady_writer.py").read_text())
         self.lab.ssh("vm-job", f"cat > /root/{name}.json", stdin=json.dumps(settings))
         self.lab.ssh(
             "vm-job",

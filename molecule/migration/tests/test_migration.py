@@ -8,11 +8,11 @@ import re
 import pytest
 import yaml
 
-from shared.lab import wait_for
-from shared.manual import Page
-from shared.old_vault import LEFTOVER_SECRETS, MANY_KEYS, VO
-from shared.programs import WORKING
-from shared.user_vm import Account
+from testkit.lab.user_vm import Account
+from testkit.manual import Page
+from testkit.stand_ins.client_programs import WORKING
+from testkit.stand_ins.old_vault import LEFTOVER_SECRETS, MANY_KEYS, VO
+from testkit.waiting import wait_for
 
 OLD = ("old-iisas", "old-infn", "old-ifca")
 SITE = "site.yml"

@@ -10,11 +10,13 @@ from pathlib import Path
 import pytest
 import yaml
 
-from shared import central_log
-from shared.alerts import Alerts
-from shared.checkin import Checkin
-from shared.heartbeats import Receiver, receiving
-from shared.lab import PROJECT, Lab, Run, wait_for
+from testkit.lab import central_log
+from testkit.lab.alerts import Alerts
+from testkit.lab.checkin import Checkin
+from testkit.lab.hosts import Lab, Run
+from testkit.paths import ROOT
+from testkit.stand_ins.heartbeats import Receiver, receiving
+from testkit.waiting import wait_for
 
 COPIES = "/var/backups/secrets/copies"
 # These alerts are side effects of other alerts. They need a longer delay, so that the cause fires first and inhibits them.
@@ -44,7 +46,7 @@ def seconds_for(rule: str) -> int:
 
 
 @dataclass
-class Service:
+class MonitoredLab:
     """The service, with the options of all its playbooks."""
 
     lab: Lab
@@ -83,10 +85,10 @@ def receiver(lab: Lab) -> Iterator[Receiver]:
 
 
 @pytest.fixture(scope="session")
-def service(lab: Lab, receiver: Receiver, tmp_path_factory: pytest.TempPathFactory) -> Service:
+def service(lab: Lab, receiver: Receiver, tmp_path_factory: pytest.TempPathFactory) -> MonitoredLab:
     """The deployed service. Monitoring starts before the first root token is used, as when operators deploy in turns."""
-    deployed = Service(lab, Alerts(lab), tmp_path_factory.mktemp("rules") / "secrets.yml", receiver)
-    deployed.rules.write_text(shortened((PROJECT / "files/alerts/secrets.yml").read_text()))
+    deployed = MonitoredLab(lab, Alerts(lab), tmp_path_factory.mktemp("rules") / "secrets.yml", receiver)
+    deployed.rules.write_text(shortened((ROOT / "files/alerts/secrets.yml").read_text()))
     central_log.receive_on(lab, "monitor")
     deployed.play("deploy/monitoring.yml")
     wait_for(
@@ -98,7 +100,7 @@ def service(lab: Lab, receiver: Receiver, tmp_path_factory: pytest.TempPathFacto
 
 
 @pytest.fixture
-def quiet(service: Service) -> Service:
+def quiet(service: MonitoredLab) -> MonitoredLab:
     """The service, after all alerts have resolved. This also verifies that the previous test left no alert firing."""
     service.expect()
     return service

@@ -12,9 +12,11 @@ from functools import partial
 
 import pytest
 
-from shared import backups
-from shared.checkin import Checkin
-from shared.lab import PROJECT, Lab, wait_for
+from testkit.lab import backups
+from testkit.lab.checkin import Checkin
+from testkit.lab.hosts import Lab
+from testkit.paths import ROOT
+from testkit.waiting import wait_for
 
 EXPORTER = 9100
 FILL_A_DISK = "mkdir -p /srv/full && mount -t tmpfs -o size=10M none /srv/full && head -c 9700k /dev/zero > /srv/full/file"
@@ -78,7 +80,7 @@ def test_planned_work_causes_no_alert(lab: Lab, quiet) -> None:
 
 
 def test_the_metrics_are_complete(lab: Lab, service) -> None:
-    panels = json.loads((PROJECT / "files/dashboards/grafana.json").read_text())["panels"]
+    panels = json.loads((ROOT / "files/dashboards/grafana.json").read_text())["panels"]
     for panel in panels:  # on a busy machine, a scrape can time out
         wait_for(partial(service.alerts.query, panel["targets"][0]["expr"]), 60, f"data for the panel {panel['title']}")
     assert service.alerts.query("max_over_time(node_textfile_scrape_error[1h]) > 0") == []

@@ -5,8 +5,9 @@ import time
 
 import pytest
 
-from shared.lab import Lab, wait_for
-from shared.upgrades import OLD
+from testkit.lab.hosts import Lab
+from testkit.lab.upgrades import OLD
+from testkit.waiting import wait_for
 
 FOLDER, PORT = "/srv/releases", 8099
 SERVE = f"systemd-run --unit releases python3 -m http.server --bind 127.0.0.1 --directory {FOLDER} {PORT}"

@@ -13,18 +13,21 @@ from pathlib import Path
 import pytest
 import yaml
 
-from shared import backups, cloud_init, history
-from shared.alerts import Alerts
-from shared.checkin import WITH_ENTITLEMENTS, Checkin
-from shared.heartbeats import Receiver, receiving
-from shared.lab import PROJECT, Lab, Response, Run, wait_for
-from shared.personas import Personas
-from shared.upgrades import CHANGE_OF_CONFIGURATION, sealed_nodes, server_pids
-from shared.user_vm import Account
-from tests.clones import commit, git
+from testkit import old_release
+from testkit.clones import commit, git
+from testkit.lab import backups, cloud_init
+from testkit.lab.alerts import Alerts
+from testkit.lab.checkin import WITH_ENTITLEMENTS, Checkin
+from testkit.lab.hosts import Lab, Response, Run
+from testkit.lab.personas import Personas
+from testkit.lab.upgrades import CHANGE_OF_CONFIGURATION, sealed_nodes, server_pids
+from testkit.lab.user_vm import Account
+from testkit.paths import ROOT
+from testkit.stand_ins.heartbeats import Receiver, receiving
+from testkit.waiting import wait_for
 
-VERSION = yaml.safe_load((PROJECT / "galaxy.yml").read_text())["version"]
-RELEASE = os.environ.get("OLD_RELEASE") or history.LAST_RELEASE  # the release to upgrade from
+VERSION = yaml.safe_load((ROOT / "galaxy.yml").read_text())["version"]
+RELEASE = os.environ.get("OLD_RELEASE") or old_release.LAST_RELEASE  # the release to upgrade from
 GRACE_TIME = 14 * 60  # seconds; docs/monitoring.md recommends it for the receiver of the heartbeats
 VO = "vo.access.egi.eu"
 VO_SECRET = f"secrets/vos/{VO}/shared"
@@ -114,13 +117,13 @@ def play_release(lab: Lab, code: Path, playbook: str, *arguments: str, jwt: str 
 
 def play(lab: Lab, playbook: str, *arguments: str, fails: bool | None = False) -> Run:
     """Run a playbook of today's package as alice. With `fails=None`, any exit code is accepted."""
-    downloads, installed = json.dumps({"vault_cache_dir": str(PROJECT / ".cache")}), lab.state / "installed"
+    downloads, installed = json.dumps({"vault_cache_dir": str(ROOT / ".cache")}), lab.state / "installed"
     collection = installed / "ansible_collections/egi/secrets"
     with pytest.MonkeyPatch.context() as patch:
         patch.setenv("ANSIBLE_COLLECTIONS_PATH", str(installed))
         patch.setenv("ANSIBLE_ROLES_PATH", str(collection / "roles"))
         if not installed.exists():
-            subprocess.run(["ansible-galaxy", "collection", "build", PROJECT], cwd=lab.state, check=True)
+            subprocess.run(["ansible-galaxy", "collection", "build", ROOT], cwd=lab.state, check=True)
             package = next(lab.state.glob("egi-secrets-*.tar.gz"))
             subprocess.run(["ansible-galaxy", "collection", "install", "--no-deps", package], check=True)
         file = str(collection / "playbooks" / playbook)
@@ -238,13 +241,13 @@ def make_user_data(lab: Lab) -> str:
 @pytest.fixture(scope="module")
 def release(lab: Lab) -> Path:
     """The code of the release, after it has created its lab and deployed the service."""
-    code = history.unpack(RELEASE, lab.state / RELEASE)  # removed with the lab
+    code = old_release.unpack(RELEASE, lab.state / RELEASE)  # removed with the lab
     assert yaml.safe_load((code / "galaxy.yml").read_text())["version"] != VERSION, "raise the version in galaxy.yml first"
-    (PROJECT / ".cache").mkdir(exist_ok=True)
-    (code / ".cache").symlink_to(PROJECT / ".cache")  # images and downloads
+    (ROOT / ".cache").mkdir(exist_ok=True)
+    (code / ".cache").symlink_to(ROOT / ".cache")  # images and downloads
     (code / ".lab").symlink_to(lab.state.parent)  # inventory plugins do not see lab_state_dir of the command line
-    python = PROJECT / ".cache/python-3.11/bin/python"  # of the release's controllers
-    subprocess.run(["make", python.parents[1]], cwd=PROJECT, check=True)
+    python = ROOT / ".cache/python-3.11/bin/python"  # of the release's controllers
+    subprocess.run(["make", python.parents[1]], cwd=ROOT, check=True)
     subprocess.run(["make", f"PYTHON={python}", code / ".venv/ready"], cwd=code, check=True)
     git(code, "init")
     declare(code, "check", {"egi_secrets_require_current_inventory": True})  # the default, which the lab turns off

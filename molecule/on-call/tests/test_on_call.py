@@ -6,9 +6,10 @@ from collections.abc import Callable, Iterator
 
 import pytest
 
-from shared.checkin import Checkin
-from shared.lab import RECAP, Lab, Run, leaks, wait_for
-from shared.personas import Personas
+from testkit.lab.checkin import Checkin
+from testkit.lab.hosts import RECAP, Lab, Run, leaks
+from testkit.lab.personas import Personas
+from testkit.waiting import wait_for
 
 MAX_LINES = 40
 Operate = Callable[..., Run]

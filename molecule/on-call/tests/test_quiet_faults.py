@@ -4,9 +4,9 @@ import json
 import re
 from contextlib import ExitStack
 
-from shared.lab import Lab
-from shared.manual import Page
-from shared.operator_shell import paste_on
+from testkit.lab.hosts import Lab
+from testkit.lab.operator_shell import paste_on
+from testkit.manual import Page
 
 DYNDNS, DNS, LOGS = "dyndns-iisas", "ns-ifca", "/var/log/openbao"
 DROP_IN = "/run/systemd/system/{}.service.d"

@@ -10,10 +10,11 @@ from pathlib import Path
 
 import pytest
 
-from shared import backups
-from shared.lab import Lab, wait_for
-from shared.manual import Page, typed
-from shared.operator_shell import paste, paste_on
+from testkit.lab import backups
+from testkit.lab.hosts import Lab
+from testkit.lab.operator_shell import paste, paste_on
+from testkit.manual import Page, typed
+from testkit.waiting import wait_for
 
 NODE, NAME = "vault-infn", "vault.services.lab.test"
 FULL_DISK, FAILOVER = Page("docs/runbooks/full-disk.md"), Page("docs/failover.md")

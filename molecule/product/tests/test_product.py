@@ -9,10 +9,11 @@ import subprocess
 import pytest
 from cryptography import x509
 
-from shared.checkin import Checkin
-from shared.lab import PROJECT, Lab
+from testkit.lab.checkin import Checkin
+from testkit.lab.hosts import Lab
+from testkit.paths import ROOT
 
-BINARY = PROJECT / ".cache/vault/bin/vault"
+BINARY = ROOT / ".cache/vault/bin/vault"
 pytestmark = pytest.mark.skipif(not BINARY.exists(), reason=f"{BINARY} is missing: molecule/product/molecule.yml")
 
 

@@ -19,12 +19,14 @@ import yaml
 from ansible_collections.egi.secrets.plugins.module_utils.node import raft_key
 from ansible_collections.egi.secrets.plugins.plugin_utils.keys import bundle as bundles
 from ansible_collections.egi.secrets.plugins.plugin_utils.keys.shares import Retired
-from shared.backups import REQUEST
-from shared.backups import verified as verified_backups
-from shared.checkin import Checkin
-from shared.dyndns import update
-from shared.lab import NODES, PROJECT, Lab, Run, leaks, wait_for
-from shared.personas import Personas
+from testkit.lab.backups import REQUEST
+from testkit.lab.backups import verified as verified_backups
+from testkit.lab.checkin import Checkin
+from testkit.lab.dyndns import update
+from testkit.lab.hosts import NODES, Lab, Run, leaks
+from testkit.lab.personas import Personas
+from testkit.paths import ROOT
+from testkit.waiting import wait_for
 
 BACKUP, RESTORE, RECOVER = "deploy/backup.yml", "operate/restore_cluster.yml", "operate/recover_quorum.yml"
 UNSEAL, REHEARSE = "operate/unseal.yml", "operate/rehearse_restore.yml"
@@ -294,7 +296,7 @@ def test_a_marker_without_a_record_continues_no_restore(lab: Lab, restored: Run,
 def test_two_operators_rehearse_a_restore_and_record_it(lab: Lab, tmp_path: Path) -> None:
     began, record = time.time(), tmp_path / "recovery-tests.md"
     backup_at_the_fourth_site(lab)  # each receiving node stores this backup under a different name
-    option = f"record={os.path.relpath(record, PROJECT)}"  # relative to where the operator works, as in the runbook
+    option = f"record={os.path.relpath(record, ROOT)}"  # relative to where the operator works, as in the runbook
     refused = lab.run(REHEARSE, "-e", f"record={tmp_path}")
     assert (refused.returncode != 0, refused.changes) == (True, [])
     assert "it is a directory" in refused.text
@@ -417,7 +419,7 @@ def test_the_last_surviving_site_serves_users_after_a_quorum_recovery(lab: Lab, 
 @pytest.mark.usefixtures("recovered")
 def test_the_lost_hosts_dyndns_secrets_are_rejected_after_rotation(lab: Lab) -> None:
     """Follows the runbook: make the surviving site the only candidate for each name, and rotate the host secrets."""
-    given = yaml.safe_load((PROJECT / "inventories/lab/group_vars/all/endpoint.yml").read_text())["endpoint_names"]
+    given = yaml.safe_load((ROOT / "inventories/lab/group_vars/all/endpoint.yml").read_text())["endpoint_names"]
     candidates = json.dumps({"endpoint_names": [each | {"candidates": ["infn"]} for each in given]})
     wait_for_names(lab, SURVIVOR, "infn")
     old = generic_names(lab)

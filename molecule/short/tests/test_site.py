@@ -4,10 +4,12 @@ from pathlib import Path
 
 import yaml
 
-from shared import backups
-from shared.alerts import Alerts
-from shared.lab import PROJECT, Lab, wait_for
-from shared.upgrades import server_pids
+from testkit.lab import backups
+from testkit.lab.alerts import Alerts
+from testkit.lab.hosts import Lab
+from testkit.lab.upgrades import server_pids
+from testkit.paths import ROOT
+from testkit.waiting import wait_for
 
 IMPORT = "ansible.builtin.import_playbook"
 # converge.yml and the earlier tests have run these steps. Repeating them would take three minutes.
@@ -23,10 +25,10 @@ DEPLOYED = {
 
 def test_the_rest_of_site_yml_adds_backups_and_monitoring_and_restarts_no_server(lab: Lab, jwt: str, tmp_path: Path) -> None:
     """The tests below depend on what this test deploys."""
-    *site, _ = yaml.safe_load((PROJECT / "playbooks/site.yml").read_text())  # the last play only reports
+    *site, _ = yaml.safe_load((ROOT / "playbooks/site.yml").read_text())  # the last play only reports
     rest = [part for part in site if part["name"] not in DEPLOYED]
     assert len(rest) == len(site) - len(DEPLOYED)
-    rest = [part | {IMPORT: str(PROJECT / "playbooks" / part[IMPORT])} if IMPORT in part else part for part in rest]
+    rest = [part | {IMPORT: str(ROOT / "playbooks" / part[IMPORT])} if IMPORT in part else part for part in rest]
     (tmp_path / "rest.yml").write_text(yaml.safe_dump(rest))
     before = server_pids(lab)
 

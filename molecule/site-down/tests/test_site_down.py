@@ -11,13 +11,14 @@ from secrets import token_hex
 
 import pytest
 
-from shared import backups
-from shared.checkin import Checkin
-from shared.elections import make_active
-from shared.faults import SEALED, SITES, Faults
-from shared.lab import Lab, at_task, leaks, wait_for
-from shared.manual import Page
-from shared.operator_shell import paste
+from testkit.lab import backups
+from testkit.lab.checkin import Checkin
+from testkit.lab.elections import make_active
+from testkit.lab.faults import SEALED, SITES, Faults
+from testkit.lab.hosts import Lab, at_task, leaks
+from testkit.lab.operator_shell import paste
+from testkit.manual import Page
+from testkit.waiting import wait_for
 
 NODE, OTHERS = "vault-ifca", ("vault-iisas", "vault-infn")
 NAME = "vault.services.lab.test"
@@ -33,7 +34,7 @@ grep -E '"(members|receivers|audit_days)"' settings.json"""
 
 
 @dataclass
-class Service:
+class EditedLab:
     """The lab, with the changes that the operators have made to its inventory."""
 
     lab: Lab
@@ -127,7 +128,7 @@ def account(lab, tmp_path_factory):
 def service(lab, account, tmp_path_factory):
     (lab.state / "only-core").touch()
     keyrings = [str(lab.state / "gpg" / name) for name in ("alice", "bob")]
-    service = Service(lab, tmp_path_factory.mktemp("controller"), {"vault_cluster_gnupg_homes": keyrings})
+    service = EditedLab(lab, tmp_path_factory.mktemp("controller"), {"vault_cluster_gnupg_homes": keyrings})
     for part in ("config", "backup", "failover", "monitoring"):
         service.play(f"deploy/{part}.yml")
     service.power_off("ifca")

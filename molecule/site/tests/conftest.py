@@ -12,7 +12,8 @@ import pytest
 import testinfra
 from testinfra.host import Host
 
-from shared.lab import PROJECT, VAULT_PASSWORD, Lab
+from testkit.lab.hosts import VAULT_PASSWORD, Lab
+from testkit.paths import ROOT
 
 
 @cache
@@ -20,7 +21,7 @@ def inventory() -> dict[str, list[str]]:
     """Return the hosts of each group in the lab's inventory."""
     environment = os.environ | {"ANSIBLE_VAULT_PASSWORD_FILE": str(VAULT_PASSWORD)}
     command = ["ansible-inventory", "--inventory=inventories/lab", "--list", "--export"]
-    listed = subprocess.check_output(command, cwd=PROJECT, env=environment, stdin=subprocess.DEVNULL)
+    listed = subprocess.check_output(command, cwd=ROOT, env=environment, stdin=subprocess.DEVNULL)
     return {name: group.get("hosts", []) for name, group in json.loads(listed).items()}
 
 

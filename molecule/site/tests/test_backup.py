@@ -2,7 +2,7 @@
 
 from testinfra.host import Host
 
-from shared.inspection import exposure, permissions
+from testkit.lab.inspection import exposure, permissions
 
 GROUPS = ["vault"]
 FILES = {

@@ -2,8 +2,8 @@
 
 from testinfra.host import Host
 
-from shared.inspection import exposure, firewall
-from shared.lab import Lab
+from testkit.lab.hosts import Lab
+from testkit.lab.inspection import exposure, firewall
 
 GROUPS = ["vault", "dns", "dyndns"]
 SERVICES = {"vault": "metrics", "dns": "dns", "dyndns": "dyndns"}

@@ -5,7 +5,7 @@ import re
 import pytest
 from testinfra.host import Host
 
-from shared.inspection import exposure, permissions
+from testkit.lab.inspection import exposure, permissions
 
 GROUPS = ["dyndns"]
 FILES = {

@@ -3,7 +3,7 @@
 import pytest
 from testinfra.host import Host
 
-from shared.inspection import exposure, permissions
+from testkit.lab.inspection import exposure, permissions
 
 GROUPS = ["vault"]
 FILES = {

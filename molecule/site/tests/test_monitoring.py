@@ -3,8 +3,8 @@
 import pytest
 from testinfra.host import Host
 
-from shared.inspection import exposure
-from shared.lab import wait_for
+from testkit.lab.inspection import exposure
+from testkit.waiting import wait_for
 
 GROUPS = ["vault"]
 

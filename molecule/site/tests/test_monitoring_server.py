@@ -3,7 +3,7 @@
 import pytest
 from testinfra.host import Host
 
-from shared.inspection import permissions
+from testkit.lab.inspection import permissions
 
 GROUPS = ["monitoring"]
 

@@ -2,8 +2,8 @@
 
 from testinfra.host import Host
 
-from shared.inspection import permissions
-from shared.lab import Lab
+from testkit.lab.hosts import Lab
+from testkit.lab.inspection import permissions
 
 GROUPS = ["vault"]
 

@@ -1,6 +1,6 @@
 """The configuration, as far as a user can see it without a login."""
 
-from shared.lab import Lab
+from testkit.lab.hosts import Lab
 
 GROUPS = ["vault"]
 

@@ -3,8 +3,8 @@
 import pytest
 from testinfra.host import Host
 
-from shared.inspection import exposure, firewall, permissions
-from shared.lab import Lab
+from testkit.lab.hosts import Lab
+from testkit.lab.inspection import exposure, firewall, permissions
 
 GROUPS = ["vault"]
 FILES = {

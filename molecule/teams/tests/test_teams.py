@@ -7,10 +7,12 @@ from pathlib import Path
 
 import pytest
 
-from shared.alerts import Alerts
-from shared.checkin import Checkin
-from shared.lab import PROJECT, Lab, Run, leaks, wait_for
-from shared.manual import Page
+from testkit.lab.alerts import Alerts
+from testkit.lab.checkin import Checkin
+from testkit.lab.hosts import Lab, Run, leaks
+from testkit.manual import Page
+from testkit.paths import ROOT
+from testkit.waiting import wait_for
 
 HOSTS = {"vm": "12", "vm-job": "13"}
 INVENTORY = ("-i", str(Path(__file__).parents[1] / "inventory/teams.yml"))
@@ -117,7 +119,7 @@ def test_root_logs_in_with_the_password_which_is_rotated_after_it_was_read(lab: 
 @each_host
 def test_root_logs_in_after_a_kill_at_each_step_of_a_rotation(lab: Lab, host: str) -> None:
     lab.ssh(host, "systemctl stop team-host.timer team-host.service")
-    lab.ssh(host, "cat > /root/kill.py", stdin=(PROJECT / "molecule/shared/kill_rotation.py").read_text())
+    lab.ssh(host, "cat > /root/kill.py", stdin=(ROOT / "testkit/on_hosts/kill_rotation.py").read_text())
     login, behind = token(lab, "ada"), set()
     for step in itertools.count():
         command = (

@@ -13,10 +13,10 @@ from cryptography import x509
 from cryptography.hazmat.primitives import hashes, serialization
 from cryptography.hazmat.primitives.asymmetric import ec
 
-from shared.checkin import Checkin
-from shared.lab import Lab, Run, at_task
-from shared.load import Load, assert_served
-from tests.odd_keys import unreadable_key
+from testkit.lab.checkin import Checkin
+from testkit.lab.hosts import Lab, Run, at_task
+from testkit.lab.load import Load, assert_served
+from testkit.odd_keys import unreadable_key
 
 ROTATE = "operate/rotate_tls.yml"
 NAME = "vault.services.lab.test"

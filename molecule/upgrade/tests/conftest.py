@@ -9,16 +9,17 @@ from typing import Any
 import pytest
 import yaml
 
-from shared.checkin import Checkin
-from shared.lab import PROJECT, Lab
-from shared.upgrades import NEW, OLD
+from testkit.lab.checkin import Checkin
+from testkit.lab.hosts import Lab
+from testkit.lab.upgrades import NEW, OLD
+from testkit.paths import ROOT
 
 
 @pytest.fixture(scope="session")
 def with_checkers(lab: Lab) -> None:
     """The configured service with its checkers, and the lab's own candidates of the names."""
     jwt = Checkin(lab).token("alice")
-    lab.play("deploy/config.yml", str(PROJECT / "playbooks/deploy/failover.yml"), "-e", f"vault_version={OLD}", jwt=jwt)
+    lab.play("deploy/config.yml", str(ROOT / "playbooks/deploy/failover.yml"), "-e", f"vault_version={OLD}", jwt=jwt)
 
 
 @pytest.fixture(scope="session")
@@ -35,14 +36,14 @@ def old_service(lab: Lab) -> None:
 
 def names_with_all_candidates() -> dict[str, Any]:
     """Return the lab's generic names, with every site a candidate: a name can always move to an upgraded site."""
-    given = yaml.safe_load((PROJECT / "inventories/lab/group_vars/all/endpoint.yml").read_text())["endpoint_names"]
+    given = yaml.safe_load((ROOT / "inventories/lab/group_vars/all/endpoint.yml").read_text())["endpoint_names"]
     return {"endpoint_names": [each | {"candidates": [*each["candidates"], "iisas"]} for each in given]}
 
 
 @pytest.fixture
 def broken_release(tmp_path: Path) -> str:
     """A release that works on the controller, but whose server ends at once on a node."""
-    real = next((PROJECT / ".cache/releases/openbao" / NEW).glob("*/bao"))
+    real = next((ROOT / ".cache/releases/openbao" / NEW).glob("*/bao"))
     file = tmp_path / "bao"
     file.write_text(
         f"""#!/bin/sh

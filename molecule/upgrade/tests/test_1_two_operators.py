@@ -9,8 +9,8 @@ from typing import Any
 
 import pytest
 
-from shared.checkin import Checkin
-from shared.lab import ANSI, Lab, kill_tree
+from testkit.lab.checkin import Checkin
+from testkit.lab.hosts import ANSI, Lab, kill_tree
 
 UPGRADE = "operate/upgrade_cluster.yml"
 OLD = ("-e", "vault_version=2.7.1")  # test_5_upgrade.py changes to the next version

@@ -4,7 +4,7 @@ import json
 
 import pytest
 
-from shared.lab import Lab
+from testkit.lab.hosts import Lab
 
 UPDATE = "operate/update_hosts.yml"
 OLD = ("-e", "vault_version=2.7.1")

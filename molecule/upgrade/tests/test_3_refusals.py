@@ -4,16 +4,8 @@ import json
 
 import pytest
 
-from shared.lab import Lab
-from shared.upgrades import (
-    CHANGE_OF_CONFIGURATION,
-    NEW,
-    OLD,
-    checksums,
-    refusal,
-    server_pids,
-    versions,
-)
+from testkit.lab.hosts import Lab
+from testkit.lab.upgrades import CHANGE_OF_CONFIGURATION, NEW, OLD, checksums, refusal, server_pids, versions
 
 pytestmark = [pytest.mark.long, pytest.mark.usefixtures("old_service")]
 

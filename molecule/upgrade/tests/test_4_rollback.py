@@ -2,14 +2,8 @@
 
 import pytest
 
-from shared.lab import Lab
-from shared.upgrades import (
-    PLAYBOOK,
-    refusal,
-    sealed_nodes,
-    server_pids,
-    versions,
-)
+from testkit.lab.hosts import Lab
+from testkit.lab.upgrades import PLAYBOOK, refusal, sealed_nodes, server_pids, versions
 
 pytestmark = [pytest.mark.long, pytest.mark.usefixtures("old_service")]
 

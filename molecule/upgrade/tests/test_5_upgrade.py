@@ -10,19 +10,11 @@ from pathlib import Path
 
 import pytest
 
-from shared.alerts import Alerts
-from shared.lab import Lab, wait_for
-from shared.load import Load, assert_served
-from shared.upgrades import (
-    NEW,
-    held_sites,
-    refusal,
-    restart_order,
-    sealed_nodes,
-    server_pids,
-    upgrade,
-    versions,
-)
+from testkit.lab.alerts import Alerts
+from testkit.lab.hosts import Lab
+from testkit.lab.load import Load, assert_served
+from testkit.lab.upgrades import NEW, held_sites, refusal, restart_order, sealed_nodes, server_pids, upgrade, versions
+from testkit.waiting import wait_for
 
 pytestmark = pytest.mark.usefixtures("old_service")
 RATE = 10 if os.environ.get("LONG") else 2  # writes per second of each program

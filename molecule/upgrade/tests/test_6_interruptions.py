@@ -7,8 +7,8 @@ import json
 
 import pytest
 
-from shared.lab import Lab, at_task
-from shared.upgrades import (
+from testkit.lab.hosts import Lab, at_task
+from testkit.lab.upgrades import (
     CHANGE_OF_CONFIGURATION,
     PLAYBOOK,
     held_sites,

@@ -5,8 +5,8 @@ from contextlib import ExitStack
 
 import pytest
 
-from shared.lab import Lab
-from shared.user_dns import User
+from testkit.lab.hosts import Lab
+from testkit.lab.user_dns import User
 
 
 @pytest.fixture

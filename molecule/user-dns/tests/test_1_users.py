@@ -11,12 +11,12 @@ import pytest
 import yaml
 from selenium.webdriver import ActionChains, Chrome, Keys
 
-from shared import web
-from shared.csr import names_in, request_for
-from shared.lab import Lab
-from shared.manual import Page, filled_in
-from shared.sign_in import Form
-from shared.user_dns import DOMAIN, HOST, URL, Host, User, connect, values
+from testkit.csr import names_in, request_for
+from testkit.lab import web
+from testkit.lab.hosts import Lab
+from testkit.lab.sign_in import Form
+from testkit.lab.user_dns import DOMAIN, HOST, URL, Host, User, connect, values
+from testkit.manual import Page, filled_in
 
 MANUAL = Page("docs/user-dns.md")
 ACME_RECIPES = {

@@ -12,11 +12,12 @@ import dns.update
 import pytest
 import yaml
 
-from shared.checkin import OTHER_CLIENT
-from shared.csr import request_for
-from shared.lab import Lab, wait_for
-from shared.sign_in import claims_of
-from shared.user_dns import DOMAIN, HOST, URL, Host, User, connect, django, sql, values
+from testkit.csr import request_for
+from testkit.lab.checkin import OTHER_CLIENT
+from testkit.lab.hosts import Lab
+from testkit.lab.sign_in import claims_of
+from testkit.lab.user_dns import DOMAIN, HOST, URL, Host, User, connect, django, sql, values
+from testkit.waiting import wait_for
 
 ROUTES = yaml.safe_load((Path(__file__).with_name("routes.yml")).read_text())
 VALUE = "v" * 43

@@ -8,12 +8,14 @@ from pathlib import Path
 
 import pytest
 
-from shared.alerts import Alerts
-from shared.csr import request_for
-from shared.lab import PROJECT, Lab, leaks, wait_for
-from shared.manual import Page
-from shared.operator_shell import paste_on
-from shared.user_dns import DOMAIN, HOST, SERVERS, URL, Host, User, django, sql, values
+from testkit.csr import request_for
+from testkit.lab.alerts import Alerts
+from testkit.lab.hosts import Lab, leaks
+from testkit.lab.operator_shell import paste_on
+from testkit.lab.user_dns import DOMAIN, HOST, SERVERS, URL, Host, User, django, sql, values
+from testkit.manual import Page
+from testkit.paths import ROOT
+from testkit.waiting import wait_for
 
 DEPLOY, RESTORE = "deploy/user_dns.yml", "operate/restore_user_dns.yml"
 
@@ -72,7 +74,7 @@ def test_a_failure_of_dns_locks_nothing_and_shows_in_the_status_and_the_alerts(
     lab: Lab, ada: User, undo, tmp_path: Path
 ) -> None:
     rules = tmp_path / "rules.yml"
-    rules.write_text(re.sub(r"for: \d+m", "for: 5s", (PROJECT / "files/alerts/secrets.yml").read_text()))
+    rules.write_text(re.sub(r"for: \d+m", "for: 5s", (ROOT / "files/alerts/secrets.yml").read_text()))
     options = {"monitoring_server_rules_file": str(rules), "monitoring_server_interval": 3}
     lab.play("deploy/monitoring.yml", "--limit", f"{HOST}:monitor", "-e", json.dumps(options))
     host, alerts = ada.register("steady", ip="192.0.2.1"), Alerts(lab)
@@ -162,7 +164,7 @@ def test_blocking_deletes_dns_records_and_permanently_revokes_secrets_and_sessio
 def test_blocking_a_user_needs_no_restart_and_survives_a_restore(lab: Lab, ada: User, ben: User, undo) -> None:
     def change(state: str) -> None:
         options = {"user_dns_person": ben.subject, "user_dns_person_state": state}
-        lab.play(str(PROJECT / "molecule/user-dns/change-person.yml"), "-e", json.dumps(options))
+        lab.play(str(ROOT / "molecule/user-dns/change-person.yml"), "-e", json.dumps(options))
 
     def assert_blocked() -> None:
         refused = [ben.nic("hosts"), bens.challenge("present", "v" * 43), ben.ask(f"/api/hosts/{bens.fqdn}/certificate")]
@@ -298,7 +300,7 @@ def test_a_lost_server_is_restored_from_a_dump_and_keeps_newer_dns_records(lab: 
 
 @pytest.mark.parametrize("dump", ["20261226T171500Z-1-hosts.dump", "20261229T052000Z-1-hosts.dump"])
 def test_the_dump_of_each_version_can_be_restored(lab: Lab, eve: User, dump: str) -> None:
-    sample = PROJECT / "tests/samples/user-dns"
+    sample = ROOT / "tests/samples/user-dns"
     expected = json.loads((sample / "host.json").read_text())
     fqdn = expected["host"]["fqdn"]
     lab.play(RESTORE, "-e", f"dump={sample / dump}")

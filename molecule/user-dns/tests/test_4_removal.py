@@ -2,7 +2,7 @@
 
 import pytest
 
-from shared.user_dns import HOST, values
+from testkit.lab.user_dns import HOST, values
 
 REMOVE = "operate/remove_part.yml"
 

@@ -6,14 +6,15 @@ import subprocess
 
 import pytest
 
-from shared.checkin import Checkin
-from shared.lab import PROJECT, wait_for
-from shared.personas import Personas
+from testkit.lab.checkin import Checkin
+from testkit.lab.personas import Personas
+from testkit.paths import ROOT
+from testkit.waiting import wait_for
 
 NAME, SECRET = "vault.services.lab.test", {"password": "correct horse"}
 
 
-class Service:
+class VaultCluster:
     """A Vault cluster, and the variables that select its version in each playbook run."""
 
     def __init__(self, lab):
@@ -21,7 +22,7 @@ class Service:
         self.select("vault-1.21.3")
 
     def select(self, folder):
-        binary = PROJECT / ".cache" / folder / "bin/vault"
+        binary = ROOT / ".cache" / folder / "bin/vault"
         self.variables = {
             "vault_product": "vault",
             "vault_version": subprocess.check_output([binary, "version"], text=True).split()[1].strip("v,"),
@@ -49,7 +50,7 @@ class Service:
 
 @pytest.fixture(scope="module")
 def service(lab):
-    deployed = Service(lab)
+    deployed = VaultCluster(lab)
     for part in ("vault", "config", "backup", "failover"):
         deployed.play(f"deploy/{part}")
     deployed.token = Personas(lab).login("ada", "personal")

@@ -9,8 +9,8 @@ from typing import Any
 
 import pytest
 
-from tests.integration.auto_unseal.sites import ADDRESSES, Site, Sites, sites_with_keys
-from tests.integration.servers import wait_for
+from testkit.local.auto_unseal import ADDRESSES, Site, Sites, sites_with_keys
+from testkit.waiting import wait_for
 
 pytestmark = pytest.mark.long
 

@@ -2,10 +2,11 @@
 
 from contextlib import ExitStack
 
-from tests.integration.auto_unseal.sites import Site
-from tests.integration.configured import Configured
-from tests.integration.plugins import REPOSITORY
-from tests.integration.servers import Cluster, free_ports, wait_for
+from testkit.local.auto_unseal import Site
+from testkit.local.configured import Configured
+from testkit.local.servers import Cluster, free_ports
+from testkit.paths import ROOT
+from testkit.waiting import wait_for
 
 
 def test_a_manual_seal_pauses_auto_unseal_until_operators_unseal_the_server(tmp_path, authority):
@@ -15,7 +16,7 @@ def test_a_manual_seal_pauses_auto_unseal_until_operators_unseal_the_server(tmp_
     with ExitStack() as stack:
         stack.callback(cluster.stop)
         stack.callback(site.stop)
-        service = Configured.start(cluster, REPOSITORY / "files/policies")
+        service = Configured.start(cluster, ROOT / "files/policies")
         site.start("watch")
         wait_for(allowed.exists, 60, lambda: site.log("watch"))
 

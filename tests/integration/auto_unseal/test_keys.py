@@ -12,9 +12,9 @@ import pytest
 from ansible_collections.egi.secrets.plugins.module_utils.programs.auto_unseal import node_key
 from ansible_collections.egi.secrets.plugins.module_utils.programs.auto_unseal.errors import UnsealError
 from ansible_collections.egi.secrets.plugins.module_utils.programs.auto_unseal.settings import Settings
-from tests.integration.auto_unseal.sites import ADDRESSES, STRANGER, Site, Sites, sites_with_keys
-from tests.integration.plugins import REPOSITORY
-from tests.messages import Mentions
+from testkit.local.auto_unseal import ADDRESSES, STRANGER, Site, Sites, sites_with_keys
+from testkit.messages import Mentions
+from testkit.paths import ROOT
 
 pytestmark = pytest.mark.long
 
@@ -141,7 +141,7 @@ def test_node_key_is_not_stored_if_a_tang_server_is_unreachable(sites):
 
 
 def test_the_stored_key_of_format_1_can_be_decrypted(sites):
-    sample = REPOSITORY / "tests/samples/auto-unseal"
+    sample = ROOT / "tests/samples/auto-unseal"
     shutil.copy(sample / "key.json", sites["n1"].state)
     shutil.copytree(sample / "tang", sites["n2"].state / "tang/n1", dirs_exist_ok=True)
     share = {"fingerprint": sites["n1"].key["fingerprint"], "message": base64.b64encode((sample / "share.gpg").read_bytes())}

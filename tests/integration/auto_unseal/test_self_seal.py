@@ -5,10 +5,11 @@ The scenario auto-unseal has systemd, and a server that really misses a rotation
 
 import pytest
 
-from tests.integration.auto_unseal.sites import Site
-from tests.integration.configured import Configured
-from tests.integration.plugins import REPOSITORY
-from tests.integration.servers import Cluster, free_ports, wait_for
+from testkit.local.auto_unseal import Site
+from testkit.local.configured import Configured
+from testkit.local.servers import Cluster, free_ports
+from testkit.paths import ROOT
+from testkit.waiting import wait_for
 
 FAILED_ELECTION = (
     "2027-01-01T13:00:00.000Z [ERROR] core: error performing key upgrades: no decryption key available for term 2"
@@ -62,7 +63,7 @@ class Host:
 def service(tmp_path_factory, authority):
     cluster = Cluster(tmp_path_factory.mktemp("seal"), ["n1"], authority)
     try:
-        yield Configured.start(cluster, REPOSITORY / "files/policies")
+        yield Configured.start(cluster, ROOT / "files/policies")
     finally:
         cluster.stop()
 

@@ -10,18 +10,18 @@ from typing import Any
 import pytest
 
 from ansible_collections.egi.secrets.plugins.plugin_utils.api.transport import Secret
-from tests.integration.auto_unseal.sites import ADDRESSES, STRANGER, Sites, sites_with_keys
-from tests.integration.ceremony import Ceremony
-from tests.integration.keys.test_rekey import Rekey
-from tests.integration.servers import wait_for
-from tests.messages import Mentions
+from testkit.local.auto_unseal import ADDRESSES, STRANGER, Sites, sites_with_keys
+from testkit.local.cluster.ceremony import Ceremony
+from testkit.local.cluster.rekey import Rekey
+from testkit.messages import Mentions
+from testkit.waiting import wait_for
 
 pytestmark = pytest.mark.long
 
 RECOVERY = json.dumps({"format": 1, "time": "2026-12-18 09:30:12 UTC", "lost": ["n2", "n3"]})
 
 
-class Service:
+class AutoUnsealCluster:
     """A cluster with auto-unseal on each node."""
 
     def __init__(self, ceremony: Ceremony, sites: Sites) -> None:
@@ -80,13 +80,13 @@ class Service:
 
 
 @pytest.fixture
-def before_rekey(unsealed: Ceremony) -> Iterator[Service]:
+def before_rekey(unsealed: Ceremony) -> Iterator[AutoUnsealCluster]:
     with sites_with_keys(unsealed.cluster.directory) as sites:
-        yield Service(unsealed, sites)
+        yield AutoUnsealCluster(unsealed, sites)
 
 
 @pytest.fixture
-def service(before_rekey: Service) -> Service:
+def service(before_rekey: AutoUnsealCluster) -> AutoUnsealCluster:
     before_rekey.replace_shares(**before_rekey.options())
     return before_rekey
 

@@ -17,10 +17,10 @@ from ansible_collections.egi.secrets.plugins.module_utils.common import audit_fi
 from ansible_collections.egi.secrets.plugins.module_utils.errors import RefusedError
 from ansible_collections.egi.secrets.plugins.module_utils.node_api.settings import Member, Settings
 from ansible_collections.egi.secrets.plugins.plugin_utils.reconcile.budgets import POLICIES
-from tests.integration.checkin import WITH_ENTITLEMENTS
-from tests.integration.configured import OPERATOR
-from tests.integration.test_access import LOCKER, MEMBER, VO, Service, running
-from tests.node_reports import limit_findings
+from testkit.local.configured import OPERATOR
+from testkit.local.personas import LOCKER, MEMBER, VO, PersonaService, running
+from testkit.stand_ins.checkin import WITH_ENTITLEMENTS
+from testkit.unit.node_reports import limit_findings
 
 pytestmark = pytest.mark.long
 
@@ -40,7 +40,7 @@ class Clock:
 
 @dataclass
 class Node:
-    service: Service
+    service: PersonaService
     known: Settings
     limits: Limits
     clock: Clock

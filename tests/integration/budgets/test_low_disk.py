@@ -14,11 +14,12 @@ from ansible_collections.egi.secrets.plugins.module_utils.node.takeover_record i
 from ansible_collections.egi.secrets.plugins.module_utils.node_api.settings import Member, Settings
 from ansible_collections.egi.secrets.plugins.plugin_utils.api.server import Server as Client
 from ansible_collections.egi.secrets.plugins.plugin_utils.api.transport import Secret
-from tests.authority import Authority
-from tests.integration.configured import Configured, declared
-from tests.integration.plugins import REPOSITORY
-from tests.integration.servers import LOOPBACK, Cluster, wait_for
-from tests.node_reports import limit_findings
+from testkit.authority import Authority
+from testkit.local.configured import Configured, declared
+from testkit.local.servers import LOOPBACK, Cluster
+from testkit.paths import ROOT
+from testkit.unit.node_reports import limit_findings
+from testkit.waiting import wait_for
 
 pytestmark = pytest.mark.long
 
@@ -67,7 +68,7 @@ def started(tmp_path_factory):
     home = tmp_path_factory.mktemp("disks")
     cluster = Cluster(home, list(NODES), Authority(home), patience=3)
     try:
-        server = Configured.start(cluster, REPOSITORY / "files/policies")
+        server = Configured.start(cluster, ROOT / "files/policies")
         wanted = declared(server.provider, budgets=True, services=[{"name": "backup", "addresses": [LOOPBACK]}])
         server.run(wanted | {"roles": [role for role in wanted["roles"] if role["name"] != "backup"]}).succeeded()
         root, role = server.client(), "auth/approle/role/backup"

@@ -3,7 +3,6 @@
 The servers are real. No module can run on a host, so the tests call the steps of a rekey directly.
 """
 
-import copy
 import json
 import os
 import re
@@ -16,97 +15,32 @@ import pytest
 from ansible_collections.egi.secrets.plugins.plugin_utils.api import nodes
 from ansible_collections.egi.secrets.plugins.plugin_utils.cluster import applied_inventory, lock
 from ansible_collections.egi.secrets.plugins.plugin_utils.cluster.applied_inventory import PATH, SKIPPED, VARIABLE, Record
-from shared.manual import Page
-from tests.clones import commit, git
-from tests.integration.ceremony import Ceremony
-from tests.integration.keys.test_rekey import INIT, Rekey
-from tests.integration.plugins import run_plugin
-from tests.integration.reconcile.test_pull_request import Repository
-from tests.integration.servers import LOOPBACK, Cluster
-from tests.integration.test_access import OPERATOR, running
-from tests.messages import Mentions
-from tests.pgp_homes import PgpHome
+from testkit.clones import commit, git
+from testkit.local.checkouts import (
+    APPLY,
+    OVERRIDE,
+    carol_is_an_operator,
+    clones,
+    new_key,
+    service,
+    two_clones,
+)
+from testkit.local.cluster.ceremony import Ceremony
+from testkit.local.cluster.rekey import INIT, Rekey
+from testkit.local.plugins import run_plugin
+from testkit.local.servers import LOOPBACK, Cluster
+from testkit.messages import Mentions
+
+__all__ = ["clones", "new_key", "service"]  # fixtures
 
 pytestmark = pytest.mark.long
 
-APPLY = "operate.apply_config -e new_backup=false"
 BEHIND = "Your checkout of the inventory is behind"
 STOPPED = Mentions(BEHIND, "git pull", f"-e {VARIABLE}=false", "This run stops")
-OVERRIDE = f"-e {VARIABLE}=false"
-NO_HOSTS = {
-    "ansible_connection": "local",
-    "ansible_become": False,
-    "ansible_python_interpreter": "/bin/false",
-    "vault_newest_release_url": "",
-}
-
-
-class Clone(Repository):
-    """An operator's clone. `login` returns the environment variables of their login."""
-
-    login = dict
-
-    def play(self, playbook, code=0):
-        return self.run(f"ansible-playbook -i inventory egi.secrets.{playbook}", code, **self.login())
-
-    def check(self, options="", code=0, *, login=True):
-        """Run only the check, twice, as the parts of site.yml do."""
-        tasks = [{"egi.secrets.applied_inventory": {"state": state}} for state in ("checked", "recorded")]
-        play = {"hosts": "vault[0]", "gather_facts": False, "tasks": tasks}
-        (self.folder.parent / "play.yml").write_text(json.dumps([play]))
-        return self.run(f"ansible-playbook ../play.yml {options}", code, **(self.login() if login else {}))
-
-    def remove_carol(self):
-        self.set(vault_config_operators=self.variables["vault_config_operators"][:2])
-
-    def pull(self):
-        self.run(Page("docs/runbooks/checkouts.md").block("git pull"))
-
-
-def two_clones(folder, people, variables):
-    alice = Clone(folder / "alice", people)
-    alice.set(**NO_HOSTS, **variables)
-    for name in [name for name in variables if name.endswith("_ca_file")]:  # a run names the files outside the repository
-        shutil.copy(variables[name], alice.folder / f"tls/{name}.crt")
-        alice.set(**{name: f"{{{{ vault_files_dir }}}}/tls/{name}.crt"})
-    assert VARIABLE not in alice.variables, "these tests are about the default"
-    git(alice.folder, "init")
-    commit(alice.folder)
-    git(folder, "clone", "alice", "bob")
-    bob = copy.deepcopy(alice)
-    bob.folder, bob.file = folder / "bob", folder / "bob/inventory/group_vars/all.yml"
-    return alice, bob
-
-
-@pytest.fixture(scope="module")
-def service(tmp_path_factory):
-    with running(tmp_path_factory.mktemp("checkouts")) as service:
-        yield service
-
-
-@pytest.fixture
-def clones(service, tmp_path, people):
-    """Alice and Bob at the same commit. Both are operators, as is Carol, and there is no record."""
-    variables = {name: value for name, value in service.variables.items() if name != "vault_config_operators"}
-    variables["vault_config_vos"] = json.loads(json.dumps(service.declared["vos"]))
-    alice, bob = two_clones(tmp_path, people, variables)
-    alice.login = lambda: {"OIDC_ACCESS_TOKEN": service.checkin.token(OPERATOR)}
-    bob.login = lambda: {"OIDC_ACCESS_TOKEN": service.checkin.token("bob@egi.eu")}
-    root = service.server.client()
-    for path in ("auth/jwt/role/operator", "auth/jwt/role/configurator"):
-        claims = root.read(path)["bound_claims"] | {"sub": [OPERATOR, "bob@egi.eu", "carol@egi.eu"]}
-        root.write(path, {"role_type": "jwt", "bound_claims": claims})
-    for name in ("inventory", "operators", "run"):
-        root.delete(f"operations/metadata/lock/{name}")
-    return alice, bob
 
 
 def record(service):
     return (service.server.client().read(PATH) or {}).get("data")
-
-
-def carol_is_an_operator(service):
-    return "carol@egi.eu" in service.server.client().read("auth/jwt/role/operator")["bound_claims"]["sub"]
 
 
 def test_an_old_checkout_does_not_bring_back_a_removed_operator_but_a_revert_with_the_option_does(service, clones):
@@ -372,16 +306,6 @@ def test_a_run_says_that_it_cannot_check_or_that_the_inventory_is_not_in_git(ser
     for login in (True, False):
         assert alice.check(login=login) == Mentions("not committed to git", "git init")
     assert record(service) is None
-
-
-@pytest.fixture
-def new_key():
-    home = PgpHome.create()
-    try:
-        home.make_key("carol", algorithm="ed25519", encryption="cv25519")
-        yield home
-    finally:
-        home.destroy()
 
 
 @pytest.fixture

@@ -13,11 +13,12 @@ from ansible_collections.egi.secrets.plugins.module_utils.common.backup_errors i
 from ansible_collections.egi.secrets.plugins.module_utils.node import state
 from ansible_collections.egi.secrets.plugins.module_utils.node_api import cluster as backup
 from ansible_collections.egi.secrets.plugins.module_utils.node_api.settings import Member
-from tests.authority import Authority
-from tests.integration.ceremony import Ceremony
-from tests.integration.servers import LOOPBACK, Cluster, Server, wait_for
-from tests.messages import Mentions
-from tests.pgp_homes import PgpHome
+from testkit.authority import Authority
+from testkit.local.cluster.ceremony import Ceremony
+from testkit.local.servers import LOOPBACK, Cluster, Server
+from testkit.messages import Mentions
+from testkit.pgp_homes import PgpHome
+from testkit.waiting import wait_for
 
 RUNBOOK = "docs/runbooks/damaged-node.md"
 

@@ -11,9 +11,9 @@ import pytest
 import yaml
 
 from ansible_collections.egi.secrets.plugins.module_utils import products
-from tests.integration.plugins import REPOSITORY
-from tests.integration.servers import LOOPBACK
-from tests.system_programs import need_user_namespaces
+from testkit.local.servers import LOOPBACK
+from testkit.paths import ROOT
+from testkit.system_programs import need_user_namespaces
 
 pytestmark = pytest.mark.long
 
@@ -60,7 +60,7 @@ def unseal(ceremony, tmp_path):
     (tmp_path / "inventory").mkdir()
     (tmp_path / "inventory/defaults.yml").write_text("plugin: egi.secrets.defaults\n")
     environment = {name: value for name, value in os.environ.items() if not name.startswith("ANSIBLE_")}
-    environment |= {"ANSIBLE_COLLECTIONS_PATH": str(REPOSITORY / "collections"), "HOME": str(tmp_path)}
+    environment |= {"ANSIBLE_COLLECTIONS_PATH": str(ROOT / "collections"), "HOME": str(tmp_path)}
 
     def run(limit, without_ssh=(), playbook="egi.secrets.operate.unseal", arguments=()):
         hosts = {
@@ -88,7 +88,7 @@ def recover_on_n1(ceremony):
     cluster.stop()
     peers = [{"id": "n1", "address": f"{LOOPBACK}:{survivor.cluster_port}", "non_voter": False}]
     (survivor.directory / "raft/raft/peers.json").write_text(json.dumps(peers))
-    shutil.copy(REPOSITORY / "tests/samples/recovery/recovery.json", survivor.directory)
+    shutil.copy(ROOT / "tests/samples/recovery/recovery.json", survivor.directory)
     cluster.start()
     assert ceremony.unseal("alice", "bob", nodes=[survivor.argument]).succeeded()["active"] == "n1"
 
@@ -127,7 +127,7 @@ def test_a_deployment_does_not_start_a_lost_member(ceremony, unseal, tmp_path):
 
 def test_the_first_step_of_site_refuses_an_inventory_from_before_a_recovery(ceremony, unseal, tmp_path):
     """Later steps change the DNS servers. The run skips the checks before this one, which need real hosts."""
-    first = yaml.safe_load((REPOSITORY / "playbooks/site.yml").read_text())[0]
+    first = yaml.safe_load((ROOT / "playbooks/site.yml").read_text())[0]
     file = first["ansible.builtin.import_playbook"]
     first["ansible.builtin.import_playbook"] = "egi.secrets." + file.removesuffix(".yml").replace("/", ".")
     (tmp_path / "first.yml").write_text(json.dumps([first]))

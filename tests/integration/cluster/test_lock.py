@@ -18,17 +18,18 @@ from ansible_collections.egi.secrets.plugins.module_utils.node.version import VE
 from ansible_collections.egi.secrets.plugins.plugin_utils.api.server import Server
 from ansible_collections.egi.secrets.plugins.plugin_utils.cluster import lock as locks
 from ansible_collections.egi.secrets.plugins.plugin_utils.cluster.lock_owner import Process
-from tests.authority import Authority
-from tests.integration.configured import OPERATOR, Configured
-from tests.integration.plugins import Result, run_plugin, start_python
-from tests.integration.servers import Cluster, wait_for
+from testkit.authority import Authority
+from testkit.local.configured import OPERATOR, Configured
+from testkit.local.plugins import Result, run_plugin, start_python
+from testkit.local.servers import Cluster
+from testkit.paths import ROOT
+from testkit.waiting import wait_for
 
-REPOSITORY = Path(__file__).resolve().parents[3]
-POLICIES = REPOSITORY / "files/policies"
+POLICIES = ROOT / "files/policies"
 # This process takes the place of another ansible-playbook, which forks a worker for each task.
 OTHER = """
 import json, os, sys
-from tests.integration.plugins import run_plugin
+from testkit.local.plugins import run_plugin
 for line in sys.stdin:
     if not os.fork():
         print(json.dumps(run_plugin("run_lock", **json.loads(line)).values), flush=True)
@@ -211,7 +212,7 @@ def test_an_operation_in_a_playbook_renews_the_lock_that_the_role_has_taken(serv
     ]
     (tmp_path / "hosts.yml").write_text(json.dumps({"vault": {"hosts": {"one": host}}}))
     (tmp_path / "play.yml").write_text(json.dumps([{"hosts": "vault", "gather_facts": False, "tasks": tasks}]))
-    environment = {"ANSIBLE_CONFIG": str(REPOSITORY / "ansible.cfg"), "VAULT_TOKEN": ""}
+    environment = {"ANSIBLE_CONFIG": str(ROOT / "ansible.cfg"), "VAULT_TOKEN": ""}
     before = locks.read(service.client()).version
 
     subprocess.run(

@@ -8,12 +8,12 @@ from typing import Any
 import pytest
 
 from ansible_collections.egi.secrets.plugins.module_utils.node import damage
-from tests.authority import Authority
-from tests.integration.ceremony import Ceremony
-from tests.integration.interrupt import interrupted
-from tests.integration.plugins import Result, run_plugin
-from tests.integration.servers import Cluster, Server
-from tests.pgp_homes import PgpHome
+from testkit.authority import Authority
+from testkit.local.cluster.ceremony import Ceremony
+from testkit.local.interrupt import interrupted
+from testkit.local.plugins import Result, run_plugin
+from testkit.local.servers import Cluster, Server
+from testkit.pgp_homes import PgpHome
 
 THREE = ["n1", "n2", "n3"]
 

@@ -10,10 +10,11 @@ from pathlib import Path
 import pytest
 
 from ansible_collections.egi.secrets.plugins.module_utils.node import takeover_record
-from shared.manual import Page
-from tests.integration.cluster.sequences import Steps
-from tests.integration.cluster.three_nodes import NAMES, three_nodes
-from tests.integration.plugins import REPOSITORY, run_plugin
+from testkit.local.cluster.sequences import Steps
+from testkit.local.cluster.three_nodes import NAMES, three_nodes
+from testkit.local.plugins import run_plugin
+from testkit.manual import Page
+from testkit.paths import ROOT
 
 pytestmark = pytest.mark.long
 
@@ -36,7 +37,7 @@ def shell(nodes, command, token="", **variables):
     (home / "inventory/hosts.yml").write_text(json.dumps({"vault": {"hosts": hosts, "vars": common | variables}}))
     (home / "inventory/defaults.yml").write_text("plugin: egi.secrets.defaults\n")
     environment = {"PATH": f"{Path(sys.executable).parent}:{os.defpath}", "HOME": str(home), "LC_ALL": "C.UTF-8"}
-    environment["ANSIBLE_COLLECTIONS_PATH"] = str(REPOSITORY / "collections")
+    environment["ANSIBLE_COLLECTIONS_PATH"] = str(ROOT / "collections")
     environment["VAULT_TOKEN"] = token
     done = subprocess.run(["bash", "-c", command], cwd=home, env=environment, capture_output=True, text=True, check=False)
     return done.returncode, done.stdout + done.stderr

@@ -12,15 +12,15 @@ import yaml
 from ansible_collections.egi.secrets.plugins.plugin_utils.cluster import operator_record
 from ansible_collections.egi.secrets.plugins.plugin_utils.cluster.applied_inventory import SKIPPED
 from ansible_collections.egi.secrets.plugins.plugin_utils.keys import backup_recipients
-from tests.clones import commit, git
-from tests.integration.cluster import test_checkouts
-from tests.integration.cluster.test_checkouts import APPLY, OVERRIDE, carol_is_an_operator
-from tests.integration.plugins import REPOSITORY
-from tests.messages import Mentions
+from testkit.clones import commit, git
+from testkit.local.checkouts import APPLY, OVERRIDE, carol_is_an_operator, clones, new_key, service
+from testkit.messages import Mentions
+from testkit.paths import ROOT
+
+__all__ = ["clones", "new_key", "service"]  # fixtures
 
 pytestmark = pytest.mark.long
 as_root = pytest.mark.skipif(os.geteuid() != 0, reason="the role writes files as root")
-service, clones, new_key = test_checkouts.service, test_checkouts.clones, test_checkouts.new_key
 
 HOSTS = ("vault-iisas", "vault-infn", "vault-ifca")
 REFUSED = Mentions("would bring back carol, whom alice removed at", "remove that entry", "-e returning_operator=carol")
@@ -177,10 +177,10 @@ def deploy_recipients(clone, nodes, options="", code=0):
     """Run the steps of deploy.backup that decide on the recipients, with the template of the settings."""
     (keep,) = [
         task
-        for task in yaml.safe_load((REPOSITORY / "roles/backup/tasks/deploy.yml").read_text())
+        for task in yaml.safe_load((ROOT / "roles/backup/tasks/deploy.yml").read_text())
         if task.get("ansible.builtin.include_tasks") == "keep-recipients.yml"
     ]
-    template = REPOSITORY / "roles/backup/templates/settings.json.j2"
+    template = ROOT / "roles/backup/templates/settings.json.j2"
     tasks = [
         {"egi.secrets.applied_inventory": None, "register": "vault_config_applied_inventory"},
         {"import_role": {"name": "egi.secrets.backup", "tasks_from": "keep-recipients"}, "when": keep["when"]},

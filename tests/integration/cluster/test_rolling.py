@@ -17,11 +17,11 @@ import pytest
 from ansible_collections.egi.secrets.plugins.plugin_utils.keys import bundle
 from ansible_collections.egi.secrets.plugins.plugin_utils.keys.operator_shares import OperatorShares
 from ansible_collections.egi.secrets.plugins.plugin_utils.recovery.snapshot import SnapshotError, prove
-from tests.authority import Authority
-from tests.integration.ceremony import Ceremony
-from tests.integration.plugins import Result, run_plugin, start_plugin
-from tests.integration.servers import Cluster, free_ports, server_binary
-from tests.pgp_homes import PgpHome
+from testkit.authority import Authority
+from testkit.local.cluster.ceremony import Ceremony
+from testkit.local.plugins import Result, run_plugin, start_plugin
+from testkit.local.servers import Cluster, free_ports, server_binary
+from testkit.pgp_homes import PgpHome
 
 pytestmark = pytest.mark.long
 

@@ -7,8 +7,8 @@ import os
 
 import pytest
 
-from tests.integration.cluster import sequences
-from tests.integration.cluster.three_nodes import three_nodes
+from testkit.local.cluster import sequences
+from testkit.local.cluster.three_nodes import three_nodes
 
 pytestmark = pytest.mark.long
 

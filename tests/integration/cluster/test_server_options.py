@@ -9,10 +9,10 @@ from typing import Any
 
 import yaml
 
-from shared.manual import Page
-from tests.authority import Authority
-from tests.integration.plugins import run_plugin
-from tests.integration.servers import LOOPBACK, Cluster, Server, server_binary
+from testkit.authority import Authority
+from testkit.local.plugins import run_plugin
+from testkit.local.servers import LOOPBACK, Cluster, Server, server_binary
+from testkit.manual import Page
 
 
 def validated(top_level: object, listener: object) -> dict[str, Any]:

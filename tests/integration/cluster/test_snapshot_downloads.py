@@ -25,10 +25,11 @@ from ansible_collections.egi.secrets.plugins.plugin_utils.api.server import Serv
 from ansible_collections.egi.secrets.plugins.plugin_utils.api.snapshot import download_snapshot
 from ansible_collections.egi.secrets.plugins.plugin_utils.api.transport import Node
 from ansible_collections.egi.secrets.plugins.plugin_utils.cluster import downloads, leadership
-from tests.integration.cluster.three_nodes import PATIENCE, three_nodes
-from tests.integration.plugins import REPOSITORY
-from tests.integration.servers import LOOPBACK, wait_for
-from tests.tls_services import serving
+from testkit.local.cluster.three_nodes import PATIENCE, three_nodes
+from testkit.local.servers import LOOPBACK
+from testkit.paths import ROOT
+from testkit.tls_services import serving
+from testkit.waiting import wait_for
 
 pytestmark = pytest.mark.long
 
@@ -63,7 +64,7 @@ def nodes(tmp_path_factory, authority, people):
         root, noise = running.root(), random.Random(1)  # noqa: S311 - only to fill the database
         for number in range(40):
             root.write(f"secrets/test/big{number}", {"value": base64.b64encode(noise.randbytes(240_000)).decode()})
-        root.write("sys/policies/acl/backup", {"policy": (REPOSITORY / "files/policies/service-backup.hcl").read_text()})
+        root.write("sys/policies/acl/backup", {"policy": (ROOT / "files/policies/service-backup.hcl").read_text()})
         role = "auth/approle/role/backup"
         root.write(role, {"token_policies": [*root.read(role)["token_policies"], "backup"]})
         yield running

@@ -12,9 +12,9 @@ from ansible_collections.egi.secrets.plugins.module_utils.raft import BEHIND
 from ansible_collections.egi.secrets.plugins.plugin_utils.api.api import Api
 from ansible_collections.egi.secrets.plugins.plugin_utils.api.server import Server
 from ansible_collections.egi.secrets.plugins.plugin_utils.cluster import standbys
-from tests.integration.cluster.sequences import Steps
-from tests.integration.cluster.three_nodes import NAMES, three_nodes
-from tests.integration.servers import free_ports
+from testkit.local.cluster.sequences import Steps
+from testkit.local.cluster.three_nodes import NAMES, three_nodes
+from testkit.local.servers import free_ports
 
 pytestmark = pytest.mark.long
 

@@ -12,9 +12,9 @@ import dns.message
 import dns.rrset
 import pytest
 
-from tests.authority import Authority
-from tests.integration.plugins import REPOSITORY
-from tests.unit.module_utils.programs.endpoint_failover import servers
+from testkit.authority import Authority
+from testkit.paths import ROOT
+from testkit.stand_ins import failover_servers
 
 pytestmark = pytest.mark.long
 
@@ -38,7 +38,7 @@ def play(directory: Path, tasks_from: str, **variables: Any) -> subprocess.Compl
     (directory / "hosts.json").write_text(json.dumps({"vault": {"hosts": {"node": node | variables}}}))
     (directory / "play.yml").write_text(json.dumps([{"hosts": "vault", "gather_facts": False, "tasks": [task]}]))
     command = [str(Path(sys.executable).with_name("ansible-playbook")), "-i", "hosts.json", "play.yml"]
-    environment = {**os.environ, "ANSIBLE_COLLECTIONS_PATH": str(REPOSITORY / "collections")}
+    environment = {**os.environ, "ANSIBLE_COLLECTIONS_PATH": str(ROOT / "collections")}
     return subprocess.run(
         command, cwd=directory, env=environment, stdin=subprocess.DEVNULL, capture_output=True, text=True, check=False
     )
@@ -81,7 +81,7 @@ def test_a_name_that_is_a_cname_is_refused(tmp_path: Path) -> None:
         response.answer.append(dns.rrset.from_text(question.question[0].name, 60, "IN", "CNAME", "other.test."))
         return response
 
-    with servers.DnsServer(cname) as server:
+    with failover_servers.DnsServer(cname) as server:
         dns_servers = [{"name": "ns", "address": server.address, "port": server.port}]
         run = play(tmp_path, "preflight", endpoint_failover_dns_servers=dns_servers, **DYNDNS)
     assert run.returncode != 0

@@ -14,19 +14,19 @@ import pytest
 from egi_secrets_client import fedcloud, secrets_for_vm
 from egi_secrets_client.commands import run
 
-from tests.integration.fedcloud_client.faults import SimulatedInterrupt
-from tests.integration.fedcloud_client.user import CommandResult, User
-from tests.integration.test_access import Service, running
+from testkit.local.fedcloud.faults import SimulatedInterrupt
+from testkit.local.fedcloud.user import CommandResult, User
+from testkit.local.personas import PersonaService, running
 
 
 @pytest.fixture(scope="session")
-def client_service(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Service]:
+def client_service(tmp_path_factory: pytest.TempPathFactory) -> Iterator[PersonaService]:
     with running(tmp_path_factory.mktemp("client"), vault_config_older_folders=True) as service:
         yield service
 
 
 @pytest.fixture
-def user(client_service: Service, tmp_path: Path) -> User:
+def user(client_service: PersonaService, tmp_path: Path) -> User:
     return User(client_service, tmp_path, f"{secrets.token_hex(8)}@egi.eu")
 
 
@@ -48,7 +48,7 @@ def read_terminal(descriptor: int) -> str:
 
 
 @pytest.fixture
-def quick_user(client_service: Service, tmp_path: Path, monkeypatch, capfdbinary) -> User:
+def quick_user(client_service: PersonaService, tmp_path: Path, monkeypatch, capfdbinary) -> User:
     """A user whose commands run in this process, which is ten times as fast. The first argument can be `secrets-for-vm`."""
     config = tmp_path / ".config/fedcloud"
     replaced = {

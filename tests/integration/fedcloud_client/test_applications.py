@@ -15,17 +15,18 @@ import pytest
 from hypothesis import example, given
 from hypothesis import strategies as st
 
-from shared.manual import Page
-from tests.authority import Authority
-from tests.integration.fedcloud_client.test_concurrency import watched
-from tests.integration.fedcloud_client.test_run import environment
-from tests.integration.fedcloud_client.test_values import EXAMPLES, TEXTS
-from tests.integration.fedcloud_client.user import COMMAND
-from tests.integration.servers import LOOPBACK, wait_for
-from tests.integration.sshd import ACCOUNT, sshd
-from tests.integration.test_access import MEMBER, VO
-from tests.system_programs import need, need_user_namespaces
-from tests.tls_services import context_of, serving
+from testkit.authority import Authority
+from testkit.local.fedcloud.commands import environment_of_run
+from testkit.local.fedcloud.traffic import watched_requests
+from testkit.local.fedcloud.user import COMMAND
+from testkit.local.fedcloud.values import EXAMPLES, TEXTS
+from testkit.local.personas import MEMBER, VO
+from testkit.local.servers import LOOPBACK
+from testkit.manual import Page
+from testkit.stand_ins.sshd import ACCOUNT, sshd
+from testkit.system_programs import need, need_user_namespaces
+from testkit.tls_services import context_of, serving
+from testkit.waiting import wait_for
 
 VALUE = "Tr0ub4dor-in-memory"
 WAITS = ("sh", "-c", 'trap "cat $KEY; exit" INT TERM; echo "$KEY"; while :; do sleep 0.1; done')
@@ -34,7 +35,7 @@ WAITS = ("sh", "-c", 'trap "cat $KEY; exit" INT TERM; echo "$KEY"; while :; do s
 def test_a_stored_env_file_gives_the_program_its_own_variables(user):
     user.runs("put", "app/env", "-", stdin=b"DB_PASSWORD='a b'\nhttp_user=ada\nVAULT_TOKEN=of-the-app\n")
 
-    seen = environment(user, "--no-prefix", "app/env", DB_PASSWORD="inherited")
+    seen = environment_of_run(user, "--no-prefix", "app/env", DB_PASSWORD="inherited")
 
     new = {name: value for name, value in seen.items() if name not in user.variables}
     assert new == {"DB_PASSWORD": "a b", "http_user": "ada", "VAULT_TOKEN": "of-the-app"}
@@ -47,7 +48,7 @@ def test_the_env_file_of_the_manual_mixes_personal_secrets_with_those_of_a_vo(us
     (user.home / "app.env").write_text(Page("docs/client-guide.md").block("API_KEY="))
     (user.home / "local.env").write_text("DB_HOST=local\r\nVAULT_ADDR=https://localhost:1\r\nCERT=secrets/a.pem\r\n")
 
-    seen = environment(user, "--env-file", "app.env", "--env-file", "local.env", API_KEY="inherited", LANG="C.UTF-8")
+    seen = environment_of_run(user, "--env-file", "app.env", "--env-file", "local.env", API_KEY="inherited", LANG="C.UTF-8")
 
     own = {"DB_HOST": "local", "VAULT_ADDR": "https://localhost:1", "CERT": "secrets/a.pem", "LANG": "C.UTF-8"}
     password = "secret://app/other:not-resolved"
@@ -168,7 +169,7 @@ def test_secrets_are_read_at_the_same_time_unless_the_token_has_limited_uses(qui
         quick_user.runs("put", name, f"{name}={name}", **locker)
     together = threading.Barrier(at_once, timeout=60)
 
-    with watched(lambda line: line[-2:] in names and together.wait()) as seen:
+    with watched_requests(lambda line: line[-2:] in names and together.wait()) as seen:
         quick_user.runs("run", *names, "--", "true", **(locker if uses else {}))
 
     assert (max(number for _, number in seen), started) == (at_once, [{f"SECRET_{n.upper()}": n for n in names}])

@@ -9,9 +9,9 @@ import pytest
 
 from ansible_collections.egi.secrets.plugins.module_utils.budgets import stops
 from ansible_collections.egi.secrets.plugins.module_utils.snapshots import snapshots
-from tests.integration.checkin import WITH_ENTITLEMENTS
-from tests.integration.plugins import REPOSITORY
-from tests.integration.test_access import MEMBER, READER, VO
+from testkit.local.personas import MEMBER, READER, VO
+from testkit.paths import ROOT
+from testkit.stand_ins.checkin import WITH_ENTITLEMENTS
 
 pytestmark = pytest.mark.long
 
@@ -84,7 +84,7 @@ def test_diagnosing_a_quota_error_consumes_no_extra_locker_use(user):
 def test_a_refused_read_of_a_locker_names_the_quota_and_takes_one_use(user):
     locker = user.locker()
     user.runs(*PUT, **locker)
-    command = [sys.executable, REPOSITORY / "files/delivery/secrets-for-vm", "a"]
+    command = [sys.executable, ROOT / "files/delivery/secrets-for-vm", "a"]
     with in_group(user, stops.SUSPENDED_LOCKERS):
         got = user.tries("get", "a", **locker)
         wrapped = subprocess.run(command, env=user.variables | locker, capture_output=True, text=True, check=False)
@@ -95,7 +95,7 @@ def test_a_refused_read_of_a_locker_names_the_quota_and_takes_one_use(user):
 
 def test_secrets_for_vm_names_the_quota(user):
     user.runs(*PUT)
-    command = [sys.executable, REPOSITORY / "files/delivery/secrets-for-vm", "a"]
+    command = [sys.executable, ROOT / "files/delivery/secrets-for-vm", "a"]
     with in_group(user, stops.SUSPENDED):
         result = subprocess.run(command, env=user.variables, capture_output=True, text=True, check=False)
     assert (result.returncode, "quota for wrapped responses" in result.stderr) == (1, True), result.stderr

@@ -9,7 +9,7 @@ from pathlib import Path
 import pytest
 from egi_secrets_client.store.folder import Folder
 
-from tests.integration.test_access import MEMBER, VO
+from testkit.local.personas import MEMBER, VO
 
 DB = {"user": "ada", "password": "old"}
 

@@ -12,9 +12,9 @@ from click.shell_completion import ShellComplete
 from egi_secrets_client.commands import completion
 from egi_secrets_client.commands.group import secret_group
 
-from tests.integration.fedcloud_client.user import COMMAND, PACKAGE, published
-from tests.integration.manual.terminal import terminal
-from tests.integration.test_access import MEMBER, VO
+from testkit.local.fedcloud.user import COMMAND, PACKAGE, published
+from testkit.local.personas import MEMBER, VO
+from testkit.local.recipes.shells import terminal
 
 BASH = 'COMP_WORDS=($0); COMP_CWORD=$((${#COMP_WORDS[@]} - 1)); _fedcloud_completion fedcloud; echo "${COMPREPLY[@]}"'
 

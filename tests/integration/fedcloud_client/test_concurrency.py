@@ -5,21 +5,20 @@ import re
 import signal
 import threading
 import time
-from contextlib import contextmanager
 from types import SimpleNamespace
 from unittest import mock
 
 import pytest
 from egi_secrets_client.base import service
-from egi_secrets_client.base.transport import Route
 from egi_secrets_client.store import concurrency, undo_copies
 from egi_secrets_client.store.concurrency import AT_ONCE
 
-from tests.integration.fedcloud_client.faults import WRITE, SimulatedInterrupt, failing
-from tests.integration.fedcloud_client.test_recursive import NEW, OLD, exported, imports
-from tests.integration.fedcloud_client.test_undo import journals
-from tests.integration.servers import wait_for
-from tests.integration.test_access import running
+from testkit.local.fedcloud.commands import NEW, OLD, exported, imports
+from testkit.local.fedcloud.faults import WRITE, SimulatedInterrupt, failing
+from testkit.local.fedcloud.traffic import watched_requests
+from testkit.local.fedcloud.undo import journals
+from testkit.local.personas import running
+from testkit.waiting import wait_for
 
 NAMES = [f"{number:02}" for number in range(3 * AT_ONCE)]
 BEFORE, AFTER = dict.fromkeys(NAMES, OLD), dict.fromkeys(NAMES, NEW)
@@ -30,24 +29,6 @@ def user(quick_user):
     for name in NAMES:
         quick_user.store(f"app/{name}", OLD)
     return quick_user
-
-
-@contextmanager
-def watched(before=lambda _: None):
-    """Call `before` with each `METHOD path`. Yield a list of these, each with the number of requests under way."""
-    send, seen, under_way = Route._send_once, [], []
-
-    def watch(route, request, repeatable):
-        under_way.append(line := f"{request.method} {request.path}")
-        seen.append((line, len(under_way)))
-        try:
-            before(line)
-            return send(route, request, repeatable)
-        finally:
-            under_way.remove(line)
-
-    with mock.patch.object(Route, "_send_once", watch):
-        yield seen
 
 
 def counts_in(message):
@@ -75,7 +56,7 @@ def test_a_bounded_number_of_requests_is_under_way_and_the_first_write_is_alone(
         if line.startswith(f"{method} secrets/") and line[-2:] in NAMES[1 : AT_ONCE + 1]:
             together.wait()
 
-    with watched(meet) as seen:
+    with watched_requests(meet) as seen:
         user.runs(*command.split())
 
     assert max(number for _, number in seen) == AT_ONCE
@@ -104,7 +85,7 @@ def test_listing_keeps_its_order_if_an_early_folder_responds_last(quick_user):
         elif line.endswith(f"{quick_user.subject}/b"):
             overtaken.set()
 
-    with watched(delay):
+    with watched_requests(delay):
         assert quick_user.runs("list", "-r").split() == paths
 
 
@@ -113,7 +94,7 @@ def test_token_with_limited_uses_sends_nothing_after_an_error(user):
     root.write("sys/policies/acl/reads-all", {"policy": 'path "secrets/*" { capabilities = ["read", "list"] }'})
     token = root.write("auth/token/create", {"policies": ["reads-all"], "num_uses": 100, "display_name": "x"})["auth"]
     folder = f"../{user.subject}/app"
-    with watched() as seen, failing((f"GET secrets/users/{user.subject}/app/01",), 500):
+    with watched_requests() as seen, failing((f"GET secrets/users/{user.subject}/app/01",), 500):
         assert user.tries("get", "-r", folder, FEDCLOUD_VAULT_TOKEN=token["client_token"]).code == 1
     assert [line.rpartition("/")[2] for line, _ in seen] == ["lookup-self", "app", "00"]
 
@@ -145,7 +126,7 @@ def test_ctrl_c_completes_and_counts_the_writes_that_have_begun(user, monkeypatc
     monkeypatch.setattr(concurrency, "inform", lambda _: told.set())
     previous = signal.signal(signal.SIGUSR1, interrupt)
     try:
-        with watched(hold) as seen:
+        with watched_requests(hold) as seen:
             result = imports(user, AFTER, "--force")
     finally:
         signal.signal(signal.SIGUSR1, previous)
@@ -159,13 +140,16 @@ def test_secret_that_is_kept_is_not_counted_as_changed(user):
         if line.startswith("POST secrets/") and line.endswith("/00"):
             user.store("app/01", {"k": "theirs"})
 
-    with watched(change), failing((f"POST secrets/users/{user.subject}/app/02",), 400):
+    with watched_requests(change), failing((f"POST secrets/users/{user.subject}/app/02",), 400):
         assert counts_in(imports(user, dict.fromkeys(NAMES[:3], NEW), "--force").stderr) == (1, 0)
 
 
 def test_concurrent_refusals_are_explained_once(user):
     together = threading.Barrier(AT_ONCE, timeout=60)
-    with failing(("GET secrets/",), 403), watched(lambda line: line.startswith("GET secrets/") and together.wait()) as seen:
+    with (
+        failing(("GET secrets/",), 403),
+        watched_requests(lambda line: line.startswith("GET secrets/") and together.wait()) as seen,
+    ):
         assert "permission denied" in user.tries("get", "-r", "app").stderr
     assert sum("lookup-self" in line for line, _ in seen) == 1
 
@@ -202,7 +186,7 @@ def test_server_is_killed_during_an_import_and_during_its_undo(quick_user, tmp_p
             (lambda: imports(user, AFTER, "--force", FEDCLOUD_UNDO="required"), NEW),
             (lambda: user.tries("undo", "-r", "app"), OLD),
         ):
-            with watched(lambda line: line.startswith(WRITE) and line.endswith("/15") and server.kill()):
+            with watched_requests(lambda line: line.startswith(WRITE) and line.endswith("/15") and server.kill()):
                 result = command()
             server.restart()
             own.server.unseal(server)

@@ -1,11 +1,10 @@
 """How many connections and requests the commands need, and what they do at the rate limit."""
 
-from contextlib import contextmanager
-
 import pytest
 from egi_secrets_client.base import transport
 
-from tests.integration import broken_network as network
+from testkit.local.fedcloud.traffic import one_request_in, variables_for_port
+from testkit.stand_ins import broken_network as network
 
 PING = "/v1/sys/step-down"
 
@@ -14,10 +13,6 @@ PING = "/v1/sys/step-down"
 def user(quick_user):
     quick_user.store("db", {"k": "v"})
     return quick_user
-
-
-def variables_for_port(port):
-    return {"VAULT_ADDR": f"https://localhost:{port}", "EGI_SECRETS_NODES": "{0}={0}".format(f"https://localhost:{port}")}
 
 
 @pytest.fixture
@@ -122,17 +117,6 @@ def test_a_write_whose_response_is_lost_can_be_undone(user, relay):
     )
     user.runs("undo", "db")
     assert user.stored("db") == {"k": "v"}
-
-
-@contextmanager
-def one_request_in(user, interval, quota, blocked="0s"):
-    root, path = user.service.server.client(), f"sys/quotas/rate-limit/{quota}"
-    before = {name: value for name, value in root.read(path).items() if name in ("path", "rate", "interval")}
-    root.write(path, before | {"rate": 1, "interval": interval, "block_interval": blocked})
-    try:
-        yield
-    finally:
-        root.write(path, before | {"block_interval": "0s"})
 
 
 def test_rate_limited_request_is_retried_and_consumes_no_extra_token_use(user, relay):

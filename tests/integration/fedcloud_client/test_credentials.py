@@ -6,9 +6,9 @@ from unittest import mock
 
 import pytest
 
-from tests.integration import broken_network as network
-from tests.integration.fedcloud_client.user import User, mytoken_server, published
-from tests.integration.test_access import MEMBER, VO
+from testkit.local.fedcloud.user import User, mytoken_server, published
+from testkit.local.personas import MEMBER, VO
+from testkit.stand_ins import broken_network as network
 
 STORED = {"k": "v"}
 CHANGES = [

@@ -4,9 +4,11 @@ import pytest
 from egi_secrets_client.commands import recursive
 from egi_secrets_client.store import concurrency
 
-from tests.integration.fedcloud_client.faults import COPY, failing
-from tests.integration.fedcloud_client.test_recursive import NEW, OLD, exported
-from tests.integration.fedcloud_client.test_undo import pauses  # noqa: F401
+from testkit.local.fedcloud.commands import NEW, OLD, exported
+from testkit.local.fedcloud.faults import COPY, failing
+from testkit.local.fedcloud.undo import pauses
+
+__all__ = ["pauses"]  # fixture
 
 OUTSIDE = {"app": OLD, "apple/db": OLD}
 ALL = OUTSIDE | {"app/ a\\b": OLD, "app/db": OLD, "app/web/tls": NEW}

@@ -8,7 +8,7 @@ import sysconfig
 import pytest
 
 from ansible_collections.egi.secrets.plugins.module_utils.node.version import VERSION
-from tests.integration.fedcloud_client.user import COMMAND, PACKAGE, published
+from testkit.local.fedcloud.user import COMMAND, PACKAGE, published
 
 pytestmark = pytest.mark.long
 

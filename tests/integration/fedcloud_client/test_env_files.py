@@ -5,7 +5,7 @@ from pathlib import Path
 
 import pytest
 
-from tests.integration.test_access import MEMBER, VO
+from testkit.local.personas import MEMBER, VO
 
 
 @pytest.fixture

@@ -6,9 +6,11 @@ import shlex
 import pytest
 from egi_secrets_client.store import encryption
 
-from tests.integration.fedcloud_client.faults import failing
-from tests.integration.fedcloud_client.test_undo import pauses  # noqa: F401
-from tests.integration.test_access import MEMBER, VO
+from testkit.local.fedcloud.faults import failing
+from testkit.local.fedcloud.undo import pauses
+from testkit.local.personas import MEMBER, VO
+
+__all__ = ["pauses"]  # fixture
 
 DB = {"user": "ada", "password": "horse"}
 

@@ -8,12 +8,12 @@ import sys
 import pytest
 import yaml
 
-from shared.manual import Page, filled_in
-from tests.integration.fedcloud_client.user import COMMAND, User
-from tests.integration.manual.terminal import PRODUCTION, environment, run
-from tests.integration.plugins import REPOSITORY
-from tests.integration.test_access import MEMBER, VO
-from tests.tls_services import serving
+from testkit.local.fedcloud.user import COMMAND, User
+from testkit.local.personas import MEMBER, VO
+from testkit.local.recipes.shells import PRODUCTION, environment, run
+from testkit.manual import Page, filled_in
+from testkit.paths import ROOT
+from testkit.tls_services import serving
 
 RECIPE = Page("docs/other-tools.md").section("CI jobs")
 ROLE = ("--role", "gitlab/my-project")
@@ -26,7 +26,7 @@ def approle(client_service):
     """Create the runbook's logins, and return the variables of its AppRole. test_other_tools.py applies them as a whole."""
     root, issuer = client_service.server.client(), client_service.checkin.issuer
     for_job, for_approle, _ = map(yaml.safe_load, Page("docs/runbooks/job-login.md").blocks("yaml"))
-    policy = (REPOSITORY / "files/policies/vo-read.hcl").read_text().replace("${vo}", f"{VO}/ci")
+    policy = (ROOT / "files/policies/vo-read.hcl").read_text().replace("${vo}", f"{VO}/ci")
     root.write("sys/policies/acl/my-project", {"policy": policy})
     root.write("sys/auth/gitlab", {"type": "jwt"})
     ca = client_service.server.cluster.ca_file.read_text()
@@ -134,7 +134,7 @@ def test_another_job_does_not_start_and_uses_no_other_login(job, approle, claims
 
 
 def test_a_job_delivers_a_secret_to_a_vm(job, approle):
-    program = f'exec {sys.executable} {REPOSITORY}/files/delivery/secrets-for-vm "$@"'
+    program = f'exec {sys.executable} {ROOT}/files/delivery/secrets-for-vm "$@"'
     variables, command = job.variables | environment(job.home, **{"secrets-for-vm": program}), RECIPE.block("user-data")
     for line, credentials in ((command, id_token(job)), (filled_in(command, {" ".join(ROLE): ""}), approle)):
         (job.home / "user-data").unlink(missing_ok=True)

@@ -9,10 +9,10 @@ import sys
 import pytest
 
 from ansible_collections.egi.secrets.plugins.module_utils.errors import RefusedError
-from tests.integration import broken_network as network
-from tests.integration.fedcloud_client.user import User, mytoken_server, published
-from tests.integration.plugins import REPOSITORY
-from tests.integration.test_access import MEMBER, READER, VO, WRITER
+from testkit.local.fedcloud.user import User, mytoken_server, published
+from testkit.local.personas import MEMBER, READER, VO, WRITER
+from testkit.paths import ROOT
+from testkit.stand_ins import broken_network as network
 
 DAY = 86400
 
@@ -55,7 +55,7 @@ def test_members_and_writers_log_in_for_their_vos(user):
         assert user.service.server.client().read(f"secrets/vos/{vo}/{user.subject}") == {"k": vo}
     user.runs("put", "own", "k=v")
     for path in ("own", f"secrets/vos/{VO}/{user.subject}"):
-        command = [sys.executable, REPOSITORY / "files/delivery/secrets-for-vm", "--tokens", f"name={path}"]
+        command = [sys.executable, ROOT / "files/delivery/secrets-for-vm", "--tokens", f"name={path}"]
         subprocess.run(command, env=user.variables, capture_output=True, check=True)
     assert user.runs("get", "own", "k") == "v", "secrets-for-vm does not end the login"
 
@@ -217,7 +217,7 @@ def test_a_rotated_mytoken_causes_a_warning(user):
 
 def for_vm(user, **variables):
     """Run secrets-for-vm with only the standard library, and return its messages. It can reach no other host."""
-    command = [sys.executable, "-IS", REPOSITORY / "files/delivery/secrets-for-vm", "db"]
+    command = [sys.executable, "-IS", ROOT / "files/delivery/secrets-for-vm", "db"]
     environment = user.variables | {"https_proxy": "http://127.0.0.1:1", "no_proxy": "localhost"} | variables
     return subprocess.run(command, env=environment, capture_output=True, text=True, check=False).stderr
 

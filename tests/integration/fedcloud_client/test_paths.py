@@ -6,15 +6,7 @@ import click
 import pytest
 from egi_secrets_client.commands.group import secret_group
 
-from tests.integration.test_access import VO
-
-# Each place in which a command takes a path.
-PLACES = [
-    *("get {}", "get -r {}", "list {}", "list -r {}", f"whoami --vo {VO} {{}}", "run {} -- true", "run A={}:k -- true"),
-    *("put {} k=new", "put -r {} @export --force", "patch {} k=new", "delete {}", "delete -r {} --force"),
-    *("copy {} new", "copy db {} --force", f"copy -r {{}} shared --to-vo {VO}", "copy -r app {} --force"),
-    *("undo {}", "undo --list {}", "undo -r {}", "secrets-for-vm {}", "secrets-for-vm name={}"),
-]
+from testkit.local.fedcloud.commands import COMMANDS_WITH_PATH
 
 
 @pytest.fixture
@@ -25,7 +17,7 @@ def user(quick_user):
     return quick_user
 
 
-@pytest.mark.parametrize("place", PLACES)
+@pytest.mark.parametrize("place", COMMANDS_WITH_PATH)
 def test_path_with_an_empty_variable_is_refused_before_any_request(user, monkeypatch, place):
     monkeypatch.setattr("os.execve", lambda *_: pytest.fail("The program was started"))
     paths = ["/db", "app//db", "/", "app//", "secrets/vos//db", "app/db/..", "app/./db", "app/", "./"]
@@ -60,4 +52,4 @@ def test_empty_name_for_a_vm_is_not_replaced_by_the_default(user):
 def test_each_command_with_a_path_is_among_the_places():
     commands = secret_group().commands
     with_paths = {name for name in commands if any(isinstance(each, click.Argument) for each in commands[name].params)}
-    assert with_paths == {place.split()[0] for place in PLACES} - {"secrets-for-vm"}
+    assert with_paths == {place.split()[0] for place in COMMANDS_WITH_PATH} - {"secrets-for-vm"}

@@ -7,17 +7,17 @@ import tomllib
 
 import pytest
 
-from shared.manual import Page, typed
-from tests.integration.plugins import REPOSITORY
+from testkit.manual import Page, typed
+from testkit.paths import ROOT
 
-PYTHON_3_9 = REPOSITORY / ".cache/python-3.9/bin/python"
+PYTHON_3_9 = ROOT / ".cache/python-3.9/bin/python"
 PIPX_OF_DEBIAN_12 = ("pipx==1.1.0", "packaging==23.0")
 SITE = "{gocdb: LAB, endpoint: 'https://localhost:1/v3', vos: [{name: vo.test, auth: {project_id: one}}]}"
 
 
 def test_laptops_and_vms_get_the_same_packages():
-    wanted = tomllib.loads((REPOSITORY / "pyproject.toml").read_text())["project"]["dependencies"]
-    pinned = "".join(file.read_text() for file in (REPOSITORY / "roles/fedcloud_client/files").glob("requirements*.in"))
+    wanted = tomllib.loads((ROOT / "pyproject.toml").read_text())["project"]["dependencies"]
+    pinned = "".join(file.read_text() for file in (ROOT / "roles/fedcloud_client/files").glob("requirements*.in"))
     assert {each.partition(";")[0] for each in wanted} == set(re.findall(r"(?m)^\w\S*", pinned)) - {"pip"}
 
 
@@ -54,7 +54,7 @@ def install(user, run, monkeypatch):
 
 @pytest.mark.long
 def test_installation_from_a_git_url_includes_egis_other_subcommands(user, run, install):
-    url = {"<URL of this repository>": f"file://{REPOSITORY}"}
+    url = {"<URL of this repository>": f"file://{ROOT}"}
     (command,) = {  # the pages agree
         Page("README.md").block("pipx install", url).strip(),
         Page("docs/client.md").block("pipx install", url).strip(),
@@ -77,7 +77,7 @@ def test_installation_from_a_git_url_includes_egis_other_subcommands(user, run, 
 @pytest.mark.parametrize("source", ["built package", "clone"])
 def test_pipx_of_debian_12_installs_the_client_for_python_3_9(user, run, install, source, monkeypatch):
     monkeypatch.setenv("PIPX_DEFAULT_PYTHON", str(PYTHON_3_9))
-    run("git", "clone", "--quiet", REPOSITORY, "clone")
+    run("git", "clone", "--quiet", ROOT, "clone")
     if source == "built package":
         run(sys.executable, "-m", "pip", "wheel", "--no-deps", "./clone")
         source = next(user.home.glob("*.whl")).name

@@ -10,9 +10,9 @@ import tty
 
 import pytest
 
-from tests.integration.fedcloud_client.user import COMMAND
-from tests.integration.servers import wait_for
-from tests.terminal import LOGIN, in_terminal
+from testkit.local.fedcloud.user import COMMAND
+from testkit.terminal import LOGIN, in_terminal
+from testkit.waiting import wait_for
 
 DB = {"user": "ada", "password": "old"}
 PEM = "-----BEGIN TEST-----\n" + f"{'horse' * 12}\n" * 150 + "-----END TEST-----"  # more than a terminal's buffer

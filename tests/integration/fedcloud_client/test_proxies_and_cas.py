@@ -9,13 +9,13 @@ from types import SimpleNamespace
 
 import pytest
 
-from tests.integration import broken_network as network
-from tests.integration.plugins import REPOSITORY
-from tests.integration.servers import free_ports
-from tests.integration.test_delivery import Vm
-from tests.tls_services import serving
+from testkit.local.delivery import Vm
+from testkit.local.servers import free_ports
+from testkit.paths import ROOT
+from testkit.stand_ins import broken_network as network
+from testkit.tls_services import serving
 
-RUN_WITH_SECRETS = [sys.executable, REPOSITORY / "files/delivery/run-with-secrets"]
+RUN_WITH_SECRETS = [sys.executable, ROOT / "files/delivery/run-with-secrets"]
 
 
 @pytest.fixture

@@ -6,7 +6,7 @@ import sys
 
 import pytest
 
-from tests.integration.fedcloud_client.user import PACKAGE, mytoken_server, published
+from testkit.local.fedcloud.user import PACKAGE, mytoken_server, published
 
 pytestmark = pytest.mark.long
 

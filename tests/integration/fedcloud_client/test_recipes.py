@@ -7,11 +7,11 @@ import sys
 
 import pytest
 
-from shared.manual import Page
-from tests.integration.fedcloud_client.user import COMMAND
-from tests.integration.manual.terminal import PRODUCTION, SHELL, environment, run, terminal
-from tests.integration.plugins import REPOSITORY
-from tests.integration.test_access import MEMBER, VO
+from testkit.local.fedcloud.user import COMMAND
+from testkit.local.personas import MEMBER, VO
+from testkit.local.recipes.shells import PRODUCTION, SHELL, environment, run, terminal
+from testkit.manual import Page
+from testkit.paths import ROOT
 
 MANUAL, GUIDE = Page("docs/client.md"), Page("docs/client-guide.md")
 FOR_VMS = Page("docs/vm-secrets.md")
@@ -21,7 +21,7 @@ FOR_VMS = Page("docs/vm-secrets.md")
 def programs(user, each_shell):
     programs = {"oidc-token": 'echo "$OIDC_ACCESS_TOKEN"', "fedcloud": f'exec {shlex.join(COMMAND)} "$@"'}
     programs["ssh"] = 'cat "$2"'  # test_applications.py has the real one
-    programs["secrets-for-vm"] = f'exec {sys.executable} {REPOSITORY}/files/delivery/secrets-for-vm "$@"'
+    programs["secrets-for-vm"] = f'exec {sys.executable} {ROOT}/files/delivery/secrets-for-vm "$@"'
     return environment(user.home, **programs) | each_shell
 
 

@@ -10,17 +10,15 @@ from egi_secrets_client.base import transport
 from egi_secrets_client.store import concurrency, refusals, undo_copies
 from egi_secrets_client.store.folder import Folder
 
-from shared.manual import Page
-from tests.awkward_texts import AWKWARD_TEXTS
-from tests.integration import broken_network as network
-from tests.integration.fedcloud_client.faults import WRITE, failing
-from tests.integration.fedcloud_client.test_connections import one_request_in, variables_for_port
-from tests.integration.servers import server_binary
-from tests.integration.test_access import MEMBER, VO
-from tests.server.versions import LITERAL_PATHS, version_of
-
-OLD, NEW = {"k": "old"}, {"k": "new"}
-APP = {"db": OLD, "web/tls": {"key": "a\r\nb\n"}}
+from testkit.awkward_texts import AWKWARD_TEXTS
+from testkit.local.fedcloud.commands import APP, NEW, OLD, exported, imports
+from testkit.local.fedcloud.faults import WRITE, failing
+from testkit.local.fedcloud.traffic import one_request_in, variables_for_port
+from testkit.local.personas import MEMBER, VO
+from testkit.local.servers import server_binary
+from testkit.manual import Page
+from testkit.server_versions import LITERAL_PATHS, version_of
+from testkit.stand_ins import broken_network as network
 
 
 @pytest.fixture
@@ -28,15 +26,6 @@ def user(quick_user):
     for path, values in APP.items():
         quick_user.store(f"app/{path}", values)
     return quick_user
-
-
-def imports(user, secrets, *options, **variables):
-    document = json.dumps({"format": 1, "secrets": secrets}).encode()
-    return user.tries("put", "-r", "app", "-", *options, stdin=document, **variables)
-
-
-def exported(user, *arguments):
-    return json.loads(user.runs("get", "-r", *arguments))["secrets"]
 
 
 def test_values_survive_an_export_and_an_import(user):

@@ -8,12 +8,8 @@ from pathlib import Path
 
 import pytest
 
-from tests.integration.plugins import REPOSITORY
-
-
-def environment(user, *arguments, **variables):
-    lines = user.runs("run", *arguments, "--", "env", "-0", **variables).rstrip("\0").split("\0")
-    return dict(line.split("=", 1) for line in lines)
+from testkit.local.fedcloud.commands import environment_of_run
+from testkit.paths import ROOT
 
 
 def test_run_prefixes_variable_names_and_removes_tokens_from_the_environment(user):
@@ -21,7 +17,9 @@ def test_run_prefixes_variable_names_and_removes_tokens_from_the_environment(use
     user.runs("put", "app", "-", stdin=json.dumps(values).encode())
     others = dict.fromkeys(("VAULT_TOKEN", "BAO_TOKEN", "VAULT_SECRET_ID", "FEDCLOUD_MYTOKEN"), "a-token")
 
-    seen = environment(user, "app", "--oidc-access-token", user.variables["OIDC_ACCESS_TOKEN"], LANG="C.UTF-8", **others)
+    seen = environment_of_run(
+        user, "app", "--oidc-access-token", user.variables["OIDC_ACCESS_TOKEN"], LANG="C.UTF-8", **others
+    )
 
     del user.variables["OIDC_ACCESS_TOKEN"]
     new = {"SECRET_PATH": "/theirs", "SECRET_BASH_ENV": "x", "SECRET_DB_PASSWORD": "a b\né", "SECRET_PORT": "5432"}
@@ -31,7 +29,7 @@ def test_run_prefixes_variable_names_and_removes_tokens_from_the_environment(use
 def test_run_passes_only_the_values_that_the_caller_selects(user):
     user.runs("put", "app/db", "password=horse", "other=x", "-e", "passphrase")
 
-    seen = environment(user, "PGPASSWORD=app/db:password", "-d", "passphrase")
+    seen = environment_of_run(user, "PGPASSWORD=app/db:password", "-d", "passphrase")
 
     assert (seen["PGPASSWORD"], [name for name in seen if name.startswith("SECRET_")]) == ("horse", [])
     assert "is encrypted" in user.tries("run", "app/db", "--", "true").stderr
@@ -72,7 +70,7 @@ def test_exit_code_input_and_signals_pass_through(user):
 @pytest.mark.parametrize("locale", [{"LANG": "C"}, {"LC_CTYPE": "POSIX"}, {"LC_CTYPE": "C.UTF-8"}])
 def test_the_command_gets_the_locale_of_the_user(user, locale):
     user.store("x", {"k": "v"})
-    assert environment(user, "x", **locale).get("LC_CTYPE") == locale.get("LC_CTYPE")
+    assert environment_of_run(user, "x", **locale).get("LC_CTYPE") == locale.get("LC_CTYPE")
 
 
 @pytest.mark.parametrize(
@@ -101,7 +99,7 @@ def test_run_with_secrets_starts_a_script_in_the_same_way(quick_user, script, ex
     Path("script").write_text(script)
     Path("script").chmod(0o755)
     tokens = quick_user.runs("secrets-for-vm", "--tokens", "x")
-    command = [sys.executable, REPOSITORY / "files/delivery/run-with-secrets", "run", "./script"]
+    command = [sys.executable, ROOT / "files/delivery/run-with-secrets", "run", "./script"]
 
     result = subprocess.run(command, env=quick_user.variables, input=tokens, capture_output=True, text=True, check=False)
 

@@ -7,13 +7,13 @@ import sys
 import pytest
 from egi_secrets_client.commands.group import secret_group
 
-from tests.integration.fedcloud_client.user import COMMAND, published
-from tests.integration.plugins import REPOSITORY
-from tests.system_programs import need
+from testkit.local.fedcloud.user import COMMAND, published
+from testkit.paths import ROOT
+from testkit.system_programs import need
 
 pytestmark = pytest.mark.long
 
-DELIVERY = REPOSITORY / "files/delivery"
+DELIVERY = ROOT / "files/delivery"
 CERT, KEY = "-----BEGIN-----\nabc\n-----END-----\n", "k\u00e9y \u9375\n"
 FILES = {"cert.pem": CERT.encode(), "key.pem": KEY.encode(), "image": bytes(range(256))}
 APP = "key    value\n-----  -------\nadmin  abcdef\nmysql  123456\n"

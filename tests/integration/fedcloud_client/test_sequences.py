@@ -11,9 +11,11 @@ from hypothesis import HealthCheck, Phase, settings
 from hypothesis import strategies as st
 from hypothesis.stateful import RuleBasedStateMachine, initialize, rule, run_state_machine_as_test
 
-from tests.integration.fedcloud_client.faults import COPY, WRITE, failing
-from tests.integration.fedcloud_client.test_paths import PLACES
-from tests.integration.fedcloud_client.test_undo import pauses  # noqa: F401
+from testkit.local.fedcloud.commands import COMMANDS_WITH_PATH
+from testkit.local.fedcloud.faults import COPY, WRITE, failing
+from testkit.local.fedcloud.undo import pauses
+
+__all__ = ["pauses"]  # fixture
 
 PATHS = ("app/a", "app/b", "apple/a")
 SEALED = "(encrypted)"  # the model keeps plain values, and marks an encrypted secret with this key
@@ -156,7 +158,7 @@ class Model(RuleBasedStateMachine):
         if "{secret}" in line and not self.now[path]:
             assert (bool(result.code), result.out) == (True, b""), result.stderr
 
-    @rule(place=st.sampled_from(PLACES), path=paths, kept=emptied)
+    @rule(place=st.sampled_from(COMMANDS_WITH_PATH), path=paths, kept=emptied)
     def give_a_path_with_empty_variables(self, place, path, kept):
         """Run a command with "$TOP/$FOLDER/$NAME", of which at least one is empty."""
         typed = "/".join(part * is_kept for part, is_kept in zip([self.top, *path.split("/")], kept, strict=True))

@@ -8,9 +8,9 @@ import pytest
 from egi_secrets_client.base import cached_logins
 from egi_secrets_client.store import undo_journal
 
-from tests.integration.plugins import REPOSITORY
+from testkit.paths import ROOT
 
-SAMPLES = REPOSITORY / "tests/samples"
+SAMPLES = ROOT / "tests/samples"
 WRITTEN = 1_798_748_700  # shortly after the samples were written, in seconds since the epoch
 TOKEN = re.compile(r"s\.\w{24}")
 OLD = {"password": "old", "port": 5432}

@@ -3,7 +3,7 @@
 import pytest
 from egi_secrets_client.store.folder import Folder
 
-from tests.awkward_texts import AWKWARD_TEXTS, FORGED, unprintable
+from testkit.awkward_texts import AWKWARD_TEXTS, FORGED, unprintable
 
 HARMLESS = {"\t", "\u200b"}
 SECRET = {text: text for text in AWKWARD_TEXTS.values()}

@@ -14,8 +14,11 @@ from hypothesis import strategies as st
 from hypothesis.stateful import RuleBasedStateMachine, invariant, rule, run_state_machine_as_test
 
 from ansible_collections.egi.secrets.plugins.module_utils.errors import RefusedError
-from tests.integration.fedcloud_client.faults import COPY, WRITE, failing
-from tests.integration.test_access import MEMBER, VO
+from testkit.local.fedcloud.faults import COPY, WRITE, failing
+from testkit.local.fedcloud.undo import journals, listed_copies, lockers, pauses, to_lockers
+from testkit.local.personas import MEMBER, VO
+
+__all__ = ["pauses"]  # fixture
 
 DB = {"user": "ada", "password": "correct-horse"}
 TEMPORARY = [429, 503, "lost", "unreachable"]
@@ -28,25 +31,6 @@ def user(quick_user):
     return quick_user
 
 
-def journals(user):
-    return sorted(user.home.glob(".config/fedcloud/undo/*"))
-
-
-def lockers(user):
-    events = [json.loads(line) for file in journals(user) for line in file.read_text().splitlines()]
-    return [event["locker"] for event in events if "locker" in event]
-
-
-def to_lockers(requests):
-    return [path for _, path in requests if path.startswith("cubbyhole/")]
-
-
-def listed(user, path):
-    """Return the ID and the key names of each copy."""
-    rows = [line.split("  ") for line in user.runs("undo", "--list", path).splitlines()[1:]]
-    return [(row[0], row[-1]) for row in rows]
-
-
 def access_token(user):
     return {"OIDC_ACCESS_TOKEN": user.service.checkin.token(user.subject)}
 
@@ -55,15 +39,6 @@ def change_cached_login(user, **fields):
     (file,) = user.home.glob(".config/fedcloud/logins/*")
     file.write_text(json.dumps(json.loads(file.read_text()) | fields))
     return file
-
-
-@pytest.fixture(autouse=True)
-def pauses(monkeypatch):
-    """The pauses between retries. They advance a simulated clock, and take no time."""
-    taken = []
-    clock = SimpleNamespace(time=time.time, sleep=taken.append, monotonic=lambda: sum(taken))
-    monkeypatch.setattr("egi_secrets_client.store.undo_copies.time", clock)
-    return taken
 
 
 @pytest.mark.parametrize("examples", [2, pytest.param(40, marks=pytest.mark.long)])
@@ -92,7 +67,7 @@ def test_any_mix_of_changes_failures_and_undo_agrees_with_a_model(user, examples
                 if not failed:
                     self.unconfirmed.discard(path)
                 if path not in self.oldest:
-                    self.oldest[path] = (listed(user, f"{self.folder}/{path}")[0][0], self.now[path])
+                    self.oldest[path] = (listed_copies(user, f"{self.folder}/{path}")[0][0], self.now[path])
                 self.now[path] = result
 
         @rule(path=paths, values=contents, fault=faults)
@@ -436,7 +411,7 @@ def test_a_repeated_undo_of_an_unconfirmed_change_goes_back_only_one_step(user):
 def test_older_copies_are_listed_without_values_and_can_be_restored(user):
     for command in ("put db pw=horse -e phrase --force", "delete db", "put db k=horse --force"):
         user.runs(*command.split())
-    ids, keys = zip(*listed(user, "db"), strict=True)
+    ids, keys = zip(*listed_copies(user, "db"), strict=True)
     assert keys == ("(the secret did not exist)", "'pw' (encrypted)", "'password', 'user'")
     assert "horse" not in user.runs("undo", "--list", "db")
 
@@ -449,7 +424,7 @@ def test_older_copies_are_listed_without_values_and_can_be_restored(user):
 
 def test_a_copy_is_not_restored_to_another_path_or_over_another_users_change(user):
     user.runs("delete", "db")
-    ((copy_id, _),) = listed(user, "db")
+    ((copy_id, _),) = listed_copies(user, "db")
     user.store("db", {"theirs": "1"})
     commands = (f"other --to {copy_id}", f"db --to {copy_id}", "db --to=", f"db --list --to {copy_id}")
     assert [user.tries("undo", *command.split()).code for command in commands] == [1, 1, 2, 2]

@@ -12,12 +12,14 @@ from egi_secrets_client.commands import recursive
 from egi_secrets_client.store import concurrency, undo_copies, undo_packs
 from egi_secrets_client.store.undo_copies import fingerprint
 
-from shared.manual import Page
-from tests.integration.fedcloud_client.faults import COPY, WRITE, failing
-from tests.integration.fedcloud_client.test_recursive import APP, NEW, OLD, exported, imports
-from tests.integration.fedcloud_client.test_undo import journals, listed, lockers, pauses, to_lockers  # noqa: F401
-from tests.integration.fedcloud_client.user import COMMAND
-from tests.integration.test_access import MEMBER, VO
+from testkit.local.fedcloud.commands import APP, NEW, OLD, exported, imports
+from testkit.local.fedcloud.faults import COPY, WRITE, failing
+from testkit.local.fedcloud.undo import journals, listed_copies, lockers, pauses, to_lockers
+from testkit.local.fedcloud.user import COMMAND
+from testkit.local.personas import MEMBER, VO
+from testkit.manual import Page
+
+__all__ = ["pauses"]  # fixture
 
 THEIRS = {"k": "theirs"}
 DOCUMENT = {"a": NEW, "b": NEW, **APP, "db": NEW}  # two new secrets, a replaced one, and an unchanged one
@@ -266,7 +268,7 @@ def test_packs_stay_within_the_limits_of_the_server_and_hashes_stay_off_the_disk
 def test_copy_in_a_pack_can_be_listed_and_restored(user):
     imports(user, DOCUMENT, "--force")
     user.runs("put", "app/db", "k=later")
-    _, (copy_id, keys) = listed(user, "app/db")
+    _, (copy_id, keys) = listed_copies(user, "app/db")
     user.runs("undo", "app/db", "--to", copy_id)
     assert (keys, user.stored("app/db")) == ("'k'", OLD)
 

@@ -6,42 +6,17 @@ import subprocess
 
 import pytest
 import yaml
-from hypothesis import HealthCheck, example, given, settings
+from hypothesis import example, given
 from hypothesis import strategies as st
 
-from tests.integration.fedcloud_client.user import User
-from tests.integration.test_access import running
+from testkit.local.fedcloud.user import User
+from testkit.local.fedcloud.values import EXAMPLES, TEXTS, TRAPS
+from testkit.local.personas import running
 
-TRAPS = [
-    "012345",
-    "NO",
-    "12:30:45",
-    "1.10",
-    "12345e67",
-    "0012.50",
-    "~",
-    "",
-    " ",
-    "a\r\nb\r",
-    "\ufeffx",
-    "\x00",
-    "\x85",
-    "\u2028",
-]
-TEXTS = st.text() | st.sampled_from(
-    [*TRAPS, "2026-01-02", "*a", "!a", "&a", "#a", "<<", "=", "\\@a", "\U0001f511", "-", "@a"]
-)
 KEYS = TEXTS | st.sampled_from(["path", "ttl", "lease", "data", "list", "help"])
 LEAVES = TEXTS | st.none() | st.booleans() | st.integers() | st.floats(allow_nan=False, allow_infinity=False)
 VALUES = st.recursive(
     LEAVES, lambda inner: st.lists(inner, max_size=3) | st.dictionaries(KEYS, inner, max_size=3), max_leaves=5
-)
-EXAMPLES = settings(
-    max_examples=15,
-    deadline=None,
-    database=None,
-    derandomize=True,
-    suppress_health_check=list(HealthCheck),
 )
 
 

@@ -9,8 +9,8 @@ from unittest import mock
 import pytest
 from egi_secrets_client.base.credentials import claims_in
 
-from tests.integration.fedcloud_client.user import User, published
-from tests.integration.test_access import MEMBER, READER, VO, WRITER
+from testkit.local.fedcloud.user import User, published
+from testkit.local.personas import MEMBER, READER, VO, WRITER
 
 READING = "vo.reading.egi.eu"
 

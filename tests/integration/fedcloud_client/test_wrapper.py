@@ -11,7 +11,8 @@ import yaml
 from ansible.parsing.dataloader import DataLoader
 from ansible.template import Templar, trust_as_template
 
-ROOT = Path(__file__).resolve().parents[3]
+from testkit.paths import ROOT
+
 ROLE = ROOT / "roles/fedcloud_client"
 ENDPOINT = "https://vault.test:8200"
 CLIENT = """#!/bin/sh

@@ -14,28 +14,21 @@ import pytest
 from ansible_collections.egi.secrets.plugins.module_utils.errors import UnreachableError
 from ansible_collections.egi.secrets.plugins.plugin_utils.api.api import Api
 from ansible_collections.egi.secrets.plugins.plugin_utils.keys import next_step
-from tests.authority import Authority
-from tests.integration.ceremony import Ceremony
-from tests.integration.configured import OPERATOR, Provider, declared
-from tests.integration.interrupt import interrupted
-from tests.integration.plugins import REPOSITORY, Result, run_plugin, start_plugin
-from tests.integration.servers import LOOPBACK, Cluster, Server, free_ports
-from tests.messages import Mentions
-from tests.pgp_homes import PgpHome
+from testkit.authority import Authority
+from testkit.local.cluster.ceremony import Ceremony, wait_for_challenge
+from testkit.local.configured import OPERATOR, Provider, declared
+from testkit.local.interrupt import interrupted
+from testkit.local.plugins import Result, run_plugin, start_plugin
+from testkit.local.servers import LOOPBACK, Cluster, free_ports
+from testkit.messages import Mentions
+from testkit.paths import ROOT
+from testkit.pgp_homes import PgpHome
 
 pytestmark = pytest.mark.long
 
 
 def states(nodes: list[dict[str, object]]) -> dict[str, tuple[object, object]]:
     return {str(node["name"]): (node["initialized"], node["missing"]) for node in nodes}
-
-
-def wait_for_challenge(ceremony: Ceremony, server: Server) -> None:
-    """Wait until the node has its join challenge. Then it accepts shares."""
-    deadline = time.monotonic() + 60
-    while not ceremony.api(server).seal_status().initialized:
-        assert time.monotonic() < deadline, server.journal()
-        time.sleep(0.1)
 
 
 def test_operators_unseal_in_turns(ceremony: Ceremony) -> None:
@@ -312,7 +305,7 @@ def hand_over(ceremony: Ceremony) -> Result:
         gnupg_homes=ceremony.homes("alice"),
         access_only=True,
         declared=declared(provider),
-        policy_dir=str(REPOSITORY / "files/policies"),
+        policy_dir=str(ROOT / "files/policies"),
         jwt=provider.token(OPERATOR),
     )
     ceremony.outputs.append(result.output)

@@ -29,14 +29,15 @@ from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import argume
 from ansible_collections.egi.secrets.plugins.plugin_utils.api.transport import Secret
 from ansible_collections.egi.secrets.plugins.plugin_utils.keys import root_shares
 from ansible_collections.egi.secrets.plugins.plugin_utils.keys.pgp import encrypt, load_public_key
-from tests.authority import Authority
-from tests.integration.ceremony import OPERATORS, Ceremony
-from tests.integration.interrupt import interrupted
-from tests.integration.plugins import REPOSITORY, Result, run_plugin
-from tests.integration.servers import Cluster, Server
-from tests.messages import Mentions
-from tests.pgp_homes import PgpHome
-from tests.server.versions import OPEN_STANDBYS
+from testkit.authority import Authority
+from testkit.local.cluster.ceremony import OPERATORS, Ceremony
+from testkit.local.interrupt import interrupted
+from testkit.local.plugins import Result, run_plugin
+from testkit.local.servers import Cluster, Server
+from testkit.messages import Mentions
+from testkit.paths import ROOT
+from testkit.pgp_homes import PgpHome
+from testkit.server_versions import OPEN_STANDBYS
 
 pytestmark = pytest.mark.long
 
@@ -615,10 +616,8 @@ def test_playbook_submits_shares_without_printing_them(turns: Turns, tmp_path: P
     def play(**environment: str) -> str:
         command = ["unshare", "--user", "--map-root-user", "--mount", "sh", "-c", mount, str(turns.active.socket)]
         command += [str(Path(sys.executable).with_name("ansible-playbook")), "-vvv", "-i", str(inventory), str(playbook)]
-        settings = {"ANSIBLE_CONFIG": str(REPOSITORY / "ansible.cfg"), "ANSIBLE_NOCOLOR": "1", **environment}
-        result = subprocess.run(
-            command, env=os.environ | settings, capture_output=True, text=True, check=False, cwd=REPOSITORY
-        )
+        settings = {"ANSIBLE_CONFIG": str(ROOT / "ansible.cfg"), "ANSIBLE_NOCOLOR": "1", **environment}
+        result = subprocess.run(command, env=os.environ | settings, capture_output=True, text=True, check=False, cwd=ROOT)
         return result.stdout + result.stderr
 
     assert "No secret was sent" in " ".join(play(ANSIBLE_KEEP_REMOTE_FILES="1").split())

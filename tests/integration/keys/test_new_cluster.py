@@ -5,8 +5,8 @@ import json
 import pytest
 
 from ansible_collections.egi.secrets.plugins.plugin_utils.keys import bundle as bundles
-from tests.integration.programs.test_backup_on_request import run
-from tests.unit.plugin_utils.keys.test_bundle import make
+from testkit.local.playbooks.mock_backups import play_with_mock_backups
+from testkit.unit.bundles import make_bundle
 
 pytestmark = pytest.mark.long
 
@@ -29,11 +29,11 @@ def test_two_operators_need_a_chosen_threshold_for_a_new_cluster(tmp_path, autho
         "vault_cluster_root_token_operator": names[0],
     } | ({"vault_cluster_threshold": 2} if case == "chosen" else {})
     if case == "existing":
-        bundles.write(tmp_path / "state/bundle.json", make("a").render())
+        bundles.write(tmp_path / "state/bundle.json", make_bundle("a").render())
     task = {"import_role": {"name": "egi.secrets.vault_cluster", "tasks_from": "preflight"}}
     task["vars"] = {"__vault_cluster_offline": case == "offline"}
     (tmp_path / "play.json").write_text(json.dumps([{"hosts": "vault", "gather_facts": False, "tasks": [task]}]))
 
-    code, output = run(tmp_path, {"n1": variables}, tmp_path / "play.json")
+    code, output = play_with_mock_backups(tmp_path, {"n1": variables}, tmp_path / "play.json")
 
     assert (code, REFUSED in output) == ((2, True) if case == "new" else (0, False)), output

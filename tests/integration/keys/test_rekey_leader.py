@@ -10,12 +10,14 @@ from itertools import pairwise
 import pytest
 
 from ansible_collections.egi.secrets.plugins.plugin_utils.cluster import leadership
-from tests.integration.keys.test_rekey import running  # noqa: F401 - a fixture
+from testkit.local.cluster.rekey import running
+
+__all__ = ["running"]  # fixture
 
 pytestmark = pytest.mark.long
 
 
-def test_precheck_asks_for_a_restart_only_if_a_rekey_is_needed_and_no_node_is_safe(running):  # noqa: F811
+def test_precheck_asks_for_a_restart_only_if_a_rekey_is_needed_and_no_node_is_safe(running):
     leader = running.leader()
 
     for reason in ({"threshold": 3}, {"anew": True}):
@@ -26,13 +28,13 @@ def test_precheck_asks_for_a_restart_only_if_a_rekey_is_needed_and_no_node_is_sa
     assert running.leader() == leader
 
 
-def test_advice_to_rekey_is_suppressed_during_a_rekey(running):  # noqa: F811
+def test_advice_to_rekey_is_suppressed_during_a_rekey(running):
     assert "operate.rekey" in running.compare(threshold=3).warnings
     assert "operate.rekey" not in running.compare(threshold=3, in_rekey=True).warnings
 
 
 # This test is last, because it leaves n1 stopped.
-def test_the_rekey_suggests_another_node_if_raft_never_elects_the_safe_one(running, monkeypatch):  # noqa: F811
+def test_the_rekey_suggests_another_node_if_raft_never_elects_the_safe_one(running, monkeypatch):
     """n1 simulates a distant site: it is a standby and the first voter, but its log is behind at each step-down."""
     if running.leader() == "n1":
         running.step_down()

@@ -18,14 +18,15 @@ import pytest
 
 from ansible_collections.egi.secrets.plugins.plugin_utils.api.transport import Transport
 from ansible_collections.egi.secrets.plugins.plugin_utils.keys import unseal_attempt, unseal_waits
-from tests.authority import Authority
-from tests.integration.ceremony import Ceremony
-from tests.integration.keys.test_ceremony import wait_for_challenge
-from tests.integration.keys.test_rekey import STEPS, Rekey
-from tests.integration.plugins import REPOSITORY, Result
-from tests.integration.servers import LOOPBACK, Cluster, Server, wait_for
-from tests.pgp_homes import PgpHome
-from tests.tls_services import serving
+from testkit.authority import Authority
+from testkit.local.cluster.ceremony import Ceremony, wait_for_challenge
+from testkit.local.cluster.rekey import STEPS, Rekey
+from testkit.local.plugins import Result
+from testkit.local.servers import LOOPBACK, Cluster, Server
+from testkit.paths import ROOT
+from testkit.pgp_homes import PgpHome
+from testkit.tls_services import serving
+from testkit.waiting import wait_for
 
 pytestmark = pytest.mark.long
 
@@ -212,7 +213,7 @@ def test_node_blocked_by_a_wrong_share_is_listed_for_restart(pair: Ceremony, mon
 
 def test_the_systemd_drop_in_creates_its_marker_only_if_raft_data_exists(pair: Ceremony, tmp_path: Path) -> None:
     mark = tmp_path / "started-with-data"
-    template = jinja2.Template((REPOSITORY / "roles/vault_cluster/templates/started-with-data.conf.j2").read_text())
+    template = jinja2.Template((ROOT / "roles/vault_cluster/templates/started-with-data.conf.j2").read_text())
 
     def marks(server: Server) -> bool:
         text = template.render({"__vault_cluster_start_mark": mark, "__vault_cluster_data_dir": server.directory / "raft"})

@@ -6,13 +6,14 @@ import re
 import pytest
 
 from demo.tour import HOW_TO_USE
-from shared.manual import Page, filled_in
-from tests.authority import Authority
-from tests.integration.configured import Configured
-from tests.integration.manual.terminal import PRODUCTION, environment, run
-from tests.integration.plugins import REPOSITORY
-from tests.integration.servers import LOOPBACK, Cluster, wait_for
-from tests.system_programs import need
+from testkit.authority import Authority
+from testkit.local.configured import Configured
+from testkit.local.recipes.shells import PRODUCTION, environment, run
+from testkit.local.servers import LOOPBACK, Cluster
+from testkit.manual import Page, filled_in
+from testkit.paths import ROOT
+from testkit.system_programs import need
+from testkit.waiting import wait_for
 
 CLIENT, ORCHESTRATORS = Page("docs/client.md"), Page("docs/orchestrators.md")
 REDIRECTED, WRONG_CERTIFICATE = 47, 60  # curl's exit codes
@@ -27,7 +28,7 @@ def service(tmp_path_factory):
     directory = tmp_path_factory.mktemp("curl")
     cluster = Cluster(directory, ["active", "standby"], Authority(directory), patience=5)
     try:
-        service = Configured.start(cluster, REPOSITORY / "files/policies")
+        service = Configured.start(cluster, ROOT / "files/policies")
         service.run().succeeded()
         service.unseal(cluster["standby"])
         yield service

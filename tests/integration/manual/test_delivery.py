@@ -4,26 +4,28 @@ import sys
 
 import pytest
 
-from shared.manual import Page, typed
-from tests.integration.manual.terminal import environment, output_of, run
-from tests.integration.plugins import REPOSITORY
-from tests.integration.test_delivery import ADA, PASSWORD, Vm, orchestrator_login, service  # noqa: F401 - a fixture
-from tests.system_programs import need
+from testkit.local.delivery import ADA, PASSWORD, Vm, orchestrator_login, service
+from testkit.local.recipes.shells import environment, output_of, run
+from testkit.manual import Page, typed
+from testkit.paths import ROOT
+from testkit.system_programs import need
+
+__all__ = ["service"]  # fixture
 
 SECRET = {"secrets/vos/vo.access.egi.eu/im/db": "secrets/vos/vo.one/im/app"}
 CREATE = typed(Page("docs/orchestrators.md").block("set -a", SECRET | {"/etc/secrets-login": "./secrets-login"}))
 
 
 @pytest.fixture
-def variables(service, tmp_path, each_shell):  # noqa: F811
-    server, program = service.cluster.servers[0], f'exec {sys.executable} {REPOSITORY}/files/delivery/secrets-for-vm "$@"'
+def variables(service, tmp_path, each_shell):
+    server, program = service.cluster.servers[0], f'exec {sys.executable} {ROOT}/files/delivery/secrets-for-vm "$@"'
     address = {"VAULT_ADDR": f"https://localhost:{server.port}", "VAULT_CACERT": str(server.ca_file)}
     return (
         environment(tmp_path, **{"secrets-for-vm": program}) | address | {"SSL_CERT_FILE": str(server.ca_file)} | each_shell
     )
 
 
-def test_an_orchestrator_creates_user_data_and_waits_until_it_is_opened(service, variables, tmp_path, monkeypatch):  # noqa: F811
+def test_an_orchestrator_creates_user_data_and_waits_until_it_is_opened(service, variables, tmp_path, monkeypatch):
     login = orchestrator_login(service, "im")
     (tmp_path / "secrets-login").write_text("".join(f"{name}={value}\n" for name, value in login.items()))
     monkeypatch.setenv("SSL_CERT_FILE", variables["SSL_CERT_FILE"])
@@ -35,14 +37,14 @@ def test_an_orchestrator_creates_user_data_and_waits_until_it_is_opened(service,
     assert output_of(typed(Page("docs/vm-secrets.md").block("--wait")), tmp_path, variables) == "app: opened\n"
 
 
-def test_no_other_login_is_used_if_that_of_the_orchestrator_is_missing(service, variables, tmp_path):  # noqa: F811
+def test_no_other_login_is_used_if_that_of_the_orchestrator_is_missing(service, variables, tmp_path):
     result = run(CREATE, tmp_path, variables | {"VAULT_TOKEN": service.root})
 
     assert (result.returncode != 0, (tmp_path / "user-data").exists()) == (True, False)
 
 
 @pytest.mark.long
-def test_terraform_reads_a_secret_with_a_users_token(service, variables, tmp_path):  # noqa: F811
+def test_terraform_reads_a_secret_with_a_users_token(service, variables, tmp_path):
     """With dev_overrides, OpenTofu uses the installed provider, and contacts no registry."""
     provider = next(need("tofu").parents[1].rglob("terraform-provider-vault_v*"))
     (tmp_path / ".tofurc").write_text(

@@ -6,20 +6,20 @@ import pytest
 import yaml
 from ansible.template import trust_as_template
 
-from shared.manual import Page
-from shared.matrix import read_matrix
-from tests.integration.checkin import CLIENT
-from tests.integration.configured import OPERATOR
-from tests.integration.manual.terminal import environment, run
-from tests.integration.plugins import REPOSITORY
-from tests.integration.reconcile.test_review import JOB, as_job, declared
-from tests.integration.test_access import CAPABILITY_LETTERS, MATRIX, running
-from tests.system_programs import need
+from testkit.access_matrix import read_matrix
+from testkit.local.configured import OPERATOR
+from testkit.local.personas import CAPABILITY_LETTERS, MATRIX, running
+from testkit.local.recipes.shells import environment, run
+from testkit.local.reconcile.review import JOB, as_job, declared
+from testkit.manual import Page
+from testkit.paths import ROOT
+from testkit.stand_ins.checkin import CLIENT
+from testkit.system_programs import need
 
 pytestmark = pytest.mark.long
 
 PAGE = Page("docs/engines.md")
-ENGINES = read_matrix(REPOSITORY / "files/engines-access-matrix.yml")
+ENGINES = read_matrix(ROOT / "files/engines-access-matrix.yml")
 PRODUCTION = "https://vault.services.fedcloud.eu:8200"
 
 

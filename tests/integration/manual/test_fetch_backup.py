@@ -7,11 +7,11 @@ import sys
 
 import pytest
 
-from shared.manual import Page
-from tests.integration.manual.terminal import ansible_environment, output_of
-from tests.integration.programs.test_backup import service, sites
+from testkit.local.backups import service, sites
+from testkit.local.recipes.shells import ansible_environment, output_of
+from testkit.manual import Page
 
-__all__ = ["service", "sites"]
+__all__ = ["service", "sites"]  # fixtures
 
 pytestmark = pytest.mark.long
 

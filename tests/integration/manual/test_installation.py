@@ -7,17 +7,17 @@ import socket
 import pytest
 import yaml
 
-from shared.manual import Page, filled_in
-from tests.clones import git
-from tests.integration.manual.terminal import output_of, run
-from tests.integration.plugins import REPOSITORY
-from tests.integration.reconcile.test_pull_request import Repository
-from tests.messages import Mentions
+from testkit.clones import git
+from testkit.local.checkouts import Repository
+from testkit.local.recipes.shells import output_of, run
+from testkit.manual import Page, filled_in
+from testkit.messages import Mentions
+from testkit.paths import ROOT
 
 pytestmark = pytest.mark.long
 
 README, PLAYBOOKS, UPGRADING = Page("README.md"), Page("docs/playbooks.md"), Page("docs/upgrading.md")
-GALAXY_YML = yaml.safe_load((REPOSITORY / "galaxy.yml").read_text())
+GALAXY_YML = yaml.safe_load((ROOT / "galaxy.yml").read_text())
 OLD_COMMIT, OLD_VERSION = "c72d7fc6", "2.0.0"  # the last release that runs with Python 3.11
 GET_PYTHON = PLAYBOOKS.block("micromamba create")
 VALIDATE = "ansible-playbook -i inventory egi.secrets.operate.validate_inventory"
@@ -27,9 +27,9 @@ VALIDATE = "ansible-playbook -i inventory egi.secrets.operate.validate_inventory
 def without_galaxy(tmp_path):
     """Return a function that adapts a recipe as playbooks.md says. It installs from a repository with both releases."""
     origin = tmp_path / "origin.git"
-    git(tmp_path, "clone", "--quiet", "--bare", "--shared", "--no-tags", REPOSITORY, origin)
+    git(tmp_path, "clone", "--quiet", "--bare", "--shared", "--no-tags", ROOT, origin)
     git(origin, "tag", f"v{OLD_VERSION}", OLD_COMMIT)
-    git(origin, "tag", "--force", f"v{GALAXY_YML['version']}", git(REPOSITORY, "rev-parse", "HEAD"))
+    git(origin, "tag", "--force", f"v{GALAXY_YML['version']}", git(ROOT, "rev-parse", "HEAD"))
     values = {"<URL of this repository>": origin.as_uri(), "collection install": "collection install --no-deps"}
     return lambda recipe: filled_in(recipe, values) + PLAYBOOKS.section("Install without Ansible Galaxy").block()
 
@@ -97,7 +97,7 @@ def test_a_new_operator_installs_the_collection_and_uses_it_in_a_new_terminal(
 
 
 def test_an_operator_upgrades_from_a_release_with_an_older_python(home, variables, without_galaxy, service, authority):
-    old_readme = Page("README.md", git(REPOSITORY, "show", f"{OLD_COMMIT}:README.md"))
+    old_readme = Page("README.md", git(ROOT, "show", f"{OLD_COMMIT}:README.md"))
     old_python = GET_PYTHON.replace("3.15", "3.11")
     old_recipe = next(block for block in old_readme.blocks() if "-m venv" in block)
     installed = output_of(f"{old_python}{without_galaxy(old_recipe)}python --version", home, variables)

@@ -8,12 +8,12 @@ from ansible.parsing.dataloader import DataLoader
 from ansible.template import trust_as_template
 
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import known_variables
-from shared.manual import Page
-from tests.integration.checkin import CLIENT
-from tests.integration.configured import OPERATOR
-from tests.integration.reconcile.test_review import declared
-from tests.integration.test_access import running
-from tests.inventories import Inventory
+from testkit.inventories import Inventory
+from testkit.local.configured import OPERATOR
+from testkit.local.personas import running
+from testkit.local.reconcile.review import declared
+from testkit.manual import Page
+from testkit.stand_ins.checkin import CLIENT
 
 ACME, DNS, MONITORING = Page("docs/acme.md"), Page("docs/dns.md"), Page("docs/monitoring.md")
 MIGRATION, PROMETHEUS, TEAMS = Page("docs/migration.md"), Page("docs/prometheus.md"), Page("docs/teams.md")

@@ -3,12 +3,12 @@
 import pytest
 
 from ansible_collections.egi.secrets.plugins.plugin_utils.api import accessors
-from shared.manual import Page
-from tests.authority import Authority
-from tests.integration.configured import OPERATOR, Configured
-from tests.integration.manual.terminal import PRODUCTION, environment, run, terminal
-from tests.integration.plugins import REPOSITORY
-from tests.integration.servers import Cluster
+from testkit.authority import Authority
+from testkit.local.configured import OPERATOR, Configured
+from testkit.local.recipes.shells import PRODUCTION, environment, run, terminal
+from testkit.local.servers import Cluster
+from testkit.manual import Page
+from testkit.paths import ROOT
 
 PAGE = Page("docs/runbooks/job-login.md")
 CREDENTIALS = PAGE.section("Create the credentials").block()
@@ -21,7 +21,7 @@ def service(tmp_path_factory):
     cluster = Cluster(directory, ["one"], authority)
     authority.issue(cluster.servers[0].fqdn, "localhost")
     try:
-        service = Configured.start(cluster, REPOSITORY / "files/policies")
+        service = Configured.start(cluster, ROOT / "files/policies")
         service.run().succeeded()
         service.client().write("auth/approle/role/im", {"token_ttl": "10m"})
         yield service

@@ -7,16 +7,16 @@ from pathlib import Path
 import pytest
 import yaml
 
-from shared.manual import Page, filled_in
-from tests.integration.manual.terminal import environment, output_of, run
-from tests.integration.manual.test_without_ansible import (
+from testkit.local.recipes.shells import environment, output_of, run
+from testkit.local.recipes.without_ansible import (
     SECRET,
     audit_block,
     keyrings,
+    opened,
     read_secret,
     start_with_audit_devices,
 )
-from tests.integration.manual.without_ansible import opened
+from testkit.manual import Page, filled_in
 
 DAMAGED, SETTINGS = Page("docs/runbooks/damaged-node.md"), Page("docs/runbooks/change-setting.md")
 MOVE_ASIDE = DAMAGED.block("The data is in")

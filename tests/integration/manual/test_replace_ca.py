@@ -13,17 +13,17 @@ from ansible_collections.egi.secrets.plugins.module_utils.health.mutes import re
 from ansible_collections.egi.secrets.plugins.module_utils.node_api.api import Api
 from ansible_collections.egi.secrets.plugins.module_utils.programs.heartbeat import main as heartbeat
 from ansible_collections.egi.secrets.plugins.module_utils.programs.node_check.main import metrics
-from shared.heartbeats import receiving
-from shared.manual import Page
-from tests.integration.checkin import CLIENT
-from tests.integration.configured import OPERATOR
-from tests.integration.manual.own_cas import OLD_RULE, apply, mount, operators_shell, run_config
-from tests.integration.manual.terminal import PRODUCTION, environment, run
-from tests.integration.programs.test_users_path import started
-from tests.integration.servers import wait_for
-from tests.system_programs import need
-from tests.unit.module_utils.health import service as simulated
-from tests.unit.module_utils.health.service import LAST, NODES
+from testkit.local.configured import OPERATOR
+from testkit.local.recipes.own_cas import OLD_RULE, apply, mount, operators_shell, run_config
+from testkit.local.recipes.shells import PRODUCTION, environment, run
+from testkit.local.users_path import started
+from testkit.manual import Page
+from testkit.stand_ins.checkin import CLIENT
+from testkit.stand_ins.heartbeats import receiving
+from testkit.system_programs import need
+from testkit.unit import simulated_nodes as simulated
+from testkit.unit.simulated_nodes import LAST, NODES
+from testkit.waiting import wait_for
 
 pytestmark = pytest.mark.long
 

@@ -8,12 +8,12 @@ from cryptography import x509
 from cryptography.hazmat.primitives import serialization
 from cryptography.hazmat.primitives.asymmetric import ed25519
 
-from shared.manual import Page
-from tests.integration.manual.own_cas import apply, operators_shell
-from tests.integration.manual.terminal import PRODUCTION
-from tests.integration.programs.test_users_path import started
-from tests.integration.servers import wait_for
-from tests.system_programs import need
+from testkit.local.recipes.own_cas import apply, operators_shell
+from testkit.local.recipes.shells import PRODUCTION
+from testkit.local.users_path import started
+from testkit.manual import Page
+from testkit.system_programs import need
+from testkit.waiting import wait_for
 
 pytestmark = pytest.mark.long
 

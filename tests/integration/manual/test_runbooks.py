@@ -6,16 +6,16 @@ import shlex
 import pytest
 
 from ansible_collections.egi.secrets.plugins.module_utils.errors import RefusedError
-from shared.manual import Page
-from tests.integration import secrets
-from tests.integration.configured import OPERATOR
-from tests.integration.fedcloud_client.user import COMMAND, User
-from tests.integration.manual.terminal import PRODUCTION, ansible_environment, environment, output_of, run
-from tests.integration.plugins import REPOSITORY
-from tests.integration.programs.test_users_path import started
-from tests.integration.servers import free_ports, server_binary
-from tests.integration.test_access import READER
-from tests.system_programs import need
+from testkit.local import unusual_secrets
+from testkit.local.configured import OPERATOR
+from testkit.local.fedcloud.user import COMMAND, User
+from testkit.local.personas import READER
+from testkit.local.recipes.shells import PRODUCTION, ansible_environment, environment, output_of, run
+from testkit.local.servers import free_ports, server_binary
+from testkit.local.users_path import started
+from testkit.manual import Page
+from testkit.paths import ROOT
+from testkit.system_programs import need
 
 pytestmark = pytest.mark.long
 
@@ -66,11 +66,11 @@ def copy_commands(address, old, new):
 
 def test_an_operator_copies_a_secret_exactly_and_does_not_see_it(node, tmp_path, address, as_root):
     body = json.dumps(VALUES).replace("0.5", "0.12345678901234567890, 1.10").encode()
-    stored = secrets.write(node.service.server, "secrets/users/old@egi.eu/app/db", body)
+    stored = unusual_secrets.write(node.service.server, "secrets/users/old@egi.eu/app/db", body)
 
     output = output_of(copy_commands(address, "old@egi.eu", "new@egi.eu"), tmp_path, as_root)
 
-    assert secrets.read(node.service.server, "secrets/users/new@egi.eu/app/db") == stored
+    assert unusual_secrets.read(node.service.server, "secrets/users/new@egi.eu/app/db") == stored
     assert "5432" not in output
 
 
@@ -88,7 +88,7 @@ def test_the_deletion_of_a_mount_is_found_and_the_new_mount_is_accepted(node, tm
     (tmp_path / "variables").write_text(json.dumps(service.variables | nowhere | logs))
     here = {"vault-iisas": {"ansible_connection": "local", "ansible_become": False}}
     (tmp_path / "here.yml").write_text(json.dumps({"vault": {"hosts": here}}))
-    lab = {"-i inventory": f"-i {REPOSITORY}/inventories/lab -i here.yml -e @variables"}
+    lab = {"-i inventory": f"-i {ROOT}/inventories/lab -i here.yml -e @variables"}
     variables = ansible_environment(tmp_path) | {"OIDC_ACCESS_TOKEN": service.checkin.token(OPERATOR)}
     node.root.delete("sys/mounts/secrets")
 

@@ -6,13 +6,12 @@ import subprocess
 import pytest
 import yaml
 
-from shared.manual import Page
-from tests.clones import commit, git
-from tests.integration.cluster.test_checkouts import NO_HOSTS
-from tests.integration.plugins import REPOSITORY
-from tests.integration.reconcile.test_pull_request import Repository
-from tests.messages import Mentions
-from tests.system_programs import need
+from testkit.clones import commit, git
+from testkit.local.checkouts import NO_HOSTS, Repository
+from testkit.manual import Page
+from testkit.messages import Mentions
+from testkit.paths import ROOT
+from testkit.system_programs import need
 
 pytestmark = pytest.mark.long
 
@@ -63,12 +62,12 @@ def test_the_check_for_committed_keys_defers_its_failure_to_the_final_report(rep
     """Runs only the tasks of that check and the last play of site.yml, because the plays between them need hosts."""
     git(repository.folder, "add", "--force", KEY)
     commit(repository.folder)
-    plays = yaml.safe_load((REPOSITORY / "playbooks/deploy/check.yml").read_text())
+    plays = yaml.safe_load((ROOT / "playbooks/deploy/check.yml").read_text())
     steps = [task for play in plays for task in play["tasks"] if "__committed_keys" in str(task)]
-    end = yaml.safe_load((REPOSITORY / "playbooks/site.yml").read_text())[-1]
+    end = yaml.safe_load((ROOT / "playbooks/site.yml").read_text())[-1]
     own = [{"hosts": "vault", "gather_facts": False, "tasks": [*steps, {"egi.secrets.show": {"msg": "Deployed."}}]}, end]
     (repository.folder.parent / "play.yml").write_text(yaml.safe_dump(own))
 
-    output = repository.run("ansible-playbook ../play.yml", 2, ANSIBLE_ROLES_PATH=str(REPOSITORY / "roles"))
+    output = repository.run("ansible-playbook ../play.yml", 2, ANSIBLE_ROLES_PATH=str(ROOT / "roles"))
 
     assert output.partition("Deployed.")[2] == COMMITTED

@@ -8,38 +8,32 @@ from contextlib import ExitStack, contextmanager, suppress
 from dataclasses import dataclass
 from functools import partial
 from pathlib import Path
-from socketserver import BaseRequestHandler, UnixDatagramServer
 
 import pytest
-from ansible.template import trust_as_template
 
 from ansible_collections.egi.secrets.plugins.module_utils.errors import RefusedError
 from ansible_collections.egi.secrets.plugins.module_utils.programs.backup import package
 from ansible_collections.egi.secrets.plugins.plugin_utils.api.transport import Secret
-from tests.authority import Authority
-from tests.integration.ceremony import OPERATORS, Ceremony
-from tests.integration.keys.test_rekey import Rekey
-from tests.integration.manual.terminal import environment, terminal
-from tests.integration.manual.without_ansible import PAGE, SUDO, Operators, isolate, opened
-from tests.integration.plugins import REPOSITORY
-from tests.integration.servers import LOOPBACK, Cluster, server_binary
-from tests.inventories import Inventory
-from tests.pgp_homes import PgpHome
-from tests.system_programs import need, need_user_namespaces
-from tests.tls_services import serving
+from testkit.local.cluster.ceremony import OPERATORS, Ceremony
+from testkit.local.cluster.rekey import Rekey
+from testkit.local.recipes.shells import environment, terminal
+from testkit.local.recipes.without_ansible import (
+    PAGE,
+    SECRET,
+    SUDO,
+    Operators,
+    isolate,
+    keyrings,
+    opened,
+    read_secret,
+    start_with_audit_devices,
+)
+from testkit.local.servers import LOOPBACK
+from testkit.paths import ROOT
+from testkit.pgp_homes import PgpHome
+from testkit.system_programs import need
 
 pytestmark = pytest.mark.long
-
-SUBJECT = "ada@egi.eu"
-SECRET = f"secrets/users/{SUBJECT}/app/db"
-# Gives a server its own /var/log and /dev/log, so that it can use production's audit devices. Arguments: directory, binary.
-WITH_OWN_LOGS = """#!/bin/sh
-exec unshare --user --map-root-user --mount sh -ec '
-  mount -t tmpfs tmpfs /var/log
-  mount --bind /dev/null {0}/dev/null
-  mount --rbind {0}/dev /dev
-  exec {1} "$@"' - "$@"
-"""
 
 
 @dataclass
@@ -48,44 +42,6 @@ class Live:
 
     ceremony: Ceremony
     backups: dict[str, Path]
-
-
-def start_with_audit_devices(directory, people, undo, product, names):
-    """Return a cluster with production's audit devices, and with rate limits, which refuse requests on the Unix socket."""
-    need_user_namespaces()
-    role = Inventory("lab", vault_product=product).templar("vault-iisas", "vault_server")
-    devices = role.template(trust_as_template("{{ vault_server_audit_devices }}"))
-    (directory / "dev").mkdir()
-    (directory / "dev/null").touch()
-    undo.enter_context(serving(UnixDatagramServer(str(directory / "dev/log"), BaseRequestHandler)))
-    (directory / "server").write_text(
-        WITH_OWN_LOGS.format(directory, need("vault") if product == "vault" else server_binary())
-    )
-    (directory / "server").chmod(0o755)
-    authority = Authority(directory)
-    cluster = Cluster(directory, names, authority, patience=3)
-    undo.callback(cluster.stop)
-    for server in cluster.servers:
-        server.binary = directory / "server"
-        authority.issue(server.fqdn, "localhost")
-        with (server.directory / "server.hcl").open("a") as file:
-            file.write("disable_mlock = true\n" if product == "vault" else "".join(map(audit_block, devices)))
-    cluster.start()
-    ceremony = Ceremony(cluster, people, directory / "controller")
-    ceremony.stand_up()
-    root = ceremony.client(cluster.servers[0])
-    for device in devices if product == "vault" else ():
-        root.write(f"sys/audit/{device['name']}", device)
-    assert sorted(root.read("sys/audit")) == ["file/", "syslog/"]
-    root.write("sys/mounts/secrets", {"type": "kv"})
-    for name, path in (("secrets", "secrets/"), ("tokens", "auth/token/")):
-        root.write(f"sys/quotas/rate-limit/{name}", {"path": path, "rate": 200})
-    return ceremony
-
-
-def audit_block(device):
-    options = "".join(f'{key} = "{value}"\n' for key, value in device["options"].items())
-    return f'audit "{device["type"]}" "{device["name"]}" {{\noptions {{\n{options}}}\n}}\n'
 
 
 def back_up(ceremony, password):
@@ -111,15 +67,6 @@ def live(tmp_path_factory, people):
         rekey.run("alice", "bob", threshold=3)
         assert ceremony.bundle["threshold"] == 3
         yield Live(ceremony, {"before-rekey": before, "after-rekey": back_up(ceremony, "after-rekey")})
-
-
-def keyrings(people, *names):
-    return {name: people[name] for name in names}
-
-
-def read_secret(operators):
-    output = operators.paste(PAGE.block("kv get", {"<subject>": SUBJECT}))
-    return json.loads(output[output.index("{") :])["data"]
 
 
 def processes_in(directory):
@@ -162,7 +109,7 @@ def test_a_backup_of_hashicorp_vault_is_opened(people, tmp_path, tmp_path_factor
 
 
 def test_a_backup_of_an_earlier_release_is_opened(tmp_path, request):
-    samples, homes = REPOSITORY / "tests/samples/fc409a7", {name: PgpHome.create() for name in OPERATORS}
+    samples, homes = ROOT / "tests/samples/fc409a7", {name: PgpHome.create() for name in OPERATORS}
     for name, home in homes.items():
         request.addfinalizer(home.destroy)
         home.gpg("--import", str(samples / f"keys/{name}.asc"))

@@ -6,10 +6,10 @@ import tarfile
 
 import pytest
 
-from shared.manual import Page
-from tests.integration.manual.terminal import environment, run, terminal
-from tests.integration.manual.without_ansible import SUDO, isolate
-from tests.system_programs import need
+from testkit.local.recipes.shells import environment, run, terminal
+from testkit.local.recipes.without_ansible import SUDO, isolate
+from testkit.manual import Page
+from testkit.system_programs import need
 
 PAGE = Page("docs/runbooks/without-ansible.md")
 

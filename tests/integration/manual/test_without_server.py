@@ -10,12 +10,12 @@ from textwrap import indent
 import pytest
 import yaml
 
-from shared.manual import Page
-from tests.clones import commit, git
-from tests.integration.manual.terminal import ansible_environment, environment, output_of, run
-from tests.integration.plugins import REPOSITORY
-from tests.pgp_homes import PgpHome
-from tests.system_programs import need
+from testkit.clones import commit, git
+from testkit.local.recipes.shells import ansible_environment, environment, output_of, run
+from testkit.manual import Page
+from testkit.paths import ROOT
+from testkit.pgp_homes import PgpHome
+from testkit.system_programs import need
 
 README = Page("README.md")
 STATUS = Page("docs/runbooks/show-status.md").block("output=json")
@@ -110,7 +110,7 @@ def test_operators_compare_their_commit_and_their_release(tmp_path):
     output = output_of(Page("docs/key-ceremony.md").block("git rev-parse"), tmp_path, ansible_environment(tmp_path))
 
     assert re.match("[0-9a-f]{40}\n", output)
-    assert yaml.safe_load((REPOSITORY / "galaxy.yml").read_text())["version"] in output
+    assert yaml.safe_load((ROOT / "galaxy.yml").read_text())["version"] in output
 
 
 def test_prometheus_accepts_the_scrape_jobs(tmp_path):
@@ -119,7 +119,7 @@ def test_prometheus_accepts_the_scrape_jobs(tmp_path):
 
     assert "SUCCESS" in output_of(f"{need('promtool')} check config prometheus.yml", tmp_path, environment(tmp_path))
     jobs = {job["job_name"] for job in yaml.safe_load((tmp_path / "prometheus.yml").read_text())["scrape_configs"]}
-    rules = (REPOSITORY / "files/alerts/secrets.yml").read_text()
+    rules = (ROOT / "files/alerts/secrets.yml").read_text()
     assert len(jobs) == 3
     assert [job for job in jobs if not re.search(f'["|]{job}["|]', rules)] == []
 
@@ -137,7 +137,7 @@ def test_the_faults_of_the_failover_page_are_simulated(tmp_path):
     page = Page("docs/failover.md")
     (tmp_path / "faults.json").write_text(page.block('"what": "link"'))
     module = "ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.main"
-    program = f'PYTHONPATH={REPOSITORY}/collections exec {sys.executable} -m {module} "$@"'
+    program = f'PYTHONPATH={ROOT}/collections exec {sys.executable} -m {module} "$@"'
     variables = environment(tmp_path, sudo='exec "$@"', **{"endpoint-failover": program})
 
     output_of(page.block("simulate --seed"), tmp_path, variables)
@@ -167,7 +167,7 @@ def test_a_repository_is_created_only_in_the_copy_of_the_example(tmp_path):
     assert run(recipe, tmp_path, environment(tmp_path)).returncode != 0
     assert not list(tmp_path.rglob(".git"))
 
-    shutil.copytree(REPOSITORY / "example", tmp_path / ".ansible/collections/ansible_collections/egi/secrets/example")
+    shutil.copytree(ROOT / "example", tmp_path / ".ansible/collections/ansible_collections/egi/secrets/example")
     assert run(recipe, tmp_path, environment(tmp_path)).returncode == 0
     assert list(tmp_path.rglob(".git")) == [tmp_path / "my-secrets/.git"]
     assert (tmp_path / "my-secrets/inventory/hosts.yml").exists()

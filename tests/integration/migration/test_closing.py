@@ -7,11 +7,12 @@ import pytest
 from ansible_collections.egi.secrets.plugins.module_utils.errors import MigrationError, RefusedError, SecretsError
 from ansible_collections.egi.secrets.plugins.module_utils.programs.migration import uses
 from ansible_collections.egi.secrets.plugins.plugin_utils.migration import closing, old_access, records
-from tests import failing_reads
-from tests.integration.configured import Configured, declared
-from tests.integration.plugins import REPOSITORY, run_plugin
-from tests.integration.saved_objects import SavedObjects
-from tests.integration.servers import Cluster
+from testkit import failing_reads
+from testkit.local.configured import Configured, declared
+from testkit.local.plugins import run_plugin
+from testkit.local.saved_objects import SavedObjects
+from testkit.local.servers import Cluster
+from testkit.paths import ROOT
 
 ADA = "ada@egi.eu"
 SECRET = f"secrets/users/{ADA}/x"
@@ -37,7 +38,7 @@ def service(tmp_path_factory, authority):
     """A service after its cutover and its first configuration."""
     cluster = Cluster(tmp_path_factory.mktemp("closing"), ["n1"], authority)
     try:
-        service = Configured.start(cluster, REPOSITORY / "files/policies")
+        service = Configured.start(cluster, ROOT / "files/policies")
         root = service.client()
         for method in ("jwt", "approle"):
             root.write(f"sys/auth/{method}", {"type": method})

@@ -4,12 +4,14 @@ import json
 
 import pytest
 
-from tests.integration.test_unreachable_hosts import play  # noqa: F401 - a fixture
+from testkit.local.playbooks.unreachable_hosts import play
+
+__all__ = ["play"]  # fixture
 
 pytestmark = pytest.mark.long
 
 
-def test_the_state_of_another_host_does_not_make_raft_data_a_copy(play, tmp_path):  # noqa: F811
+def test_the_state_of_another_host_does_not_make_raft_data_a_copy(play, tmp_path):
     for host in ("two", "three"):
         (tmp_path / host / "raft").mkdir(parents=True)
         (tmp_path / host / "raft/raft.db").touch()

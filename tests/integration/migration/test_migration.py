@@ -12,12 +12,13 @@ from ansible_collections.egi.secrets.plugins.module_utils.programs.migration.hol
 from ansible_collections.egi.secrets.plugins.module_utils.snapshots import snapshots
 from ansible_collections.egi.secrets.plugins.plugin_utils.migration import closing, old_access, old_service, records, survey
 from ansible_collections.egi.secrets.plugins.plugin_utils.migration.target import Target
-from shared.old_vault import ENTITLEMENT, VO
-from tests.integration.ceremony import Ceremony
-from tests.integration.configured import ISSUER, Provider, declared
-from tests.integration.migration.conftest import POLICIES, client, moved, old_server, opened, running
-from tests.integration.plugins import run_plugin
-from tests.integration.servers import free_ports, server_binary, wait_for
+from testkit.local.cluster.ceremony import Ceremony
+from testkit.local.configured import ISSUER, Provider, declared
+from testkit.local.migration import POLICIES, client, is_forbidden, moved, old_server, opened, running
+from testkit.local.plugins import run_plugin
+from testkit.local.servers import free_ports, server_binary
+from testkit.stand_ins.old_vault import ENTITLEMENT, VO
+from testkit.waiting import wait_for
 
 pytestmark = pytest.mark.long
 
@@ -33,12 +34,6 @@ def target_of(old, product=products.OPENBAO):
     options = {"declared": declaration(old), "policy_dir": str(POLICIES), "ca_file": "none"}
     objects = run_plugin("configure", validate_only=True, **options)["objects"]
     return Target(product, "2.7.2", objects, ["*@egi.eu"], ["cli"], ISSUER)
-
-
-def refused(server, method, path, body=None):
-    with pytest.raises(RefusedError) as error:
-        server.request(method, path, body)
-    return error.value.status == 403
 
 
 @pytest.fixture(scope="module")
@@ -62,7 +57,7 @@ def test_the_survey_changes_nothing_and_needs_no_permission_to_read_a_secret(old
     with old_service.logged_in(old.apis, old.tokens["reader"]) as server:
         report = " ".join(survey.report(old_service.survey(server, content=True), target_of(old)).split())
         assert records.compare(server, snapshot).changes == ""
-        assert refused(server, "GET", f"secrets/vos/{VO}/shared")
+        assert is_forbidden(server, "GET", f"secrets/vos/{VO}/shared")
 
     for expected in (
         "Seal: shamir, 3 of 5 keys",
@@ -145,7 +140,7 @@ def test_all_secrets_are_migrated_and_verification_detects_a_missing_one(old, ne
 
 def test_old_root_tokens_are_revoked_but_not_their_children(old, new):
     for name in ("root", "second root"):
-        assert refused(client(new.cluster, old.tokens[name]), "GET", "auth/token/lookup-self")
+        assert is_forbidden(client(new.cluster, old.tokens[name]), "GET", "auth/token/lookup-self")
     assert client(new.cluster, old.tokens["job"]).read("team/data/dns")
     accessors = new.root.names("auth/token/accessors")
     policies = [
@@ -191,7 +186,7 @@ def test_old_access_works_after_the_first_configuration_until_it_is_closed(old, 
     for _ in range(2):  # as after an interruption
         assert closing.close(new.service.log_in("configurator"), record).failures == []
 
-    assert all(refused(each, "GET", "auth/token/lookup-self") for each in (ada, locker, job))
+    assert all(is_forbidden(each, "GET", "auth/token/lookup-self") for each in (ada, locker, job))
     assert old_access.read(operator) == old_access.Record()
     assert new.service.run(declaration(old), check_mode=True)["foreign"] == ["mount:team"]
     assert new.root.names("auth/token/roles") == []

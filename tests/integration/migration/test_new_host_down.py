@@ -5,13 +5,15 @@ import socket
 
 import pytest
 
-from tests.integration.test_unreachable_hosts import play  # noqa: F401 - a fixture
+from testkit.local.playbooks.unreachable_hosts import play
+
+__all__ = ["play"]  # fixture
 
 pytestmark = pytest.mark.long
 
 
 @pytest.fixture
-def roll_back(play, tmp_path):  # noqa: F811
+def roll_back(play, tmp_path):
     """Runs the playbook in check mode, so that it cannot change this machine. Returns the output of its last task."""
 
     def run(**variables):

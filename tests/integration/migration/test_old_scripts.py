@@ -8,7 +8,7 @@ from pathlib import Path
 
 import pytest
 
-from tests.integration.plugins import REPOSITORY
+from testkit.paths import ROOT
 
 pytestmark = pytest.mark.long
 
@@ -28,7 +28,7 @@ def test_search_finds_a_script_among_binary_files_and_fails_on_an_unreadable_pat
 
     output = subprocess.run(
         [*limited, Path(sys.executable).with_name("ansible-playbook"), "-i", tmp_path / "hosts.yml", tmp_path / "play.yml"],
-        cwd=REPOSITORY, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, check=False,
+        cwd=ROOT, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, check=False,
     ).stdout  # fmt: skip
 
     assert "vault.d/check on script has a host secret" in output, output

@@ -10,21 +10,19 @@ from types import SimpleNamespace
 
 import pytest
 import yaml
-from ansible.template import trust_as_template
 
 from ansible_collections.egi.secrets.plugins.module_utils import products
 from ansible_collections.egi.secrets.plugins.module_utils.errors import RefusedError
 from ansible_collections.egi.secrets.plugins.module_utils.programs.migration import uses
 from ansible_collections.egi.secrets.plugins.plugin_utils.migration import closing, old_access, old_service, survey
 from ansible_collections.egi.secrets.plugins.plugin_utils.migration.target import Target
-from shared.old_vault import ALL, ENTITLEMENT, VO
-from shared.programs import WORKING, Programs
-from tests.integration.checkin import CLIENT, PORTAL, SERVICE_SUBJECT, WEB_CLIENT, checkin
-from tests.integration.configured import OPERATOR
-from tests.integration.migration.conftest import POLICIES, client, moved, old_server, opened
-from tests.integration.plugins import run_plugin
-from tests.integration.servers import LOOPBACK, free_ports
-from tests.inventories import Inventory
+from testkit.local.configured import OPERATOR
+from testkit.local.migration import POLICIES, client, declaration, moved, old_server, opened
+from testkit.local.plugins import run_plugin
+from testkit.local.servers import LOOPBACK, free_ports
+from testkit.stand_ins.checkin import CLIENT, PORTAL, SERVICE_SUBJECT, WEB_CLIENT, checkin
+from testkit.stand_ins.client_programs import WORKING, Programs
+from testkit.stand_ins.old_vault import ALL, ENTITLEMENT, VO
 
 pytestmark = pytest.mark.long
 ADA = "ada@egi.eu"
@@ -37,23 +35,6 @@ PATHS = {
     "board": "secrets/board/x",
     "public": "secrets/public/x",
 }
-
-
-def declaration(provider, authority, product, **changes):
-    variables = {
-        "vault_product": product.name,
-        "vault_server_declared_audit_devices": [],
-        "vault_config_issuer": provider.issuer,
-        "vault_config_issuer_ca_file": str(authority.ca_file),
-        "vault_config_operators": [{"name": "alice", "subject": OPERATOR}],
-        "vault_config_web_client_secret": "correct horse",
-        "vault_config_portals": [],
-        "vault_config_service_accounts": [],
-        "vault_config_login_rate": 500,
-        "vault_peer_addresses": [LOOPBACK],
-    }
-    role = Inventory("lab", **variables | changes).templar("vault-iisas", "vault_config")
-    return role.template(trust_as_template("{{ __vault_config_declared }}"))
 
 
 def add_awkward_objects(root, login):

@@ -5,10 +5,10 @@ import pytest
 from ansible_collections.egi.secrets.plugins.module_utils.products import OPENBAO
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.operation import Operation
 from ansible_collections.egi.secrets.plugins.plugin_utils.keys import bundle, root_token
-from tests.integration.ceremony import Ceremony
-from tests.integration.configured import Configured, Provider, declared
-from tests.integration.migration.conftest import POLICIES, client, old_server, opened, restored
-from tests.integration.plugins import run_plugin
+from testkit.local.cluster.ceremony import Ceremony
+from testkit.local.configured import Configured, Provider, declared
+from testkit.local.migration import POLICIES, client, old_server, opened, restored
+from testkit.local.plugins import run_plugin
 
 pytestmark = pytest.mark.long
 

@@ -5,8 +5,10 @@ import sys
 
 import pytest
 
-from tests.integration.manual.terminal import environment
-from tests.integration.test_unreachable_hosts import play  # noqa: F401 - a fixture
+from testkit.local.playbooks.unreachable_hosts import play
+from testkit.local.recipes.shells import environment
+
+__all__ = ["play"]  # fixture
 
 pytestmark = pytest.mark.long
 
@@ -20,7 +22,7 @@ CASES = {
 
 
 @pytest.mark.parametrize("case", CASES.values(), ids=CASES)
-def test_a_cutover_needs_a_passed_rehearsal(play, tmp_path, case):  # noqa: F811
+def test_a_cutover_needs_a_passed_rehearsal(play, tmp_path, case):
     record, fence, options, begins = case
     python = f'PATH={tmp_path}/bin:$PATH exec {sys.executable} "$@"'
     environment(tmp_path, python=python, systemctl=f"echo LoadState=loaded; echo ActiveState={fence}")

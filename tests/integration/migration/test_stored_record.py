@@ -6,9 +6,9 @@ import pytest
 
 from ansible_collections.egi.secrets.plugins.module_utils.errors import MigrationError
 from ansible_collections.egi.secrets.plugins.plugin_utils.migration import closing, old_access
-from tests.integration.configured import Configured
-from tests.integration.plugins import REPOSITORY
-from tests.integration.servers import Cluster
+from testkit.local.configured import Configured
+from testkit.local.servers import Cluster
+from testkit.paths import ROOT
 
 OPEN = {"token-role:jobs": [], "policy:user": []}
 RECORDS = {
@@ -24,10 +24,10 @@ RECORDS = {
 
 @pytest.mark.parametrize("commit", ["f086cfe", pytest.param("0694ca5", marks=pytest.mark.long)])
 def test_a_stored_migration_record_is_usable_and_a_newer_format_is_refused(tmp_path, authority, commit):
-    stored = json.loads((REPOSITORY / f"tests/samples/{commit}/operations.json").read_text())
+    stored = json.loads((ROOT / f"tests/samples/{commit}/operations.json").read_text())
     cluster = Cluster(tmp_path, ["n1"], authority)
     try:
-        service = Configured.start(cluster, REPOSITORY / "files/policies")
+        service = Configured.start(cluster, ROOT / "files/policies")
         service.run().succeeded()
         root = service.client()
         root.write("sys/policies/acl/user", {"policy": "# old"})

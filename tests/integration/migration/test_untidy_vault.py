@@ -21,14 +21,14 @@ from ansible_collections.egi.secrets.plugins.plugin_utils.migration import (
     survey,
 )
 from ansible_collections.egi.secrets.plugins.plugin_utils.migration.target import Target
-from shared import old_vault
-from tests.integration.checkin import CLIENT, checkin
-from tests.integration.manual import without_ansible
-from tests.integration.migration.conftest import POLICIES, client, moved, old_server, opened, running
-from tests.integration.migration.test_migration import refused
-from tests.integration.migration.test_old_users import declaration
-from tests.integration.plugins import REPOSITORY, run_plugin
-from tests.integration.servers import LOOPBACK, free_ports, server_binary, wait_for
+from testkit.local.migration import POLICIES, client, declaration, is_forbidden, moved, old_server, opened, running
+from testkit.local.plugins import run_plugin
+from testkit.local.recipes import without_ansible
+from testkit.local.servers import LOOPBACK, free_ports, server_binary
+from testkit.paths import ROOT
+from testkit.stand_ins import old_vault
+from testkit.stand_ins.checkin import CLIENT, checkin
+from testkit.waiting import wait_for
 
 pytestmark = pytest.mark.long
 ADMIN_LOGIN = "auth/userpass/login/admin"
@@ -75,7 +75,7 @@ def apply_to_copy(new, declared):
 
 
 def test_the_survey_reports_each_leftover_with_a_remedy_and_none_stops_the_cutover(untidy):
-    report, blockers = surveyed(untidy, (REPOSITORY / "files/migration-token.hcl").read_text())
+    report, blockers = surveyed(untidy, (ROOT / "files/migration-token.hcl").read_text())
 
     assert blockers == []
     for expected in (
@@ -98,7 +98,7 @@ def test_the_survey_reports_each_leftover_with_a_remedy_and_none_stops_the_cutov
 
 
 def test_with_the_token_policy_of_1_3_0_unreadable_settings_are_not_checked(untidy):
-    policy = subprocess.check_output(["git", "show", "5f40ab7a:files/migration-token.hcl"], cwd=REPOSITORY, text=True)
+    policy = subprocess.check_output(["git", "show", "5f40ab7a:files/migration-token.hcl"], cwd=ROOT, text=True)
 
     report, blockers = surveyed(untidy, policy)
 
@@ -214,9 +214,9 @@ def test_close_old_access_completes_everything_else_if_an_auth_method_cannot_be_
         assert not run_plugin("close_old_access", **operator).succeeded()["changed"]
 
     assert first_lock["messages"] == [], "the access token is not blamed before the operators' roles exist"
-    assert refused(client(new.cluster, "none"), "POST", ADMIN_LOGIN, {"password": untidy.old.tokens["password"]})
+    assert is_forbidden(client(new.cluster, "none"), "POST", ADMIN_LOGIN, {"password": untidy.old.tokens["password"]})
     for name in ("admin", "year"):
-        assert refused(client(new.cluster, untidy.old.tokens[name]), "GET", "auth/token/lookup-self")
+        assert is_forbidden(client(new.cluster, untidy.old.tokens[name]), "GET", "auth/token/lookup-self")
     assert new.root.read("sys/policies/acl/admin") is None
     assert ["auth:ldap" in note for note in status[:-1]] == [True]
     assert (plan["plan"], plan["grants"]) == ([], [])
@@ -238,11 +238,11 @@ def test_a_failure_in_close_old_access_skips_no_later_step(untidy, new, denied):
 
     assert len(outcome.failures) == 4, outcome.failures
     assert outcome.tokens_revoked == (denied == "sys/auth/userpass")
-    assert refused(client(new.cluster, later), "GET", "auth/token/lookup-self")
+    assert is_forbidden(client(new.cluster, later), "GET", "auth/token/lookup-self")
     left = old_access.read(new.root).objects.keys() - {"auth:userpass", "token-role:jobs"}
     assert left == {"auth:ldap", "role:jwt/member", "policy:job"}
     assert len(closing.close(new.root, old_access.read(new.root)).failures) == 1
-    assert refused(client(new.cluster, untidy.old.tokens["year"]), "GET", "auth/token/lookup-self")
+    assert is_forbidden(client(new.cluster, untidy.old.tokens["year"]), "GET", "auth/token/lookup-self")
 
 
 def test_rollback_is_refused_for_a_new_transit_key_and_preserves_it_in_the_saved_data(untidy, new, tmp_path_factory):
@@ -259,7 +259,7 @@ def test_rollback_is_refused_for_a_new_transit_key_and_preserves_it_in_the_saved
     data = node.directory / "raft"
     (node.directory / "unseal-bundle.json").write_text(new.bundle)
     for _ in range(2):  # a repeated rollback finds an empty data directory
-        subprocess.run([REPOSITORY / "roles/migration/files/keep-data", data, node.directory, kept], check=True)
+        subprocess.run([ROOT / "roles/migration/files/keep-data", data, node.directory, kept], check=True)
         shutil.rmtree(data)
         data.mkdir()
     keyrings = {name: new.ceremony.people[name] for name in ("alice", "bob")}

@@ -7,17 +7,15 @@ import gzip
 import hashlib
 import io
 import json
-import os
 import re
 import shutil
 import socket
 import subprocess
-import sys
 import tarfile
 import time
 from collections.abc import Callable, Iterator
 from contextlib import nullcontext
-from dataclasses import dataclass, replace
+from dataclasses import replace
 from datetime import datetime
 from pathlib import Path
 from typing import Any
@@ -28,7 +26,7 @@ import pytest
 from ansible_collections.egi.secrets.plugins.action import backup_shares
 from ansible_collections.egi.secrets.plugins.module_utils.common.backup_errors import BackupError
 from ansible_collections.egi.secrets.plugins.module_utils.errors import CeremonyError, RefusedError
-from ansible_collections.egi.secrets.plugins.module_utils.node_api.settings import SSH_KEY, Member, Settings, load
+from ansible_collections.egi.secrets.plugins.module_utils.node_api.settings import SSH_KEY, Member, load
 from ansible_collections.egi.secrets.plugins.module_utils.programs.backup import (
     audit,
     copies,
@@ -42,145 +40,37 @@ from ansible_collections.egi.secrets.plugins.module_utils.programs.backup import
     storage,
     verify,
 )
-from ansible_collections.egi.secrets.plugins.module_utils.snapshots import control_socket, snapshots
+from ansible_collections.egi.secrets.plugins.module_utils.snapshots import snapshots
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.operation import Operation
 from ansible_collections.egi.secrets.plugins.plugin_utils.api.transport import Secret
-from ansible_collections.egi.secrets.plugins.plugin_utils.keys.bundle import Bundle
-from ansible_collections.egi.secrets.plugins.plugin_utils.keys.initialise import Plan, make_bundle
-from ansible_collections.egi.secrets.plugins.plugin_utils.keys.pgp import PublicKey
-from ansible_collections.egi.secrets.plugins.plugin_utils.keys.preflight import Operator
 from ansible_collections.egi.secrets.plugins.plugin_utils.recovery import lost_secrets
 from ansible_collections.egi.secrets.plugins.plugin_utils.status.backups import to_open
-from tests.authority import Authority
-from tests.integration import secrets
-from tests.integration.configured import OPERATOR, Configured
-from tests.integration.plugins import Result, run_plugin
-from tests.integration.servers import LOOPBACK, Cluster, free_ports, server_binary, wait_for
-from tests.messages import Mentions
-from tests.node_reports import backup_findings
-from tests.pgp_homes import PgpHome
-from tests.system_programs import need
+from testkit.authority import Authority
+from testkit.local import unusual_secrets
+from testkit.local.backups import (
+    BackupSites,
+    bundle_of,
+    opened_backup,
+    restore,
+    service,
+    sites,
+)
+from testkit.local.configured import OPERATOR, Configured
+from testkit.local.plugins import Result, run_plugin
+from testkit.local.servers import LOOPBACK, Cluster, free_ports
+from testkit.messages import Mentions
+from testkit.pgp_homes import PgpHome
+from testkit.system_programs import need
+from testkit.unit.node_reports import backup_findings
+from testkit.waiting import wait_for
 
-PROGRAM = Path(__file__).resolve().parents[3] / "plugins"
-SSH = f"""#!/bin/sh
-# ssh … secrets-backup@<settings of the receiver> <request>
-for last; do before=$request; request=$last; done
-export SSH_ORIGINAL_COMMAND="$request" PYTHONPATH={PROGRAM}
-exec {sys.executable} -c '
-import sys
-from pathlib import Path
-from module_utils.node_api import settings
-from module_utils.programs.backup import main
-known = settings.load(Path(sys.argv.pop().partition("@")[2]))
-settings.load = lambda: known
-sys.exit(main.main())' receive infn "$before"
-"""
-
-
-def bundle_of(shares: int) -> Bundle:
-    """Return an unseal bundle whose shares nobody can decrypt."""
-    key, plan = (
-        PublicKey("A" * 40, "alice", b"\x99", None),
-        Plan("test", [Operator("alice", "a", shares)], 2 if shares > 1 else 1, "alice"),
-    )
-    return make_bundle(["gQ=="] * shares, "hA==", plan, {"alice": key}, "2026-11-22T23:00:00Z")
+__all__ = ["opened_backup", "service", "sites"]  # fixtures
 
 
 UUID = "145594cf-5653-5759-d289-0ee63622647f"
-# A script that restores a backup and waits for shares. Arguments: settings, state, backup, folder, socket.
-OPEN = """
-import sys
-from pathlib import Path
-from module_utils.node_api import settings
-from module_utils.programs.backup import opened
-directory, state, name, folder, place = sys.argv[1:]
-with opened.opened(settings.load(Path(directory)), Path(state), name, folder) as copy:
-    opened.serve(copy, Path(state), Path(place))
-"""
 
 
-@dataclass
-class Host:
-    """A host with the program's settings and state."""
-
-    settings: Settings
-    state: Path
-    pgp: PgpHome
-
-
-@dataclass
-class Sites:
-    """infn takes the backups, ifca stores them."""
-
-    infn: Host
-    ifca: Host
-    operator: PgpHome
-
-    def send(self) -> str:
-        """Send a backup, and return what went wrong."""
-        return send.run(self.infn.settings, self.infn.state, self.infn.settings.receivers)["ifca"].problem
-
-    def stored(self) -> list[storage.Stored]:
-        return verify.run(self.ifca.settings, self.ifca.state)
-
-    def file(self, backup: storage.Stored) -> Path:
-        return self.ifca.settings.storage / backup.name
-
-
-@pytest.fixture(scope="module")
-def service(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Configured]:
-    directory = tmp_path_factory.mktemp("service")
-    cluster = Cluster(directory, ["one"], Authority(directory))
-    try:
-        service = Configured.start(cluster, Path(shutil.copytree(PROGRAM.parent / "files/policies", directory / "policies")))
-        service.run().succeeded()
-        yield service
-    finally:
-        cluster.stop()
-
-
-@pytest.fixture
-def sites(service: Configured, people: dict[str, PgpHome], tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Sites:
-    homes = dict(zip(("infn", "ifca", "alice"), people.values(), strict=True))
-    keys = {name: home.export(tmp_path / f"{name}.asc").read_text() for name, home in homes.items()}
-    hosts = {}
-    receiver = {"name": "ifca", "address": str(tmp_path / "ifca"), "port": 22, "pgp_key": keys["ifca"]}
-    member = service.cluster.arguments[0]
-    for name in ("infn", "ifca"):
-        directory, state = tmp_path / name, tmp_path / f"{name}-state"
-        for folder in (directory / "bundles", directory / "storage", state):
-            folder.mkdir(parents=True)
-        (directory / "ca.crt").write_text(service.cluster.ca_file.read_text())
-        (directory / "bundles/unseal-bundle.json").write_text(bundle_of(1).render())
-        (state / package.HOME).symlink_to(homes[name].path)
-        raw_settings = {
-            "host": name,
-            "members": [{"name": member["name"], "url": member["url"], "address": member["connect_address"]}],
-            "receivers": [receiver] if name == "infn" else [],
-            "operators": [keys["alice"]],
-            "binary": str(server_binary()),
-            "bundles": str(directory / "bundles"),
-            "storage": str(directory / "storage"),
-            **{"interval": 3600, "turn": 0, "turns": 1, "limit": 10**9, "hourly": 48, "daily": 30, "monthly": 12},
-        }
-        (directory / "settings.json").write_text(json.dumps(raw_settings))
-        hosts[name] = Host(load(directory), state, homes[name])
-    (tmp_path / "bin").mkdir()
-    (tmp_path / "bin/ssh").write_text(SSH)
-    (tmp_path / "bin/ssh").chmod(0o755)
-    monkeypatch.setenv("PATH", f"{tmp_path}/bin:{os.environ['PATH']}")
-    role, policy = "auth/approle/role/copies", "service-backup"
-    client = service.client()
-    client.write(f"sys/policies/acl/{policy}", {"policy": (service.policy_dir / f"{policy}.hcl").read_text()})
-    client.write(role, {"token_policies": [policy], "token_no_default_policy": True, "token_ttl": "20m"})
-    login = tmp_path / "infn/approle"
-    login.mkdir()
-    (login / "role-id").write_text((client.read(f"{role}/role-id") or {})["role_id"])
-    (login / "secret-id").write_text(client.write(f"{role}/secret-id", {})["data"]["secret_id"])
-    return Sites(hosts["infn"], hosts["ifca"], homes["alice"])
-
-
-def test_a_backup_is_taken_stored_elsewhere_and_verified(sites: Sites, service: Configured, tmp_path: Path) -> None:
+def test_a_backup_is_taken_stored_elsewhere_and_verified(sites: BackupSites, service: Configured, tmp_path: Path) -> None:
     service.client().write("secrets/users/ada", {"password": "correct horse"})
     assert sites.send() == ""
     (backup,) = sites.stored()
@@ -193,7 +83,7 @@ def test_a_backup_is_taken_stored_elsewhere_and_verified(sites: Sites, service: 
     assert not list(sites.infn.state.glob("tmp*"))
 
 
-def test_a_backup_of_a_newer_format_is_refused_with_its_version(sites: Sites, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_backup_of_a_newer_format_is_refused_with_its_version(sites: BackupSites, monkeypatch: pytest.MonkeyPatch) -> None:
     with monkeypatch.context() as later:
         later.setattr(package, "FORMAT", 2)
         assert sites.send() == ""
@@ -224,7 +114,7 @@ def test_the_backup_format_is_checked_before_the_content(
         package.unpack(tmp_path / "backup", tmp_path, home.path)
 
 
-def test_truncated_altered_and_old_backups_are_detected(sites: Sites, service: Configured) -> None:
+def test_truncated_altered_and_old_backups_are_detected(sites: BackupSites, service: Configured) -> None:
     assert sites.send() == ""
     (first,) = sites.stored()
     content = sites.file(first).read_bytes()
@@ -242,7 +132,7 @@ def test_truncated_altered_and_old_backups_are_detected(sites: Sites, service: C
 
 
 @pytest.mark.long
-def test_old_backups_survive_lost_results_and_a_new_pgp_key(sites: Sites) -> None:
+def test_old_backups_survive_lost_results_and_a_new_pgp_key(sites: BackupSites) -> None:
     assert sites.send() == ""
     (first,) = sites.stored()
     for day in range(1, 4):
@@ -252,7 +142,9 @@ def test_old_backups_survive_lost_results_and_a_new_pgp_key(sites: Sites) -> Non
 
 
 @pytest.mark.long
-def test_altered_and_removed_audit_files_are_found(sites: Sites, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_altered_and_removed_audit_files_are_found(
+    sites: BackupSites, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
     monkeypatch.setattr(audit, "_SETTLE_TIME", 0)
     logs = tmp_path / "logs"
     logs.mkdir()
@@ -326,7 +218,7 @@ def remote(request: pytest.FixtureRequest, tmp_path: Path, monkeypatch: pytest.M
 
 
 @pytest.mark.long
-def test_verified_backups_are_copied_once_and_can_be_opened(sites: Sites, remote: str, tmp_path: Path) -> None:
+def test_verified_backups_are_copied_once_and_can_be_opened(sites: BackupSites, remote: str, tmp_path: Path) -> None:
     ifca, config = sites.ifca, sites.ifca.settings.directory / "rclone.conf"
     ifca.settings = replace(ifca.settings, copy_to="remote:backups")
     config.write_text("")
@@ -356,7 +248,7 @@ def test_verified_backups_are_copied_once_and_can_be_opened(sites: Sites, remote
         copies.test(ifca.settings, ifca.state)
 
 
-def test_backups_continue_while_one_key_of_an_operator_is_usable(sites: Sites, tmp_path: Path) -> None:
+def test_backups_continue_while_one_key_of_an_operator_is_usable(sites: BackupSites, tmp_path: Path) -> None:
     home, past = PgpHome.create(), ("--faked-system-time", "20200101T000000!")
     try:
         fingerprints = {
@@ -403,7 +295,7 @@ def test_backups_continue_while_one_key_of_an_operator_is_usable(sites: Sites, t
     assert recipients.states(infn.settings)[-1].problem == ""
 
 
-def test_a_name_that_resolves_to_loopback_is_not_used(sites: Sites) -> None:
+def test_a_name_that_resolves_to_loopback_is_not_used(sites: BackupSites) -> None:
     """The address that /etc/hosts gives accepts connections here, but is not the server."""
     member = sites.infn.settings.members[0]
     with socket.create_server(("127.0.1.1", int(member.url.rpartition(":")[2]))):
@@ -412,7 +304,7 @@ def test_a_name_that_resolves_to_loopback_is_not_used(sites: Sites) -> None:
         assert sites.send() == ""
 
 
-def test_send_error_is_cleared_when_its_receiver_is_no_longer_configured(sites: Sites) -> None:
+def test_send_error_is_cleared_when_its_receiver_is_no_longer_configured(sites: BackupSites) -> None:
     (sites.infn.state / "sent.json").write_text(json.dumps({"gone": {"time": 0, "problem": "infn has no login"}}))
 
     assert sites.send() == ""
@@ -420,20 +312,20 @@ def test_send_error_is_cleared_when_its_receiver_is_no_longer_configured(sites: 
     assert list(send.read_sent(sites.infn.state)) == ["ifca"]
 
 
-def test_a_backup_without_the_unseal_bundle_is_not_sent(sites: Sites) -> None:
+def test_a_backup_without_the_unseal_bundle_is_not_sent(sites: BackupSites) -> None:
     (sites.infn.settings.bundles / "unseal-bundle.json").unlink()
     assert "unseal-bundle.json" in sites.send()
     assert sites.stored() == []
 
 
-def test_an_unseal_bundle_that_does_not_match_the_snapshot_is_detected(sites: Sites) -> None:
+def test_an_unseal_bundle_that_does_not_match_the_snapshot_is_detected(sites: BackupSites) -> None:
     (sites.infn.settings.bundles / "unseal-bundle.json").write_text(bundle_of(3).render())
     assert sites.send() == ""
     assert "2 of 3 shares, not 1 of 1" in sites.stored()[0].problem
 
 
 @pytest.mark.parametrize("problem", ["full", "gone", "sealed", "no login"])
-def test_a_failed_backup_is_reported_and_leaves_no_files(problem: str, sites: Sites) -> None:
+def test_a_failed_backup_is_reported_and_leaves_no_files(problem: str, sites: BackupSites) -> None:
     infn = sites.infn
     if problem == "full":
         path = sites.ifca.settings.directory / "settings.json"
@@ -449,7 +341,7 @@ def test_a_failed_backup_is_reported_and_leaves_no_files(problem: str, sites: Si
     assert {path.name for path in infn.state.iterdir()} == {package.HOME, "sent.json"}
 
 
-def test_a_senders_ssh_key_can_only_store_backups(sites: Sites) -> None:
+def test_a_senders_ssh_key_can_only_store_backups(sites: BackupSites) -> None:
     assert sites.send() == ""
     before = {path.name for path in sites.ifca.settings.storage.iterdir()}
     for request in ("status", "rm -rf /", "store 5 ../x", f"store 3 {'0' * 64}", "", "check; id"):
@@ -463,7 +355,7 @@ def test_a_senders_ssh_key_can_only_store_backups(sites: Sites) -> None:
     assert {path.name for path in sites.ifca.settings.storage.iterdir()} == before
 
 
-def test_a_backup_with_the_same_timestamp_is_not_replaced(sites: Sites, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_backup_with_the_same_timestamp_is_not_replaced(sites: BackupSites, monkeypatch: pytest.MonkeyPatch) -> None:
     settings = sites.ifca.settings
     monkeypatch.setattr(storage, "name_of", lambda sender, _: f"20261218T120007Z-{sender}.backup")
     for content, refused in ((b"first", False), (b"second", True)):
@@ -473,7 +365,7 @@ def test_a_backup_with_the_same_timestamp_is_not_replaced(sites: Sites, monkeypa
     assert [path.read_bytes() for path in settings.storage.glob("*.backup")] == [b"first"]
 
 
-def test_a_filtered_snapshot_has_only_the_requested_paths(sites: Sites, tmp_path: Path) -> None:
+def test_a_filtered_snapshot_has_only_the_requested_paths(sites: BackupSites, tmp_path: Path) -> None:
     assert sites.send() == ""
     package.unpack(sites.file(sites.stored()[0]), tmp_path, sites.operator.path)
     snapshots.copy_filtered(tmp_path / package.SNAPSHOT, tmp_path / "some", lambda path: path.startswith("core/"))
@@ -500,36 +392,8 @@ def test_an_opened_backup_has_no_tokens_and_one_folder_at_most(path: str, rehear
     assert (opened.record_filter("")(path), opened.record_filter("users/ada")(path)) == (rehearsal, folder)
 
 
-@pytest.fixture
-def opened_backup(
-    sites: Sites, service: Configured, tmp_path: Path
-) -> Iterator[Callable[[str], Callable[..., dict[str, Any]]]]:
-    """Return a function that restores the newest backup for a folder, and sends requests to the program that has it open."""
-    running: list[subprocess.Popen[bytes]] = []
-
-    def start(folder: str) -> Callable[..., dict[str, Any]]:
-        assert sites.send() == ""
-        name, place = sites.stored()[-1].name, tmp_path / "open"
-        arguments = [str(sites.ifca.settings.directory), str(sites.ifca.state), name, folder, str(place)]
-        environment = os.environ | {"PYTHONPATH": str(PROGRAM)}
-        running.append(subprocess.Popen([sys.executable, "-c", OPEN, *arguments], env=environment))
-        wait_for(place.exists, 60, lambda: "the backup is not open")
-
-        def ask(**request: Any) -> dict[str, Any]:
-            response = control_socket.ask(place, request)
-            assert response is not None
-            return response
-
-        return ask
-
-    yield start
-    for process in running:
-        process.kill()
-        process.wait()
-
-
 def test_a_rehearsal_opens_a_backup_without_users_secrets(
-    sites: Sites, service: Configured, opened_backup: Callable[[str], Callable[..., dict[str, Any]]]
+    sites: BackupSites, service: Configured, opened_backup: Callable[[str], Callable[..., dict[str, Any]]]
 ) -> None:
     ask = opened_backup("")
     state = ask()
@@ -543,7 +407,7 @@ def test_a_rehearsal_opens_a_backup_without_users_secrets(
 
 
 def test_restore_rehearsal_is_recorded_only_after_shares_are_submitted(
-    sites: Sites, service: Configured, opened_backup: Callable[[str], Callable[..., dict[str, Any]]], tmp_path: Path
+    sites: BackupSites, service: Configured, opened_backup: Callable[[str], Callable[..., dict[str, Any]]], tmp_path: Path
 ) -> None:
     ask, record, share = opened_backup(""), tmp_path / "tests.md", mock.Mock(index=1)
     backup, bundle = sites.stored()[-1], tmp_path / "infn/bundles/unseal-bundle.json"
@@ -599,13 +463,6 @@ def test_lost_secrets_of_one_folder_are_written_back(
     assert lost_secrets.NAME not in client.names("auth/approle/role")
 
 
-def restore(service: Configured, ask: Callable[..., dict[str, Any]]) -> dict[str, Any]:
-    with lost_secrets.writer(service.client(), ask()["folder"], ask()["suffix"]) as login:
-        state = ask(shares={"1": service.share}, login=login)
-    assert state["problem"] == ""
-    return state
-
-
 @pytest.mark.parametrize("folder", ["users/one/db", "users/all"], ids=["one secret", "a folder"])
 def test_an_overwritten_secret_is_restored_beside_the_current_one(service: Configured, opened_backup, folder) -> None:
     client, path = service.client(), f"{folder.removesuffix('/db')}/db"
@@ -630,10 +487,10 @@ def test_secrets_are_restored_byte_for_byte(service: Configured, opened_backup) 
     folder = "vos/bytes/my c++ $HOME"
     payloads = [b'{"v":1.10,"e":1E40,"z":-0}', json.dumps({"v": "я" * 200_000}, ensure_ascii=False).encode()]
     payloads += [b'{"data":{"}":"\\"data\\":{\\\\"}}']
-    payloads += [json.dumps(example).encode() for example in secrets.examples(15)]
+    payloads += [json.dumps(example).encode() for example in unusual_secrets.examples(15)]
     names = ["a b", "č%2F?#", "x/deep/er", "y//z", '"', "x", *map(str, range(len(payloads)))]
     paths = [f"secrets/{folder}/{name}" for name, _ in zip(names, payloads, strict=False)]
-    stored = {path: secrets.write(service, path, body) for path, body in zip(paths, payloads, strict=True)}
+    stored = {path: unusual_secrets.write(service, path, body) for path, body in zip(paths, payloads, strict=True)}
     assert b"1.10" in stored[paths[0]]
     ask = opened_backup(folder)
     for path in paths:
@@ -642,7 +499,7 @@ def test_secrets_are_restored_byte_for_byte(service: Configured, opened_backup) 
     state = restore(service, ask)
 
     assert (len(state["written"]), state["not_restored"]) == (len(paths), {})
-    assert {path: secrets.read(service, path) for path in paths} == stored
+    assert {path: unusual_secrets.read(service, path) for path in paths} == stored
 
 
 def test_a_restore_continues_after_a_failed_secret_and_lists_it(service: Configured, opened_backup) -> None:
@@ -703,7 +560,7 @@ def test_restore_login_for_a_subfolder_can_list_that_subfolder(service: Configur
         assert writer.names(f"secrets/{folder}/") == ["db"]
 
 
-def test_a_backup_is_restored_to_a_bare_server(sites: Sites, service: Configured, tmp_path: Path) -> None:
+def test_a_backup_is_restored_to_a_bare_server(sites: BackupSites, service: Configured, tmp_path: Path) -> None:
     """Users have their secrets again. The shares from the time of the backup unseal it, and all its tokens are invalid."""
     service.client().write("secrets/users/ada", {"password": "correct horse"})
     assert sites.send() == ""
@@ -747,7 +604,7 @@ def test_a_backup_is_restored_to_a_bare_server(sites: Sites, service: Configured
         bare.stop()
 
 
-def test_a_sender_cannot_remove_or_block_the_backups_of_others(sites: Sites) -> None:
+def test_a_sender_cannot_remove_or_block_the_backups_of_others(sites: BackupSites) -> None:
     """The sender sends a backup after each backup of another host, one with a future date, and damaged ones."""
     assert sites.send() == ""
     (own,) = sites.stored()
@@ -761,7 +618,7 @@ def test_a_sender_cannot_remove_or_block_the_backups_of_others(sites: Sites) -> 
     assert sorted((backup.sender, backup.verified) for backup in sites.stored()) == [("iisas", True), *[("infn", True)] * 2]
 
 
-def test_a_future_dated_backup_is_not_the_newest_and_blocks_no_backup_after_a_restore(sites: Sites) -> None:
+def test_a_future_dated_backup_is_not_the_newest_and_blocks_no_backup_after_a_restore(sites: BackupSites) -> None:
     settings = sites.ifca.settings
     assert sites.send() == ""
     (first,) = sites.stored()
@@ -789,7 +646,7 @@ def test_a_future_dated_backup_is_not_the_newest_and_blocks_no_backup_after_a_re
 
 
 @pytest.mark.long
-def test_receiver_at_its_storage_limit_prunes_backups_and_tracks_the_raft_key_age(sites: Sites) -> None:
+def test_receiver_at_its_storage_limit_prunes_backups_and_tracks_the_raft_key_age(sites: BackupSites) -> None:
     assert sites.send() == ""
     (first,) = sites.stored()
     path = sites.ifca.settings.directory / "settings.json"
@@ -805,7 +662,7 @@ def test_receiver_at_its_storage_limit_prunes_backups_and_tracks_the_raft_key_ag
     assert history.raft_key_age(past, ["infn", "ifca"]) >= 4, "all five have the same key"
 
 
-def test_a_receiver_with_a_wrong_ssh_port_is_reported_until_it_is_reachable(sites: Sites, tmp_path: Path) -> None:
+def test_a_receiver_with_a_wrong_ssh_port_is_reported_until_it_is_reachable(sites: BackupSites, tmp_path: Path) -> None:
     def todo() -> list[str]:
         reports = {each.settings.host: main.status(each.settings, each.state) for each in (sites.infn, sites.ifca)}
         return [finding.what for finding in backup_findings(reports, has_leader=True) if "ifca" in finding.what]
@@ -827,7 +684,7 @@ def test_a_receiver_with_a_wrong_ssh_port_is_reported_until_it_is_reachable(site
     assert todo() == []
 
 
-def test_a_request_during_a_running_backup_causes_another_backup(sites: Sites) -> None:
+def test_a_request_during_a_running_backup_causes_another_backup(sites: BackupSites) -> None:
     request, take, pending = sites.infn.state / main.REQUESTED, send.run, []
     request.touch()
 
@@ -844,7 +701,7 @@ def test_a_request_during_a_running_backup_causes_another_backup(sites: Sites) -
     assert pending == [True, False]
 
 
-def test_the_job_logs_that_no_backup_is_due(sites: Sites, capsys: pytest.CaptureFixture[str]) -> None:
+def test_the_job_logs_that_no_backup_is_due(sites: BackupSites, capsys: pytest.CaptureFixture[str]) -> None:
     settings, logs = replace(sites.infn.settings, interval=10**9, turn=0, turns=1), []
     with mock.patch("resource.setrlimit"), mock.patch(f"{main.__name__}.metrics"):
         for _ in range(2):

@@ -7,9 +7,9 @@ from pathlib import Path
 import pytest
 
 from ansible_collections.egi.secrets.plugins.module_utils.programs.backup import host_keys, package, storage, verify
-from tests.messages import Mentions
-from tests.pgp_homes import PgpHome
-from tests.unit.module_utils.programs.backup.receiver import settings_of
+from testkit.messages import Mentions
+from testkit.pgp_homes import PgpHome
+from testkit.unit.backup_receiver import settings_of
 
 
 class Receiver:

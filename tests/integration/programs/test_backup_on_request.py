@@ -1,21 +1,18 @@
 """The messages of a playbook that requests a backup. Mock commands print the hosts' reports."""
 
 import json
-import os
-import subprocess
-import sys
 from pathlib import Path
 from typing import Any
 
 import pytest
 
-from tests.messages import Mentions
+from testkit.local.playbooks.mock_backups import KEYS, play_with_mock_backups
+from testkit.messages import Mentions
+from testkit.paths import ROOT
 
-ROOT = Path(__file__).resolve().parents[3]
 NO_SSH = {"ansible_connection": "ssh", "ansible_ssh_executable": "{{ inventory_dir }}/ssh", "ansible_ssh_retries": 0}
 NO_SUDO = {"ansible_become": True, "ansible_become_user": "nobody", "ansible_become_exe": "/bin/false"}
 NEW = {"backups": [{"name": "new.backup", "verified": True, "taken": 100, "received": 100}]}
-KEYS = {"alice": "key of alice", "bob": "key of bob"}
 TAKE_BACKUP = ROOT / "playbooks/operate/take_backup.yml"
 
 
@@ -23,48 +20,12 @@ def failed(problem: str) -> dict[str, Any]:
     return {"sent": {"iisas": {"time": 0, "problem": problem}}}
 
 
-def run(directory: Path, hosts: dict[str, dict[str, Any]], *arguments: str | Path) -> tuple[int, str]:
-    """Return the exit code and the output of a playbook. A host without the variable `report` has no backups."""
-    commands = {"runuser": "", "date": "echo 100", "ssh": "exit 255", "secrets-backup": 'cat "$HOST_FILES/report"'}
-    commands["systemctl"] = 'touch "$HOST_FILES/started"'
-    for host in hosts:
-        commands[f"python-{host}"] = f'HOST_FILES={directory / host} PATH={directory}:$PATH exec {sys.executable} "$@"'
-    for command, script in commands.items():
-        (directory / command).write_text(f"#!/bin/sh\n{script}\n")
-        (directory / command).chmod(0o755)
-    for name, key in KEYS.items():
-        (directory / f"{name}.asc").write_text(f"{key}\n")
-    for host, variables in hosts.items():
-        if "report" in variables:
-            empty, keys = {"host": host, "now": 100, "backups": [], "sent": {}}, variables.get("deployed_keys", KEYS)
-            settings = {"operator_names": list(keys), "operators": list(keys.values())}
-            (directory / host).mkdir()
-            (directory / host / "report").write_text(json.dumps(empty | variables["report"]))
-            (directory / host / "settings.json").write_text(json.dumps(settings))
-    local = {
-        "ansible_connection": "local",
-        "ansible_python_interpreter": "{{ inventory_dir }}/python-{{ inventory_hostname }}",
-        "ansible_become": False,
-        "vault_cluster_operators": [{"name": name, "pgp_key_file": f"{directory}/{name}.asc"} for name in KEYS],
-    }
-    groups = {"vault": {"hosts": hosts}, "user_dns": {"hosts": {"names": {}}}, "all": {"vars": local}}
-    (directory / "hosts.yml").write_text(json.dumps(groups))
-    paths = json.dumps({"__backup_config_dir": "{{ inventory_dir }}/{{ inventory_hostname }}"})
-    result = subprocess.run(
-        [Path(sys.executable).with_name("ansible-playbook"), "-i", directory / "hosts.yml", "-e", paths, *arguments],
-        env=os.environ | {"ANSIBLE_STDOUT_CALLBACK": "egi.secrets.brief"},
-        cwd=ROOT, stdin=subprocess.DEVNULL, capture_output=True, text=True, check=False,
-    )  # fmt: skip
-    print(result.stdout, result.stderr)
-    return result.returncode, " ".join(result.stdout.split())
-
-
 def after_a_revocation(directory: Path, **hosts: dict[str, Any]) -> str:
     """Return the output of a run, which must succeed."""
     task = {"include_role": {"name": "egi.secrets.backup", "tasks_from": "after-revocation"}}
     play = {"hosts": "vault:user_dns", "gather_facts": False, "tasks": [task | {"when": "'vault' in group_names"}]}
     (directory / "play.json").write_text(json.dumps([play]))
-    code, output = run(directory, hosts, directory / "play.json")
+    code, output = play_with_mock_backups(directory, hosts, directory / "play.json")
     assert (code, "FAILED" in output) == (0, False)
     return output
 
@@ -105,7 +66,7 @@ def test_a_missing_key_file_does_not_fail_a_revocation(tmp_path: Path) -> None:
 @pytest.mark.long
 def test_take_backup_succeeds_while_a_host_is_down(tmp_path: Path) -> None:
     hosts = {"iisas": NO_SSH, "infn": {"report": failed("iisas is down")}, "ifca": {"report": NEW}}
-    code, output = run(tmp_path, hosts, TAKE_BACKUP)
+    code, output = play_with_mock_backups(tmp_path, hosts, TAKE_BACKUP)
     assert output == Mentions("new.backup is taken and verified", "WARNING", "iisas is down")
     assert (code, "outdated" in output, "NOT REACHED: iisas" in output) == (0, False, True)
 
@@ -118,11 +79,13 @@ def test_take_backup_succeeds_while_a_host_is_down(tmp_path: Path) -> None:
 )
 def test_take_backup_fails_without_a_new_verified_backup(tmp_path: Path, backup: dict[str, Any], reason: str) -> None:
     hosts = {"infn": {"report": {}}, "ifca": {"report": {"backups": [NEW["backups"][0] | backup]}}}
-    code, output = run(tmp_path, hosts, TAKE_BACKUP)
+    code, output = play_with_mock_backups(tmp_path, hosts, TAKE_BACKUP)
     assert (code, f"There is no new verified backup. {reason}" in output) == (2, True)
 
 
 @pytest.mark.long
 def test_take_backup_starts_no_job_in_check_mode(tmp_path: Path) -> None:
-    code, output = run(tmp_path, {"infn": {"report": {}}, "ifca": {"report": NEW}}, TAKE_BACKUP, "--check")
+    code, output = play_with_mock_backups(
+        tmp_path, {"infn": {"report": {}}, "ifca": {"report": NEW}}, TAKE_BACKUP, "--check"
+    )
     assert (code, "infn would take a backup" in output, list(tmp_path.glob("*/started"))) == (0, True, [])

@@ -12,9 +12,9 @@ import pytest
 from ansible_collections.egi.secrets.plugins.module_utils.common.backup_errors import BackupError
 from ansible_collections.egi.secrets.plugins.module_utils.node_api.settings import Settings
 from ansible_collections.egi.secrets.plugins.module_utils.programs.backup import copies, storage
-from tests.integration.servers import LOOPBACK, free_ports
-from tests.project_files import ROOT
-from tests.system_programs import need
+from testkit.local.servers import LOOPBACK, free_ports
+from testkit.paths import ROOT
+from testkit.system_programs import need
 
 PAGE = b"<html>AccessDenied: permission denied. Please log in.</html>"
 ERROR = b'<?xml version="1.0"?><Error><Code>%s</Code><Message>No</Message></Error>'

@@ -48,24 +48,19 @@ from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_fail
 )
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.state import StateFile
 from ansible_collections.egi.secrets.plugins.plugin_utils.failover import drain_server
-from tests.authority import Authority
-from tests.integration.configured import Configured, declared
-from tests.integration.plugins import Result, run_plugin
-from tests.integration.servers import Cluster
-from tests.unit.module_utils.programs.endpoint_failover import servers
-from tests.unit.module_utils.programs.endpoint_failover.servers import (
-    GENEROUS_TIMEOUT,
-    TcpServer,
-    eventually,
-    in_time,
-    with_addresses,
-)
-from tests.unit.module_utils.programs.endpoint_failover.sites import NO_SERVER, SITES
-from tests.unit.module_utils.programs.endpoint_failover.test_main import PROGRAM, write
+from testkit.authority import Authority
+from testkit.local.configured import Configured, declared
+from testkit.local.plugins import Result, run_plugin
+from testkit.local.servers import Cluster
+from testkit.paths import ROOT
+from testkit.stand_ins import failover_servers
+from testkit.stand_ins.failover_servers import GENEROUS_TIMEOUT, TcpServer, eventually, in_time, with_addresses
+from testkit.unit.failover.command_line import PROGRAM, write_settings
+from testkit.unit.failover.sites import NO_SERVER, SITES
 
 pytestmark = pytest.mark.long
 
-POLICIES = Path(__file__).resolve().parents[3] / "files/policies"
+POLICIES = ROOT / "files/policies"
 NAME = "one.bao.test"
 HEARTBEATS = 1000
 # Intervals that are short enough for fast tests, but still pass validation.
@@ -86,7 +81,7 @@ RULES = replace(
 
 
 @dataclass
-class Service:
+class ServerBehindSites:
     """A configured server behind three sites.
 
     Args:
@@ -178,7 +173,7 @@ def _pump(source: socket.socket, sink: socket.socket) -> None:
 
 
 @pytest.fixture(scope="module")
-def service(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Service]:
+def service(tmp_path_factory: pytest.TempPathFactory) -> Iterator[ServerBehindSites]:
     directory = tmp_path_factory.mktemp("failover")
     cluster = Cluster(directory, ["one"], Authority(directory))
     server = cluster.servers[0]
@@ -189,7 +184,7 @@ def service(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Service]:
         declaration = declared(configured.provider)
         declaration["services"] = [{"name": "checker", "addresses": ["127.0.0.1"]}]
         configured.run(declaration).succeeded()
-        service = Service(configured, directory, servers.free_port(list(SITES.values())))
+        service = ServerBehindSites(configured, directory, failover_servers.free_port(list(SITES.values())))
         with ExitStack() as stack:
             for site, address in SITES.items():
                 service.sites[site] = stack.enter_context(TcpServer(service.forward, address, service.port))
@@ -199,7 +194,7 @@ def service(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Service]:
 
 
 @pytest.fixture(autouse=True)
-def repaired(service: Service) -> Iterator[None]:
+def repaired(service: ServerBehindSites) -> Iterator[None]:
     yield
     for server in service.sites.values():
         server.behave = service.forward
@@ -208,11 +203,11 @@ def repaired(service: Service) -> Iterator[None]:
     service.configured.client().delete("operations/metadata/bookings/all")
 
 
-def hold(service: Service, site: str, **arguments: Any) -> None:
+def hold(service: ServerBehindSites, site: str, **arguments: Any) -> None:
     try_hold(service, site, **arguments).succeeded()
 
 
-def try_hold(service: Service, site: str, **arguments: Any) -> Result:
+def try_hold(service: ServerBehindSites, site: str, **arguments: Any) -> Result:
     return run_plugin(
         "site_hold",
         nodes=service.configured.cluster.arguments,
@@ -228,7 +223,7 @@ def try_hold(service: Service, site: str, **arguments: Any) -> Result:
 # --- login
 
 
-def test_a_checker_logs_in_once_and_renews_its_token(service: Service) -> None:
+def test_a_checker_logs_in_once_and_renews_its_token(service: ServerBehindSites) -> None:
     before, now = service.logins(), [1000.0]
     checker = service.checker(clock=lambda: now[0])
     for _ in range(3):
@@ -244,7 +239,7 @@ def test_a_checker_logs_in_once_and_renews_its_token(service: Service) -> None:
     assert (own["policies"], own["renewable"], own["num_uses"]) == (["service-checker"], True, 0)
 
 
-def test_a_revoked_token_is_replaced(service: Service) -> None:
+def test_a_revoked_token_is_replaced(service: ServerBehindSites) -> None:
     checker = service.checker()
     token = checker.heartbeat(View()).headers["X-Vault-Token"]
     service.configured.client().write("auth/token/revoke", {"token": token})
@@ -258,7 +253,7 @@ def test_a_revoked_token_is_replaced(service: Service) -> None:
     assert (later.login_error, service.look(later).kind) == ("", ProbeStatus.OK)
 
 
-def test_a_destroyed_secret_id_gives_a_message(service: Service) -> None:
+def test_a_destroyed_secret_id_gives_a_message(service: ServerBehindSites) -> None:
     settings = service.settings("ifca")
     accessor = (service.directory / "ifca/accessor").read_text()
     service.configured.client().write(
@@ -276,7 +271,7 @@ def test_a_destroyed_secret_id_gives_a_message(service: Service) -> None:
 # --- probes
 
 
-def test_suspended_server_is_a_site_fault_until_it_resumes(service: Service) -> None:
+def test_suspended_server_is_a_site_fault_until_it_resumes(service: ServerBehindSites) -> None:
     checker = service.checker()
     process = service.configured.cluster.servers[0].process
     assert process is not None
@@ -290,7 +285,7 @@ def test_suspended_server_is_a_site_fault_until_it_resumes(service: Service) -> 
 
 
 def test_an_uninitialised_server_is_a_site_fault(
-    service: Service, tmp_path: Path, tmp_path_factory: pytest.TempPathFactory
+    service: ServerBehindSites, tmp_path: Path, tmp_path_factory: pytest.TempPathFactory
 ) -> None:
     authority = Authority(tmp_path)
     cluster = Cluster(tmp_path, ["one"], authority)
@@ -305,7 +300,7 @@ def test_an_uninitialised_server_is_a_site_fault(
     assert (found.kind, found.role, found.why) == (ProbeStatus.SITE_FAULT, "uninitialised", "uninitialised")
 
 
-def test_a_probe_write_returns_the_servers_time(service: Service) -> None:
+def test_a_probe_write_returns_the_servers_time(service: ServerBehindSites) -> None:
     checker, began = service.checker(), time.time()
     stamp = checker.publish(View(), ["infn"])
     assert stamp is not None and began - 1 < stamp < time.time() + 1
@@ -314,7 +309,7 @@ def test_a_probe_write_returns_the_servers_time(service: Service) -> None:
 # --- leases and holds
 
 
-def test_only_one_of_two_checkers_gets_the_lease(service: Service) -> None:
+def test_only_one_of_two_checkers_gets_the_lease(service: ServerBehindSites) -> None:
     checkers = {observer: service.checker(observer) for observer in ("iisas", "infn")}
     version, winners = 0, []
     with ThreadPoolExecutor(2) as pool:
@@ -338,7 +333,7 @@ def _lease(holder: str) -> Lease:
     return Lease(holder, Phase.MOVING, "infn", "ifca", "infn is down", 0.0, 1795457000.0)
 
 
-def test_checkers_read_the_operators_holds(service: Service) -> None:
+def test_checkers_read_the_operators_holds(service: ServerBehindSites) -> None:
     checker = service.checker()
     hold(service, "ifca", state="held", duration="2h", why="a new disk")
     shared = checker.read_shared([NAME], list(SITES))
@@ -352,7 +347,7 @@ def test_checkers_read_the_operators_holds(service: Service) -> None:
     assert shared is not None and shared.holds == {}
 
 
-def test_a_folder_among_the_holds_is_ignored(service: Service) -> None:
+def test_a_folder_among_the_holds_is_ignored(service: ServerBehindSites) -> None:
     client = service.configured.client()
     client.write("operations/data/holds/strange/folder", {"data": {"x": 1}})
     client.write("operations/data/holds/infn", {"data": {"until": "whenever"}})
@@ -364,7 +359,7 @@ def test_a_folder_among_the_holds_is_ignored(service: Service) -> None:
         client.delete("operations/metadata/holds/infn")
 
 
-def test_reports_of_others_are_read_with_their_versions(service: Service) -> None:
+def test_reports_of_others_are_read_with_their_versions(service: ServerBehindSites) -> None:
     checker, other = service.checker("iisas"), service.checker("infn")
     view = View({NAME: {"infn": SiteStatus.UP, "ifca": SiteStatus.DOWN}})
     versions = []
@@ -379,7 +374,7 @@ def test_reports_of_others_are_read_with_their_versions(service: Service) -> Non
 # --- load
 
 
-def test_repeated_writes_leave_no_growing_data(service: Service, capsys: pytest.CaptureFixture[str]) -> None:
+def test_repeated_writes_leave_no_growing_data(service: ServerBehindSites, capsys: pytest.CaptureFixture[str]) -> None:
     client, checker = service.configured.client(), service.checker()
 
     def leases() -> int:
@@ -424,27 +419,27 @@ class Zone:
     def answer(self, question: Any) -> Any:
         return with_addresses(self.at)(question)
 
-    def update(self, request: servers.Request) -> bytes:
+    def update(self, request: failover_servers.Request) -> bytes:
         address = parse_qs(urlsplit(request.path).query)["myip"][0]
         self.updates.append((address, time.monotonic()))
         if self.refuses:
-            return servers.http(401, "badauth")
+            return failover_servers.http(401, "badauth")
         self.at = address
-        return servers.http(200, f"good {address}")
+        return failover_servers.http(200, f"good {address}")
 
 
 @pytest.fixture
-def zone(service: Service, tmp_path: Path) -> Iterator[tuple[Zone, Callable[[str], Settings]]]:
+def zone(service: ServerBehindSites, tmp_path: Path) -> Iterator[tuple[Zone, Callable[[str], Settings]]]:
     dns_zone = Zone()
     last_move(service, days_ago=1)  # so no test update is due
     for file in service.directory.glob("*/state/memory.json"):  # remove the DynDNS state left by an earlier test
         file.unlink()
-    authority = servers.Authority(tmp_path)
+    authority = failover_servers.Authority(tmp_path)
     context: ssl.SSLContext = authority.context("dyndns.test")
     with (
-        servers.DnsServer(dns_zone.answer) as first,
-        servers.DnsServer(dns_zone.answer) as second,
-        TcpServer(servers.responding(context, dns_zone.update)) as dyndns,
+        failover_servers.DnsServer(dns_zone.answer) as first,
+        failover_servers.DnsServer(dns_zone.answer) as second,
+        TcpServer(failover_servers.responding(context, dns_zone.update)) as dyndns,
     ):
 
         def settings(observer: str) -> Settings:
@@ -462,7 +457,7 @@ def zone(service: Service, tmp_path: Path) -> Iterator[tuple[Zone, Callable[[str
         yield dns_zone, settings
 
 
-def last_move(service: Service, days_ago: int) -> None:
+def last_move(service: ServerBehindSites, days_ago: int) -> None:
     lease = Lease("ifca", Phase.DONE, "ifca", "infn", "ifca is down", at=time.time() - days_ago * 86400)
     service.configured.client().write(f"operations/data/failover/lease/{NAME}", {"data": asdict(lease)})
 
@@ -491,7 +486,7 @@ def _settled(run: Run) -> bool:
 
 
 def test_three_checkers_move_a_name_once_and_only_if_necessary(
-    service: Service, zone: tuple[Zone, Callable[[str], Settings]], capsys: pytest.CaptureFixture[str]
+    service: ServerBehindSites, zone: tuple[Zone, Callable[[str], Settings]], capsys: pytest.CaptureFixture[str]
 ) -> None:
     dns_zone, settings = zone
     with checkers(settings) as runs:
@@ -500,7 +495,7 @@ def test_three_checkers_move_a_name_once_and_only_if_necessary(
 
         # The site with the name hangs.
         began = time.monotonic()
-        service.sites["infn"].behave = servers.silent
+        service.sites["infn"].behave = failover_servers.silent
         eventually(lambda: dns_zone.at == SITES["ifca"])
         took = dns_zone.updates[0][1] - began
         eventually(lambda: any(run.checker.memory.names[NAME].last for run in runs.values()))
@@ -517,7 +512,7 @@ def test_three_checkers_move_a_name_once_and_only_if_necessary(
         eventually(lambda: dns_zone.at == SITES["infn"])
 
         # Without a target, the name stays and an alarm is raised.
-        service.sites["infn"].behave = servers.resetting
+        service.sites["infn"].behave = failover_servers.resetting
         eventually(lambda: all("nowhere" in " ".join(run.checker.memory.alarms) for run in runs.values()))
         service.sites["infn"].behave = service.forward
         eventually(lambda: all(_settled(run) for run in runs.values()))
@@ -529,7 +524,9 @@ def test_three_checkers_move_a_name_once_and_only_if_necessary(
         print(f"\na site that hangs: the update was sent after {took:.1f} s")
 
 
-def test_three_checkers_send_one_test_update(service: Service, zone: tuple[Zone, Callable[[str], Settings]]) -> None:
+def test_three_checkers_send_one_test_update(
+    service: ServerBehindSites, zone: tuple[Zone, Callable[[str], Settings]]
+) -> None:
     dns_zone, settings = zone
     last_move(service, days_ago=29)
     began = time.time()
@@ -545,7 +542,7 @@ def test_an_operator_tries_a_wrong_host_secret_and_then_the_right_one(
 ) -> None:
     dns_zone, settings = zone
     given = settings("iisas")
-    arguments = ["--settings", str(write(tmp_path, given))]
+    arguments = ["--settings", str(write_settings(tmp_path, given))]
 
     def problems() -> list[str]:
         return [
@@ -579,7 +576,7 @@ def test_after_a_dyndns_refusal_each_operator_command_sends_one_update(
 ) -> None:
     dns_zone, settings = zone
     dns_zone.at, dns_zone.refuses, given = "192.0.2.99", True, settings("iisas")
-    arguments = ["--settings", str(write(tmp_path, given))]
+    arguments = ["--settings", str(write_settings(tmp_path, given))]
     command = [sys.executable, "-m", "module_utils.programs.endpoint_failover.main", *arguments, "check"]
     with subprocess.Popen(command, cwd=PROGRAM, stdout=subprocess.DEVNULL) as checker:
         try:
@@ -593,7 +590,7 @@ def test_after_a_dyndns_refusal_each_operator_command_sends_one_update(
     assert dns_zone.at == SITES["ifca" if "move" in request_ else "infn"]
 
 
-def test_the_age_of_a_hold_is_read_from_the_cluster(service: Service) -> None:
+def test_the_age_of_a_hold_is_read_from_the_cluster(service: ServerBehindSites) -> None:
     hold(service, "ifca", state="held", why="a new disk")
     assert service.checker().read_shared([NAME], ["infn"]).held_since == {
         "ifca": pytest.approx(time.time(), abs=GENEROUS_TIMEOUT)
@@ -601,11 +598,14 @@ def test_the_age_of_a_hold_is_read_from_the_cluster(service: Service) -> None:
 
 
 def test_an_operator_moves_a_name_from_the_command_line(
-    service: Service, zone: tuple[Zone, Callable[[str], Settings]], tmp_path: Path, capsys: pytest.CaptureFixture[str]
+    service: ServerBehindSites,
+    zone: tuple[Zone, Callable[[str], Settings]],
+    tmp_path: Path,
+    capsys: pytest.CaptureFixture[str],
 ) -> None:
     dns_zone, settings = zone
     given = settings("iisas")
-    file = write(tmp_path, given)
+    file = write_settings(tmp_path, given)
     with checkers(settings):
         # Signals do not reach the threads, but each check reads the requests.
         assert main(["--settings", str(file), "move", "--to", "ifca", "--timeout", "60"]) == 0
@@ -617,7 +617,7 @@ def test_an_operator_moves_a_name_from_the_command_line(
     assert StateFile(given.state_dir).load()[0].names[NAME].target == ""
 
 
-def test_a_ping_is_not_in_the_audit_log(service: Service) -> None:
+def test_a_ping_is_not_in_the_audit_log(service: ServerBehindSites) -> None:
     settings, size = service.settings(), service.audit.stat().st_size
 
     found = probe(settings.sites["infn"], settings.names, PING, tls_context(settings.ca_file), GENEROUS_TIMEOUT)
@@ -626,7 +626,7 @@ def test_a_ping_is_not_in_the_audit_log(service: Service) -> None:
     assert service.audit.stat().st_size == size
 
 
-def wait_for_infn(service: Service, state: str, *dns_ports: int, patience: float = 0) -> Result:
+def wait_for_infn(service: ServerBehindSites, state: str, *dns_ports: int, patience: float = 0) -> Result:
     """Run wait_for_site, or check_drain if there is no state."""
     cluster = service.configured.cluster
     nodes = {"infn": cluster.arguments[0], "ifca": {"name": "down", "url": "https://localhost:9"}}
@@ -643,25 +643,30 @@ def wait_for_infn(service: Service, state: str, *dns_ports: int, patience: float
     )
 
 
-def test_a_drain_asks_each_dns_server_and_waits_for_the_ttl(service: Service, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_drain_asks_each_dns_server_and_waits_for_the_ttl(
+    service: ServerBehindSites, monkeypatch: pytest.MonkeyPatch
+) -> None:
     lease = Lease("ifca", Phase.FAILED, "infn", "ifca", "held")
     service.configured.client().write(f"operations/data/failover/lease/{NAME}", {"data": asdict(lease)})
     waits: list[float] = []
     monkeypatch.setattr(wait_for_site, "time", SimpleNamespace(sleep=waits.append))
-    with servers.DnsServer(with_addresses(SITES["infn"])) as old, servers.DnsServer(with_addresses(SITES["ifca"])) as new:
+    with (
+        failover_servers.DnsServer(with_addresses(SITES["infn"])) as old,
+        failover_servers.DnsServer(with_addresses(SITES["ifca"])) as new,
+    ):
         assert f"{NAME} still points to infn" in wait_for_infn(service, "drained", new.port, old.port).refused()
         assert "ns1 does not respond" in wait_for_infn(service, "drained", new.port, 9).succeeded().warnings
     assert waits == [61]
 
 
-def test_a_drain_waits_for_a_dns_server_that_is_slow(service: Service) -> None:
+def test_a_drain_waits_for_a_dns_server_that_is_slow(service: ServerBehindSites) -> None:
     moved = with_addresses(SITES["ifca"], ttl=0)
-    with servers.DnsServer(moved) as fast, servers.DnsServer(moved) as slow:
+    with failover_servers.DnsServer(moved) as fast, failover_servers.DnsServer(moved) as slow:
         slow.answer = lambda question: moved(question) if len(fast.questions) > 1 else None
         assert wait_for_infn(service, "drained", fast.port, slow.port, patience=90).succeeded()["warnings"] == []
 
 
-def test_a_drain_ignores_old_reports(service: Service, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_drain_ignores_old_reports(service: ServerBehindSites, monkeypatch: pytest.MonkeyPatch) -> None:
     service.look(service.checker("infn"))
     assert "No checker reports" not in wait_for_infn(service, "drainable").refused()
 

@@ -9,8 +9,8 @@ import pytest
 from ansible_collections.egi.secrets.plugins.module_utils.health.checks.clocks import CLOCK_SECONDS, clock_findings
 from ansible_collections.egi.secrets.plugins.module_utils.node import peers
 from ansible_collections.egi.secrets.plugins.module_utils.programs.heartbeat import sharing
-from tests.integration.plugins import REPOSITORY
-from tests.integration.programs.test_users_path import started
+from testkit.local.users_path import started
+from testkit.paths import ROOT
 
 pytestmark = pytest.mark.long
 
@@ -45,7 +45,7 @@ def test_peer_clock_offset_is_reported_only_above_the_tolerance(node, monkeypatc
 
 def test_heartbeat_records_of_an_earlier_version_are_readable(node, monkeypatch):
     monkeypatch.setattr(sharing.settings, "load", lambda _: node.known)
-    for path, data in json.loads((REPOSITORY / "tests/samples/74e14aeb/heartbeat/operations.json").read_text()).items():
+    for path, data in json.loads((ROOT / "tests/samples/74e14aeb/heartbeat/operations.json").read_text()).items():
         node.root.write(path, {"data": data})
 
     alarms = {"UpdatesOverdue on vault-iisas": {"channel": "warning", "since": 1_800_000_180}}

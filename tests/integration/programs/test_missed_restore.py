@@ -2,12 +2,12 @@
 
 import json
 import os
-from pathlib import Path
 
 import pytest
 import yaml
 
-from tests.integration.programs.test_backup_on_request import run
+from testkit.local.playbooks.mock_backups import play_with_mock_backups
+from testkit.paths import ROOT
 
 
 @pytest.mark.long
@@ -22,7 +22,7 @@ def test_only_hosts_that_have_missed_a_restore_get_its_time(tmp_path):
     (tmp_path / "play.json").write_text(json.dumps([{"hosts": "vault", "gather_facts": False, "tasks": steps}]))
     variables = {"__backup_state_dir": "{{ inventory_dir }}/{{ inventory_hostname }}", "__backup_user": "nobody"}
 
-    code, output = run(tmp_path, hosts, "-e", json.dumps(variables), tmp_path / "play.json")
+    code, output = play_with_mock_backups(tmp_path, hosts, "-e", json.dumps(variables), tmp_path / "play.json")
 
     assert (code, output.count("accepts the backups of the restored cluster")) == (0, 2)
     copied = {file.parent.name: float(file.read_text()) for file in tmp_path.glob("*/restore-missed")}
@@ -32,7 +32,7 @@ def test_only_hosts_that_have_missed_a_restore_get_its_time(tmp_path):
 @pytest.mark.long
 @pytest.mark.skipif(os.geteuid() != 0, reason="the role writes files as root")
 def test_all_hosts_get_the_time_of_a_restore_that_a_deployment_finishes(tmp_path):
-    tasks = yaml.safe_load((Path(__file__).parents[3] / "roles/vault_cluster/tasks/main.yml").read_text())
+    tasks = yaml.safe_load((ROOT / "roles/vault_cluster/tasks/main.yml").read_text())
     marker = {"began": 1000.5, "run_ended": False, "abandoned": False}
     steps = [
         {"set_fact": {"vault_server_state": {"restore": marker}}, "when": "report is undefined"},
@@ -49,7 +49,9 @@ def test_all_hosts_get_the_time_of_a_restore_that_a_deployment_finishes(tmp_path
         "__vault_cluster_profile": {"paths": {"config_dir": str(tmp_path)}},
     }
 
-    code, output = run(tmp_path, {"store": {"report": {}}, "node": {}}, "-e", json.dumps(variables), tmp_path / "play.json")
+    code, output = play_with_mock_backups(
+        tmp_path, {"store": {"report": {}}, "node": {}}, "-e", json.dumps(variables), tmp_path / "play.json"
+    )
 
     assert code == 0, output
     assert [(tmp_path / host / "restore-missed").read_text() for host in ("node", "store")] == ["1000.5"] * 2

@@ -19,12 +19,13 @@ from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_fail
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.model import ProbeStatus
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.settings import ClusterLogin, Site
 from ansible_collections.egi.secrets.plugins.module_utils.programs.teams.api import Api
-from tests.authority import Authority
-from tests.integration.configured import Configured, declared
-from tests.integration.plugins import REPOSITORY
-from tests.integration.servers import LOOPBACK, Cluster, Server, free_ports, wait_for
-from tests.unit.module_utils.programs.endpoint_failover import servers
-from tests.unit.module_utils.programs.endpoint_failover.sites import RULES, name_of, settings_of
+from testkit.authority import Authority
+from testkit.local.configured import Configured, declared
+from testkit.local.servers import LOOPBACK, Cluster, Server, free_ports
+from testkit.paths import ROOT
+from testkit.stand_ins import failover_servers
+from testkit.unit.failover.sites import RULES, name_of, settings_of
+from testkit.waiting import wait_for
 
 pytestmark = pytest.mark.long
 
@@ -91,7 +92,7 @@ def started(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Nodes]:
                 f' tls_cert_file = "{directory / name}.crt"\n tls_key_file = "{directory / name}.key"\n}}\n'
             )
     try:
-        service = Configured.start(cluster, Path(shutil.copytree(REPOSITORY / "files/policies", directory / "policies")))
+        service = Configured.start(cluster, Path(shutil.copytree(ROOT / "files/policies", directory / "policies")))
         nodes, root = Nodes(service, directory), service.client()
         roles = [role for role in declared(service.provider)["roles"] if role["auth"] != "approle"]
         services = [{"name": role, "addresses": [PUBLIC]} for role in ROLES]
@@ -131,7 +132,7 @@ def nodes(started: Nodes) -> Iterator[Nodes]:
 def own_probe(nodes: Nodes, node: str, directory: Path, address: str = PUBLIC) -> ProbeStatus:
     """Return what the checker of a node finds out about its own site."""
     server, place = nodes[node], nodes.directory / "checker/approle"
-    with servers.DnsServer(servers.with_addresses(address)) as dns:
+    with failover_servers.DnsServer(failover_servers.with_addresses(address)) as dns:
         run = Run(
             settings_of(
                 directory,
@@ -139,7 +140,7 @@ def own_probe(nodes: Nodes, node: str, directory: Path, address: str = PUBLIC) -
                 ca_file=str(server.ca_file),
                 sites={"iisas": Site(address, ("[::]:1", f"[::]:{server.port}"))},
                 cluster=ClusterLogin(str(place / "role-id"), str(place / "secret-id")),
-                rules=replace(RULES, timeout=servers.GENEROUS_TIMEOUT),
+                rules=replace(RULES, timeout=failover_servers.GENEROUS_TIMEOUT),
             ),
             dry_run=True,
         )

@@ -7,9 +7,9 @@ import pytest
 from ansible_collections.egi.secrets.plugins.module_utils.health import local
 from ansible_collections.egi.secrets.plugins.module_utils.node import deployed
 from ansible_collections.egi.secrets.plugins.module_utils.programs.users_path import main, revisions
-from tests.integration.programs.test_users_path import started
-from tests.unit.module_utils.health.service import FIRST, LAST, facts
-from tests.unit.module_utils.health.test_missed_changes import BOTH, deploy, outdated, use_directory
+from testkit.local.users_path import started
+from testkit.unit.deployments import BOTH, deploy, outdated, use_directory
+from testkit.unit.simulated_nodes import FIRST, LAST, facts
 
 pytestmark = pytest.mark.long
 

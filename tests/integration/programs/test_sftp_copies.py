@@ -16,15 +16,17 @@ from ansible.parsing.vault import VaultLib, VaultSecret
 
 from ansible_collections.egi.secrets.plugins.filter import rclone as rclone_filter
 from ansible_collections.egi.secrets.plugins.module_utils.programs.backup import rclone
-from shared.manual import Page, filled_in
-from tests.integration.plugins import REPOSITORY
-from tests.integration.servers import LOOPBACK
-from tests.integration.sshd import ACCOUNT, Sshd, give_away, sshd
-from tests.integration.test_unreachable_hosts import play, step  # noqa: F401 - a fixture
-from tests.system_programs import need
+from testkit.local.playbooks.unreachable_hosts import play, reachability_step
+from testkit.local.servers import LOOPBACK
+from testkit.manual import Page, filled_in
+from testkit.paths import ROOT
+from testkit.stand_ins.sshd import ACCOUNT, Sshd, give_away, sshd
+from testkit.system_programs import need
+
+__all__ = ["play"]  # fixture
 
 PAGE = Page("docs/backup.md").section("SFTP")
-ROLE = REPOSITORY / "roles/backup"
+ROLE = ROOT / "roles/backup"
 # The real program, with its directories in the test's, and without root.
 COMMAND = """#!{python}
 import os, sys
@@ -94,7 +96,7 @@ def host(request):
 
 
 @pytest.fixture
-def deploy(host, play, tmp_path):  # noqa: F811
+def deploy(host, play, tmp_path):
     """Runs the role's tasks that validate, write and test the settings of the copy. The private key is encrypted."""
     tasks = {task["name"]: task for task in yaml.safe_load((ROLE / "tasks/deploy.yml").read_text())}
     files = tasks["Write the cluster's CA, the other hosts' keys and the settings"]["vars"]["__backup_keys_and_settings"]
@@ -102,7 +104,7 @@ def deploy(host, play, tmp_path):  # noqa: F811
     test = tasks["Test the copy to S3 or SFTP"]
     test["include_role"] = {"name": "egi.secrets.backup", "tasks_from": test.pop("ansible.builtin.include_tasks")}
     steps = [yaml.safe_load((ROLE / "tasks/preflight.yml").read_text())[0], {"egi.secrets.host_files": {"files": [config]}}]
-    steps += [test, {"debug": {"msg": "The next role runs"}}, step("fail-at-end")]
+    steps += [test, {"debug": {"msg": "The next role runs"}}, reachability_step("fail-at-end")]
     own = {"__backup_config_dir": str(host.directory), "__backup_user": ACCOUNT.pw_name}
     own |= {"backup_address": LOOPBACK, "backup_source_addresses": [LOOPBACK]}
     (tmp_path / "inventory/group_vars").mkdir()
@@ -115,7 +117,7 @@ def deploy(host, play, tmp_path):  # noqa: F811
     settings |= dict.fromkeys(("binary", "bundles", "storage"), "unused")
     settings |= dict.fromkeys(("interval", "limit", "hourly", "daily", "monthly"), 1)
     (host.directory / "settings.json").write_text(json.dumps(settings))
-    places = {"python": sys.executable, "collections": REPOSITORY / "collections", "directory": host.directory}
+    places = {"python": sys.executable, "collections": ROOT / "collections", "directory": host.directory}
     (tmp_path / "secrets-backup").write_text(COMMAND.format(**places, uid=ACCOUNT.pw_uid))
     (tmp_path / "secrets-backup").chmod(0o755)
 

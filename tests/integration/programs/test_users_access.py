@@ -8,8 +8,8 @@ from ansible_collections.egi.secrets.plugins.module_utils.common.backup_errors i
 from ansible_collections.egi.secrets.plugins.module_utils.node_api.api import Api, packed
 from ansible_collections.egi.secrets.plugins.module_utils.programs.users_path.access import RATE_LIMITS
 from ansible_collections.egi.secrets.plugins.module_utils.programs.users_path.records import EXPECTED, RESULT
-from tests.integration.plugins import REPOSITORY
-from tests.integration.programs.test_users_path import started
+from testkit.local.users_path import started
+from testkit.paths import ROOT
 
 pytestmark = pytest.mark.long
 
@@ -102,7 +102,7 @@ def test_the_job_cannot_change_a_rate_limit(node):
 
 
 def test_drift_check_resumes_from_records_of_an_earlier_version(node, request):
-    sample, own = REPOSITORY / "tests/samples/3bcad51f/users-path", Api(node.known).record(EXPECTED)
+    sample, own = ROOT / "tests/samples/3bcad51f/users-path", Api(node.known).record(EXPECTED)
     request.addfinalizer(node.configure)
     node.file.write_text((sample / "report.json").read_text())
     assert node.critical() == ["UsersAccessBlocked"]

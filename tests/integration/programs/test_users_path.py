@@ -8,8 +8,6 @@ import os
 import subprocess
 import time
 from concurrent.futures import ThreadPoolExecutor
-from contextlib import contextmanager
-from dataclasses import dataclass
 from io import BytesIO
 from pathlib import Path
 
@@ -21,71 +19,24 @@ from ansible_collections.egi.secrets.plugins.module_utils.common.own_server impo
 from ansible_collections.egi.secrets.plugins.module_utils.errors import RefusedError
 from ansible_collections.egi.secrets.plugins.module_utils.node_api import cluster
 from ansible_collections.egi.secrets.plugins.module_utils.node_api.api import Api
-from ansible_collections.egi.secrets.plugins.module_utils.node_api.settings import Settings
 from ansible_collections.egi.secrets.plugins.module_utils.programs.users_path import logins, main, provider
 from ansible_collections.egi.secrets.plugins.module_utils.programs.users_path.records import EXPECTED, RESULT, Expected
 from ansible_collections.egi.secrets.plugins.plugin_utils.migration import succession
 from ansible_collections.egi.secrets.plugins.plugin_utils.reconcile import postponed
-from shared.manual import Page
-from tests.authority import Authority
-from tests.integration.plugins import REPOSITORY
-from tests.integration.programs.users_path_job import job_settings, status_of
-from tests.integration.servers import wait_for
-from tests.integration.test_access import CALLBACK, Service, running
-from tests.integration.test_monitoring import mtail_counters
-from tests.tls_services import context_of
+from testkit.authority import Authority
+from testkit.local.monitoring import mtail_counters
+from testkit.local.personas import CALLBACK
+from testkit.local.users_path import started
+from testkit.manual import Page
+from testkit.paths import ROOT
+from testkit.tls_services import context_of
+from testkit.waiting import wait_for
 
 pytestmark = pytest.mark.long
 
 DISCOVERY, SECRET = "/.well-known/openid-configuration", "secrets/users/ada@egi.eu/db"
-SAMPLE = REPOSITORY / "tests/samples/74e14aeb/users-path"
-ROOT = pytest.mark.skipif(os.geteuid() != 0, reason="only root can close the connection of another process")
-
-
-@dataclass
-class Node:
-    service: Service
-    known: Settings
-    file: Path
-
-    @property
-    def root(self):
-        return self.service.server.client()
-
-    def check(self, interval=0):
-        """Run the job, and return its result."""
-        found = main.report(lambda: main.check(Api(self.known), interval), self.file)
-        assert not found["error"]
-        return found["result"]
-
-    def status(self):
-        return status_of(json.loads(self.file.read_text()))
-
-    def critical(self):
-        """Return the critical problems that the status derives from the last report."""
-        return [finding.check.name for finding in self.status().todo if finding.check.severity == "critical"]
-
-    def causes(self):
-        return {failure["cause"]: failure["paths"] for failure in self.check()["logins"]["failures"]}
-
-    def configure(self, **options):
-        return self.service.server.run(self.service.declared, **options)
-
-    def wait_until_active(self):
-        wait_for(lambda: self.service.server.is_active(self.root), 60)
-
-    def restart(self):
-        """Clear the server's cache of provider data, as a change of the active node does."""
-        self.service.server.cluster.servers[0].restart()
-        self.root.write("sys/unseal", {"key": self.service.server.share})
-        self.wait_until_active()
-
-
-@contextmanager
-def started(home, product="openbao", **variables):
-    with running(home, product, **variables) as service, pytest.MonkeyPatch.context() as patch:
-        patch.setenv("no_proxy", "*")
-        yield Node(service, job_settings(service.server, home), home / "report.json")
+SAMPLE = ROOT / "tests/samples/74e14aeb/users-path"
+as_root = pytest.mark.skipif(os.geteuid() != 0, reason="only root can close the connection of another process")
 
 
 @pytest.fixture(scope="module")
@@ -141,7 +92,7 @@ def test_check_resumes_from_records_of_an_earlier_version(node, request):
 
 
 def test_oidc_registration_state_of_an_earlier_version_is_readable(node):
-    sample = REPOSITORY / "tests/samples/031ad4f7/users-path"
+    sample = ROOT / "tests/samples/031ad4f7/users-path"
     records = json.loads((sample / "operations.json").read_text())
     node.file.write_text((sample / "report.json").read_text())
     assert [finding.check.name for finding in node.status().todo] == ["LoginMethodFails", "RedirectUriNotRegistered"]
@@ -303,7 +254,7 @@ def test_deleted_roles_and_policies_are_found_and_a_run_repairs_them(node):
     assert (node.causes(), node.check()["missing_policies"]) == ({}, [])
 
 
-@ROOT
+@as_root
 @pytest.mark.parametrize("path", [DISCOVERY, "/certs"])
 @pytest.mark.parametrize("by", ["probe", "runbook"])
 def test_hanging_logins_are_detected_and_fixed_by_closing_provider_connections(node, path, by, monkeypatch):
@@ -322,7 +273,7 @@ def test_hanging_logins_are_detected_and_fixed_by_closing_provider_connections(n
         assert node.service.login("ada")
 
 
-@ROOT
+@as_root
 @pytest.mark.parametrize("path", [DISCOVERY, "/certs", "/device"])
 def test_a_probe_that_hangs_does_not_block_a_step_down_and_is_no_failure(node, path, monkeypatch):
     monkeypatch.setattr(logins, "HANG_SECONDS", 600)  # so that only the step-down can end the probe

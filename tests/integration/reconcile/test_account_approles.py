@@ -7,11 +7,11 @@ import pytest
 import yaml
 
 from ansible_collections.egi.secrets.plugins.module_utils.errors import RefusedError
-from shared.manual import Page
-from tests.integration.checkin import SERVICE_ACCOUNT, SERVICE_SUBJECT
-from tests.integration.reconcile.test_review import declared
-from tests.integration.test_access import PEOPLE, VO, running
-from tests.integration.users.test_people import run
+from testkit.local.people import run_as_operator
+from testkit.local.personas import PEOPLE, VO, running
+from testkit.local.reconcile.review import declared
+from testkit.manual import Page
+from testkit.stand_ins.checkin import SERVICE_ACCOUNT, SERVICE_SUBJECT
 
 pytestmark = pytest.mark.long
 
@@ -181,7 +181,7 @@ def test_removing_the_approle_and_its_policy_ends_the_access_at_once(service, ap
 @pytest.mark.parametrize("state", ["blocked", "removed"])
 def test_a_block_or_a_removal_says_when_the_access_ends(service, state):
     def change(subject, state, **options):
-        return notes(run(service, "person", person=subject, state=state, **options).succeeded()["messages"])
+        return notes(run_as_operator(service, "person", person=subject, state=state, **options).succeeded()["messages"])
 
     account = service.persona("account")
     earlier = credentials(service, account)

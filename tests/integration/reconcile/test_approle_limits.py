@@ -5,8 +5,8 @@ from ansible.template import trust_as_template
 
 from ansible_collections.egi.secrets.plugins.plugin_utils.reconcile import approles
 from ansible_collections.egi.secrets.plugins.plugin_utils.reconcile.objects import Ident
-from tests.integration.plugins import run_plugin
-from tests.inventories import Inventory
+from testkit.inventories import Inventory
+from testkit.local.plugins import run_plugin
 
 LIMITS = {"secret_id_ttl": "10m", "token_max_ttl": "10m"}
 READ = {"file": "vo-read.hcl", "variables": {"vo": "vo.access.egi.eu/probe"}}

@@ -10,8 +10,8 @@ from ansible_collections.egi.secrets.plugins.module_utils.errors import Declarat
 from ansible_collections.egi.secrets.plugins.plugin_utils.api.server import Server
 from ansible_collections.egi.secrets.plugins.plugin_utils.reconcile import report
 from ansible_collections.egi.secrets.plugins.plugin_utils.reconcile.engines.paths import without_rights
-from tests.integration.configured import declared
-from tests.integration.reconcile.own_mounts import ADMINS, ROOT, WEB, pki, serving
+from testkit.local.configured import declared
+from testkit.local.reconcile.own_mounts import ADMINS, ROOT_CA, WEB, pki, serving
 
 CA, GRACE = "root/generate/internal", "auto_rebuild_grace_period"
 _numbers = itertools.count()
@@ -49,7 +49,7 @@ def subject(service, at):
     ],
 )
 def test_the_list_is_rebuilt_every_hour_unless_the_inventory_says_otherwise(service, at, settings, expected):
-    service.converge(pki(at, {CA: ROOT} | ({} if settings is None else {"config/crl": settings})))
+    service.converge(pki(at, {CA: ROOT_CA} | ({} if settings is None else {"config/crl": settings})))
 
     found = service.root.read(f"{at}/config/crl")
     assert (found["auto_rebuild"], found[GRACE], lifetime_of_the_list(service, at) / dt.timedelta(hours=1)) == expected
@@ -88,13 +88,13 @@ def test_a_refused_rebuild_does_not_fail_the_run(service, at, monkeypatch):
 
     monkeypatch.setattr(Server, "request", forbidden)
 
-    service.converge(pki(at, {CA: ROOT}))
+    service.converge(pki(at, {CA: ROOT_CA}))
 
     assert service.root.read(f"{at}/config/crl")["auto_rebuild"] is True
 
 
 def test_the_plan_that_removes_a_mount_says_that_its_key_is_deleted(service, at):
-    service.converge(pki(at, {CA: ROOT}))
+    service.converge(pki(at, {CA: ROOT_CA}))
 
     notes = service.run(login="operator", remove=[f"mount:{at}"]).notes
 
@@ -102,18 +102,18 @@ def test_the_plan_that_removes_a_mount_says_that_its_key_is_deleted(service, at)
 
 
 def test_the_advice_for_a_root_without_an_issuer_works(service, at):
-    service.converge(pki(at, {CA: ROOT}))
+    service.converge(pki(at, {CA: ROOT_CA}))
     service.root.delete(f"{at}/issuer/default")
 
-    (problem,) = service.run(pki(at, {CA: ROOT})).problems
+    (problem,) = service.run(pki(at, {CA: ROOT_CA})).problems
 
     assert "remove the CA from `objects` and declare it in a new mount. See docs/runbooks/replace-ca.md#" in problem
-    service.converge(pki(at, {}), pki(f"{at}-2", {CA: ROOT}))
+    service.converge(pki(at, {}), pki(f"{at}-2", {CA: ROOT_CA}))
 
 
 @pytest.mark.parametrize("exists", [False, True])
 def test_a_comma_does_not_split_the_subject_of_a_new_ca(service, at, exists):
-    mount = pki(at, {CA: ROOT | {"organization": "Example, Inc."}})
+    mount = pki(at, {CA: ROOT_CA | {"organization": "Example, Inc."}})
     if exists:  # then only the second comparison of the run can see that there is no CA
         service.converge(pki(at, {}))
         (message,) = service.run(mount).problems
@@ -123,20 +123,20 @@ def test_a_comma_does_not_split_the_subject_of_a_new_ca(service, at, exists):
         message = str(error.value)
 
     assert 'Write ["Example, Inc."] for one value' in message
-    service.converge(pki(at, {CA: ROOT | {"organization": ["Example, Inc."]}}))
+    service.converge(pki(at, {CA: ROOT_CA | {"organization": ["Example, Inc."]}}))
     assert subject(service, at).rfc4514_string() == r"CN=Test CA,O=Example\, Inc."
 
 
 def test_an_existing_ca_may_have_a_text_with_a_comma(service, at):
-    service.converge(pki(at, {CA: ROOT | {"ou": ["one", "two"]}}))
+    service.converge(pki(at, {CA: ROOT_CA | {"ou": ["one", "two"]}}))
 
-    assert service.converge(pki(at, {CA: ROOT | {"ou": "one, two"}})).changed is False
+    assert service.converge(pki(at, {CA: ROOT_CA | {"ou": "one, two"}})).changed is False
 
 
 @pytest.mark.parametrize(
     ("path", "given", "stored", "message"),
     [
-        (CA, ROOT | {"postal_code": 567}, ROOT | {"postal_code": "567"}, 'with this number, write "567"'),
+        (CA, ROOT_CA | {"postal_code": 567}, ROOT_CA | {"postal_code": "567"}, 'with this number, write "567"'),
         ("roles/web", WEB | {"ou": ["a", 1.1]}, WEB | {"ou": ["a", "1.1"]}, "ou is the number 1.1"),
         ("roles/web", WEB | {"key_usage": ["digital_signature"]}, None, "Did you mean DigitalSignature?"),
         ("roles/web", WEB | {"ext_key_usage": "serverauth,client"}, None, "ext_key_usage has client,"),
@@ -164,7 +164,7 @@ def test_a_misread_field_is_refused_but_delays_nothing_if_the_server_has_it(serv
 
 def test_the_validation_of_an_inventory_finds_a_misread_field(service):
     given = declared(service.configured.provider)
-    given["mounts"].append(pki("pki", {CA: ROOT | {"postal_code": 567}}))
+    given["mounts"].append(pki("pki", {CA: ROOT_CA | {"postal_code": 567}}))
 
     service.configured.run(given, validate_only=True).succeeded()
 

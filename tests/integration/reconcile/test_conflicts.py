@@ -5,11 +5,11 @@ import shutil
 
 import pytest
 
-from tests.integration.configured import OPERATOR, Configured, declared
-from tests.integration.plugins import REPOSITORY
-from tests.integration.reconcile.declarations import JOB, quota, role
-from tests.integration.servers import Cluster
-from tests.messages import Mentions
+from testkit.local.configured import OPERATOR, Configured, declared
+from testkit.local.reconcile.declarations import JOB, quota, role
+from testkit.local.servers import Cluster
+from testkit.messages import Mentions
+from testkit.paths import ROOT
 
 CAROL = "carol@egi.eu"
 ADMINS = {"key_type": "ca", "allow_user_certificates": True, "allowed_users": ["admin", "root"]}
@@ -20,7 +20,7 @@ _numbers = itertools.count()
 def service(tmp_path_factory, authority):
     directory = tmp_path_factory.mktemp("conflicts")
     cluster = Cluster(directory, ["one"], authority)
-    folder = shutil.copytree(REPOSITORY / "files/policies", directory / "policies")
+    folder = shutil.copytree(ROOT / "files/policies", directory / "policies")
     (folder / "own.hcl").write_text('path "${path}" {\n  capabilities = ["read"]\n}\n')
     try:
         yield Configured.start(cluster, folder)

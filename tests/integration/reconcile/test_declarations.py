@@ -5,8 +5,8 @@ import pytest
 from ansible_collections.egi.secrets.plugins.module_utils.errors import DeclarationError, ReconcileError, RefusedError
 from ansible_collections.egi.secrets.plugins.plugin_utils.reconcile import review
 from ansible_collections.egi.secrets.plugins.plugin_utils.reconcile.declare import read
-from tests.integration.reconcile.declarations import JOB, policy, quota, role, running
-from tests.messages import Mentions
+from testkit.local.reconcile.declarations import JOB, policy, quota, role, running
+from testkit.messages import Mentions
 
 TOO_LONG = {"token_period": "900h", "token_ttl": "1h"}  # only the server knows its limit
 

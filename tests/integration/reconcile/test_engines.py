@@ -19,10 +19,10 @@ from ansible_collections.egi.secrets.plugins.module_utils.errors import (
 from ansible_collections.egi.secrets.plugins.plugin_utils.api.server import Server as Client
 from ansible_collections.egi.secrets.plugins.plugin_utils.api.transport import Secret, Transport
 from ansible_collections.egi.secrets.plugins.plugin_utils.reconcile import access, apply, grants, ledger, review
-from tests import failing_reads
-from tests.integration.plugins import REPOSITORY
-from tests.integration.reconcile.own_mounts import ADMINS, ROOT, WEB, engines, pki, serving
-from tests.system_programs import need
+from testkit import failing_reads
+from testkit.local.reconcile.own_mounts import ADMINS, ROOT_CA, WEB, engines, pki, serving
+from testkit.paths import ROOT
+from testkit.system_programs import need
 
 _numbers = itertools.count()
 
@@ -88,7 +88,7 @@ def test_keys_with_options_have_no_drift(service, at):
         "keys/plain": None,
     }
     mounts = [
-        pki(f"{at}/pki", {"root/generate/internal": ROOT | options}),
+        pki(f"{at}/pki", {"root/generate/internal": ROOT_CA | options}),
         {"path": f"{at}/ssh", "type": "ssh", "objects": {"config/ca": {"generate_signing_key": True, "key_bits": 2048}}},
         {"path": f"{at}/transit", "type": "transit", "objects": keys},
     ]
@@ -196,7 +196,7 @@ def test_no_root_is_generated_beside_the_key_of_a_pending_intermediate(service, 
     service.converge(pki(at, {}))
     service.root.write(f"{at}/intermediate/generate/internal", {"common_name": "Pending", "key_type": "ec"})
 
-    (problem,) = service.run(pki(at, {"root/generate/internal": ROOT})).problems
+    (problem,) = service.run(pki(at, {"root/generate/internal": ROOT_CA})).problems
 
     assert "No CA is generated" in problem
     assert service.root.names(f"{at}/issuers") == []
@@ -286,7 +286,7 @@ def test_the_logins_cannot_use_export_or_delete_a_key(service, at, login):
 
 
 def test_a_client_certificate_logs_in_until_it_is_undeclared(service, at, tmp_path):
-    mount = pki(f"{at}_pki", {"root/generate/internal": ROOT, "roles/web": WEB})
+    mount = pki(f"{at}_pki", {"root/generate/internal": ROOT_CA, "roles/web": WEB})
     service.converge(mount)
     login = {"certificate": service.root.read(f"{at}_pki/cert/ca")["certificate"], "policies": "app", "ttl": "5m"}
     method = {"path": at, "type": "cert", "objects": {"certs/web": login | {"allowed_common_names": ["a.example.org"]}}}
@@ -392,7 +392,7 @@ def replace_the_ca(root, mount, **fields):
         root.write(f"{mount}/config/ca", {"key_type": "ed25519"})
     else:
         root.delete(f"{mount}/root")
-        root.write(f"{mount}/root/generate/internal", ROOT | fields)
+        root.write(f"{mount}/root/generate/internal", ROOT_CA | fields)
 
 
 def test_a_rotated_ca_stops_only_the_creations_in_its_mount(service, at):
@@ -434,7 +434,7 @@ def test_another_ca_with_the_same_fields_is_reported_until_it_is_declared_again(
 
 
 def test_the_fingerprints_of_an_earlier_run_are_read(service):
-    stored = json.loads((REPOSITORY / "tests/samples/ledger-key/1.json").read_text())
+    stored = json.loads((ROOT / "tests/samples/ledger-key/1.json").read_text())
     service.root.write("operations/data/ledger/key", {"data": stored})
 
     found = ledger.read(service.root)
@@ -451,10 +451,10 @@ def test_only_a_run_that_generates_a_key_needs_a_backup(service, at):
 
 def test_a_role_can_name_its_issuer(service, at):
     names = {"issuer_name": "first", "key_name": "one", "street_address": "Science Park 140", "postal_code": "1098 XG"}
-    service.converge(pki(at, {"root/generate/internal": ROOT | names, "roles/web": WEB | {"issuer_ref": "first"}}))
-    service.root.write(f"{at}/root/generate/internal", ROOT | {"issuer_name": "second"})
+    service.converge(pki(at, {"root/generate/internal": ROOT_CA | names, "roles/web": WEB | {"issuer_ref": "first"}}))
+    service.root.write(f"{at}/root/generate/internal", ROOT_CA | {"issuer_name": "second"})
 
-    service.converge(pki(at, {"root/generate/internal": ROOT | names, "roles/web": WEB | {"issuer_ref": "second"}}))
+    service.converge(pki(at, {"root/generate/internal": ROOT_CA | names, "roles/web": WEB | {"issuer_ref": "second"}}))
 
     assert service.root.write(f"{at}/issue/web", {"common_name": "a.example.org"})["data"]["certificate"]
 
@@ -464,7 +464,7 @@ TEMPLATES = {"enable_templating": True, "issuing_certificates": ["{{cluster_path
 
 @pytest.mark.parametrize("is_declared", [True, False])
 def test_templates_in_urls_need_the_address_of_the_cluster(service, at, is_declared):
-    objects, cluster = {"root/generate/internal": ROOT, "roles/web": WEB}, {"path": "https://vault.test/v1/pki"}
+    objects, cluster = {"root/generate/internal": ROOT_CA, "roles/web": WEB}, {"path": "https://vault.test/v1/pki"}
     with pytest.raises(DeclarationError, match="Declare config/cluster with the field path"):
         service.run(pki(at, objects | {"config/urls": TEMPLATES}), login="review")
     if not is_declared:
@@ -487,7 +487,7 @@ def test_templates_that_the_server_has_already_fail_the_run_at_its_end(service, 
 
 def test_the_lifetime_of_a_mount_matters_only_when_its_ca_is_generated(service, at):
     def mount(ttl, **tune):
-        return {"path": at, "type": "pki", "tune": tune, "objects": {"root/generate/internal": ROOT | {"ttl": ttl}}}
+        return {"path": at, "type": "pki", "tune": tune, "objects": {"root/generate/internal": ROOT_CA | {"ttl": ttl}}}
 
     for login in ("review", "configurator"):
         with pytest.raises(DeclarationError, match="max_lease_ttl: 769h"):
@@ -504,7 +504,7 @@ def test_the_fields_that_only_openbao_has(service, at):
     service.converge(pki(at, {}))
     if "mldsa" not in service.root.parameters(f"{at}/root/generate/internal")["key_type"]["enum"]:
         pytest.skip("this server has no ML-DSA")
-    root, role = ROOT | {"key_type": "mldsa", "key_bits": 65}, WEB | {"not_after_bound": "2030-01-01T00:00:00Z"}
+    root, role = ROOT_CA | {"key_type": "mldsa", "key_bits": 65}, WEB | {"not_after_bound": "2030-01-01T00:00:00Z"}
     ssh = {"path": f"{at}-ssh", "type": "ssh", "objects": {"config/ca": {"key_type": "ed25519"}}}
 
     service.converge(pki(at, {"root/generate/internal": root, "roles/web": role}), ssh)

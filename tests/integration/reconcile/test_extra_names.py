@@ -2,7 +2,7 @@
 
 import pytest
 
-from tests.integration.reconcile.test_pull_request import Repository
+from testkit.local.checkouts import Repository
 
 pytestmark = pytest.mark.long
 

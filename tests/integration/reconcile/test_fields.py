@@ -13,10 +13,10 @@ import pytest
 
 from ansible_collections.egi.secrets.plugins.module_utils.errors import DeclarationError, RefusedError
 from ansible_collections.egi.secrets.plugins.plugin_utils.reconcile import fields
-from tests.integration.checkin import checkin
-from tests.integration.configured import Provider
-from tests.integration.reconcile.declarations import quota, role, running
-from tests.integration.servers import free_ports
+from testkit.local.configured import Provider
+from testkit.local.reconcile.declarations import quota, role, running
+from testkit.local.servers import free_ports
+from testkit.stand_ins.checkin import checkin
 
 # These need an external plugin or the enterprise edition, or cannot be changed. test_declarations.py has the last one.
 NOT_TRIED = {"plugin_version", "identity_token_key", "group_by", "secondary_rate", "local_secret_ids"}

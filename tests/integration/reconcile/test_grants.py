@@ -5,16 +5,16 @@ import shlex
 import pytest
 
 from ansible_collections.egi.secrets.plugins.module_utils.errors import RefusedError
-from tests.integration.test_access import VO, Service, play, service
-from tests.integration.users.test_people import drift_check
+from testkit.local.people import drift_check
+from testkit.local.personas import VO, PersonaService, play, service
 
-__all__ = ["service"]
+__all__ = ["service"]  # fixture
 pytestmark = pytest.mark.long
 WRITE = f"vo-{VO}-write"
 ROLE = {"role_type": "jwt", "user_claim": "sub", "bound_subject": "x"}
 
 
-def entity_of(service: Service, token: str) -> str:
+def entity_of(service: PersonaService, token: str) -> str:
     return service.server.client(token).read("auth/token/lookup-self")["entity_id"]
 
 

@@ -4,11 +4,11 @@ import shutil
 
 import pytest
 
-from tests.integration.configured import Configured, declared
-from tests.integration.plugins import REPOSITORY
-from tests.integration.reconcile.declarations import JOB, role
-from tests.integration.servers import Cluster
-from tests.messages import Mentions
+from testkit.local.configured import Configured, declared
+from testkit.local.reconcile.declarations import JOB, role
+from testkit.local.servers import Cluster
+from testkit.messages import Mentions
+from testkit.paths import ROOT
 
 SECRETS = ("secrets/vos/vo.two/x", "archive/x", "apps/x")
 
@@ -16,7 +16,7 @@ SECRETS = ("secrets/vos/vo.two/x", "archive/x", "apps/x")
 @pytest.fixture
 def service(tmp_path, authority):
     cluster = Cluster(tmp_path, ["one"], authority)
-    folder = shutil.copytree(REPOSITORY / "files/policies", tmp_path / "policies")
+    folder = shutil.copytree(ROOT / "files/policies", tmp_path / "policies")
     (folder / "own.hcl").write_text('path "${path}" {\n  capabilities = ["read"]\n}\n')
     try:
         yield Configured.start(cluster, folder)

@@ -3,11 +3,12 @@
 import pytest
 
 from ansible_collections.egi.secrets.plugins.module_utils.errors import RefusedError
-from tests.integration.reconcile.test_review import declared
-from tests.integration.test_access import MEMBER, PEOPLE, READER, SERVICE_SUBJECT, VO, service
-from tests.integration.users.test_people import run
+from testkit.local.people import run_as_operator
+from testkit.local.personas import MEMBER, PEOPLE, READER, VO, service
+from testkit.local.reconcile.review import declared
+from testkit.stand_ins.checkin import SERVICE_SUBJECT
 
-__all__ = ["service"]
+__all__ = ["service"]  # fixture
 pytestmark = pytest.mark.long
 SHARED = f"secrets/vos/{VO}/shared"
 
@@ -33,7 +34,7 @@ def writes(service, token):
 
 def end_logins(service, name):
     for state in ("blocked", "unblocked"):
-        run(service, "person", person=PEOPLE[name], state=state, subjects=["*@egi.eu"]).succeeded()
+        run_as_operator(service, "person", person=PEOPLE[name], state=state, subjects=["*@egi.eu"]).succeeded()
 
 
 def test_members_who_become_readers_write_until_their_tokens_expire(service, apply):

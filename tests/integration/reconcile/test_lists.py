@@ -3,11 +3,11 @@
 import pytest
 from ansible.template import trust_as_template
 
-from tests.integration.checkin import SERVICE_SUBJECT
-from tests.integration.test_access import VO, service
-from tests.inventories import Inventory
+from testkit.inventories import Inventory
+from testkit.local.personas import VO, service
+from testkit.stand_ins.checkin import SERVICE_SUBJECT
 
-__all__ = ["service"]
+__all__ = ["service"]  # fixture
 pytestmark = pytest.mark.long
 
 

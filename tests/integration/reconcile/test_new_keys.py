@@ -5,11 +5,13 @@ import sys
 
 import pytest
 
-from tests.integration.reconcile.declarations import JOB, role
-from tests.integration.reconcile.test_pull_request import Repository
-from tests.integration.servers import server_binary, wait_for
-from tests.integration.test_access import OPERATOR, running
-from tests.messages import Mentions
+from testkit.local.checkouts import Repository
+from testkit.local.configured import OPERATOR
+from testkit.local.personas import running
+from testkit.local.reconcile.declarations import JOB, role
+from testkit.local.servers import server_binary
+from testkit.messages import Mentions
+from testkit.waiting import wait_for
 
 pytestmark = pytest.mark.long
 

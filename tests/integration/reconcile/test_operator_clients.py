@@ -6,12 +6,12 @@ import pytest
 from ansible.template import trust_as_template
 
 from ansible_collections.egi.secrets.plugins.module_utils.errors import RefusedError
-from tests.integration.checkin import CLIENT
-from tests.integration.configured import OPERATOR
-from tests.integration.test_access import play, service
-from tests.inventories import Inventory
+from testkit.inventories import Inventory
+from testkit.local.configured import OPERATOR
+from testkit.local.personas import play, service
+from testkit.stand_ins.checkin import CLIENT
 
-__all__ = ["service"]
+__all__ = ["service"]  # fixture
 pytestmark = pytest.mark.long
 
 PORTAL = "mytoken"  # an OIDC client for ordinary users

@@ -7,10 +7,10 @@ import pytest
 
 from ansible_collections.egi.secrets.plugins.module_utils.errors import RefusedError
 from ansible_collections.egi.secrets.plugins.plugin_utils.api import accessors
-from tests.integration.configured import OPERATOR, Configured, declared
-from tests.integration.plugins import REPOSITORY
-from tests.integration.servers import Cluster
-from tests.messages import Mentions
+from testkit.local.configured import OPERATOR, Configured, declared
+from testkit.local.servers import Cluster
+from testkit.messages import Mentions
+from testkit.paths import ROOT
 
 CAROL = "carol@egi.eu"
 ROLES = ("operator", "configurator")
@@ -20,7 +20,7 @@ ROLES = ("operator", "configurator")
 def service(tmp_path_factory, authority):
     cluster = Cluster(tmp_path_factory.mktemp("operators"), ["one"], authority)
     try:
-        yield Configured.start(cluster, REPOSITORY / "files/policies")
+        yield Configured.start(cluster, ROOT / "files/policies")
     finally:
         cluster.stop()
 
@@ -84,7 +84,7 @@ def test_the_next_run_repeats_an_unfinished_revocation(service, carol, killed):
 
 
 def test_a_stored_record_of_a_pending_revocation_is_carried_out(service, carol):
-    root, record = service.client(), (REPOSITORY / "tests/samples/52bcf19e/revoke-operators.json").read_text()
+    root, record = service.client(), (ROOT / "tests/samples/52bcf19e/revoke-operators.json").read_text()
     for role in declared(service.provider)["roles"][1:3]:
         root.write(f"auth/jwt/role/{role['name']}", role["settings"])
     root.write("operations/data/ledger/revoke-operators", {"data": json.loads(record)})

@@ -7,11 +7,12 @@ import pytest
 
 from ansible_collections.egi.secrets.plugins.module_utils.errors import RefusedError
 from ansible_collections.egi.secrets.plugins.plugin_utils.api.server import Server
-from tests.integration.configured import Configured, declared
-from tests.integration.plugins import REPOSITORY, run_plugin
-from tests.integration.reconcile.declarations import JOB, role
-from tests.integration.servers import Cluster
-from tests.messages import Mentions
+from testkit.local.configured import Configured, declared
+from testkit.local.plugins import run_plugin
+from testkit.local.reconcile.declarations import JOB, role
+from testkit.local.servers import Cluster
+from testkit.messages import Mentions
+from testkit.paths import ROOT
 
 RECORD = "operations/data/ledger/backup-owed"
 
@@ -20,7 +21,7 @@ RECORD = "operations/data/ledger/backup-owed"
 def server(tmp_path_factory, authority):
     cluster = Cluster(tmp_path_factory.mktemp("owed"), ["one"], authority)
     try:
-        yield Configured.start(cluster, REPOSITORY / "files/policies")
+        yield Configured.start(cluster, ROOT / "files/policies")
     finally:
         cluster.stop()
 
@@ -112,5 +113,5 @@ def test_a_record_that_cannot_be_cleared_is_a_warning(service):
 
 
 def test_a_stored_record_is_honoured(service):
-    service.client().write(RECORD, {"data": json.loads((REPOSITORY / "tests/samples/backup-owed/1.json").read_text())})
+    service.client().write(RECORD, {"data": json.loads((ROOT / "tests/samples/backup-owed/1.json").read_text())})
     assert apply(service, roles=[role("approle", "leaked")]).succeeded()["owed_backup"]

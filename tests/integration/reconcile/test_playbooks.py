@@ -6,9 +6,10 @@ import sys
 import pytest
 from ansible.parsing.vault import VaultLib, VaultSecret
 
-from tests.integration.reconcile.test_pull_request import Repository
-from tests.integration.test_access import OPERATOR, running
-from tests.messages import Mentions
+from testkit.local.checkouts import Repository
+from testkit.local.configured import OPERATOR
+from testkit.local.personas import running
+from testkit.messages import Mentions
 
 pytestmark = pytest.mark.long
 

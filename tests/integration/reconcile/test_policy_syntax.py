@@ -8,7 +8,7 @@ from hypothesis import strategies as st
 
 from ansible_collections.egi.secrets.plugins.module_utils.errors import RefusedError
 from ansible_collections.egi.secrets.plugins.plugin_utils.reconcile import policies
-from tests.integration.reconcile.declarations import running
+from testkit.local.reconcile.declarations import running
 
 READ = 'capabilities = ["read"]'
 PATHS = ("a", "b", "c")

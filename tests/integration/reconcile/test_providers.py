@@ -10,19 +10,17 @@ from ansible.template import trust_as_template
 from ansible_collections.egi.secrets.plugins.module_utils.errors import RefusedError
 from ansible_collections.egi.secrets.plugins.plugin_utils.reconcile import settings
 from ansible_collections.egi.secrets.plugins.plugin_utils.users import blocks
-from shared.manual import Page
-from tests.authority import Authority
-from tests.integration.checkin import checkin
-from tests.integration.configured import Configured
-from tests.integration.plugins import REPOSITORY
-from tests.integration.servers import LOOPBACK, Cluster, free_ports, server_binary
-from tests.inventories import Inventory
-from tests.server.versions import CASE_INSENSITIVE_ALIASES, version_of
+from testkit.authority import Authority
+from testkit.inventories import Inventory
+from testkit.local.configured import Configured
+from testkit.local.other_providers import PAGE, PROVIDER_SETTINGS
+from testkit.local.servers import LOOPBACK, Cluster, free_ports, server_binary
+from testkit.paths import ROOT
+from testkit.server_versions import CASE_INSENSITIVE_ALIASES, version_of
+from testkit.stand_ins.checkin import checkin
 
 pytestmark = pytest.mark.long
 
-PAGE = Page("docs/other-providers.md")
-SETTINGS = dict(zip(("keycloak", "iam", "voperson"), PAGE.blocks("yaml"), strict=True))
 ALICE, ADA, BEN = (f"{digit * 8}-7d1e-4c55-8a0b-3f9e6c2d4b71" for digit in "1ab")
 CLIENT = "secrets-cli"
 
@@ -56,19 +54,19 @@ class OtherProviderService:
         return self.server.run(declared, token=self.server.root, jwt=self.token(ALICE))
 
 
-@pytest.fixture(scope="module", params=SETTINGS)
+@pytest.fixture(scope="module", params=PROVIDER_SETTINGS)
 def other(request, tmp_path_factory):
     directory = tmp_path_factory.mktemp("provider")
     authority = Authority(directory)
     cluster = Cluster(directory, ["one"], authority)
     with checkin(authority, *free_ports(1)) as provider:
         try:
-            service = OtherProviderService(request.param, Configured.start(cluster, REPOSITORY / "files/policies"), {})
+            service = OtherProviderService(request.param, Configured.start(cluster, ROOT / "files/policies"), {})
             service.server.provider = provider
             service.variables = {
                 "vault_config_client_ids": [CLIENT],
                 "vault_config_operator_client_ids": [CLIENT],
-                **yaml.safe_load(SETTINGS[request.param]),
+                **yaml.safe_load(PROVIDER_SETTINGS[request.param]),
                 "vault_config_issuer": provider.issuer,
                 "vault_config_issuer_ca_file": str(authority.ca_file),
                 "vault_config_operators": [{"name": "alice", "subject": service.subject(ALICE)}],

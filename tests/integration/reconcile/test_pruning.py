@@ -8,11 +8,11 @@ from ansible_collections.egi.secrets.plugins.module_utils.errors import SecretsE
 from ansible_collections.egi.secrets.plugins.plugin_utils.api.transport import Secret
 from ansible_collections.egi.secrets.plugins.plugin_utils.reconcile import ledger
 from ansible_collections.egi.secrets.plugins.plugin_utils.reconcile.apply import Run
-from tests import failing_reads
-from tests.integration.configured import Configured, declared
-from tests.integration.plugins import REPOSITORY
-from tests.integration.saved_objects import SavedObjects
-from tests.integration.servers import Cluster
+from testkit import failing_reads
+from testkit.local.configured import Configured, declared
+from testkit.local.saved_objects import SavedObjects
+from testkit.local.servers import Cluster
+from testkit.paths import ROOT
 
 SECRETS = ("secrets/vos/vo.one/x", "secrets/vos/vo.two/x", "archive/x")
 
@@ -21,7 +21,7 @@ SECRETS = ("secrets/vos/vo.one/x", "secrets/vos/vo.two/x", "archive/x")
 def service(tmp_path, authority):
     cluster = Cluster(tmp_path, ["n1"], authority)
     try:
-        yield Configured.start(cluster, REPOSITORY / "files/policies")
+        yield Configured.start(cluster, ROOT / "files/policies")
     finally:
         cluster.stop()
 

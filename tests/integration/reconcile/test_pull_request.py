@@ -1,71 +1,26 @@
 """From a copy of the example, without SSH and without the password: add a VO, run the job, apply, and log in as a member."""
 
 import json
-import os
 import re
 import shutil
-import subprocess
-import sys
-from pathlib import Path
 
 import pytest
 import yaml
-from ansible.parsing.vault import VaultLib, VaultSecret
 
 from ansible_collections.egi.secrets.plugins.module_utils.errors import RefusedError
-from shared.controller import Encrypted
-from tests.integration.checkin import CLIENT, WEB_CLIENT
-from tests.integration.plugins import REPOSITORY
-from tests.integration.test_access import OPERATOR, running
-from tests.messages import Mentions
+from testkit.local.checkouts import Repository
+from testkit.local.configured import OPERATOR
+from testkit.local.personas import running
+from testkit.messages import Mentions
+from testkit.paths import ROOT
+from testkit.stand_ins.checkin import CLIENT
 
 pytestmark = pytest.mark.long
 
-WORKFLOW = yaml.safe_load((REPOSITORY / "example/.github/workflows/review.yml").read_text())
+WORKFLOW = yaml.safe_load((ROOT / "example/.github/workflows/review.yml").read_text())
 STEPS = {step["id"]: step["run"] for step in WORKFLOW["jobs"]["review"]["steps"] if "id" in step}
 APPLY = "ansible-playbook -i inventory egi.secrets.operate.apply_config"
 WRONG_CANDIDATE = {"endpoint_names": [{"name": "vault.invalid", "candidates": ["ifac"]}]}
-
-
-class Repository:
-    """An operator's copy of the example. The names of its hosts do not exist, and SSH always fails."""
-
-    def __init__(self, folder, people):
-        self.folder = Path(shutil.copytree(REPOSITORY / "example", folder))
-        self.file = self.folder / "inventory/group_vars/all.yml"
-        self.variables = yaml.safe_load(self.file.read_text())
-        subjects = {"alice": OPERATOR, "bob": "bob@egi.eu", "carol": "carol@egi.eu"}
-        for name in subjects:
-            (self.folder / f"pgp/{name}.asc").write_bytes(people[name].gpg("--export", "--armor"))
-        self.set(
-            service_zone="invalid",
-            endpoint_names=[{"name": "vault.invalid"}],
-            vault_config_issuer="https://checkin.invalid",
-            vault_config_operators=[{"name": name, "subject": subject} for name, subject in subjects.items()],
-            vault_config_client_ids=[CLIENT],
-            vault_config_operator_client_ids=[CLIENT],
-            vault_config_web_client_id=WEB_CLIENT,
-            vault_config_web_client_secret=Encrypted(VaultLib().encrypt("correct horse", VaultSecret(b"lost")).decode()),
-        )
-
-    def set(self, **variables):
-        self.variables |= variables
-        self.file.write_text(yaml.safe_dump(self.variables))
-
-    def run(self, script, code=0, **variables):
-        environment = {
-            "PATH": f"{Path(sys.executable).parent}:{os.environ['PATH']}",
-            "HOME": str(self.folder.parent),
-            "LANG": "C.UTF-8",
-            "ANSIBLE_COLLECTIONS_PATH": str(REPOSITORY / "collections"),
-            "ANSIBLE_SSH_EXECUTABLE": "false",
-        }
-        command = ["bash", "-eo", "pipefail", "-c", f"exec 2>&1; {script}"]
-        result = subprocess.run(
-            command, cwd=self.folder, env=environment | variables, capture_output=True, text=True, check=False
-        )
-        assert result.returncode == code, result.stdout
-        return " ".join(result.stdout.split())
 
 
 @pytest.fixture

@@ -4,10 +4,10 @@ import shutil
 
 import pytest
 
-from tests.integration.configured import Configured, declared
-from tests.integration.plugins import REPOSITORY
-from tests.integration.reconcile.declarations import role
-from tests.integration.servers import Cluster
+from testkit.local.configured import Configured, declared
+from testkit.local.reconcile.declarations import role
+from testkit.local.servers import Cluster
+from testkit.paths import ROOT
 
 HEREDOC = 'path "a" {\n  capabilities = ["read"]\n  comment = <<EOT\ntext\nEOT\n}\n'
 
@@ -16,7 +16,7 @@ HEREDOC = 'path "a" {\n  capabilities = ["read"]\n  comment = <<EOT\ntext\nEOT\n
 def service(tmp_path_factory, authority):
     directory = tmp_path_factory.mktemp("refusals")
     cluster = Cluster(directory, ["one"], authority)
-    folder = shutil.copytree(REPOSITORY / "files/policies", directory / "policies")
+    folder = shutil.copytree(ROOT / "files/policies", directory / "policies")
     (folder / "own.hcl").write_text(HEREDOC)
     try:
         yield Configured.start(cluster, folder)

@@ -11,14 +11,15 @@ from markdown_it import MarkdownIt
 from ansible_collections.egi.secrets.plugins.module_utils.errors import RefusedError
 from ansible_collections.egi.secrets.plugins.plugin_utils.api.login import REVIEW
 from ansible_collections.egi.secrets.plugins.plugin_utils.reconcile import policies
-from tests.integration.plugins import REPOSITORY
-from tests.integration.test_access import MATRIX, MEMBER, OPERATOR, SERVICE_SUBJECT, SUBJECTS, VO, running
-from tests.inventories import Inventory
-from tests.system_programs import need
+from testkit.local.configured import OPERATOR
+from testkit.local.personas import MATRIX, MEMBER, SUBJECTS, VO, running
+from testkit.local.reconcile.review import JOB, as_job, declared
+from testkit.paths import ROOT
+from testkit.stand_ins.checkin import SERVICE_SUBJECT
+from testkit.system_programs import need
 
 pytestmark = pytest.mark.long
 
-JOB = {"aud": "egi-secrets-review", "repository_id": "42", "event_name": "pull_request"}
 WRITE = "create, delete, list, read, update"
 
 
@@ -31,16 +32,6 @@ def service(request, tmp_path_factory):
     }
     with running(tmp_path_factory.mktemp("review"), request.param, **review) as service:
         yield service
-
-
-def declared(service, **variables):
-    role = Inventory("lab", **service.variables | variables).templar("vault-iisas", "vault_config")
-    return role.template(trust_as_template("{{ __vault_config_declared }}"))
-
-
-def as_job(service, declaration, claims=JOB, **options):
-    arguments = {"check_mode": True, "review": True, "find_grants": True, "login_role": REVIEW}
-    return service.server.run(declaration, jwt=service.checkin.token("job", **claims), **arguments | options)
 
 
 def access(service, declaration):
@@ -112,7 +103,7 @@ def test_other_permissions_of_a_new_operator_are_still_listed(service):
 
 def test_the_plan_shows_that_a_rule_in_the_default_policy_applies_to_every_locker(service, tmp_path):
     rule = 'path "secrets/*" {\n  capabilities = ["read"]\n}\n'
-    (tmp_path / "default.hcl").write_text((REPOSITORY / "files/policies/default.hcl").read_text() + rule)
+    (tmp_path / "default.hcl").write_text((ROOT / "files/policies/default.hcl").read_text() + rule)
     plan = as_job(service, service.declared, policy_dir=str(tmp_path)).succeeded()["markdown"]
     assert "`every token and locker` **gains** `read` on `secrets/*`" in plan
 
@@ -130,7 +121,7 @@ def test_the_plan_shows_a_new_role_even_if_it_grants_no_new_access(service):
 
 
 def test_permissions_with_and_without_approval_are_distinguished():
-    template = (REPOSITORY / "files/policies/team-read-approved.hcl").read_text()
+    template = (ROOT / "files/policies/team-read-approved.hcl").read_text()
     text = policies.fill_in("team.a", template, {"folder": "a", "ttl": "1h", "approvers": '["ben", "ada"]'}, {})
     assert policies.capabilities("team.a", text) == {("teams/data/a/* (with approval by ada or ben)", "read")}
 
@@ -197,7 +188,7 @@ def test_an_auth_method_is_not_configured_without_its_client_secret(service):
     assert not service.server.run(service.declared, check_mode=True).succeeded()["changed"]
 
 
-WORKFLOWS = [REPOSITORY / "example/.github/workflows/review.yml", *REPOSITORY.glob(".github/workflows/*.yml")]
+WORKFLOWS = [ROOT / "example/.github/workflows/review.yml", *ROOT.glob(".github/workflows/*.yml")]
 
 
 def test_actionlint_accepts_the_workflows():
@@ -205,7 +196,7 @@ def test_actionlint_accepts_the_workflows():
 
 
 def test_each_action_is_pinned_by_commit():
-    files = [*WORKFLOWS, *REPOSITORY.glob(".github/actions/*/action.yml")]
+    files = [*WORKFLOWS, *ROOT.glob(".github/actions/*/action.yml")]
     used = [line.split()[-3:] for file in files for line in re.findall(r" uses: [^.].*", file.read_text())]
     assert used
     assert [each for each in used if not re.fullmatch(r"\S+@[0-9a-f]{40} # v[\d.]+", " ".join(each))] == []

@@ -14,13 +14,14 @@ from ansible_collections.egi.secrets.plugins.module_utils.errors import Reconcil
 from ansible_collections.egi.secrets.plugins.plugin_utils.api.server import Server as Client
 from ansible_collections.egi.secrets.plugins.plugin_utils.api.transport import Secret
 from ansible_collections.egi.secrets.plugins.plugin_utils.reconcile import apply, declare, ledger
-from tests.authority import Authority
-from tests.integration.configured import OPERATOR, Configured, complete, declared
-from tests.integration.plugins import Result
-from tests.integration.servers import Cluster
-from tests.messages import Mentions
+from testkit.authority import Authority
+from testkit.local.configured import OPERATOR, Configured, complete, declared
+from testkit.local.plugins import Result
+from testkit.local.servers import Cluster
+from testkit.messages import Mentions
+from testkit.paths import ROOT
 
-POLICIES = Path(__file__).resolve().parents[3] / "files/policies"
+POLICIES = ROOT / "files/policies"
 
 
 @pytest.fixture(scope="module")

@@ -14,16 +14,18 @@ import yaml
 from ansible_collections.egi.secrets.plugins.module_utils.node_api.settings import load
 from ansible_collections.egi.secrets.plugins.plugin_utils.api.transport import Secret
 from ansible_collections.egi.secrets.plugins.plugin_utils.recovery import survivors
-from tests.integration.ceremony import OPERATORS, Ceremony
-from tests.integration.keys.test_rekey import Rekey
-from tests.integration.manual.terminal import environment, run
-from tests.integration.plugins import REPOSITORY
-from tests.integration.programs.test_backup import sites  # noqa: F401
-from tests.integration.programs.test_backup_on_request import run as run_playbook
-from tests.integration.recovery.hosts import Hosts
-from tests.integration.recovery.test_playbooks import ABANDON, MOVE_ASIDE
-from tests.integration.servers import LOOPBACK, Cluster, wait_for
-from tests.unit.plugin_utils.keys.test_bundle_choice import RESTORED
+from testkit.local.backups import sites
+from testkit.local.cluster.ceremony import OPERATORS, Ceremony
+from testkit.local.cluster.recovery import ABANDON, MOVE_ASIDE, Hosts
+from testkit.local.cluster.rekey import Rekey
+from testkit.local.playbooks.mock_backups import play_with_mock_backups as run_playbook
+from testkit.local.recipes.shells import environment, run
+from testkit.local.servers import LOOPBACK, Cluster
+from testkit.paths import ROOT
+from testkit.unit.bundles import RESTORED
+from testkit.waiting import wait_for
+
+__all__ = ["sites"]  # fixture
 
 pytestmark = [pytest.mark.long, pytest.mark.skipif(os.geteuid() != 0, reason="the roles write files as root")]
 
@@ -31,10 +33,10 @@ ROLE = "auth/approle/role/operator"
 PUT_BACK = "The old data is back"
 
 
-class Service:
+class RestoredCluster:
     """A cluster whose data `old` is replaced by a snapshot of the same keys. Its AppRole works with both data sets."""
 
-    policy_dir = REPOSITORY / "files/policies"
+    policy_dir = ROOT / "files/policies"
 
     def __init__(self, ceremony, root):
         self.ceremony, self.cluster, self.root = ceremony, ceremony.cluster, root
@@ -118,7 +120,7 @@ def service(tmp_path, authority, people):
     cluster.start()
     service = None
     try:
-        service = Service(Ceremony(cluster, people, tmp_path / "controller"), tmp_path)
+        service = RestoredCluster(Ceremony(cluster, people, tmp_path / "controller"), tmp_path)
         yield service
     finally:
         cluster.stop()
@@ -127,7 +129,7 @@ def service(tmp_path, authority, people):
 
 
 @pytest.fixture
-def back_up(service, sites):  # noqa: F811
+def back_up(service, sites):
     """Sends a backup to a host that stores backups, and returns it with the result of its verification."""
     file = sites.infn.settings.directory / "settings.json"
     members = [{"name": server.name, "url": server.url, "address": LOOPBACK} for server in service.cluster.servers]
@@ -258,7 +260,7 @@ def test_an_old_site_that_returns_records_the_reset_and_prints_its_keys(tmp_path
 
 def test_only_a_node_that_joins_with_an_empty_disk_loses_the_record_of_the_restore(tmp_path):
     """Otherwise a repaired node would seem to have abandoned the restore whose data the others have."""
-    tasks = yaml.safe_load((REPOSITORY / "roles/vault_server/tasks/ensure-running.yml").read_text())
+    tasks = yaml.safe_load((ROOT / "roles/vault_server/tasks/ensure-running.yml").read_text())
     step = [task for task in tasks if task["name"].startswith("Remove the record of a restore")]
     (tmp_path / "play.json").write_text(json.dumps([{"hosts": "vault", "gather_facts": False, "tasks": step}]))
     nodes = {"joins": (False, True), "between-the-steps": (False, False), "has-old-data": (True, True)}

@@ -7,8 +7,10 @@ import pytest
 
 from ansible_collections.egi.secrets.plugins.plugin_utils.keys import bundle as bundles
 from ansible_collections.egi.secrets.plugins.plugin_utils.keys.shares import Retired
-from tests.integration.keys.test_rekey import Rekey
-from tests.integration.recovery.test_lost_data import single  # noqa: F401
+from testkit.local.cluster.recovery import single
+from testkit.local.cluster.rekey import Rekey
+
+__all__ = ["single"]  # fixture
 
 pytestmark = pytest.mark.long
 
@@ -40,7 +42,7 @@ class Operators:
 
 
 @pytest.fixture
-def operators(single):  # noqa: F811
+def operators(single):
     return Operators(single)
 
 
@@ -70,7 +72,7 @@ def test_after_an_abandoned_restore_of_release_1_5_0_the_rejection_names_the_key
     assert [operators.unseal(name, bundle_id=named)["active"] for name in order] == ["", "n1"]
 
 
-def test_while_a_controller_keeps_its_keys_the_other_operations_use_the_selected_ones(single):  # noqa: F811
+def test_while_a_controller_keeps_its_keys_the_other_operations_use_the_selected_ones(single):
     """A restore has undone a rekey that only this controller knows."""
     valid = single.revoke_root("alice").succeeded()["bundle"]
     on_node = bundles.parse(valid, "")

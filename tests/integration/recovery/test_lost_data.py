@@ -6,23 +6,12 @@ import pytest
 
 from ansible_collections.egi.secrets.plugins.module_utils.node import raft_index
 from ansible_collections.egi.secrets.plugins.plugin_utils.keys import bundle as bundles
-from tests.integration.ceremony import Ceremony
-from tests.integration.keys.test_rekey import Rekey
-from tests.integration.servers import Cluster
+from testkit.local.cluster.recovery import single
+from testkit.local.cluster.rekey import Rekey
+
+__all__ = ["single"]  # fixture
 
 pytestmark = pytest.mark.long
-
-
-@pytest.fixture
-def single(tmp_path, authority, people):
-    cluster = Cluster(tmp_path / "servers", ["n1"], authority)
-    cluster.start()
-    try:
-        ceremony = Ceremony(cluster, people, tmp_path / "controller")
-        ceremony.stand_up()
-        yield ceremony
-    finally:
-        cluster.stop()
 
 
 def test_a_node_is_unsealed_after_an_abandoned_restore_even_if_no_archive_can_be_written(single):

@@ -8,9 +8,9 @@ from pathlib import Path
 
 import pytest
 
-from tests.integration.ceremony import Ceremony
-from tests.integration.plugins import REPOSITORY
-from tests.integration.servers import LOOPBACK, Cluster, free_ports
+from testkit.local.cluster.ceremony import Ceremony
+from testkit.local.servers import LOOPBACK, Cluster, free_ports
+from testkit.paths import ROOT
 
 pytestmark = pytest.mark.long
 
@@ -42,7 +42,7 @@ def test_a_proxy_in_the_environment_does_not_hide_a_running_server(tmp_path, por
 
     result = subprocess.run(
         [Path(sys.executable).with_name("ansible-playbook"), "-i", tmp_path / "hosts.json", tmp_path / "play.json"],
-        cwd=REPOSITORY, env=os.environ | proxy, stdin=subprocess.DEVNULL, capture_output=True, text=True, check=False,
+        cwd=ROOT, env=os.environ | proxy, stdin=subprocess.DEVNULL, capture_output=True, text=True, check=False,
     )  # fmt: skip
 
     assert "n2 can be reached and has the data of a member" in result.stdout, result.stdout + result.stderr

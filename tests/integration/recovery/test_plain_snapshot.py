@@ -8,10 +8,10 @@ import pytest
 from ansible_collections.egi.secrets.plugins.module_utils.snapshots.trial import temporary_server
 from ansible_collections.egi.secrets.plugins.plugin_utils.keys import bundle as bundles
 from ansible_collections.egi.secrets.plugins.plugin_utils.keys.shares import Retired
-from tests.integration.ceremony import Ceremony
-from tests.integration.plugins import run_plugin
-from tests.integration.servers import Cluster, server_binary
-from tests.unit.plugin_utils.keys.test_bundle import make
+from testkit.local.cluster.ceremony import Ceremony
+from testkit.local.plugins import run_plugin
+from testkit.local.servers import Cluster, server_binary
+from testkit.unit.bundles import make_bundle
 
 pytestmark = pytest.mark.long
 
@@ -74,7 +74,7 @@ def test_truncated_snapshot_and_missing_bundle_are_refused(taken, tmp_path):
 def test_an_interrupted_restore_is_repeated_with_the_same_or_with_other_keys(taken, tmp_path):
     ceremony, snapshot, _ = taken
     first, file = bundles.require(str(ceremony.bundle_file)), tmp_path / "unseal-bundle.json"
-    later = replace(first, shares=make("later").shares, replaces=(Retired(first.bundle_id, 2, 3),))
+    later = replace(first, shares=make_bundle("later").shares, replaces=(Retired(first.bundle_id, 2, 3),))
     bundles.write(file, later.render())
     bundles.archive(file, first)
 

@@ -11,15 +11,12 @@ import pytest
 
 from ansible_collections.egi.secrets.plugins.module_utils.common.http_client import UnixConnection
 from ansible_collections.egi.secrets.plugins.module_utils.snapshots.local import LocalServer
-from shared.manual import Page
-from tests.integration.copies import Original
-from tests.integration.keys.test_rekey import Rekey
-from tests.integration.recovery.hosts import Hosts
+from testkit.local.cluster.copies import Original
+from testkit.local.cluster.recovery import ABANDON, MOVE_ASIDE, Hosts
+from testkit.local.cluster.rekey import Rekey
 
 pytestmark = [pytest.mark.long, pytest.mark.skipif(os.geteuid() != 0, reason="the roles write files as root")]
 
-MOVE_ASIDE = Page("docs/runbooks/damaged-node.md").block("The data is in")
-ABANDON = Page("docs/runbooks/restore-cluster.md").section("Abandon a restore")
 PUT_BACK = ABANDON.block("The old data is back")
 
 

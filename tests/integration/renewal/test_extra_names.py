@@ -6,12 +6,11 @@ import ssl
 import pytest
 from cryptography import x509
 
-from tests.authority import Authority
-from tests.integration.renewal.sites import GENERIC, Pebble, Site
-from tests.integration.renewal.test_renewal import ca, last_error, own, site, sites
-from tests.integration.servers import LOOPBACK
+from testkit.authority import Authority
+from testkit.local.renewal import GENERIC, Pebble, Site, ca, last_error, own_files, site, sites
+from testkit.local.servers import LOOPBACK
 
-__all__ = ["ca", "site", "sites"]
+__all__ = ["ca", "site", "sites"]  # fixtures
 pytestmark = pytest.mark.long
 
 OLD, OTHER = "old.bao.test", "other.bao.test"
@@ -102,7 +101,7 @@ def test_a_certificate_from_an_untrusted_ca_is_not_ordered_again_for_its_extra_n
 
 
 def test_a_certificate_of_the_sites_own_client_is_installed_with_a_warning(node: Site, authority: Authority) -> None:
-    found = warnings(node, **own(authority.issue(node.server.fqdn, GENERIC, OLD)))
+    found = warnings(node, **own_files(authority.issue(node.server.fqdn, GENERIC, OLD)))
 
     assert found == [f"The certificate does not name {OTHER}. Have it issued with this name."]
     assert extra_names(node) == {OLD}

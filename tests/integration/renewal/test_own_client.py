@@ -7,10 +7,9 @@ from unittest.mock import Mock
 import pytest
 
 from ansible_collections.egi.secrets.plugins.module_utils.node import certificates
-from tests.authority import Authority
-from tests.integration.renewal.sites import GENERIC, Site
-from tests.integration.renewal.test_renewal import own
-from tests.integration.servers import LOOPBACK, Cluster, free_ports
+from testkit.authority import Authority
+from testkit.local.renewal import GENERIC, Site, own_files
+from testkit.local.servers import LOOPBACK, Cluster, free_ports
 
 
 @pytest.fixture
@@ -27,16 +26,16 @@ def site(tmp_path: Path, authority: Authority) -> Iterator[Site]:
 
 def test_the_certificate_from_the_sites_own_acme_client_is_installed(site: Site, authority: Authority) -> None:
     pair = authority.issue(site.server.fqdn, GENERIC)
-    assert "Installed the certificate" in site.renew(**own(pair))
+    assert "Installed the certificate" in site.renew(**own_files(pair))
     assert site.served().sha256 == certificates.fingerprints(pair[0].read_text())[0]
-    assert site.renew(**own(pair)) == ""
-    assert "Use that client" in site.run("renew", "--now", **own(pair)).stderr
+    assert site.renew(**own_files(pair)) == ""
+    assert "Use that client" in site.run("renew", "--now", **own_files(pair)).stderr
 
 
 def test_the_backup_of_an_interrupted_run_stays_until_the_new_certificate_is_served(
     site: Site, authority: Authority
 ) -> None:
-    settings, backup = own(authority.issue(site.server.fqdn, GENERIC)), site.home / "backup"
+    settings, backup = own_files(authority.issue(site.server.fqdn, GENERIC)), site.home / "backup"
     backup.mkdir()
 
     site.renew(**settings, ports=free_ports(1))

@@ -9,12 +9,13 @@ from pathlib import Path
 
 import pytest
 
-from tests.authority import Authority
-from tests.integration.servers import LOOPBACK, free_ports
-from tests.integration.test_preflight import PASSED, ROOT, Check, check
-from tests.messages import Mentions
+from testkit.authority import Authority
+from testkit.local.playbooks.preflight import PASSED, Check, check
+from testkit.local.servers import LOOPBACK, free_ports
+from testkit.messages import Mentions
+from testkit.paths import ROOT
 
-__all__ = ["check"]
+__all__ = ["check"]  # fixture
 pytestmark = pytest.mark.long
 NO_FILES = {"vault_server_tls_certificate_file": "/missing.crt", "vault_server_tls_key_file": "/missing.key"}
 ACME = NO_FILES | {"vault_server_tls_source": "acme", "node_certificate_acme_directory": "https://ca.test/directory"}

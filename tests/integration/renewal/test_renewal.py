@@ -4,9 +4,9 @@ import http.client
 import json
 import shutil
 import socket
-from collections.abc import Callable, Iterator
+from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
-from contextlib import ExitStack, closing
+from contextlib import closing
 from pathlib import Path
 from secrets import token_urlsafe
 from typing import Any
@@ -15,55 +15,17 @@ import pytest
 
 from ansible_collections.egi.secrets.plugins.module_utils.health import local
 from ansible_collections.egi.secrets.plugins.module_utils.health.checks.certificates import NOT_RENEWED
-from ansible_collections.egi.secrets.plugins.module_utils.node import renewal_record
 from ansible_collections.egi.secrets.plugins.module_utils.programs.node_check import main as node_check
-from shared.manual import Page
-from tests.authority import Authority
-from tests.integration.renewal.sites import GENERIC, Pebble, Site
-from tests.integration.servers import LOOPBACK, Cluster, free_ports
-from tests.odd_keys import unreadable_key
+from testkit.authority import Authority
+from testkit.local.renewal import GENERIC, Pebble, Site, Sites, ca, last_error, own_files, site, sites
+from testkit.local.servers import LOOPBACK, free_ports
+from testkit.manual import Page
+from testkit.odd_keys import unreadable_key
+
+__all__ = ["ca", "site", "sites"]  # fixtures
 
 pytestmark = pytest.mark.long
-Sites = Callable[[int], list[Site]]
 CHALLENGES = ".well-known/acme-challenge"
-
-
-@pytest.fixture(scope="module")
-def ca(tmp_path_factory: pytest.TempPathFactory, authority: Authority) -> Iterator[Pebble]:
-    with ExitStack() as stack:
-        yield Pebble(tmp_path_factory.mktemp("pebble"), authority, stack)
-
-
-@pytest.fixture
-def sites(tmp_path: Path, authority: Authority, ca: Pebble) -> Iterator[Sites]:
-    """Return a function that starts nodes which forward challenges to each other. The generic name points to the first."""
-
-    def start(count: int) -> list[Site]:
-        cluster = Cluster(tmp_path, [f"n{number}" for number in range(count)], authority)
-        sites = [Site(server, authority, ca, f"127.0.0.{11 + at}") for at, server in enumerate(cluster.servers)]
-        stack.callback(cluster.stop)
-        cluster.start()
-        for site in sites:
-            stack.enter_context(site.answering([other.address for other in sites if other is not site]))
-        ca.point(GENERIC, sites[0].address)
-        return sites
-
-    with ExitStack() as stack:
-        yield start
-
-
-@pytest.fixture
-def site(sites: Sites) -> Site:
-    return sites(1)[0]
-
-
-def own(pair: tuple[Path, Path]) -> dict[str, Any]:
-    """Return the settings for files of a site's own client."""
-    return {"source": "node", "own_certificate": str(pair[0]), "own_key": str(pair[1])}
-
-
-def last_error(site: Site) -> str:
-    return str((renewal_record.read(site.home) or {})["error"])
 
 
 def fetch(site: Site, name: str, path: str, method: str = "GET") -> tuple[int, str]:
@@ -217,7 +179,7 @@ def test_node_metrics_include_renewal_failures(site: Site) -> None:
 
     site.renew()
     assert not_renewed() == ["0"]
-    site.run("renew", **own((site.home / "missing", site.key)))
+    site.run("renew", **own_files((site.home / "missing", site.key)))
     assert not_renewed() == ["1"]
 
 
@@ -256,13 +218,13 @@ def test_unusable_certificates_and_keys_never_reach_the_server(site: Site, autho
         "cannot be read (No such file": lambda: (authority.issue(*names)[0], tmp_path / "missing"),
     }
     for expected, pair in pairs.items():
-        result = site.run("renew", **own(pair()))
+        result = site.run("renew", **own_files(pair()))
         assert (result.returncode, expected in result.stderr, site.disk()) == (1, True, before), result.stderr
 
 
 def test_a_certificate_that_the_server_does_not_load_is_rolled_back(site: Site, authority: Authority) -> None:
     before = site.disk()
-    result = site.run("renew", **own(authority.issue(site.server.fqdn, GENERIC, key=unreadable_key())))
+    result = site.run("renew", **own_files(authority.issue(site.server.fqdn, GENERIC, key=unreadable_key())))
     assert "The old certificate was restored" in result.stderr
     assert (result.returncode, site.disk()) == (1, before)
     assert site.served().sha256 == site.sha256
@@ -271,7 +233,7 @@ def test_a_certificate_that_the_server_does_not_load_is_rolled_back(site: Site, 
 @pytest.mark.parametrize("loads", [True, False])
 def test_a_run_that_was_killed_before_the_reload_is_completed(site: Site, authority: Authority, loads: bool) -> None:
     before = site.sha256
-    pair = own(authority.issue(site.server.fqdn, GENERIC, key=None if loads else unreadable_key()))
+    pair = own_files(authority.issue(site.server.fqdn, GENERIC, key=None if loads else unreadable_key()))
     assert site.run("renew", **pair, reload=["sh", "-c", "kill -KILL $PPID"]).returncode < 0
     assert site.served().sha256 == before != site.sha256
 

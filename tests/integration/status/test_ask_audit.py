@@ -3,127 +3,23 @@
 import json
 import os
 import re
-import shutil
 import subprocess
 import sys
-import time
-from collections.abc import Callable
 from datetime import date
-from functools import cache
 from pathlib import Path
 from typing import Any
-from unittest import mock
 
 import pytest
 
-from ansible_collections.egi.secrets.plugins.module_utils.errors import RefusedError
 from ansible_collections.egi.secrets.plugins.module_utils.node import audit_log
-from ansible_collections.egi.secrets.plugins.plugin_utils.api.transport import Transport
-from tests.authority import Authority
-from tests.integration import test_delivery as delivery
-from tests.integration.configured import Configured
-from tests.integration.plugins import REPOSITORY, run_plugin
-from tests.integration.servers import Cluster
-from tests.messages import Mentions
-from tests.system_programs import need
+from testkit.local.audit_logs import ADA, BEN, FOLDER, log_dir, search, search_output
+from testkit.local.plugins import run_plugin
+from testkit.messages import Mentions
+from testkit.paths import ROOT
+
+__all__ = ["log_dir"]  # fixture
 
 pytestmark = pytest.mark.long
-
-ADA, BEN = "ada@egi.eu", "ben@egi.eu"
-FOLDER = f"secrets/users/{ADA}"
-
-
-@pytest.fixture(scope="module", params=["openbao", "vault"])
-def log_dir(request: pytest.FixtureRequest, tmp_path_factory: pytest.TempPathFactory) -> Path:
-    """The directory of an audit log with the requests of two users, a policy change, lockers and wrapped responses."""
-    if request.param == "vault":
-        need("vault")
-    return logged(request.param, tmp_path_factory.getbasetemp() / f"audit-{request.param}", use)
-
-
-@cache  # test_monitoring.py reads the same logs
-def logged(product: str, directory: Path, send_requests: Callable[[Configured], None]) -> Path:
-    directory.mkdir()
-    authority = Authority(directory)
-    cluster = Cluster(directory, ["one"], authority)
-    server = cluster.servers[0]
-    authority.issue(server.fqdn, "localhost")
-    log = f"{server.directory}/audit.log"
-    with (server.directory / "server.hcl").open("a") as file:
-        device = f'audit "file" "file" {{\n  options {{\n    file_path = "{log}"\n  }}\n}}\n'
-        file.write("disable_mlock = true\n" if product == "vault" else device)
-    shutil.copytree(REPOSITORY / "files/policies", directory / "policies")
-    try:
-        binary = {"VAULT_TEST_BINARY": str(need("vault"))} if product == "vault" else {}
-        with mock.patch.dict(os.environ, {"TZ": "Europe/Rome", **binary}):
-            service = Configured.start(cluster, directory / "policies")
-        if product == "vault":
-            service.client().write("sys/audit/file", {"type": "file", "options": {"file_path": log}})
-        service.run().succeeded()
-        send_requests(service)
-    finally:
-        cluster.stop()
-    return server.directory
-
-
-def use(service: Configured) -> None:
-    ada, ben = service.log_in("personal", ADA), service.log_in("personal", BEN)
-    ada.write(f"{FOLDER}/web", {"password": "hidden"})
-    ada.read(f"{FOLDER}/web")
-    with pytest.raises(RefusedError):
-        ben.read(f"{FOLDER}/web")
-    with pytest.raises(RefusedError):
-        service.log_in("operator", BEN)
-    with pytest.raises(RefusedError):
-        service.client("none").write("auth/approle/login", {"role_id": "unknown", "secret_id": "wrong"})
-    for content in ({"run": {"operator": "alice"}}, {}):  # take the lock, and release it
-        service.client().write("operations/data/lock/run", {"data": content, "options": {}})
-    service.client().write("sys/policies/acl/extra", {"policy": 'path "x" { capabilities = ["read"] }'})
-
-    locker = {"policies": ["default"], "ttl": "1h", "num_uses": 2, "renewable": False}
-    opener = service.client(ada.write("auth/token/create", locker)["auth"]["client_token"])
-    opener.write("cubbyhole/job", {"password": "hidden"})
-    opener.read("cubbyhole/job")
-    with pytest.raises(RefusedError):
-        opener.read("cubbyhole/job")
-
-    session = Transport(service.cluster.servers[0].node, str(service.cluster.ca_file), 30).session
-
-    def wrap(ttl: str = "1s") -> str:
-        """Read a secret, and return the wrapping token of the response."""
-        response = session.get(f"{ada.node.url}/v1/{FOLDER}/web", headers={"X-Vault-Token": token, "X-Vault-Wrap-TTL": ttl})
-        return str(response.json()["wrap_info"]["token"])
-
-    access = {"jwt": service.provider.token(ADA), "role": "personal"}
-    token = service.client().write("auth/jwt/login", access)["auth"]["client_token"]
-    wrap()  # this one is never unwrapped
-    awaited = wrap("1h")
-    service.client(awaited).write("sys/wrapping/unwrap", {})
-    tokens = {"web": {"token": awaited, "until": "9", "service": f"https://localhost:{service.cluster.servers[0].port}"}}
-    (service.cluster.servers[0].directory / "user-data").write_text(json.dumps(tokens))
-    assert delivery.run(service, "--wait", str(service.cluster.servers[0].directory / "user-data")).stdout == "web: opened\n"
-    opener = service.client(wrap("1h"))
-    opener.write("sys/wrapping/unwrap", {})
-    with pytest.raises(RefusedError):
-        opener.write("sys/wrapping/unwrap", {})
-    late = service.client(wrap())
-    time.sleep(2)
-    with pytest.raises(RefusedError):
-        late.write("sys/wrapping/unwrap", {})
-
-
-def search(log_dir: Path, **question: Any) -> list[str]:
-    """Return the lines of the result, without the summary before its table."""
-    lines = search_output(log_dir, **question)
-    return lines[lines.index("") + 1 :] if lines[0].startswith("Found") else lines[:1]
-
-
-def search_output(log_dir: Path, **question: Any) -> list[str]:
-    """Search the log as the playbook does. Return the lines of the result."""
-    wanted = run_plugin("audit_question", **question)["search"]
-    found = run_plugin("audit_log", file=str(log_dir / "audit.log"), **wanted).succeeded()
-    nodes, lines = [{"name": "one", "audit_log": found.values}], question.get("lines", 200)
-    return run_plugin("audit_answer", nodes=nodes, search=wanted, lines=lines)["screen"].splitlines()
 
 
 def test_search_by_path_lists_allowed_and_refused_requests(log_dir: Path) -> None:
@@ -155,11 +51,11 @@ def test_the_search_fails_if_a_node_that_is_up_was_not_searched(log_dir: Path, t
     hosts = {"vault-infn": {}, "vault-ifca": {"ansible_python_interpreter": str(tmp_path / "python")}}
     (tmp_path / "here.yml").write_text(json.dumps({"vault": {"hosts": hosts}}))
     result = subprocess.run(
-        [Path(sys.executable).with_name("ansible-playbook"), "-i", REPOSITORY / "inventories/lab", "-i", "here.yml",
-         REPOSITORY / "playbooks/operate/ask_audit.yml", "-e", json.dumps(here), "-e", "policy=extra",
+        [Path(sys.executable).with_name("ansible-playbook"), "-i", ROOT / "inventories/lab", "-i", "here.yml",
+         ROOT / "playbooks/operate/ask_audit.yml", "-e", json.dumps(here), "-e", "policy=extra",
          "--limit", "vault-infn:vault-ifca"],
         cwd=tmp_path, capture_output=True, text=True, check=False,
-        env={**os.environ, "ANSIBLE_CONFIG": str(REPOSITORY / "ansible.cfg")},
+        env={**os.environ, "ANSIBLE_CONFIG": str(ROOT / "ansible.cfg")},
     )  # fmt: skip
     output = " ".join(result.stdout.split())
     assert result.returncode == 2, output
@@ -174,10 +70,10 @@ def test_token_search_lists_tokens_that_may_be_stolen(log_dir: Path) -> None:
     here = {"vault-infn": {"ansible_connection": "local", "ansible_become": False}}
     (log_dir / "here.yml").write_text(json.dumps({"vault": {"hosts": here}}))
     result = subprocess.run(
-        [Path(sys.executable).with_name("ansible-playbook"), "-i", REPOSITORY / "inventories/lab", "-i", "here.yml",
-         REPOSITORY / "playbooks/operate/ask_audit.yml", "-e", json.dumps(nowhere), "-e", "tokens=true"],
+        [Path(sys.executable).with_name("ansible-playbook"), "-i", ROOT / "inventories/lab", "-i", "here.yml",
+         ROOT / "playbooks/operate/ask_audit.yml", "-e", json.dumps(nowhere), "-e", "tokens=true"],
         cwd=log_dir, capture_output=True, text=True, check=False,
-        env={**os.environ, "ANSIBLE_CONFIG": str(REPOSITORY / "ansible.cfg"), "ANSIBLE_SSH_RETRIES": "0"},
+        env={**os.environ, "ANSIBLE_CONFIG": str(ROOT / "ansible.cfg"), "ANSIBLE_SSH_RETRIES": "0"},
     )  # fmt: skip
     assert result.returncode == 0, result.stdout + result.stderr
     output = result.stdout.partition("PLAY RECAP")[0]

@@ -9,12 +9,12 @@ import pytest
 
 from ansible_collections.egi.secrets.plugins.module_utils.common import audit_files
 from ansible_collections.egi.secrets.plugins.plugin_utils.api.transport import Transport
-from shared.manual import Page
-from tests.awkward_texts import AWKWARD_TEXTS
-from tests.integration.configured import Configured
-from tests.integration.status.test_ask_audit import ADA, FOLDER, logged, search
-from tests.integration.test_monitoring import mtail_counters
-from tests.system_programs import need
+from testkit.awkward_texts import AWKWARD_TEXTS
+from testkit.local.audit_logs import ADA, FOLDER, logged, search
+from testkit.local.configured import Configured
+from testkit.local.monitoring import mtail_counters
+from testkit.manual import Page
+from testkit.system_programs import need
 
 pytestmark = pytest.mark.long
 

@@ -5,9 +5,10 @@ import signal
 import pytest
 
 from ansible_collections.egi.secrets.plugins.module_utils.node import state
-from tests.integration.configured import Configured
-from tests.integration.plugins import REPOSITORY
-from tests.integration.servers import Cluster, wait_for
+from testkit.local.configured import Configured
+from testkit.local.servers import Cluster
+from testkit.paths import ROOT
+from testkit.waiting import wait_for
 
 pytestmark = pytest.mark.long
 
@@ -19,7 +20,7 @@ def test_the_repaired_file_is_written_after_a_step_down_but_not_after_a_reload(t
     with (server.directory / "server.hcl").open("a") as configuration:
         for name, path in {"file": log, "second": "discard"}.items():
             configuration.write(f'audit "file" "{name}" {{\n  options {{\n    file_path = "{path}"\n  }}\n}}\n')
-    service = Configured.start(cluster, REPOSITORY / "files/policies")
+    service = Configured.start(cluster, ROOT / "files/policies")
 
     def is_written():
         wait_for(lambda: service.is_active(service.client()), 60, server.journal)

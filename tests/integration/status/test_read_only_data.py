@@ -6,10 +6,10 @@ import sys
 import pytest
 
 from ansible_collections.egi.secrets.plugins.module_utils.node import damage
-from tests.inventories import ROOT
-from tests.messages import Mentions
-from tests.system_programs import need_user_namespaces
-from tests.unit.module_utils.health.test_server_files import findings
+from testkit.messages import Mentions
+from testkit.paths import ROOT
+from testkit.system_programs import need_user_namespaces
+from testkit.unit.node_reports import node_findings
 
 
 def with_read_only(directory, *command):
@@ -40,7 +40,7 @@ def test_data_that_is_read_only_for_the_server_is_reported_with_the_cause(log):
         assert server.stdout.readline() == b"open\n"
         problem = damage.write_problem(server.pid, log)
 
-    assert findings(write_problem=problem) == [("DiskUnreadable", Mentions(str(log), "read-only file system"))]
+    assert node_findings(write_problem=problem) == [("DiskUnreadable", Mentions(str(log), "read-only file system"))]
 
 
 def test_the_sandbox_of_the_health_checks_does_not_count_as_read_only(log):

@@ -9,7 +9,8 @@ from pathlib import Path
 
 import pytest
 
-ROOT = Path(__file__).resolve().parents[3]
+from testkit.paths import ROOT
+
 NOWHERE = {"ansible_host": "127.0.0.1", "ansible_port": 1, "vault_connect_address": "127.0.0.1"}
 
 

@@ -10,9 +10,9 @@ from pathlib import Path
 import pytest
 
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import spare_hosts
-from tests.integration.ceremony import Ceremony
-from tests.integration.plugins import REPOSITORY
-from tests.integration.servers import LOOPBACK, Cluster
+from testkit.local.cluster.ceremony import Ceremony
+from testkit.local.servers import LOOPBACK, Cluster
+from testkit.paths import ROOT
 
 
 def test_a_silent_spare_host_is_not_waited_for(authority, monkeypatch):
@@ -52,7 +52,7 @@ def test_an_active_spare_host_is_reported_as_a_second_cluster(tmp_path, authorit
 
     run = subprocess.run(
         [Path(sys.executable).with_name("ansible-playbook"), "-i", "inventory", "egi.secrets.operate.show_status"],
-        env=os.environ | {"ANSIBLE_CONFIG": str(REPOSITORY / "ansible.cfg"), "VAULT_TOKEN": "", "OIDC_ACCESS_TOKEN": ""},
+        env=os.environ | {"ANSIBLE_CONFIG": str(ROOT / "ansible.cfg"), "VAULT_TOKEN": "", "OIDC_ACCESS_TOKEN": ""},
         cwd=tmp_path, capture_output=True, text=True, check=False,
     )  # fmt: skip
 

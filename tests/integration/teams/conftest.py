@@ -1,6 +1,6 @@
 import pytest
 
-from tests.integration.teams.service import running
+from testkit.local.teams import running
 
 
 @pytest.fixture(scope="package")

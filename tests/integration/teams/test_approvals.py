@@ -9,21 +9,21 @@ from ansible.errors import AnsibleError
 
 from ansible_collections.egi.secrets.plugins.module_utils.errors import RefusedError
 from ansible_collections.egi.secrets.plugins.plugin_utils.reconcile.policies import fill_in
-from tests.authority import Authority
-from tests.integration.configured import OPERATOR, Configured
-from tests.integration.plugins import REPOSITORY, run_plugin
-from tests.integration.servers import Cluster, server_binary
-from tests.integration.status.test_ask_audit import search_output
-from tests.integration.teams.service import INFRA, INFRA2, JOB, TEAMS, Watch, accessors, members
-from tests.integration.test_access import play
-from tests.integration.test_monitoring import mtail_counters
-from tests.messages import Mentions
-from tests.server.versions import REUSABLE_APPROVALS, version_of
-from tests.system_programs import need
+from testkit.authority import Authority
+from testkit.local.audit_logs import search_output
+from testkit.local.configured import OPERATOR, Configured
+from testkit.local.monitoring import mtail_counters
+from testkit.local.personas import play
+from testkit.local.plugins import run_plugin
+from testkit.local.servers import Cluster, server_binary
+from testkit.local.teams import INFRA, INFRA2, JOB, MASTER, TEAMS, VALUE, Watch, accessors, members
+from testkit.messages import Mentions
+from testkit.paths import ROOT
+from testkit.server_versions import REUSABLE_APPROVALS, version_of
+from testkit.system_programs import need
 
 pytestmark = pytest.mark.long
 
-MASTER, VALUE = "teams/data/infra/master/cloud", "the master password"
 PERMISSIONS_ALERT = "SecretsTeamRightsChanged"
 
 
@@ -331,7 +331,7 @@ def test_hashicorp_vault_ignores_approvals_so_teams_that_need_them_are_refused(t
     with (cluster.servers[0].directory / "server.hcl").open("a") as file:
         file.write("disable_mlock = true\n")
     try:
-        vault = Configured.start(cluster, REPOSITORY / "files/policies")
+        vault = Configured.start(cluster, ROOT / "files/policies")
         vault.provider = teams.service.checkin
         monkeypatch.setattr(teams.service, "server", vault)
         plain = [INFRA | {"folders": [{"name": "master", "read": ["ada"]}], "backup_keys": []}]
@@ -341,7 +341,7 @@ def test_hashicorp_vault_ignores_approvals_so_teams_that_need_them_are_refused(t
         with pytest.raises(RefusedError, match="403"):
             teams.member("ben").read(MASTER)
 
-        template = (REPOSITORY / "files/policies/team-read-approved.hcl").read_text()
+        template = (ROOT / "files/policies/team-read-approved.hcl").read_text()
         text = fill_in("", template, {"folder": "infra/master", "ttl": "1m", "approvers": '["team-member-ben"]'}, {})
         teams.root.write("sys/policies/acl/team.infra.master.read", {"policy": text})
         assert teams.member("ada").read(MASTER)["data"] == {"password": VALUE}

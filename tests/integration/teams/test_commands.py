@@ -8,10 +8,10 @@ from pathlib import Path
 
 import pytest
 
-from shared.manual import Page
-from tests.integration.plugins import REPOSITORY
-from tests.integration.teams.service import accessors
-from tests.pgp_homes import PgpHome
+from testkit.local.teams import accessors
+from testkit.manual import Page
+from testkit.paths import ROOT
+from testkit.pgp_homes import PgpHome
 
 pytestmark = pytest.mark.long
 
@@ -134,7 +134,7 @@ def test_a_backup_is_decrypted_after_an_approval(teams, encrypted, tmp_path):
 @pytest.fixture
 def samples(teams):
     """Load the sample backup's key into the server, and return the directory that contains the backup."""
-    folder = REPOSITORY / "tests/samples/teams"
+    folder = ROOT / "tests/samples/teams"
     teams.root.write("team_keys/restore/infra.sample", {"backup": (folder / "key").read_text().strip(), "force": True})
     return folder
 

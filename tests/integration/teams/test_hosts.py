@@ -16,13 +16,13 @@ from datetime import UTC, datetime, timedelta
 
 import pytest
 
-from tests.installed_programs import install_program
-from tests.integration.plugins import REPOSITORY
-from tests.integration.servers import wait_for
-from tests.integration.teams.service import Watch
-from tests.messages import Mentions
-from tests.status_parts import status_with
-from tests.system_programs import need
+from testkit.installed_programs import install_program
+from testkit.local.teams import Watch
+from testkit.messages import Mentions
+from testkit.paths import ROOT
+from testkit.system_programs import need
+from testkit.unit.status_parts import status_with
+from testkit.waiting import wait_for
 
 pytestmark = pytest.mark.long
 
@@ -63,7 +63,7 @@ class Host:
         start = (
             ["-m", "secrets_node.programs.teams"]
             if killed_at is None
-            else [REPOSITORY / "molecule/shared/kill_rotation.py", str(killed_at)]
+            else [ROOT / "testkit/on_hosts/kill_rotation.py", str(killed_at)]
         )
         environment = {"PYTHONPATH": str(self.directory), "PATH": str(self.directory / "bin"), "HOME": str(self.directory)}
         command = [sys.executable, "-P", *start, *self.arguments, *arguments]

@@ -6,11 +6,11 @@ import tarfile
 
 import pytest
 
-from shared.manual import Page, filled_in
-from tests.integration.manual.terminal import PRODUCTION, SHELL, environment, output_of, run, terminal
-from tests.integration.teams.service import accessors
-from tests.pgp_homes import PgpHome
-from tests.system_programs import need
+from testkit.local.recipes.shells import PRODUCTION, SHELL, environment, output_of, run, terminal
+from testkit.local.teams import accessors
+from testkit.manual import Page, filled_in
+from testkit.pgp_homes import PgpHome
+from testkit.system_programs import need
 
 pytestmark = pytest.mark.long
 

@@ -3,16 +3,16 @@
 import pytest
 
 from ansible_collections.egi.secrets.plugins.module_utils.errors import RefusedError
-from shared.matrix import read_matrix
-from tests.integration.configured import OPERATOR
-from tests.integration.plugins import REPOSITORY
-from tests.integration.teams.service import INFRA, INFRA2, TEAMS
-from tests.integration.test_access import CAPABILITY_LETTERS, PEOPLE, SUBJECTS
-from tests.integration.test_access import MATRIX as CORE
+from testkit.access_matrix import read_matrix
+from testkit.local.configured import OPERATOR
+from testkit.local.personas import CAPABILITY_LETTERS, PEOPLE, SUBJECTS
+from testkit.local.personas import MATRIX as CORE
+from testkit.local.teams import INFRA, INFRA2, TEAMS
+from testkit.paths import ROOT
 
 pytestmark = pytest.mark.long
 
-MATRIX = read_matrix(REPOSITORY / "files/teams/access-matrix.yml")
+MATRIX = read_matrix(ROOT / "files/teams/access-matrix.yml")
 
 
 def token_of(teams, persona):

@@ -5,9 +5,8 @@ import shlex
 
 import pytest
 
-from tests.awkward_texts import AWKWARD_TEXTS, FORGED
-from tests.integration.teams.service import accessors
-from tests.integration.teams.test_approvals import MASTER, VALUE
+from testkit.awkward_texts import AWKWARD_TEXTS, FORGED
+from testkit.local.teams import MASTER, VALUE, accessors
 
 
 def test_a_secret_can_be_read_after_another_member_has_reviewed_and_approved_the_request(teams):

@@ -4,9 +4,9 @@ import pytest
 
 from ansible_collections.egi.secrets.plugins.module_utils.errors import RefusedError
 from ansible_collections.egi.secrets.plugins.plugin_utils.recovery import lost_secrets
-from tests.integration.programs.test_backup import opened_backup, restore, sites
+from testkit.local.backups import opened_backup, restore, sites
 
-__all__ = ["opened_backup", "sites"]
+__all__ = ["opened_backup", "sites"]  # fixtures
 pytestmark = pytest.mark.long
 
 DATA, METADATA = "teams/data/infra/master/lost", "teams/metadata/infra/master/lost"

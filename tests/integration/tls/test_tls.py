@@ -3,10 +3,8 @@
 import grp
 import os
 import pwd
-import signal
 import socket
 import ssl
-import time
 from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
@@ -14,84 +12,23 @@ from typing import Any
 import pytest
 
 from ansible_collections.egi.secrets.plugins.module_utils.errors import UnreachableError
-from ansible_collections.egi.secrets.plugins.module_utils.node import certificates, listeners
-from ansible_collections.egi.secrets.plugins.module_utils.node.listeners import Listener, ListenerState
+from ansible_collections.egi.secrets.plugins.module_utils.node import certificates
 from ansible_collections.egi.secrets.plugins.plugin_utils.api.server import Server as Client
-from tests.authority import Authority
-from tests.integration.configured import Configured
-from tests.integration.plugins import Result, run_plugin
-from tests.integration.servers import LOOPBACK, Cluster, Server, free_ports
-from tests.odd_keys import unreadable_key
+from testkit.authority import Authority
+from testkit.local.configured import Configured
+from testkit.local.plugins import run_plugin
+from testkit.local.servers import LOOPBACK, Cluster
+from testkit.local.tls_node import GENERIC, TlsNode
+from testkit.odd_keys import unreadable_key
 
 pytestmark = pytest.mark.long
 
-GENERIC = "vault.bao.test"
-
-
-class Node:
-    """A running server with two listeners, whose TLS files the test changes."""
-
-    def __init__(self, server: Server, authority: Authority) -> None:
-        self.server = server
-        (self.extra,) = free_ports(1)
-        self.certificate, self.key = (server.directory / name for name in ("server.crt", "server.key"))
-        self.write(*authority.issue(server.fqdn, GENERIC))
-        self._configure()
-
-    def _configure(self) -> None:
-        settings = self.server.directory / "server.hcl"
-        (unused,) = free_ports(1)
-        pair = f'tls_cert_file = "{self.certificate}"\n  tls_key_file = "{self.key}"\n}}\n'
-        head, _, tail = settings.read_text().partition("tls_cert_file")
-        second = f'address = "{LOOPBACK}:{self.extra}"\n  cluster_address = "{LOOPBACK}:{unused}"\n  {pair}'
-        settings.write_text(f'{head}{pair}\nlistener "tcp" {{\n  {second}{tail.partition("}")[2]}')
-
-    def write(self, certificate: Path, key: Path) -> None:
-        self.write_certificate(certificate)
-        self.key.write_bytes(key.read_bytes())
-
-    def write_certificate(self, certificate: Path) -> None:
-        self.certificate.write_bytes(certificate.read_bytes())
-
-    @property
-    def sha256(self) -> str:
-        """SHA-256 of the certificate on disk."""
-        return certificates.fingerprints(self.certificate.read_text())[0]
-
-    def reload(self) -> None:
-        assert self.server.process is not None
-        logged = (self.server.directory / "server.log").stat().st_size
-        self.server.process.send_signal(signal.SIGHUP)
-        deadline = time.monotonic() + 60
-        while b"reload triggered" not in (self.server.directory / "server.log").read_bytes()[logged:]:
-            assert time.monotonic() < deadline
-            time.sleep(0.05)
-
-    def await_journal(self, fragment: str) -> None:
-        deadline = time.monotonic() + 60
-        while fragment not in self.server.journal():
-            assert time.monotonic() < deadline, self.server.journal()
-            time.sleep(0.05)
-
-    @property
-    def arguments(self) -> list[dict[str, Any]]:
-        return [
-            {"node": self.server.name, "address": LOOPBACK, "port": port, "names": [self.server.fqdn, GENERIC]}
-            for port in (self.server.port, self.extra)
-        ]
-
-    def check(self, ca: Path, **arguments: Any) -> Result:
-        return run_plugin("tls_listeners", listeners=self.arguments, ca_file=str(ca), **arguments).succeeded()
-
-    def state(self, ca: Path) -> ListenerState:
-        return listeners.check(Listener(self.server.name, LOOPBACK, self.server.port, (self.server.fqdn,)), ca.read_text())
-
 
 @pytest.fixture
-def node(tmp_path: Path, authority: Authority) -> Iterator[Node]:
+def node(tmp_path: Path, authority: Authority) -> Iterator[TlsNode]:
     """An initialised and unsealed server."""
     cluster = Cluster(tmp_path / "servers", ["n1"], authority)
-    node = Node(cluster.servers[0], authority)
+    node = TlsNode(cluster.servers[0], authority)
     try:
         Configured.start(cluster, tmp_path)
         yield node
@@ -111,7 +48,7 @@ def new(tmp_path: Path) -> Authority:
     return Authority(tmp_path / "new", "new CA")
 
 
-def test_reload_changes_the_certificate_of_all_listeners(node: Node, authority: Authority, tmp_path: Path) -> None:
+def test_reload_changes_the_certificate_of_all_listeners(node: TlsNode, authority: Authority, tmp_path: Path) -> None:
     before = node.check(authority.ca_file, wanted={"n1": node.sha256})
     assert before["problems"] == []
     assert [listener["status"] for listener in before["listeners"]] == [200, 200]
@@ -133,7 +70,7 @@ def test_reload_changes_the_certificate_of_all_listeners(node: Node, authority: 
     assert process.poll() is None
 
 
-def test_certificate_without_its_key_is_not_loaded(node: Node, authority: Authority) -> None:
+def test_certificate_without_its_key_is_not_loaded(node: TlsNode, authority: Authority) -> None:
     """A run is interrupted between the two files, and somebody reloads the server: it keeps the old certificate."""
     before, key = node.sha256, node.key.read_bytes()
     certificate, new_key = authority.issue(node.server.fqdn, GENERIC)
@@ -150,7 +87,7 @@ def test_certificate_without_its_key_is_not_loaded(node: Node, authority: Author
 
 
 def test_an_interrupted_rollback_of_an_unusable_key_can_be_completed(
-    node: Node, authority: Authority, tmp_path: Path
+    node: TlsNode, authority: Authority, tmp_path: Path
 ) -> None:
     before = node.sha256
     ownership = {"owner": pwd.getpwuid(os.geteuid()).pw_name, "group": grp.getgrgid(os.getegid()).gr_name}
@@ -174,7 +111,7 @@ def test_an_interrupted_rollback_of_an_unusable_key_can_be_completed(
 
 
 def test_the_cas_of_the_served_certificate_are_found(
-    node: Node, authority: Authority, new: Authority, tmp_path: Path
+    node: TlsNode, authority: Authority, new: Authority, tmp_path: Path
 ) -> None:
     bundle = ca_bundle(tmp_path, authority.ca_file, new.ca_file)
     old_root, new_root = certificates.fingerprints(bundle.read_text())
@@ -190,7 +127,7 @@ def test_the_cas_of_the_served_certificate_are_found(
     assert node.state(bundle).authorities == (new_root,)
 
 
-def test_the_ca_of_an_expired_certificate_is_still_identified(node: Node, authority: Authority) -> None:
+def test_the_ca_of_an_expired_certificate_is_still_identified(node: TlsNode, authority: Authority) -> None:
     node.write(*authority.issue(node.server.fqdn, GENERIC, ended=True))
     node.reload()
     checked = node.check(authority.ca_file)
@@ -201,7 +138,7 @@ def test_the_ca_of_an_expired_certificate_is_still_identified(node: Node, author
         assert listener["certificate"]["days_left"] < 0
 
 
-def test_a_name_missing_from_the_certificate_is_reported(node: Node, authority: Authority) -> None:
+def test_a_name_missing_from_the_certificate_is_reported(node: TlsNode, authority: Authority) -> None:
     node.write(*authority.issue(node.server.fqdn))
     node.reload()
     checked = node.check(authority.ca_file)
@@ -209,7 +146,7 @@ def test_a_name_missing_from_the_certificate_is_reported(node: Node, authority: 
     assert f"is not accepted as {GENERIC}" in checked["problems"][0]
 
 
-def test_a_certificate_that_strict_clients_refuse_is_reported(node: Node, authority: Authority) -> None:
+def test_a_certificate_that_strict_clients_refuse_is_reported(node: TlsNode, authority: Authority) -> None:
     node.write(*authority.issue(node.server.fqdn, GENERIC, strict=False))
     node.reload()
     checked = node.check(authority.ca_file)
@@ -217,7 +154,7 @@ def test_a_certificate_that_strict_clients_refuse_is_reported(node: Node, author
     assert all(listener["serves"] for listener in checked["listeners"]), "other clients still accept it"
 
 
-def test_tls_check_reports_sealed_and_stopped_nodes(node: Node, authority: Authority) -> None:
+def test_tls_check_reports_sealed_and_stopped_nodes(node: TlsNode, authority: Authority) -> None:
     node.server.restart()
     assert "does not serve: sys/health returns 503" in node.check(authority.ca_file)["problems"][0]
     node.server.kill()
@@ -226,7 +163,7 @@ def test_tls_check_reports_sealed_and_stopped_nodes(node: Node, authority: Autho
     assert gone["listeners"][0]["certificate"] is None
 
 
-def test_invalid_ca_file_is_refused(node: Node, tmp_path: Path) -> None:
+def test_invalid_ca_file_is_refused(node: TlsNode, tmp_path: Path) -> None:
     refused = run_plugin("tls_listeners", listeners=node.arguments, ca_file=str(tmp_path / "gone"))
     assert "vault_cluster_ca_file (" in refused.refused()
     (tmp_path / "empty").write_text("nothing")
@@ -234,13 +171,13 @@ def test_invalid_ca_file_is_refused(node: Node, tmp_path: Path) -> None:
     assert "contains no certificate" in refused.refused()
 
 
-def test_the_error_for_an_untrusted_certificate_has_the_tls_reason(node: Node, new: Authority) -> None:
+def test_the_error_for_an_untrusted_certificate_has_the_tls_reason(node: TlsNode, new: Authority) -> None:
     client = Client(node.server.node, str(new.ca_file), 5.0, 1)
     with pytest.raises(UnreachableError, match="CERTIFICATE_VERIFY_FAILED"):
         client.request("GET", "sys/health")
 
 
-def test_cluster_port_does_not_serve_the_api_certificate(node: Node, authority: Authority) -> None:
+def test_cluster_port_does_not_serve_the_api_certificate(node: TlsNode, authority: Authority) -> None:
     """The cluster port uses its own keys, so changes to the node's TLS files do not affect it."""
     context = ssl.create_default_context(cafile=authority.ca_file)
     context.set_alpn_protocols(["raft_storage_v1"])

@@ -1,8 +1,8 @@
 import pytest
 
-from tests.integration.checkin import CLIENT, WEB_CLIENT, checkin
-from tests.integration.servers import free_ports
-from tests.integration.try_services.example import ENTITLEMENT, OPERATOR, VO, WEB_SECRET, Example
+from testkit.local.example_controller import ENTITLEMENT, OPERATOR, VO, WEB_SECRET, Example
+from testkit.local.servers import free_ports
+from testkit.stand_ins.checkin import CLIENT, WEB_CLIENT, checkin
 
 
 @pytest.fixture(scope="session")

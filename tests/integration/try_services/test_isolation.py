@@ -16,9 +16,10 @@ from ansible_collections.egi.secrets.plugins.module_utils.programs.users_path im
 from ansible_collections.egi.secrets.plugins.module_utils.programs.users_path import provider as identity_provider
 from ansible_collections.egi.secrets.plugins.module_utils.snapshots.trial import temporary_server
 from ansible_collections.egi.secrets.plugins.plugin_utils.try_services import web_client
-from tests.integration.servers import LOOPBACK, server_binary, wait_for
-from tests.integration.try_services.example import OPERATOR, PROMPT, VO
-from tests.system_programs import need
+from testkit.local.example_controller import OPERATOR, PROMPT, VO
+from testkit.local.servers import LOOPBACK, server_binary
+from testkit.system_programs import need
+from testkit.waiting import wait_for
 
 LISTENING = "0A"  # the state of a socket in /proc/net/tcp
 

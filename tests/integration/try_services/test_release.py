@@ -12,18 +12,19 @@ from ansible_collections.egi.secrets.plugins.plugin_utils.cluster import faulty_
 from ansible_collections.egi.secrets.plugins.plugin_utils.cluster.faulty_releases import OVERRIDE
 from ansible_collections.egi.secrets.plugins.plugin_utils.cluster.releases import digest_of
 from ansible_collections.egi.secrets.plugins.plugin_utils.reconcile.write import Writer
-from shared.manual import Page
-from tests.integration.configured import Provider, declared
-from tests.integration.manual.terminal import environment, run
-from tests.integration.plugins import REPOSITORY, run_plugin
-from tests.integration.servers import server_binary
-from tests.integration.try_services import changing_server
-from tests.integration.try_services.example import OPERATOR, Example
-from tests.messages import Mentions
-from tests.server.versions import TESTED
-from tests.system_programs import need
+from testkit.local.configured import Provider, declared
+from testkit.local.example_controller import OPERATOR, Example
+from testkit.local.plugins import run_plugin
+from testkit.local.recipes.shells import environment, run
+from testkit.local.servers import server_binary
+from testkit.manual import Page
+from testkit.messages import Mentions
+from testkit.paths import ROOT
+from testkit.server_versions import TESTED
+from testkit.stand_ins import changing_server
+from testkit.system_programs import need
 
-POLICIES = REPOSITORY / "files/policies"
+POLICIES = ROOT / "files/policies"
 FAULTY, REPLACEMENT = "2.7.4", "2.7.3"
 HINT = f"-e {OVERRIDE}="
 

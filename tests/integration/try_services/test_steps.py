@@ -3,16 +3,15 @@
 import pytest
 from ansible.parsing.vault import VaultLib, VaultSecret
 
-from shared import mirror
-from shared.controller import Encrypted
-from shared.manual import Page
-from shared.tried import steps_in
-from tests.integration.servers import server_binary
-from tests.integration.try_services.example import ENTITLEMENT, OPERATOR, VO
-from tests.messages import Mentions
-from tests.server.versions import TESTED
-from tests.system_programs import need
-from tests.unit.module_utils.programs.endpoint_failover import servers
+from testkit.lab.controller import Encrypted
+from testkit.local.example_controller import ENTITLEMENT, OPERATOR, VO
+from testkit.local.servers import server_binary
+from testkit.manual import Page
+from testkit.messages import Mentions
+from testkit.server_versions import TESTED
+from testkit.stand_ins import failover_servers, mirror
+from testkit.system_programs import need
+from testkit.try_report import steps_in
 
 LOGIN_STEPS = ["Identity provider", "Configuration", "User login", "Secret", "Operator login", "Web login", "Device login"]
 UNREADABLE = Encrypted(VaultLib().encrypt("correct horse", VaultSecret(b"lost")).decode())
@@ -21,9 +20,14 @@ UNREADABLE = Encrypted(VaultLib().encrypt("correct horse", VaultSecret(b"lost"))
 @pytest.fixture
 def dyndns(example, tmp_path):
     """A DynDNS server that accepts each update, and the DNS server of vault.invalid."""
-    authority = servers.Authority(tmp_path)
-    behave = servers.responding(authority.context("localhost"), lambda _: servers.http(200, "nochg 192.0.2.7"))
-    with servers.TcpServer(behave) as server, servers.DnsServer(servers.with_addresses("192.0.2.7")) as dns:
+    authority = failover_servers.Authority(tmp_path)
+    behave = failover_servers.responding(
+        authority.context("localhost"), lambda _: failover_servers.http(200, "nochg 192.0.2.7")
+    )
+    with (
+        failover_servers.TcpServer(behave) as server,
+        failover_servers.DnsServer(failover_servers.with_addresses("192.0.2.7")) as dns,
+    ):
         example.set(
             endpoint_failover_dyndns_url=f"https://localhost:{server.port}/nic/update",
             endpoint_failover_dyndns_address=server.address,

@@ -10,13 +10,14 @@ from ansible.template import trust_as_template
 
 from ansible_collections.egi.secrets.plugins.module_utils.errors import RefusedError
 from ansible_collections.egi.secrets.plugins.plugin_utils.users import blocks
-from tests.integration.configured import OPERATOR
-from tests.integration.plugins import REPOSITORY, run_plugin
-from tests.integration.test_access import Service, service
-from tests.integration.users.case_sensitive import has_the_option, make_case_sensitive
-from tests.inventories import Inventory
+from testkit.inventories import Inventory
+from testkit.local.case_sensitive import has_the_option, make_case_sensitive
+from testkit.local.configured import OPERATOR
+from testkit.local.personas import PersonaService, service
+from testkit.local.plugins import run_plugin
+from testkit.paths import ROOT
 
-__all__ = ["service"]
+__all__ = ["service"]  # fixture
 pytestmark = pytest.mark.long
 
 ALL, ONE = ("jwt", "oidc", "vo"), ("jwt",)
@@ -27,7 +28,7 @@ BOTH_LOGINS = ["jwt", "vo"]
 class Namesakes:
     """Two new subjects that differ only in the case of their first letter."""
 
-    service: Service
+    service: PersonaService
     spelt_for: Any
     lower: str
     upper: str
@@ -140,7 +141,7 @@ def test_a_block_of_release_2_1_holds_and_can_be_ended(namesakes, service, renam
 
 
 def test_a_stored_record_with_a_digest_in_its_name_is_found(service):
-    root, sample = service.server.client(), REPOSITORY / "tests/samples/3ce91a43/blocked-entity.json"
+    root, sample = service.server.client(), ROOT / "tests/samples/3ce91a43/blocked-entity.json"
     root.write("identity/entity", json.loads(sample.read_text()))
 
     assert "Sample@egi.eu" in blocks.blocked_subjects(root)

@@ -14,15 +14,16 @@ from ansible_collections.egi.secrets.plugins.plugin_utils.api import accessors
 from ansible_collections.egi.secrets.plugins.plugin_utils.api.server import Server
 from ansible_collections.egi.secrets.plugins.plugin_utils.api.transport import TimedOutError, Transport
 from ansible_collections.egi.secrets.plugins.plugin_utils.users import blocks, folders
-from tests.integration import test_access
-from tests.integration.configured import OPERATOR
-from tests.integration.plugins import run_plugin, start_plugin
-from tests.integration.servers import server_binary
-from tests.integration.test_access import MEMBER, VO, Service, play, service
-from tests.messages import Mentions
-from tests.server.versions import CASE_INSENSITIVE_ALIASES, LITERAL_PATHS, version_of
+from testkit.local import personas
+from testkit.local.configured import OPERATOR
+from testkit.local.people import drift_check, run_as_operator
+from testkit.local.personas import MEMBER, VO, PersonaService, play, service
+from testkit.local.plugins import start_plugin
+from testkit.local.servers import server_binary
+from testkit.messages import Mentions
+from testkit.server_versions import CASE_INSENSITIVE_ALIASES, LITERAL_PATHS, version_of
 
-__all__ = ["service"]
+__all__ = ["service"]  # fixture
 SHARED = f"secrets/vos/{VO}/shared"
 pytestmark = pytest.mark.long
 
@@ -30,11 +31,11 @@ pytestmark = pytest.mark.long
 class User:
     """A new user with one secret."""
 
-    def __init__(self, service: Service, monkeypatch: pytest.MonkeyPatch) -> None:
+    def __init__(self, service: PersonaService, monkeypatch: pytest.MonkeyPatch) -> None:
         self.service, self.subject = service, f"{secrets.token_hex(32)}@egi.eu"
         self.secret = f"secrets/users/{self.subject}/own"
-        monkeypatch.setitem(test_access.PEOPLE, self.subject, self.subject)
-        monkeypatch.setitem(test_access.ENTITLEMENTS, self.subject, [MEMBER])
+        monkeypatch.setitem(personas.PEOPLE, self.subject, self.subject)
+        monkeypatch.setitem(personas.ENTITLEMENTS, self.subject, [MEMBER])
         self.logins = {
             "jwt": lambda: service.login(self.subject, VO),
             "oidc": lambda: service.web(self.subject),
@@ -68,24 +69,12 @@ class User:
         return response.json()["wrap_info"]["token"]
 
     def change(self, state: str, **options):
-        return run(self.service, "person", **{"person": self.subject, "state": state, "subjects": ["*@egi.eu"], **options})
+        return run_as_operator(
+            self.service, "person", **{"person": self.subject, "state": state, "subjects": ["*@egi.eu"], **options}
+        )
 
 
-def run(service: Service, name: str, **options):
-    cluster, people = (
-        service.server.cluster,
-        {"people": [{"name": "alice", "subject": OPERATOR}]} if name == "person" else {},
-    )
-    jwt = service.checkin.token(OPERATOR)
-    return run_plugin(name, nodes=cluster.arguments, ca_file=str(cluster.ca_file), jwt=jwt, **people, **options)
-
-
-def drift_check(service: Service, **options):
-    login = {"jwt": service.checkin.token(OPERATOR), "login_role": "operator"}
-    return service.server.run(service.declared, check_mode=True, find_grants=True, **login, **options).succeeded()
-
-
-def can_unwrap(service: Service, wrapping_token: str) -> bool:
+def can_unwrap(service: PersonaService, wrapping_token: str) -> bool:
     try:
         return bool(service.server.client(wrapping_token).write("sys/wrapping/unwrap", {}))
     except RefusedError:
@@ -245,7 +234,7 @@ def test_a_user_is_found_by_what_ask_audit_prints(person, service):
     ],
 )
 def test_invalid_requests_are_refused(service, state, name, expected):
-    assert expected in run(service, "person", person=name, state=state, subjects=["*@egi.eu"]).refused()
+    assert expected in run_as_operator(service, "person", person=name, state=state, subjects=["*@egi.eu"]).refused()
 
 
 def test_another_spelling_blocks_the_user_or_names_them(person):
@@ -350,13 +339,13 @@ def test_the_largest_folders_are_named(person, service):
     for number in range(6):
         service.server.client(token).write(f"{person.secret}{number}", {"a": "x" * 500_000})
     service.server.client(locker).write("cubbyhole/large", {"a": "x" * 900_000})
-    report = run(service, "usage").succeeded()
+    report = run_as_operator(service, "usage").succeeded()
     first, second = report["folders"][:2]
     assert (first["folder"], first["records"], round(first["size"], -5)) == (f"users/{person.subject}", 7, 3_000_000)
     assert (second["folder"], round(second["size"], -5)) == ("lockers and wrapped answers", 900_000)
     assert "3.0 MB" in report["screen"][2]
     person.change("removed").succeeded()
-    assert sum(folder["size"] for folder in run(service, "usage")["folders"]) < 900_000
+    assert sum(folder["size"] for folder in run_as_operator(service, "usage")["folders"]) < 900_000
 
 
 def test_check_mode_says_changed_only_if_a_block_would_begin_or_end(person):
@@ -372,7 +361,7 @@ def test_check_mode_says_changed_only_if_a_block_would_begin_or_end(person):
 
 def test_user_blocked_only_by_an_interrupted_removal_is_not_listed_as_blocked(person, service):
     person.change("blocked", why=blocks.REMOVAL).succeeded()
-    assert person.subject not in run(service, "blocked_people")["subjects"]
+    assert person.subject not in run_as_operator(service, "blocked_people")["subjects"]
 
 
 def test_the_playbooks_for_managing_users_work(person, service, monkeypatch):
@@ -449,7 +438,7 @@ def test_a_list_of_tokens_that_is_cut_off_fails_the_run_after_the_block(person, 
     assert service.server.client().read(person.secret)
 
 
-def with_policy(service: Service, policy: str) -> Server:
+def with_policy(service: PersonaService, policy: str) -> Server:
     root = service.server.client()
     root.write("sys/policies/acl/limited", {"policy": policy})
     return service.server.client(root.write("auth/token/create", {"policies": ["limited"]})["auth"]["client_token"])

@@ -3,11 +3,12 @@
 import pytest
 
 from ansible_collections.egi.secrets.plugins.module_utils.errors import RefusedError
-from tests.authority import Authority
-from tests.integration.configured import Configured
-from tests.integration.plugins import REPOSITORY, run_plugin
-from tests.integration.servers import Cluster
-from tests.system_programs import need
+from testkit.authority import Authority
+from testkit.local.configured import Configured
+from testkit.local.plugins import run_plugin
+from testkit.local.servers import Cluster
+from testkit.paths import ROOT
+from testkit.system_programs import need
 
 pytestmark = pytest.mark.long
 
@@ -22,7 +23,7 @@ def service(request, tmp_path, monkeypatch):
         with (cluster.servers[0].directory / "server.hcl").open("a") as file:
             file.write("disable_mlock = true\n")
     try:
-        yield Configured.start(cluster, REPOSITORY / "files/policies")
+        yield Configured.start(cluster, ROOT / "files/policies")
     finally:
         cluster.stop()
 

@@ -2,14 +2,15 @@
 
 import pytest
 
-from tests.integration.users.test_user_dns import ACCESS_METHODS, User, dns, python, service
+from testkit.local.personas import service
+from testkit.local.user_dns.app import ACCESS_METHODS, DnsUser, dns, python
 
-__all__ = ["dns", "python", "service"]
+__all__ = ["dns", "python", "service"]  # fixtures
 
 
 @pytest.mark.long
 def test_a_user_has_full_access_until_the_command_blocks_them(dns):
-    user = User(dns)
+    user = DnsUser(dns)
     assert user.working_access_methods() == ACCESS_METHODS
 
     dns.call("block", user.subject)
@@ -22,7 +23,7 @@ def test_a_user_has_full_access_until_the_command_blocks_them(dns):
 
 @pytest.mark.long
 def test_with_case_sensitive_subjects_a_block_and_its_end_apply_to_one_spelling(dns):
-    user = User(dns)
+    user = DnsUser(dns)
     namesake = user.subject.upper()
 
     def is_blocked(subject):

@@ -6,10 +6,10 @@ from http.client import HTTPSConnection
 import pytest
 from ansible.template import trust_as_template
 
-from tests.integration.renewal.sites import PACKAGES, running
-from tests.integration.servers import LOOPBACK, free_ports
-from tests.integration.users.user_dns_browser import started
-from tests.inventories import Inventory
+from testkit.inventories import Inventory
+from testkit.local.renewal import PACKAGES, running
+from testkit.local.servers import LOOPBACK, free_ports
+from testkit.local.user_dns.browser import started
 
 pytestmark = pytest.mark.long
 

@@ -2,7 +2,6 @@
 
 import html
 import json
-import os
 import re
 import subprocess
 from contextlib import ExitStack
@@ -12,57 +11,19 @@ import pytest
 from cryptography import x509
 from cryptography.hazmat.primitives.serialization import load_pem_private_key
 
-from shared.csr import names_in
-from shared.manual import Page
-from tests.integration.checkin import checkin
-from tests.integration.manual.terminal import SHELL
-from tests.integration.renewal.sites import Pebble
-from tests.integration.servers import free_ports
-from tests.integration.users.test_user_dns import DOMAIN, NAME, Dns, User, python
-from tests.integration.users.user_dns_browser import sign_in, started
-from tests.integration.users.user_dns_servers import front
-from tests.system_programs import need
+from testkit.csr import names_in
+from testkit.local.recipes.shells import SHELL
+from testkit.local.renewal import Pebble
+from testkit.local.servers import free_ports
+from testkit.local.user_dns.app import DOMAIN, NAME, Dns, DnsUser, python
+from testkit.local.user_dns.browser import sign_in, started
+from testkit.local.user_dns.shell import MANUAL, UserShell
+from testkit.stand_ins.checkin import checkin
+from testkit.stand_ins.user_dns_servers import front
+from testkit.system_programs import need
 
-__all__ = ["python"]
+__all__ = ["python"]  # fixture
 pytestmark = pytest.mark.long
-
-MANUAL = Page("docs/user-dns.md")
-
-
-class Shell:
-    """A user's shell on a VM. Its directory has a working key and certificate."""
-
-    def __init__(self, user, home, program="bash"):
-        self.user, self.home, self.directory, self.program = user, home, home / "tls", program
-        self.working = {f"{user.fqdn}.{suffix}": f"the working {suffix}" for suffix in ("key", "crt")}
-        self.values = {"https://names.example.org": user.dns.service.url, "web.vm.example.net": user.fqdn}
-        self.directory.mkdir()
-        for name, text in self.working.items():
-            (self.directory / name).write_text(text)
-        address = user.dns.service.url.removeprefix("https://")
-        (home / ".curlrc").write_text(f'resolve = "{address}:127.0.0.1"\ncacert = "{user.dns.home}/ca.crt"\n')
-        self.install("oidc-token", f"echo {user.bearer['Authorization'].split()[1]}")
-        need("openssl")
-        # Like curl 7.81 of Ubuntu 22.04.
-        self.install("curl", f'case " $* " in *" --json "*) echo "--json is unknown" >&2; exit 2; esac\n{need("curl")} "$@"')
-
-    def install(self, program, script):
-        (self.home / program).write_text(f"#!/bin/sh\n{script}\n")
-        (self.home / program).chmod(0o755)
-
-    def paste(self, commands):
-        """Run commands without `-e`. The shell must survive them with the same options and directory."""
-        state = '"$(set +o) $(umask) $(trap) $PWD"'
-        script = f'before={state}\n{commands}\ncode=$?\n[ "$before" = {state} ] && echo intact >&2\nexit $code\n'
-        environment = {"PATH": f"{self.home}:{os.environ['PATH']}", "HOME": str(self.home)}
-        done = subprocess.run(
-            [self.program], input=script, cwd=self.directory, env=environment, capture_output=True, text=True, check=False
-        )
-        assert done.stderr.endswith("intact\n"), done.stderr
-        return done
-
-    def files(self):
-        return {file.name: file.read_text() for file in self.directory.iterdir()}
 
 
 @pytest.fixture(scope="module")
@@ -83,7 +44,7 @@ def dns(authority, python, tmp_path_factory):
 
 @pytest.fixture
 def shell(dns, tmp_path, each_shell):
-    return Shell(User(dns), tmp_path, each_shell[SHELL])
+    return UserShell(DnsUser(dns), tmp_path, each_shell[SHELL])
 
 
 @pytest.fixture(params=["manual", "host's page"])
@@ -118,7 +79,7 @@ def test_an_order_replaces_the_key_and_the_certificate_with_a_pair(shell, recipe
 def test_the_order_for_a_second_host_keeps_the_files_of_the_first(dns, shell, recipe, tmp_path_factory):
     assert shell.paste(recipe(shell)).returncode == 0
     first = shell.files()
-    second = Shell(User(dns), tmp_path_factory.mktemp("second"), shell.program)
+    second = UserShell(DnsUser(dns), tmp_path_factory.mktemp("second"), shell.program)
     second.directory = shell.directory
 
     assert second.paste(recipe(second)).returncode == 0
@@ -127,7 +88,7 @@ def test_the_order_for_a_second_host_keeps_the_files_of_the_first(dns, shell, re
 
 
 def test_the_commands_that_a_browser_shows_for_two_hosts_write_two_keys(dns, authority, tmp_path, tmp_path_factory):
-    shells = [Shell(User(dns), tmp_path_factory.mktemp("shell")) for _ in range(2)]
+    shells = [UserShell(DnsUser(dns), tmp_path_factory.mktemp("shell")) for _ in range(2)]
     with started(NAME, dns.service.url, authority, tmp_path_factory.mktemp("browser")) as browser:
         for shell in shells:
             shell.directory = tmp_path

@@ -12,13 +12,13 @@ import pytest
 from hypothesis import example, given, settings
 from hypothesis import strategies as st
 
-from shared.csr import names_in, request_for
-from tests.integration.checkin import checkin
-from tests.integration.renewal.sites import Pebble
-from tests.integration.servers import free_ports
-from tests.integration.users.test_user_dns import DOMAIN, NAME, Dns, User, python
+from testkit.csr import names_in, request_for
+from testkit.local.renewal import Pebble
+from testkit.local.servers import free_ports
+from testkit.local.user_dns.app import DOMAIN, NAME, Dns, DnsUser, python
+from testkit.stand_ins.checkin import checkin
 
-__all__ = ["python"]
+__all__ = ["python"]  # fixture
 pytestmark = pytest.mark.long
 
 BEFORE = {"A": "203.0.113.1", "AAAA": "2001:db8:ffff::1"}
@@ -51,12 +51,12 @@ def dns(authority, python, tmp_path_factory):
 
 @pytest.fixture
 def user(dns):
-    return User(dns)
+    return DnsUser(dns)
 
 
 @pytest.fixture(scope="module")
 def neighbours(dns):
-    return User(dns), User(dns)
+    return DnsUser(dns), DnsUser(dns)
 
 
 def records(dns):
@@ -236,7 +236,7 @@ def test_a_few_users_cannot_use_up_the_certificates_of_a_domain(dns, user, neigh
         who.ask(f"/nic/register?fqdn={fqdn}")
         return order(who, fqdn, fqdn)
 
-    modest = User(dns)
+    modest = DnsUser(dns)
     ordered(neighbours[0], 20)
     ordered(user, 4)
     assert new(user, "fifth.a.shared.test").ok

@@ -10,17 +10,17 @@ from types import SimpleNamespace
 
 import pytest
 
-from shared.sign_in import Form
-from tests.integration.checkin import checkin
-from tests.integration.servers import free_ports
-from tests.integration.users.test_user_dns import DOMAIN, NAME, Dns, User, python
-from tests.integration.users.test_user_dns_recipes import MANUAL, Shell
-from tests.integration.users.user_dns_browser import sign_in, started
-from tests.integration.users.user_dns_servers import Primary, SlowLink, front, postgresql
-from tests.system_programs import need
-from tests.tls_services import serving
+from testkit.lab.sign_in import Form
+from testkit.local.servers import free_ports
+from testkit.local.user_dns.app import DOMAIN, NAME, Dns, DnsUser, python
+from testkit.local.user_dns.browser import sign_in, started
+from testkit.local.user_dns.shell import MANUAL, UserShell
+from testkit.stand_ins.checkin import checkin
+from testkit.stand_ins.user_dns_servers import Primary, SlowLink, front, postgresql
+from testkit.system_programs import need
+from testkit.tls_services import serving
 
-__all__ = ["python"]
+__all__ = ["python"]  # fixture
 pytestmark = pytest.mark.long
 
 FIRST = "192.0.2.1"  # the address of a new user's host
@@ -56,7 +56,7 @@ def dns(authority, python, tmp_path_factory):
 
 @pytest.fixture
 def user(dns):
-    return User(dns)
+    return DnsUser(dns)
 
 
 @pytest.fixture
@@ -369,7 +369,7 @@ def test_a_double_click_on_delete_gives_one_message(dns, browser, user):
 
 
 def test_a_delete_of_another_users_host_is_not_called_done(dns, user):
-    tab, other = Tab(user, f"/hosts/{user.fqdn}/delete"), User(dns)
+    tab, other = Tab(user, f"/hosts/{user.fqdn}/delete"), DnsUser(dns)
     tab.path = f"/hosts/{other.fqdn}/delete"
 
     assert "You have no host with this name" in tab.submit()
@@ -412,7 +412,7 @@ def test_a_cancelled_sign_in_says_what_to_do(dns):
 
 @pytest.mark.parametrize("source", ["manual", "host's page"])
 def test_an_order_while_the_ca_is_down_keeps_the_key_and_the_certificate(browser, user, tmp_path, source):
-    shell = Shell(user, tmp_path)
+    shell = UserShell(user, tmp_path)
     browser.open(f"/hosts/{user.fqdn}")
     commands = MANUAL.block("openssl req", shell.values) if source == "manual" else browser.wait_for("#certificate").text
 

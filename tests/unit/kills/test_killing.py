@@ -7,8 +7,9 @@ from pathlib import Path
 
 import pytest
 
-from shared.killing import MARK, Halfway, NewTask, NthChange, TaskEvent, Trigger, follow, parse_event
-from shared.lab import Run, wait_for
+from testkit.kills.killer import MARK, Halfway, NewTask, NthChange, TaskEvent, Trigger, follow, parse_event
+from testkit.lab.hosts import Run
+from testkit.waiting import wait_for
 
 # Prints the same events as a playbook. Two tasks have the same name. The second has a child process, and takes $1 seconds.
 PROGRAM = r"""

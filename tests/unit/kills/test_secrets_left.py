@@ -12,9 +12,9 @@ from typing import Any
 
 import pytest
 
-from shared import scan_for_secrets as scanner
-from shared import secrets_left
-from shared.secrets_left import PROGRAM, Secret, encoded, misplaced
+from testkit.lab import secrets_left
+from testkit.lab.secrets_left import PROGRAM, Secret, encoded, misplaced
+from testkit.on_hosts import scan_for_secrets as scanner
 
 SHARE = Secret("share 0", "00c0ffee" * 8)
 KEY = Secret("server.key, line 1", "MHcCAQEEIplantedplantedplanted", ("/etc/openbao/tls/",))
@@ -140,7 +140,7 @@ def test_temporary_files_of_pytest_are_skipped(tmp_path: Path) -> None:
 def test_other_labs_are_skipped_if_the_checkout_is_in_a_temporary_directory(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(secrets_left, "PROJECT", tmp_path / "checkout")
+    monkeypatch.setattr(secrets_left, "ROOT", tmp_path / "checkout")
     monkeypatch.setattr(secrets_left, "TESTS_OWN", ())
     monkeypatch.setattr(secrets_left, "COMMON_PLACES", [str(tmp_path)])
     since = secrets_left.now()

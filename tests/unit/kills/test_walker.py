@@ -15,13 +15,13 @@ from typing import Any
 
 import pytest
 
-from shared import kill_report, walker
-from shared.kill_plan import verdicts
-from shared.kill_report import Verdict
-from shared.killing import Halfway, NthChange, follow
-from shared.lab import Lab
-from shared.secrets_left import Secret
-from shared.walker import Remedy, Step, Walk, Walker
+from testkit.kills import report, runner
+from testkit.kills.killer import Halfway, NthChange, follow
+from testkit.kills.plan import verdicts
+from testkit.kills.report import Verdict
+from testkit.kills.runner import Remedy, Step, Walk, Walker
+from testkit.lab.hosts import Lab
+from testkit.lab.secrets_left import Secret
 
 # `always` reports a change in each run, `once` only if its file is missing. After each event, the script waits for a line on
 # stdin, so that it cannot start the next task before the kill arrives, even on a busy machine.
@@ -108,11 +108,11 @@ def in_step(process: subprocess.Popen[str], delay: Any) -> Any:
 def lab(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> ShellLab:
     """A mock lab that reports a leaked secret if a file named `leak` exists."""
     tokens = itertools.count()
-    monkeypatch.setattr(walker, "Checkin", lambda _: SimpleNamespace(token=lambda _: f"token-{next(tokens)}"))
-    monkeypatch.setattr(walker, "lab_secrets", lambda *_: [])
-    monkeypatch.setattr(walker, "find_leaks", lambda lab, *_: ["a leak"] if (lab.state / "leak").exists() else [])
-    monkeypatch.setattr(walker, "empty_audit_logs", lambda *_: None)
-    monkeypatch.setattr(walker, "follow", in_step)
+    monkeypatch.setattr(runner, "Checkin", lambda _: SimpleNamespace(token=lambda _: f"token-{next(tokens)}"))
+    monkeypatch.setattr(runner, "lab_secrets", lambda *_: [])
+    monkeypatch.setattr(runner, "find_leaks", lambda lab, *_: ["a leak"] if (lab.state / "leak").exists() else [])
+    monkeypatch.setattr(runner, "empty_audit_logs", lambda *_: None)
+    monkeypatch.setattr(runner, "follow", in_step)
     return ShellLab(tmp_path / "state")
 
 
@@ -142,7 +142,7 @@ def test_a_kill_chain_interrupts_a_real_playbook_after_each_change(
 
         return follow(process, answer)
 
-    monkeypatch.setattr(walker, "follow", with_gates)
+    monkeypatch.setattr(runner, "follow", with_gates)
     (tmp_path / "play.yml").write_text(PLAYBOOK)
     (tmp_path / "hosts.yml").write_text("all: {hosts: {one: , two: }}")
     (tmp_path / "work").mkdir()
@@ -212,7 +212,7 @@ def test_the_load_runs_during_all_runs_and_its_history_is_checked(lab: ShellLab,
         def assert_sound(self, _: float) -> None:
             raise AssertionError(f"a write was lost in the runs {self.runs}")
 
-    monkeypatch.setattr(walker, "Load", Load)
+    monkeypatch.setattr(runner, "Load", Load)
     assert make_walker(lab, ABC, load=3).chain().problems == ["history: a write was lost in the runs [0, 4]"]
 
 
@@ -226,9 +226,9 @@ def test_the_final_search_for_secrets_covers_all_runs_and_replaced_secrets(
         asked.append(([secret.value for secret in secrets], since))
         return []
 
-    monkeypatch.setattr(walker, "lab_secrets", lambda *_: [Secret("share 0", next(shares))])
-    monkeypatch.setattr(walker, "now", lambda: next(clock))
-    monkeypatch.setattr(walker, "find_leaks", left)
+    monkeypatch.setattr(runner, "lab_secrets", lambda *_: [Secret("share 0", next(shares))])
+    monkeypatch.setattr(runner, "now", lambda: next(clock))
+    monkeypatch.setattr(runner, "find_leaks", left)
     make_walker(lab, "once a; once b").chain()
     assert asked == [(["old"], 0), (["old", "new"], 1), (["old", "new", "newer"], 0)]
 
@@ -317,11 +317,11 @@ def test_a_wrong_number_of_single_kills_is_refused_before_any_run(lab: ShellLab)
 def test_the_kill_report_contains_only_results_added_since_it_was_cleared(
     lab: ShellLab, monkeypatch: pytest.MonkeyPatch, tmp_path: Path
 ) -> None:
-    monkeypatch.setattr(kill_report, "ARTEFACTS", tmp_path)
-    kill_report.report("w", Verdict("old"))
-    kill_report.clear("w")
-    kill_report.report("w", make_walker(lab, "once a").chain())
-    kill_report.report("w", Verdict("single"))
+    monkeypatch.setattr(report, "ARTEFACTS", tmp_path)
+    report.report("w", Verdict("old"))
+    report.clear("w")
+    report.report("w", make_walker(lab, "once a").chain())
+    report.report("w", Verdict("single"))
     rows = json.loads((tmp_path / "kills-w.json").read_text())
     assert [(row["label"], [kill["task"] for kill in row["kills"]]) for row in rows] == [("chain", ["a"]), ("single", [])]
 

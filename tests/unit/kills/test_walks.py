@@ -6,17 +6,18 @@ from typing import Any
 
 import pytest
 
-from shared import kills
-from shared.lab import PROJECT, Response
-from shared.recovery_kills import RECOVERY_WALKS
+from testkit.kills import walks
+from testkit.kills.recovery_walks import RECOVERY_WALKS
+from testkit.lab.hosts import Response
+from testkit.paths import ROOT
 
 
 @pytest.fixture
 def lab(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> Any:
     """A mock lab with two correctly deployed nodes. `outputs` maps node → command substring → output of that command."""
-    monkeypatch.setattr(kills, "serves", lambda _: [])
-    monkeypatch.setattr(kills, "voters", lambda _: [])
-    monkeypatch.setattr(kills, "shares_unseal", lambda _: [])
+    monkeypatch.setattr(walks, "serves", lambda _: [])
+    monkeypatch.setattr(walks, "voters", lambda _: [])
+    monkeypatch.setattr(walks, "shares_unseal", lambda _: [])
     (tmp_path / "unseal-bundle.json").write_text("bundle")
     output = {
         "log_level": 'log_level = "debug"',
@@ -41,10 +42,10 @@ def lab(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> Any:
 
 
 def problems(lab: Any, walk: str) -> list[str]:
-    return kills.WALKS[walk].check(lab, ("-e", '{"vault_server_log_level": "debug"}'))
+    return walks.WALKS[walk].check(lab, ("-e", '{"vault_server_log_level": "debug"}'))
 
 
-@pytest.mark.parametrize("walk", kills.WALKS)
+@pytest.mark.parametrize("walk", walks.WALKS)
 def test_a_complete_cluster_passes(lab: Any, walk: str) -> None:
     assert problems(lab, walk) == []
 
@@ -74,9 +75,9 @@ def test_a_server_with_the_old_threshold_is_found(lab: Any) -> None:
     assert problems(lab, "rekey") == ["the server needs 3 of 3 shares, and the bundle has other numbers"]
 
 
-@pytest.mark.parametrize("walk", (kills.WALKS | RECOVERY_WALKS).values(), ids=lambda walk: walk.name)
-def test_the_playbooks_and_modules_of_a_kill_test_exist(walk: kills.Walk) -> None:
+@pytest.mark.parametrize("walk", (walks.WALKS | RECOVERY_WALKS).values(), ids=lambda walk: walk.name)
+def test_the_playbooks_and_modules_of_a_kill_test_exist(walk: walks.Walk) -> None:
     paths = [f"playbooks/{playbook}" for step in walk.steps for playbook in (step.playbook, *step.also)]
-    plugins = {file.stem for kind in ("action", "modules") for file in (PROJECT / "plugins" / kind).glob("*.py")}
-    assert [path for path in paths if not (PROJECT / path).exists()] == []
+    plugins = {file.stem for kind in ("action", "modules") for file in (ROOT / "plugins" / kind).glob("*.py")}
+    assert [path for path in paths if not (ROOT / path).exists()] == []
     assert set(walk.must_kill) - plugins <= {"systemd_service"}

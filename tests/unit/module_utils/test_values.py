@@ -5,7 +5,6 @@ import datetime as dt
 import json
 import runpy
 import shlex
-from pathlib import Path
 
 import pytest
 from ansible.module_utils.common.validation import check_type_bool, check_type_float, check_type_int
@@ -18,8 +17,9 @@ from ansible_collections.egi.secrets.plugins.module_utils import spelling, value
 from ansible_collections.egi.secrets.plugins.module_utils.errors import CeremonyError
 from ansible_collections.egi.secrets.plugins.plugin_utils.recovery import lost_secrets
 from ansible_collections.egi.secrets.plugins.plugin_utils.status import screen
+from testkit.paths import ROOT
 
-FOR_VM = runpy.run_path(str(Path(__file__).resolve().parents[3] / "files/delivery/secrets-for-vm"))
+FOR_VM = runpy.run_path(str(ROOT / "files/delivery/secrets-for-vm"))
 READERS = (values.boolean, values.integer, values.number, values.duration, values.time, values.path)
 TIMES = st.datetimes(dt.datetime(1971, 1, 1), dt.datetime(2200, 1, 1), timezones=st.just(dt.UTC))
 

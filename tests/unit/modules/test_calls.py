@@ -3,14 +3,13 @@
 import functools
 import importlib
 import re
-from pathlib import Path
 
 import yaml
 
 from ansible_collections.egi.secrets.plugins.doc_fragments.operation import ModuleDocFragment
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import operation
+from testkit.paths import ROOT
 
-ROOT = Path(__file__).resolve().parents[3]
 SET_BY_THE_ACTION = {"host_report": {"groups": []}}
 
 

@@ -17,8 +17,8 @@ import yaml
 from ansible.module_utils import basic
 
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import preload
+from testkit.paths import ROOT
 
-ROOT = Path(__file__).resolve().parents[3]
 CODE = {path.stem: path.read_text() for path in sorted((ROOT / "plugins/modules").glob("*.py"))}
 ACTIONS = [name for name, code in CODE.items() if "\ndef main(" not in code]  # the file has only their documentation
 MODULES = ACTIONS + [name for name, code in CODE.items() if "AnsibleModule(" in code]

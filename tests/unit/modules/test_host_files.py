@@ -7,7 +7,9 @@ from pathlib import Path
 import pytest
 from ansible.module_utils import basic
 
-MODULE = Path(__file__).resolve().parents[3] / "plugins/modules/host_files.py"
+from testkit.paths import ROOT
+
+MODULE = ROOT / "plugins/modules/host_files.py"
 
 
 def test_private_keys_are_not_written_to_the_journal(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:

@@ -5,8 +5,8 @@ from pathlib import Path
 
 import pytest
 
-from tests.integration.plugins import run_plugin
-from tests.unit.test_role_variables import value
+from testkit.local.plugins import run_plugin
+from testkit.unit.roles import role_variable
 
 
 @pytest.mark.skipif(os.geteuid() != 0, reason="the copy belongs to root")
@@ -23,5 +23,7 @@ def test_a_copy_is_current_only_without_a_fault(tmp_path: Path, fault: str) -> N
 
     member = run_plugin("member_state", socket=f"{copy}.sock", bundle=str(copy), expected=["n1"], timeout=0).values
 
-    current = value("vault_cluster", "copy_is_current", vault_cluster_member=member, vault_cluster_init={"bundle": "new\n"})
+    current = role_variable(
+        "vault_cluster", "copy_is_current", vault_cluster_member=member, vault_cluster_init={"bundle": "new\n"}
+    )
     assert current is (not fault)

@@ -2,9 +2,9 @@
 
 import subprocess
 import sys
-from pathlib import Path
 
-ROOT = Path(__file__).resolve().parents[3]
+from testkit.paths import ROOT
+
 ON_NODES = sorted(
     path.stem
     for path in (ROOT / "plugins/modules").glob("*.py")

@@ -1,11 +1,11 @@
 """The plugins in the manual are documented and not internal. An internal action has no documentation file."""
 
 import re
-from pathlib import Path
 
 import yaml
 
-ROOT = Path(__file__).resolve().parents[3]
+from testkit.paths import ROOT
+
 PLUGINS = {
     (file.parent.name.removesuffix("s"), file.stem): yaml.load(text, yaml.CSafeLoader)
     for kind in ("modules", "lookup", "filter", "inventory", "callback")

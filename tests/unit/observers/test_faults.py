@@ -4,7 +4,7 @@ from typing import get_args
 
 import pytest
 
-from shared.faults import SITES, Direction, of_sites, ruleset
+from testkit.lab.faults import SITES, Direction, of_sites, ruleset
 
 CONTROLLER = "192.0.2.1"
 PEERS = ("192.0.2.11", "192.0.2.12")

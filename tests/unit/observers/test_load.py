@@ -7,10 +7,10 @@ from typing import Any
 
 import pytest
 
-from shared.load import Load, assert_served, count_interruptions, longest_interruption
-from shared.watch import Operation
-from shared.workload.client import keys
-from shared.workload.history import Figures, Gap, Request
+from testkit.lab.load import Load, assert_served, count_interruptions, longest_interruption
+from testkit.lab.observers import Operation
+from testkit.lab.request_history import Figures, Gap, Request
+from testkit.on_hosts.workload_client import keys
 
 BEGIN, END = 100.0, 130.0
 LANES = {"vault-a": True, "vault-b": True, "vault-a-at-once": False, "vault-b-at-once": False}

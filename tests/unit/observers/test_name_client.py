@@ -10,9 +10,9 @@ from typing import Any
 
 import pytest
 
-from shared.name_client import Client
-from tests.authority import Authority
-from tests.tls_services import context_of, serving
+from testkit.authority import Authority
+from testkit.on_hosts.name_client import Client
+from testkit.tls_services import context_of, serving
 
 NAME = "localhost"
 TOKEN = "the user's"
@@ -22,7 +22,7 @@ class Secrets(http.server.BaseHTTPRequestHandler):
     """A key-value store. `server.fault` selects a fault."""
 
     protocol_version = "HTTP/1.1"
-    server: Service
+    server: MockServer
 
     def do_PUT(self) -> None:
         body = self.rfile.read(int(self.headers["Content-Length"]))
@@ -47,7 +47,7 @@ class Secrets(http.server.BaseHTTPRequestHandler):
         self.wfile.write(body)
 
 
-class Service(http.server.ThreadingHTTPServer):
+class MockServer(http.server.ThreadingHTTPServer):
     fault = ""
 
     def __init__(self, context: ssl.SSLContext) -> None:
@@ -62,17 +62,17 @@ def authority(tmp_path_factory: pytest.TempPathFactory) -> Authority:
 
 
 @pytest.fixture
-def service(authority: Authority) -> Iterator[Service]:
-    with serving(Service(context_of(authority, NAME))) as server:
+def service(authority: Authority) -> Iterator[MockServer]:
+    with serving(MockServer(context_of(authority, NAME))) as server:
         yield server
 
 
 @pytest.fixture(autouse=True)
 def short_retry_delay(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr("shared.name_client.RETRY_AFTER", 0.05)
+    monkeypatch.setattr("testkit.on_hosts.name_client.RETRY_AFTER", 0.05)
 
 
-def client(service: Service, ca: Path, *, timeout: float = 60.0) -> Client:
+def client(service: MockServer, ca: Path, *, timeout: float = 60.0) -> Client:
     return Client(
         name=NAME, port=service.server_address[1], ca=ca.read_text(), path="secrets/mine", token=TOKEN, timeout=timeout
     )
@@ -85,7 +85,7 @@ def operate(one: Client, capsys: pytest.CaptureFixture[str]) -> dict[str, Any]:
 
 
 def test_an_operation_succeeds_if_the_written_value_is_read_back(
-    service: Service, authority: Authority, capsys: pytest.CaptureFixture[str]
+    service: MockServer, authority: Authority, capsys: pytest.CaptureFixture[str]
 ) -> None:
     result = operate(client(service, authority.ca_file), capsys)
     assert (result["error"], result["address"], result["retried"]) == ("", "127.0.0.1", 0.0)
@@ -97,7 +97,7 @@ def test_an_operation_succeeds_if_the_written_value_is_read_back(
     [("broken", "write: HTTP 500"), ("lossy", "read: not what was written"), ("slow", "TimeoutError")],
 )
 def test_a_failed_operation_reports_its_cause_and_is_retried_once(
-    fault: str, expected: str, service: Service, authority: Authority, capsys: pytest.CaptureFixture[str]
+    fault: str, expected: str, service: MockServer, authority: Authority, capsys: pytest.CaptureFixture[str]
 ) -> None:
     service.fault = fault
     result = operate(client(service, authority.ca_file, timeout=0.3 if fault == "slow" else 60.0), capsys)
@@ -106,7 +106,7 @@ def test_a_failed_operation_reports_its_cause_and_is_retried_once(
 
 
 def test_a_certificate_of_an_unknown_ca_is_refused(
-    service: Service, tmp_path: Path, capsys: pytest.CaptureFixture[str]
+    service: MockServer, tmp_path: Path, capsys: pytest.CaptureFixture[str]
 ) -> None:
     result = operate(client(service, Authority(tmp_path).ca_file), capsys)
     assert result["error"].startswith("SSLCertVerificationError")

@@ -15,16 +15,17 @@ from typing import Any
 
 import pytest
 
-from tests.authority import Authority
-from tests.integration.servers import free_ports
+from testkit.authority import Authority
+from testkit.local.servers import free_ports
+from testkit.paths import ROOT
 
-PROGRAM = Path(__file__).resolve().parents[3] / "bench/plain_failover"
+PROGRAM = ROOT / "bench/plain_failover"
 NAME = "localhost"
 FIRST, SECOND = "127.0.0.1", "127.0.0.2"
 
 
 class Handler(http.server.BaseHTTPRequestHandler):
-    server: Service
+    server: MockNode
 
     def do_HEAD(self) -> None:
         self.send_response(self.server.health)
@@ -40,7 +41,7 @@ class Handler(http.server.BaseHTTPRequestHandler):
         pass
 
 
-class Service(http.server.ThreadingHTTPServer):
+class MockNode(http.server.ThreadingHTTPServer):
     health = 200
 
     def __init__(self, address: str, port: int, context: ssl.SSLContext) -> None:
@@ -52,7 +53,7 @@ class Service(http.server.ThreadingHTTPServer):
 class Plain:
     """The program, its two sites, and the DynDNS server."""
 
-    def __init__(self, directory: Path, services: dict[str, Service], ca: Path) -> None:
+    def __init__(self, directory: Path, services: dict[str, MockNode], ca: Path) -> None:
         self.first, self.second, self.dyndns = (services[each] for each in ("first", "second", "dyndns"))
         self._settings = directory / "settings.json"
         secret = directory / "secret"
@@ -86,7 +87,7 @@ def plain(tmp_path: Path) -> Iterator[Plain]:
     port, dyndns_port = free_ports(2)
     places = {"first": (FIRST, port), "second": (SECOND, port), "dyndns": (FIRST, dyndns_port)}
     with ExitStack() as stack:
-        services = {each: stack.enter_context(Service(*place, context)) for each, place in places.items()}
+        services = {each: stack.enter_context(MockNode(*place, context)) for each, place in places.items()}
         for service in services.values():
             threading.Thread(target=service.serve_forever, kwargs={"poll_interval": 0.02}, daemon=True).start()
             stack.callback(service.shutdown)

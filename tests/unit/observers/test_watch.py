@@ -4,7 +4,7 @@ import math
 
 import pytest
 
-from shared.watch import (
+from testkit.lab.observers import (
     NOTHING,
     SILENT,
     Change,

@@ -8,7 +8,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from shared.workload.history import NEVER, Request, figures, longest_gap, violations
+from testkit.lab.request_history import NEVER, Request, figures, longest_gap, violations
 
 
 def write(value: str, begin: float, end: float, outcome: str = "done", *, retry: bool = False) -> Request:

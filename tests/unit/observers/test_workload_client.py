@@ -14,12 +14,12 @@ from typing import Any
 
 import pytest
 
-from shared.workload import client
-from shared.workload.client import KEYS, Lane, Result, Workload, keys
-from shared.workload.completeness import unread
-from shared.workload.history import Request, parse, violations
-from tests.authority import Authority
-from tests.tls_services import context_of, serving
+from testkit.authority import Authority
+from testkit.lab.history_gaps import unread
+from testkit.lab.request_history import Request, parse, violations
+from testkit.on_hosts import workload_client
+from testkit.on_hosts.workload_client import KEYS, Lane, Result, Workload, keys
+from testkit.tls_services import context_of, serving
 
 NAME = "localhost"
 
@@ -28,7 +28,7 @@ class Secrets(http.server.BaseHTTPRequestHandler):
     """A mock secret store. It first sends the faulty responses in `server.faulty_responses`, and then correct ones."""
 
     protocol_version = "HTTP/1.1"
-    server: Service
+    server: MockStore
 
     def do_PUT(self) -> None:
         self.server.kept[self.path] = json.loads(self.rfile.read(int(self.headers["Content-Length"])))
@@ -52,7 +52,7 @@ class Secrets(http.server.BaseHTTPRequestHandler):
         self.wfile.write(body)
 
 
-class Service(http.server.ThreadingHTTPServer):
+class MockStore(http.server.ThreadingHTTPServer):
     closes = False
 
     def __init__(self, context: ssl.SSLContext, ca: str) -> None:
@@ -69,17 +69,17 @@ def authority(tmp_path_factory: pytest.TempPathFactory) -> Authority:
 
 
 @pytest.fixture
-def service(authority: Authority) -> Iterator[Service]:
-    with serving(Service(context_of(authority, NAME), authority.ca_file.read_text())) as server:
+def service(authority: Authority) -> Iterator[MockStore]:
+    with serving(MockStore(context_of(authority, NAME), authority.ca_file.read_text())) as server:
         yield server
 
 
 @pytest.fixture(autouse=True)
 def short_retry_delay(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr("shared.workload.client.RETRY_AFTER", 0.05)
+    monkeypatch.setattr("testkit.on_hosts.workload_client.RETRY_AFTER", 0.05)
 
 
-def workload(service: Service, *labels: str, **settings: Any) -> Workload:
+def workload(service: MockStore, *labels: str, **settings: Any) -> Workload:
     lanes = [
         {"label": label, "host": NAME, "port": service.server_address[1], "address": "127.0.0.1", **settings}
         for label in labels
@@ -94,7 +94,7 @@ def free_port() -> int:
 
 
 @pytest.fixture
-def lane(service: Service) -> Lane:
+def lane(service: MockStore) -> Lane:
     return workload(service, "one").lanes[0]
 
 
@@ -106,7 +106,7 @@ def recorded_results(capsys: pytest.CaptureFixture[str]) -> Callable[[], list[Re
     return read
 
 
-def test_a_retry_writes_a_new_value(service: Service, lane: Lane, recorded_results: Callable[[], list[Request]]) -> None:
+def test_a_retry_writes_a_new_value(service: MockStore, lane: Lane, recorded_results: Callable[[], list[Request]]) -> None:
     service.faulty_responses = [(404, b""), (500, b"")]
     lane.work(0)
     first, second = (each for each in recorded_results() if each.kind == "write")
@@ -173,7 +173,7 @@ class Register:
         """Run lanes, lose writes, run the lanes again, and read all keys. Return the violations."""
         ask: Any = lambda lane, *what, **how: self.answer(lane, *what, **how)  # noqa: E731, PLW0108  # bound to its lane
         monkeypatch.setattr(Lane, "_request", ask)
-        monkeypatch.setattr("shared.workload.client.RETRY_AFTER", 0)
+        monkeypatch.setattr("testkit.on_hosts.workload_client.RETRY_AFTER", 0)
         monkeypatch.setattr(ssl, "create_default_context", lambda **_: None)  # slow, and not needed here
         lanes = [{"label": f"{number}", "host": NAME, "port": 1, "patient": each} for number, each in enumerate(patient)]
         common = Workload(lanes=lanes, ca="", path="", token="", rate=1.0, timeout=1.0)
@@ -210,7 +210,7 @@ def test_writes_lost_during_an_outage_are_found(monkeypatch: pytest.MonkeyPatch,
 
 
 def test_a_key_is_only_overwritten_after_a_successful_read(
-    service: Service, lane: Lane, recorded_results: Callable[[], list[Request]]
+    service: MockStore, lane: Lane, recorded_results: Callable[[], list[Request]]
 ) -> None:
     service.faulty_responses = [(503, b""), (503, b"")]
     lane.work(0)
@@ -219,7 +219,7 @@ def test_a_key_is_only_overwritten_after_a_successful_read(
 
 
 def test_at_the_end_every_key_is_read_by_retrying_clients(
-    service: Service, recorded_results: Callable[[], list[Request]]
+    service: MockStore, recorded_results: Callable[[], list[Request]]
 ) -> None:
     both = workload(service, "one", "other")
     both.end()
@@ -238,7 +238,7 @@ def test_final_verification_times_out_if_the_server_is_down(
 
 
 def test_a_client_reconnects_with_the_same_address_and_timeout(
-    service: Service, lane: Lane, recorded_results: Callable[[], list[Request]], monkeypatch: pytest.MonkeyPatch
+    service: MockStore, lane: Lane, recorded_results: Callable[[], list[Request]], monkeypatch: pytest.MonkeyPatch
 ) -> None:
     made: list[tuple[tuple[str, int], float | None]] = []
     connect = socket.create_connection
@@ -254,7 +254,7 @@ def test_a_client_reconnects_with_the_same_address_and_timeout(
     assert made == [(("127.0.0.1", service.server_address[1]), 60.0)] * 3
 
 
-def test_a_client_keeps_its_connection_and_never_reconnects_implicitly(service: Service, lane: Lane) -> None:
+def test_a_client_keeps_its_connection_and_never_reconnects_implicitly(service: MockStore, lane: Lane) -> None:
     lane.work(0)
     connection = lane._connection
     lane.work(1)
@@ -267,7 +267,7 @@ def test_a_client_keeps_its_connection_and_never_reconnects_implicitly(service: 
 
 @pytest.mark.parametrize("body", [b'{"data": {}}', b'{"data": null}', b"[]", b"<html>", b""])
 def test_a_response_without_a_value_is_a_consistency_violation(
-    service: Service, lane: Lane, recorded_results: Callable[[], list[Request]], body: bytes
+    service: MockStore, lane: Lane, recorded_results: Callable[[], list[Request]], body: bytes
 ) -> None:
     service.faulty_responses = [(404, b""), (204, b""), (200, body)]
     lane.work(0)
@@ -277,7 +277,7 @@ def test_a_response_without_a_value_is_a_consistency_violation(
 
 
 def test_a_failed_client_is_reported_and_the_others_continue(
-    service: Service, recorded_results: Callable[[], list[Request]], monkeypatch: pytest.MonkeyPatch
+    service: MockStore, recorded_results: Callable[[], list[Request]], monkeypatch: pytest.MonkeyPatch
 ) -> None:
     both = workload(service, "one", "other", patient=False)
 
@@ -297,7 +297,11 @@ def test_a_failed_client_is_reported_and_the_others_continue(
 def test_the_exit_status_shows_a_failed_client() -> None:
     task = {"lanes": [{"label": "one", "host": 5, "port": 1}], "ca": "", "path": "", "token": "", "rate": 1, "timeout": 1}
     ended = subprocess.run(
-        [sys.executable, client.__file__], input=json.dumps(task) + "\n", capture_output=True, text=True, check=False
+        [sys.executable, workload_client.__file__],
+        input=json.dumps(task) + "\n",
+        capture_output=True,
+        text=True,
+        check=False,
     )
     assert ended.returncode == 1
     assert "one broke down: " in ended.stderr

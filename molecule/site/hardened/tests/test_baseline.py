@@ -5,7 +5,8 @@ from contextlib import contextmanager
 
 import pytest
 
-from shared.lab import Lab, wait_for
+from testkit.lab.hosts import Lab
+from testkit.waiting import wait_for
 
 NODE, OTHER = "vault-infn", "vault-iisas"
 ACCESS = "/etc/security/access.conf"

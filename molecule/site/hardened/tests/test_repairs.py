@@ -2,7 +2,7 @@
 
 import pytest
 
-from shared.lab import Lab
+from testkit.lab.hosts import Lab
 
 LIBRARY = "/usr/local/lib/secrets-backup"
 BYTECODE = f"find {LIBRARY} -name '__main__.*.pyc'"

@@ -10,9 +10,9 @@ from ansible_collections.egi.secrets.plugins.module_utils.budgets import audit_a
 from ansible_collections.egi.secrets.plugins.module_utils.common import json_files
 from ansible_collections.egi.secrets.plugins.module_utils.common.clocks import DAY, HOUR
 from ansible_collections.egi.secrets.plugins.module_utils.programs.backup import audit
-from tests.failing_reads import losses
-from tests.project_files import ROOT
-from tests.unit.module_utils.programs.backup.receiver import BEGIN, GB, MB, YEAR
+from testkit.failing_reads import losses
+from testkit.paths import ROOT
+from testkit.unit.backup_receiver import BEGIN, GB, MB, YEAR
 
 
 class Node:

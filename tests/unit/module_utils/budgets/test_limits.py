@@ -7,7 +7,7 @@ import pytest
 
 from ansible_collections.egi.secrets.plugins.module_utils.budgets.audit_log import Rotated, to_delete
 from ansible_collections.egi.secrets.plugins.module_utils.programs.backup import audit
-from tests.node_reports import limit_findings
+from testkit.unit.node_reports import limit_findings
 
 
 @pytest.mark.parametrize(

@@ -11,7 +11,7 @@ from socketserver import TCPServer, UnixStreamServer
 import pytest
 
 from ansible_collections.egi.secrets.plugins.module_utils.common import approle, commands, http_client
-from tests.system_programs import need
+from testkit.system_programs import need
 
 NAME = "node.invalid"
 

@@ -2,8 +2,8 @@
 
 import pytest
 
-from shared.heartbeats import receiving
-from tests.unit.module_utils.health.service import NODES, Heartbeats
+from testkit.stand_ins.heartbeats import receiving
+from testkit.unit.simulated_nodes import NODES, Heartbeats
 
 
 @pytest.fixture(params=[(), ("service", "warning")], ids=["three URLs", "five URLs"])

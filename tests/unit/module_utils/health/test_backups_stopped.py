@@ -3,10 +3,9 @@
 import pytest
 
 from ansible_collections.egi.secrets.plugins.plugin_utils.status.screen import screen
-from tests.node_reports import STORED
+from testkit.unit.node_reports import STORED, elected
+from testkit.unit.simulated_nodes import FIRST, LAST, NODES, NOW, status, url_of
 from tests.unit.module_utils.health.cases import CASES
-from tests.unit.module_utils.health.service import FIRST, LAST, NODES, NOW, status, url_of
-from tests.unit.plugin_utils.status.test_units import elected
 
 OLD = CASES["BackupsStopped"]
 

@@ -12,11 +12,11 @@ import pytest
 from ansible_collections.egi.secrets.plugins.module_utils.health import alerts, catalogue, model
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import program_imports
 from ansible_collections.egi.secrets.plugins.plugin_utils.status.screen import screen
-from shared.heartbeats import receiving
-from tests.project_files import ROOT
-from tests.unit.module_utils.health import service
+from testkit.paths import ROOT
+from testkit.stand_ins.heartbeats import receiving
+from testkit.unit import simulated_nodes
+from testkit.unit.simulated_nodes import FIRST, LAST, NODES, NOW, SECOND, Heartbeats
 from tests.unit.module_utils.health.cases import CASES, on_node
-from tests.unit.module_utils.health.service import FIRST, LAST, NODES, NOW, SECOND, Heartbeats
 
 CHECKS = catalogue.checks()
 # One node alone cannot raise BackupsStopped: see test_backups_stopped.py.
@@ -67,7 +67,7 @@ def test_node_programs_include_all_health_check_modules(program):
 def test_a_failed_check_appears_in_the_status(name):
     node, changes = on_node(name)
     around = {key: changes.pop(key) for key in ("nodes", "peers") if key in changes}
-    assert CHECKS[name] in [finding.check for finding in service.status({node: changes}, **around).todo]
+    assert CHECKS[name] in [finding.check for finding in simulated_nodes.status({node: changes}, **around).todo]
 
 
 @pytest.mark.parametrize("name", ON_NODES)
@@ -85,7 +85,7 @@ def test_a_failed_check_stops_one_heartbeat_and_sends_its_name_but_no_user_data(
 
 
 def test_the_status_begins_with_its_verdict_and_the_critical_problems():
-    status = service.status({FIRST: CASES["CaExpires"], SECOND: CASES["CaExpires"], LAST: CASES["WritesStopped"]})
+    status = simulated_nodes.status({FIRST: CASES["CaExpires"], SECOND: CASES["CaExpires"], LAST: CASES["WritesStopped"]})
     text = screen(status)
     assert text.startswith("CRITICAL: The service has 1 critical problem and 1 warning.")
     assert text.index("WritesStopped]") < text.index("CaExpires]") < text.index("NODE")
@@ -96,15 +96,15 @@ def test_the_status_begins_with_its_verdict_and_the_critical_problems():
 
 def test_a_stopped_unit_suppresses_the_problem_that_it_causes():
     stopped = {"units": {"faults": [{"unit": "cron.service", "state": "stopped", "reason": ""}]}}
-    findings = service.status({SECOND: stopped | CASES["CheckerSilent"], LAST: CASES["CheckerSilent"]}).todo
+    findings = simulated_nodes.status({SECOND: stopped | CASES["CheckerSilent"], LAST: CASES["CheckerSilent"]}).todo
     assert [(finding.check.name, finding.host) for finding in findings] == [("CheckerSilent", LAST), ("UnitFailed", SECOND)]
     assert "`systemctl start cron.service`" in findings[1].what
 
 
 def test_the_status_shows_operator_names_and_the_last_dns_move():
     move = {"at": NOW, "source": "ifca", "target": "infn", "why": "ifca does not serve", "phase": "done"}
-    names = {"vault.example": service.healthy.REPORT["names"]["vault.example"] | {"last_change": move}}
-    status = service.status({LAST: {"checker": {"names": names}}})
+    names = {"vault.example": simulated_nodes.healthy.REPORT["names"]["vault.example"] | {"last_change": move}}
+    status = simulated_nodes.status({LAST: {"checker": {"names": names}}})
     status.holds["ifca"] = {"by": "jwt-12ab@egi.eu", "until": 0, "why": "new disks"}
     text = screen(status, {"12": "bob", "12ab@egi.eu": "alice"})
     assert "ifca is held until it is released by alice (new disks)." in text

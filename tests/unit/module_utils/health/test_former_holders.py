@@ -7,10 +7,10 @@ import pytest
 from ansible_collections.egi.secrets.plugins.module_utils.health import mutes
 from ansible_collections.egi.secrets.plugins.plugin_utils.keys.bundle import Bundle, RootToken
 from ansible_collections.egi.secrets.plugins.plugin_utils.keys.shares import Share
-from tests.messages import Mentions
-from tests.pgp_homes import PgpHome
-from tests.unit.module_utils.health import service
-from tests.unit.module_utils.health.service import NODES, NOW
+from testkit.messages import Mentions
+from testkit.pgp_homes import PgpHome
+from testkit.unit import simulated_nodes
+from testkit.unit.simulated_nodes import NODES, NOW
 
 CHECK = "FormerShareHolder"
 MESSAGE = base64.b64encode(b"\xc1 an encrypted share").decode()
@@ -36,7 +36,7 @@ def status(keys, declared, muted=(), **variables):
     variables["vault_cluster_operators"] = [
         {"name": name, "pgp_key_file": keys[owner][1] if owner else "/missing"} for name, owner in declared.items()
     ]
-    return service.status(dict.fromkeys(NODES, member), variables=variables, mutes=muted)
+    return simulated_nodes.status(dict.fromkeys(NODES, member), variables=variables, mutes=muted)
 
 
 def test_each_operator_with_a_share_whom_the_inventory_lacks_is_named(keys):

@@ -10,10 +10,10 @@ import pytest
 
 from ansible_collections.egi.secrets.plugins.module_utils.node.peers import Peer
 from ansible_collections.egi.secrets.plugins.module_utils.programs.heartbeat import calls, report
-from tests.unit.module_utils.health import service
+from testkit.unit import simulated_nodes
+from testkit.unit.simulated_nodes import FIRST, LAST, NODES, NOW, SECOND, url_of
 from tests.unit.module_utils.health.cases import CASES, on_node
 from tests.unit.module_utils.health.cases.users_path import reported
-from tests.unit.module_utils.health.service import FIRST, LAST, NODES, NOW, SECOND, url_of
 
 SAMPLES = Path(__file__).parents[3] / "samples"
 WARNING, SERVICE_PROBLEM, STOPPED = CASES["UpdatesOverdue"], CASES["WritesStopped"], on_node("ServerStopped")[1]
@@ -104,7 +104,7 @@ def test_a_slow_rolling_restart_raises_no_alarm(nodes, standing):
 def test_hold_without_an_end_suppresses_alarms_until_it_is_too_old(nodes, forgotten):
     alarms = MISSED + [{"key": "hold ifca", "text": "Too long.", "told": True}] * forgotten
     nodes.everywhere, nodes.dead = {"hold": {LAST: 0}, "checker": {"alarms": alarms}}, {LAST}
-    status = service.status(dict.fromkeys(NODES, nodes.everywhere) | {LAST: nodes.everywhere | STOPPED})
+    status = simulated_nodes.status(dict.fromkeys(NODES, nodes.everywhere) | {LAST: nodes.everywhere | STOPPED})
     silent = nodes.silent()
     assert (LAST in silent, bool(silent), status.verdict) == (forgotten, forgotten, "critical" if forgotten else "ok")
     assert forgotten or "drain_site -e site=ifca -e for=2h" in status.notes[0]

@@ -18,11 +18,11 @@ from ansible_collections.egi.secrets.plugins.module_utils.programs.node_check.ma
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import part_reports
 from ansible_collections.egi.secrets.plugins.plugin_utils.status.report import status_of
 from ansible_collections.egi.secrets.plugins.plugin_utils.status.screen import screen
-from tests.project_files import ROOT
-from tests.status_parts import status_with
-from tests.unit.module_utils.health import service
+from testkit.paths import ROOT
+from testkit.unit import simulated_nodes
+from testkit.unit.simulated_nodes import FIRST, NODES, SECOND, url_of
+from testkit.unit.status_parts import status_with
 from tests.unit.module_utils.health.cases import CASES, on_node
-from tests.unit.module_utils.health.service import FIRST, NODES, SECOND, url_of
 
 # The health checks whose failing example changes only the JSON reports of a single node.
 EXAMPLES = [
@@ -41,7 +41,7 @@ JSON = st.recursive(
 def reports_of(example):
     """Return the node of an example, and its reports as decoded JSON."""
     node, changes = on_node(example)
-    parts = json.loads(json.dumps(service.parts(node, **changes)))
+    parts = json.loads(json.dumps(simulated_nodes.parts(node, **changes)))
     return node, {name: json.loads(part["stdout"]) if "stdout" in part else part for name, part in parts.items()}
 
 
@@ -112,7 +112,9 @@ def test_the_stored_reports_match_their_types():
     for release in ("cd0d1bbc", "74e14aeb"):
         limits = {job: {"checked": 0} for job in ("budgets", "audit-limit")}
         limits["budgets"] |= sample(f"{release}/budgets")
-        status = service.status({FIRST: {"backups": {"limits": limits}, "users_path": sample("74e14aeb/users-path")}})
+        status = simulated_nodes.status(
+            {FIRST: {"backups": {"limits": limits}, "users_path": sample("74e14aeb/users-path")}}
+        )
         found = {finding.check.name for finding in status.todo}
         assert found & {"OverBudget", "LoginMethodFails", "CheckFailed"} == {"OverBudget", "LoginMethodFails"}
 
@@ -129,7 +131,7 @@ def test_a_crashing_check_is_reported_once_and_the_other_checks_still_run(nodes,
         monkeypatch.setattr(system, "SOURCE", Source("system", "true", System), raising=False)
     nodes.changes[SECOND] = nodes.everywhere | CASES["InodesLow"]
 
-    other, failed = service.status(dict.fromkeys(NODES, nodes.everywhere) | nodes.changes).todo
+    other, failed = simulated_nodes.status(dict.fromkeys(NODES, nodes.everywhere) | nodes.changes).todo
 
     assert (other.check.name, failed.check.name, named in failed.what) == ("InodesLow", "CheckFailed", True)
     assert nodes.silent(2) == {SECOND, url_of("warning", nodes)}

@@ -1,51 +1,22 @@
 """Detecting a node that has missed a deployment, from the files on three nodes."""
 
 import json
-import os
 
 import pytest
 
 from ansible_collections.egi.secrets.plugins.module_utils.health import local
 from ansible_collections.egi.secrets.plugins.module_utils.node import deployed
 from ansible_collections.egi.secrets.plugins.module_utils.node.peers import Peer
-from tests.project_files import ROOT
-from tests.unit.module_utils.health import service
-from tests.unit.module_utils.health.service import FIRST, LAST, NODES, NOW, SECOND
-
-KEYS = {"alice": "key\nof alice", "bob": "key of bob"}
-WITH_CAROL = KEYS | {"carol": "key of carol"}
-WEEK = 7 * 86_400
-BOTH = ["BackupRecipientsOutdated", "HostSecretOutdated"]
-
-
-def use_directory(directory, monkeypatch):
-    (directory / "dyndns").mkdir(parents=True)
-    for constant in ("BACKUP_SETTINGS", "CHECKER_SETTINGS", "SHARED"):
-        monkeypatch.setattr(deployed, constant, directory / constant)
-
-
-def deploy(age=600, keys=KEYS, host_secret="hunter2", role_id="5e1f-role", hosts=NODES):  # noqa: S107
-    """Write the files of a node as the roles did some seconds ago, and return its report."""
-    backup = {"operators": [*keys.values()], "operator_names": [*keys], "receivers": [{"name": host} for host in hosts]}
-    for file, text in {
-        deployed.BACKUP_SETTINGS: json.dumps(backup),
-        deployed.CHECKER_SETTINGS: json.dumps({"names": [{"name": "vault.example"}]}),
-        deployed.CHECKER_SETTINGS.with_name("role-id"): role_id,
-        deployed.CHECKER_SETTINGS.with_name("dyndns") / "vault.example": host_secret,
-    }.items():
-        file.write_text(f"{text}\n")
-        os.utime(file, (NOW - age, NOW - age))
-    return deployed.read()
-
-
-def outdated(age=WEEK):
-    return deploy(age, WITH_CAROL, "old")
+from testkit.paths import ROOT
+from testkit.unit import simulated_nodes
+from testkit.unit.deployments import BOTH, KEYS, WEEK, WITH_CAROL, deploy, outdated, use_directory
+from testkit.unit.simulated_nodes import FIRST, LAST, NODES, SECOND
 
 
 def alarms(own, others, **options):
     """Return the checks that the last node raises, given the reports of other nodes."""
     part = own | {"shared": {node: report["own"] for node, report in others.items()}}
-    return [finding.check.name for finding in local.findings(service.facts(LAST, deployed=part, **options))]
+    return [finding.check.name for finding in local.findings(simulated_nodes.facts(LAST, deployed=part, **options))]
 
 
 @pytest.fixture(autouse=True)
@@ -58,7 +29,7 @@ def status(tmp_path):
     for name, key in KEYS.items():
         (tmp_path / name).write_text(f"{key}\n", newline="\r\n")
     inventory = {"vault_cluster_operators": [{"name": name, "pgp_key_file": str(tmp_path / name)} for name in KEYS]}
-    return lambda *parts: service.status(
+    return lambda *parts: simulated_nodes.status(
         {node: {"deployed": part} for node, part in zip(NODES, parts, strict=True)}, variables=inventory
     )
 
@@ -143,5 +114,5 @@ def test_damaged_files_count_as_missing(text):
 
 def test_the_stored_sample_can_be_compared_with_the_digests_of_this_release(monkeypatch):
     monkeypatch.setattr(deployed, "SHARED", ROOT / "tests/samples/2cbc030f/revisions.json")
-    found = [local.findings(service.facts(LAST, deployed=part)) for part in (outdated(), deploy(WEEK))]
+    found = [local.findings(simulated_nodes.facts(LAST, deployed=part)) for part in (outdated(), deploy(WEEK))]
     assert [[finding.check.name for finding in findings] for findings in found] == [BOTH, []]

@@ -10,9 +10,9 @@ import yaml
 from ansible_collections.egi.secrets.plugins.module_utils.health import catalogue, mutes
 from ansible_collections.egi.secrets.plugins.plugin_utils.status.report import with_reports
 from ansible_collections.egi.secrets.plugins.plugin_utils.status.screen import screen
-from tests.status_parts import status_with
+from testkit.unit.simulated_nodes import FIRST, LAST, NODES, NOW, SECOND, status, url_of
+from testkit.unit.status_parts import status_with
 from tests.unit.module_utils.health.cases import CASES, on_node
-from tests.unit.module_utils.health.service import FIRST, LAST, NODES, NOW, SECOND, status, url_of
 
 HOSTS = {node: node for node in NODES}
 WARNING = CASES["UpdatesOverdue"]

@@ -6,9 +6,9 @@ import pytest
 
 from ansible_collections.egi.secrets.plugins.module_utils.common import shapes
 from ansible_collections.egi.secrets.plugins.module_utils.programs.users_path.records import Expected
-from tests.project_files import ROOT
+from testkit.paths import ROOT
+from testkit.unit.simulated_nodes import FIRST, LAST, status, url_of
 from tests.unit.module_utils.health.cases.users_path import issuer, reported
-from tests.unit.module_utils.health.service import FIRST, LAST, status, url_of
 
 
 @pytest.mark.parametrize(

@@ -2,12 +2,8 @@
 
 import pytest
 
-from tests.messages import Mentions
-from tests.node_reports import evaluated, state
-
-
-def findings(**changes):
-    return [(finding.check.name, finding.what) for finding in evaluated("node", {"one": state() | changes}).findings]
+from testkit.messages import Mentions
+from testkit.unit.node_reports import node_findings
 
 
 @pytest.mark.parametrize(
@@ -20,6 +16,6 @@ def findings(**changes):
     ids=["deleted", "moved", "no link"],
 )
 def test_a_missing_binary_needs_a_deployment_and_no_restart(versions):
-    found = findings(versions=versions, restart_pending=["the binary was replaced"])
+    found = node_findings(versions=versions, restart_pending=["the binary was replaced"])
 
     assert found == [("ServerDisabled", Mentions("Do not restart", "egi.secrets.deploy.vault"))]

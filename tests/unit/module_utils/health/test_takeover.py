@@ -6,7 +6,7 @@ from pathlib import Path
 import pytest
 
 from ansible_collections.egi.secrets.plugins.module_utils.node.takeover_record import Position, Record
-from tests.unit.module_utils.health.service import FIRST, LAST, NOW, SECOND, healthy, status
+from testkit.unit.simulated_nodes import FIRST, LAST, NOW, SECOND, healthy, status
 
 SAMPLE = json.loads((Path(__file__).parents[3] / "samples/takeover/takeover.json").read_text())
 

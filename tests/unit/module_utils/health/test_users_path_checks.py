@@ -7,8 +7,8 @@ import pytest
 from ansible_collections.egi.secrets.plugins.module_utils.health import catalogue
 from ansible_collections.egi.secrets.plugins.module_utils.health.facts import Difference
 from ansible_collections.egi.secrets.plugins.plugin_utils.status.screen import screen
+from testkit.unit.simulated_nodes import FIRST, LAST, NODES, NOW, facts, status
 from tests.unit.module_utils.health.cases.users_path import CASES, changed, reported
-from tests.unit.module_utils.health.service import FIRST, LAST, NODES, NOW, facts, status
 
 
 @pytest.mark.parametrize("name", CASES)

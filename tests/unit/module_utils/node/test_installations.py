@@ -6,8 +6,9 @@ import pytest
 
 from ansible_collections.egi.secrets.plugins.module_utils.node.installations import Found, deployed_version, find
 from ansible_collections.egi.secrets.plugins.module_utils.products import OPENBAO, VAULT, Product
+from testkit.paths import ROOT
 
-TEMPLATES = Path(__file__).resolve().parents[4] / "roles/vault_server/templates"
+TEMPLATES = ROOT / "roles/vault_server/templates"
 CONFIG, UNIT, DATA = "etc/openbao/openbao.hcl", "etc/systemd/system/openbao.service", "var/lib/openbao/raft/raft.db"
 STORAGE = 'ui = true\nstorage "raft" {\n  path = "/data"\n}\n'
 OURS = {

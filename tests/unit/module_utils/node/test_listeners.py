@@ -9,8 +9,8 @@ import pytest
 
 from ansible_collections.egi.secrets.plugins.module_utils.node import listeners
 from ansible_collections.egi.secrets.plugins.module_utils.node.listeners import Listener
-from tests.authority import Authority
-from tests.tls_services import context_of
+from testkit.authority import Authority
+from testkit.tls_services import context_of
 
 
 @pytest.fixture

@@ -12,8 +12,8 @@ from cryptography.hazmat.primitives.asymmetric import rsa
 
 from ansible_collections.egi.secrets.plugins.module_utils.errors import PemError
 from ansible_collections.egi.secrets.plugins.module_utils.node import pem
-from tests.authority import Authority
-from tests.system_programs import need
+from testkit.authority import Authority
+from testkit.system_programs import need
 
 Saved = Callable[[str, str], bytes]
 

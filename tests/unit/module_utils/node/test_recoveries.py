@@ -6,7 +6,7 @@ from pathlib import Path
 import pytest
 
 from ansible_collections.egi.secrets.plugins.module_utils.node.recoveries import left_behind, problems
-from tests.messages import Mentions
+from testkit.messages import Mentions
 
 FIRST = (Path(__file__).resolve().parents[3] / "samples/recovery/recovery.json").read_text()
 SECOND = json.dumps({"format": 1, "time": "2027-03-01 08:00:00 UTC", "lost": ["b"]})

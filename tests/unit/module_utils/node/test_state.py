@@ -9,8 +9,8 @@ import pytest
 from ansible_collections.egi.secrets.plugins.module_utils.node import certificates, damage, listeners, nft, state
 from ansible_collections.egi.secrets.plugins.module_utils.node.listeners import Listener, ListenerState
 from ansible_collections.egi.secrets.plugins.module_utils.node.state import Node
-from tests.authority import Authority
-from tests.messages import Mentions
+from testkit.authority import Authority
+from testkit.messages import Mentions
 
 METRICS = """\
 # HELP vault_core_active vault_core_active

@@ -11,7 +11,7 @@ import pytest
 from ansible_collections.egi.secrets.plugins.module_utils.node import host_files, tls_rollback
 from ansible_collections.egi.secrets.plugins.module_utils.node.host_files import Entry
 from ansible_collections.egi.secrets.plugins.module_utils.node.tls_rollback import NoBackupError, Pair
-from tests.authority import Authority
+from testkit.authority import Authority
 
 ME, MINE = pwd.getpwuid(os.geteuid()).pw_name, grp.getgrgid(os.getegid()).gr_name
 Content = tuple[bytes, bytes]

@@ -8,7 +8,7 @@ from ansible_collections.egi.secrets.plugins.module_utils.common import shapes
 from ansible_collections.egi.secrets.plugins.module_utils.health.checks.updates import OVERDUE
 from ansible_collections.egi.secrets.plugins.module_utils.health.mutes import Mute
 from ansible_collections.egi.secrets.plugins.module_utils.programs.heartbeat import routing
-from tests.project_files import ROOT
+from testkit.paths import ROOT
 
 
 def test_an_alarm_names_its_check_and_its_node():

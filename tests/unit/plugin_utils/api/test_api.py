@@ -5,7 +5,7 @@ import pytest
 from ansible_collections.egi.secrets.plugins.module_utils.errors import PgpError, SecretsError
 from ansible_collections.egi.secrets.plugins.plugin_utils.api.api import connect, in_parallel
 from ansible_collections.egi.secrets.plugins.plugin_utils.api.transport import Node, Secret
-from tests.authority import Authority
+from testkit.authority import Authority
 
 
 @pytest.fixture

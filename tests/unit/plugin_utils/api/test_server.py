@@ -12,8 +12,8 @@ from ansible_collections.egi.secrets.plugins.module_utils.errors import Incomple
 from ansible_collections.egi.secrets.plugins.plugin_utils.api import server as subject
 from ansible_collections.egi.secrets.plugins.plugin_utils.api.api import Api
 from ansible_collections.egi.secrets.plugins.plugin_utils.api.transport import Node, Secret, Transport
-from tests.authority import Authority
-from tests.tls_services import context_of, serving
+from testkit.authority import Authority
+from testkit.tls_services import context_of, serving
 
 NO_LEADER = (500, {"errors": ["local node not active but active cluster node not found"]})
 NOT_CONNECTED: tuple[int, object] = (307, {})

@@ -3,7 +3,6 @@
 import json
 import re
 from dataclasses import asdict
-from pathlib import Path
 
 import pytest
 
@@ -18,10 +17,10 @@ from ansible_collections.egi.secrets.plugins.plugin_utils.cluster.applied_invent
     uncommitted_message,
 )
 from ansible_collections.egi.secrets.plugins.plugin_utils.cluster.checkout import UsedFiles
-from tests.clones import commit, git
-from tests.messages import Mentions
+from testkit.clones import commit, git
+from testkit.messages import Mentions
+from testkit.paths import ROOT
 
-ROOT = Path(__file__).resolve().parents[4]
 SAMPLE = json.loads((ROOT / "tests/samples/applied-inventory/1.json").read_text())
 CURRENT = Decision(replace=True)
 

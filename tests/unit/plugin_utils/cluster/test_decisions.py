@@ -6,23 +6,8 @@ import pytest
 
 from ansible_collections.egi.secrets.plugins.module_utils.errors import SecretsError
 from ansible_collections.egi.secrets.plugins.plugin_utils.cluster import decisions
+from testkit.unit.node_state import BINARY, CA, CERTIFICATE, KEY, OTHER, STATE
 
-BINARY = "/opt/openbao/2.7.2/bao"
-CA, CERTIFICATE, KEY, OTHER = ({"sha256": name} for name in ("ca", "new", "key", "old"))
-STATE: Any = {  # a node that needs no change
-    "unit": {"active": "active"},
-    "running": True,
-    "starts_at_boot": True,
-    "daemon_reload_pending": False,
-    "started_files_known": True,
-    "has_raft_data": True,
-    "damage": None,
-    "process": {"exe": BINARY, "exe_deleted": False},
-    "versions": {"installed": ["2.7.2"], "current": "2.7.2", "running": "2.7.2"},
-    "reload_pending": [],
-    "tls": {"served": CERTIFICATE, "error": None, "renewal": None},
-    "tls_files": [CA, CERTIFICATE, KEY],
-}
 INVENTORY: Any = {"owns_pair": False, "some_own_pairs": False, "tls_files": [CA, CERTIFICATE, KEY], "certificate": "new"}
 
 

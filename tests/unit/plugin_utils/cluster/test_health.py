@@ -16,7 +16,7 @@ from ansible_collections.egi.secrets.plugins.plugin_utils.api.nodes import NodeS
 from ansible_collections.egi.secrets.plugins.plugin_utils.api.session import ActiveNode
 from ansible_collections.egi.secrets.plugins.plugin_utils.cluster import health, membership, membership_server, standbys
 from ansible_collections.egi.secrets.plugins.plugin_utils.cluster.health import AutopilotState, gate_problems
-from tests.messages import Mentions
+from testkit.messages import Mentions
 
 
 def node(name: str, role: str = "standby", version: str = "2.7.2") -> NodeState:

@@ -23,7 +23,7 @@ from ansible_collections.egi.secrets.plugins.plugin_utils.cluster.membership imp
     peers_of,
     plan,
 )
-from tests.messages import Mentions
+from testkit.messages import Mentions
 
 THREE = ("iisas", "infn", "ifca")
 FIVE = (*THREE, "cesnet", "lip")

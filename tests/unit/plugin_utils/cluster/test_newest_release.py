@@ -5,15 +5,15 @@ import http.server
 import itertools
 import json
 import re
-from pathlib import Path
 
 import pytest
 import yaml
 
 from ansible_collections.egi.secrets.plugins.plugin_utils.cluster import newest_release
 from ansible_collections.egi.secrets.plugins.plugin_utils.cluster.faulty_releases import FAULTY, Fault
-from shared.manual import Page
-from tests.tls_services import serving
+from testkit.manual import Page
+from testkit.paths import ROOT
+from testkit.tls_services import serving
 
 RELEASES = [
     {"tag_name": "v2.6.6"},
@@ -84,7 +84,7 @@ def test_the_alert_pattern_ignores_backports_prereleases_and_free_text(version, 
 
 
 def test_the_manual_has_the_alert_pattern_for_the_version_of_the_example():
-    example = (Path(__file__).parents[4] / "example/inventory/group_vars/all.yml").read_text()
+    example = (ROOT / "example/inventory/group_vars/all.yml").read_text()
     version = re.search(r"(?m)^vault_version: (\S+)", example)[1]
     probe = yaml.safe_load(Page("docs/prometheus.md").block("newest_release:"))["newest_release"]["http"]
 

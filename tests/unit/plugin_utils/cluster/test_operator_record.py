@@ -13,7 +13,7 @@ from ansible_collections.egi.secrets.plugins.plugin_utils.cluster.operator_recor
     returning,
     updated,
 )
-from tests.messages import Mentions
+from testkit.messages import Mentions
 
 SAMPLE = Path(__file__).resolve().parents[3] / "samples/operators/1.json"
 NODES = ["vault-iisas", "vault-infn", "vault-ifca"]

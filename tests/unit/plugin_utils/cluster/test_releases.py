@@ -19,9 +19,10 @@ from ansible_collections.egi.secrets.plugins.plugin_utils.cluster.releases impor
     architecture_of,
     obtain,
 )
-from tests.authority import Authority
-from tests.pgp_homes import PgpHome
-from tests.tls_services import context_of, serving
+from testkit.authority import Authority
+from testkit.paths import ROOT
+from testkit.pgp_homes import PgpHome
+from testkit.tls_services import context_of, serving
 
 PROGRAM = b"#!/bin/sh\necho OpenBao v1.2.3\n"
 
@@ -294,7 +295,7 @@ def test_a_cached_binary_does_not_bypass_signature_verification(tmp_path: Path) 
 
 
 def test_the_pinned_checksums_are_complete() -> None:
-    table = Path(__file__).parents[4] / "roles/vault_server/vars/main/releases.yml"
+    table = ROOT / "roles/vault_server/vars/main/releases.yml"
     sums = [line.split(": ")[1] for line in table.read_text().splitlines() if line.strip()[:1].isdigit()]
 
     assert sums

@@ -2,13 +2,12 @@
 
 import datetime as dt
 import re
-from pathlib import Path
 
 import pytest
 
 from ansible_collections.egi.secrets.plugins.plugin_utils.cluster.server_options import LISTENER, TOP_LEVEL, as_hcl, problems
+from testkit.paths import ROOT
 
-ROOT = Path(__file__).resolve().parents[4]
 TEMPLATE = (ROOT / "roles/vault_server/templates/server.hcl.j2").read_text()
 
 

@@ -8,7 +8,7 @@ import pytest
 from ansible_collections.egi.secrets.plugins.module_utils.node import settings as node_settings
 from ansible_collections.egi.secrets.plugins.module_utils.node.settings import changed_devices
 from ansible_collections.egi.secrets.plugins.plugin_utils.cluster import settings
-from tests.unit.test_vault_server_templates import rendered
+from testkit.unit.roles import server_templates
 
 SYSLOG = {"name": "syslog", "type": "syslog", "options": {"facility": "AUTHPRIV", "tag": "openbao-audit"}}
 LOGS, OLD, OTHERS = "/var/log/openbao", "192.0.2.3", ["192.0.2.1", "2001:db8::2"]
@@ -51,7 +51,7 @@ class Host:
 
 @pytest.fixture(scope="module")
 def texts():
-    return rendered(vault_peer_addresses=[*OTHERS, OLD])
+    return server_templates(vault_peer_addresses=[*OTHERS, OLD])
 
 
 @pytest.fixture

@@ -6,11 +6,11 @@ from pathlib import Path
 
 import pytest
 
-from shared import mirror
-from tests.authority import Authority
-from tests.integration.plugins import run_plugin
-from tests.system_programs import need
-from tests.tls_services import context_of, serving
+from testkit.authority import Authority
+from testkit.local.plugins import run_plugin
+from testkit.stand_ins import mirror
+from testkit.system_programs import need
+from testkit.tls_services import context_of, serving
 
 
 @pytest.fixture

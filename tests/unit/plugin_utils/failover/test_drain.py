@@ -10,7 +10,7 @@ from ansible_collections.egi.secrets.plugins.module_utils.node.takeover import S
 from ansible_collections.egi.secrets.plugins.module_utils.raft import Peer
 from ansible_collections.egi.secrets.plugins.plugin_utils.cluster.health import AutopilotState
 from ansible_collections.egi.secrets.plugins.plugin_utils.failover import drain
-from tests.messages import Mentions
+from testkit.messages import Mentions
 
 SITES = ("iisas", "infn", "ifca")
 PEERS = {site: Peer(site, index=100_000) for site in SITES}

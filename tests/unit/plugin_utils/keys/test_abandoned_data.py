@@ -7,13 +7,9 @@ import pytest
 from ansible_collections.egi.secrets.plugins.module_utils.errors import CeremonyError
 from ansible_collections.egi.secrets.plugins.module_utils.node import restore_marker
 from ansible_collections.egi.secrets.plugins.plugin_utils.keys import abandoned_data
+from testkit.unit.bundles import restore_ids
 
-
-def ids(**known):
-    return {"has_raft_data": True, "restore_ids": {"of_data": "", "left_behind": "", "abandoned": ""} | known}
-
-
-RESTORED, BACK, REMEMBERS = ids(of_data="r"), ids(left_behind="r"), ids(abandoned="r")
+RESTORED, BACK, REMEMBERS = restore_ids(of_data="r"), restore_ids(left_behind="r"), restore_ids(abandoned="r")
 SEALED = ("sealed",) * 3
 CASES = {
     "one node was forgotten": ([BACK, BACK, RESTORED], SEALED, ["n2"]),
@@ -22,8 +18,12 @@ CASES = {
     "only its API responds": ([BACK, BACK, None], SEALED, ["n2"]),
     "it is down": ([BACK, BACK, None], ("sealed", "sealed", "unreachable"), []),
     "its old data is back": ([REMEMBERS, REMEMBERS, BACK], SEALED, []),
-    "the old data is from an earlier restore": ([ids(of_data="q", left_behind="r")] * 2 + [ids(of_data="q")], SEALED, []),
-    "nobody has abandoned the restore": ([RESTORED, ids(), None], SEALED, []),
+    "the old data is from an earlier restore": (
+        [restore_ids(of_data="q", left_behind="r")] * 2 + [restore_ids(of_data="q")],
+        SEALED,
+        [],
+    ),
+    "nobody has abandoned the restore": ([RESTORED, restore_ids(), None], SEALED, []),
     "a disk was emptied": ([BACK | {"has_raft_data": False}, RESTORED, RESTORED], SEALED, []),
     "a node has joined again under release 1.6.0": ([BACK, RESTORED, RESTORED], ("standby", "active", "sealed"), []),
 }
@@ -66,8 +66,8 @@ def test_a_restore_counts_as_abandoned_only_while_its_data_is_away(tmp_path, nam
     data = tmp_path / "data"
     data.mkdir()
     (tmp_path / name).write_text(json.dumps(record))
-    assert restore_marker.restore_ids(tmp_path, data) == ids(**{key: record["id"]})["restore_ids"]
+    assert restore_marker.restore_ids(tmp_path, data) == restore_ids(**{key: record["id"]})["restore_ids"]
 
     (data / "restore.json").write_text(json.dumps(record))
 
-    assert restore_marker.restore_ids(tmp_path, data) == ids(of_data=record["id"])["restore_ids"]
+    assert restore_marker.restore_ids(tmp_path, data) == restore_ids(of_data=record["id"])["restore_ids"]

@@ -1,4 +1,3 @@
-import base64
 import json
 import os
 import stat
@@ -14,38 +13,25 @@ from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import argume
 from ansible_collections.egi.secrets.plugins.plugin_utils.keys import bundle as bundles
 from ansible_collections.egi.secrets.plugins.plugin_utils.keys.bundle import (
     Bundle,
-    RootToken,
     mark_revoked,
     parse,
     reconcile,
 )
-from ansible_collections.egi.secrets.plugins.plugin_utils.keys.shares import Retired, Share
-
-
-def message(seed: str) -> str:
-    return base64.b64encode(b"\x84" + seed.encode()).decode()
-
-
-def make(seed: str = "a", *, threshold: int = 2, revoked_at: str | None = None) -> Bundle:
-    shares = tuple(
-        Share(index, name, f"{index:040X}", message(f"{seed}{index}"))
-        for index, name in enumerate(("alice", "bob", "carol"), start=1)
-    )
-    token = RootToken("alice", f"{1:040X}", message(f"{seed}root"), revoked_at)
-    return Bundle("test", "2026-11-22T23:00:00Z", threshold, shares, token)
+from ansible_collections.egi.secrets.plugins.plugin_utils.keys.shares import Retired
+from testkit.unit.bundles import make_bundle
 
 
 def test_the_same_bundle_gives_the_same_text() -> None:
-    text = make().render()
-    assert text == make().render()
+    text = make_bundle().render()
+    assert text == make_bundle().render()
     assert text.endswith("}\n")
-    assert parse(text, "here") == make()
+    assert parse(text, "here") == make_bundle()
 
 
 def test_the_id_depends_on_shares_and_threshold_only() -> None:
-    assert make("a").bundle_id != make("b").bundle_id
-    assert make(threshold=2).bundle_id != make(threshold=3).bundle_id
-    assert make().bundle_id == make(revoked_at="2026-11-23T00:00:00Z").bundle_id
+    assert make_bundle("a").bundle_id != make_bundle("b").bundle_id
+    assert make_bundle(threshold=2).bundle_id != make_bundle(threshold=3).bundle_id
+    assert make_bundle().bundle_id == make_bundle(revoked_at="2026-11-23T00:00:00Z").bundle_id
 
 
 @pytest.mark.parametrize(
@@ -63,7 +49,7 @@ def test_the_id_depends_on_shares_and_threshold_only() -> None:
     ],
 )
 def test_a_damaged_bundle_is_refused_with_the_reason(change: dict[str, object], reason: str) -> None:
-    text = json.dumps({**json.loads(make().render()), **change})
+    text = json.dumps({**json.loads(make_bundle().render()), **change})
     with pytest.raises(BundleError, match=reason) as refused:
         parse(text, "on n1")
     assert "The unseal bundle on n1 is damaged" in str(refused.value)
@@ -77,31 +63,31 @@ def test_arbitrary_text_is_not_parsed_as_a_bundle(text: str) -> None:
         parse(text, "here")
 
 
-@given(cut=st.integers(min_value=0, max_value=len(make().render()) - 3))
+@given(cut=st.integers(min_value=0, max_value=len(make_bundle().render()) - 3))
 def test_a_truncated_bundle_is_refused(cut: int) -> None:
     with pytest.raises(BundleError):
-        parse(make().render()[:cut], "here")
+        parse(make_bundle().render()[:cut], "here")
 
 
 @given(times=st.lists(st.none() | st.sampled_from(["2026-01-01T00:00:00Z", "2026-02-01T00:00:00Z"]), min_size=1))
 def test_merged_bundle_copies_keep_the_earliest_root_token_revocation(times: list[str | None]) -> None:
-    copies = {f"n{i}": make(revoked_at=revoked_at) for i, revoked_at in enumerate(times)}
+    copies = {f"n{i}": make_bundle(revoked_at=revoked_at) for i, revoked_at in enumerate(times)}
     kept = reconcile(copies)
-    assert mark_revoked(kept, None) == make()
+    assert mark_revoked(kept, None) == make_bundle()
     assert kept.root_token.revoked_at == min((each for each in times if each), default=None)
 
 
 @given(seeds=st.lists(st.sampled_from(["a", "b", "c"]), min_size=2).filter(lambda seeds: len(set(seeds)) > 1))
 def test_copies_of_different_bundles_are_refused_and_named(seeds: list[str]) -> None:
-    copies = {f"n{i}": make(seed) for i, seed in enumerate(seeds)}
+    copies = {f"n{i}": make_bundle(seed) for i, seed in enumerate(seeds)}
     with pytest.raises(BundleError) as refused:
         reconcile(copies)
     assert all(place in str(refused.value) for place in copies)
 
 
 def test_check_mode_uses_the_nodes_bundle_if_the_controller_has_none(tmp_path: Path) -> None:
-    params = {"bundle_file": str(tmp_path / "bundle.json"), "bundle": make().render()}
-    assert arguments.bundle(params, {}, check_mode=True) == make()
+    params = {"bundle_file": str(tmp_path / "bundle.json"), "bundle": make_bundle().render()}
+    assert arguments.bundle(params, {}, check_mode=True) == make_bundle()
     with pytest.raises(BundleError, match=r"There is no unseal bundle .* egi\.secrets\.operate\.unseal .* from the nodes"):
         arguments.bundle(params, {}, check_mode=False)
 
@@ -109,8 +95,8 @@ def test_check_mode_uses_the_nodes_bundle_if_the_controller_has_none(tmp_path: P
 def test_a_bundle_is_replaced_with_mode_0600(tmp_path: Path) -> None:
     path = tmp_path / "made" / "bundle.json"
     bundles.write(path, "old\n")
-    bundles.write(path, make().render())
-    assert path.read_text() == make().render()
+    bundles.write(path, make_bundle().render())
+    assert path.read_text() == make_bundle().render()
     assert stat.S_IMODE(path.stat().st_mode) == 0o600
     assert stat.S_IMODE(path.parent.stat().st_mode) == 0o700
     assert os.listdir(path.parent) == ["bundle.json"]  # noqa: PTH208
@@ -144,8 +130,13 @@ def test_a_missing_bundle_is_reported_with_its_variable(tmp_path: Path) -> None:
 def test_a_restored_bundle_takes_precedence_over_the_bundle_of_a_later_rekey() -> None:
     """After a restore from before a rekey, the old keys are valid again, but other operators still have the newer bundle."""
     old, later = (
-        make("a"),
-        replace(make("b"), root_token=make("a").root_token, serial=3, replaces=(Retired(make("a").bundle_id, 2, 3),)),
+        make_bundle("a"),
+        replace(
+            make_bundle("b"),
+            root_token=make_bundle("a").root_token,
+            serial=3,
+            replaces=(Retired(make_bundle("a").bundle_id, 2, 3),),
+        ),
     )
     restored = bundles.restored(old, later, "")
     assert parse(restored.render(), "here").bundle_id == old.bundle_id
@@ -154,8 +145,8 @@ def test_a_restored_bundle_takes_precedence_over_the_bundle_of_a_later_rekey() -
     assert bundles.restored(old, old, "") == old
 
 
-@pytest.mark.parametrize("current", [None, make("a")])
+@pytest.mark.parametrize("current", [None, make_bundle("a")])
 def test_restoring_a_backup_with_unknown_keys_requires_its_bundle_id(current: Bundle | None) -> None:
-    with pytest.raises(BundleError, match=f"-e bundle_id={make('x').bundle_id}"):
-        bundles.restored(make("x"), current, "")
-    assert bundles.restored(make("x"), current, make("x").bundle_id) == make("x")
+    with pytest.raises(BundleError, match=f"-e bundle_id={make_bundle('x').bundle_id}"):
+        bundles.restored(make_bundle("x"), current, "")
+    assert bundles.restored(make_bundle("x"), current, make_bundle("x").bundle_id) == make_bundle("x")

@@ -14,24 +14,12 @@ from ansible_collections.egi.secrets.plugins.plugin_utils.api.api import Api
 from ansible_collections.egi.secrets.plugins.plugin_utils.api.transport import Node, Transport
 from ansible_collections.egi.secrets.plugins.plugin_utils.keys import bundle as bundles
 from ansible_collections.egi.secrets.plugins.plugin_utils.keys import initialise
-from ansible_collections.egi.secrets.plugins.plugin_utils.keys.shares import Holder, Pending, RecordedAttempt, Retired
-from tests.authority import Authority
-from tests.failing_reads import losses
-from tests.unit.plugin_utils.keys.test_abandoned_data import ids
-from tests.unit.plugin_utils.keys.test_bundle import make
-from tests.unit.plugin_utils.keys.test_initialise import PLAN, node
+from ansible_collections.egi.secrets.plugins.plugin_utils.keys.shares import Holder, Pending, RecordedAttempt
+from testkit.authority import Authority
+from testkit.failing_reads import losses
+from testkit.unit.bundles import NEW, OLD, PLAN, RESTORED, node_in_role, rekeyed, restore_ids
 
-
-def rekeyed(old, seed):
-    return replace(
-        old, shares=make(seed).shares, serial=old.serial + 5, replaces=(*old.replaces, Retired(old.bundle_id, 2, 3))
-    )
-
-
-OLD = make("a")
-NEW = rekeyed(OLD, "b")
 NEWER = rekeyed(NEW, "c")
-RESTORED = bundles.restored(OLD, NEW, "")
 CORRECTED = bundles.restored(NEW, RESTORED, "")
 DATA, EMPTY = {"has_raft_data": True}, {"has_raft_data": False}
 RESTORED_DATA = DATA | {"restored_keys": {"of_data": OLD.bundle_id}}
@@ -63,7 +51,7 @@ CASES = {
     "restored again with other keys": (RESTORED, [(CORRECTED, DATA), (RESTORED, EMPTY)], CORRECTED),
     "a node with abandoned data has no say": (
         OLD,
-        [(OLD, DATA_IS_BACK | ids(left_behind="r")), (NEW, RESTORED_DATA | ids(of_data="r"))],
+        [(OLD, DATA_IS_BACK | restore_ids(left_behind="r")), (NEW, RESTORED_DATA | restore_ids(of_data="r"))],
         OLD,
     ),
     "the controller has missed a rekey": (OLD, [(NEW, DATA), (OLD, DATA), (OLD, DATA)], NEW),
@@ -74,7 +62,7 @@ CASES = {
 def test_the_keys_of_the_nodes_data_win(controller, nodes, expected):
     copies = {"controller": controller} | {f"n{number}": copy for number, (copy, _) in enumerate(nodes)}
     hosts = {f"n{number}": host for number, (_, host) in enumerate(nodes)}
-    states = [node(f"n{number}", "sealed", threshold=2) for number in range(3)]
+    states = [node_in_role(f"n{number}", "sealed", threshold=2) for number in range(3)]
 
     assert initialise.decide(states, copies, "/b", hosts=hosts) == expected
 
@@ -86,7 +74,7 @@ def test_a_rekey_on_the_nodes_wins_over_one_that_a_killed_run_has_left_on_its_co
         holders = tuple(Holder(share.operator, share.fingerprint) for share in OLD.shares)
         return replace(OLD, serial=2, pending=Pending(RecordedAttempt(nonce, 2, holders), "2027-01-05T12:00:00Z"))
 
-    states = [node(f"n{number}", "sealed", threshold=2) for number in range(count)]
+    states = [node_in_role(f"n{number}", "sealed", threshold=2) for number in range(count)]
     copies = {"controller": rekeying(killed)} | {state.name: rekeying(later) for state in states}
 
     assert initialise.decide(states, copies, "/b") == rekeying(later)
@@ -183,7 +171,7 @@ def test_keys_that_cannot_be_archived_stay_and_only_an_unseal_continues(compare,
 def test_keys_replace_a_controllers_or_a_working_copy_only_with_proof(
     compare, tmp_path, monkeypatch, *, role, copy, host, options, own, on_node
 ):
-    monkeypatch.setattr(initialise, "observe_nodes", lambda _: [node("n1", role, threshold=2)])
+    monkeypatch.setattr(initialise, "observe_nodes", lambda _: [node_in_role("n1", role, threshold=2)])
     file = tmp_path / "controller.json"
     bundles.write(file, NEW.render())
     bundles.archive(file, OLD)

@@ -4,7 +4,6 @@ import threading
 import pytest
 
 from ansible_collections.egi.secrets.plugins.module_utils.errors import BundleError, CeremonyError
-from ansible_collections.egi.secrets.plugins.plugin_utils.api.api import SealStatus
 from ansible_collections.egi.secrets.plugins.plugin_utils.api.nodes import NodeState
 from ansible_collections.egi.secrets.plugins.plugin_utils.keys.bundle import Bundle, RootToken
 from ansible_collections.egi.secrets.plugins.plugin_utils.keys.initialise import (
@@ -18,24 +17,16 @@ from ansible_collections.egi.secrets.plugins.plugin_utils.keys.initialise import
 from ansible_collections.egi.secrets.plugins.plugin_utils.keys.pgp import PublicKey
 from ansible_collections.egi.secrets.plugins.plugin_utils.keys.preflight import Operator
 from ansible_collections.egi.secrets.plugins.plugin_utils.keys.shares import Share
-from tests.messages import Mentions
+from testkit.messages import Mentions
+from testkit.unit.bundles import PLAN, node_in_role
 
 KEYS = {name: PublicKey(name.upper(), name, b"\x99", None) for name in ("alice", "bob")}
-PLAN = Plan("test", [Operator("alice", "a", 2), Operator("bob", "b", 1)], 3, "bob")
 MADE = make_bundle(["gQ==", "gg==", "gw=="], "hA==", PLAN, KEYS, "2026-11-22T23:00:00Z")
 OTHER = make_bundle(["hQ==", "hg==", "hw=="], "iA==", PLAN, KEYS, "2026-11-21T23:00:00Z")
 
 
-def node(name: str, role: str, *, threshold: int = 3, shares: int = 3) -> NodeState:
-    if role == "unreachable":
-        return NodeState(name, role, None, f"{name} cannot be reached.")
-    if role == "uninitialised":
-        return NodeState(name, role, SealStatus(False, True, 0, 0, 0, "", "", "2.7.2"))
-    return NodeState(name, role, SealStatus(True, role == "sealed", threshold, shares, 0, "", "", "2.7.2"))
-
-
-NEW = [node("n1", "uninitialised"), node("n2", "uninitialised")]
-OLD = [node("n1", "sealed"), node("n2", "uninitialised")]
+NEW = [node_in_role("n1", "uninitialised"), node_in_role("n2", "uninitialised")]
+OLD = [node_in_role("n1", "sealed"), node_in_role("n2", "uninitialised")]
 
 
 def test_shares_are_in_the_order_of_the_operators() -> None:
@@ -61,9 +52,9 @@ def test_an_initialised_cluster_keeps_its_bundle() -> None:
     [
         (NEW, {"n2": MADE}, "No node is initialised, but there is an unseal bundle on n2"),
         (OLD, {}, "n1 is initialised, but neither the controller"),
-        ([*OLD, node("n3", "unreachable")], {}, "n3 could not be read and may have it"),
-        ([*NEW, node("n3", "unreachable")], {}, "Every member must be up"),
-        ([node("n1", "sealed", threshold=2, shares=5)], {"n1": MADE}, "n1 is unsealed by 2 of 5 shares"),
+        ([*OLD, node_in_role("n3", "unreachable")], {}, "n3 could not be read and may have it"),
+        ([*NEW, node_in_role("n3", "unreachable")], {}, "Every member must be up"),
+        ([node_in_role("n1", "sealed", threshold=2, shares=5)], {"n1": MADE}, "n1 is unsealed by 2 of 5 shares"),
     ],
 )
 def test_an_initialisation_that_would_lose_or_mix_up_keys_is_refused(

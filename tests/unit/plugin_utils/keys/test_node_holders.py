@@ -14,13 +14,14 @@ from ansible_collections.egi.secrets.plugins.plugin_utils.keys import initialise
 from ansible_collections.egi.secrets.plugins.plugin_utils.keys.preflight import Operator
 from ansible_collections.egi.secrets.plugins.plugin_utils.keys.shares import Share
 from ansible_collections.egi.secrets.plugins.plugin_utils.recovery import lost_secrets
-from tests.inventories import ROOT, Inventory
-from tests.status_parts import status_with
-from tests.unit.plugin_utils.keys.test_bundle import make, message
+from testkit.inventories import Inventory
+from testkit.paths import ROOT
+from testkit.unit.bundles import make_bundle, message
+from testkit.unit.status_parts import status_with
 
 PEOPLE = [Operator(name, f"{name}.asc", 1) for name in ("alice", "bob", "carol")]
 NODES = [Share(4 + i, f"node:{name}", name * 40, message(str(i))) for i, name in enumerate("AABB")]
-BUNDLE = replace(make(), shares=(*make().shares, *NODES), serial=1)
+BUNDLE = replace(make_bundle(), shares=(*make_bundle().shares, *NODES), serial=1)
 
 
 def test_a_bundle_with_node_shares_needs_no_new_format_version():

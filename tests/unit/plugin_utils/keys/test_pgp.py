@@ -13,8 +13,8 @@ from ansible_collections.egi.secrets.plugins.module_utils.common.backup_errors i
 from ansible_collections.egi.secrets.plugins.module_utils.errors import PgpError
 from ansible_collections.egi.secrets.plugins.plugin_utils.keys.pgp import Keyrings, load_public_key
 from ansible_collections.egi.secrets.plugins.plugin_utils.keys.preflight import Operator, check_keys
-from shared.manual import Page
-from tests.pgp_homes import PgpHome
+from testkit.manual import Page
+from testkit.pgp_homes import PgpHome
 
 NOW = datetime.datetime.now(datetime.UTC)
 

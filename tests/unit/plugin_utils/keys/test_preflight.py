@@ -11,7 +11,7 @@ from ansible_collections.egi.secrets.plugins.plugin_utils.keys.preflight import 
     check_shares,
     clock_problem,
 )
-from tests.messages import Mentions
+from testkit.messages import Mentions
 
 
 def operators(*shares: int) -> list[Operator]:

@@ -27,7 +27,7 @@ from ansible_collections.egi.secrets.plugins.plugin_utils.keys import (
     rekey,
     rekey_progress,
 )
-from ansible_collections.egi.secrets.plugins.plugin_utils.keys.bundle import Bundle, RootToken
+from ansible_collections.egi.secrets.plugins.plugin_utils.keys.bundle import Bundle
 from ansible_collections.egi.secrets.plugins.plugin_utils.keys.pgp import PublicKey
 from ansible_collections.egi.secrets.plugins.plugin_utils.keys.preflight import Operator
 from ansible_collections.egi.secrets.plugins.plugin_utils.keys.rekey_plan import (
@@ -44,9 +44,9 @@ from ansible_collections.egi.secrets.plugins.plugin_utils.keys.shares import (
     RecordedAttempt,
     Share,
 )
+from testkit.unit.bundles import PEOPLE, first_bundle, share_message
 
 NODES = ("n1", "n2", "n3")
-PEOPLE = ("alice", "bob", "carol")
 STEPS: tuple[rekey.Step, ...] = ("begin", "give", "verify", "close")
 
 
@@ -138,7 +138,7 @@ class Model:
         if {each.partition(":")[0] for each in submitted} != {self.truth}:
             raise RefusedError("n", 400, ["cipher: message authentication failed"], "no")
         rotation.new_key, rotation.verifying = self.name("k"), self.name("v")
-        messages = [message(rotation.new_key, index) for index, _ in enumerate(rotation.fingerprints, start=1)]
+        messages = [share_message(rotation.new_key, index) for index, _ in enumerate(rotation.fingerprints, start=1)]
         return {"complete": True, "keys_base64": messages}
 
     def _verify(self, rotation: Rotation, body: Mapping[str, Any]) -> dict[str, Any]:
@@ -245,10 +245,6 @@ class MockKeyrings:
         return Secret(ciphertext[1:].decode())
 
 
-def message(key: str, index: int) -> str:
-    return base64.b64encode(b"\x84" + f"{key}:{index}".encode()).decode()
-
-
 def refuse_twice(share: str, given: set[str]) -> None:
     if share in given:
         raise RefusedError("n", 400, ["given key has already been provided during this rotation"], "twice")
@@ -278,12 +274,6 @@ def using(model: Model) -> Iterator[None]:
         patch.setattr(rekey, "check_keys", lambda *_: (keys, [], []))
         patch.setattr(operator_shares, "Keyrings", MockKeyrings)
         yield
-
-
-def first_bundle() -> Bundle:
-    shares = tuple(Share(i, name, name.upper(), message("k0", i)) for i, name in enumerate(PEOPLE, start=1))
-    token = RootToken("alice", "ALICE", message("root", 1), None)
-    return Bundle("test", "2026-11-22T23:00:00Z", 2, shares, token)
 
 
 def key_id(text: str) -> str:
@@ -563,7 +553,7 @@ OLD = first_bundle()
 HOLDERS = OLD.keys.holders
 RECORDED = RecordedAttempt("a1", 2, HOLDERS)
 ATTEMPT = Attempt("a1", 2, ("ALICE", "BOB", "CAROL"), 0, 2, True, "")
-NEW_SHARES = tuple(Share(i, name, name.upper(), message("k1", i)) for i, name in enumerate(PEOPLE, start=1))
+NEW_SHARES = tuple(Share(i, name, name.upper(), share_message("k1", i)) for i, name in enumerate(PEOPLE, start=1))
 UNCHANGED = DeclaredKeys(2, HOLDERS)
 
 

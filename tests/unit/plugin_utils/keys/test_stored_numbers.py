@@ -12,8 +12,8 @@ from ansible_collections.egi.secrets.plugins.plugin_utils.api.nodes import NodeS
 from ansible_collections.egi.secrets.plugins.plugin_utils.keys.rekey_plan import DeclaredKeys, decide
 from ansible_collections.egi.secrets.plugins.plugin_utils.keys.shares import Pending, Previous, RecordedAttempt, Retired
 from ansible_collections.egi.secrets.plugins.plugin_utils.migration import new_keys
-from tests.unit.plugin_utils.keys.test_rekey import first_bundle
-from tests.unit.plugin_utils.keys.test_unseal import NEW, OLD, Keyring, Member, unsealed_by
+from testkit.unit.bundles import first_bundle
+from testkit.unit.unseal_model import NEW, OLD, Keyring, Member, unsealed_by
 
 
 def rekeyed(before, threshold):

@@ -1,7 +1,5 @@
 """How the survey reads policies, and who close_old_access would lock out."""
 
-from pathlib import Path
-
 import pytest
 
 from ansible_collections.egi.secrets.plugins.module_utils.errors import DeclarationError
@@ -10,8 +8,7 @@ from ansible_collections.egi.secrets.plugins.plugin_utils.migration import clien
 from ansible_collections.egi.secrets.plugins.plugin_utils.migration.target import Target
 from ansible_collections.egi.secrets.plugins.plugin_utils.reconcile import older_folders
 from ansible_collections.egi.secrets.plugins.plugin_utils.recovery.lost_secrets import folder_of
-
-ROOT = Path(__file__).parents[4]
+from testkit.paths import ROOT
 
 
 @pytest.mark.parametrize(

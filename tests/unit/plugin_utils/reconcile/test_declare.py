@@ -12,8 +12,9 @@ from ansible_collections.egi.secrets.plugins.module_utils import products
 from ansible_collections.egi.secrets.plugins.module_utils.errors import DeclarationError
 from ansible_collections.egi.secrets.plugins.plugin_utils.reconcile import declare, policies
 from ansible_collections.egi.secrets.plugins.plugin_utils.reconcile.objects import Ident
+from testkit.paths import ROOT
 
-POLICIES = Path(__file__).resolve().parents[4] / "files/policies"
+POLICIES = ROOT / "files/policies"
 Declared = dict[str, Any]
 
 

@@ -5,8 +5,8 @@ import pytest
 from ansible_collections.egi.secrets.plugins.module_utils.errors import DeclarationError
 from ansible_collections.egi.secrets.plugins.plugin_utils.reconcile import declare, policies, refusals
 from ansible_collections.egi.secrets.plugins.plugin_utils.reconcile.engines import mistakes
-from tests.authority import Authority
-from tests.integration.configured import Provider, complete, declared
+from testkit.authority import Authority
+from testkit.local.configured import Provider, complete, declared
 
 ROOT = "root/generate/internal"
 

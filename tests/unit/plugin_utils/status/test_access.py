@@ -2,7 +2,7 @@
 
 import pytest
 
-from tests.status_parts import status_with
+from testkit.unit.status_parts import status_with
 
 ADA = [{"subject": "Ada@egi.eu", "why": "stolen laptop"}]
 

@@ -6,8 +6,8 @@ import pytest
 
 from ansible_collections.egi.secrets.plugins.module_utils.common.backup_errors import BackupError
 from ansible_collections.egi.secrets.plugins.plugin_utils.status.backups import newest_backup, to_open
-from tests.messages import Mentions
-from tests.node_reports import backup_findings
+from testkit.messages import Mentions
+from testkit.unit.node_reports import backup_findings
 
 NOW, HOUR = 1_800_000_000.0, 3600.0  # 2027-01-15 08:00 UTC
 

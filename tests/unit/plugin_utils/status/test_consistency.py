@@ -3,18 +3,17 @@
 import copy
 import re
 from dataclasses import replace
-from pathlib import Path
 
 import pytest
 import yaml
 
 from ansible_collections.egi.secrets.plugins.plugin_utils.status.report import status_of
 from ansible_collections.egi.secrets.plugins.plugin_utils.status.screen import screen
-from tests.messages import Mentions
-from tests.node_reports import SEALED, STOPPED
-from tests.unit.plugin_utils.status.test_report import HEALTHY, REPORTS, REVOKED, hosts, status_with_facts
+from testkit.messages import Mentions
+from testkit.paths import ROOT
+from testkit.unit.node_reports import SEALED, STOPPED
+from testkit.unit.statuses import HEALTHY, REPORTS, REVOKED, hosts, status_with_facts
 
-ROOT = Path(__file__).resolve().parents[4]
 RULES = yaml.safe_load((ROOT / "files/alerts/secrets.yml").read_text())["groups"][0]["rules"]
 UNREACHABLE = {"state": None, "missing": "unreachable", "why": "No route to host"}
 

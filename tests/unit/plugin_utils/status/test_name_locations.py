@@ -3,8 +3,8 @@
 import pytest
 
 from ansible_collections.egi.secrets.plugins.plugin_utils.status.screen import screen
+from testkit.unit.simulated_nodes import NODES, status
 from tests.unit.module_utils.health.cases.nodes import name
-from tests.unit.module_utils.health.service import NODES, status
 
 
 @pytest.mark.parametrize(

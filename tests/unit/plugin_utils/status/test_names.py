@@ -7,8 +7,8 @@ import pytest
 
 from ansible_collections.egi.secrets.plugins.plugin_utils.status.report import status_of
 from ansible_collections.egi.secrets.plugins.plugin_utils.status.screen import screen
-from tests.node_reports import STOPPED
-from tests.unit.plugin_utils.status.test_report import HEALTHY, REPORTS, REVOKED, hosts
+from testkit.unit.node_reports import STOPPED
+from testkit.unit.statuses import HEALTHY, REPORTS, REVOKED, hosts
 
 
 @pytest.mark.parametrize(

@@ -10,7 +10,7 @@ from ansible_collections.egi.secrets.plugins.module_utils.health.checks.cluster 
 from ansible_collections.egi.secrets.plugins.module_utils.health.model import Report
 from ansible_collections.egi.secrets.plugins.module_utils.node import report
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import part_reports
-from tests.status_parts import status_with
+from testkit.unit.status_parts import status_with
 
 BOTH = {"auto_unseal_enabled": "true", "team_secrets_teams": [{"name": "infra"}]}
 

@@ -6,8 +6,8 @@ import pytest
 
 from ansible_collections.egi.secrets.plugins.plugin_utils.status import ports
 from ansible_collections.egi.secrets.plugins.plugin_utils.status.screen import screen
-from tests.node_reports import STOPPED
-from tests.unit.module_utils.health.service import LAST, SECOND, status
+from testkit.unit.node_reports import STOPPED
+from testkit.unit.simulated_nodes import LAST, SECOND, status
 
 
 @pytest.mark.parametrize(("node", "has_generic_name"), [(SECOND, True), (LAST, False)])

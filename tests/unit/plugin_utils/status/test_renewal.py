@@ -8,8 +8,8 @@ import pytest
 from ansible_collections.egi.secrets.plugins.module_utils.health.checks.certificates import certificate_findings
 from ansible_collections.egi.secrets.plugins.module_utils.health.model import Finding
 from ansible_collections.egi.secrets.plugins.module_utils.node import renewal_record
-from tests.node_reports import NOW, tls
-from tests.unit.plugin_utils.status.test_report import changed
+from testkit.unit.node_reports import NOW, tls
+from testkit.unit.statuses import changed
 
 DAY, HOUR = 86_400, 3600
 

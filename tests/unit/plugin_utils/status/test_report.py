@@ -14,26 +14,13 @@ from ansible_collections.egi.secrets.plugins.module_utils.node.updates import Ho
 from ansible_collections.egi.secrets.plugins.module_utils.node.version import VERSION
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import notifications
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.service_status import service_status
-from ansible_collections.egi.secrets.plugins.plugin_utils.keys.bundle import RootToken
 from ansible_collections.egi.secrets.plugins.plugin_utils.status.report import ServiceFacts, Status, status_of
 from ansible_collections.egi.secrets.plugins.plugin_utils.status.screen import WIDTH, clock, duration, screen
-from tests.messages import Mentions
-from tests.node_reports import (
-    BACKUPS,
-    NAMES,
-    NODES,
-    NOW,
-    REPORT,
-    SEALED,
-    STOPPED,
-    expiring_in,
-    server,
-    state,
-    tls,
-)
+from testkit.messages import Mentions
+from testkit.unit.node_reports import NAMES, NODES, NOW, REPORT, SEALED, STOPPED, expiring_in, server, state, tls
+from testkit.unit.statuses import HEALTHY, REPORTS, REVOKED, changed, hosts, status_with_facts
 
 BARE = {**STOPPED, "has_raft_data": False}
-REVOKED = RootToken("alice", "F" * 40, "", revoked_at="2026-11-01T00:00:00Z")
 
 
 def test_hosts_that_wait_for_updates_or_a_reboot_are_noted() -> None:
@@ -52,17 +39,6 @@ def test_an_intermediate_certificate_that_expires_first_is_reported() -> None:
     file = {**expiring_in(300.0), **{key: expiring_in(3.0)[key] for key in ("not_after", "not_after_seconds")}}
     state = {"running": True, "time": NOW, "tls": {**tls(300.0), "file": file}}
     assert "expires on in 3.0 days" in str(certificate_findings("vault-infn", state)[0])
-
-
-def hosts() -> list[dict[str, Any]]:
-    return [{"node_id": name, "site": name[6:], "state": state(active=name == "vault-iisas")} for name in NODES]
-
-
-def changed(**change: object) -> Status:
-    """Return the status with these changes on the second node."""
-    host_reports = hosts()
-    host_reports[1]["state"] = copy.deepcopy(host_reports[1]["state"]) | change
-    return status_of(host_reports, REVOKED)
 
 
 @pytest.mark.parametrize(
@@ -206,16 +182,6 @@ def test_a_cluster_of_two_is_reported() -> None:
     two[0]["state"]["server"]["autopilot"] |= {"nodes": {"vault-iisas": True, "vault-infn": True}, "failure_tolerance": 0}
     (finding,) = status_of(two, REVOKED).todo
     assert finding.what == Mentions("2 members", "Add a site")
-
-
-CLOCKS = {"vault-iisas": (0.0, 0.01), "vault-infn": (0.1, 0.01), "vault-ifca": (-0.02, 0.01)}
-REPORTS = [REPORT | {"observer": site} for site in ("infn", "iisas", "ifca")]
-HEALTHY = ServiceFacts(CLOCKS, checkers=REPORTS, backups=BACKUPS, lock="", names=NAMES)
-
-
-def status_with_facts(**change: Any) -> Status:
-    """Return the status with these changes in the facts about the service."""
-    return status_of(hosts(), REVOKED, (), replace(HEALTHY, **change))
 
 
 def reported(**change: Any) -> Status:

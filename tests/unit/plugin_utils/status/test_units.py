@@ -1,6 +1,5 @@
 """How the status reports failed systemd units, outdated programs, pending updates and missing notification settings."""
 
-from datetime import UTC, datetime
 from pathlib import Path
 
 import pytest
@@ -13,9 +12,10 @@ from ansible_collections.egi.secrets.plugins.module_utils.node.updates import Ho
 from ansible_collections.egi.secrets.plugins.module_utils.products import PRODUCTS
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import notifications, units_status
 from ansible_collections.egi.secrets.plugins.plugin_utils.status.report import Status, with_reports
-from tests.inventories import ROOT, Inventory
-from tests.node_reports import NODES, NOW, SEALED, evaluated, server, state
-from tests.unit.plugin_utils.status.test_report import status_with_facts
+from testkit.inventories import Inventory
+from testkit.paths import ROOT
+from testkit.unit.node_reports import NODES, NOW, SEALED, elected, evaluated, state
+from testkit.unit.statuses import status_with_facts
 
 FAILED = {"unit": "secrets-budgets.service", "state": "failed", "reason": "No node is active", "ago": 20.0}
 DOWN = {"unreachable": True, "msg": "No route"}
@@ -34,12 +34,6 @@ def status(*hosts):
     nodes = [host["inventory_hostname"] for host in hosts if "vault" in host["group_names"]]
     report = evaluated("units", {name: parts[name].get("state") for name in nodes}, parts=parts)
     return with_reports(Status([], "", ""), [report, *units_status.reports(hosts)])
-
-
-def elected(seconds_ago):
-    found = server(active=True)
-    found["leader"]["active_time"] = datetime.fromtimestamp(NOW - seconds_ago, UTC).strftime("%Y-%m-%dT%H:%M:%S.123456789Z")
-    return {"server": found}
 
 
 @pytest.mark.parametrize("group", units_status.GROUPS)

@@ -1,7 +1,5 @@
 """What the status says about the release of the server, and how versions of this collection are compared."""
 
-from pathlib import Path
-
 import pytest
 import yaml
 
@@ -10,7 +8,8 @@ from ansible_collections.egi.secrets.plugins.module_utils.node import version
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import older_controller
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.part_reports import PartInput
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.status_parts import server_release
-from tests.messages import Mentions
+from testkit.messages import Mentions
+from testkit.paths import ROOT
 
 
 def report(running="2.9.0", **variables):
@@ -47,7 +46,7 @@ def test_a_faulty_release_is_reported_with_its_remedy_and_is_not_recommended(tmp
 
 
 def test_the_version_constant_matches_galaxy_yml():
-    assert yaml.safe_load((Path(__file__).parents[4] / "galaxy.yml").read_text())["version"] == version.VERSION
+    assert yaml.safe_load((ROOT / "galaxy.yml").read_text())["version"] == version.VERSION
 
 
 @pytest.mark.parametrize(

@@ -12,7 +12,7 @@ from cryptography.hazmat.primitives.asymmetric import ec, rsa
 from ansible_collections.egi.secrets.plugins.module_utils.common.outcome import Outcome
 from ansible_collections.egi.secrets.plugins.module_utils.programs.teams import certificates, root_password
 from ansible_collections.egi.secrets.plugins.module_utils.programs.teams.api import TeamError
-from tests.system_programs import need
+from testkit.system_programs import need
 
 NOW = datetime.now(UTC).replace(microsecond=0)
 KEY, OTHER = (ec.generate_private_key(ec.SECP256R1()) for _ in range(2))

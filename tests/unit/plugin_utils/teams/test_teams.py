@@ -9,7 +9,7 @@ from ansible_collections.egi.secrets.plugins.module_utils.errors import Declarat
 from ansible_collections.egi.secrets.plugins.module_utils.programs.teams import audit, root_password, watch
 from ansible_collections.egi.secrets.plugins.plugin_utils.reconcile.policies import problems
 from ansible_collections.egi.secrets.plugins.plugin_utils.teams import bypass, declaration, objects
-from tests.status_parts import status_with
+from testkit.unit.status_parts import status_with
 
 ADA, BEN = ({"name": name, "subject": f"{name}@egi.eu"} for name in ("ada", "ben"))
 HOST = {"name": "web1", "addresses": ["192.0.2.1"]}

@@ -14,7 +14,7 @@ from ansible_collections.egi.secrets.plugins.plugin_utils.tls.rotation import (
     decide,
     skips_steps,
 )
-from tests.messages import Mentions
+from testkit.messages import Mentions
 
 OLD, NEW = frozenset({"old"}), frozenset({"new"})
 BOTH = OLD | NEW

@@ -14,9 +14,9 @@ from cryptography.x509.oid import ExtendedKeyUsageOID
 from ansible_collections.egi.secrets.plugins.module_utils.errors import PemError
 from ansible_collections.egi.secrets.plugins.module_utils.node.pem import private_key
 from ansible_collections.egi.secrets.plugins.plugin_utils.tls import validate
-from tests.issuers import NAMES, NOW, ROOT, Issuer, builder, key_pem, pem
-from tests.messages import Mentions
-from tests.system_programs import need
+from testkit.issuers import NAMES, NOW, ROOT_CA, Issuer, builder, key_pem, pem
+from testkit.messages import Mentions
+from testkit.system_programs import need
 
 
 def check(
@@ -25,7 +25,7 @@ def check(
     return validate.check(
         certificate=validate.Pem("certificate_variable", "/a.crt", certificate),
         key=validate.Pem("key_variable", "/a.key", key),
-        ca=validate.Pem("ca_variable", "/ca.crt", ca or pem(ROOT.certificate)),
+        ca=validate.Pem("ca_variable", "/ca.crt", ca or pem(ROOT_CA.certificate)),
         names=NAMES,
         now=now,
         warn_days=warn_days,
@@ -34,7 +34,7 @@ def check(
 
 
 def test_valid_files_are_accepted() -> None:
-    result = check(*ROOT.issue())
+    result = check(*ROOT_CA.issue())
 
     assert (result.problems, result.warnings) == ((), ())
     assert result.certificate.not_after == NOW + dt.timedelta(days=90)
@@ -42,8 +42,8 @@ def test_valid_files_are_accepted() -> None:
 
 
 def test_key_of_another_certificate_is_refused() -> None:
-    certificate, _ = ROOT.issue()
-    _, key = ROOT.issue()
+    certificate, _ = ROOT_CA.issue()
+    _, key = ROOT_CA.issue()
 
     assert "is not the key of" in check(certificate, key).problems[0]
 
@@ -53,7 +53,7 @@ def test_another_ca_with_the_same_name_is_refused() -> None:
 
 
 def test_certificate_file_must_include_the_intermediate_certificate() -> None:
-    middle = Issuer("middle", ROOT)
+    middle = Issuer("middle", ROOT_CA)
     certificate, key = middle.issue()
 
     assert "does not chain to" in check(certificate, key).problems[0]
@@ -65,7 +65,7 @@ def test_certificate_file_must_include_the_intermediate_certificate() -> None:
     [(["node.example.org"], "vault.example.org"), ([], "no DNS name"), (["*.org"], "node.example.org")],
 )
 def test_missing_names_are_reported(names: list[str], missing: str) -> None:
-    assert missing in check(*ROOT.issue(names)).problems[0]
+    assert missing in check(*ROOT_CA.issue(names)).problems[0]
 
 
 @pytest.mark.parametrize(
@@ -83,32 +83,32 @@ def test_wildcard_covers_one_label(pattern: str, name: str, covered: bool) -> No
 
 
 def test_expired_certificate_is_refused_and_expiring_one_causes_a_warning() -> None:
-    assert "expired on" in check(*ROOT.issue(days=-1)).problems[0]
-    soon = check(*ROOT.issue(days=20))
+    assert "expired on" in check(*ROOT_CA.issue(days=-1)).problems[0]
+    soon = check(*ROOT_CA.issue(days=20))
     assert (soon.problems, len(soon.warnings)) == ((), 1)
 
 
 def test_no_warning_before_the_last_quarter_of_the_lifetime() -> None:
-    certificate, key = ROOT.issue(days=-55)  # for 45 days
+    certificate, key = ROOT_CA.issue(days=-55)  # for 45 days
     assert [len(check(certificate, key, now=NOW - dt.timedelta(days=55 + left)).warnings) for left in (14, 11)] == [0, 1]
 
 
 def test_the_expiry_warning_period_is_configurable() -> None:
-    assert len(check(*ROOT.issue(), now=NOW + dt.timedelta(days=40), warn_days=60).warnings) == 1
+    assert len(check(*ROOT_CA.issue(), now=NOW + dt.timedelta(days=40), warn_days=60).warnings) == 1
 
 
 def test_certificate_that_is_not_valid_yet_is_refused() -> None:
-    problems = check(*ROOT.issue(), now=NOW - dt.timedelta(days=200)).problems
+    problems = check(*ROOT_CA.issue(), now=NOW - dt.timedelta(days=200)).problems
 
     assert any("is not valid before" in message for message in problems)
 
 
 def test_client_certificate_is_refused() -> None:
-    assert "serverAuth" in check(*ROOT.issue(usage=ExtendedKeyUsageOID.CLIENT_AUTH)).problems[0]
+    assert "serverAuth" in check(*ROOT_CA.issue(usage=ExtendedKeyUsageOID.CLIENT_AUTH)).problems[0]
 
 
 def test_invalid_key_is_not_quoted() -> None:
-    certificate, _ = ROOT.issue()
+    certificate, _ = ROOT_CA.issue()
     with pytest.raises(PemError, match="contains an invalid private key") as refused:
         check(certificate, "-----BEGIN PRIVATE KEY-----\nSECRETSECRET\n-----END PRIVATE KEY-----\n")
     assert "SECRET" not in str(refused.value)
@@ -123,25 +123,27 @@ def test_result_lists_the_cas_that_a_certificate_chains_to() -> None:
 
 
 def test_two_cas_that_clients_cannot_distinguish_are_refused() -> None:
-    assert check(*ROOT.issue(), ca=pem(ROOT.certificate) + pem(Issuer("root").certificate)).problems == ()
+    assert check(*ROOT_CA.issue(), ca=pem(ROOT_CA.certificate) + pem(Issuer("root").certificate)).problems == ()
     one, other = Issuer("root", without="identifier"), Issuer("root", without="identifier")
     problem, *_ = check(*one.issue(), ca=pem(one.certificate) + pem(other.certificate)).problems
     assert "'CN=root' that clients cannot distinguish" in problem
     # A renewed certificate with the same key is the same CA.
     renewed = (
-        builder(ROOT.name, ROOT.name, ROOT.key.public_key(), days=9000)
+        builder(ROOT_CA.name, ROOT_CA.name, ROOT_CA.key.public_key(), days=9000)
         .add_extension(x509.BasicConstraints(ca=True, path_length=None), critical=True)
-        .sign(ROOT.key, hashes.SHA256())
+        .sign(ROOT_CA.key, hashes.SHA256())
     )
-    result = check(*ROOT.issue(), ca=pem(ROOT.certificate) + pem(renewed))
+    result = check(*ROOT_CA.issue(), ca=pem(ROOT_CA.certificate) + pem(renewed))
     assert result.problems == ()
     assert len(result.authorities) == 2
 
 
 def test_intermediate_certificate_in_the_ca_file_is_refused() -> None:
-    middle = Issuer("middle", ROOT)
+    middle = Issuer("middle", ROOT_CA)
     certificate, key = middle.issue()
-    (problem,) = check(certificate + pem(middle.certificate), key, pem(ROOT.certificate) + pem(middle.certificate)).problems
+    (problem,) = check(
+        certificate + pem(middle.certificate), key, pem(ROOT_CA.certificate) + pem(middle.certificate)
+    ).problems
     assert "ca_variable (/ca.crt) contains 'CN=middle', which is not self-signed" in problem
     (alone,) = check(certificate, key, pem(middle.certificate)).problems
     assert "Move intermediate certificates to the certificate file" in alone
@@ -164,19 +166,19 @@ def test_intermediate_certificate_in_the_ca_file_is_refused() -> None:
     ids=lambda each: type(each).__name__,
 )
 def test_unsupported_key_is_refused(key: Any, taken: bool) -> None:
-    problems = check(*ROOT.issue(key=key)).problems
+    problems = check(*ROOT_CA.issue(key=key)).problems
     assert ("has a type that the server does not support" in " ".join(problems)) is not taken
     assert (problems == ()) is taken
 
 
 @pytest.mark.parametrize("key", [ec.generate_private_key(ec.SECP521R1()), ed25519.Ed25519PrivateKey.generate()])
 def test_a_key_that_browsers_refuse_causes_a_warning(key: Any) -> None:
-    (warning,) = check(*ROOT.issue(key=key)).warnings
+    (warning,) = check(*ROOT_CA.issue(key=key)).warnings
     assert warning == Mentions("Chrome", "P-256, P-384 or RSA")
 
 
 def test_certificate_without_authority_key_identifier_is_refused() -> None:
-    (problem,) = check(*ROOT.issue(strict=False)).problems
+    (problem,) = check(*ROOT_CA.issue(strict=False)).problems
     assert "certificate_variable (/a.crt) has no authority key identifier in 'CN=node'" in problem
 
 
@@ -192,41 +194,43 @@ def test_ca_without_required_extensions_is_refused(without: str, named: str) -> 
     lax = Issuer("lax", without=without)
     (problem,) = check(*lax.issue(), ca=pem(lax.certificate)).problems
     assert f"ca_variable (/ca.crt) has no {named} in 'CN=lax'" in problem
-    assert check(*ROOT.issue(), ca=pem(ROOT.certificate) + pem(lax.certificate)).problems == (), "one complete CA is enough"
-    middle = Issuer("middle", ROOT, without=without)
+    assert check(*ROOT_CA.issue(), ca=pem(ROOT_CA.certificate) + pem(lax.certificate)).problems == (), (
+        "one complete CA is enough"
+    )
+    middle = Issuer("middle", ROOT_CA, without=without)
     certificate, key = middle.issue()
     (problem,) = check(certificate + pem(middle.certificate), key).problems
     assert f"certificate_variable (/a.crt) has no {named} in 'CN=middle'" in problem
 
 
 def test_an_intermediate_certificate_that_expires_first_causes_a_warning() -> None:
-    middle = Issuer("middle", ROOT, days=20)
+    middle = Issuer("middle", ROOT_CA, days=20)
     certificate, key = middle.issue()
     (warning,) = check(certificate + pem(middle.certificate), key).warnings
     assert "the intermediate certificate 'CN=middle', expires in 20 days" in warning
 
 
 def test_a_chain_with_the_root_first_is_refused_as_wrongly_ordered() -> None:
-    certificate, key = ROOT.issue()
+    certificate, key = ROOT_CA.issue()
 
     with pytest.raises(PemError, match="wrong order: the server's certificate is number 2 of 2"):
-        check(pem(ROOT.certificate) + certificate, key)
+        check(pem(ROOT_CA.certificate) + certificate, key)
 
 
 def test_the_signature_of_a_root_may_be_sha_1(tmp_path) -> None:
-    (tmp_path / "key").write_text(key_pem(ROOT.key))
-    (tmp_path / "root").write_text(pem(ROOT.certificate))
+    (tmp_path / "key").write_text(key_pem(ROOT_CA.key))
+    (tmp_path / "root").write_text(pem(ROOT_CA.certificate))
     command = [need("openssl"), "x509", "-in", tmp_path / "root", "-key", tmp_path / "key", "-sha1", "-preserve_dates"]
     old_root = subprocess.run(command, capture_output=True, text=True, check=True).stdout
 
-    assert check(*ROOT.issue(), ca=old_root).problems == ()
+    assert check(*ROOT_CA.issue(), ca=old_root).problems == ()
 
 
 def test_a_der_key_is_refused_as_binary() -> None:
     form, lock = serialization.PrivateFormat.PKCS8, serialization.NoEncryption()
 
     with pytest.raises(PemError, match="is binary"):
-        private_key(ROOT.key.private_bytes(serialization.Encoding.DER, form, lock))
+        private_key(ROOT_CA.key.private_bytes(serialization.Encoding.DER, form, lock))
 
 
 @pytest.mark.parametrize(
@@ -239,7 +243,7 @@ def test_a_der_key_is_refused_as_binary() -> None:
 )
 def test_damage_in_lazily_parsed_certificate_fields_is_reported(part: bytes, damaged: bytes) -> None:
     """Found by fuzzing."""
-    certificate, key = ROOT.issue()
+    certificate, key = ROOT_CA.issue()
 
     with pytest.raises(PemError, match="contains an invalid certificate"):
         check(ssl.DER_cert_to_PEM_cert(ssl.PEM_cert_to_DER_cert(certificate).replace(part, damaged)), key)
@@ -278,8 +282,8 @@ def python_accepts(chain: str, key: str, ca: str, directory: Path) -> bool:
 def test_the_check_of_a_chain_agrees_with_python(appended: str, trusted: str, cause: str, tmp_path: Path) -> None:
     new = Issuer("new")
     certificate, key = new.issue()
-    files = {"server": certificate, "earlier": new.issue()[0], "old": pem(ROOT.certificate), "new": pem(new.certificate)}
-    files["cross"] = pem(Issuer("new", ROOT, key=new.key).certificate)
+    files = {"server": certificate, "earlier": new.issue()[0], "old": pem(ROOT_CA.certificate), "new": pem(new.certificate)}
+    files["cross"] = pem(Issuer("new", ROOT_CA, key=new.key).certificate)
     chain = certificate + "".join(files[name] for name in appended.split())
 
     assert python_accepts(chain, key, files[trusted], tmp_path) is not bool(cause)
@@ -293,7 +297,7 @@ def test_a_key_with_explicit_curve_parameters_is_refused_with_a_command_that_con
         return subprocess.check_output(command.split(), cwd=tmp_path, text=True)
 
     need("openssl")
-    certificate, named = ROOT.issue()
+    certificate, named = ROOT_CA.issue()
     explicit = run(f"openssl {form} -in FILE", run("openssl ec -in FILE -param_enc explicit", named))
 
     with pytest.raises(PemError, match="explicit curve parameters") as refusal:

@@ -8,10 +8,10 @@ import dns.rcode
 import dns.rrset
 import pytest
 
-from tests.integration.plugins import run_plugin
-from tests.messages import Mentions
-from tests.unit.module_utils.programs.endpoint_failover import servers
-from tests.unit.module_utils.programs.endpoint_failover.servers import refusing, with_addresses
+from testkit.local.plugins import run_plugin
+from testkit.messages import Mentions
+from testkit.stand_ins import failover_servers
+from testkit.stand_ins.failover_servers import refusing, with_addresses
 
 NAME, ALIAS, ADDRESS, SECRET = "vault.example.test", "alias.example.test", "192.0.2.7", "the-host-secret"
 CURRENT = with_addresses(ADDRESS)
@@ -26,13 +26,13 @@ def cname(question):
 @pytest.fixture
 def attempt(tmp_path):
     """Return a function that runs the action, and returns its step and the requests that the DynDNS server has received."""
-    authority = servers.Authority(tmp_path)
+    authority = failover_servers.Authority(tmp_path)
 
     def run(answers=(CURRENT, CURRENT), reply=(200, f"nochg {ADDRESS}"), scheme="https", **options):
         with ExitStack() as stack:
-            behave = servers.responding(authority.context("localhost"), lambda _: servers.http(*reply))
-            dyndns = stack.enter_context(servers.TcpServer(behave))
-            ports = [stack.enter_context(servers.DnsServer(answer)).port for answer in answers]
+            behave = failover_servers.responding(authority.context("localhost"), lambda _: failover_servers.http(*reply))
+            dyndns = stack.enter_context(failover_servers.TcpServer(behave))
+            ports = [stack.enter_context(failover_servers.DnsServer(answer)).port for answer in answers]
             url = f"{scheme}://localhost:{dyndns.port}/nic/update"
             entry = {
                 "name": NAME,
@@ -87,7 +87,7 @@ def test_a_failed_update_is_not_repeated(attempt, reply, text, lines):
         ({"answers": (with_addresses(), with_addresses())}, "not tested", "no A record"),
         ({"answers": (with_addresses(ADDRESS, "192.0.2.8"),)}, "not tested", "several addresses"),
         ({"answers": (CURRENT, refusing(dns.rcode.REFUSED))}, "not tested", "ns2 (REFUSED)"),
-        ({"answers": (CURRENT, servers.mute)}, "not tested", "ns2 (no answer in time)"),
+        ({"answers": (CURRENT, failover_servers.mute)}, "not tested", "ns2 (no answer in time)"),
         ({"answers": (cname, cname)}, "not tested", "CNAME of other.test"),
         ({"answers": ()}, "not tested", "no DNS servers"),
         ({"generic_name": ALIAS}, "not tested", f"-e dyndns={NAME}"),

@@ -9,7 +9,7 @@ Each file defines CASES, which maps the name of a check to the differences from 
 from importlib import import_module
 from pathlib import Path
 
-from tests.unit.module_utils.health.service import FIRST
+from testkit.unit.simulated_nodes import FIRST
 
 CASES = {
     name: case

@@ -1,6 +1,6 @@
 """A node that was down during a deployment."""
 
-from tests.unit.module_utils.health.service import NOW, SECOND
+from testkit.unit.simulated_nodes import NOW, SECOND
 
 OLD, NEW = {"digest": "a", "key_id": "", "written": NOW - 9000}, {"digest": "b", "key_id": "", "written": NOW - 600}
 

@@ -4,7 +4,7 @@ import json
 
 from ansible_collections.egi.secrets.plugins.module_utils.node.peers import Peer
 from ansible_collections.egi.secrets.plugins.module_utils.node.root_record import Record
-from tests.node_reports import NODES, NOW, REPORT, SEALED, STOPPED, STORED, server, tls
+from testkit.unit.node_reports import NODES, NOW, REPORT, SEALED, STOPPED, STORED, server, tls
 
 DAY, USER = 86_400, "users/ada@egi.eu"
 CHECKING = {'endpoint_failover_last_check_timestamp_seconds{job="secrets"}': "0+60x5"}

@@ -1,6 +1,6 @@
 """Reports of secrets-users-path. tests/integration/programs/test_users_path.py makes them with a real server."""
 
-from tests.node_reports import NODES, NOW
+from testkit.unit.node_reports import NODES, NOW
 
 FAILURE = {"cause": "unreachable", "detail": "Connection refused", "paths": ["jwt", "oidc"]}
 

@@ -18,8 +18,8 @@ from ansible_collections.egi.secrets.plugins.module_utils.programs.backup.receiv
 from ansible_collections.egi.secrets.plugins.module_utils.programs.backup.storage import Stored
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.model import Hold
 from ansible_collections.egi.secrets.plugins.plugin_utils.status.backups import to_open
-from tests.node_reports import limit_findings
-from tests.unit.module_utils.programs.backup.receiver import BEGIN, GB, MB, MEMBERS, YEAR, Host, settings_of
+from testkit.unit.backup_receiver import BEGIN, GB, MB, MEMBERS, YEAR, Host, settings_of
+from testkit.unit.node_reports import limit_findings
 
 pytestmark = pytest.mark.long
 

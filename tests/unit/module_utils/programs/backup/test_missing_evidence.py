@@ -27,10 +27,10 @@ from ansible_collections.egi.secrets.plugins.module_utils.programs.backup import
     verify,
 )
 from ansible_collections.egi.secrets.plugins.module_utils.snapshots import snapshots
-from tests.failing_reads import losses
-from tests.messages import Mentions
-from tests.node_reports import backup_findings
-from tests.unit.module_utils.programs.backup.receiver import BEGIN, GB, settings_of
+from testkit.failing_reads import losses
+from testkit.messages import Mentions
+from testkit.unit.backup_receiver import BEGIN, GB, settings_of
+from testkit.unit.node_reports import backup_findings
 
 SIZE = 1000
 LOGS = [f"audit.log-20270115-{BEGIN + second}" for second in range(4)]

@@ -7,8 +7,8 @@ from types import SimpleNamespace
 import pytest
 
 from ansible_collections.egi.secrets.plugins.module_utils.programs.backup import send
-from tests.messages import Mentions
-from tests.node_reports import backup_findings
+from testkit.messages import Mentions
+from testkit.unit.node_reports import backup_findings
 
 NEW = {"now": 0, "installed": 0, "interval": 3600, "backups": [], "sent": {}}
 CLOSED = "Connection closed by 192.0.2.13 port 22"

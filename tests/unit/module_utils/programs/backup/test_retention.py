@@ -7,8 +7,8 @@ import pytest
 
 from ansible_collections.egi.secrets.plugins.module_utils.common.clocks import DAY, HOUR, Elapsed
 from ansible_collections.egi.secrets.plugins.module_utils.programs.backup import history, storage
-from tests.project_files import ROOT
-from tests.unit.module_utils.programs.backup.receiver import GB, MB, YEAR, Host
+from testkit.paths import ROOT
+from testkit.unit.backup_receiver import GB, MB, YEAR, Host
 
 
 @pytest.fixture

@@ -8,8 +8,8 @@ import pytest
 from ansible_collections.egi.secrets.plugins.module_utils.health.checks.backups import GRACE, MISSED
 from ansible_collections.egi.secrets.plugins.module_utils.programs.backup import send
 from ansible_collections.egi.secrets.plugins.module_utils.programs.backup.storage import Stored
-from tests.project_files import ROOT
-from tests.unit.module_utils.programs.backup.receiver import settings_of
+from testkit.paths import ROOT
+from testkit.unit.backup_receiver import settings_of
 
 BEGIN, HOUR, TIMER = 1_800_000_000, 3600, 300
 

@@ -5,9 +5,9 @@ from pathlib import Path
 
 import pytest
 
-from tests.unit.module_utils.programs.endpoint_failover import servers
-from tests.unit.module_utils.programs.endpoint_failover.servers import Authority, TcpServer
-from tests.unit.module_utils.programs.endpoint_failover.sites import NAME, SECOND, SITES, Sites, auth, settings_of
+from testkit.stand_ins import failover_servers
+from testkit.stand_ins.failover_servers import Authority, TcpServer
+from testkit.unit.failover.sites import NAME, SECOND, SITES, Sites, auth, settings_of
 
 
 @pytest.fixture(scope="session")
@@ -23,13 +23,13 @@ def certified(authority: Authority) -> ssl.SSLContext:
 
 @pytest.fixture
 def sites(tmp_path: Path, authority: Authority, certified: ssl.SSLContext) -> Iterator[Sites]:
-    port = servers.free_port(list(SITES.values()))
+    port = failover_servers.free_port(list(SITES.values()))
     settings = settings_of(tmp_path, port=port, ca_file=authority.ca_file)
     sites = Sites(settings, {})
     sites.answers["auth/approle/login"] = (200, auth("s.first"))
     sites.answers["auth/token/renew-self"] = (200, auth("s.first"))
     with ExitStack() as stack:
         for site, address in SITES.items():
-            server = TcpServer(servers.responding(certified, sites.handle), address, port)
+            server = TcpServer(failover_servers.responding(certified, sites.handle), address, port)
             sites.servers[site] = stack.enter_context(server)
         yield sites

@@ -33,7 +33,7 @@ from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_fail
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.simulation.faults import SITES
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.state import StateFile
 from ansible_collections.egi.secrets.plugins.plugin_utils.failover import moves
-from tests.unit.module_utils.programs.endpoint_failover.test_cycle import DEAD, GOOD, NAME, FakeEnvironment, only, reported
+from testkit.unit.failover.effects import DEAD, GOOD, NAME, FakeEnvironment, only, reported
 
 ALIAS = Alias("alias.test", 443, NAME)
 

@@ -26,9 +26,9 @@ from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_fail
     SiteStatus,
     View,
 )
-from tests.unit.module_utils.programs.endpoint_failover import servers
-from tests.unit.module_utils.programs.endpoint_failover.servers import Authority, Behaviour, TcpServer, in_time
-from tests.unit.module_utils.programs.endpoint_failover.sites import LIFE, NAME, SECOND, SITES, Sites, auth, name_of
+from testkit.stand_ins import failover_servers
+from testkit.stand_ins.failover_servers import Authority, Behaviour, TcpServer, in_time
+from testkit.unit.failover.sites import LIFE, NAME, SECOND, SITES, Sites, auth, name_of
 
 ALL = tuple(SITES)
 LEASE = Lease("iisas", Phase.MOVING, "infn", "ifca", "infn is down", 0.0, 1795457000.0)
@@ -215,7 +215,7 @@ def test_without_valid_credential_files_no_login_is_sent(
 
 def test_with_a_full_disk_the_token_is_used_and_not_stored(sites: Sites) -> None:
     cluster = sites.cluster()
-    with servers.full_disk():
+    with failover_servers.full_disk():
         cluster.log_in(ALL)
     assert token_of(cluster) == "s.first"
     assert list(sites.settings.state_dir.iterdir()) == []
@@ -225,8 +225,8 @@ def test_with_a_full_disk_the_token_is_used_and_not_stored(sites: Sites) -> None
 
 
 def test_the_next_site_is_used_if_one_fails(sites: Sites, certified: ssl.SSLContext) -> None:
-    broken = servers.responding(certified, lambda _: servers.http(500, {"errors": ["no leader"]}))
-    for behave in (broken, servers.resetting):
+    broken = failover_servers.responding(certified, lambda _: failover_servers.http(500, {"errors": ["no leader"]}))
+    for behave in (broken, failover_servers.resetting):
         sites.servers["iisas"].behave = behave
         cluster = sites.cluster()
         cluster.log_in(ALL)
@@ -239,7 +239,7 @@ def test_the_next_site_is_used_if_one_fails(sites: Sites, certified: ssl.SSLCont
 def test_a_hanging_site_is_tried_only_once_for_all_names(sites: Sites, tmp_path: Path, authority: Authority) -> None:
     names = tuple(name_of(tmp_path, name, port=sites.settings.names[0].port) for name in (NAME, SECOND))
     sites.settings = replace(sites.settings, names=names)
-    sites.servers["iisas"].behave = servers.silent
+    sites.servers["iisas"].behave = failover_servers.silent
     with in_time():
         sites.cluster().log_in(ALL)
     assert sites.asked("login") == ["infn"]
@@ -413,8 +413,8 @@ def test_invalid_responses_do_not_end_the_run(sites: Sites, content: Any) -> Non
 
 def test_reading_takes_one_timeout_for_each_site_that_stops_responding(sites: Sites, certified: ssl.SSLContext) -> None:
     def behave(server: TcpServer, connection: Any) -> None:
-        answering: Behaviour = servers.responding(certified, sites.handle)
-        (servers.silent if server.requests else answering)(server, connection)
+        answering: Behaviour = failover_servers.responding(certified, sites.handle)
+        (failover_servers.silent if server.requests else answering)(server, connection)
 
     for server in sites.servers.values():
         server.behave = behave

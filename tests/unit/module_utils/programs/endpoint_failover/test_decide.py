@@ -47,7 +47,7 @@ from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_fail
     Name,
     Rules,
 )
-from tests.messages import Mentions
+from testkit.messages import Mentions
 
 NOW, EPOCH = 1000.0, 1_800_000_000.0
 RULES = Rules()

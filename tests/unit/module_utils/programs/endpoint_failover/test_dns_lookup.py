@@ -11,15 +11,15 @@ import pytest
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover import dns_lookup
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.model import DnsAnswer
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.settings import DnsServer
-from tests.unit.module_utils.programs.endpoint_failover import servers
-from tests.unit.module_utils.programs.endpoint_failover.servers import GENEROUS_TIMEOUT, Answerer, in_time, with_addresses
-from tests.unit.module_utils.programs.endpoint_failover.sites import NAME
+from testkit.stand_ins import failover_servers
+from testkit.stand_ins.failover_servers import GENEROUS_TIMEOUT, Answerer, in_time, with_addresses
+from testkit.unit.failover.sites import NAME
 
 TIMEOUT = 0.3
 
 
 def ask(answer: Answerer, by_tcp: Answerer | None = None, timeout: float = GENEROUS_TIMEOUT) -> DnsAnswer:
-    with servers.DnsServer(answer, by_tcp) as server, in_time():
+    with failover_servers.DnsServer(answer, by_tcp) as server, in_time():
         return dns_lookup.lookup(NAME, DnsServer("ns1", server.address, server.port), timeout)
 
 
@@ -28,7 +28,7 @@ def test_the_answer_has_sorted_addresses_and_the_ttl() -> None:
 
 
 def test_queries_do_not_ask_for_recursion() -> None:
-    with servers.DnsServer(with_addresses("127.0.0.12")) as server:
+    with failover_servers.DnsServer(with_addresses("127.0.0.12")) as server:
         for _ in range(3):
             dns_lookup.lookup(NAME, DnsServer("ns1", server.address, server.port), GENEROUS_TIMEOUT)
 
@@ -38,7 +38,7 @@ def test_queries_do_not_ask_for_recursion() -> None:
     assert len({question.id for question in asked}) > 1  # random, so that answers cannot be forged
 
 
-@pytest.mark.parametrize("answer", [with_addresses(), servers.refusing(dns.rcode.NXDOMAIN)])
+@pytest.mark.parametrize("answer", [with_addresses(), failover_servers.refusing(dns.rcode.NXDOMAIN)])
 def test_a_missing_record_gives_an_empty_answer_and_no_error(answer: Answerer) -> None:
     def with_authority(question: dns.message.Message) -> dns.message.Message:
         response = answer(question)
@@ -51,7 +51,7 @@ def test_a_missing_record_gives_an_empty_answer_and_no_error(answer: Answerer) -
 
 @pytest.mark.parametrize("code", [dns.rcode.SERVFAIL, dns.rcode.REFUSED, dns.rcode.NOTIMP])
 def test_a_refused_query_is_an_error(code: dns.rcode.Rcode) -> None:
-    assert ask(servers.refusing(code)) == DnsAnswer("ns1", error=dns.rcode.to_text(code))
+    assert ask(failover_servers.refusing(code)) == DnsAnswer("ns1", error=dns.rcode.to_text(code))
 
 
 def test_an_answer_without_authority_is_an_error() -> None:
@@ -65,23 +65,23 @@ def test_an_answer_without_authority_is_an_error() -> None:
 
 
 def test_a_truncated_answer_is_requested_by_tcp() -> None:
-    with servers.DnsServer(servers.truncated, by_tcp=with_addresses("127.0.0.12")) as server:
+    with failover_servers.DnsServer(failover_servers.truncated, by_tcp=with_addresses("127.0.0.12")) as server:
         found = dns_lookup.lookup(NAME, DnsServer("ns1", server.address, server.port), GENEROUS_TIMEOUT)
 
     assert found.addresses == ("127.0.0.12",)
     assert [how for how, _ in server.questions] == ["udp", "tcp"]
 
 
-@pytest.mark.parametrize("by_tcp", [None, servers.mute])
+@pytest.mark.parametrize("by_tcp", [None, failover_servers.mute])
 def test_udp_and_tcp_queries_share_one_timeout(by_tcp: Answerer | None) -> None:
     """With a separate timeout for each protocol, this lookup would take 1.8 times the timeout."""
     timeout = 4.0  # long compared with the delay of a busy machine
 
     def late(question: dns.message.Message) -> dns.message.Message:
         ended.wait(0.8 * timeout)
-        return servers.truncated(question)
+        return failover_servers.truncated(question)
 
-    with servers.DnsServer(late if by_tcp else servers.mute, by_tcp) as server:
+    with failover_servers.DnsServer(late if by_tcp else failover_servers.mute, by_tcp) as server:
         ended = server.ended
         began = time.monotonic()
         found = dns_lookup.lookup(NAME, DnsServer("ns1", server.address, server.port), timeout)
@@ -146,13 +146,13 @@ def test_a_cname_is_followed_only_to_the_configured_dyndns_host(same_zone: bool)
         return response
 
     assert ask(alias) == DnsAnswer("ns1", cname="where.test")
-    with servers.DnsServer(alias) as server:
+    with failover_servers.DnsServer(alias) as server:
         found = dns_lookup.lookup(NAME, DnsServer("ns1", server.address, server.port), GENEROUS_TIMEOUT, "where.test")
     assert found == DnsAnswer("ns1", ("127.0.0.12",), ttl=60)
 
 
 def test_a_closed_port_is_an_error() -> None:
-    port = servers.free_port(["127.0.0.1"])
+    port = failover_servers.free_port(["127.0.0.1"])
     with in_time():
         found = dns_lookup.lookup(NAME, DnsServer("ns1", "127.0.0.1", port), TIMEOUT)
     assert bool(found.error)

@@ -10,15 +10,9 @@ from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_fail
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.https import tls_context
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.model import UpdateReply, UpdateStatus
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.settings import Dyndns
-from tests.unit.module_utils.programs.endpoint_failover import servers
-from tests.unit.module_utils.programs.endpoint_failover.servers import (
-    GENEROUS_TIMEOUT,
-    Authority,
-    Behaviour,
-    TcpServer,
-    in_time,
-)
-from tests.unit.module_utils.programs.endpoint_failover.sites import HOST_SECRET, NAME, SITES
+from testkit.stand_ins import failover_servers
+from testkit.stand_ins.failover_servers import GENEROUS_TIMEOUT, Authority, Behaviour, TcpServer, in_time
+from testkit.unit.failover.sites import HOST_SECRET, NAME, SITES
 
 ADDRESS = SITES["infn"]
 TIMEOUT = 0.3
@@ -52,7 +46,7 @@ def update(
 
 def test_the_request_follows_the_protocol(account: Dyndns, authority: Authority, certified: ssl.SSLContext) -> None:
     reply, server = update(
-        account, authority, servers.responding(certified, lambda _: servers.http(200, f"good {ADDRESS}\n"))
+        account, authority, failover_servers.responding(certified, lambda _: failover_servers.http(200, f"good {ADDRESS}\n"))
     )
 
     assert reply == UpdateReply(SENT, f"good {ADDRESS}")
@@ -116,9 +110,11 @@ def test_control_characters_in_responses_are_removed() -> None:
 
 def test_a_redirect_is_not_followed(account: Dyndns, authority: Authority, certified: ssl.SSLContext) -> None:
     """Otherwise the host secret would be sent to the new address."""
-    with TcpServer(servers.responding(certified, lambda _: servers.http(200, f"good {ADDRESS}"))) as elsewhere:
-        moved = servers.http(301, "", Location=f"https://dyndns.test:{elsewhere.port}/nic/update")
-        reply, _ = update(account, authority, servers.responding(certified, lambda _: moved))
+    with TcpServer(
+        failover_servers.responding(certified, lambda _: failover_servers.http(200, f"good {ADDRESS}"))
+    ) as elsewhere:
+        moved = failover_servers.http(301, "", Location=f"https://dyndns.test:{elsewhere.port}/nic/update")
+        reply, _ = update(account, authority, failover_servers.responding(certified, lambda _: moved))
     assert reply.status is RETRY
     assert elsewhere.requests == []
 
@@ -127,10 +123,10 @@ def test_a_redirect_is_not_followed(account: Dyndns, authority: Authority, certi
 def test_the_host_secret_is_not_sent_without_verified_tls(
     account: Dyndns, authority: Authority, tmp_path_factory: pytest.TempPathFactory, how: str
 ) -> None:
-    good = servers.http(200, f"good {ADDRESS}")
+    good = failover_servers.http(200, f"good {ADDRESS}")
     other = Authority(tmp_path_factory.mktemp("other"), "other CA") if how == "unknown authority" else authority
     context = other.context("dyndns.test" if how == "unknown authority" else "evil.test")
-    behave = servers.plain_http if how == "plain HTTP" else servers.responding(context, lambda _: good)
+    behave = failover_servers.plain_http if how == "plain HTTP" else failover_servers.responding(context, lambda _: good)
 
     reply, server = update(account, authority, behave)
 
@@ -139,19 +135,19 @@ def test_the_host_secret_is_not_sent_without_verified_tls(
 
 
 def test_a_hanging_server_takes_one_timeout(account: Dyndns, authority: Authority, certified: ssl.SSLContext) -> None:
-    drips = servers.dripping(servers.http(200, f"good {ADDRESS}"), 0.02)
+    drips = failover_servers.dripping(failover_servers.http(200, f"good {ADDRESS}"), 0.02)
     for behave in (
-        servers.silent,
-        servers.half_open(certified),
-        servers.after_request(certified, servers.never_responding),
-        servers.after_request(certified, drips),
+        failover_servers.silent,
+        failover_servers.half_open(certified),
+        failover_servers.after_request(certified, failover_servers.never_responding),
+        failover_servers.after_request(certified, drips),
     ):
         reply, _ = update(account, authority, behave, TIMEOUT)
         assert reply == UpdateReply(RETRY, "the DynDNS server: no answer in time")
 
 
 def test_a_refused_connection_means_retry(account: Dyndns, authority: Authority) -> None:
-    port = servers.free_port(["127.0.0.1"])
+    port = failover_servers.free_port(["127.0.0.1"])
     gone = replace(account, url=f"https://dyndns.test:{port}/nic/update")
     reply = dyndns.update(gone, ADDRESS, tls_context(authority.ca_file), GENEROUS_TIMEOUT)
     assert reply == UpdateReply(RETRY, "the DynDNS server: connection refused")
@@ -166,7 +162,7 @@ def test_without_a_host_secret_nothing_is_sent(
         file.mkdir()
     elif what == "binary":
         file.write_bytes(b"\xff\xfe\0")
-    behave = servers.responding(certified, lambda _: servers.http(200, f"good {ADDRESS}"))
+    behave = failover_servers.responding(certified, lambda _: failover_servers.http(200, f"good {ADDRESS}"))
     reply, server = update(replace(account, secret_file=str(file)), authority, behave)
 
     assert (reply.status, server.requests) == (REFUSED, [])

@@ -17,20 +17,14 @@ from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_fail
 )
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.settings import Settings
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.trials import DAY
-from tests.unit.module_utils.programs.endpoint_failover import servers
-from tests.unit.module_utils.programs.endpoint_failover.servers import (
-    GENEROUS_TIMEOUT,
-    Authority,
-    TcpServer,
-    eventually,
-    in_time,
-)
-from tests.unit.module_utils.programs.endpoint_failover.sites import NAME, RULES, SECOND, name_of, settings_of
-from tests.unit.module_utils.programs.endpoint_failover.test_main import run, write
+from testkit.stand_ins import failover_servers
+from testkit.stand_ins.failover_servers import GENEROUS_TIMEOUT, Authority, TcpServer, eventually, in_time
+from testkit.unit.failover.command_line import run_checker, write_settings
+from testkit.unit.failover.sites import NAME, RULES, SECOND, name_of, settings_of
 
 
-def with_certificate(authority: Authority, hours: float) -> servers.Behaviour:
-    return servers.responding(authority.context("dyndns.test", left=datetime.timedelta(hours=hours)), lambda _: b"")
+def with_certificate(authority: Authority, hours: float) -> failover_servers.Behaviour:
+    return failover_servers.responding(authority.context("dyndns.test", left=datetime.timedelta(hours=hours)), lambda _: b"")
 
 
 @pytest.fixture
@@ -91,7 +85,7 @@ def test_a_single_lost_connection_raises_no_alarm(settings: Settings, server: Tc
     good = server.behave
 
     def first_fails(*given) -> None:
-        behave = servers.resetting if server.accepted == 1 else good
+        behave = failover_servers.resetting if server.accepted == 1 else good
         behave(*given)
 
     server.behave = first_fails
@@ -106,7 +100,7 @@ def test_a_certificate_that_expires_soon_is_reported(left: int, lifetime: int, w
 
 
 def test_a_server_that_hangs_does_not_delay_a_check(settings: Settings, server: TcpServer) -> None:
-    server.behave = servers.silent
+    server.behave = failover_servers.silent
     tracker = Handshakes(settings)
     with in_time():
         tracker.refresh()
@@ -124,12 +118,12 @@ def test_a_damaged_file_is_replaced(settings: Settings, content: str) -> None:
 def test_try_dyndns_connects_immediately_and_the_running_checker_gets_the_result(
     settings: Settings, server: TcpServer, authority: Authority, tmp_path: Path, capsys: pytest.CaptureFixture[str]
 ) -> None:
-    file, running = write(tmp_path, settings), after_a_run(settings)
-    assert run(file, "try-dyndns") == 0
+    file, running = write_settings(tmp_path, settings), after_a_run(settings)
+    assert run_checker(file, "try-dyndns") == 0
     assert "answers with a valid certificate" in capsys.readouterr().out
 
     server.behave = with_certificate(authority, -1)
-    assert run(file, "try-dyndns") == 1
+    assert run_checker(file, "try-dyndns") == 1
     assert "certificate has expired" in capsys.readouterr().err
     running.refresh()
     assert len(running.alarms()) == 1
@@ -139,5 +133,5 @@ def test_try_dyndns_connects_immediately_and_the_running_checker_gets_the_result
 def test_try_dyndns_update_fails_without_a_running_checker(
     settings: Settings, tmp_path: Path, capsys: pytest.CaptureFixture[str]
 ) -> None:
-    assert run(write(tmp_path, settings), "try-dyndns", "--update") == 1
+    assert run_checker(write_settings(tmp_path, settings), "try-dyndns", "--update") == 1
     assert "is not running, so no update was sent" in capsys.readouterr().err

@@ -16,8 +16,8 @@ from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_fail
     Response,
     tls_context,
 )
-from tests.unit.module_utils.programs.endpoint_failover import servers
-from tests.unit.module_utils.programs.endpoint_failover.servers import (
+from testkit.stand_ins import failover_servers
+from testkit.stand_ins.failover_servers import (
     GENEROUS_TIMEOUT,
     Authority,
     Behaviour,
@@ -26,10 +26,10 @@ from tests.unit.module_utils.programs.endpoint_failover.servers import (
     in_time,
     with_growing_timeouts,
 )
-from tests.unit.module_utils.programs.endpoint_failover.sites import NAME
+from testkit.unit.failover.sites import NAME
 
 TIMEOUT = 0.3
-ANSWER = servers.http(200, {"well": True})
+ANSWER = failover_servers.http(200, {"well": True})
 
 
 def ask(
@@ -48,7 +48,7 @@ def request_error(behave: Behaviour, authority: Authority, timeout: float = GENE
 def test_a_request_sends_its_headers_and_body_and_returns_the_response(
     authority: Authority, certified: ssl.SSLContext
 ) -> None:
-    with TcpServer(servers.responding(certified, lambda _: servers.http(204, ""))) as server:
+    with TcpServer(failover_servers.responding(certified, lambda _: failover_servers.http(204, ""))) as server:
         assert ask(server.port, authority) == Response(204, b"")
 
     request = server.requests[0]
@@ -67,7 +67,7 @@ def test_a_request_sends_its_headers_and_body_and_returns_the_response(
 def test_each_kind_of_response_body_is_read(
     authority: Authority, certified: ssl.SSLContext, encoding: bytes, body: bytes
 ) -> None:
-    with TcpServer(servers.responding(certified, lambda _: b"HTTP/1.1 200 OK\r\n" + encoding + body)) as server:
+    with TcpServer(failover_servers.responding(certified, lambda _: b"HTTP/1.1 200 OK\r\n" + encoding + body)) as server:
         assert ask(server.port, authority).json == {"a": 1}
 
 
@@ -79,20 +79,23 @@ def test_a_body_without_a_json_object_is_an_empty_object(body: str) -> None:
 @pytest.mark.parametrize(
     ("behave", "stage"),
     [
-        (lambda _: servers.silent, "tls"),
-        (lambda _: servers.resetting, "tls"),
-        (lambda _: servers.closing, "tls"),
-        (lambda _: servers.plain_http, "tls"),
-        (servers.half_open, "tls"),
-        (lambda context: servers.half_open(context, 0.02), "tls"),
-        (lambda context: servers.after_request(context, servers.never_responding), "answer"),
-        (lambda context: servers.after_request(context, servers.dripping(ANSWER, 0.05)), "answer"),
-        (lambda context: servers.after_request(context, servers.endless), "answer"),
-        (lambda context: servers.after_request(context, servers.trickling), "answer"),
-        (lambda context: servers.after_request(context, servers.cutting(b"")), "answer"),
-        (lambda context: servers.after_request(context, servers.cutting(ANSWER[:-1])), "answer"),
-        (lambda context: servers.after_request(context, servers.cutting(b"HTTP/1.1 200")), "answer"),
-        (lambda context: servers.after_request(context, servers.cutting(b"SSH-2.0-OpenSSH_9\r\n")), "answer"),
+        (lambda _: failover_servers.silent, "tls"),
+        (lambda _: failover_servers.resetting, "tls"),
+        (lambda _: failover_servers.closing, "tls"),
+        (lambda _: failover_servers.plain_http, "tls"),
+        (failover_servers.half_open, "tls"),
+        (lambda context: failover_servers.half_open(context, 0.02), "tls"),
+        (lambda context: failover_servers.after_request(context, failover_servers.never_responding), "answer"),
+        (lambda context: failover_servers.after_request(context, failover_servers.dripping(ANSWER, 0.05)), "answer"),
+        (lambda context: failover_servers.after_request(context, failover_servers.endless), "answer"),
+        (lambda context: failover_servers.after_request(context, failover_servers.trickling), "answer"),
+        (lambda context: failover_servers.after_request(context, failover_servers.cutting(b"")), "answer"),
+        (lambda context: failover_servers.after_request(context, failover_servers.cutting(ANSWER[:-1])), "answer"),
+        (lambda context: failover_servers.after_request(context, failover_servers.cutting(b"HTTP/1.1 200")), "answer"),
+        (
+            lambda context: failover_servers.after_request(context, failover_servers.cutting(b"SSH-2.0-OpenSSH_9\r\n")),
+            "answer",
+        ),
     ],
 )
 def test_each_server_fault_fails_within_the_timeout_and_reports_the_failed_stage(
@@ -107,7 +110,7 @@ def test_each_server_fault_fails_within_the_timeout_and_reports_the_failed_stage
 
 def test_a_stopped_process_accepts_connections_and_times_out(authority: Authority) -> None:
     def failure_with(timeout: float) -> tuple[str, str]:
-        with servers.frozen() as port, in_time(), pytest.raises(UnreachableError) as caught:
+        with failover_servers.frozen() as port, in_time(), pytest.raises(UnreachableError) as caught:
             ask(port, authority, timeout=timeout)
         return caught.value.stage, caught.value.why
 
@@ -133,7 +136,7 @@ def test_connecting_to_a_host_that_drops_packets_times_out() -> None:
 
 
 def test_a_closed_port_is_refused_at_once(authority: Authority) -> None:
-    port = servers.free_port(["127.0.0.1"])
+    port = failover_servers.free_port(["127.0.0.1"])
     with in_time(), pytest.raises(UnreachableError) as caught:
         ask(port, authority)
     assert (caught.value.stage, caught.value.why) == ("connect", "connection refused")
@@ -149,10 +152,10 @@ def test_a_hanging_dns_resolver_causes_a_timeout(authority: Authority, monkeypat
     def hang(*_: object, flags: int = 0, **__: object) -> list[object]:
         if flags & socket.AI_NUMERICHOST:
             raise socket.gaierror(socket.EAI_NONAME, "Name or service not known")
-        stopped.wait(servers.HANG_SECONDS)
+        stopped.wait(failover_servers.HANG_SECONDS)
         return []
 
-    with TcpServer(servers.silent) as server:
+    with TcpServer(failover_servers.silent) as server:
         stopped = server.stopped
         monkeypatch.setattr(socket, "getaddrinfo", hang)
         with in_time(), pytest.raises(UnreachableError) as caught:
@@ -163,8 +166,8 @@ def test_a_hanging_dns_resolver_causes_a_timeout(authority: Authority, monkeypat
 def test_all_addresses_of_a_name_are_tried(
     authority: Authority, certified: ssl.SSLContext, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    with TcpServer(servers.responding(certified, lambda _: ANSWER)) as server:
-        closed_port = servers.free_port(["127.0.0.1"])
+    with TcpServer(failover_servers.responding(certified, lambda _: ANSWER)) as server:
+        closed_port = failover_servers.free_port(["127.0.0.1"])
         found = [(socket.AF_INET, socket.SOCK_STREAM, 6, "", ("127.0.0.1", port)) for port in (closed_port, server.port)]
         monkeypatch.setattr(socket, "getaddrinfo", lambda *_, **__: found)
         assert ask(443, authority, address="dyndns.test").status == 200
@@ -174,15 +177,17 @@ def test_a_complete_response_ends_the_request_although_the_connection_stays_open
     authority: Authority, certified: ssl.SSLContext
 ) -> None:
     for text in (ANSWER, b"HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n2\r\n{}\r\n0\r\n\r\n"):
-        with TcpServer(servers.after_request(certified, servers.lingering(text))) as server:
+        with TcpServer(failover_servers.after_request(certified, failover_servers.lingering(text))) as server:
             assert ask(server.port, authority).status == 200
 
 
 def test_responses_have_a_maximum_size(authority: Authority, certified: ssl.SSLContext) -> None:
     body = "x" * (MAX_RESPONSE - 1024)
-    with TcpServer(servers.responding(certified, lambda _: servers.http(200, body))) as server:
+    with TcpServer(failover_servers.responding(certified, lambda _: failover_servers.http(200, body))) as server:
         assert ask(server.port, authority).body == body.encode()
-    error = request_error(servers.responding(certified, lambda _: servers.http(200, "x" * MAX_RESPONSE)), authority)
+    error = request_error(
+        failover_servers.responding(certified, lambda _: failover_servers.http(200, "x" * MAX_RESPONSE)), authority
+    )
     assert error.why == "a response of more than 256 kB"
 
 
@@ -191,27 +196,27 @@ def test_responses_have_a_maximum_size(authority: Authority, certified: ssl.SSLC
 
 def test_an_expired_certificate_is_refused(authority: Authority) -> None:
     expired = authority.context(NAME, left=datetime.timedelta(hours=-1))
-    error = request_error(servers.responding(expired, lambda _: ANSWER), authority)
+    error = request_error(failover_servers.responding(expired, lambda _: ANSWER), authority)
     assert (error.stage, error.why) == ("tls", "certificate: certificate has expired")
 
 
 def test_a_certificate_for_another_name_is_refused(authority: Authority) -> None:
     other = authority.context("other.test")
-    error = request_error(servers.responding(other, lambda _: ANSWER), authority)
+    error = request_error(failover_servers.responding(other, lambda _: ANSWER), authority)
     assert error.stage == "tls"
     assert NAME in error.why
 
 
 def test_a_certificate_for_the_address_only_is_refused(authority: Authority) -> None:
     other = authority.context("127.0.0.1")
-    assert request_error(servers.responding(other, lambda _: ANSWER), authority).stage == "tls"
+    assert request_error(failover_servers.responding(other, lambda _: ANSWER), authority).stage == "tls"
 
 
 def test_a_certificate_of_another_authority_is_refused(
     authority: Authority, tmp_path_factory: pytest.TempPathFactory
 ) -> None:
     other_ca = Authority(tmp_path_factory.mktemp("other"), "other CA").context(NAME)
-    error = request_error(servers.responding(other_ca, lambda _: ANSWER), authority)
+    error = request_error(failover_servers.responding(other_ca, lambda _: ANSWER), authority)
     assert (error.stage, error.why) == ("tls", "certificate: unable to get local issuer certificate")
 
 
@@ -220,14 +225,14 @@ def test_tls_before_version_1_2_is_refused(authority: Authority) -> None:
     old = authority.context(NAME)
     old.minimum_version, old.maximum_version = ssl.TLSVersion.TLSv1, ssl.TLSVersion.TLSv1_1
     old.set_ciphers("ALL:@SECLEVEL=0")
-    assert request_error(servers.responding(old, lambda _: ANSWER), authority).stage == "tls"
+    assert request_error(failover_servers.responding(old, lambda _: ANSWER), authority).stage == "tls"
 
 
 # --- invalid requests
 
 
 def test_a_token_with_a_line_break_is_not_sent(authority: Authority, certified: ssl.SSLContext) -> None:
-    with TcpServer(servers.responding(certified, lambda _: ANSWER)) as server:
+    with TcpServer(failover_servers.responding(certified, lambda _: ANSWER)) as server:
         connection = Connection("127.0.0.1", server.port, NAME, tls_context(authority.ca_file), GENEROUS_TIMEOUT)
         with in_time(), pytest.raises(UnreachableError):
             connection.request("GET", "/v1/x", {"X-Vault-Token": "a\r\nX-Other: b"})
@@ -238,10 +243,10 @@ def test_no_file_descriptor_stays_open(authority: Authority, certified: ssl.SSLC
     """A run makes hundreds of connections in three minutes."""
     expired = authority.context(NAME, left=datetime.timedelta(hours=-1))
     ways = [
-        servers.responding(certified, lambda _: ANSWER),
-        servers.responding(expired, lambda _: ANSWER),
-        servers.resetting,
-        servers.after_request(certified, servers.cutting(b"HTTP/1.1")),
+        failover_servers.responding(certified, lambda _: ANSWER),
+        failover_servers.responding(expired, lambda _: ANSWER),
+        failover_servers.resetting,
+        failover_servers.after_request(certified, failover_servers.cutting(b"HTTP/1.1")),
     ]
 
     def ask_all() -> None:
@@ -273,7 +278,7 @@ def test_an_address_that_drops_packets_leaves_time_for_the_others(
                 raise TimeoutError
             super().connect(where)
 
-    with TcpServer(servers.responding(certified, lambda _: ANSWER)) as server:
+    with TcpServer(failover_servers.responding(certified, lambda _: ANSWER)) as server:
         found = [each for address in (dead, "127.0.0.1") for each in resolve(address, server.port, type=socket.SOCK_STREAM)]
         monkeypatch.setattr(socket, "getaddrinfo", lambda *_, **__: found)
         monkeypatch.setattr(socket, "socket", Dropping)

@@ -6,7 +6,7 @@ from pathlib import Path
 import pytest
 
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover import journal
-from tests.unit.module_utils.programs.endpoint_failover.servers import in_time
+from testkit.stand_ins.failover_servers import in_time
 
 
 @pytest.fixture

@@ -14,10 +14,11 @@ import pytest
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover import lock
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.errors import FailoverError
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.lock import Holder, Lock, start_time
-from tests.unit.module_utils.programs.endpoint_failover.servers import GENEROUS_TIMEOUT, eventually, full_disk, in_time
+from testkit.paths import ROOT
+from testkit.stand_ins.failover_servers import GENEROUS_TIMEOUT, eventually, full_disk, in_time
 
 PACKAGE = "ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover"
-PROGRAM = str(Path(__file__).resolve().parents[5] / "plugins")
+PROGRAM = str(ROOT / "plugins")
 # A run that takes the lock, writes that to a file, and ends on SIGTERM.
 RUN = """
     import signal, sys, threading

@@ -31,17 +31,10 @@ from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_fail
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.settings import Settings, Site
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.state import FILE, StateFile
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.steps.alarms import ALARM_CHECKS
-from tests.messages import Mentions
-from tests.unit.module_utils.programs.endpoint_failover import servers
-from tests.unit.module_utils.programs.endpoint_failover.servers import (
-    GENEROUS_TIMEOUT,
-    Authority,
-    DnsServer,
-    TcpServer,
-    in_time,
-    with_addresses,
-)
-from tests.unit.module_utils.programs.endpoint_failover.sites import HOST_SECRET, NAME, SITES, Sites, name_of
+from testkit.messages import Mentions
+from testkit.stand_ins import failover_servers
+from testkit.stand_ins.failover_servers import GENEROUS_TIMEOUT, Authority, DnsServer, TcpServer, in_time, with_addresses
+from testkit.unit.failover.sites import HOST_SECRET, NAME, SITES, Sites, name_of
 
 WRITTEN = {"data": {"created_time": "2026-11-23T18:00:47.25Z", "version": 7}}
 VIEW = "operations/data/failover/views/iisas"
@@ -55,7 +48,7 @@ class Environment:
     dns: list[DnsServer]
     dyndns: TcpServer
     log: socket.socket
-    answer: bytes = servers.http(200, "good 127.0.0.13")
+    answer: bytes = failover_servers.http(200, "good 127.0.0.13")
 
     @property
     def settings(self) -> Settings:
@@ -86,7 +79,7 @@ def env(
         )
     with ExitStack() as stack:
         dns = [stack.enter_context(DnsServer(with_addresses("127.0.0.12"))) for _ in range(2)]
-        behave = servers.responding(certified, lambda _: environment.answer)
+        behave = failover_servers.responding(certified, lambda _: environment.answer)
         dyndns = stack.enter_context(TcpServer(behave))
         log = stack.enter_context(socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM))
         log.bind(str(tmp_path / "log"))
@@ -128,9 +121,9 @@ def test_a_check_probes_all_sites_and_names_and_saves_the_results(
 
 def test_a_check_ends_in_time_if_all_servers_hang(env: Environment) -> None:
     for server in env.sites.servers.values():
-        server.behave = servers.silent
+        server.behave = failover_servers.silent
     for dns_server in env.dns:
-        dns_server.answer = servers.mute
+        dns_server.answer = failover_servers.mute
     run = Run(env.settings)
     with in_time():
         run.check()  # with the first attempt to log in
@@ -194,7 +187,9 @@ def test_a_triggered_check_starts_at_once_and_reads_the_holds(env: Environment) 
     env.sites.answers["sys/step-down"] = (405, {"errors": []})  # the ping succeeds
     rare = replace(env.settings.rules, interval=3600.0, shared_interval=3600.0)
     run = Run(replace(env.settings, rules=rare), dry_run=True)  # without a test update, which also reads the holds
-    servers.eventually(lambda: run.check() == rare.interval)  # until the sites count as up, every check reads the holds
+    failover_servers.eventually(
+        lambda: run.check() == rare.interval
+    )  # until the sites count as up, every check reads the holds
     asked = len(env.sites.asked("metadata/holds"))
     run.check()
     assert len(env.sites.asked("metadata/holds")) == asked
@@ -202,9 +197,9 @@ def test_a_triggered_check_starts_at_once_and_reads_the_holds(env: Environment) 
     going = threading.Thread(target=run.run)
     going.start()
     try:
-        servers.eventually(lambda: run.checker.memory.checked_at != checked_at)
+        failover_servers.eventually(lambda: run.checker.memory.checked_at != checked_at)
         run.trigger_check()
-        servers.eventually(lambda: len(env.sites.asked("metadata/holds")) > asked)
+        failover_servers.eventually(lambda: len(env.sites.asked("metadata/holds")) > asked)
     finally:
         run.stop()
         going.join(GENEROUS_TIMEOUT)
@@ -279,7 +274,7 @@ def test_events_are_logged_even_if_standard_output_is_closed(env: Environment, m
 
 def test_a_run_continues_with_a_full_disk_and_raises_alarms(env: Environment, capsys: pytest.CaptureFixture[str]) -> None:
     run = Run(env.settings)
-    with servers.full_disk():
+    with failover_servers.full_disk():
         for _ in range(5):
             run.check()
     memory = run.checker.memory
@@ -351,7 +346,7 @@ def test_open_files_and_state_do_not_grow(env: Environment) -> None:
     for _ in range(30):
         run.check()
     # Numbers in the state file can get another digit, and the test servers close connections later.
-    servers.eventually(lambda: size()[0] - before[0] <= 3 and size()[1] - before[1] < 100)
+    failover_servers.eventually(lambda: size()[0] - before[0] <= 3 and size()[1] - before[1] < 100)
 
 
 def test_the_state_of_a_removed_site_is_dropped(env: Environment) -> None:

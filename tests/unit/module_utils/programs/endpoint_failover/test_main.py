@@ -11,7 +11,7 @@ import sys
 import time
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
-from dataclasses import asdict, replace
+from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
@@ -21,37 +21,23 @@ from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_fail
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.main import main
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.memory import Memory
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.model import DnsAnswer, Place, Score
-from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.settings import Rules, Settings
+from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.settings import Rules
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.state import StateFile
-from tests.unit.module_utils.programs.endpoint_failover import servers
-from tests.unit.module_utils.programs.endpoint_failover.servers import (
-    GENEROUS_TIMEOUT,
-    DnsServer,
-    eventually,
-    in_time,
-    with_addresses,
-)
-from tests.unit.module_utils.programs.endpoint_failover.sites import NAME, SECOND, SITES, Sites, name_of, settings_of
+from testkit.stand_ins import failover_servers
+from testkit.stand_ins.failover_servers import GENEROUS_TIMEOUT, DnsServer, eventually, in_time, with_addresses
+from testkit.unit.failover.command_line import PROGRAM, run_checker, write_settings
+from testkit.unit.failover.sites import NAME, SECOND, SITES, Sites, name_of, settings_of
 
 PACKAGE = "ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover"
-PROGRAM = str(Path(__file__).resolve().parents[5] / "plugins")
 # The shortest valid intervals.
 QUICK = replace(Rules(), interval=0.4, retry=0.2, timeout=2.0, dns_timeout=1.5, shared_interval=1.0)
 
 
-def write(directory: Path, settings: Settings) -> Path:
-    content: dict[str, Any] = {**asdict(settings), "state_dir": str(settings.state_dir)}
-    content["check"] = content.pop("rules")
-    file = directory / "settings.json"
-    file.write_text(json.dumps(content))
-    return file
-
-
 @pytest.fixture
-def file(tmp_path: Path, authority: servers.Authority) -> Path:
+def file(tmp_path: Path, authority: failover_servers.Authority) -> Path:
     """Settings of a checker that cannot reach any server."""
     names = (name_of(tmp_path, port=9), name_of(tmp_path, SECOND, port=9))
-    return write(tmp_path, settings_of(tmp_path, *names, ca_file=authority.ca_file))
+    return write_settings(tmp_path, settings_of(tmp_path, *names, ca_file=authority.ca_file))
 
 
 def write_healthy_state(directory: Path, ago: float = 0.0) -> None:
@@ -63,10 +49,6 @@ def write_healthy_state(directory: Path, ago: float = 0.0) -> None:
         checked_at=now,
     )
     StateFile(directory / "state").save(memory, {name: (DnsAnswer("ns1", ("127.0.0.12",)),) for name in (NAME, SECOND)})
-
-
-def run(file: Path, *arguments: str) -> int:
-    return main(["--settings", str(file), *arguments])
 
 
 # --- wrong usage
@@ -90,7 +72,7 @@ def test_help_names_each_command(capsys: pytest.CaptureFixture[str]) -> None:
 def test_without_settings_each_command_says_what_to_do(
     tmp_path: Path, capsys: pytest.CaptureFixture[str], command: str
 ) -> None:
-    assert run(tmp_path / "gone.json", *command.split()) == 1
+    assert run_checker(tmp_path / "gone.json", *command.split()) == 1
     captured = capsys.readouterr()
     assert captured.out == "" and "gone.json cannot be read" in captured.err and "Traceback" not in captured.err
 
@@ -102,26 +84,26 @@ def test_all_errors_in_the_settings_are_reported_together(file: Path, capsys: py
     content["names"][0]["servers"][0] |= {"address": "ns1.test", "port": 70000}
     content["names"][1]["dyndns"]["url"] = "https://dyndns.test:99999/nic/update"
     file.write_text(json.dumps(content))
-    assert run(file, "validate") == 1
+    assert run_checker(file, "validate") == 1
     stderr = capsys.readouterr().err
     for fragment in ("check.fall is 1", "check.lease_time is 1", "port of", "ns1.test", "70000", "99999"):
         assert fragment in stderr
 
 
 def test_valid_settings_give_no_output(file: Path, capsys: pytest.CaptureFixture[str]) -> None:
-    assert (run(file, "validate"), *capsys.readouterr()) == (0, "", "")
+    assert (run_checker(file, "validate"), *capsys.readouterr()) == (0, "", "")
 
 
 # --- status
 
 
 def test_status_has_three_formats(file: Path, tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
-    assert (run(file, "status", "--nagios"), capsys.readouterr().out[:7]) == (3, "UNKNOWN")
+    assert (run_checker(file, "status", "--nagios"), capsys.readouterr().out[:7]) == (3, "UNKNOWN")
     write_healthy_state(tmp_path)
-    assert (run(file, "status", "--nagios"), capsys.readouterr().out[:2]) == (0, "OK")
-    assert run(file, "status") == 0
+    assert (run_checker(file, "status", "--nagios"), capsys.readouterr().out[:2]) == (0, "OK")
+    assert run_checker(file, "status") == 0
     assert re.match("The checker at iisas checked [0-9]+ s ago", capsys.readouterr().out)
-    assert run(file, "status", "--json") == 0
+    assert run_checker(file, "status", "--json") == 0
     assert json.loads(capsys.readouterr().out)["names"][NAME]["at"] == "infn"
 
 
@@ -130,12 +112,12 @@ def test_status_of_a_checker_that_makes_no_checks_is_an_error(
     file: Path, tmp_path: Path, capsys: pytest.CaptureFixture[str], form: list[str]
 ) -> None:
     write_healthy_state(tmp_path, ago=91.0)
-    assert run(file, "status", *form) == 1
+    assert run_checker(file, "status", *form) == 1
     assert "has made no check for 2 min" in capsys.readouterr().out
 
 
 def test_nagios_gets_unknown_if_the_settings_cannot_be_read(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
-    assert run(tmp_path / "gone.json", "status", "--nagios") == 3
+    assert run_checker(tmp_path / "gone.json", "status", "--nagios") == 3
     assert capsys.readouterr().out.startswith("UNKNOWN: The settings ")
 
 
@@ -153,7 +135,7 @@ def test_nagios_gets_unknown_if_the_settings_cannot_be_read(tmp_path: Path, caps
 def test_an_impossible_move_is_refused(
     file: Path, tmp_path: Path, capsys: pytest.CaptureFixture[str], arguments: str, expected: str
 ) -> None:
-    assert run(file, "move", *arguments.split()) == 1
+    assert run_checker(file, "move", *arguments.split()) == 1
     assert expected in capsys.readouterr().err
     assert not (tmp_path / "state" / move_requests.FILE).exists()
 
@@ -165,14 +147,14 @@ def test_a_move_without_a_running_checker_fails_with_an_explanation(
     write_healthy_state(tmp_path)
     for site in ("ifca", "infn"):
         with in_time():
-            assert run(file, "move", "--to", site, "--timeout", "0.5") == 1
+            assert run_checker(file, "move", "--to", site, "--timeout", "0.5") == 1
         stderr = capsys.readouterr().err
         assert f"Not moved to {site} within 0.5 s" in stderr and "The checker made no check" in stderr
         assert move_requests.read(tmp_path / "state") == {}
 
 
 def test_nudge_without_a_running_checker_is_an_error(file: Path, capsys: pytest.CaptureFixture[str]) -> None:
-    assert run(file, "nudge") == 1
+    assert run_checker(file, "nudge") == 1
     assert "Check that cron runs" in capsys.readouterr().err
 
 
@@ -183,9 +165,9 @@ def test_the_reach_command_reports_names_without_an_address(
     with DnsServer(with_addresses("127.0.0.12")) as dns:
         for name in content["names"]:
             name["servers"][0]["port"] = dns.port
-        content["names"][1]["servers"][0]["port"] = servers.free_port(["127.0.0.1"])
+        content["names"][1]["servers"][0]["port"] = failover_servers.free_port(["127.0.0.1"])
         file.write_text(json.dumps(content))
-        assert run(file, "reach") == 1
+        assert run_checker(file, "reach") == 1
     first, second = capsys.readouterr().out.splitlines()
     assert first == f"{NAME}:9 is at infn (127.0.0.12), which does not answer: connect: connection refused"
     assert second.startswith(f"{SECOND} has no address in DNS (ns1: ")
@@ -205,7 +187,7 @@ def test_a_command_run_as_root_switches_to_the_checkers_user(
     monkeypatch.setattr(os, "geteuid", lambda: 0)
     for function in ("setgroups", "setgid", "setuid"):
         monkeypatch.setattr(os, function, lambda value, function=function: became.append((function, value)))
-    run(file, "status")
+    run_checker(file, "status")
     assert became == [("setgroups", []), ("setgid", 4712), ("setuid", 4711)]
 
 
@@ -238,7 +220,7 @@ def busy(sites: Sites, tmp_path: Path) -> Iterator[tuple[Sites, Path, list[float
     """Yield three mock sites that accept checker reports, the settings file, and a list of the reports' arrival times."""
     beats: list[float] = []
 
-    def note(_: servers.Request) -> dict[str, Any]:
+    def note(_: failover_servers.Request) -> dict[str, Any]:
         beats.append(time.monotonic())
         return {"data": {"created_time": "2026-11-23T18:00:47Z", "version": len(beats)}}
 
@@ -246,7 +228,7 @@ def busy(sites: Sites, tmp_path: Path) -> Iterator[tuple[Sites, Path, list[float
     with DnsServer(with_addresses("127.0.0.12")) as dns:
         name = name_of(tmp_path, port=sites.settings.names[0].port, dns_ports=(dns.port,))
         sites.settings = replace(sites.settings, names=(name,), rules=QUICK)
-        yield sites, write(tmp_path, sites.settings), beats
+        yield sites, write_settings(tmp_path, sites.settings), beats
 
 
 def memory_of(sites: Sites, wanted: Callable[[Memory], bool]) -> Callable[[], bool]:
@@ -284,7 +266,7 @@ def test_runs_follow_each_other_without_a_gap(busy: tuple[Sites, Path, list[floa
 def start_idle_run(sites: Sites, file: Path) -> Iterator[None]:
     """Start a run without faults that does not read the holds again by itself."""
     sites.settings = replace(sites.settings, rules=replace(QUICK, shared_interval=1000.0))
-    write(file.parent, sites.settings)
+    write_settings(file.parent, sites.settings)
     for other in ("infn", "ifca"):
         view = {"data": {"names": {}}, "metadata": {"version": 7}}
         sites.answers[f"operations/data/failover/views/{other}"] = (200, {"data": view})
@@ -297,7 +279,7 @@ def test_nudge_triggers_a_check(busy: tuple[Sites, Path, list[float]]) -> None:
     sites, file, _ = busy
     with start_idle_run(sites, file):
         asked = len(sites.asked("metadata/holds"))
-        assert run(file, "nudge") == 0
+        assert run_checker(file, "nudge") == 0
         eventually(lambda: len(sites.asked("metadata/holds")) > asked)
 
 
@@ -306,7 +288,7 @@ def test_status_now_waits_for_a_new_check(busy: tuple[Sites, Path, list[float]],
     with start_idle_run(sites, file):
         for _ in range(2):
             asked, began = len(sites.asked("metadata/holds")), time.monotonic()
-            assert run(file, "status", "--json", "--now") == 0
+            assert run_checker(file, "status", "--json", "--now") == 0
             assert json.loads(capsys.readouterr().out)["age"] < time.monotonic() - began
             assert len(sites.asked("metadata/holds")) > asked
 
@@ -315,7 +297,7 @@ def test_status_now_without_a_running_checker_does_not_wait(
     file: Path, capsys: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(time, "sleep", lambda _: pytest.fail("It must not wait."))
-    assert run(file, "status", "--json", "--now") == 1
+    assert run_checker(file, "status", "--json", "--now") == 1
     found = json.loads(capsys.readouterr().out)
     assert (found["running"], found["age"]) == (False, None)
 
@@ -325,7 +307,7 @@ def test_status_now_ends_after_a_timeout(
 ) -> None:
     monkeypatch.setattr(f"{PACKAGE}.main.CHECK_TIMEOUT", 0.2)
     monkeypatch.setattr(f"{PACKAGE}.move_requests.trigger_check", lambda _: True)
-    assert run(file, "status", "--json", "--now") == 1
+    assert run_checker(file, "status", "--json", "--now") == 1
     assert json.loads(capsys.readouterr().out)["age"] is None
 
 
@@ -363,11 +345,11 @@ def an_error_that_quotes_a_secret(file: Path) -> None:
     ],
 )
 def test_an_error_at_the_start_is_in_the_journal(
-    tmp_path: Path, authority: servers.Authority, damage: Callable[[Path], None], expected: str
+    tmp_path: Path, authority: failover_servers.Authority, damage: Callable[[Path], None], expected: str
 ) -> None:
     ca_file = tmp_path / "ca.crt"
     ca_file.write_bytes(Path(authority.ca_file).read_bytes())
-    file = write(tmp_path, settings_of(tmp_path, name_of(tmp_path, port=9), ca_file=str(ca_file)))
+    file = write_settings(tmp_path, settings_of(tmp_path, name_of(tmp_path, port=9), ca_file=str(ca_file)))
     damage(file)
     text = """
 import sys
@@ -410,10 +392,10 @@ sys.exit(main(["--settings", sys.argv[1], "check", "--once"]))
     assert (result.returncode, result.stdout) == (0, "handled\n")
 
 
-def test_expected_errors_give_no_traceback(tmp_path: Path, authority: servers.Authority) -> None:
+def test_expected_errors_give_no_traceback(tmp_path: Path, authority: failover_servers.Authority) -> None:
     """A run without a state directory, without sites, without DNS, without a log."""
     settings = settings_of(tmp_path, name_of(tmp_path, port=9), ca_file=authority.ca_file)
-    file = write(tmp_path, settings)
+    file = write_settings(tmp_path, settings)
     with started(file, "--once") as alone:
         out, err = alone.communicate(timeout=GENEROUS_TIMEOUT)
     assert (alone.returncode, "Traceback" in out + err) == (0, False)

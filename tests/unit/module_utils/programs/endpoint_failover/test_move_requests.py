@@ -11,9 +11,9 @@ import pytest
 
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover import move_requests
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.errors import FailoverError
-from tests.unit.module_utils.programs.endpoint_failover.between_runs import PROGRAM, between_runs
-from tests.unit.module_utils.programs.endpoint_failover.servers import full_disk
-from tests.unit.module_utils.programs.endpoint_failover.sites import NAME, SECOND
+from testkit.stand_ins.failover_servers import full_disk
+from testkit.unit.failover.between_runs import PROGRAM, between_runs
+from testkit.unit.failover.sites import NAME, SECOND
 
 
 def test_a_request_is_stored_until_it_is_removed(tmp_path: Path) -> None:

@@ -12,8 +12,8 @@ from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_fail
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.model import ProbeStatus
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.probe import ProbeRequest, SiteProbe
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.settings import Name, Site
-from tests.unit.module_utils.programs.endpoint_failover import servers
-from tests.unit.module_utils.programs.endpoint_failover.servers import (
+from testkit.stand_ins import failover_servers
+from testkit.stand_ins.failover_servers import (
     GENEROUS_TIMEOUT,
     Authority,
     Behaviour,
@@ -22,7 +22,7 @@ from tests.unit.module_utils.programs.endpoint_failover.servers import (
     in_time,
     with_growing_timeouts,
 )
-from tests.unit.module_utils.programs.endpoint_failover.sites import NAME, SECOND, name_of
+from testkit.unit.failover.sites import NAME, SECOND, name_of
 
 WRITE = ProbeRequest("/v1/operations/data/failover/views/iisas", {"X-Vault-Token": "s.token"}, b'{"data": {}}')
 WRITTEN = {"data": {"created_time": "2026-11-23T18:00:47.5Z", "version": 7}}
@@ -34,15 +34,15 @@ def vault(context: ssl.SSLContext, *, health: int = ACTIVE, write: int = 200, co
 
     def handle(request: Request) -> bytes:
         if request.path.startswith("/v1/sys/health"):
-            return servers.http(health, {"sealed": health == SEALED})
-        return servers.http(write, WRITTEN if content is None and write == 200 else content or {"errors": []})
+            return failover_servers.http(health, {"sealed": health == SEALED})
+        return failover_servers.http(write, WRITTEN if content is None and write == 200 else content or {"errors": []})
 
-    return servers.responding(context, handle)
+    return failover_servers.responding(context, handle)
 
 
 def hanging(context: ssl.SSLContext, health: Behaviour) -> Behaviour:
     """Never respond to writes. `health`: behaviour for sys/health."""
-    first = servers.after_request(context, servers.never_responding)
+    first = failover_servers.after_request(context, failover_servers.never_responding)
 
     def behave(server: TcpServer, connection: Any) -> None:
         # The write is the first request.
@@ -142,7 +142,7 @@ def test_a_write_timeout_on_a_responsive_standby_counts_as_a_failed_write(
 
 
 def test_a_hanging_site_is_a_site_fault(tmp_path: Path, authority: Authority, certified: ssl.SSLContext) -> None:
-    hung = hanging(certified, servers.silent)
+    hung = hanging(certified, failover_servers.silent)
     expected = (ProbeStatus.SITE_FAULT, "", "no answer in time")
     assert with_growing_timeouts(lambda timeout: outcome_of(tmp_path, authority, hung, timeout), expected) == expected
 
@@ -150,17 +150,17 @@ def test_a_hanging_site_is_a_site_fault(tmp_path: Path, authority: Authority, ce
 def test_a_response_that_is_too_slow_is_a_site_fault(
     tmp_path: Path, authority: Authority, certified: ssl.SSLContext
 ) -> None:
-    drips = servers.after_request(certified, servers.dripping(servers.http(200, WRITTEN), 0.2))
+    drips = failover_servers.after_request(certified, failover_servers.dripping(failover_servers.http(200, WRITTEN), 0.2))
     assert outcome_of(tmp_path, authority, drips, timeout=0.3)[0] is ProbeStatus.SITE_FAULT
 
 
 def test_a_stopped_process_and_a_closed_port_are_site_faults(tmp_path: Path, authority: Authority) -> None:
     def stopped(timeout: float) -> tuple[ProbeStatus, str]:
-        with servers.frozen() as port:
+        with failover_servers.frozen() as port:
             found = look(tmp_path, authority, port, timeout=timeout).outcomes[NAME]
         return found.kind, found.why
 
-    closed = look(tmp_path, authority, servers.free_port(["127.0.0.1"])).outcomes[NAME]
+    closed = look(tmp_path, authority, failover_servers.free_port(["127.0.0.1"])).outcomes[NAME]
 
     expected = (ProbeStatus.SITE_FAULT, "TLS: no answer in time")
     assert with_growing_timeouts(stopped, expected) == expected
@@ -198,7 +198,7 @@ def test_the_second_name_is_down_if_its_port_is_closed(
     tmp_path: Path, authority: Authority, certified: ssl.SSLContext
 ) -> None:
     with site(vault(certified)) as (_, ports):
-        found = look(tmp_path, authority, *ports, servers.free_port(["127.0.0.1"])).outcomes
+        found = look(tmp_path, authority, *ports, failover_servers.free_port(["127.0.0.1"])).outcomes
     assert (found[NAME].kind, found[SECOND].kind, found[SECOND].why) == (
         ProbeStatus.OK,
         ProbeStatus.SITE_FAULT,
@@ -219,7 +219,7 @@ def test_a_failed_write_applies_to_both_names(tmp_path: Path, authority: Authori
 def test_a_hanging_second_name_takes_no_additional_time_and_is_down(
     tmp_path: Path, authority: Authority, certified: ssl.SSLContext
 ) -> None:
-    hung = servers.after_request(certified, servers.never_responding)
+    hung = failover_servers.after_request(certified, failover_servers.never_responding)
     expected = (ProbeStatus.OK, ProbeStatus.SITE_FAULT)
 
     def kinds(timeout: float) -> tuple[ProbeStatus, ProbeStatus]:

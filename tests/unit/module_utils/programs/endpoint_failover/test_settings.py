@@ -15,7 +15,8 @@ from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_fail
     load,
     parse,
 )
-from tests.messages import Mentions
+from testkit.messages import Mentions
+from testkit.paths import ROOT
 
 CONTENT: dict[str, Any] = {
     "observer": "infn",
@@ -248,7 +249,7 @@ def test_the_default_rules_send_an_update_within_ten_seconds_of_a_failure() -> N
 
 
 def test_the_documentation_lists_all_rules_with_their_defaults() -> None:
-    page = (Path(__file__).parents[5] / "docs" / "failover.md").read_text(encoding="utf-8")
+    page = (ROOT / "docs" / "failover.md").read_text(encoding="utf-8")
     rows = [[cell.strip() for cell in line.split("|")[1:3]] for line in page.splitlines() if line.startswith("| `")]
     documented = {
         rule.strip(" `"): float(value.split()[0]) * (3600 if value.endswith(" h") else 1)

@@ -33,8 +33,8 @@ from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_fail
     StateFile,
     without_removed,
 )
-from tests.unit.module_utils.programs.endpoint_failover.servers import full_disk
-from tests.unit.module_utils.programs.endpoint_failover.sites import NAME, settings_of
+from testkit.stand_ins.failover_servers import full_disk
+from testkit.unit.failover.sites import NAME, settings_of
 
 MEMORY = Memory(
     scores={NAME: {"infn": Score(fails=2, serving=True, since=12.5, why="TLS: no answer in time"), "ifca": Score()}},

@@ -29,8 +29,8 @@ from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_fail
     UNKNOWN,
     WARNING,
 )
-from tests.unit.module_utils.programs.endpoint_failover.between_runs import between_runs
-from tests.unit.module_utils.programs.endpoint_failover.sites import NAME, SECOND, SITES, name_of, settings_of
+from testkit.unit.failover.between_runs import between_runs
+from testkit.unit.failover.sites import NAME, SECOND, SITES, name_of, settings_of
 
 EPOCH = 1795457000.0
 

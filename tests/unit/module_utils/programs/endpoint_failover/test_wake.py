@@ -3,7 +3,7 @@ from pathlib import Path
 
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover import wake
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.lock import Holder, Lock
-from tests.unit.module_utils.programs.endpoint_failover.between_runs import between_runs
+from testkit.unit.failover.between_runs import between_runs
 
 
 def test_a_check_triggered_between_two_runs_reaches_the_next_run(tmp_path, monkeypatch):

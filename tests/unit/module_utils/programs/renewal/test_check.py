@@ -6,8 +6,8 @@ import pytest
 
 from ansible_collections.egi.secrets.plugins.module_utils.node.tls_rollback import Pair
 from ansible_collections.egi.secrets.plugins.module_utils.programs.renewal.check import missing_names, problem
-from tests.authority import Authority
-from tests.system_programs import need
+from testkit.authority import Authority
+from testkit.system_programs import need
 
 
 @pytest.mark.parametrize(

@@ -7,7 +7,7 @@ import pytest
 
 from ansible_collections.egi.secrets.plugins.module_utils.node import tls_rollback
 from ansible_collections.egi.secrets.plugins.module_utils.programs.renewal import order
-from tests.issuers import NOW, ROOT
+from testkit.issuers import NOW, ROOT_CA
 
 DAY = 86_400
 
@@ -16,7 +16,7 @@ def pair(directory: Path, *, days_left: int, days_old: int = 0) -> tls_rollback.
     """Write a certificate that has been valid for 100 days."""
     directory.mkdir()
     pair = tls_rollback.pair(directory / "server.crt")
-    for file, text in zip((pair.certificate, pair.key), ROOT.issue(days=days_left), strict=True):
+    for file, text in zip((pair.certificate, pair.key), ROOT_CA.issue(days=days_left), strict=True):
         file.write_text(text)
         os.utime(file, (0, NOW.timestamp() - days_old * DAY))
     return pair

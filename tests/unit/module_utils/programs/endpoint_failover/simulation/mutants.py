@@ -22,8 +22,7 @@ from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_fail
 )
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.settings import Rules
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.steps import move
-from tests.unit.module_utils.programs.endpoint_failover.simulation import directed
-from tests.unit.module_utils.programs.endpoint_failover.simulation.invariants import (
+from testkit.unit.failover.invariants import (
     BOUND,
     CANDIDATE,
     FENCE,
@@ -36,6 +35,7 @@ from tests.unit.module_utils.programs.endpoint_failover.simulation.invariants im
     SERVING,
     STALLED,
 )
+from tests.unit.module_utils.programs.endpoint_failover.simulation import directed
 
 
 @dataclass(frozen=True)

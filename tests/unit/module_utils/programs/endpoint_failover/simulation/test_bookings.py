@@ -18,8 +18,8 @@ from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_fail
     DRAIN_AHEAD,
     SimulatedService,
 )
-from tests.unit.module_utils.programs.endpoint_failover.simulation.invariants import InvariantError, Invariants, play
-from tests.unit.module_utils.programs.endpoint_failover.simulation.test_histories import CHUNKS, HISTORIES
+from testkit.unit.failover.histories import CHUNKS, HISTORIES
+from testkit.unit.failover.invariants import InvariantError, Invariants, play
 
 START = 150
 

@@ -3,7 +3,6 @@
 About fifty histories here; FAILOVER_HISTORIES=10000 plays that many (.ci/long-simulation).
 """
 
-import os
 import random
 from collections.abc import Callable
 
@@ -18,11 +17,11 @@ from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_fail
     default_settings,
     random_history,
 )
-from tests.unit.module_utils.programs.endpoint_failover.simulation import directed, invariants, mutants
-from tests.unit.module_utils.programs.endpoint_failover.simulation.invariants import InvariantError, Invariants, play
+from testkit.unit.failover import invariants
+from testkit.unit.failover.histories import CHUNKS, HISTORIES
+from testkit.unit.failover.invariants import InvariantError, Invariants, play
+from tests.unit.module_utils.programs.endpoint_failover.simulation import directed, mutants
 
-HISTORIES = int(os.environ.get("FAILOVER_HISTORIES", "50"))
-CHUNKS = max(2, HISTORIES // 250)
 # Number of seeds that are tried for each mutant.
 TRIES = 200
 DURATION = 120.0

@@ -20,7 +20,7 @@ from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_fail
 )
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.steps import trial_update
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.trials import DAY
-from tests.unit.module_utils.programs.endpoint_failover.simulation.test_histories import HISTORIES
+from testkit.unit.failover.histories import HISTORIES
 
 NAME = "vault.services.test"
 KEY = f"lease/{NAME}"

@@ -1,0 +1,1 @@
+"""The hosts of a lab: their playbooks, faults, load, users and observers."""

@@ -1,0 +1,1 @@
+"""Clusters of several server processes: their keys, faults and recovery."""

@@ -1,0 +1,199 @@
+"""A server for tests of its configuration, with a key pair as identity provider."""
+
+import time
+from contextlib import suppress
+from dataclasses import dataclass, field
+from pathlib import Path
+from typing import Any
+
+import jwt
+from cryptography.hazmat.primitives import serialization
+from cryptography.hazmat.primitives.asymmetric import ec
+
+from ansible_collections.egi.secrets.plugins.module_utils import products
+from ansible_collections.egi.secrets.plugins.module_utils.errors import NodeError, RefusedError
+from ansible_collections.egi.secrets.plugins.plugin_utils.api.server import Server as Client
+from ansible_collections.egi.secrets.plugins.plugin_utils.api.transport import Secret
+from testkit.local.plugins import Result, run_plugin
+from testkit.local.servers import Cluster, Server
+from testkit.waiting import wait_for
+
+ISSUER = "https://provider.test"
+OPERATOR = "operator@egi.eu"
+
+
+class Provider:
+    """Signs access tokens. The server gets the public key, so it does not connect to a provider."""
+
+    def __init__(self) -> None:
+        self._key = ec.generate_private_key(ec.SECP256R1())
+        self.public_key = (
+            self._key.public_key()
+            .public_bytes(serialization.Encoding.PEM, serialization.PublicFormat.SubjectPublicKeyInfo)
+            .decode()
+        )
+
+    def token(self, subject: str, **claims: Any) -> str:
+        now = int(time.time())
+        content = {"iss": ISSUER, "sub": subject, "azp": "cli", "iat": now, "exp": now + 300, **claims}
+        return jwt.encode(content, jwt.Key.load(self._key, "ES256"), algorithm="ES256")
+
+
+def declared(provider: Provider, **changes: Any) -> dict[str, Any]:
+    """Return a declaration with objects of each kind."""
+    bound = {"role_type": "jwt", "user_claim": "sub", "bound_claims": {"azp": ["cli"]}, "token_ttl": "1h"}
+    operators = {**bound, "bound_claims": {"azp": ["cli"], "sub": [OPERATOR]}}
+    base: dict[str, Any] = {
+        "mounts": [
+            {"path": "secrets", "type": "kv", "description": "Secrets", "options": {"version": "1"}},
+            {"path": "operations", "type": "kv", "options": {"version": "2"}, "access": True},
+        ],
+        "auth": [
+            {
+                "path": "jwt",
+                "type": "jwt",
+                "settings": {
+                    "jwt_validation_pubkeys": [provider.public_key],
+                    "bound_issuer": ISSUER,
+                    "default_role": "personal",
+                },
+                "access": True,
+            },
+            {"path": "approle", "type": "approle", "tune": {"max_lease_ttl": "2h"}},
+        ],
+        "policies": [
+            {"name": "default", "file": "default.hcl"},
+            {"name": "personal", "file": "personal.hcl"},
+            {"name": "operator", "file": "operator.hcl", "access": True, "variables": products.OPENBAO.operator_api},
+            {"name": "configurator", "file": "configurator.hcl", "access": True},
+        ],
+        "roles": [
+            {"auth": "jwt", "name": "personal", "settings": {**bound, "token_policies": ["personal"]}},
+            {"auth": "jwt", "name": "operator", "settings": {**operators, "token_policies": ["operator"]}, "access": True},
+            {
+                "auth": "jwt",
+                "name": "configurator",
+                "settings": {**operators, "token_policies": ["configurator"]},
+                "access": True,
+            },
+            {"auth": "approle", "name": "backup", "settings": {"token_ttl": "20m", "token_bound_cidrs": ["127.0.0.1/32"]}},
+        ],
+        "quotas": [{"name": "logins", "settings": {"path": "auth/jwt/login", "rate": 500}}],
+        "vos": [
+            {"name": "vo.one", "entitlement": "urn:one"},
+            {"name": "vo.two", "entitlement": "urn:two", "members": "read", "writers": ["urn:two:writer"]},
+        ],
+        "vo_template": {
+            "folder": "secrets/vos",
+            "cli_auth": "jwt",
+            "web_auth": "jwt",
+            "claim": "entitlements",
+            "read_policy": "vo-read.hcl",
+            "write_policy": "vo-write.hcl",
+            "role_policies": ["personal"],
+            "role_settings": bound,
+        },
+    }
+    return {**base, **changes}
+
+
+@dataclass
+class Configured:
+    """An unsealed server, initially empty, that tests configure with `run`.
+
+    Attributes:
+        cluster: its process.
+        provider: signs access tokens.
+        policy_dir: policies of this project. Tests change only copies.
+    """
+
+    cluster: Cluster
+    provider: Provider
+    policy_dir: Path
+    root: str = field(default="", repr=False)
+    share: str = field(default="", repr=False)
+
+    @classmethod
+    def start(cls, cluster: Cluster, policy_dir: Path) -> Configured:
+        cluster.start()
+        server = cluster.servers[0]
+        service = cls(cluster, Provider(), policy_dir)
+        client = service.client("none yet")
+        response = client.write("sys/init", {"secret_shares": 1, "secret_threshold": 1})
+        service.root, service.share = response["root_token"], response["keys"][0]
+        client.write("sys/unseal", {"key": response["keys"][0]})
+        deadline = time.monotonic() + 60
+        while not service.is_active(client):
+            assert time.monotonic() < deadline, server.journal()
+            time.sleep(0.05)
+        return service
+
+    def unseal(self, server: Server) -> None:
+        """Unseal another server of the cluster. A new server accepts the share only after it has found the cluster.
+
+        Submit the share only once: if a joining server receives it twice, that server ignores all later step-down requests.
+        """
+        submitted = False
+
+        def unsealed() -> bool:
+            nonlocal submitted
+            with suppress(NodeError), Client(server.node, str(self.cluster.ca_file), 30.0, 1) as client:
+                client.act_with(Secret("none"))
+                if not submitted:
+                    client.write("sys/unseal", {"key": self.share})
+                    submitted = True
+                return not client.request("GET", "sys/seal-status")["sealed"]
+            return False
+
+        wait_for(unsealed, 120, server.journal)
+
+    @staticmethod
+    def is_active(client: Client) -> bool:
+        try:
+            return bool(client.request("GET", "sys/health"))
+        except RefusedError:
+            return False
+
+    @property
+    def operator_token(self) -> str:
+        """An operator's access token."""
+        return self.provider.token(OPERATOR)
+
+    def client(self, token: str = "") -> Client:
+        """Return a client with a token, by default the root token."""
+        server = self.cluster.servers[0]
+        client = Client(server.node, str(self.cluster.ca_file), 30.0, 4)
+        client.act_with(Secret(token or self.root))
+        return client
+
+    def log_in(self, role: str, subject: str = OPERATOR, **claims: Any) -> Client:
+        """Log in with a role, and return a client with the new token."""
+        response = self.client().write("auth/jwt/login", {"jwt": self.provider.token(subject, **claims), "role": role})
+        return self.client(response["auth"]["client_token"])
+
+    def run(self, declaration: dict[str, Any] | None = None, *, check_mode: bool = False, **arguments: Any) -> Result:
+        """Run the operation `configure`, with the root token unless there is a `jwt` or `token`."""
+        options: dict[str, Any] = {
+            "nodes": self.cluster.arguments,
+            "ca_file": str(self.cluster.ca_file),
+            "token": "" if "jwt" in arguments else self.root,
+            "jwt": self.operator_token,
+            "login_role": "configurator",
+            "declared": declaration or declared(self.provider),
+            "policy_dir": str(self.policy_dir),
+        }
+        return run_plugin("configure", check_mode=check_mode, **{**options, **arguments})
+
+
+def complete(declaration: dict[str, Any]) -> dict[str, Any]:
+    """Add the default values, as Ansible does."""
+    defaults: dict[str, dict[str, Any]] = {
+        "mounts": {"description": "", "options": {}, "tune": {}, "access": False},
+        "auth": {"description": "", "tune": {}, "settings": {}, "secret_settings": {}, "access": False},
+        "policies": {"variables": {}, "access": False},
+        "roles": {"access": False},
+        "quotas": {},
+        "vos": {"members": "write", "writers": []},
+    }
+    filled = {kind: [{**usual, **each} for each in declaration[kind]] for kind, usual in defaults.items()}
+    return {**declaration, **filled}

@@ -1,0 +1,1 @@
+"""Users of the command `fedcloud secret`."""

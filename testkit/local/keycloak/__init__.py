@@ -1,0 +1,1 @@
+"""A real Keycloak as the identity provider."""

@@ -1,0 +1,1 @@
+"""Runs playbooks and tasks on this machine, with Ansible itself."""

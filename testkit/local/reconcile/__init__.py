@@ -1,0 +1,1 @@
+"""Applies declarations to a real server."""

@@ -1,0 +1,1 @@
+"""The Dynamic DNS for users, and its users."""

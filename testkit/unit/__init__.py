@@ -1,0 +1,1 @@
+"""Invented reports, keys and mocks for the unit tests. They need no server."""

@@ -1,0 +1,1 @@
+"""Settings, mocks and invariants for the tests of the failover checker."""
