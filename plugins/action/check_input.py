@@ -62,6 +62,7 @@ class ActionModule(ActionBase):
         options = args["options"] | _COMMON_OPTIONS
         found = dict.fromkeys(
             [
+                *ansible_options.old_release(),
                 *ansible_options.settings(),
                 *self._unread_files(declared),
                 *self._name_findings(options, declared),

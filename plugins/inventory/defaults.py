@@ -9,6 +9,8 @@ from typing import Any
 
 from ansible.plugins.inventory import BaseInventoryPlugin
 
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import controller_versions
+
 DOCUMENTATION = r"""
 name: defaults
 version_added: 1.0.0
@@ -17,6 +19,7 @@ description:
   - Provides defaults for the variables that hosts read from each other, and that therefore cannot be role defaults. See
     C(docs/variables.md).
   - The defaults belong to the group C(all). Any value in your inventory overrides them.
+  - Ends the run if the controller's Python or ansible-core is too old for this collection.
 options:
   plugin: {description: Name of this plugin., type: str, required: true, choices: [egi.secrets.defaults]}
 author: EGI Cloud secret management
@@ -38,6 +41,7 @@ class InventoryModule(BaseInventoryPlugin):
 
     def parse(self, inventory: Any, loader: Any, path: str, cache: bool = True) -> None:  # noqa: ANN401
         """Add the defaults as unrendered templates, so that DNS lookups happen only when a task needs an address."""
+        controller_versions.exit_if_too_old()
         super().parse(inventory, loader, path, cache)
         defaults = {"vault_files_dir": str(Path(path).absolute().parents[1])}
         defaults |= loader.load_from_file(str(_DEFAULTS), trusted_as_template=True)

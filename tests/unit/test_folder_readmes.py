@@ -21,7 +21,7 @@ def test_each_playbook_is_listed():
 
 def test_each_action_and_module_is_listed_as_running_on_the_controller_or_on_a_host():
     on_a_host = {file.stem for file in ROOT.glob("plugins/modules/*.py") if "\ndef main(" in file.read_text()}
-    actions = {file.stem for file in ROOT.glob("plugins/action/*.py")}
+    actions = {file.stem for file in ROOT.glob("plugins/action/[a-z]*.py")}
 
     assert (listed("plugins", 1), listed("plugins", 2)) == (sorted(actions - on_a_host), sorted(on_a_host))
 

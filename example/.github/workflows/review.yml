@@ -32,7 +32,7 @@ jobs:
           SOURCE: ""  # the version that your operators use: git+<URL of egi.secrets>,<tag>
         run: |
           python3 -m venv ~/ansible
-          ~/ansible/bin/pip install 'ansible-core>=2.22'
+          ~/ansible/bin/pip install 'ansible-core>=2.22.1'
           ~/ansible/bin/ansible-galaxy collection install "${SOURCE:?Set it in .github/workflows/review.yml}"
           ~/ansible/bin/pip install -r ~/.ansible/collections/ansible_collections/egi/secrets/meta/requirements.txt
           echo ~/ansible/bin >> "$GITHUB_PATH"

@@ -1,10 +1,16 @@
-"""Finds options of Ansible with which a playbook of this collection would skip required tasks."""
+"""Finds options, settings and releases of Ansible with which a playbook of this collection is not safe."""
 
+import sys
 from collections.abc import Collection, Iterator
 from pathlib import Path
 
 from ansible import constants, context
 
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.controller_versions import (
+    ANSIBLE,
+    ansible_version,
+    dotted,
+)
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.typed_input import Finding
 
 _PLAYBOOKS = Path(__file__).resolve().parents[3] / "playbooks"
@@ -41,6 +47,16 @@ def settings() -> Iterator[Finding]:
             "setting from ansible.cfg, and ANSIBLE_PRIVATE_ROLE_VARS from the environment.",
             fatal=False,
             ignored=True,
+        )
+
+
+def old_release() -> Iterator[Finding]:
+    """Report a patch release that lacks security fixes. It stops only a deployment, because an operation can be urgent."""
+    if ansible_version() < ANSIBLE:
+        yield Finding(
+            f"ansible-core {dotted(ansible_version())} has the vulnerability CVE-2026-130644. "
+            f"Run: {sys.executable} -m pip install --upgrade 'ansible-core>={dotted(ANSIBLE)}'",
+            fatal=any(name == "site" or name.startswith("deploy.") for name in _command_line_playbooks()),
         )
 
 
