@@ -25,7 +25,7 @@ jobs:
       - run: make release
         env:
           RELEASE_TAG: ${{ github.ref_name }}
-      - uses: actions/upload-artifact@043fb46d1a93c77aae656e7c1c64a875d1fc6a0a  # v7.0.1
+      - uses: actions/upload-artifact@cf430e030ddbb5b0abf93d22962f4752f3646cd9  # v7.0.2
         with:
           name: egi-secrets-${{ github.ref_name }}
           path: artefacts/release

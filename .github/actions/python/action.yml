@@ -4,7 +4,7 @@ runs:
   using: composite
   steps:
     - name: Install micromamba, which the tests also use for HashiCorp Vault, SeaweedFS and actionlint
-      uses: mamba-org/setup-micromamba@d7c9bd84e824b79d2af72a2d4196c7f4300d3476  # v3.0.0
+      uses: mamba-org/setup-micromamba@f457c30a868e4760d3a6fcea5f25dc655b8edf39  # v3.2.1
       with:
         micromamba-binary-path: /usr/local/bin/micromamba
         init-shell: none
