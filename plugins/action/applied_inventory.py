@@ -2,7 +2,7 @@
 
 from collections.abc import Callable
 from pathlib import Path
-from typing import Any, ClassVar, TypeVar
+from typing import Any, ClassVar
 
 from ansible.errors import AnsibleError
 
@@ -36,8 +36,6 @@ _SHORT_REASONS: dict[type, str] = {
     NoLeaderError: "No active node was found.",
     NoLoginYetError: "The operators' login is not configured.",
 }
-
-Result = TypeVar("Result")
 
 
 class ActionModule(Operation):

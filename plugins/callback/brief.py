@@ -6,19 +6,17 @@ import shutil
 import sys
 import time
 from collections.abc import Callable, Mapping
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from ansible import context
+from ansible.executor.stats import AggregateStats
 from ansible.executor.task_result import CallbackTaskResult
+from ansible.playbook.play import Play
+from ansible.playbook.task import Task
 from ansible.plugins.callback.default import CallbackModule as Default
 from ansible.utils.display import Display
 
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import masking, terminal
-
-if TYPE_CHECKING:
-    from ansible.executor.stats import AggregateStats
-    from ansible.playbook.play import Play
-    from ansible.playbook.task import Task
 
 DOCUMENTATION = """
 name: brief

@@ -6,6 +6,7 @@ from typing import Any
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.host_results import results_of
 from ansible_collections.egi.secrets.plugins.plugin_utils.cluster.view import HostVars
 from ansible_collections.egi.secrets.plugins.plugin_utils.recovery import backup_verdict, lost_hosts
+lazy from ansible_collections.egi.secrets.plugins.plugin_utils.keys import backup_recipients
 
 DOCUMENTATION = """
 name: backups
@@ -29,8 +30,6 @@ def backup_sender(nodes: Iterable[HostVars]) -> str:
 
 def recipient_warnings(read: Result, node: str, operators: Iterable[Mapping[str, str]] | None) -> list[str]:
     """Return a warning if a node's recipients are outdated. `read` is the result of reading its backup settings."""
-    from ansible_collections.egi.secrets.plugins.plugin_utils.keys import backup_recipients  # noqa: PLC0415
-
     key_files = {each["name"]: each["pgp_key_file"] for each in operators or ()}
     return backup_recipients.warnings(node, read, key_files)
 

@@ -10,6 +10,7 @@ from ansible_collections.egi.secrets.plugins.module_utils.node.members import Me
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.host_results import failure_of
 from ansible_collections.egi.secrets.plugins.plugin_utils.cluster import decisions
 from ansible_collections.egi.secrets.plugins.plugin_utils.cluster.view import HostVars
+lazy from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import muted_warnings  # each task loads the filters
 
 DOCUMENTATION = """
 name: hosts
@@ -122,9 +123,6 @@ def mute_problems(entries: object, groups: Mapping[str, list[str]], hostvars: Ma
     """Return a message for each invalid entry of monitoring_muted_warnings."""
     if not entries:
         return []
-    # Imported here, because each task that uses one of our filters loads this file.
-    from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import muted_warnings  # noqa: PLC0415
-
     return muted_warnings.read(entries, groups, hostvars)[1]
 
 

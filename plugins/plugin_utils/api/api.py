@@ -10,7 +10,7 @@ import ssl
 from collections.abc import Callable, Iterable, Mapping
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass
-from typing import Any, TypeVar
+from typing import Any
 
 from ...module_utils.errors import NodeError, RefusedError, SecretsError, TlsError, UnreachableError, install_advice
 from ...module_utils.products import product_of
@@ -26,9 +26,6 @@ INIT_TIMEOUT = 60.0
 
 _HTTP_OK = 200
 _HTTP_REDIRECT = 300
-
-Item = TypeVar("Item")
-Result = TypeVar("Result")
 
 
 @dataclass(frozen=True)

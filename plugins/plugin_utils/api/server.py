@@ -8,7 +8,7 @@ from collections.abc import Callable, Mapping, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from http import HTTPStatus
 from types import TracebackType
-from typing import Any, BinaryIO, Self, TypeVar
+from typing import Any, BinaryIO, Self
 
 from ...module_utils.common import snapshot_download
 from ...module_utils.errors import IncompleteListError, RefusedError, UnreachableError, shortened
@@ -43,9 +43,6 @@ _LONG_LISTS = ("identity/entity/id", "identity/entity-alias/id", _ACCESSORS)
 _LONG_LIST_TIMEOUT = 300.0  # seconds
 # At its max_request_duration, the server ends a list of accessors or entities with HTTP 200 and one of these warnings.
 _CUT_OFF_RE = re.compile("context canceled|context deadline exceeded|partial response due to timeout")
-
-Item = TypeVar("Item")
-Result = TypeVar("Result")
 
 
 class Server:
@@ -253,7 +250,7 @@ class Server:
         except NoResponseError as error:
             raise self._unreachable("GET", path, error) from None
 
-    def each(self, items: Sequence[Item], call: Callable[[Item], Result]) -> list[Result]:
+    def each[Item, Result](self, items: Sequence[Item], call: Callable[[Item], Result]) -> list[Result]:
         """Call `call` with each item in parallel, and return the results in order.
 
         Raises:
@@ -274,7 +271,7 @@ class Server:
                 raise
         return results
 
-    def try_each(
+    def try_each[Item, Result](
         self, items: Sequence[Item], call: Callable[[Item], Result]
     ) -> tuple[list[Result], dict[Item, RefusedError]]:
         """Do the same as `each`, but continue if the server refuses an item. Use it for entries that users control.

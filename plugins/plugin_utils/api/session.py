@@ -2,7 +2,7 @@
 
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import ExitStack, contextmanager, suppress
-from typing import Any, TypeVar
+from typing import Any
 
 from ...module_utils.errors import ReconcileError, RefusedError, SecretsError, UnreachableError
 from .api import Api
@@ -13,8 +13,6 @@ from .transport import Secret
 
 _CONCURRENCY = 4  # parallel requests
 _BULK_CONCURRENCY = 16  # parallel requests for operations on all tokens or all secrets of a folder
-
-Result = TypeVar("Result")
 
 
 @contextmanager
@@ -96,7 +94,9 @@ class ActiveNode:
         agent = self._options.get("agent")
         return "token is expired" in str(self.refusal) or bool(self.refusal and agent and agent.failure)
 
-    def read(self, apis: list[Api], states: Sequence[NodeState], reader: Callable[[Server], Result]) -> Result | None:
+    def read[Result](
+        self, apis: list[Api], states: Sequence[NodeState], reader: Callable[[Server], Result]
+    ) -> Result | None:
         """Call `reader` on the active node, and return its result. Return None if no node is active or the read fails.
 
         Args:

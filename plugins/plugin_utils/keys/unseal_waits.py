@@ -5,7 +5,7 @@ from collections.abc import Callable
 from dataclasses import dataclass
 
 from ...module_utils.errors import NodeError, UnreachableError
-from ..api.api import Api, Result
+from ..api.api import Api
 from ..api.nodes import hung_server_message
 from ..waiting import Wait
 from .unseal_result import NodeResult
@@ -51,7 +51,7 @@ class NodeWaits:
                 )
             time.sleep(POLL_INTERVAL)
 
-    def ask(self, request: Callable[[], Result]) -> Result:
+    def ask[Result](self, request: Callable[[], Result]) -> Result:
         """Send a request and return the response. Retry while the node is unresponsive because it is joining the cluster."""
         wait = Wait(_BLOCKED_AFTER)
         while True:

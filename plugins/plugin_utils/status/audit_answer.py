@@ -4,7 +4,7 @@ import re
 from collections import Counter, defaultdict
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from datetime import UTC, datetime, timedelta
-from typing import Any, TypeVar
+from typing import Any
 
 from ...module_utils import values
 from ...module_utils.errors import shortened
@@ -25,7 +25,6 @@ Ask one of these questions:
   -e tokens=true                 lockers and wrapped responses that were opened twice, late or never
 The period is the last 24 hours, or -e since=2026-12-01 -e before=2026-12-02T12:00, in UTC."""
 
-Value = TypeVar("Value")
 _FORMAT = "%Y-%m-%dT%H:%M:%S"
 _WITHOUT_VERSIONS = ("secrets", "cubbyhole", "team_keys", "auth", "identity", "sys")  # mounts
 _SUBJECT = re.compile(r"\b([0-9a-f]{8})[0-9a-f]{56}@[\w.-]*\w")  # a user's subject at Check-in

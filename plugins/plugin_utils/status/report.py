@@ -5,7 +5,7 @@
 
 from collections.abc import Mapping, Sequence
 from dataclasses import asdict, dataclass, field, replace
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from ...module_utils.common.quorum import failure_tolerance
 from ...module_utils.health import catalogue, mutes, parsing
@@ -17,9 +17,7 @@ from ...module_utils.node.root_record import format_time
 from . import ports
 from .backups import NewestBackup, newest_backup
 from .names import known_locations, last_accepted, last_moves, locations, served
-
-if TYPE_CHECKING:
-    from ..keys.bundle import RootToken  # slow to import, and every task loads this file through the filters
+lazy from ..keys.bundle import RootToken  # slow to import, and every task loads this file through the filters
 
 
 @dataclass(frozen=True)

@@ -4,7 +4,6 @@ import base64
 import datetime as dt
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
-from typing import TypeVar
 
 from cryptography import x509
 from cryptography.exceptions import InvalidSignature, UnsupportedAlgorithm
@@ -18,7 +17,6 @@ from ...module_utils.node import certificates
 from ...module_utils.node.certificates import Certificate
 
 MAX_CHAIN = 8
-Extension = TypeVar("Extension", bound=x509.ExtensionType)
 _SUPPORTED_CURVES = (ec.SECP256R1, ec.SECP384R1, ec.SECP521R1)  # supported by Go's crypto/tls
 # The OID prime-field (RFC 3279), which a key has only if it lists the parameters of its curve. Go reads only named curves.
 _EXPLICIT_CURVE = bytes.fromhex("06072a8648ce3d0101")

@@ -10,7 +10,7 @@ import secrets
 import time
 from collections.abc import Callable, Mapping
 from contextlib import suppress
-from typing import Any, TypeVar
+from typing import Any
 
 from ...module_utils.errors import RefusedError, SecretsError, UserError
 from ..api import session
@@ -22,8 +22,6 @@ _NAME_RE = re.compile(rf"{_PREFIX}-(?P<user>[0-9a-f]+)-(?P<started>\d+)-[0-9a-f]
 _EXPIRED = 3600  # seconds; longer than the token of a temporary AppRole is valid
 _PAUSES = (1.0, 2.0)  # seconds before each further attempt
 _OWN_TOKEN = "auth/token/lookup-self"  # noqa: S105 - a path
-
-Result = TypeVar("Result")
 
 
 def run_with[Result](
