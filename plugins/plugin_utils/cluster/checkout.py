@@ -8,7 +8,7 @@ from dataclasses import dataclass, field
 from pathlib import Path
 
 from ...module_utils.common import commands
-from ...module_utils.common.file_types import exists
+from ...module_utils.common.file_types import exists, is_file
 from ...module_utils.errors import SecretsError
 
 _TIMEOUT = 30.0  # seconds
@@ -115,7 +115,7 @@ def find(directory: str, files: UsedFiles | None = None) -> Checkout | None:
     files = files or UsedFiles()
     found = Checkout(directory, commit, Path(_git(directory, "rev-parse", "--show-toplevel")), [], [], [])
     _compare(found.root, {Path(directory).resolve(), *files.required, *files.if_tracked}, files.required, found)
-    targets = {file.resolve() for file in files.required if file.is_file()}
+    targets = {file.resolve() for file in files.required if is_file(file)}
     found.outside.extend(sorted(str(file) for file in targets if not file.is_relative_to(found.root)))
     return found
 
