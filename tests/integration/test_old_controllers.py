@@ -7,11 +7,12 @@ from pathlib import Path
 
 import pytest
 
-from tests.system_programs import need_python
+from testkit.paths import ROOT
+from testkit.system_programs import need_python
 
 pytestmark = pytest.mark.long
 
-ROOT = Path(__file__).resolve().parents[2]
+
 HOSTS = "vault: {hosts: {one: {ansible_host: 127.0.0.1, vault_server_ui: flase}}}\n"
 UNSUPPORTED = "[WARNING]: Collection egi.secrets does not support Ansible version"  # Ansible's own, from meta/runtime.yml
 VULNERABLE = "ansible-core 2.22.0 has the vulnerability"

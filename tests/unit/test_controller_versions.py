@@ -1,7 +1,6 @@
 """Which controllers are refused. tests/integration/test_old_controllers.py runs real ones."""
 
 import sys
-from pathlib import Path
 from types import SimpleNamespace
 
 import pytest
@@ -10,8 +9,7 @@ from ansible import context, release
 
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import ansible_options, controller_versions
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.controller_versions import ANSIBLE, PYTHON, dotted
-
-ROOT = Path(__file__).resolve().parents[2]
+from testkit.paths import ROOT
 
 
 def test_the_checked_versions_are_the_declared_ones():

@@ -3,11 +3,10 @@
 import ast
 import re
 from importlib.util import resolve_name
-from pathlib import Path
 
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.program_imports import files_of
+from testkit.paths import ROOT
 
-ROOT = Path(__file__).resolve().parents[2]
 PLUGINS = ROOT / "plugins"
 PACKAGE = "ansible_collections.egi.secrets.plugins"
 
