@@ -151,7 +151,7 @@ def main() -> None:
             for each in lab.nodes:
                 lab.lose(each)
             lab.install(":".join(lab.nodes))
-            homes = json.dumps({"vault_cluster_gnupg_homes": [str(lab.state / "gpg" / name) for name in ("alice", "bob")]})
+            homes = lab.with_keyrings()
             began = time.monotonic()
             lab.play("operate/restore_cluster.yml", "-e", homes, "-e", f"backup={file}")
             read = lab.api(lab.active(), "GET", f"{folder}/000007", token=personas.fresh("ada"))

@@ -75,7 +75,7 @@ def in_turn(lab: Lab) -> tuple[float, int]:
 
 def together(lab: Lab) -> tuple[float, Run]:
     """Deploy with one run that has two operators' keyrings. Return seconds and the result."""
-    homes = json.dumps({"vault_cluster_gnupg_homes": [str(lab.state / "gpg" / name) for name in ("alice", "bob")]})
+    homes = lab.with_keyrings()
     return timed(lab, "deploy/vault.yml", "-e", homes)
 
 

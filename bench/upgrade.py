@@ -63,7 +63,7 @@ def measure(lab: Lab, jwt: str, level: str, *, loaded: bool = True) -> Upgrade:
     Raises:
         AssertionError: the playbook failed, or the history has violations.
     """
-    homes = json.dumps({"vault_cluster_gnupg_homes": [str(lab.state / "gpg" / name) for name in ("alice", "bob")]})
+    homes = lab.with_keyrings()
     with Load(lab, rate=10, keep="bench-upgrade.json") if loaded else nullcontext() as load:
         began = time.monotonic()
         run = lab.play("operate/upgrade_cluster.yml", "-e", homes, "-e", f"vault_server_log_level={level}", jwt=jwt)

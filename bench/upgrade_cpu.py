@@ -18,7 +18,7 @@ def measure(checkout: Path, *, names: bool) -> dict[str, float]:
     """Restart all nodes with the playbook of a checkout, and return its CPU seconds."""
     lab = Lab()
     options: dict[str, object] = {
-        "vault_cluster_gnupg_homes": [str(lab.state / "gpg" / name) for name in ("alice", "bob")],
+        "vault_cluster_gnupg_homes": lab.keyrings(),
         "vault_server_log_level": "info" if "debug" in log_level(lab) else "debug",
     } | ({} if names else {"endpoint_failover_names": []})
     run, seconds = playbook_cpu.run(checkout, "operate/upgrade_cluster.yml", lab.nodes, options)

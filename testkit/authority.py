@@ -39,7 +39,7 @@ class Authority:
         )
         self.ca_file.write_bytes(certificate.public_bytes(serialization.Encoding.PEM))
 
-    def _builder(self, subject: x509.Name, key: Key, days: int = 1) -> x509.CertificateBuilder:
+    def _builder(self, subject: x509.Name, key: Key, days: float = 1) -> x509.CertificateBuilder:
         now = datetime.datetime.now(datetime.UTC)
         return (
             x509.CertificateBuilder()

@@ -35,7 +35,7 @@ class Stopwatch:
 
     def __init__(self, lab: Lab) -> None:
         self.lab, self.checkin, self.scale = lab, Checkin(lab), SCALES[0]
-        homes = [str(lab.state / "gpg" / name) for name in ("alice", "bob")]
+        homes = lab.keyrings()
         self.variables: dict[str, object] = {"vault_cluster_gnupg_homes": homes}
         self._seconds: dict[str, dict[int, list[float]]] = defaultdict(lambda: defaultdict(list))
 

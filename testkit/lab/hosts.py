@@ -391,6 +391,14 @@ class Lab:
             content = VaultLib([("default", password)]).decrypt(content)
         return content.decode()
 
+    def keyrings(self, operators: Sequence[str] = ("alice", "bob")) -> list[str]:
+        """Return the GnuPG homes of these operators."""
+        return [str(self.state / "gpg" / name) for name in operators]
+
+    def with_keyrings(self, operators: Sequence[str] = ("alice", "bob")) -> str:
+        """Return the value for `-e` that lets one run use the keyrings of these operators."""
+        return json.dumps({"vault_cluster_gnupg_homes": self.keyrings(operators)})
+
     def bundle(self) -> dict[str, Any]:
         """Return the controller's copy of the unseal bundle."""
         return json.loads((self.state / "unseal-bundle.json").read_text())  # type: ignore[no-any-return]
@@ -449,8 +457,7 @@ class Lab:
         script = ROOT / "molecule/shared/snapshot"
         subprocess.run([script, "configured", *self.nodes], env=os.environ | {"LAB_NAME": self.name}, check=True)
         self.install(":".join(self.nodes))
-        homes = [str(self.state / "gpg" / name) for name in ("alice", "bob")]
-        self.play("operate/unseal.yml", "-e", json.dumps({"vault_cluster_gnupg_homes": homes}))
+        self.play("operate/unseal.yml", "-e", self.with_keyrings())
 
     def wipe(self, *, hosts: bool = False) -> None:
         """Remove the cluster: its data and all copies of the bundle.

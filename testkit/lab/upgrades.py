@@ -13,7 +13,7 @@ CHANGE_OF_CONFIGURATION = "vault_server_log_level=debug"  # needs a restart
 
 def try_upgrade(lab: Lab, jwt: str, *arguments: str, operators: tuple[str, ...] = ("alice", "bob")) -> Run:
     """Run the playbook with the keyrings of some operators. It may fail."""
-    homes = json.dumps({"vault_cluster_gnupg_homes": [str(lab.state / "gpg" / name) for name in operators]})
+    homes = lab.with_keyrings(operators)
     return lab.run(PLAYBOOK, "-e", homes, *arguments, jwt=jwt)
 
 

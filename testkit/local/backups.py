@@ -94,12 +94,9 @@ class BackupSites:
 def service(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Configured]:
     directory = tmp_path_factory.mktemp("service")
     cluster = Cluster(directory, ["one"], Authority(directory))
-    try:
-        service = Configured.start(cluster, Path(shutil.copytree(PROGRAM.parent / "files/policies", directory / "policies")))
+    with Configured.running(cluster, Path(shutil.copytree(ROOT / "files/policies", directory / "policies"))) as service:
         service.run().succeeded()
         yield service
-    finally:
-        cluster.stop()
 
 
 @pytest.fixture

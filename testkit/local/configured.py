@@ -1,7 +1,8 @@
 """A server for tests of its configuration, with a key pair as identity provider."""
 
 import time
-from contextlib import suppress
+from collections.abc import Iterator
+from contextlib import contextmanager, suppress
 from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
@@ -16,6 +17,7 @@ from ansible_collections.egi.secrets.plugins.plugin_utils.api.server import Serv
 from ansible_collections.egi.secrets.plugins.plugin_utils.api.transport import Secret
 from testkit.local.plugins import Result, run_plugin
 from testkit.local.servers import Cluster, Server
+from testkit.paths import ROOT
 from testkit.waiting import wait_for
 
 ISSUER = "https://provider.test"
@@ -127,6 +129,15 @@ class Configured:
             assert time.monotonic() < deadline, server.journal()
             time.sleep(0.05)
         return service
+
+    @classmethod
+    @contextmanager
+    def running(cls, cluster: Cluster, policy_dir: Path = ROOT / "files/policies") -> Iterator[Configured]:
+        """Start the cluster, initialise its first server, and stop the cluster at the end."""
+        try:
+            yield cls.start(cluster, policy_dir)
+        finally:
+            cluster.stop()
 
     def unseal(self, server: Server) -> None:
         """Unseal another server of the cluster. A new server accepts the share only after it has found the cluster.

@@ -174,13 +174,10 @@ def running(directory: Path, product: str = "openbao", **more: Any) -> Iterator[
         }
         role = Inventory("lab", **variables).templar("vault-iisas", "vault_config")
         declared = role.template(trust_as_template("{{ __vault_config_declared }}"))
-        try:
-            server = Configured.start(cluster, ROOT / "files/policies")
+        with Configured.running(cluster) as server:
             server.provider = provider
             server.run(declared).succeeded()
             yield PersonaService(server, provider, variables, declared)
-        finally:
-            cluster.stop()
 
 
 def play(service: PersonaService, playbook: str, *options: str, **environment: str) -> subprocess.CompletedProcess[str]:

@@ -205,12 +205,9 @@ def running(directory: Path) -> Iterator[Teams]:
             "vault_connect_address": "127.0.0.{{ groups['vault'].index(inventory_hostname) + 1 }}",
             "team_secrets_teams": TEAMS,
         }
-        try:
-            configured = Configured.start(cluster, ROOT / "files/policies")
+        with Configured.running(cluster) as configured:
             configured.provider = provider
             teams = Teams(PersonaService(configured, provider, variables, {}), authority, directory)
             configured.run(teams.declared(TEAMS), access_only=True).succeeded()
             teams.apply()
             yield teams
-        finally:
-            cluster.stop()

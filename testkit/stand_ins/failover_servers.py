@@ -28,7 +28,7 @@ from cryptography.hazmat.primitives import hashes, serialization
 from cryptography.hazmat.primitives.asymmetric import ec
 from cryptography.x509.oid import NameOID
 
-from testkit.authority import SIGNS
+from testkit import authority
 
 # Timeout in seconds for everything that must succeed. It is generous, because the machine may be busy.
 GENEROUS_TIMEOUT = 60.0
@@ -36,37 +36,14 @@ GENEROUS_TIMEOUT = 60.0
 HANG_SECONDS = 2 * GENEROUS_TIMEOUT
 
 
-class Authority:
-    """A certificate authority for tests."""
+class Authority(authority.Authority):
+    """A CA in a folder of its own, which creates the TLS contexts of these servers."""
 
     def __init__(self, directory: Path, name: str = "test CA") -> None:
-        self.directory = directory / name.replace(" ", "-")
-        self.directory.mkdir()
-        self.ca_file = str(self.directory / "ca.crt")
-        self._key = ec.generate_private_key(ec.SECP256R1())
-        self._name = x509.Name([x509.NameAttribute(NameOID.COMMON_NAME, name)])
-        own = self._builder(self._name, self._key, datetime.timedelta(days=1))
-        signed = (
-            own.add_extension(x509.BasicConstraints(ca=True, path_length=0), critical=True)
-            .add_extension(SIGNS, critical=True)
-            .add_extension(x509.SubjectKeyIdentifier.from_public_key(self._key.public_key()), critical=False)
-            .sign(self._key, hashes.SHA256())
-        )
-        Path(self.ca_file).write_bytes(signed.public_bytes(serialization.Encoding.PEM))
-
-    def _builder(
-        self, subject: x509.Name, key: ec.EllipticCurvePrivateKey, left: datetime.timedelta
-    ) -> x509.CertificateBuilder:
-        now = datetime.datetime.now(datetime.UTC)
-        return (
-            x509.CertificateBuilder()
-            .subject_name(subject)
-            .issuer_name(self._name)
-            .public_key(key.public_key())
-            .serial_number(x509.random_serial_number())
-            .not_valid_before(now - datetime.timedelta(days=2))
-            .not_valid_after(now + left)
-        )
+        own = directory / name.replace(" ", "-")
+        own.mkdir()
+        super().__init__(own, name)
+        self.ca_file = str(self.ca_file)  # as in the checker's settings
 
     def context(self, *names: str, left: datetime.timedelta = datetime.timedelta(days=1)) -> ssl.SSLContext:
         """Return a TLS context with a certificate for these names. `left`: its remaining lifetime."""
@@ -75,7 +52,7 @@ class Authority:
         alternatives = x509.SubjectAlternativeName([_general(name) for name in names])
         issuer = x509.AuthorityKeyIdentifier.from_issuer_public_key(self._key.public_key())
         certificate = (
-            self._builder(subject, key, left)
+            self._builder(subject, key, left / datetime.timedelta(days=1))
             .add_extension(alternatives, critical=False)
             .add_extension(issuer, critical=False)
             .sign(self._key, hashes.SHA256())

@@ -40,8 +40,7 @@ def service(tmp_path_factory: pytest.TempPathFactory, authority: Authority) -> I
     cluster = Cluster(tmp_path_factory.mktemp("nodes"), ["one", "two", "three"], authority, patience=2)
     for server in cluster.servers:
         authority.issue(server.fqdn, *NAMES)
-    try:
-        service = Configured.start(cluster, ROOT / "files/policies")
+    with Configured.running(cluster) as service:
         service.run().succeeded()
         root = service.client()
         root.write(f"secrets/users/{ADA}/app/db", {"password": PASSWORD})
@@ -55,8 +54,6 @@ def service(tmp_path_factory: pytest.TempPathFactory, authority: Authority) -> I
 
         wait_for(all_vote, 120, cluster.journals)
         yield service
-    finally:
-        cluster.stop()
 
 
 @dataclass

@@ -37,12 +37,9 @@ class Command:
 @pytest.fixture(scope="module")
 def service(tmp_path_factory, authority):
     cluster = Cluster(tmp_path_factory.mktemp("service"), ["one"], authority)
-    try:
-        service = Configured.start(cluster, ROOT / "files/policies")
+    with Configured.running(cluster) as service:
         service.run().succeeded()
         yield service
-    finally:
-        cluster.stop()
 
 
 @pytest.fixture

@@ -36,12 +36,9 @@ def service(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Configured]:
     """A server that is configured as declared."""
     directory = tmp_path_factory.mktemp("service")
     cluster = Cluster(directory, ["one"], Authority(directory))
-    try:
-        service = Configured.start(cluster, Path(shutil.copytree(POLICIES, directory / "policies")))
+    with Configured.running(cluster, Path(shutil.copytree(POLICIES, directory / "policies"))) as service:
         service.run().succeeded()
         yield service
-    finally:
-        cluster.stop()
 
 
 def ask(configured: Configured, module: str, *, role: str, check_mode: bool = False, **arguments: Any) -> Result:

@@ -14,7 +14,6 @@ from testkit.inventories import Inventory
 from testkit.local.configured import OPERATOR, Configured
 from testkit.local.servers import LOOPBACK, Cluster, free_ports, server_binary
 from testkit.manual import Page
-from testkit.paths import ROOT
 from testkit.stand_ins.checkin import checkin
 from testkit.waiting import wait_for
 
@@ -55,16 +54,13 @@ def server(tmp_path_factory):
         declared = inventory.templar("vault-iisas", "vault_config").template(
             trust_as_template("{{ __vault_config_declared }}")
         )
-        try:
-            configured = Configured.start(cluster, ROOT / "files/policies")
+        with Configured.running(cluster) as configured:
             configured.provider = provider
             configured.run(declared).succeeded()
             assert configured.run(declared, check_mode=True).succeeded()["plan"] == []
             for path in ("ci/db", "other"):
                 configured.client(configured.root).write(f"{FOLDER}/{path}", {"password": "of the VO"})
             yield configured
-        finally:
-            cluster.stop()
 
 
 def address(server):

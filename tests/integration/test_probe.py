@@ -29,14 +29,11 @@ ROLES = yaml.safe_load(PAGE.block("vault_config_roles", {"192.0.2.10": LOOPBACK}
 def service(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Configured]:
     directory = tmp_path_factory.mktemp("probe")
     cluster = Cluster(directory, ["one"], Authority(directory))
-    try:
-        service = Configured.start(cluster, ROOT / "files/policies")
+    with Configured.running(cluster) as service:
         declaration = declared(service.provider)
         declaration["roles"] += ROLES
         service.run(declaration).succeeded()
         yield service
-    finally:
-        cluster.stop()
 
 
 @pytest.fixture

@@ -14,7 +14,6 @@ from ansible_collections.egi.secrets.plugins.plugin_utils.reconcile import users
 from testkit.local.configured import Configured, declared
 from testkit.local.plugins import run_plugin
 from testkit.local.servers import Cluster, server_binary
-from testkit.paths import ROOT
 from testkit.waiting import wait_for
 
 FOREVER = float("inf")
@@ -23,12 +22,9 @@ FOREVER = float("inf")
 @pytest.fixture(scope="module")
 def service(tmp_path_factory, authority):
     cluster = Cluster(tmp_path_factory.mktemp("slow"), ["one"], authority)
-    try:
-        configured = Configured.start(cluster, ROOT / "files/policies")
+    with Configured.running(cluster) as configured:
         configured.run().succeeded()
         yield configured
-    finally:
-        cluster.stop()
 
 
 @pytest.fixture

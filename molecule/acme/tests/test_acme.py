@@ -36,10 +36,6 @@ def play(lab: Lab, playbook: str, *arguments: str) -> Run:
     return lab.play(playbook, *ACME, *arguments, jwt=Checkin(lab).token("alice"))
 
 
-def keyrings(lab: Lab) -> tuple[str, str]:
-    return "-e", json.dumps({"vault_cluster_gnupg_homes": [str(lab.state / "gpg" / name) for name in ("alice", "bob")]})
-
-
 def served(lab: Lab, node: str, port: int = PORTS[0]) -> x509.Certificate:
     return x509.load_pem_x509_certificate(ssl.get_server_certificate((lab.addresses[node], port), timeout=30).encode())
 
@@ -264,7 +260,7 @@ def test_a_replaced_site_gets_a_certificate(lab: Lab) -> None:
     node = "vault-iisas"
     lab.lose(node)
     lab.install(node)
-    play(lab, "operate/replace_site.yml", *keyrings(lab), "-e", f"remove={node}")
+    play(lab, "operate/replace_site.yml", "-e", lab.with_keyrings(), "-e", f"remove={node}")
     assert lab.api(node, "GET", "sys/health").status == 429
     assert by_acme(lab) == list(lab.nodes)
 
@@ -278,7 +274,7 @@ def test_a_restore_on_new_hosts_gets_certificates(lab: Lab, tmp_path: Path) -> N
     for node in lab.nodes:
         lab.lose(node)
     lab.install(":".join(lab.nodes))
-    play(lab, "operate/restore_cluster.yml", *keyrings(lab), "-e", f"backup={tmp_path / 'backup'}")
+    play(lab, "operate/restore_cluster.yml", "-e", lab.with_keyrings(), "-e", f"backup={tmp_path / 'backup'}")
     assert by_acme(lab) == list(lab.nodes)
     assert sorted(lab.api(node, "GET", "sys/health").status for node in lab.nodes) == [200, 429, 429]
 
@@ -286,7 +282,7 @@ def test_a_restore_on_new_hosts_gets_certificates(lab: Lab, tmp_path: Path) -> N
 @pytest.mark.long
 def test_with_auto_unseal_all_hosts_reboot_and_renew_unattended(lab: Lab) -> None:
     turned_on = json.dumps({"auto_unseal_enabled": True, "auto_unseal_risk_accepted": True})
-    play(lab, "operate/rekey.yml", *keyrings(lab), "-e", turned_on)
+    play(lab, "operate/rekey.yml", "-e", lab.with_keyrings(), "-e", turned_on)
     faults = Faults(lab)
 
     for command in ("kill", "start"):

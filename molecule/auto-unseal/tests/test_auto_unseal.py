@@ -42,7 +42,7 @@ class Scenario:
         self.path = f"secrets/users/{self.checkin.people['ada']}/vm"
 
     def run(self, playbook: str, *options: str, operators: int = 2, **variables: object) -> Run:
-        homes = [str(self.lab.state / "gpg" / name) for name in ("alice", "bob")[:operators]]
+        homes = self.lab.keyrings(("alice", "bob")[:operators])
         given = json.dumps(ON | {"vault_cluster_gnupg_homes": homes} | variables)
         return self.lab.run(playbook, "-e", given, *options, jwt=self.checkin.token("alice"))
 

@@ -165,8 +165,7 @@ def test_writes_continue_when_the_active_node_is_killed(lab: Lab, token: str) ->
     )
     print(f"writes went on after {took:.1f} s")
     wait_for(lambda: lab.api(victim, "GET", "sys/health").status == 503, 30, "the killed server to be back, sealed")
-    homes = [str(lab.state / "gpg" / name) for name in ("bob", "carol")]
-    lab.play("operate/unseal.yml", "-e", json.dumps({"vault_cluster_gnupg_homes": homes}))
+    lab.play("operate/unseal.yml", "-e", lab.with_keyrings(("bob", "carol")))
     assert read(lab, victim, "killed", token) == victim
 
 

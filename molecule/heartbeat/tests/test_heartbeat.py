@@ -64,8 +64,7 @@ class LabWithHeartbeats:
         return [each["node"] for each in settings["members"]]
 
     def keyrings(self) -> list[str]:
-        homes = [str(self.lab.state / "gpg" / name) for name in ("alice", "bob")]
-        return ["-e", json.dumps({"vault_cluster_gnupg_homes": homes})]
+        return ["-e", self.lab.with_keyrings()]
 
     def standbys(self) -> list[str]:
         active = self.lab.active()

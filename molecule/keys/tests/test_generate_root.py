@@ -27,7 +27,7 @@ sys.stdout.buffer.write(connection.getresponse().read())
 
 def together(lab: Lab, *names: str) -> str:
     """Return the extra variable that lets one run use the keyrings of several operators."""
-    return json.dumps({"vault_cluster_gnupg_homes": [str(lab.state / "gpg" / name) for name in names]})
+    return lab.with_keyrings(names)
 
 
 def attempt(lab: Lab, method: str, **body: str) -> dict[str, Any]:

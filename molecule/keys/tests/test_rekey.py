@@ -23,7 +23,7 @@ def rekey(lab: Lab, *operators: str, arguments: tuple[str, ...] = (), threshold:
 
 
 def given(lab: Lab, operators: tuple[str, ...], threshold: int) -> tuple[str, str]:
-    homes = [str(lab.state / "gpg" / name) for name in operators]
+    homes = lab.keyrings(operators)
     return "-e", json.dumps({"vault_cluster_gnupg_homes": homes, "vault_cluster_threshold": threshold})
 
 

@@ -80,7 +80,7 @@ class Sites:
 
     def homes(self, *operators: str) -> str:
         """Return the extra variable that lets one run use the keyrings of these operators."""
-        return json.dumps({"vault_cluster_gnupg_homes": [str(self.lab.state / "gpg" / name) for name in operators]})
+        return self.lab.with_keyrings(operators)
 
     def raft(self, jwt: str) -> dict[str, bool]:
         """Return a mapping from each Raft member to whether it is a voter."""

@@ -64,7 +64,7 @@ class MonitoredLab:
             "monitoring_audit_host": "monitor.lab.test",
             "backup_copy_to": f"disk:{COPIES}",
             "backup_rclone_config": "[disk]\ntype = local\n",
-            "vault_cluster_gnupg_homes": [str(self.lab.state / "gpg" / name) for name in ("alice", "bob")],
+            "vault_cluster_gnupg_homes": self.lab.keyrings(),
         }
         return ["-e", json.dumps(variables | more)]
 

@@ -91,11 +91,6 @@ class Before:
     new_alerts: set[str] = field(default_factory=set)
 
 
-def keyrings(lab: Lab) -> tuple[str, str]:
-    """Return the option that lets one run use the keyrings of two operators."""
-    return "-e", json.dumps({"vault_cluster_gnupg_homes": [str(lab.state / "gpg" / name) for name in ("alice", "bob")]})
-
-
 def play_release(lab: Lab, code: Path, playbook: str, *arguments: str, jwt: str = "") -> None:
     """Run a playbook of the release with its Ansible and its ansible.cfg, which selects its collection and its inventory."""
     environment = {name: value for name, value in os.environ.items() if not name.startswith(("ANSIBLE_", "PYTHON"))} | {
@@ -174,7 +169,7 @@ def remove_an_operator(lab: Lab, release: Path) -> None:
     assert as_operator(lab, LEAVING).status == 200
     declare(release, "operators", {"lab_operators": OPERATORS})
     for playbook in ("deploy/backup.yml", "deploy/config.yml", "operate/rekey.yml"):
-        play_release(lab, release, playbook, *keyrings(lab), jwt=Checkin(lab).token("alice"))
+        play_release(lab, release, playbook, "-e", lab.with_keyrings(), jwt=Checkin(lab).token("alice"))
 
 
 def report(lab: Lab, node: str) -> dict:
@@ -255,7 +250,7 @@ def release(lab: Lab) -> Path:
     play_release(lab, code, "lab/create.yml")
     play_release(lab, code, "lab/checkin.yml")
     play_release(lab, code, "lab/outside.yml")
-    play_release(lab, code, "site.yml", *keyrings(lab), jwt=Checkin(lab).token("alice"))
+    play_release(lab, code, "site.yml", "-e", lab.with_keyrings(), jwt=Checkin(lab).token("alice"))
     play_release(lab, code, "lab/resolver.yml", "-e", "lab_resolver_hosts=monitoring")
     remove_an_operator(lab, code)
     wait_for(lambda: [at in ("infn", "ifca") for at in places(lab, "vault-iisas").values()] == [True] * 2, 180, "the names")
@@ -415,7 +410,8 @@ def test_the_backups_are_kept_and_one_restores_a_deleted_secret(lab: Lab, before
     token, folder = before.tokens["own"], before.own_secret.removeprefix("secrets/").removesuffix("/app")
     assert lab.api(lab.active(), "DELETE", before.own_secret, token=token).status == 204
 
-    play(lab, "operate/restore_secrets.yml", *keyrings(lab), "-e", f"folder={folder}", "-e", f"before={before.time}")
+    options = ("-e", lab.with_keyrings(), "-e", f"folder={folder}", "-e", f"before={before.time}")
+    play(lab, "operate/restore_secrets.yml", *options)
 
     assert read(lab, before.own_secret, token) == SECRET
 
@@ -456,7 +452,7 @@ def test_the_status_is_green_and_no_restart_is_pending(lab: Lab, before: Before,
 
 
 def test_a_later_restart_unseals_the_servers_with_the_bundle_of_the_release(lab: Lab, before: Before) -> None:
-    play(lab, "operate/upgrade_cluster.yml", *keyrings(lab), "-e", CHANGE_OF_CONFIGURATION)
+    play(lab, "operate/upgrade_cluster.yml", "-e", lab.with_keyrings(), "-e", CHANGE_OF_CONFIGURATION)
 
     assert not set(server_pids(lab).values()) & set(before.pids.values())
     assert sealed_nodes(lab) == []

@@ -1,6 +1,5 @@
 """Three emergencies, with the commands of the runbooks and the output that operators see."""
 
-import json
 import re
 from collections.abc import Callable, Iterator
 
@@ -125,5 +124,5 @@ def test_a_site_that_loses_power_is_reported_drained_and_restored(
 def test_a_rolling_restart_has_short_output(lab: Lab, operate: Operate) -> None:
     for node in lab.nodes:
         lab.ssh(node, "echo '# changed' >> /run/openbao-started/openbao.hcl")  # as if it ran with another configuration
-    homes = json.dumps({"vault_cluster_gnupg_homes": [str(lab.state / "gpg" / name) for name in ("alice", "bob")]})
+    homes = lab.with_keyrings()
     assert "3 of 3 nodes were restarted" in operate("upgrade_cluster", homes).text

@@ -40,7 +40,7 @@ def product(version: str) -> tuple[str, str]:
 @pytest.fixture(scope="module")
 def homes(lab: Lab) -> tuple[str, str]:
     """Arguments of ansible-playbook with two operators' keyrings."""
-    return ("-e", json.dumps({"vault_cluster_gnupg_homes": [str(lab.state / "gpg" / name) for name in ("alice", "bob")]}))
+    return ("-e", lab.with_keyrings())
 
 
 @pytest.fixture(scope="module", autouse=True)

@@ -54,7 +54,7 @@ def inventory(lab: Lab, tmp_path_factory: pytest.TempPathFactory) -> Iterator[Pa
 @pytest.fixture(scope="module")
 def keyrings(lab: Lab) -> str:
     """The extra variable that lets one run use the keyrings of two operators."""
-    return json.dumps({"vault_cluster_gnupg_homes": [str(lab.state / "gpg" / name) for name in ("alice", "bob")]})
+    return lab.with_keyrings()
 
 
 @pytest.fixture(scope="module")

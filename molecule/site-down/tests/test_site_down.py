@@ -127,7 +127,7 @@ def account(lab, tmp_path_factory):
 @pytest.fixture(scope="module")
 def service(lab, account, tmp_path_factory):
     (lab.state / "only-core").touch()
-    keyrings = [str(lab.state / "gpg" / name) for name in ("alice", "bob")]
+    keyrings = lab.keyrings()
     service = EditedLab(lab, tmp_path_factory.mktemp("controller"), {"vault_cluster_gnupg_homes": keyrings})
     for part in ("config", "backup", "failover", "monitoring"):
         service.play(f"deploy/{part}.yml")

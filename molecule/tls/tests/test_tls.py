@@ -305,7 +305,7 @@ def test_the_ca_is_replaced_without_interrupting_users(lab: Lab, tmp_path: Path)
 def test_new_node_joins_with_the_new_ca(lab: Lab) -> None:
     node = next(each for each in lab.nodes if each != lab.active())
     lab.ssh(node, "systemctl stop openbao && rm -rf /var/lib/openbao/*")
-    homes = json.dumps({"vault_cluster_gnupg_homes": [str(lab.state / "gpg" / name) for name in ("alice", "bob")]})
+    homes = lab.with_keyrings()
     lab.play("operate/replace_site.yml", "-e", homes, "-e", f"remove={node}", jwt=alice(lab))
     assert lab.api(node, "GET", "sys/health").status == 429
     assert rotated(lab).changes == []

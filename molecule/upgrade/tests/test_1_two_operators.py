@@ -1,6 +1,5 @@
 """Two operators at the same time: the second run says who holds the lock, and changes nothing."""
 
-import json
 import re
 import signal
 import subprocess
@@ -51,16 +50,11 @@ def holder(lab: Lab, jwt: str) -> str:
     return str(response.body["data"]["data"].get("run", {}).get("operator", ""))
 
 
-def keyrings(lab: Lab) -> tuple[str, str]:
-    homes = [str(lab.state / "gpg" / name) for name in ("alice", "bob")]
-    return "-e", json.dumps({"vault_cluster_gnupg_homes": homes})
-
-
 def start_upgrade(lab: Lab, jwt: str) -> subprocess.Popen[str]:
     """Start an upgrade, and return when it takes the snapshot."""
     # Another log level, so that a restart is needed.
     level = "info" if "debug" in lab.ssh("vault-infn", "grep log_level /etc/openbao/openbao.hcl") else "debug"
-    process = lab.start(UPGRADE, *keyrings(lab), *OLD, "-e", f"vault_server_log_level={level}", jwt=jwt)
+    process = lab.start(UPGRADE, "-e", lab.with_keyrings(), *OLD, "-e", f"vault_server_log_level={level}", jwt=jwt)
     assert process.stdout
     for line in process.stdout:
         if line.startswith("TASK [") and "Take a snapshot and test it" in line:
@@ -96,7 +90,7 @@ def test_the_lock_of_a_killed_run_is_taken_over_on_the_same_controller(lab: Lab,
     upgrade.communicate()
     assert holder(lab, alice) == "alice"
 
-    run = lab.play(UPGRADE, *keyrings(lab), *OLD, operator="bob", jwt=bob)
+    run = lab.play(UPGRADE, "-e", lab.with_keyrings(), *OLD, operator="bob", jwt=bob)
     assert f"process {upgrade.pid} on this controller has ended" in run.text
     assert "alice has held the lock since" in run.text
 
@@ -110,7 +104,7 @@ def test_another_controller_takes_over_the_lock_on_request(lab: Lab, alice: str,
     assert refused.returncode != 0, refused.output[-3000:]
     (label,) = set(re.findall(r"-e take_over=([0-9a-f]{8})", refused.text))
 
-    run = lab.play(UPGRADE, *keyrings(lab), *OLD, "-e", f"take_over={label}", operator="bob", jwt=bob)
+    run = lab.play(UPGRADE, "-e", lab.with_keyrings(), *OLD, "-e", f"take_over={label}", operator="bob", jwt=bob)
     assert "you requested it with -e take_over" in run.text
 
 

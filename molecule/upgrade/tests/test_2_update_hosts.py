@@ -1,7 +1,5 @@
 """Debian's updates and a reboot, for one host after the other."""
 
-import json
-
 import pytest
 
 from testkit.lab.hosts import Lab
@@ -17,7 +15,7 @@ def boots(lab: Lab) -> dict[str, str]:
 
 
 def test_a_host_that_needs_a_reboot_is_updated_although_the_first_run_was_killed(lab: Lab, jwt: str) -> None:
-    homes = json.dumps({"vault_cluster_gnupg_homes": [str(lab.state / "gpg" / name) for name in ("alice", "bob")]})
+    homes = lab.with_keyrings()
     lab.play(UPDATE, "-e", homes, *OLD, jwt=jwt)  # the images of the hosts may be old
     before, standby = boots(lab), next(node for node in lab.nodes if node != lab.active())
     lab.ssh(standby, "touch /boot/vmlinuz-6.99.0")  # somebody has installed a kernel

@@ -3,8 +3,6 @@
 The scenario `every-kill` kills the playbook at its other tasks, without generic names.
 """
 
-import json
-
 import pytest
 
 from testkit.lab.hosts import Lab, at_task
@@ -56,7 +54,7 @@ def test_an_upgrade_killed_repeatedly_completes_and_leaves_no_site_in_maintenanc
     """Each run continues the one before: the kills come before a hold, after a restart, and before the next restart."""
     asked = "info" if "debug" in log_level(lab) else "debug"
     level = f"vault_server_log_level={asked}"
-    homes = json.dumps({"vault_cluster_gnupg_homes": [str(lab.state / "gpg" / name) for name in ("alice", "bob")]})
+    homes = lab.with_keyrings()
     for task in (
         "Put the site into maintenance",
         "End the site's maintenance",

@@ -29,7 +29,7 @@ class VaultCluster:
             "vault_server_source": "file",
             "vault_server_file": str(binary),
             "vault_server_checksum": hashlib.sha256(binary.read_bytes()).hexdigest(),
-            "vault_cluster_gnupg_homes": [str(self.lab.state / "gpg" / name) for name in ("alice", "bob")],
+            "vault_cluster_gnupg_homes": self.lab.keyrings(),
         }
 
     def play(self, playbook, **options):

@@ -26,7 +26,6 @@ from testkit.local.keycloak.server import Keycloak
 from testkit.local.other_providers import PROVIDER_SETTINGS
 from testkit.local.servers import LOOPBACK, Cluster
 from testkit.local.users_path import job_settings, status_of
-from testkit.paths import ROOT
 
 CHECKIN = {
     "vault_config_client_ids": [CLI],
@@ -126,13 +125,10 @@ def new_cluster(directory: Path) -> Cluster:
 @contextmanager
 def configured(cluster: Cluster, declared: dict[str, Any], operator_token: str) -> Iterator[Configured]:
     """Start a server, and configure it in the two steps of the role: with the root token, and then as an operator."""
-    try:
-        server = Configured.start(cluster, ROOT / "files/policies")
+    with Configured.running(cluster) as server:
         server.run(declared, token=server.root, jwt=operator_token, access_only=True).succeeded()
         server.run(declared, jwt=operator_token).succeeded()
         yield server
-    finally:
-        cluster.stop()
 
 
 @contextmanager

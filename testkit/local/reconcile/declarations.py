@@ -12,7 +12,6 @@ from ansible_collections.egi.secrets.plugins.plugin_utils.reconcile import apply
 from testkit.authority import Authority
 from testkit.local.configured import Configured, complete, declared
 from testkit.local.servers import Cluster
-from testkit.paths import ROOT
 from testkit.system_programs import need
 
 JOB = {"role_type": "jwt", "user_claim": "sub", "bound_subject": "job"}
@@ -75,10 +74,7 @@ def running(directory: Path, authority: Authority, product: str = "openbao") -> 
         cluster.servers[0].binary = need("vault")
         with (cluster.servers[0].directory / "server.hcl").open("a") as file:
             file.write("disable_mlock = true\n")
-    try:
-        configured = Configured.start(cluster, ROOT / "files/policies")
+    with Configured.running(cluster) as configured:
         service = DeclarationServer(configured, configured.client())
         service.run()
         yield service
-    finally:
-        cluster.stop()

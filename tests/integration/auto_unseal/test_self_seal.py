@@ -8,7 +8,6 @@ import pytest
 from testkit.local.auto_unseal import Site
 from testkit.local.configured import Configured
 from testkit.local.servers import Cluster, free_ports
-from testkit.paths import ROOT
 from testkit.waiting import wait_for
 
 FAILED_ELECTION = (
@@ -62,10 +61,8 @@ class Host:
 @pytest.fixture(scope="module")
 def service(tmp_path_factory, authority):
     cluster = Cluster(tmp_path_factory.mktemp("seal"), ["n1"], authority)
-    try:
-        yield Configured.start(cluster, ROOT / "files/policies")
-    finally:
-        cluster.stop()
+    with Configured.running(cluster) as started:
+        yield started
 
 
 @pytest.fixture

@@ -17,7 +17,6 @@ from ansible_collections.egi.secrets.plugins.plugin_utils.api.transport import S
 from testkit.authority import Authority
 from testkit.local.configured import Configured, declared
 from testkit.local.servers import LOOPBACK, Cluster
-from testkit.paths import ROOT
 from testkit.unit.node_reports import limit_findings
 from testkit.waiting import wait_for
 
@@ -67,8 +66,7 @@ class Nodes:
 def started(tmp_path_factory):
     home = tmp_path_factory.mktemp("disks")
     cluster = Cluster(home, list(NODES), Authority(home), patience=3)
-    try:
-        server = Configured.start(cluster, ROOT / "files/policies")
+    with Configured.running(cluster) as server:
         wanted = declared(server.provider, budgets=True, services=[{"name": "backup", "addresses": [LOOPBACK]}])
         server.run(wanted | {"roles": [role for role in wanted["roles"] if role["name"] != "backup"]}).succeeded()
         root, role = server.client(), "auth/approle/role/backup"
@@ -82,8 +80,6 @@ def started(tmp_path_factory):
             wait_for(lambda name=name: nodes.client(name).request("GET", "sys/seal-status")["initialized"], 120)
             nodes.unseal(name)
         yield nodes
-    finally:
-        cluster.stop()
 
 
 @pytest.fixture

@@ -61,12 +61,9 @@ def service(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Configured]:
     """A server that is configured as declared."""
     directory = tmp_path_factory.mktemp("service")
     cluster = Cluster(directory, ["one"], Authority(directory))
-    try:
-        service = Configured.start(cluster, Path(shutil.copytree(POLICIES, directory / "policies")))
+    with Configured.running(cluster, Path(shutil.copytree(POLICIES, directory / "policies"))) as service:
         service.run().succeeded()
         yield service
-    finally:
-        cluster.stop()
 
 
 @pytest.fixture
@@ -308,9 +305,7 @@ def test_the_lock_leaves_no_token_behind_and_check_mode_writes_nothing(service: 
 @pytest.mark.long
 def test_missing_auth_method_is_not_reported_as_a_bad_token(tmp_path: Path) -> None:
     cluster = Cluster(tmp_path, ["one"], Authority(tmp_path))
-    try:
-        new = Configured.start(cluster, POLICIES)
-
+    with Configured.running(cluster, POLICIES) as new:
         assert lock(new, required=False).succeeded()["messages"] == []
         assert "auth method auth/jwt does not exist" in lock(new).refused()
 
@@ -319,5 +314,3 @@ def test_missing_auth_method_is_not_reported_as_a_bad_token(tmp_path: Path) -> N
         for entity in new.client().names("identity/entity/id"):
             new.client().write(f"identity/entity/id/{entity}", {"disabled": True})
         assert "was refused" in lock(new, required=False).succeeded()["messages"][0]
-    finally:
-        cluster.stop()

@@ -11,7 +11,6 @@ from testkit.local.configured import Configured
 from testkit.local.recipes.shells import PRODUCTION, environment, run
 from testkit.local.servers import LOOPBACK, Cluster
 from testkit.manual import Page, filled_in
-from testkit.paths import ROOT
 from testkit.system_programs import need
 from testkit.waiting import wait_for
 
@@ -27,13 +26,10 @@ def service(tmp_path_factory):
     need("jq")
     directory = tmp_path_factory.mktemp("curl")
     cluster = Cluster(directory, ["active", "standby"], Authority(directory), patience=5)
-    try:
-        service = Configured.start(cluster, ROOT / "files/policies")
+    with Configured.running(cluster) as service:
         service.run().succeeded()
         service.unseal(cluster["standby"])
         yield service
-    finally:
-        cluster.stop()
 
 
 @pytest.fixture

@@ -8,7 +8,6 @@ from testkit.local.configured import OPERATOR, Configured
 from testkit.local.recipes.shells import PRODUCTION, environment, run, terminal
 from testkit.local.servers import Cluster
 from testkit.manual import Page
-from testkit.paths import ROOT
 
 PAGE = Page("docs/runbooks/job-login.md")
 CREDENTIALS = PAGE.section("Create the credentials").block()
@@ -20,13 +19,10 @@ def service(tmp_path_factory):
     authority = Authority(directory)
     cluster = Cluster(directory, ["one"], authority)
     authority.issue(cluster.servers[0].fqdn, "localhost")
-    try:
-        service = Configured.start(cluster, ROOT / "files/policies")
+    with Configured.running(cluster) as service:
         service.run().succeeded()
         service.client().write("auth/approle/role/im", {"token_ttl": "10m"})
         yield service
-    finally:
-        cluster.stop()
 
 
 @pytest.fixture

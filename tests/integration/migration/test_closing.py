@@ -12,7 +12,6 @@ from testkit.local.configured import Configured, declared
 from testkit.local.plugins import run_plugin
 from testkit.local.saved_objects import SavedObjects
 from testkit.local.servers import Cluster
-from testkit.paths import ROOT
 
 ADA = "ada@egi.eu"
 SECRET = f"secrets/users/{ADA}/x"
@@ -37,8 +36,7 @@ RECORD = old_access.Record(
 def service(tmp_path_factory, authority):
     """A service after its cutover and its first configuration."""
     cluster = Cluster(tmp_path_factory.mktemp("closing"), ["n1"], authority)
-    try:
-        service = Configured.start(cluster, ROOT / "files/policies")
+    with Configured.running(cluster) as service:
         root = service.client()
         for method in ("jwt", "approle"):
             root.write(f"sys/auth/{method}", {"type": method})
@@ -48,8 +46,6 @@ def service(tmp_path_factory, authority):
         service.run(declared(service.provider, vos=[])).succeeded()
         root.write(SECRET, {"a": "b"})
         yield service
-    finally:
-        cluster.stop()
 
 
 @pytest.fixture

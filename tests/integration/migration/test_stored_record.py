@@ -26,8 +26,7 @@ RECORDS = {
 def test_a_stored_migration_record_is_usable_and_a_newer_format_is_refused(tmp_path, authority, commit):
     stored = json.loads((ROOT / f"tests/samples/{commit}/operations.json").read_text())
     cluster = Cluster(tmp_path, ["n1"], authority)
-    try:
-        service = Configured.start(cluster, ROOT / "files/policies")
+    with Configured.running(cluster) as service:
         service.run().succeeded()
         root = service.client()
         root.write("sys/policies/acl/user", {"policy": "# old"})
@@ -42,5 +41,3 @@ def test_a_stored_migration_record_is_usable_and_a_newer_format_is_refused(tmp_p
         root.write("operations/data/ledger/migration", {"data": {"format": 3}})
         with pytest.raises(MigrationError, match="Update this collection"):
             old_access.read(root)
-    finally:
-        cluster.stop()

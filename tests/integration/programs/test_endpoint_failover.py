@@ -179,8 +179,7 @@ def service(tmp_path_factory: pytest.TempPathFactory) -> Iterator[ServerBehindSi
     server = cluster.servers[0]
     with (server.directory / "server.hcl").open("a") as file:
         file.write(f'\naudit "file" "file" {{\n  options {{\n    file_path = "{server.directory / "audit.log"}"\n  }}\n}}\n')
-    try:
-        configured = Configured.start(cluster, Path(shutil.copytree(POLICIES, directory / "policies")))
+    with Configured.running(cluster, Path(shutil.copytree(POLICIES, directory / "policies"))) as configured:
         declaration = declared(configured.provider)
         declaration["services"] = [{"name": "checker", "addresses": ["127.0.0.1"]}]
         configured.run(declaration).succeeded()
@@ -189,8 +188,6 @@ def service(tmp_path_factory: pytest.TempPathFactory) -> Iterator[ServerBehindSi
             for site, address in SITES.items():
                 service.sites[site] = stack.enter_context(TcpServer(service.forward, address, service.port))
             yield service
-    finally:
-        cluster.stop()
 
 
 @pytest.fixture(autouse=True)

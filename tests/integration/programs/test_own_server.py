@@ -91,8 +91,7 @@ def started(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Nodes]:
                 f' cluster_address = "{LOOPBACK}:{free_ports(1)[0]}"\n'
                 f' tls_cert_file = "{directory / name}.crt"\n tls_key_file = "{directory / name}.key"\n}}\n'
             )
-    try:
-        service = Configured.start(cluster, Path(shutil.copytree(ROOT / "files/policies", directory / "policies")))
+    with Configured.running(cluster, Path(shutil.copytree(ROOT / "files/policies", directory / "policies"))) as service:
         nodes, root = Nodes(service, directory), service.client()
         roles = [role for role in declared(service.provider)["roles"] if role["auth"] != "approle"]
         services = [{"name": role, "addresses": [PUBLIC]} for role in ROLES]
@@ -116,8 +115,6 @@ def started(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Nodes]:
 
         wait_for(forwards, 90, cluster.journals)
         yield nodes
-    finally:
-        cluster.stop()
 
 
 @pytest.fixture

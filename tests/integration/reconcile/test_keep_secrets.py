@@ -18,10 +18,8 @@ def service(tmp_path, authority):
     cluster = Cluster(tmp_path, ["one"], authority)
     folder = shutil.copytree(ROOT / "files/policies", tmp_path / "policies")
     (folder / "own.hcl").write_text('path "${path}" {\n  capabilities = ["read"]\n}\n')
-    try:
-        yield Configured.start(cluster, folder)
-    finally:
-        cluster.stop()
+    with Configured.running(cluster, folder) as started:
+        yield started
 
 
 def with_more(service, paths, **more):

@@ -19,10 +19,8 @@ ROLES = ("operator", "configurator")
 @pytest.fixture(scope="module")
 def service(tmp_path_factory, authority):
     cluster = Cluster(tmp_path_factory.mktemp("operators"), ["one"], authority)
-    try:
-        yield Configured.start(cluster, ROOT / "files/policies")
-    finally:
-        cluster.stop()
+    with Configured.running(cluster) as started:
+        yield started
 
 
 def with_operators(service, *subjects):

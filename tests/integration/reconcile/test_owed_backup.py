@@ -20,10 +20,8 @@ RECORD = "operations/data/ledger/backup-owed"
 @pytest.fixture(scope="module")
 def server(tmp_path_factory, authority):
     cluster = Cluster(tmp_path_factory.mktemp("owed"), ["one"], authority)
-    try:
-        yield Configured.start(cluster, ROOT / "files/policies")
-    finally:
-        cluster.stop()
+    with Configured.running(cluster) as started:
+        yield started
 
 
 def clear(service, stamp, **options):

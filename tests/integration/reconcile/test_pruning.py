@@ -12,7 +12,6 @@ from testkit import failing_reads
 from testkit.local.configured import Configured, declared
 from testkit.local.saved_objects import SavedObjects
 from testkit.local.servers import Cluster
-from testkit.paths import ROOT
 
 SECRETS = ("secrets/vos/vo.one/x", "secrets/vos/vo.two/x", "archive/x")
 
@@ -20,10 +19,8 @@ SECRETS = ("secrets/vos/vo.one/x", "secrets/vos/vo.two/x", "archive/x")
 @pytest.fixture
 def service(tmp_path, authority):
     cluster = Cluster(tmp_path, ["n1"], authority)
-    try:
-        yield Configured.start(cluster, ROOT / "files/policies")
-    finally:
-        cluster.stop()
+    with Configured.running(cluster) as started:
+        yield started
 
 
 def test_a_failing_read_destroys_nothing_that_the_pruning_keeps(service, monkeypatch):

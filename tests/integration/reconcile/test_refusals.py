@@ -18,10 +18,8 @@ def service(tmp_path_factory, authority):
     cluster = Cluster(directory, ["one"], authority)
     folder = shutil.copytree(ROOT / "files/policies", directory / "policies")
     (folder / "own.hcl").write_text(HEREDOC)
-    try:
-        yield Configured.start(cluster, folder)
-    finally:
-        cluster.stop()
+    with Configured.running(cluster, folder) as started:
+        yield started
 
 
 def with_more(service, **more):

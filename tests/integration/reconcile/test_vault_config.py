@@ -32,10 +32,8 @@ def policy_dir(tmp_path_factory: pytest.TempPathFactory) -> Path:
 @contextmanager
 def started(directory: Path, policy_dir: Path) -> Iterator[Configured]:
     cluster = Cluster(directory, ["one"], Authority(directory))
-    try:
-        yield Configured.start(cluster, policy_dir)
-    finally:
-        cluster.stop()
+    with Configured.running(cluster, policy_dir) as configured:
+        yield configured
 
 
 @pytest.fixture
@@ -364,10 +362,8 @@ def audited(tmp_path: Path, policy_dir: Path) -> Iterator[Configured]:
     cluster = Cluster(tmp_path, ["one"], Authority(tmp_path))
     with (cluster.servers[0].directory / "server.hcl").open("a") as file:
         file.write("unsafe_allow_api_audit_creation = true\n")
-    try:
-        yield Configured.start(cluster, policy_dir)
-    finally:
-        cluster.stop()
+    with Configured.running(cluster, policy_dir) as configured:
+        yield configured
 
 
 def test_audit_devices_are_enabled_by_the_root_token_and_later_by_operators(audited: Configured, tmp_path: Path) -> None:

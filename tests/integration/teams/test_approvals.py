@@ -330,8 +330,7 @@ def test_hashicorp_vault_ignores_approvals_so_teams_that_need_them_are_refused(t
         teams.declared(TEAMS)
     with (cluster.servers[0].directory / "server.hcl").open("a") as file:
         file.write("disable_mlock = true\n")
-    try:
-        vault = Configured.start(cluster, ROOT / "files/policies")
+    with Configured.running(cluster) as vault:
         vault.provider = teams.service.checkin
         monkeypatch.setattr(teams.service, "server", vault)
         plain = [INFRA | {"folders": [{"name": "master", "read": ["ada"]}], "backup_keys": []}]
@@ -345,5 +344,3 @@ def test_hashicorp_vault_ignores_approvals_so_teams_that_need_them_are_refused(t
         text = fill_in("", template, {"folder": "infra/master", "ttl": "1m", "approvers": '["team-member-ben"]'}, {})
         teams.root.write("sys/policies/acl/team.infra.master.read", {"policy": text})
         assert teams.member("ada").read(MASTER)["data"] == {"password": VALUE}
-    finally:
-        cluster.stop()

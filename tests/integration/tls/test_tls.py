@@ -29,11 +29,8 @@ def node(tmp_path: Path, authority: Authority) -> Iterator[TlsNode]:
     """An initialised and unsealed server."""
     cluster = Cluster(tmp_path / "servers", ["n1"], authority)
     node = TlsNode(cluster.servers[0], authority)
-    try:
-        Configured.start(cluster, tmp_path)
+    with Configured.running(cluster, tmp_path):
         yield node
-    finally:
-        cluster.stop()
 
 
 def ca_bundle(directory: Path, *files: Path) -> Path:

@@ -6,15 +6,14 @@ from dataclasses import dataclass
 from typing import Any
 
 import pytest
-from ansible.template import trust_as_template
 
 from ansible_collections.egi.secrets.plugins.module_utils.errors import RefusedError
 from ansible_collections.egi.secrets.plugins.plugin_utils.users import blocks
-from testkit.inventories import Inventory
 from testkit.local.case_sensitive import has_the_option, make_case_sensitive
 from testkit.local.configured import OPERATOR
 from testkit.local.personas import PersonaService, service
 from testkit.local.plugins import run_plugin
+from testkit.local.reconcile.review import declared
 from testkit.paths import ROOT
 
 __all__ = ["service"]  # fixture
@@ -147,11 +146,6 @@ def test_a_stored_record_with_a_digest_in_its_name_is_found(service):
     assert "Sample@egi.eu" in blocks.blocked_subjects(root)
     assert blocks.unblock(root, "Sample@egi.eu")
     assert "Sample@egi.eu" not in blocks.blocked_subjects(root)
-
-
-def declared(service, **variables):
-    role = Inventory("lab", **service.variables | variables).templar("vault-iisas", "vault_config")
-    return role.template(trust_as_template("{{ __vault_config_declared }}"))
 
 
 def test_the_variable_also_covers_the_optional_logins(service):

@@ -7,7 +7,6 @@ from testkit.authority import Authority
 from testkit.local.configured import Configured
 from testkit.local.plugins import run_plugin
 from testkit.local.servers import Cluster
-from testkit.paths import ROOT
 from testkit.system_programs import need
 
 pytestmark = pytest.mark.long
@@ -22,10 +21,8 @@ def service(request, tmp_path, monkeypatch):
         monkeypatch.setenv("VAULT_TEST_BINARY", str(need("vault")))
         with (cluster.servers[0].directory / "server.hcl").open("a") as file:
             file.write("disable_mlock = true\n")
-    try:
-        yield Configured.start(cluster, ROOT / "files/policies")
-    finally:
-        cluster.stop()
+    with Configured.running(cluster) as started:
+        yield started
 
 
 def test_an_abusive_user_is_found_blocked_and_removed(service):
