@@ -59,6 +59,12 @@ def test_every_playbook_is_found_by_its_name(installed: Path) -> None:
     run("ansible-playbook", "--syntax-check", "-i", INVENTORY, *names, place=installed)
 
 
+def test_the_collection_has_neither_the_tests_nor_their_helpers(installed: Path) -> None:
+    folders = {folder.name for folder in (installed / COLLECTION).iterdir()}
+
+    assert folders & {"plugins", "molecule", "testkit", "tests"} == {"plugins"}
+
+
 def test_an_action_without_a_documentation_file_runs(installed: Path) -> None:
     playbook = installed / "show.yml"
     playbook.write_text("- {hosts: localhost, gather_facts: false, tasks: [{egi.secrets.show: {msg: [first, second]}}]}")
