@@ -114,7 +114,9 @@ def test_the_guide_starts_an_application_with_an_env_file(user, paste):
     assert paste(recipe).stdout == "postgres://app:horse@localhost/shop\n"
 
     (user.home / ".env").write_text("DB_PASSWORD=shared\nDATABASE_URL=postgres://app:${DB_PASSWORD}@db/shop\n")
-    assert paste(GUIDE.block("-f references") + recipe).stdout == "postgres://app:shared@db/shop\n"
+    own_path = {"shop/env": f"{user.home.name}/env"}  # all tests share the folder of the VO
+    replaced = paste(GUIDE.block("-f references", own_path) + recipe)
+    assert replaced.stdout == "postgres://app:shared@db/shop\n", replaced.stderr
     assert "shared" not in (user.home / "app.env").read_text()
 
 
