@@ -21,7 +21,7 @@ WITH_CONTROLLER = (
 CLIENT_WITH_CONTROLLER = ("test_client_layers.py", "test_client_nodes.py")
 # The heartbeat runs all health checks on a node.
 HEARTBEAT = f"{HOSTS}/health/test_heartbeat.py"
-SIMULATION = "programs/endpoint_failover/simulation/"
+SIMULATIONS = ("budgets/test_budgets.py", "programs/endpoint_failover/simulation/")  # too slow to run twice in `make test`
 IMPORT_ALL = "import importlib, sys; [importlib.import_module(name) for name in sys.argv[1:]]"
 
 
@@ -47,14 +47,14 @@ def test_python_3_11_imports_all_code_of_the_hosts():
 
 def test_the_unit_tests_of_the_hosts_pass_with_python_3_11():
     files = [str(file.relative_to(ROOT)) for file in project_files(f":(glob){HOSTS}/**/test_*.py")]
-    chosen = [file for file in files if not file.removeprefix(f"{HOSTS}/").startswith((*WITH_CONTROLLER, SIMULATION))]
+    chosen = [file for file in files if not file.removeprefix(f"{HOSTS}/").startswith((*WITH_CONTROLLER, *SIMULATIONS))]
 
     run_tests("3.11", *chosen, HEARTBEAT, "--deselect", f"{HEARTBEAT}::test_hold_without_an_end")
 
 
 @pytest.mark.long
-def test_the_simulation_of_the_failover_passes_with_python_3_11():
-    run_tests("3.11", f"{HOSTS}/{SIMULATION}")
+def test_the_simulations_pass_with_python_3_11():
+    run_tests("3.11", *(f"{HOSTS}/{name}" for name in SIMULATIONS))
 
 
 @pytest.mark.long
