@@ -8,7 +8,7 @@
   changed_when: __backup_upload.stdout | default('') | trim | length > 0
   failed_when: false  # the next task fails the run at its end
 
-- name: Show the result of the test
+- name: Show the result of the test  # noqa: no-handler - it belongs beside the test, and not at the end of the play
   egi.secrets.show:
     msg: "{{ inventory_hostname }}: {{ __backup_upload.stdout | trim }}"
   when: __backup_upload is changed
