@@ -62,11 +62,15 @@ def need_python(version: str) -> Path:
     return environment / "bin/python" if (environment / "ready").exists() else _missing(f"Python {version}")
 
 
-def need_user_namespaces() -> None:
-    """Skip the test without user namespaces. Ubuntu 24.04 and most containers deny them to unprivileged users."""
-    probe = [str(need("unshare")), "--user", "--map-root-user", "--mount", "--net", "true"]
+def need_user_namespaces(*options: str) -> None:
+    """Skip the test without user namespaces. Ubuntu 24.04 and most containers deny them to unprivileged users.
+
+    Args:
+        options: further options of unshare that must work. A container can allow namespaces, but not a new /proc.
+    """
+    probe = [str(need("unshare")), "--user", "--map-root-user", "--mount", "--net", *options, "true"]
     if subprocess.run(probe, capture_output=True, check=False).returncode:
-        _missing("user namespaces (unshare --user)")
+        _missing(f"user namespaces ({' '.join(['unshare --user', *options])})")
 
 
 def _missing(what: str) -> NoReturn:

@@ -245,9 +245,10 @@ except ChildProcessError:
 
 @pytest.mark.parametrize(("stop", "code"), [(signal.SIGUSR1, 42), (signal.SIGTERM, 128 + signal.SIGTERM)])
 def test_as_the_entry_point_of_a_container_the_command_has_no_extra_child_and_gets_signals(user, stop, code):
-    need_user_namespaces()
+    own_processes = ("--pid", "--mount-proc", "--kill-child")
+    need_user_namespaces(*own_processes)
     user.store("x", {"k": VALUE})
-    container = [need("unshare"), "--map-root-user", "--pid", "--mount-proc", "--kill-child"]
+    container = [need("unshare"), "--map-root-user", *own_processes]
     command = [*container, *COMMAND, "secret", "run", "--file", "KEY=x:k", "--", sys.executable, "-c", WAITS_FOR_ALL]
     with subprocess.Popen(command, env=user.variables, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True) as process:
         try:
