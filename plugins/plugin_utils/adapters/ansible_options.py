@@ -55,7 +55,7 @@ def old_release() -> Iterator[Finding]:
     if ansible_version() < ANSIBLE:
         yield Finding(
             f"ansible-core {dotted(ansible_version())} has the vulnerability CVE-2026-130644. "
-            f"Run: {sys.executable} -m pip install --upgrade 'ansible-core>={dotted(ANSIBLE)}'",
+            f"Run: {sys.executable} -P -m pip install --upgrade 'ansible-core>={dotted(ANSIBLE)}'",
             fatal=any(name == "site" or name.startswith("deploy.") for name in _command_line_playbooks()),
         )
 

@@ -28,11 +28,11 @@ def exit_if_too_old() -> None:
 
     An exception would not do, because Ansible turns the error of an inventory plugin into warnings, and continues.
     """
-    python = sys.version_info[:2]
-    if python < PYTHON or ansible_version() < ANSIBLE[:2]:
+    running = sys.version_info[:2]
+    if running < PYTHON or ansible_version() < ANSIBLE[:2]:
         Display().error(
             f"egi.secrets needs Python {dotted(PYTHON)} and ansible-core {dotted(ANSIBLE)}, or later. This controller has "
-            f"Python {dotted(python)} and ansible-core {release.__version__} ({sys.executable}). "
+            f"Python {dotted(running)} and ansible-core {release.__version__} ({sys.executable}). "
             "Install them as in docs/upgrading.md. Nothing was changed."
         )
         sys.exit(1)
