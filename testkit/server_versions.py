@@ -1,5 +1,6 @@
 """The release of OpenBao that the tests use, and the differences between releases that tests must know."""
 
+import os
 import re
 import subprocess
 from dataclasses import dataclass
@@ -10,6 +11,7 @@ import yaml
 from testkit.paths import ROOT
 
 TESTED: str = yaml.safe_load((ROOT / "inventories/lab/group_vars/all/main.yml").read_text())["lab_tested_version"]
+LAB_VERSION = os.environ.get("LAB_VERSION") or TESTED  # the release on the lab's hosts
 
 
 @dataclass(frozen=True)

@@ -21,6 +21,12 @@
           LAB_NAME is '{{ lab_name }}', and must have up to twelve lower-case letters and digits, a letter first. LAB_SUBNET is
           '{{ lab_subnet }}', and must be the first three octets of a private network. Set them in the environment.
 
+    - name: Validate LAB_BINARY
+      ansible.builtin.command:
+        argv: ["{{ playbook_dir }}/files/check-binary"]
+      when: lookup('ansible.builtin.env', 'LAB_BINARY') != ''
+      changed_when: false
+
     - name: Create the lab's keys
       ansible.builtin.include_tasks: tasks/keys.yml
       when: not __lab_has_keys | default(false)  # from a snapshot, or from an earlier run

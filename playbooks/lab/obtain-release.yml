@@ -8,6 +8,9 @@
   vars:
     ansible_python_interpreter: "{{ ansible_playbook_python }}"
     project_dir: "{{ ansible_config_file | dirname }}"
+    # All runs share the binary, so LAB_VERSION and LAB_BINARY must not change it.
+    vault_version: "{{ lab_tested_version }}"
+    lab_uses_binary: false
   tasks:
     - name: Download and verify the release
       ansible.builtin.import_role:
