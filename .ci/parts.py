@@ -1,6 +1,6 @@
 """Runs the parts of `make test-full` in a frozen copy of the checkout, and remembers which have passed.
 
-A part is skipped if it has passed with the same files. After a failure, the other parts continue.
+A part is skipped if it has passed with the same files and the same server. After a failure, the other parts continue.
 Ctrl-C, SIGTERM and SIGHUP end the run with its parts.
 """
 
@@ -18,6 +18,8 @@ from collections.abc import Iterator, Sequence
 from contextlib import contextmanager, suppress
 from dataclasses import asdict, dataclass
 from pathlib import Path
+
+from testkit.server_versions import TESTED
 
 CHECKOUT = Path(__file__).resolve().parents[1]
 # Scenarios read nothing below these paths, except the files in READ_BY_SCENARIOS.
@@ -63,6 +65,21 @@ READ_BY_SCENARIOS = (
     "docs/vm-secrets.md",
     "tests/samples/",
 )
+# These parts need no lab, or install the server with an inventory of their own. They always use the tested release.
+ON_TESTED_RELEASE = (
+    "heartbeat",
+    "installed",
+    "integration",
+    "keep-hosts",
+    "keycloak",
+    "migration",
+    "minimal-debian",
+    "mutations",
+    "new-release",
+    "sequences",
+    "simulation",
+    "test",
+)
 FIRST_SUBNET = 21  # the third octet in 10.213.x; `make test-on-hosts` uses 20
 CLEAN_UP_SECONDS = 180  # for an interrupted part to remove its hosts
 POLL_SECONDS = 0.1
@@ -70,12 +87,13 @@ POLL_SECONDS = 0.1
 
 @dataclass(frozen=True)
 class Result:
-    """One run of a part. `inputs` is the digest of its files."""
+    """One run of a part. `inputs` is the digest of its files, and `server` is from `server_of`."""
 
     part: str
     inputs: str
     passed: bool
     minutes: float
+    server: str = "unknown"
 
 
 @dataclass(frozen=True)
@@ -126,6 +144,19 @@ def digests(tree: Path, parts: Sequence[str]) -> dict[str, str]:
     return {part: hashlib.sha256(text.encode()).hexdigest()[:12] for part, text in texts.items()}
 
 
+def server_of(part: str) -> str:
+    """Return the release of OpenBao that a part runs with, and the start of the checksum of LAB_BINARY if it uses that."""
+    if part in ON_TESTED_RELEASE:
+        return TESTED
+    version = os.environ.get("LAB_VERSION") or TESTED
+    if not os.environ.get("LAB_BINARY"):
+        return version
+    check = subprocess.run([CHECKOUT / "playbooks/lab/files/check-binary"], stdout=subprocess.PIPE, text=True, check=False)
+    if check.returncode != 0:
+        sys.exit(check.returncode)  # the script has printed the reason
+    return f"{version} (file {check.stdout[:8]})"
+
+
 @contextmanager
 def frozen(checkout: Path) -> Iterator[Path]:
     """Yield a copy of a checkout as it is now, with its history. The copy shares the Python environment and the cache."""
@@ -159,8 +190,9 @@ class Ledger:
         return [result for result in (Result(**json.loads(line)) for line in lines) if result.part == part]
 
     def has_passed(self, part: str, inputs: str) -> bool:
-        """Return whether the last run with these inputs has passed."""
-        return [run.passed for run in self.runs(part) if run.inputs == inputs][-1:] == [True]
+        """Return whether the last run with these inputs and the current server has passed."""
+        wanted = inputs, server_of(part)
+        return [run.passed for run in self.runs(part) if (run.inputs, run.server) == wanted][-1:] == [True]
 
     def add(self, result: Result) -> None:
         """Append a result to the file."""
@@ -168,29 +200,35 @@ class Ledger:
             file.write(json.dumps(asdict(result)) + "\n")
 
     def table(self, inputs: dict[str, str]) -> str:
-        """Return a table of each part's latest result, preferring runs whose input files match the current ones."""
-        rows = [f"{'PART':<22}{'RESULT':<34}MINUTES"]
+        """Return a table with a row for each part, and for each server that the part has run with."""
+        rows = [f"{'PART':<22}{'RESULT':<34}MINUTES  OPENBAO"]
         for part, digest in inputs.items():
             runs = self.runs(part)
-            same = [run for run in runs if run.inputs == digest]
             if not runs:
                 rows.append(f"{part:<22}not run")
-                continue
-            last = (same or runs)[-1]
-            status = "passed" if last.passed else "FAILED"
-            if not same:
-                status += ", files have changed since"
-            elif last.passed and not all(run.passed for run in same):
-                status += ", after a failure"
-            rows.append(f"{part:<22}{status:<34}{last.minutes:7.1f}")
+            for server in sorted({run.server for run in runs}):
+                rows.append(_row([run for run in runs if run.server == server], digest))
         return "\n".join(rows)
 
     def verdict(self, inputs: dict[str, str]) -> str:
-        """Return a summary that names the parts which have not passed with the current input files."""
+        """Return a summary that names the parts which have not passed with the current input files and server."""
         missing = [part for part, digest in inputs.items() if not self.has_passed(part, digest)]
+        servers = " or ".join(sorted({server_of(part) for part in missing or inputs}))
         if not missing:
-            return f"All {len(inputs)} parts have passed with these files."
-        return f"NOT PASSED with these files in this checkout: {', '.join(missing)}. To run them, use `make test-full`."
+            return f"All {len(inputs)} parts have passed with these files and OpenBao {servers}."
+        return f"NOT PASSED with these files and OpenBao {servers}: {', '.join(missing)}. To run them, use `make test-full`."
+
+
+def _row(runs: Sequence[Result], inputs: str) -> str:
+    """Return the latest of these results as a row of the table, preferring runs with the current input files."""
+    same = [run for run in runs if run.inputs == inputs]
+    last = (same or runs)[-1]
+    status = "passed" if last.passed else "FAILED"
+    if not same:
+        status += ", files have changed since"
+    elif last.passed and not all(run.passed for run in same):
+        status += ", after a failure"
+    return f"{last.part:<22}{status:<34}{last.minutes:7.1f}  {last.server}"
 
 
 def run_parts(checkout: Path, parts: Sequence[str], lanes: int, command: Sequence[str]) -> bool:
@@ -202,7 +240,7 @@ def run_parts(checkout: Path, parts: Sequence[str], lanes: int, command: Sequenc
         lanes: how many parts run at the same time. Each lane has its own lab.
         command: runs the part that the variable PART names.
     """
-    ledger = Ledger(checkout)
+    ledger, servers = Ledger(checkout), {part: server_of(part) for part in parts}
     ledger.folder.mkdir(parents=True, exist_ok=True)
     running: dict[int, Running] = {}  # by lane
     with _interruptions() as interruptions, frozen(checkout) as copy:
@@ -220,8 +258,8 @@ def run_parts(checkout: Path, parts: Sequence[str], lanes: int, command: Sequenc
             return Running(part, process, time.monotonic())
 
         def record(run: Running) -> None:
-            passed = run.process.returncode == 0
-            ledger.add(Result(run.part, inputs[run.part], passed, round((time.monotonic() - run.began) / 60, 1)))
+            passed, minutes = run.process.returncode == 0, round((time.monotonic() - run.began) / 60, 1)
+            ledger.add(Result(run.part, inputs[run.part], passed, minutes, servers[run.part]))
             print(f"{time.strftime('%H:%M')} {run.part} {'passed' if passed else 'FAILED'}", flush=True)
 
         try:
@@ -264,7 +302,8 @@ def _end(runs: Sequence[Running]) -> None:
 
 def _environment(copy: Path, part: str, lane: int) -> dict[str, str]:
     first = int(os.environ.get("FIRST_LANE", "0"))
-    inherited = {name: value for name, value in os.environ.items() if name not in ("MAKEFLAGS", "MAKELEVEL")}
+    dropped = ["MAKEFLAGS", "MAKELEVEL", *(["LAB_VERSION", "LAB_BINARY"] if part in ON_TESTED_RELEASE else [])]
+    inherited = {name: value for name, value in os.environ.items() if name not in dropped}
     return inherited | {
         "PART": part,
         "PYTHONPATH": f"{copy}:{copy}/molecule",  # overrides the checkout's paths in the shared Python environment

@@ -11,9 +11,16 @@ from pathlib import Path
 import pytest
 
 from testkit.paths import ROOT
+from testkit.server_versions import TESTED
 from testkit.waiting import wait_for
 
 PARTS = ["dns", "tls"]
+
+
+@pytest.fixture(autouse=True)
+def tested_release(monkeypatch):
+    monkeypatch.delenv("LAB_VERSION", raising=False)
+    monkeypatch.delenv("LAB_BINARY", raising=False)
 
 
 @pytest.fixture(scope="module")
@@ -71,6 +78,34 @@ def test_a_change_repeats_the_parts_that_it_can_affect(run, checkout, file, agai
     (checkout / file).write_text("true # changed")
 
     assert run() == (True, again)
+
+
+def test_a_pass_counts_only_for_its_release_of_the_server(run, monkeypatch, capsys):
+    run()
+    monkeypatch.setenv("LAB_VERSION", "2.99.0")
+
+    assert [run(), run()] == [(True, PARTS), (True, [])]
+    rows = [row.split() for row in capsys.readouterr().out.splitlines()[-4:]]
+    assert [(row[0], row[-1]) for row in rows] == [(part, version) for part in PARTS for version in (TESTED, "2.99.0")]
+
+
+def test_a_pass_counts_only_for_its_binary(run, monkeypatch, tmp_path_factory):
+    binary = tmp_path_factory.mktemp("release") / "bao"
+    binary.touch(0o755)
+    monkeypatch.setenv("LAB_VERSION", "2.99.0")
+    run()
+    monkeypatch.setenv("LAB_BINARY", str(binary))
+
+    for build in ("first", "second"):
+        binary.write_text(f"#!/bin/sh\necho OpenBao v2.99.0, {build} build\n")
+        assert [run(), run()] == [(True, PARTS), (True, [])]
+
+
+def test_a_part_on_the_tested_release_ignores_the_release_of_the_lab(run_parts, checkout, monkeypatch, capsys):
+    monkeypatch.setenv("LAB_VERSION", "2.99.0")
+
+    assert run_parts(checkout, ["integration"], 1, ["sh", "-c", 'test -z "$LAB_VERSION"'])
+    assert capsys.readouterr().out.split()[-1] == TESTED
 
 
 def test_an_edit_during_the_run_does_not_affect_the_run(run, checkout):
