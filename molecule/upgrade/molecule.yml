@@ -4,7 +4,7 @@
 #   test_2_update_hosts    Debian's updates and a reboot
 #   test_3_refusals        unsafe upgrades are refused before any restart
 #   test_4_rollback        a release that does not start is rolled back
-#   test_5_upgrade         the upgrade to the new release loses no write
+#   test_5_upgrade         the upgrade to the lab's release (LAB_VERSION) loses no write
 #   test_6_interruptions   the next run completes one that was interrupted
 # Run all of it with `LONG=1 .ci/scenarios upgrade`. Without LONG=1, only the upgrade runs.
 ansible:

@@ -1,12 +1,15 @@
 """Run upgrade_cluster.yml in the lab, and see what the nodes run."""
 
+import hashlib
 import json
+import os
 import re
+from pathlib import Path
 
 from testkit.lab.hosts import Lab, Run
-from testkit.server_versions import TESTED
+from testkit.server_versions import LAB_VERSION
 
-OLD, NEW = "2.7.1", TESTED
+OLD, NEW = "2.7.1", LAB_VERSION
 PLAYBOOK = "operate/upgrade_cluster.yml"
 CHANGE_OF_CONFIGURATION = "vault_server_log_level=debug"  # needs a restart
 
@@ -39,6 +42,15 @@ def restart_order(run: Run) -> list[str]:
 def versions(lab: Lab) -> list[str]:
     """Return the version that each node runs."""
     return [str(lab.api(node, "GET", "sys/seal-status").body.get("version")) for node in lab.nodes]
+
+
+def assert_lab_release(lab: Lab) -> None:
+    """Assert that each node runs the lab's release, and the binary in LAB_BINARY if that is set."""
+    assert versions(lab) == [LAB_VERSION] * len(lab.nodes)
+    if binary := os.environ.get("LAB_BINARY"):
+        with Path(binary).open("rb") as file:
+            expected = hashlib.file_digest(file, "sha256").hexdigest()
+        assert {line.split()[0] for line in checksums(lab, "/opt/openbao/current/bao")} == {expected}
 
 
 def sealed_nodes(lab: Lab) -> list[str]:

@@ -6,6 +6,7 @@ import pytest
 
 from testkit.lab.checkin import Checkin
 from testkit.lab.hosts import Lab, leaks
+from testkit.lab.upgrades import assert_lab_release
 from testkit.waiting import wait_for
 
 PROGRAM = "runuser -u endpoint-failover -- endpoint-failover"
@@ -42,6 +43,11 @@ def secrets_of(lab: Lab) -> list[str]:
     dyndns = [lab.secret(path).strip() for path in sorted((lab.state / "dyndns").glob("*.secret"))]
     dns = [lab.secret(path).strip() for path in sorted((lab.state / "dns").glob("*.key"))]
     return [*on_hosts, *tokens, *dyndns, *dns]
+
+
+def test_the_nodes_run_the_release_of_the_lab(lab: Lab) -> None:
+    """Also after the scenario `upgrade`, which has installed an older release on these hosts."""
+    assert_lab_release(lab)
 
 
 @pytest.mark.long

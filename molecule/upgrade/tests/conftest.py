@@ -3,6 +3,7 @@
 import hashlib
 import json
 import os
+import shlex
 from pathlib import Path
 from typing import Any
 
@@ -24,9 +25,8 @@ def with_checkers(lab: Lab) -> None:
 
 @pytest.fixture(scope="session")
 def old_service(lab: Lab) -> None:
-    """The whole service. The nodes run the old release, and the inventory asks for the new one."""
+    """The whole service. The nodes run the old release, and the inventory asks for the lab's release."""
     jwt = Checkin(lab).token("alice")
-    os.environ.pop("LAB_VERSION", None)
     if lab.bundle()["root_token"]["revoked_at"] is None:
         lab.play("deploy/config.yml", jwt=jwt)
     lab.play("deploy/backup.yml", jwt=jwt)  # a member without backups would cause an alert
@@ -43,7 +43,7 @@ def names_with_all_candidates() -> dict[str, Any]:
 @pytest.fixture
 def broken_release(tmp_path: Path) -> str:
     """A release that works on the controller, but whose server ends at once on a node."""
-    real = next((ROOT / ".cache/releases/openbao" / NEW).glob("*/bao"))
+    real = os.environ.get("LAB_BINARY") or next((ROOT / ".cache/releases/openbao" / NEW).glob("*/bao"))
     file = tmp_path / "bao"
     file.write_text(
         f"""#!/bin/sh
@@ -51,7 +51,7 @@ case "$1,$0" in
   server,/opt/*) echo "no such instruction" >&2; exit 1;;
   version,*) echo "OpenBao v2.7.9, built for this test";;
   *,/opt/*) exit 0;;  # takes any configuration
-  *) exec {real} "$@";;
+  *) exec {shlex.quote(str(real))} "$@";;
 esac
 """
     )

@@ -13,7 +13,18 @@ import pytest
 from testkit.lab.alerts import Alerts
 from testkit.lab.hosts import Lab
 from testkit.lab.load import Load, assert_served
-from testkit.lab.upgrades import NEW, held_sites, refusal, restart_order, sealed_nodes, server_pids, upgrade, versions
+from testkit.lab.upgrades import (
+    NEW,
+    OLD,
+    assert_lab_release,
+    held_sites,
+    refusal,
+    restart_order,
+    sealed_nodes,
+    server_pids,
+    upgrade,
+    versions,
+)
 from testkit.waiting import wait_for
 
 pytestmark = pytest.mark.usefixtures("old_service")
@@ -31,6 +42,7 @@ def test_check_mode_prints_the_plan_and_changes_nothing(lab: Lab, jwt: str) -> N
 
 
 def test_an_upgrade_loses_nothing_that_users_wrote(lab: Lab, jwt: str) -> None:
+    assert versions(lab) == [OLD] * 3
     pids_before, active_before = server_pids(lab), lab.active()
     move_all_names_to_a_standby(lab, jwt)
     bundle = lab.state / "unseal-bundle.json"
@@ -51,7 +63,7 @@ def test_an_upgrade_loses_nothing_that_users_wrote(lab: Lab, jwt: str) -> None:
     assert set(name_moves(lab, began).values()) == {1}, "each name moves once, to an upgraded site"
 
     # Each node was restarted once, the active node last.
-    assert versions(lab) == [NEW] * 3
+    assert_lab_release(lab)
     assert sealed_nodes(lab) == []
     assert len(restart_order(run)) == 3
     assert restart_order(run)[-1] == active_before

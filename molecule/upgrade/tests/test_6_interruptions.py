@@ -9,6 +9,7 @@ from testkit.lab.hosts import Lab, at_task
 from testkit.lab.upgrades import (
     CHANGE_OF_CONFIGURATION,
     PLAYBOOK,
+    assert_lab_release,
     held_sites,
     log_level,
     restart_order,
@@ -68,3 +69,4 @@ def test_an_upgrade_killed_repeatedly_completes_and_leaves_no_site_in_maintenanc
     assert "No restart is needed" in upgrade(lab, jwt, "-e", level).text
     assert [f'"{asked}"' in log_level(lab, node) for node in lab.nodes] == [True] * 3
     assert held_sites(lab) == []
+    assert_lab_release(lab)
