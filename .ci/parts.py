@@ -65,7 +65,7 @@ READ_BY_SCENARIOS = (
     "docs/vm-secrets.md",
     "tests/samples/",
 )
-# These parts need no lab, or install the server with an inventory of their own. They always use the tested release.
+# These parts need no lab, or choose the server themselves. Where they run OpenBao, it is the tested release.
 ON_TESTED_RELEASE = (
     "heartbeat",
     "installed",
@@ -76,6 +76,7 @@ ON_TESTED_RELEASE = (
     "minimal-debian",
     "mutations",
     "new-release",
+    "product",
     "sequences",
     "simulation",
     "test",
