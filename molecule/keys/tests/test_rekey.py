@@ -146,7 +146,7 @@ def test_a_rekey_killed_before_distributing_the_shares_is_resumed_from_another_c
 
 @pytest.mark.long
 def test_an_unauthenticated_rekey_on_a_standby_does_not_affect_the_real_one(lab: Lab) -> None:
-    """Anybody can start and cancel a rekey on a standby, but that attempt is separate from the operators' rekey."""
+    """Up to OpenBao 2.7.2, anybody can start and cancel a separate rekey on a standby. Later releases refuse both."""
     node = follower(lab)
     rekey(lab, "alice", arguments=ANEW)
     lab.api(node, "PUT", "sys/rekey/init", {"secret_shares": 1, "secret_threshold": 1})
