@@ -128,6 +128,8 @@ def is_input(file: str, part: str) -> bool:
         return True
     if part in ("integration", "keycloak", "sequences", "simulation"):
         return not is_scenario_test
+    if file == "CHANGELOG.md":
+        return part == "new-release"  # it follows the upgrade steps
     if is_scenario_test:
         return folders[1] in (["every-kill"] if part.startswith("kill-") else part.split("+"))
     return file.startswith(READ_BY_SCENARIOS) or not file.startswith(NOT_FOR_SCENARIOS)

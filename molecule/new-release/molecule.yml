@@ -1,7 +1,7 @@
 ---
 # The last release creates its own lab and deploys the service. Today's playbooks upgrade it, with that release's inventory.
 # Needs the history of the repository. testkit/old_release.py names the commit, and OLD_RELEASE=<commit> selects another one.
-# Its version must be lower than today's, and the tests follow only the newest upgrade steps of the changelog.
+# It must run with today's Python. The tests follow the upgrade steps of the changelog's first section, also before that has a version.
 ansible:
   env:
     LAB_HOSTS: vault,identity_provider,dns,dyndns,monitoring,clients,jobs

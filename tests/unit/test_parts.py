@@ -155,3 +155,9 @@ def test_a_skipped_test_fails_the_part(tmp_path):
     )  # fmt: skip
 
     assert (result.returncode, "no browser" in result.stdout) == (1, True)
+
+
+def test_only_the_scenario_that_follows_the_changelog_depends_on_it():
+    is_input = runpy.run_path(str(ROOT / ".ci/parts.py"))["is_input"]
+
+    assert [part for part in ("new-release", "dns", "kill-site") if is_input("CHANGELOG.md", part)] == ["new-release"]

@@ -3,7 +3,9 @@
 import base64
 import json
 import os
+import re
 import subprocess
+import sys
 import time
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
@@ -22,6 +24,7 @@ from testkit.lab.hosts import Lab, Response, Run
 from testkit.lab.personas import Personas
 from testkit.lab.upgrades import CHANGE_OF_CONFIGURATION, sealed_nodes, server_pids
 from testkit.lab.user_vm import Account
+from testkit.manual import Page
 from testkit.paths import ROOT
 from testkit.stand_ins.heartbeats import Receiver, receiving
 from testkit.waiting import wait_for
@@ -133,14 +136,33 @@ def declare(release: Path, name: str, variables: Mapping[str, object]) -> None:
     commit(release, f"Set the {name}")
 
 
-def follow_the_changelog(lab: Lab, release: Path) -> None:
-    """Do the "Upgrade steps for operators". `play` does step 1. Without step 3, `site` refuses to run."""
-    play(lab, "operate/validate_inventory.yml")
-    uncommitted = play(lab, "site.yml", fails=True)
-    assert ("own-policies/app.hcl" in uncommitted.text, uncommitted.recap("changed")) == (True, 0), uncommitted.text
-    commit(release, "Follow the upgrade steps")
-    play(lab, "site.yml", "--check", "--diff")  # as docs/upgrading.md advises
-    play(lab, "site.yml")
+def playbooks_of_the_changelog() -> list[str]:
+    """Return the playbooks that the numbered "Upgrade steps for operators" of the first section run, in their order."""
+    changelog = Page("CHANGELOG.md")
+    newest = changelog.section(re.findall(r"(?m)^## (.+)", changelog.text)[0])
+    names = re.findall(r"(?m)^\d+\. Run `([\w.]+)`", newest.section("Upgrade steps for operators").text)
+    assert "site" in names, f"The upgrade steps run {names}, but each upgrade needs a step that begins with: Run `site`"
+    return [f"{name.replace('.', '/')}.yml" if name == "site" or "." in name else f"operate/{name}.yml" for name in names]
+
+
+UPGRADE_STEPS = playbooks_of_the_changelog()
+
+
+def follow_the_changelog(lab: Lab) -> None:
+    """Do the upgrade steps. `play` installs the release. The service has no central log host and no off-site backups."""
+    for playbook in UPGRADE_STEPS:
+        if playbook == "site.yml":
+            play(lab, playbook, "--check", "--diff")  # as docs/upgrading.md advises
+        play(lab, playbook)
+
+
+def status_of(lab: Lab) -> dict:
+    """Return the status as today's package reports it."""
+    file = lab.state / "status.json"
+    file.unlink(missing_ok=True)
+    run = play(lab, "operate/show_status.yml", "-e", json.dumps({"output": "json", "output_file": str(file)}), fails=None)
+    assert file.exists(), run.output[-6000:]
+    return json.loads(file.read_text())
 
 
 def as_app(lab: Lab, path: str, body: object) -> dict:
@@ -157,11 +179,10 @@ def as_operator(lab: Lab, name: str) -> Response:
 
 
 def add_own_mounts(lab: Lab, release: Path) -> None:
-    """The release applies a policy whose file is not committed."""
     policies = release / "own-policies"
-    declare(release, "mounts", OWN_MOUNTS | {"vault_config_policy_dir": str(policies)})
     policies.mkdir()
     (policies / "app.hcl").write_text(POLICY)
+    declare(release, "mounts", OWN_MOUNTS | {"vault_config_policy_dir": str(policies)})
     play_release(lab, release, "operate/apply_config.yml", jwt=Checkin(lab).token("alice"))
 
 
@@ -237,13 +258,10 @@ def make_user_data(lab: Lab) -> str:
 def release(lab: Lab) -> Path:
     """The code of the release, after it has created its lab and deployed the service."""
     code = old_release.unpack(RELEASE, lab.state / RELEASE)  # removed with the lab
-    assert yaml.safe_load((code / "galaxy.yml").read_text())["version"] != VERSION, "raise the version in galaxy.yml first"
     (ROOT / ".cache").mkdir(exist_ok=True)
     (code / ".cache").symlink_to(ROOT / ".cache")  # images and downloads
     (code / ".lab").symlink_to(lab.state.parent)  # inventory plugins do not see lab_state_dir of the command line
-    python = ROOT / ".cache/python-3.11/bin/python"  # of the release's controllers
-    subprocess.run(["make", python.parents[1]], cwd=ROOT, check=True)
-    subprocess.run(["make", f"PYTHON={python}", code / ".venv/ready"], cwd=code, check=True)
+    subprocess.run(["make", f"PYTHON={sys.executable}", code / ".venv/ready"], cwd=code, check=True)
     git(code, "init")
     declare(code, "check", {"egi_secrets_require_current_inventory": True})  # the default, which the lab turns off
     declare(code, "operators", {"lab_operators": [*OPERATORS, LEAVING]})
@@ -286,7 +304,6 @@ def before(lab: Lab, release: Path, receiver: Receiver) -> Before:
         assert lab.api(node, "PUT", path, SECRET, token=tokens[token]).status == 204
     tokens["wrapped"] = lab.api(node, "GET", own_secret, token=tokens["own"], wrap="1h").body["wrap_info"]["token"]
     backups.take(lab, "vault-iisas")
-    assert VERSION not in versions(lab), "the release has not used its own code"
     bookings = report(lab, node)["bookings"]
     assert len(bookings) == 1
     now = time.strftime("%Y-%m-%dT%H:%M:%S", time.gmtime())
@@ -306,8 +323,11 @@ def before(lab: Lab, release: Path, receiver: Receiver) -> Before:
     lab.inventory = release / "inventories/lab"
     alerts = Alerts(lab)
     earlier = {alert["metric"]["alertname"] for alert in alerts.query("ALERTS")}
+    # Until a release is made, both can have the same version. Their programs differ nevertheless.
+    problems = [each["check"] for each in status_of(lab)["todo"]]
+    assert "ProgramsDiffer" in problems, "the release has not used its own code"
     with alerts.watched() as sent:
-        follow_the_changelog(lab, release)
+        follow_the_changelog(lab)
         wait_for_heartbeats(lab, receiver)
     found.new_alerts = {alert for alert in sent if alert.split()[0] not in earlier}
     return found
@@ -369,7 +389,7 @@ def test_a_locker_and_a_token_for_a_vm_can_be_opened(lab: Lab, before: Before) -
     assert lab.api(lab.active(), "POST", "sys/wrapping/unwrap", {}, token=before.tokens["wrapped"]).body["data"] == SECRET
 
 
-def test_the_ca_and_the_transit_key_are_the_same_and_the_ca_is_recorded(lab: Lab, before: Before) -> None:
+def test_the_ca_and_the_transit_key_are_the_same_and_the_ca_stays_recorded(lab: Lab, before: Before) -> None:
     assert as_app(lab, "pki/issue/web", {"common_name": "new.lab.test"})["issuing_ca"] == before.ca
     assert as_app(lab, "transit/decrypt/app", {"ciphertext": before.ciphertext})["plaintext"] == PLAINTEXT
     ledger = read(lab, "operations/data/ledger/key", as_operator(lab, "alice").body["auth"]["client_token"])
@@ -377,12 +397,13 @@ def test_the_ca_and_the_transit_key_are_the_same_and_the_ca_is_recorded(lab: Lab
 
 
 @pytest.mark.usefixtures("before")
-def test_the_removed_operator_stays_removed_and_the_keys_of_the_others_are_recorded(lab: Lab) -> None:
+def test_the_removed_operator_stays_removed_and_the_keys_of_the_others_stay_recorded(lab: Lab) -> None:
     assert as_operator(lab, LEAVING).status == 400
     for node in lab.nodes:
         assert json.loads(lab.ssh(node, f"cat {backups.SETTINGS}"))["operator_names"] == OPERATORS
     record = read(lab, "operations/data/lock/operators", as_operator(lab, "alice").body["auth"]["client_token"])
     assert record and sorted(record["data"]["keys"].values()) == OPERATORS
+    assert Checkin(lab).people[LEAVING] in record["data"]["removed_subjects"]
 
 
 def test_a_new_vm_gets_its_secret_with_user_data_of_the_release(lab: Lab, before: Before) -> None:
@@ -440,13 +461,10 @@ def test_each_node_still_calls_its_heartbeat_url(lab: Lab, receiver: Receiver) -
     wait_for_heartbeats(lab, receiver)
 
 
-def test_the_status_is_green_and_no_restart_is_pending(lab: Lab, before: Before, tmp_path: Path) -> None:
-    file = tmp_path / "status.json"
+def test_the_status_is_green_and_no_restart_is_pending(lab: Lab, before: Before) -> None:
+    status = status_of(lab)
 
-    play(lab, "operate/show_status.yml", "-e", json.dumps({"output": "json", "output_file": str(file)}), fails=None)
-
-    status = json.loads(file.read_text())
-    assert status["todo"] == []
+    assert (status["todo"], status["verdict"]) == ([], "ok")
     assert [(node["deployed_with"], node["restart_pending"]) for node in status["nodes"]] == [(VERSION, [])] * 3
     assert server_pids(lab) == before.pids
 
