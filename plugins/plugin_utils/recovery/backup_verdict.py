@@ -103,21 +103,25 @@ def first_sender(probes: Mapping[str, Result | None]) -> str:
     return next((node for node, probe in probes.items() if probe and probe.get("rc") == 0), "")
 
 
-def backup_attempt(sender: str, found: Verdict | None, warnings: Sequence[str]) -> Attempt:
+def backup_attempt(sender: str, found: Verdict | None, warnings: Sequence[str], left_out: Sequence[str] = ()) -> Attempt:
     """Summarise an attempt to take a backup where that is possible.
 
     Args:
         sender: the result of `first_sender`.
         found: the verdict, or None if no backup was requested, as in check mode.
         warnings: about the recipients on the sender.
+        left_out: the hosts that store backups, and that --limit excludes.
     """
+    limit = f"--limit leaves out {' and '.join(left_out)}. Run the playbook without --limit." if left_out else ""
     if not sender:
-        return {"sender": "", "name": "", "problem": _NO_SENDER, "warnings": []}
+        return {"sender": "", "name": "", "problem": f"{_NO_SENDER} {limit}".rstrip(), "warnings": []}
     if found is None:
         return {"sender": sender, "name": "", "problem": "", "warnings": list(warnings)}
     undelivered = [f"WARNING: not all hosts have received it. {found['problem']}"] if found["undelivered"] else []
-    name = found["taken"].get("name", "")
-    return {"sender": sender, "name": name, "problem": found["problem"], "warnings": [*undelivered, *warnings]}
+    name, problem = found["taken"].get("name", ""), found["problem"]
+    if limit and not name:  # the status cannot show this cause
+        problem = f"{problem.removesuffix(_NO_REASON)} Another host must verify the backup, and {limit}".lstrip()
+    return {"sender": sender, "name": name, "problem": problem, "warnings": [*undelivered, *warnings]}
 
 
 def _read(status: Result) -> tuple[HostState, Report | None]:

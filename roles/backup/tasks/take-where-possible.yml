@@ -27,8 +27,9 @@
 
 - name: Record the result of the backup
   ansible.builtin.set_fact:
-    __backup_attempt: "{{ __backup_sender | egi.secrets.backup_attempt(__backup_verdict, __backup_warnings) }}"
+    __backup_attempt: "{{ __backup_sender | egi.secrets.backup_attempt(__backup_verdict, __backup_warnings, __backup_left_out) }}"
   vars:
+    __backup_left_out: "{{ __backup_hosts | reject('in', ansible_play_hosts_all) if ansible_limit is defined else [] }}"
     __backup_warnings: >-
       {{ hostvars[__backup_sender].__backup_deployed
          | egi.secrets.recipient_warnings(__backup_sender, hostvars[__backup_sender].vault_cluster_operators | default([]))

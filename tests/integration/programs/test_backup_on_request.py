@@ -89,3 +89,11 @@ def test_take_backup_starts_no_job_in_check_mode(tmp_path: Path) -> None:
         tmp_path, {"infn": {"report": {}}, "ifca": {"report": NEW}}, TAKE_BACKUP, "--check"
     )
     assert (code, "infn would take a backup" in output, list(tmp_path.glob("*/started"))) == (0, True, [])
+
+
+@pytest.mark.long
+def test_take_backup_names_a_limit_that_leaves_out_the_receivers(tmp_path: Path) -> None:
+    hosts = {"infn": {"report": {}}, "ifca": {"report": NEW}}
+    code, output = play_with_mock_backups(tmp_path, hosts, TAKE_BACKUP, "--limit", "infn")
+    assert output == Mentions("no new verified backup", "--limit leaves out ifca", "without --limit")
+    assert (code, "show_status" in output) == (2, False)

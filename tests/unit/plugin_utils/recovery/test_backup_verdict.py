@@ -104,3 +104,23 @@ def test_an_attempt_warns_about_a_host_that_lacks_the_backup():
 def test_an_attempt_has_no_backup_in_check_mode_or_without_a_sender():
     assert backup_verdict.backup_attempt("a", None, []) == {"sender": "a", "name": "", "problem": "", "warnings": []}
     assert backup_verdict.backup_attempt("", None, [])["problem"].startswith("A backup needs SSH, sudo")
+
+
+@pytest.mark.parametrize(
+    ("sender", "statuses", "begins"),
+    [
+        ("a", {}, "Another host must verify"),
+        ("a", {"a": status("a", problems=["No login"])}, "No login. Another host must verify"),
+        ("", {}, "A backup needs SSH"),
+    ],
+    ids=["no receiver", "another cause too", "no sender"],
+)
+def test_a_failed_attempt_names_the_hosts_that_a_limit_leaves_out(sender, statuses, begins):
+    problem = backup_verdict.backup_attempt(sender, verdict(**statuses), [], ["b", "c"])["problem"]
+
+    assert (problem.startswith(begins), "--limit leaves out b and c." in problem) == (True, True)
+    assert "--limit" not in backup_verdict.backup_attempt(sender, verdict(**statuses), [])["problem"]
+
+
+def test_a_limit_is_no_problem_if_a_host_of_the_run_has_verified_the_backup():
+    assert "--limit" not in str(backup_verdict.backup_attempt("a", verdict(b=status("b", NEW)), [], ["c"]))
