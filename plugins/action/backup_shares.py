@@ -84,6 +84,8 @@ class ActionModule(Operation):
             if state["done"]
             else lost_secrets.missing(state, in_backup.keys, options["playbook"])
         )
+        if not shares and not state["done"]:
+            message = f"{lost_secrets.no_share(in_backup.keys)} {message}"
         failed = sorted(state.get("not_restored", {}))
         return {"changed": bool(shares), "done": state["done"], "message": message + recorded, "not_restored": failed}
 

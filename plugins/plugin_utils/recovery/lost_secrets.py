@@ -115,6 +115,15 @@ def missing(state: Mapping[str, Any], keys: KeySet, playbook: str) -> str:
     )
 
 
+def no_share(keys: KeySet) -> str:
+    """Return the message for an operator whose keyrings can decrypt none of the shares `keys` of a backup."""
+    return (
+        f"You have submitted no share, because your keyrings have no secret key of {' or '.join(keys.operators)}, who hold "
+        "the shares of this backup. Insert the smart card, or set vault_cluster_gnupg_homes. A new operator has a share "
+        "only in the backups that were taken after their rekey."
+    )
+
+
 def outcome(state: Mapping[str, Any]) -> str:
     """Return a summary for the operator, from the response of the program that restored the secrets.
 

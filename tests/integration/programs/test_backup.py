@@ -426,7 +426,9 @@ def test_restore_rehearsal_is_recorded_only_after_shares_are_submitted(
             }
             return run_plugin("backup_shares", record=str(record), **options)
 
-    assert (submit().succeeded()["done"], record.exists()) == (False, False)
+    without_share = submit().succeeded()
+    assert (without_share["done"], record.exists()) == (False, False)
+    assert without_share["message"] == Mentions("You have submitted no share", "after their rekey", "alice can supply it")
     assert f"recorded in {record}" in submit("00" * 33).refused()
     assert f"recorded in {record}" in submit(service.share).succeeded()["message"]
 
