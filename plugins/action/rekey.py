@@ -10,7 +10,14 @@ from ansible_collections.egi.secrets.plugins.plugin_utils.api import session
 from ansible_collections.egi.secrets.plugins.plugin_utils.api.api import Api
 from ansible_collections.egi.secrets.plugins.plugin_utils.api.nodes import active_node
 from ansible_collections.egi.secrets.plugins.plugin_utils.cluster import leadership
-from ansible_collections.egi.secrets.plugins.plugin_utils.keys import bundle, initialise, node_holders, rekey, root_token
+from ansible_collections.egi.secrets.plugins.plugin_utils.keys import (
+    backup_recipients,
+    bundle,
+    initialise,
+    node_holders,
+    rekey,
+    root_token,
+)
 
 
 class ActionModule(Operation):
@@ -64,6 +71,7 @@ class ActionModule(Operation):
             options["anew"],
             node_holders.load({} if keys_missing else public, options["threshold"], risk_accepted=options["risk_accepted"]),
             options["safe_nodes"],
+            backup_recipients.after_rekey(self._backup_recipients()),
         )
         product, apis = product_named(options["product"]), arguments.connection(options)
         try:
@@ -91,6 +99,11 @@ class ActionModule(Operation):
             "messages": outcome.messages,
             "diff": arguments.diff(outcome.before.summary(), outcome.bundle.summary(), options["bundle_file"]),
         }
+
+    def _backup_recipients(self) -> dict[str, Any]:
+        """Return each node's result of drop_recipients, which the playbook runs before the steps."""
+        hostvars = self.variables["hostvars"]
+        return {name: hostvars[name].get("__backup_recipients") for name in self.variables["groups"]["vault"]}
 
 
 def _needs_new_rekey(options: dict[str, Any], nodes: tuple[str, ...]) -> bool:

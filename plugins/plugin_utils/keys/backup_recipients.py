@@ -145,6 +145,24 @@ def warnings(host: str, read: Mapping[str, Any], key_files: Mapping[str, str]) -
     return [outdated] if former else []
 
 
+def after_rekey(results: Mapping[str, Mapping[str, Any] | None]) -> list[str]:
+    """Return what is left to do for the recipients after a rekey has changed the operators' PGP keys.
+
+    Args:
+        results: node → its result of the action drop_recipients in this run, or None if that action has not run.
+    """
+    known = {node: result for node, result in results.items() if result and "recipients" in result}
+    advice = "egi.secrets.deploy.backup, so that new backups are encrypted for the operators' current PGP keys."
+    if outdated := [node for node, result in known.items() if result["problems"]]:
+        return [f"The backup recipients on {' and '.join(outdated)} differ from the inventory. Run {advice}"]
+    if unknown := [node for node in results if node not in known]:
+        nodes = " and ".join(unknown)
+        return [
+            f"The backup recipients on {nodes} were not compared with the inventory. Unless you have done so, run {advice}"
+        ]
+    return []
+
+
 def _renews(new: list[pgp.Key], old: list[pgp.Key], now: datetime.datetime) -> bool:
     """Return whether `new` is the same primary key, and gpg would encrypt to the newest subkey of `old` or a later one."""
     if not _is_same_key(new, old) or not new[0].usable(now) or fingerprints(new, now) & revoked(old):

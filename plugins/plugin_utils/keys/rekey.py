@@ -56,6 +56,7 @@ class Request:
         anew: make new shares even if the current ones match the inventory.
         nodes: the nodes that hold shares too, as `node_holders.load` returns them.
         safe_nodes: the nodes that have initialised the cluster or were started with its data.
+        recipients_advice: the messages about the recipients of backups, if the rekey changes the operators' PGP keys.
     """
 
     operators: list[Operator]
@@ -66,6 +67,7 @@ class Request:
     anew: bool
     nodes: Mapping[str, PublicKey] = field(default_factory=dict)
     safe_nodes: Collection[str] = ()
+    recipients_advice: Collection[str] = ()
 
 
 @dataclass
@@ -514,9 +516,7 @@ class _Run:
             f"The new shares are valid: {new.threshold} of {len(new.shares)} unseal the cluster from now on."
         )
         if old.operator_keys != new.operator_keys:
-            self.result.messages.append(
-                "Run egi.secrets.deploy.backup, so that new backups are encrypted for the operators' current PGP keys."
-            )
+            self.result.messages += self.request.recipients_advice
         self.result.messages += node_holders.after_rekey(old, new)
         self.result.messages += [*messages, *warnings]
 

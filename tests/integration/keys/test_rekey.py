@@ -104,8 +104,13 @@ def test_a_new_key_of_the_same_operator_needs_a_rekey_and_new_backup_keys(rekey:
     warnings = rekey.compare().warnings
 
     assert [name for name in ("alice", "bob", "carol") if f"of {name} has a new key" in warnings] == ["bob", "carol"]
-    assert "Run egi.secrets.deploy.backup" in rekey.run("alice", "bob")
+    assert "run egi.secrets.deploy.backup" in rekey.run("alice", "bob")
     assert "has a new key" not in rekey.compare().warnings
+
+    rekey.operators = [alice, bob, carol]
+    deployed = {"__backup_recipients": {"recipients": {"alice": "key"}, "problems": []}}
+    messages = rekey.run("alice", "bob", "carol", nodes=[node | deployed for node in rekey.cluster.arguments])
+    assert ("The new shares are valid" in messages, "deploy.backup" in messages) == (True, False)
 
 
 def test_a_key_that_cannot_encrypt_is_refused_before_the_rekey(rekey: Rekey, tmp_path: Path) -> None:

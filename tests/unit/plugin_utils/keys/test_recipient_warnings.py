@@ -44,3 +44,25 @@ def test_a_controller_without_gpg_only_warns(key_files, monkeypatch):
 
 def test_an_inventory_without_operators_is_not_compared():
     assert backup_recipients.warnings("a", SETTINGS, {}) == []
+
+
+CURRENT, WITHOUT_BACKUPS = {"recipients": {"jo": "key"}, "problems": []}, {"recipients": {}, "problems": []}
+
+
+def test_a_rekey_does_not_ask_to_deploy_recipients_that_the_nodes_have():
+    assert backup_recipients.after_rekey({"a": CURRENT, "b": WITHOUT_BACKUPS}) == []
+
+
+@pytest.mark.parametrize(
+    ("result", "says"),
+    [
+        (CURRENT | {"problems": ["The PGP key of kim was not added."]}, "recipients on b differ"),
+        ({"msg": "Missing sudo password"}, "recipients on b were not compared"),
+        ({"skipped": True}, "recipients on b were not compared"),
+        (None, "recipients on b were not compared"),
+    ],
+)
+def test_a_rekey_names_the_nodes_that_may_lack_a_recipient(result, says):
+    (message,) = backup_recipients.after_rekey({"a": CURRENT, "b": result})
+
+    assert (says in message, "egi.secrets.deploy.backup" in message) == (True, True)
