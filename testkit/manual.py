@@ -60,6 +60,11 @@ def filled_in(commands: str, values: Mapping[str, object]) -> str:
     return re.sub(keys, lambda found: str(values[found[0]]), commands) if values else commands
 
 
+def in_turn(*steps: str) -> str:
+    """Return the blocks of numbered steps as one script, for a reader who stops at the first step that fails."""
+    return "".join(f"{{\n{step}}} || exit\n" for step in steps)
+
+
 def typed(session: str) -> str:
     """Return the commands of a `console` block, without their prompts and their output."""
     return "".join(re.findall(r"^\$ ((?:.*\\\n)*.*\n)", session, re.MULTILINE))

@@ -16,7 +16,7 @@ from testkit.lab.hosts import Run
 from testkit.local.cluster.ceremony import OPERATORS, Ceremony
 from testkit.local.recipes.shells import ansible_environment, environment, run
 from testkit.local.servers import Cluster, Server, server_binary
-from testkit.manual import Page, filled_in
+from testkit.manual import Page, filled_in, in_turn
 from testkit.paths import ROOT
 from testkit.system_programs import need
 
@@ -28,6 +28,14 @@ REPLACED_TASKS = {
 TELEMETRY = 'telemetry {\n  prometheus_retention_time = "1h"\n  disable_hostname = true\n}\n'
 MOVE_ASIDE = Page("docs/runbooks/damaged-node.md").block("The data is in")
 ABANDON = Page("docs/runbooks/restore-cluster.md").section("Abandon a restore")
+PUT_BACK = in_turn(
+    ABANDON.block("TIME"),
+    ABANDON.block("Ready to copy"),
+    ABANDON.block("systemctl disable --now"),
+    ABANDON.block("auto-unseal hold"),
+    ABANDON.block("The old data is back"),
+    ABANDON.block("systemctl enable"),
+)
 
 
 class Hosts:

@@ -13,7 +13,7 @@ from testkit.local.personas import READER
 from testkit.local.recipes.shells import PRODUCTION, ansible_environment, environment, output_of, run
 from testkit.local.servers import free_ports, server_binary
 from testkit.local.users_path import started
-from testkit.manual import Page
+from testkit.manual import Page, in_turn
 from testkit.paths import ROOT
 from testkit.system_programs import need
 
@@ -61,17 +61,31 @@ def test_a_user_copies_a_secret_to_their_new_account(node, tmp_path):
 
 
 def copy_commands(address, old, new):
-    return IDENTITY.block("<old subject>", address | {"<old subject>": old, "<new subject>": new})
+    need("jq")
+    folders = IDENTITY.block("<old subject>", address | {"<old subject>": old, "<new subject>": new})
+    return folders + IDENTITY.block("kv list") + in_turn(IDENTITY.block("bao write"), IDENTITY.block("cmp"))
 
 
 def test_an_operator_copies_a_secret_exactly_and_does_not_see_it(node, tmp_path, address, as_root):
-    body = json.dumps(VALUES).replace("0.5", "0.12345678901234567890, 1.10").encode()
-    stored = unusual_secrets.write(node.service.server, "secrets/users/old@egi.eu/app/db", body)
+    stored = unusual_secrets.write(
+        node.service.server, "secrets/users/old@egi.eu/app/db", json.dumps(VALUES | {"id": 1}).encode()
+    )
 
     output = output_of(copy_commands(address, "old@egi.eu", "new@egi.eu"), tmp_path, as_root)
 
     assert unusual_secrets.read(node.service.server, "secrets/users/new@egi.eu/app/db") == stored
-    assert "5432" not in output
+    assert ("The copy is exact" in output, "5432" in output) == (True, False)
+
+
+@pytest.mark.parametrize("number", [2**70 + 1, "0.12345678901234567890", "[1.10]"])
+def test_a_number_is_copied_exactly_or_the_comparison_fails(node, tmp_path, address, as_root, number):
+    """jq rounds these before its release 1.7."""
+    stored = unusual_secrets.write(node.service.server, "secrets/users/long@egi.eu/app/db", f'{{"id": {number}}}'.encode())
+
+    result = run(copy_commands(address, "long@egi.eu", "copy@egi.eu"), tmp_path, as_root)
+
+    exact = unusual_secrets.read(node.service.server, "secrets/users/copy@egi.eu/app/db") == stored
+    assert (result.returncode == 0, "The copy is exact" in result.stdout) == (exact, exact)
 
 
 def test_a_copy_from_a_mistyped_subject_fails_and_replaces_nothing(node, tmp_path, address, as_root):
@@ -129,28 +143,39 @@ def test_a_configurator_deletes_an_object_only_with_their_own_login(
     assert node.service.server.client(as_root["VAULT_TOKEN"]).read("auth/token/lookup-self")
 
 
-def listed_tokens(result):
-    *lines, last = result.stdout.splitlines()
-    assert (result.returncode, last) == (0, "The list is complete."), result.stderr
-    return {token["accessor"]: token for token in map(json.loads, lines)}
+def search(address, home, variables):
+    """Follow the steps that list the tokens. Return the tokens by accessor, and the errors that the reader sees."""
+    steps = in_turn(REVOKE_ROOT.block("token/accessors", address)) + REVOKE_ROOT.block("token lookup")
+    steps += in_turn(
+        REVOKE_ROOT.block("sort -u").rstrip() + " >&2\n", REVOKE_ROOT.block("jq -c"), REVOKE_ROOT.block("rm -r")
+    )
+    result = run(steps, home, variables | {"TMPDIR": str(home)})
+    return {token["accessor"]: token for token in map(json.loads, result.stdout.splitlines())}, result.stderr
 
 
-def test_an_orphan_token_is_listed_and_revoked_but_logins_and_lockers_are_not(node, tmp_path, address, as_root):
+def revoke(accessor, address, home, variables):
+    output_of(
+        REVOKE_ROOT.block("token revoke", {"<accessor>": accessor}), home, variables | {"VAULT_ADDR": address[PRODUCTION]}
+    )
+
+
+def test_an_orphan_token_is_listed_and_revoked_but_logins_and_lockers_are_not(node, tmp_path, address, as_root, each_shell):
     need("jq")
-    search = REVOKE_ROOT.block("token/accessors", address)
-    before = listed_tokens(run(search, tmp_path, as_root))
+    before, _ = search(address, tmp_path, as_root)
     node.service.locker(node.service.login("ada"))
     orphan = node.root.write("auth/token/create-orphan", {"policies": ["configurator"]})["auth"]["accessor"]
 
-    assert listed_tokens(run(search, tmp_path, as_root)).keys() - before.keys() == {orphan}
-    assert run(search + REVOKE_ROOT.block("token revoke", {"<accessor>": orphan}), tmp_path, as_root).returncode == 0
-    assert listed_tokens(run(search, tmp_path, as_root)) == before
+    tokens, errors = search(address, tmp_path, as_root | each_shell)
+    assert (tokens.keys() - before.keys(), errors) == ({orphan}, "")
+    revoke(orphan, address, tmp_path, as_root)
+    assert search(address, tmp_path, as_root) == (before, "")
+    assert list(tmp_path.glob("tmp.*")) == []
 
 
-def revoking_after_the_list(home, revoke):
+def revoking_after_the_list(home, which):
     """Return an environment whose `bao list` revokes a token afterwards, as if that token had expired."""
     bao = server_binary()
-    return environment(home, bao=f'{bao} "$@" || exit; [ "$1" != list ] || {bao} token revoke {revoke} >&2')
+    return environment(home, bao=f'{bao} "$@" || exit; [ "$1" != list ] || {bao} token revoke {which} > /dev/null')
 
 
 def test_the_list_of_tokens_skips_one_that_expires_meanwhile(node, tmp_path, address, as_root):
@@ -158,18 +183,20 @@ def test_the_list_of_tokens_skips_one_that_expires_meanwhile(node, tmp_path, add
     gone = node.root.write("auth/token/create-orphan", {"policies": ["configurator"]})["auth"]["accessor"]
     variables = as_root | revoking_after_the_list(tmp_path, f"-accessor {gone}")
 
-    assert gone not in listed_tokens(run(REVOKE_ROOT.block("token/accessors", address), tmp_path, variables))
+    tokens, errors = search(address, tmp_path, variables)
+
+    assert (bool(tokens), gone in tokens) == (True, False)
+    assert ("invalid accessor" in errors, "permission denied" in errors) == (True, False)
 
 
-def test_the_list_of_tokens_fails_if_the_root_token_expires(tmp_path, address, as_root):
+def test_the_reader_sees_an_error_if_the_root_token_expires(tmp_path, address, as_root):
     need("jq")
     variables = as_root | revoking_after_the_list(tmp_path, "-self")
 
-    during, before = (run(REVOKE_ROOT.block("token/accessors", address), tmp_path, variables) for _ in range(2))
+    during, before = (search(address, tmp_path, variables) for _ in range(2))
 
-    for result in (during, before):
-        assert (result.returncode != 0, result.stdout) == (True, "")
-        assert "permission denied" in result.stderr
+    for tokens, errors in (during, before):
+        assert (tokens, "permission denied" in errors) == ({}, True)
 
 
 def test_a_generated_root_token_is_used_despite_the_login_of_a_team(node, tmp_path, address, as_root):
@@ -220,11 +247,10 @@ def test_the_first_root_token_is_found_and_revoked_with_another_one(node, tmp_pa
     server = node.service.server
     first, user = server.client(), server.client(node.service.login("ada"))
     server.root = as_root["VAULT_TOKEN"]  # for the other tests
-    search = REVOKE_ROOT.block("token/accessors", address)
 
-    tokens = listed_tokens(run(search, tmp_path, as_root))
+    tokens, _ = search(address, tmp_path, as_root)
     (accessor,) = (name for name, token in tokens.items() if (token["policies"], token["expires"]) == (["root"], None))
-    run(search + REVOKE_ROOT.block("token revoke", {"<accessor>": accessor}), tmp_path, as_root)
+    revoke(accessor, address, tmp_path, as_root)
 
     with pytest.raises(RefusedError, match="403"):
         first.read("auth/token/lookup-self")

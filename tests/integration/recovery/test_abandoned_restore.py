@@ -16,11 +16,12 @@ from ansible_collections.egi.secrets.plugins.plugin_utils.api.transport import S
 from ansible_collections.egi.secrets.plugins.plugin_utils.recovery import survivors
 from testkit.local.backups import sites
 from testkit.local.cluster.ceremony import OPERATORS, Ceremony
-from testkit.local.cluster.recovery import ABANDON, MOVE_ASIDE, Hosts
+from testkit.local.cluster.recovery import ABANDON, MOVE_ASIDE, PUT_BACK, Hosts
 from testkit.local.cluster.rekey import Rekey
 from testkit.local.playbooks.mock_backups import play_with_mock_backups as run_playbook
 from testkit.local.recipes.shells import environment, run
 from testkit.local.servers import LOOPBACK, Cluster
+from testkit.manual import filled_in
 from testkit.paths import ROOT
 from testkit.unit.bundles import RESTORED
 from testkit.waiting import wait_for
@@ -30,7 +31,6 @@ __all__ = ["sites"]  # fixture
 pytestmark = [pytest.mark.long, pytest.mark.skipif(os.geteuid() != 0, reason="the roles write files as root")]
 
 ROLE = "auth/approle/role/operator"
-PUT_BACK = "The old data is back"
 
 
 class RestoredCluster:
@@ -87,7 +87,7 @@ class RestoredCluster:
     def abandon(self, *names):
         """Do steps 2 and 3, and return the command of step 4."""
         self.on_nodes(MOVE_ASIDE, *names)
-        printed = set(re.findall(r'"bundle_id": "(\w+)"', self.on_nodes(ABANDON.block(PUT_BACK), *names)))
+        printed = set(re.findall(r'"bundle_id": "(\w+)"', self.on_nodes(PUT_BACK, *names)))
         return ABANDON.block("operate.unseal", {"ID": printed.pop()} if printed else {})
 
     def run(self, operator, command, code=0):
@@ -232,7 +232,7 @@ def test_no_server_starts_on_a_partial_copy_or_without_a_pause_of_auto_unseal(tm
         folder.mkdir(parents=True)
     for file in ("data/vault.db", "data/raft/raft.db", "unseal-bundle.json"):
         (old / file).write_text('"bundle_id": "1"')
-    commands = ABANDON.block(PUT_BACK, {"/var/lib/openbao": tmp_path / "data", "/etc/openbao": tmp_path / "etc", "TIME": 1})
+    commands = filled_in(PUT_BACK, {"/var/lib/openbao": tmp_path / "data", "/etc/openbao": tmp_path / "etc", "TIME": 1})
     programs = dict.fromkeys(("systemctl", "auto-unseal"), f'echo "$*" >> {log}')
     failure = {"cp": 'mkdir "$3" && touch "$3/vault.db"; exit 1', "auto-unseal": "exit 1"}[failing]
 
@@ -241,9 +241,23 @@ def test_no_server_starts_on_a_partial_copy_or_without_a_pause_of_auto_unseal(tm
 
     for file in (tmp_path / "bin" / failing, log):
         file.unlink()
-    assert PUT_BACK in run(commands, tmp_path, environment(tmp_path, **programs)).stdout
+    assert "The old data is back" in run(commands, tmp_path, environment(tmp_path, **programs)).stdout
     assert log.read_text().splitlines() == ["disable --now openbao", "hold", "enable --now openbao"]
     assert sorted(path.name for path in (tmp_path / "data").rglob("*")) == ["raft", "raft.db", "vault.db"]
+
+
+@pytest.mark.parametrize("present", ["vault.db", "copy/vault.db"], ids=["restored data", "partial copy"])
+def test_a_reader_who_misses_a_failure_neither_overwrites_data_nor_starts_on_a_partial_copy(tmp_path, present):
+    for file in (f"data/{present}", "old/data/vault.db", "old/unseal-bundle.json"):
+        (tmp_path / file).parent.mkdir(parents=True, exist_ok=True)
+        (tmp_path / file).write_text(file)
+    copy = ABANDON.block("The old data is back", {"/etc/openbao": tmp_path})
+    variables = environment(tmp_path, systemctl="touch started") | {"data": "data", "old": "old"}
+
+    result = run(copy if present == "vault.db" else ABANDON.block("systemctl enable"), tmp_path, variables)
+
+    assert (result.returncode != 0, (tmp_path / "started").exists()) == (True, False)
+    assert (tmp_path / "data" / present).read_text() == f"data/{present}"
 
 
 def test_an_old_site_that_returns_records_the_reset_and_prints_its_keys(tmp_path):

@@ -12,12 +12,10 @@ import pytest
 from ansible_collections.egi.secrets.plugins.module_utils.common.http_client import UnixConnection
 from ansible_collections.egi.secrets.plugins.module_utils.snapshots.local import LocalServer
 from testkit.local.cluster.copies import Original
-from testkit.local.cluster.recovery import ABANDON, MOVE_ASIDE, Hosts
+from testkit.local.cluster.recovery import ABANDON, MOVE_ASIDE, PUT_BACK, Hosts
 from testkit.local.cluster.rekey import Rekey
 
 pytestmark = [pytest.mark.long, pytest.mark.skipif(os.geteuid() != 0, reason="the roles write files as root")]
-
-PUT_BACK = ABANDON.block("The old data is back")
 
 
 def back_up_and_rekey(ceremony):
@@ -63,8 +61,8 @@ def test_two_operators_abandon_a_restore_as_the_runbook_says(hosts):
     old, new = key_ids(hosts)
     assert exit_codes(hosts, MOVE_ASIDE) == {0}
     assert "n1 needs 1 more share" in restore(hosts, old)
-    refused = {(each.returncode, "Do step 2" in each.stdout) for each in hosts.on_each_node(PUT_BACK)}
-    assert refused == {(1, True)}
+    refused = {(each.returncode, "Ready to copy" in each.stdout) for each in hosts.on_each_node(PUT_BACK)}
+    assert refused == {(1, False)}
 
     assert hosts.on_controller("alice", ABANDON.block("rm -rf .state")).returncode == 0
     assert exit_codes(hosts, MOVE_ASIDE) == exit_codes(hosts, PUT_BACK) == {0}

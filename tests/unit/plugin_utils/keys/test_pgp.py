@@ -2,6 +2,7 @@
 
 import datetime
 import os
+import re
 import subprocess
 from collections.abc import Iterator
 from pathlib import Path
@@ -205,23 +206,33 @@ def test_the_documented_commands_extend_a_key_and_its_expired_subkey(home: PgpHo
     fingerprint = home.make_key("alice", expire="1d", extra=("--faked-system-time", "20200101T000000!"))
     file = home.export(tmp_path / "alice.asc")
     assert "docs/backup.md#when-an-operators-pgp-key-expires" in refusal(file)
-    script = Page("docs/backup.md").block("--quick-set-expire", {"<fingerprint>": fingerprint, "<pgp_key_file>": file})
+    page, key = Page("docs/backup.md"), {"<fingerprint>": fingerprint}
 
-    subprocess.run(["bash", "-c", script], env=os.environ | {"GNUPGHOME": str(home.path)}, check=True)
+    def follow(step: str) -> str:
+        variables = os.environ | {"GNUPGHOME": str(home.path)}
+        return subprocess.check_output(["bash", "-c", step], cwd=tmp_path, env=variables, text=True)
+
+    primary, subkey = re.findall("[0-9A-F]{40}", follow(page.block("--list-keys", {"<email address>": "alice"})))
+    follow(page.block("2y\n", {"<fingerprint>": primary}))
+    follow(page.block("<subkey fingerprint>", key | {"<subkey fingerprint>": subkey}))
+    follow(page.block("extended.asc", key | {"<pgp_key_file>": file}))
 
     assert (load_public_key(str(file), NOW).days_left(NOW) or 0) > 700
 
 
-@pytest.mark.parametrize(("step", "code"), [("--quick-set-expire", 2), ("--export", 2), ("--export", 0)])
-def test_the_documented_commands_keep_the_file_if_a_step_fails(home: PgpHome, tmp_path: Path, step: str, code: int) -> None:
+@pytest.mark.parametrize("code", [2, 0])
+def test_the_documented_commands_keep_the_file_if_the_export_fails(home: PgpHome, tmp_path: Path, code: int) -> None:
     """Without a matching key, gpg exports nothing, and exits with 0."""
     fingerprint, file = home.make_key("alice"), tmp_path / "alice.asc"
     file.write_text("the good key")
-    script = Page("docs/backup.md").block("--quick-set-expire", {"<fingerprint>": fingerprint, "<pgp_key_file>": file})
-    failing = f'gpg() {{ [[ " $* " != *" {step} "* ]] || return {code}; command gpg "$@"; }}'
+    script = Page("docs/backup.md").block("extended.asc", {"<fingerprint>": fingerprint, "<pgp_key_file>": file})
+    failing = f'gpg() {{ [[ " $* " != *" --export "* ]] || return {code}; command gpg "$@"; }}'
 
     output = subprocess.check_output(
-        ["bash", "-c", f'{failing}\n{script}echo "status $?"'], env=os.environ | {"GNUPGHOME": str(home.path)}, text=True
+        ["bash", "-c", f'{failing}\n{script}echo "status $?"'],
+        cwd=tmp_path,
+        env=os.environ | {"GNUPGHOME": str(home.path)},
+        text=True,
     )
 
-    assert (output.splitlines()[-1], [each.read_text() for each in tmp_path.iterdir()]) == ("status 2", ["the good key"])
+    assert (output.splitlines()[-1], file.read_text()) == ("status 2", "the good key")
