@@ -7,7 +7,9 @@ import sys
 from pathlib import Path
 
 import pytest
+import yaml
 
+from testkit.manual import Page
 from testkit.messages import Mentions
 from testkit.stand_ins import mirror
 from testkit.system_programs import need
@@ -57,3 +59,14 @@ def test_servers_that_run_another_build_are_told_to_set_pypi_unless_the_source_i
 
 def test_a_failed_download_gives_the_same_advice(check, tmp_path):
     assert check(b"the wheel", vault_server_upstream_url=(tmp_path / "missing").as_uri()) == (2, Mentions(ADVICE))
+
+
+@pytest.mark.parametrize("copied", [BINARY, b"a damaged copy"], ids=["good", "damaged"])
+def test_the_runbooks_upgrade_without_the_internet_uses_only_a_file_with_its_checksum(check, tmp_path, copied):
+    (tmp_path / "copy").write_bytes(copied)
+    values = {"~/openbao-2.7.3/bao": tmp_path / "copy", "<SHA-256 of bao>": hashlib.sha256(BINARY).hexdigest()}
+    example = Page("docs/runbooks/upgrade-cluster.md").block("vault_server_source: file", values)
+
+    code, output = check(BINARY, **yaml.safe_load(example))
+
+    assert (code == 0, "has a wrong checksum" in output) == (copied == BINARY, copied != BINARY), output
