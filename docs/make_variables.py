@@ -21,6 +21,7 @@ PAGE = ROOT / "docs" / "variables.md"
 INTRODUCTION = ROOT / "docs" / "variables.intro.md"  # hand-written; describes the variables that belong to no role
 PLUGIN_DEFAULTS = ROOT / "files" / "inventory-defaults.yml"
 MUST_BE_SET = "must be set"
+COMPUTED = "computed"  # in place of a Jinja expression that the description explains
 EMPTY: tuple[object, ...] = ("", [], {}, None)  # the placeholders that a required variable may have in defaults/main.yml
 
 
@@ -137,11 +138,12 @@ def rows(name: str, option: Mapping[str, Any], default: object, required: str = 
 
     `required` is the Default column's text for a required option.
     """
-    shown = required if option.get("required") else _code(default)
     kind = option.get("type", "str")
     if kind == "list":
         kind = f"list of {option.get('elements', 'str')}"
     description = _text(option.get("description", ""))
+    explained = _is_template(default) and re.search(r"The default|By default", description)
+    shown = required if option.get("required") else COMPUTED if explained else _code(default)
     if choices := option.get("choices"):
         description += f" One of {', '.join(_code(choice) for choice in choices)}."
     yield Row(name, kind, shown, description)

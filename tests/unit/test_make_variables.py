@@ -78,3 +78,10 @@ def test_nested_options_have_rows_of_their_own(generator: ModuleType) -> None:
     option = {"type": "list", "elements": "dict", "options": inner, "description": "Who."}
 
     assert [row.name for row in generator.rows("some_people", option, [])] == ["some_people", "some_people[].name"]
+
+
+@pytest.mark.parametrize(("description", "shown"), [("The default is the node.", "computed"), ("A host.", "`{{ node }}`")])
+def test_an_expression_is_shown_unless_the_description_explains_it(generator: ModuleType, description: str, shown: str):
+    (row,) = generator.rows("some_host", {"description": description}, "{{ node }}")
+
+    assert row.default == shown
