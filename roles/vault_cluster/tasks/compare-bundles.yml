@@ -19,5 +19,5 @@
   ansible.builtin.import_tasks: initialise.yml
 
 - name: Write the unseal bundle to each node
-  ansible.builtin.import_tasks: write-bundle.yml
+  ansible.builtin.include_tasks: write-bundle.yml
   when: not __vault_cluster_copy_is_current

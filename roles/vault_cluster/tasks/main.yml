@@ -14,7 +14,7 @@
 
 # The bundle contains the key shares, each encrypted with an operator's PGP key.
 - name: Write the unseal bundle to each node
-  ansible.builtin.import_tasks: write-bundle.yml
+  ansible.builtin.include_tasks: write-bundle.yml
   when: not __vault_cluster_copy_is_current
 
 - name: Record whether a server is started with data, for later rekeys
@@ -24,23 +24,9 @@
   ansible.builtin.import_tasks: submit-shares.yml
 
 - name: End a restore that was finished without restore_cluster
+  ansible.builtin.include_tasks: end-finished-restore.yml
   when:
     - vault_server_state.restore | default(none) is not none
     - not (vault_server_state.restore.run_ended or vault_server_state.restore.abandoned)  # see after-unseal.yml
     - __vault_cluster_view.shares_complete
     - not __vault_cluster_in_restore | default(false)
-  block:
-    - name: Record that the Raft index was reset
-      ansible.builtin.include_role:
-        name: backup
-        tasks_from: record-unfinished-restore
-      vars:
-        __backup_restore_began: "{{ vault_server_state.restore.began }}"
-      when: not ansible_check_mode
-
-    # Otherwise a later restore of the same backup would count as the rest of this one.
-    - name: Remove the files of the restore
-      egi.secrets.host_files:
-        files:
-          - { path: "{{ __vault_cluster_profile.paths.config_dir }}/restore.snap", state: absent }
-          - { path: "{{ __vault_cluster_profile.paths.config_dir }}/restore-in-progress", state: absent }

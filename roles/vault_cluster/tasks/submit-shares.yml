@@ -1,40 +1,9 @@
 ---
-# An interrupted upgrade leaves the previous release for a rollback. After the unseal, a rollback could damage the data.
-- name: Remove the previous release of sealed nodes
-  ansible.builtin.file:
-    path: "{{ __vault_cluster_profile.paths.previous_dir }}"
-    state: absent
-  changed_when: false  # the rollback copy is temporary
-  when: (vault_cluster_member.server.health | default({}, true)).sealed | default(false)
-
-- name: Look for a quorum recovery on the members that --limit excludes
-  ansible.builtin.include_tasks: read-excluded-members.yml
-  when: __vault_cluster_excluded | length > 0 and not __vault_cluster_view.all_unsealed
-
-# If all nodes that are up are unsealed, gpg is not called.
-- name: Submit the operator's shares to sealed nodes
-  egi.secrets.unseal:
-    bundle: "{{ vault_cluster_init.bundle }}"
-    use_bundle: true
-    selected: "{{ __vault_cluster_bundle_id | default('') | length > 0 }}"
-  run_once: true
+# A skipped include would leave the result of an earlier unseal in place, so the include registers that name too.
+- name: Unseal the sealed nodes, and end a restore
+  ansible.builtin.include_tasks: unseal-sealed-nodes.yml
   register: vault_cluster_unseal
-  when:
-    - vault_cluster_init.bundle | length > 0
-    - not __vault_cluster_view.all_unsealed
-  failed_when: vault_cluster_unseal is failed and not vault_cluster_unseal.blocked | default([])
-
-- name: Restart joining nodes that a wrong share has blocked
-  ansible.builtin.include_tasks: restart-blocked.yml
-  vars:
-    vault_cluster_blocked: "{{ vault_cluster_unseal.blocked }}"
-  when: vault_cluster_unseal.blocked | default([]) | length > 0
-
-- name: Store the keys that a server has accepted, and end a restore
-  ansible.builtin.include_tasks: after-unseal.yml
-  when: >-
-    vault_cluster_unseal is not skipped or vault_server_state.restore | default(none) is not none
-    or __vault_cluster_restore_ids.left_behind | default('') | length > 0
+  when: not __vault_cluster_view.all_unsealed or __vault_cluster_node_sealed or __vault_cluster_has_restore
 
 - name: Report what is left to do
   ansible.builtin.debug:

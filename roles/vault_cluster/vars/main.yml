@@ -11,6 +11,8 @@ __vault_cluster_view: >-
   {{ vault_cluster_hosts | egi.secrets.cluster_view(
        hostvars, ansible_play_hosts, preflight=vault_cluster_preflight | default(none), unseal=vault_cluster_unseal | default(none)) }}
 
+__vault_cluster_node_sealed: "{{ (vault_cluster_member.server.health | default({}, true)).sealed | default(false) }}"
+
 # Valid only until the node's copy is written for the first time after read-member-state.yml.
 __vault_cluster_copy_is_current: "{{ vault_cluster_member.bundle_protected and vault_cluster_member.bundle == vault_cluster_init.bundle }}"
 
@@ -23,6 +25,8 @@ __vault_cluster_root_recorded_message: >-
 
 # See plugins/module_utils/node/restore_marker.py.
 __vault_cluster_restore_ids: "{{ vault_server_state.restore_ids | default({}, true) }}"
+__vault_cluster_has_restore: >-
+  {{ vault_server_state.restore | default(none) is not none or __vault_cluster_restore_ids.left_behind | default('') | length > 0 }}
 
 # The lock. lock.yml may have been skipped, or may not have run yet.
 __vault_cluster_locked: "{{ vault_cluster_lock.held | default(false) }}"
