@@ -52,7 +52,7 @@
       ansible.builtin.group_by:
         key: reached
       changed_when: false
-      when: vault_server_state is defined
+      when: vault_server_state | default(none) is not none
 
     - name: Check that at least one host can be reached
       ansible.builtin.assert:

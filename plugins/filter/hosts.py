@@ -132,16 +132,15 @@ class FilterModule:
     def filters(self) -> dict[str, Callable[..., object]]:
         """Return the filters by name."""
         return {
-            "deployment_decisions": decisions.deployment_decisions,
             "disks_of_members": disks_of_members,
             "doubtful_members": decisions.doubtful_members,
             "first_candidate": first_candidate,
             "has_active_node": has_active_node,
             "mute_problems": mute_problems,
             "newest_recovery": newest_recovery,
+            "node_decisions": decisions.node_decisions,
             "product_profile": products.product_profile,
             "raft_members": raft_members,
             "root_records": root_records,
-            "server_decisions": decisions.server_decisions,
             "tls_listeners": tls_listeners,
         }

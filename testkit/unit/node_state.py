@@ -15,6 +15,7 @@ STATE: Any = {  # a node that needs no change
     "process": {"exe": BINARY, "exe_deleted": False},
     "versions": {"installed": ["2.7.2"], "current": "2.7.2", "running": "2.7.2"},
     "reload_pending": [],
+    "restart_pending": [],
     "tls": {"served": CERTIFICATE, "error": None, "renewal": None},
     "tls_files": [CA, CERTIFICATE, KEY],
 }

@@ -65,8 +65,9 @@ def test_extra_names_are_in_the_settings_only_if_the_node_has_some() -> None:
 
 def test_the_inventory_needs_no_certificate_and_no_key() -> None:
     facts: dict[str, Any] = ACME | {"vault_server_state": STATE, "vault_server_tls_key_file": "/missing"}
-    key, deployment = (role_variable("vault_server", name, **facts) for name in ("key", "deployment"))
-    assert (key, deployment["defer_certificate"], deployment["write_tls"]) == ("", False, True)
+    key, wanted = (role_variable("vault_server", name, **facts) for name in ("key", "wanted_tls"))
+    decided = role_variable("vault_server", "decisions", __vault_server_checked_tls=wanted, **facts)
+    assert (key, decided["defer_certificate"], decided["write_tls"]) == ("", False, True)
 
 
 def test_only_rotate_tls_gives_a_self_renewing_node_a_new_ca(old: Authority, new: Authority, tmp_path: Path) -> None:

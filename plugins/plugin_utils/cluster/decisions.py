@@ -1,13 +1,7 @@
-"""What the role vault_server does on a node, decided from the state that the module node_state has read.
-
-`server_decisions` needs only that state. `deployment_decisions` also needs the inventory's TLS files, which a
-playbook that only unseals or repairs a node does not read.
-"""
+"""What the role vault_server does on a node, decided from the state that the module node_state has read."""
 
 from collections.abc import Mapping, Sequence
 from typing import Any, TypedDict
-
-from ...module_utils.errors import SecretsError
 
 
 class Versions(TypedDict):
@@ -46,8 +40,18 @@ class State(TypedDict):
     process: Process | None
     versions: Versions
     reload_pending: list[str]
+    restart_pending: list[str]
     tls: Tls
     tls_files: list[Mapping[str, str] | None]  # CA, certificate and key
+
+
+class WantedTls(TypedDict):
+    """The TLS files that the inventory has for a node, after they have passed their check."""
+
+    owns_pair: bool  # the role node_certificate installs this node's certificate and key
+    some_own_pairs: bool  # it does so on at least one member
+    files: Sequence[Mapping[str, str]]  # CA, certificate and key, in the form of the state. Empty with `owns_pair`
+    certificate: str | None  # its SHA-256. None with `owns_pair`
 
 
 class ServerDecisions(TypedDict):
@@ -64,12 +68,22 @@ class ServerDecisions(TypedDict):
 class DeploymentDecisions(TypedDict):
     """Decisions about the start of a node's server, and about its certificate."""
 
+    activate: bool  # a task of activate.yml has work to do, even if this run has changed nothing
     start: bool  # start the server and reload systemd, even if this run has changed nothing
     write_tls: bool  # the TLS files on the node are not known to be those of the inventory
     defer_certificate: bool  # rotate_tls must install the certificate, one node at a time
     reload_certificate: bool
     configure_renewal: bool  # run the role node_certificate, which enables or disables automatic renewal
     certificate_pending: bool  # rotate_tls has work to do on this node
+
+
+def node_decisions(state: State, *, version: str, binary: str, tls: WantedTls | None) -> dict[str, object]:
+    """Return the fields of `server_decisions` and `deployment_decisions`.
+
+    A playbook that only unseals or repairs a node does not read the inventory's TLS files. Without `tls`, the fields of
+    `deployment_decisions` are left out, so a task that uses them too early fails.
+    """
+    return {**server_decisions(state, version=version, binary=binary), **(deployment_decisions(state, tls) if tls else {})}
 
 
 def server_decisions(state: State, *, version: str, binary: str) -> ServerDecisions:
@@ -96,45 +110,28 @@ def server_decisions(state: State, *, version: str, binary: str) -> ServerDecisi
     }
 
 
-def deployment_decisions(
-    state: State,
-    *,
-    owns_pair: bool,
-    some_own_pairs: bool,
-    tls_files: Sequence[Mapping[str, str]],
-    certificate: str | None,
-) -> DeploymentDecisions:
-    """Decide whether to start a node's server, and what to do with its certificate.
-
-    Args:
-        state: vault_server_state.
-        owns_pair: the role node_certificate installs this node's certificate and key.
-        some_own_pairs: it does so on at least one member.
-        tls_files: the inventory's CA, certificate and key, in the form of the state. Not used with `owns_pair`.
-        certificate: SHA-256 of the inventory's certificate, or None if it has not been checked. Not used with `owns_pair`.
-
-    Raises:
-        SecretsError: a decision depends on a certificate that has not been checked.
-    """
-    renewal = state["tls"]["renewal"]
+def deployment_decisions(state: State, wanted: WantedTls) -> DeploymentDecisions:
+    """Decide whether to start a node's server, and what to do with its certificate."""
+    owns_pair, files, renewal = wanted["owns_pair"], list(wanted["files"]), state["tls"]["renewal"]
     has_timer = (renewal or {}).get("source", "files") != "files"
-    uses_renewal = some_own_pairs or renewal is not None
-    write_tls = owns_pair or state["tls_files"] != list(tls_files)
-    defer = not owns_pair and _may_serve_another_certificate(state, certificate)
+    uses_renewal = wanted["some_own_pairs"] or renewal is not None
+    write_tls = owns_pair or state["tls_files"] != files
+    defer = not owns_pair and _may_serve_another_certificate(state, wanted["certificate"])
     reload_pending = bool(state["reload_pending"])
+    reload_certificate = reload_pending and not defer
     # The results of this run's tasks are not enough, because an interrupted run may have written the files.
     unit_in_order = state["unit"]["active"] == "active" and state["starts_at_boot"] and not state["daemon_reload_pending"]
     data_in_order = state["has_raft_data"] and not state["damage"]
+    start = not unit_in_order or not data_in_order or write_tls or uses_renewal
     return {
-        "start": not unit_in_order or not data_in_order or write_tls or uses_renewal,
+        "activate": start or reload_certificate or bool(state["restart_pending"]),
+        "start": start,
         "write_tls": write_tls,
         "defer_certificate": defer,
-        "reload_certificate": reload_pending and not defer,
+        "reload_certificate": reload_certificate,
         # A node that switches back to certificate files keeps its timer until rotate_tls installs them.
         "configure_renewal": uses_renewal and not (has_timer and defer),
-        "certificate_pending": (
-            not owns_pair and (state["tls_files"][1:] != list(tls_files)[1:] or reload_pending or has_timer)
-        ),
+        "certificate_pending": not owns_pair and (state["tls_files"][1:] != files[1:] or reload_pending or has_timer),
     }
 
 
@@ -143,11 +140,7 @@ def _may_serve_another_certificate(state: State, certificate: str | None) -> boo
     served = state["tls"]["served"]
     if not served:
         return state["running"]
-    if state["tls"]["error"]:
-        return False
-    if certificate is None:
-        raise SecretsError("The certificate of the inventory has not been checked for this node. Run this playbook again.")
-    return served["sha256"] != certificate
+    return not state["tls"]["error"] and served["sha256"] != certificate
 
 
 def doubtful_members(server: Mapping[str, Any] | None, *, members: Sequence[str], empty: Sequence[str]) -> list[str]:

@@ -40,7 +40,7 @@
 
 - name: Remember which nodes need a new certificate
   ansible.builtin.set_fact:
-    tls_rotation_pending: "{{ vault_server_certificate_pending }}"
+    tls_rotation_pending: "{{ __vault_server_decided.certificate_pending }}"
 
 - name: Decide on the next step, and refuse it if clients could not connect afterwards
   egi.secrets.plan_tls_rotation:

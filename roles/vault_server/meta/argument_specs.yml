@@ -245,7 +245,7 @@ argument_specs:
 
   read-state:
     short_description: Reads the state of a node
-    description: It sets the fact C(vault_server_state), and changes nothing.
+    description: It sets C(vault_server_state), which is null until the node has been read. It changes nothing.
 
   refuse-empty-disk:
     short_description: Fails for a Raft member whose disk is empty, before it is started or unsealed

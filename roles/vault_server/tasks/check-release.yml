@@ -1,5 +1,11 @@
 # For a new host, or one that has lost its release. It starts with vault_version. Changes nothing.
 # A restore and a recovery of the quorum set __vault_server_restoring, because a faulty release must not stop them.
+
+# The next check needs the other members, and a later run does not repeat it once a release is installed.
+- name: Check that --limit excludes no member if a host is new
+  ansible.builtin.import_tasks: refuse-limit-with-empty-disk.yml
+  when: ansible_limit is defined and vault_server_state.versions.current is none
+
 - name: Check that a new host can join with this release
   egi.secrets.validate:
     what: "{{ 'versions' if __vault_server_restoring | default(false) else 'join' }}"

@@ -19,7 +19,10 @@
     extra_names: "{{ vault_node_extra_names | default([], true) }}"
     key: "{{ __vault_server_key }}"
     warn_days: "{{ vault_server_tls_warn_days }}"
-  register: vault_server_tls_checked
+  register:
+    vault_server_tls_checked: _task.result
+    __vault_server_checked_tls: __vault_server_wanted_tls if _task.result.problems | default(none) == [] else none
+    __vault_server_decided: __vault_server_decisions
   any_errors_fatal: true
   no_log: "{{ hide_secrets }}"
 

@@ -3,7 +3,7 @@
 - name: Fail if the CA would be replaced without a rotation
   egi.secrets.validate:
     what: ca
-  when: __vault_server_deployment.write_tls
+  when: __vault_server_decided.write_tls
 
 # The server needs all these files at its next start. If one is not valid, none is replaced.
 - name: Write configuration, units and firewall
@@ -54,14 +54,6 @@
         content: "{{ lookup('ansible.builtin.template', 'apt.conf.j2') }}"
   register: __vault_server_files
 
-# This task runs on all nodes at once. rotate_tls.yml installs a new certificate on one node at a time, and can roll it back.
-- name: Report that rotate_tls must install the certificate
-  ansible.builtin.debug:
-    msg: >-
-      {{ inventory_hostname }} serves a different certificate from the one in the inventory. To install the new one, run
-      egi.secrets.operate.rotate_tls.
-  when: __vault_server_deployment.defer_certificate and vault_server_state.tls.served is not none
-
-- name: Write the TLS files
-  ansible.builtin.include_tasks: write-tls.yml
-  when: __vault_server_deployment.write_tls
+- name: Write the TLS files, except a certificate that rotate_tls must install
+  ansible.builtin.include_tasks: update-tls.yml
+  when: __vault_server_decided.write_tls or __vault_server_decided.defer_certificate

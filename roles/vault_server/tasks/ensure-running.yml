@@ -39,7 +39,8 @@
   ansible.builtin.import_tasks: read-state.yml
   vars:
     __vault_server_with_checksum: "{{ __vault_server_binary_copy is changed }}"
-    __vault_server_still_valid: "{{ {} if __vault_server_with_checksum else {'binary': vault_server_state.binary} }}"
+    __vault_server_still_valid: >-
+      {{ {} if __vault_server_with_checksum else {'binary': hostvars[inventory_hostname].vault_server_state.binary} }}
 
 - name: Fail if the server has not started, or cannot use its data
   ansible.builtin.fail:

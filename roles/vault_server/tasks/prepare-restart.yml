@@ -5,7 +5,7 @@
 # A server reads its certificate at each start, and the rollback of a restart does not restore it.
 - name: Refuse to restart with an untested certificate
   ansible.builtin.assert:
-    that: vault_server_state.reload_pending | length == 0 or not __vault_server_deployment.defer_certificate
+    that: vault_server_state.reload_pending | length == 0 or not __vault_server_decided.defer_certificate
     fail_msg: >-
       The certificate on the disk of {{ inventory_hostname }} is not the one that it serves, and was not tested. Run
       egi.secrets.operate.rotate_tls first. No server was restarted.

@@ -16,7 +16,10 @@
 
     - name: Wait until the server responds with the new release
       egi.secrets.run_module: {module: egi.secrets.node_state, options: "{{ __vault_server_read_options }}"}
-      register: __vault_server_answer
+      register:
+        __vault_server_answer: _task.result
+        vault_server_state: __vault_server_newest_state
+        __vault_server_decided: __vault_server_decisions
       until: >-
         (__vault_server_answer.state.server or {}).get('health') is mapping
         and __vault_server_answer.state.versions.running == vault_version
@@ -29,10 +32,6 @@
         path: "{{ __vault_server_previous_dir }}"
         state: absent
       changed_when: false  # the rollback copy is temporary
-
-    - name: Set the state of the node
-      ansible.builtin.set_fact:
-        vault_server_state: "{{ __vault_server_answer.state }}"
   rescue:
     - name: Roll back to the previous release
       ansible.builtin.include_tasks: roll-back.yml

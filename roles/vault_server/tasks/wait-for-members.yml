@@ -3,7 +3,8 @@
   egi.secrets.run_module: {module: egi.secrets.node_state, options: "{{ __vault_server_state_options }}"}
   register:
     __vault_server_answer: _task.result
-    vault_server_state: _task.result.state | default(vault_server_state)
+    vault_server_state: __vault_server_newest_state
+    __vault_server_decided: __vault_server_decisions
   until: __vault_server_doubtful_members | length == 0
   retries: 14
   delay: 5

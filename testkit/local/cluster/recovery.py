@@ -120,6 +120,7 @@ class Hosts:
         inventory = {"all": {"vars": variables}} | {group: {"hosts": hosts} for group, hosts in self.groups.items()}
         (home / "inventory/hosts.yml").write_text(json.dumps(inventory))
         paths = {f"__{role}_profile": "{{ test_profile }}" for role in ("recovery", "vault_server", "vault_cluster")}
+        paths["__vault_server_paths"] = "{{ test_profile.paths }}"
         paths |= {name: f"{{{{ test_home }}}}/{name}" for name in ("__backup_state_dir", "__vault_cluster_drop_ins")}
         (home / "paths.json").write_text(json.dumps(paths))
         commands = commands.replace("--ask-become-pass", "").replace("-i inventory", "-i inventory -e @paths.json")

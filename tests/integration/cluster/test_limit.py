@@ -62,6 +62,12 @@ def unseal(ceremony, tmp_path):
     environment = {name: value for name, value in os.environ.items() if not name.startswith("ANSIBLE_")}
     environment |= {"ANSIBLE_COLLECTIONS_PATH": str(ROOT / "collections"), "HOME": str(tmp_path)}
 
+    internal = {
+        "__vault_server_profile": profile,
+        "__vault_server_paths": profile["paths"],
+        "__vault_cluster_profile": profile,
+    }
+
     def run(limit, without_ssh=(), playbook="egi.secrets.operate.unseal", arguments=()):
         hosts = {
             server.name: {
@@ -74,7 +80,7 @@ def unseal(ceremony, tmp_path):
         (tmp_path / "inventory/hosts.yml").write_text(json.dumps({"vault": {"hosts": hosts, "vars": variables}}))
         result = subprocess.run(
             [Path(sys.executable).with_name("ansible-playbook"), "-i", "inventory", playbook, *arguments,
-             "--limit", limit, "-e", json.dumps({"__vault_server_profile": profile, "__vault_cluster_profile": profile})],
+             "--limit", limit, "-e", json.dumps(internal)],
             cwd=tmp_path, env=environment, capture_output=True, text=True, check=False,
         )  # fmt: skip
         return result.returncode, " ".join((result.stdout + result.stderr).split())

@@ -1,6 +1,6 @@
 # Derived from the inventory and from plugins/module_utils/products.py. Do not set these in an inventory.
 __vault_server_profile: "{{ vault_product | egi.secrets.product_profile }}"
-__vault_server_paths: "{{ __vault_server_profile.paths }}"
+__vault_server_paths: "{{ (vault_product | egi.secrets.product_profile).paths }}"  # Ansible renders each link of a chain at each use
 __vault_server_user: "{{ __vault_server_profile.user }}"
 __vault_server_config_file: "{{ __vault_server_paths.config_dir }}/{{ __vault_server_profile.config_file }}"
 __vault_server_unit_dir: /etc/systemd/system
@@ -13,15 +13,16 @@ __vault_server_audit_files: "{{ vault_server_audit_devices | map(attribute='opti
 __vault_server_api_ports: "{{ vault_api_port | egi.secrets.api_ports(vault_server_extra_ports) }}"
 __vault_server_privileged: "{{ __vault_server_api_ports | min < 1024 }}"
 
-# The decisions, from plugins/plugin_utils/cluster/decisions.py. Each use decides again, from the state that was read last.
-__vault_server_decided: "{{ vault_server_state | egi.secrets.server_decisions(version=vault_version, binary=__vault_server_binary) }}"
-__vault_server_deployment: >-  # needs check-tls.yml
-  {{ vault_server_state | egi.secrets.deployment_decisions(
-       owns_pair=__vault_server_owns_pair,
-       some_own_pairs=__vault_server_some_own_pairs,
-       tls_files=[] if __vault_server_owns_pair else __vault_server_expected_tls_files,
-       certificate=vault_server_tls_checked.certificate.sha256 | default(none)) }}
-vault_server_certificate_pending: "{{ __vault_server_deployment.certificate_pending }}"  # for rotate_tls.yml
+# For `register`. Each task that reads the node's state or checks the TLS files registers __vault_server_decided anew, and other
+# tasks use that. plugins/plugin_utils/cluster/decisions.py describes its fields.
+__vault_server_decisions: >-
+  {{ vault_server_state | egi.secrets.node_decisions(
+       version=vault_version, binary=__vault_server_binary, tls=__vault_server_checked_tls | default(none))
+     if vault_server_state | default(none) else {} }}
+# A task that fails or is skipped keeps the earlier state. Only hostvars has it, because the task's own name refers to itself.
+__vault_server_newest_state: >-
+  {{ _task.result.state | combine(__vault_server_still_valid | default({})) if 'state' in _task.result and _task.result is not failed
+     else hostvars[inventory_hostname].vault_server_state | default(none) }}
 
 # Releases are installed side by side. The link `current` selects the one for the next start.
 __vault_server_version_dir: "{{ __vault_server_paths.install_dir }}/{{ vault_version }}"
@@ -99,8 +100,8 @@ __vault_server_wanted_account:  # as the module node_state reports it
 
 # Whether this run has changed the node since it read the state.
 __vault_server_changed: >-
-  {{ [__vault_server_packages, __vault_server_account, __vault_server_binary_copy, __vault_server_files, __vault_server_firewall]
-     | select('changed') | length > 0 }}
+  {{ [__vault_server_packages, __vault_server_account | default({}), __vault_server_binary_copy, __vault_server_files,
+      __vault_server_firewall] | select('changed') | length > 0 }}
 # In check mode, a new host has no unit that could be started.
 __vault_server_unit_missing: "{{ ansible_check_mode and vault_server_state.unit.load == 'not-found' }}"
 
@@ -117,6 +118,11 @@ __vault_server_certificate: >-
 __vault_server_key: >-
   {{ '' if __vault_server_owns_pair
      else lookup('egi.secrets.pem', vault_server_tls_key_file, variable='vault_server_tls_key_file', key=true) }}
+__vault_server_wanted_tls:
+  owns_pair: "{{ __vault_server_owns_pair }}"
+  some_own_pairs: "{{ __vault_server_some_own_pairs }}"
+  certificate: "{{ vault_server_tls_checked.certificate.sha256 | default(none) }}"
+  files: "{{ [] if __vault_server_owns_pair else __vault_server_expected_tls_files }}"
 __vault_server_expected_tls_files:
   - {sha256: "{{ __vault_server_ca | hash('sha256') }}", owner: root, group: root, mode: "0644"}
   - {sha256: "{{ __vault_server_certificate | hash('sha256') }}", owner: root, group: root, mode: "0644"}
@@ -133,7 +139,7 @@ __vault_server_tls_pair:
     group: "{{ __vault_server_user }}"
     mode: "0640"
 __vault_server_tls_to_write: >-
-  {{ __vault_server_tls_ca + ([] if __vault_server_owns_pair or __vault_server_deployment.defer_certificate else __vault_server_tls_pair) }}
+  {{ __vault_server_tls_ca + ([] if __vault_server_owns_pair or __vault_server_decided.defer_certificate else __vault_server_tls_pair) }}
 
 # Options of the module node_state.
 __vault_server_state_options:

@@ -4,11 +4,10 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.egi.secrets.plugins.module_utils.errors import SecretsError
 from ansible_collections.egi.secrets.plugins.plugin_utils.cluster import decisions
 from testkit.unit.node_state import BINARY, CA, CERTIFICATE, KEY, OTHER, STATE
 
-INVENTORY: Any = {"owns_pair": False, "some_own_pairs": False, "tls_files": [CA, CERTIFICATE, KEY], "certificate": "new"}
+INVENTORY: Any = {"owns_pair": False, "some_own_pairs": False, "files": [CA, CERTIFICATE, KEY], "certificate": "new"}
 
 
 def server(**changes):
@@ -16,8 +15,10 @@ def server(**changes):
 
 
 def steps(state, **inventory):
-    """Return the names of the deployment's decisions that are true."""
-    return {name for name, taken in decisions.deployment_decisions(STATE | state, **INVENTORY | inventory).items() if taken}
+    """Return the names of the deployment's decisions that are true, apart from `activate`, which follows from the others."""
+    found = {name for name, taken in decisions.deployment_decisions(STATE | state, INVENTORY | inventory).items() if taken}
+    assert ("activate" in found) == bool(found & {"start", "configure_renewal", "reload_certificate"})
+    return found - {"activate"}
 
 
 def tls(**changes):
@@ -101,9 +102,19 @@ def test_replacing_a_working_certificate_is_deferred_to_rotate_tls(change, defer
     assert found == {"certificate_pending", "defer_certificate" if deferred else "reload_certificate"}
 
 
-def test_a_certificate_that_was_not_checked_is_not_compared():
-    with pytest.raises(SecretsError, match="has not been checked"):
-        steps({}, certificate=None)
+def test_a_pending_restart_is_reported_although_nothing_is_started():
+    found = decisions.deployment_decisions(STATE | {"restart_pending": ["configuration changed"]}, INVENTORY)
+
+    assert (found["activate"], found["start"]) == (True, False)
+
+
+def test_nothing_is_decided_about_a_certificate_that_was_not_checked():
+    unchecked, checked = (
+        decisions.node_decisions(STATE, version="2.7.2", binary=BINARY, tls=each) for each in (None, INVENTORY)
+    )
+
+    assert unchecked == server()
+    assert checked == server() | decisions.deployment_decisions(STATE, INVENTORY)
 
 
 def test_only_a_new_pair_is_pending_for_rotate_tls():
@@ -112,7 +123,7 @@ def test_only_a_new_pair_is_pending_for_rotate_tls():
 
 
 def test_a_node_that_owns_its_pair_defers_nothing():
-    found = steps(tls(served=OTHER), owns_pair=True, some_own_pairs=True, tls_files=[], certificate=None)
+    found = steps(tls(served=OTHER), owns_pair=True, some_own_pairs=True, files=[], certificate=None)
 
     assert found == {"start", "write_tls", "configure_renewal"}
 
