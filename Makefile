@@ -37,7 +37,7 @@ DEBIAN_PACKAGES := $(TOOL_PACKAGES) curl jq libsystemd-shared openssl iptables m
 BROWSER_PACKAGES := chromium chromium-driver libnss3-tools
 KEYCLOAK_PACKAGES := default-jre-headless maven oidc-agent-cli
 TANG_PACKAGES := clevis tang-common
-HOSTS_NEED := require-server require-binary require-debian require-node $(CACHE)/packages $(VENV)/ready
+HOSTS_NEED := require-server require-debian require-node require-binary $(CACHE)/packages $(VENV)/ready
 
 ##@ The demo: three servers on this machine, without root
 .PHONY: demo demo-down
