@@ -29,9 +29,9 @@ def test_only_holds_placed_by_others_on_current_sites_block_a_restart() -> None:
 @pytest.mark.parametrize(("product", "releases"), [("openbao", ["2.6.2", "2.7.2"]), ("vault", [])])
 def test_only_openbao_has_a_command_that_checks_a_configuration(product: str, releases: list[str]) -> None:
     state = STATE | {"versions": {"installed": ["2.6.2"], "current": "2.6.2", "running": None}}
+    facts = {"vault_server_state": state, "vault_version": "2.7.2", "vault_product": product}
+    decided = role_variable("vault_server", "decisions", **facts)
 
-    commands = role_variable(
-        "vault_server", "validators", vault_server_state=state, vault_version="2.7.2", vault_product=product
-    )
+    commands = role_variable("vault_server", "validators", __vault_server_decided=decided, **facts)
 
     assert commands == [[f"/opt/openbao/{version}/bao", "operator", "validate-config", "-config=%s"] for version in releases]
