@@ -370,7 +370,7 @@ def test_a_service_that_a_release_before_1_7_0_has_deployed_is_refused(lab: Lab)
         for host in hosts:
             lab.ssh(host, f"echo {VERSION} > /etc/egi-secrets-version")
     assert run.returncode and run.recap("changed") == 0
-    assert all(text in run.text for text in ("vault-ifca (1.0.0)", "ns-ifca (1.6.0)", "commit e3b25105")), run.text
+    assert all(text in run.text for text in ("vault-ifca with 1.0.0", "ns-ifca with 1.6.0", "commit e3b25105")), run.text
 
 
 def test_tokens_from_before_the_upgrade_read_personal_and_vo_secrets(lab: Lab, before: Before) -> None:
