@@ -10,6 +10,7 @@ import heapq
 import random
 from collections.abc import Callable, Generator, Iterable
 from dataclasses import dataclass, field, fields, replace
+from functools import partial
 from typing import Any, Protocol
 
 from ....common.quorum import is_majority
@@ -194,7 +195,7 @@ class SimulatedService:
             process = Process(checker, offset, rate)
             checker.clock = service._clock_of(process)
             service.processes[observer] = process
-            service.schedule(rng.uniform(0, 2), lambda process=process: service._start(process))  # type: ignore[misc]
+            service.schedule(rng.uniform(0, 2), partial(service._start, process, process.life))
         monitor.changed(service)
         return service
 
@@ -309,7 +310,7 @@ class SimulatedService:
             kept = None if to == "started without memory" else process.saved
             process.checker.memory = Memory() if kept is None else _copy(kept)
             process.alive = True
-            self._start(process)
+            self._start(process, process.life)
 
     def hold(self, site: str, seconds: float | None) -> None:
         """Put a hold on a site for `seconds`. 0 holds it until it is released, and None releases it."""
@@ -328,15 +329,15 @@ class SimulatedService:
 
     # --- the checkers
 
-    def _start(self, process: Process) -> None:
-        if not process.alive:
+    def _start(self, process: Process, life: int) -> None:
+        if life != process.life:
             return
         if process.frozen:
-            process.waiting = lambda: self._start(process)
+            process.waiting = lambda: self._start(process, life)
             return
         process.began = self.now
         process.running = cycle.check(process.checker)
-        self._resume(process, process.life, None)
+        self._resume(process, life, None)
 
     def _resume(self, process: Process, life: int, result: Any) -> None:  # noqa: ANN401  # the type varies by effect
         if life != process.life or process.running is None:
@@ -349,7 +350,7 @@ class SimulatedService:
         except StopIteration as end:
             process.saved = _copy(process.checker.memory)
             wait = max(0.01, process.began + float(end.value) - self.now)
-            self.schedule(wait, lambda: self._start(process) if life == process.life else None)
+            self.schedule(wait, lambda: self._start(process, life))
             return
         self._carry_out(process, life, effect)
 

@@ -91,6 +91,11 @@ def test_the_invariants_hold_in_generated_histories(history: list[Fault], seed: 
     play(history, default_settings(names), seed)
 
 
+@pytest.mark.parametrize("seed", range(3))
+def test_a_checker_that_restarts_before_its_first_check_runs_only_once(seed: int) -> None:
+    play([Fault(1.0, "site", "iisas", "dark"), Fault(1.0, "site", "iisas", "up")], default_settings(1), seed)
+
+
 @pytest.mark.long
 @pytest.mark.parametrize("mutant", mutants.MUTANTS, ids=lambda mutant: mutant.name)
 def test_each_mutant_breaks_its_invariant(mutant: mutants.Mutant) -> None:
