@@ -126,7 +126,6 @@ def test_a_private_key_in_place_of_its_path_is_not_shown(tmp_path: Path) -> None
 
 
 def test_each_variable_with_the_name_of_a_secret_is_tested() -> None:
-    secret = re.compile(
-        r"(?<!hide)(?<!damaged)_(secrets?|(eab|transfer|update)_keys?|rclone_config|webhook|heartbeat\w*_urls?|proxy)$"
-    )
-    assert [name for role in SPECS for name in SPECS[role] if secret.search(name) and name not in SECRETS[role]] == []
+    secret = re.compile(r"(?<!hide)_(secrets?|(eab|transfer|update)_keys?|rclone_config|webhook|heartbeat\w*_urls?|proxy)$")
+    untested = [name for role in SPECS for name in SPECS[role] if secret.search(name) and name not in SECRETS[role]]
+    assert untested == ["vault_server_accept_damaged_secrets"]  # its value is a version
