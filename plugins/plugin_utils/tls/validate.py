@@ -15,11 +15,15 @@ from cryptography.x509.oid import ExtendedKeyUsageOID, SignatureAlgorithmOID
 from ...module_utils.errors import PemError
 from ...module_utils.node import certificates
 from ...module_utils.node.certificates import Certificate
+from . import go_rules
 
 MAX_CHAIN = 8
 _SUPPORTED_CURVES = (ec.SECP256R1, ec.SECP384R1, ec.SECP521R1)  # supported by Go's crypto/tls
 # The OID prime-field (RFC 3279), which a key has only if it lists the parameters of its curve. Go reads only named curves.
 _EXPLICIT_CURVE = bytes.fromhex("06072a8648ce3d0101")
+_RSA_PSS = bytes.fromhex(
+    "06092a864886f70d01010a"
+)  # the OID of RFC 4055. The library reads such a key as an ordinary RSA key.
 _CONVERT_CURVE = "Convert the private key with `openssl ec -param_enc named_curve -in FILE`."
 _RSA_BITS = 2048
 _SHA1 = (SignatureAlgorithmOID.RSA_WITH_SHA1, SignatureAlgorithmOID.ECDSA_WITH_SHA1)
@@ -91,6 +95,8 @@ def check(
         *_key_problems(leaf, private, certificate, key),
         *(() if valid_with else (_chain_problem(chain, roots, now, certificate, ca),)),
         *(() if system else _ca_problems(roots, ca)),
+        *_go_problems(chain, certificate),
+        *_go_problems(valid_with if system else roots, ca),
         *_strict_problems(chain, valid_with, certificate, ca),
         *_name_problems(leaf, names, certificate),
         *_validity_problems(leaf, now, certificate),
@@ -115,7 +121,14 @@ def ca_problems(ca: Pem) -> list[str]:
     Raises:
         PemError: it cannot be parsed.
     """
-    return list(_ca_problems(_certificates(ca), ca))
+    roots = _certificates(ca)
+    return [*_ca_problems(roots, ca), *_go_problems(roots, ca)]
+
+
+def _go_problems(certs: Sequence[x509.Certificate], source: Pem) -> Iterator[str]:
+    for cert in certs:
+        if fault := go_rules.unusable(cert):
+            yield f"{source} has {fault} in {_subjects([cert])}, which the server and `bao` refuse. Have it issued without."
 
 
 def _identity(cert: x509.Certificate) -> Certificate:
@@ -162,7 +175,13 @@ def _certificates(pem: Pem, *, whole: bool = True) -> list[x509.Certificate]:
 
 def _private_key(pem: Pem) -> PrivateKeyTypes:
     try:
-        if _EXPLICIT_CURVE in base64.b64decode("".join(pem.text.splitlines()[1:-1])):
+        der = base64.b64decode("".join(pem.text.splitlines()[1:-1]))
+        if _RSA_PSS in der:
+            raise PemError(
+                f"{pem} has the type RSA-PSS, with which the server does not start. Use a key with P-256, P-384 or "
+                "ordinary RSA, and a new certificate."
+            )
+        if _EXPLICIT_CURVE in der:
             raise PemError(f"{pem} has explicit curve parameters, which the server cannot read. {_CONVERT_CURVE}")
         return serialization.load_pem_private_key(pem.text.encode(), password=None)
     except ValueError, UnsupportedAlgorithm:

@@ -14,6 +14,7 @@ from cryptography.x509.oid import ExtendedKeyUsageOID
 from ansible_collections.egi.secrets.plugins.module_utils.errors import PemError
 from ansible_collections.egi.secrets.plugins.module_utils.node.pem import private_key
 from ansible_collections.egi.secrets.plugins.plugin_utils.tls import validate
+from testkit import odd_chains
 from testkit.issuers import NAMES, NOW, ROOT_CA, Issuer, builder, key_pem, pem
 from testkit.messages import Mentions
 from testkit.system_programs import need
@@ -307,3 +308,25 @@ def test_a_key_with_explicit_curve_parameters_is_refused_with_a_command_that_con
     assert check(certificate, converted).problems == ()
     with pytest.raises(PemError, match=r"certificate_variable .* explicit curve parameters.* issued again"):
         check(run("openssl req -x509 -key FILE -subj /CN=node", explicit), converted)
+
+
+def check_files(certificate: Path, key: Path, ca: Path) -> validate.CheckResult:
+    return validate.check(
+        certificate=validate.Pem("certificate_variable", "/a.crt", certificate.read_text()),
+        key=validate.Pem("key_variable", "/a.key", key.read_text()),
+        ca=validate.Pem("ca_variable", "/ca.crt", ca.read_text()),
+        names=odd_chains.NAMES,
+        now=dt.datetime.now(dt.UTC),
+        warn_days=30,
+    )
+
+
+@pytest.mark.parametrize("chain", odd_chains.CHAINS.values(), ids=odd_chains.CHAINS)
+def test_a_chain_is_refused_if_the_server_or_a_client_refuses_it(chain: odd_chains.Chain, tmp_path: Path) -> None:
+    """tests/integration/tls/test_chains.py expects the same results from the real programs."""
+    try:
+        problems = check_files(*chain.write(tmp_path)).problems
+    except PemError as error:
+        problems = (str(error),)
+
+    assert list(problems) == ([Mentions(chain.refusal)] if chain.refusal else [])
