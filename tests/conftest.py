@@ -19,6 +19,8 @@ os.environ["LAB_NAME"] = "none"
 os.environ.pop("OIDC_AGENT_ACCOUNT", None)
 # Tests run commands such as nft in user namespaces, but Debian puts these directories only on root's PATH.
 os.environ["PATH"] += ":/usr/sbin:/sbin"
+# The servers are small, and many run at once. With one thread and fewer garbage collections, each needs less CPU time.
+os.environ.update(GOMAXPROCS="1", GOGC="800", GOMEMLIMIT="1GiB")
 # A shell's background job ignores SIGINT. The programs that tests interrupt would inherit that.
 signal.signal(signal.SIGINT, signal.default_int_handler)
 if find_spec("ansible"):  # integration/test_oldest_pythons.py runs some tests without it

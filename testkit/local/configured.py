@@ -14,7 +14,7 @@ from cryptography.hazmat.primitives.asymmetric import ec
 from ansible_collections.egi.secrets.plugins.module_utils import products
 from ansible_collections.egi.secrets.plugins.module_utils.errors import NodeError, RefusedError
 from ansible_collections.egi.secrets.plugins.plugin_utils.api.server import Server as Client
-from ansible_collections.egi.secrets.plugins.plugin_utils.api.transport import Secret
+from ansible_collections.egi.secrets.plugins.plugin_utils.api.transport import Node, Secret, Transport
 from testkit.local.plugins import Result, run_plugin
 from testkit.local.servers import Cluster, Server
 from testkit.paths import ROOT
@@ -37,7 +37,7 @@ class Provider:
 
     def token(self, subject: str, **claims: Any) -> str:
         now = int(time.time())
-        content = {"iss": ISSUER, "sub": subject, "azp": "cli", "iat": now, "exp": now + 300, **claims}
+        content = {"iss": ISSUER, "sub": subject, "azp": "cli", "iat": now, "exp": now + 3600, **claims}
         return jwt.encode(content, jwt.Key.load(self._key, "ES256"), algorithm="ES256")
 
 
@@ -114,6 +114,7 @@ class Configured:
     policy_dir: Path
     root: str = field(default="", repr=False)
     share: str = field(default="", repr=False)
+    _root_connections: dict[tuple[Node, str], Transport] = field(default_factory=dict, repr=False)
 
     @classmethod
     def start(cls, cluster: Cluster, policy_dir: Path) -> Configured:
@@ -171,9 +172,12 @@ class Configured:
         return self.provider.token(OPERATOR)
 
     def client(self, token: str = "") -> Client:
-        """Return a client with a token, by default the root token."""
-        server = self.cluster.servers[0]
-        client = Client(server.node, str(self.cluster.ca_file), 30.0, 4)
+        """Return a client with a token, by default the root token. Root's clients share their connections."""
+        node, ca_file = self.cluster.servers[0].node, self.cluster.ca_file
+        key = node, ca_file.read_text()
+        if not token and key not in self._root_connections:
+            self._root_connections[key] = Transport(node, str(ca_file), 30.0, 4)
+        client = Client(node, str(ca_file), 30.0, 4, None if token else self._root_connections[key])
         client.act_with(Secret(token or self.root))
         return client
 

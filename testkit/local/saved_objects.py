@@ -17,6 +17,7 @@ class SavedObjects:
     """
 
     def __init__(self, root, monkeypatch):
+        root.move_to(root.node)  # a connection of its own, so that other clients get no cached responses
         self.server, self._changed, self._responses, self._real_request = root, set(), {}, Transport.request
         ledger = [f"operations/data/ledger/{name}" for name in root.names("operations/metadata/ledger")]
         self._contents = {path: root.read(path) for path in (*self.names(), *ledger, "auth/jwt/config")}

@@ -67,7 +67,7 @@ class Checkin(Provider):
     def token(self, subject: str, *, key: rsa.RSAPrivateKey | None = None, **claims: Any) -> str:
         """Return a token, signed with another key if `key` is set. Claims that are None are omitted."""
         now = int(time.time())
-        content = {"iss": self.issuer, "sub": subject, "azp": CLIENT, "iat": now, "exp": now + 300, **claims}
+        content = {"iss": self.issuer, "sub": subject, "azp": CLIENT, "iat": now, "exp": now + 3600, **claims}
         present_claims = {name: value for name, value in content.items() if value is not None}
         return jwt.encode(present_claims, jwt.Key.load(key or self.key, "RS256"), algorithm="RS256", headers={"kid": "1"})
 
