@@ -28,7 +28,7 @@ export ANSIBLE_CONFIG := $(CURDIR)/ansible.cfg
 export PYTHONUNBUFFERED := 1
 # Without bytecode, each test process compiles the tests and the plugins of pytest again.
 unexport PYTHONDONTWRITEBYTECODE
-# Some tests install packages with uv, which by default does not trust the system's CAs, such as that of a site's proxy.
+# By default, uv does not trust the system's CAs, such as that of a site's proxy.
 export UV_SYSTEM_CERTS ?= 1
 PLAY := ansible-playbook
 
@@ -80,7 +80,7 @@ PYTEST := pytest --quiet --numprocesses $(WORKERS) --dist loadfile --no-loadscop
 
 .PHONY: test check ansible-lint
 test: export VAULT_TEST_BINARY := $(CACHE)/openbao/bao
-test: $(CACHE)/openbao/bao $(CACHE)/tests-3.11/ready  ## run the linters, the type checker, and the unit and integration tests; needs no root
+test: $(CACHE)/openbao/bao $(CACHE)/fedcloudclient/ready $(CACHE)/tests-3.11/ready  ## run the linters, the type checker, and the unit and integration tests; needs no root
 	@unset MAKEFLAGS  # some tests run make
 	echo "Running the linters, the type checker, the integration tests, and then the unit tests"
 	$(PYTEST) -p testkit.skip_summary -r fE tests/test_lint.py tests/integration tests/unit
@@ -112,7 +112,7 @@ test-server: $(VENV)/ready | require-server  ## test a server release, without r
 mutations: export VAULT_TEST_BINARY := $(CACHE)/openbao/bao
 mutations: export REQUIRE_PROGRAMS := 1
 mutations: export WORKERS := $(WORKERS)
-mutations: $(CACHE)/openbao/bao  ## insert known faults into the code, and check that tests find them: ONLY=text, ON_LAB=1
+mutations: $(CACHE)/openbao/bao $(CACHE)/fedcloudclient/ready $(CACHE)/user-dns/ready  ## insert known faults into the code, and check that tests find them: ONLY=text, ON_LAB=1
 	@python tests/mutations/play.py --check
 	python tests/mutations/play.py
 
@@ -121,7 +121,7 @@ FULL_SCENARIOS := membership upgrade+failover site-down access auto-unseal keys 
 SEQUENCES := tests/integration/cluster/test_sequences.py
 FULL_KILLS := site upgrade-cluster rekey replace-site restore-cluster recover-quorum
 FULL_PARTS := $(addprefix kill-,$(FULL_KILLS)) $(FULL_SCENARIOS) integration mutations sequences test minimal-debian keycloak simulation
-FULL_NEEDS := $(HOSTS_NEED) test-programs $(CACHE)/openbao/bao $(CACHE)/acme $(CACHE)/browser-packages $(CACHE)/tang-packages $(CACHE)/python-3.9 $(CACHE)/tests-3.9/ready $(CACHE)/tests-3.11/ready $(CACHE)/postgresql $(CACHE)/opentofu
+FULL_NEEDS := $(HOSTS_NEED) test-programs $(CACHE)/openbao/bao $(CACHE)/acme $(CACHE)/browser-packages $(CACHE)/tang-packages $(CACHE)/python-3.9 $(CACHE)/tests-3.9/ready $(CACHE)/tests-3.11/ready $(CACHE)/postgresql $(CACHE)/opentofu $(CACHE)/fedcloudclient/ready $(CACHE)/user-dns/ready
 PARTS ?= $(FULL_PARTS)
 export PART
 LANES ?= 2
@@ -141,7 +141,10 @@ test-part: $(FULL_NEEDS)  ## run one part of test-full in this checkout; a skipp
 	@[[ " $(FULL_PARTS) " == *" $${PART:-?} "* ]] || { echo "PART must be one of: $(FULL_PARTS)" >&2; exit 2; }
 	case $$PART in
 	  test) $(MAKE) --keep-going test test-on-hosts ;;
-	  integration) pytest --quiet --numprocesses 2 -m long tests/unit tests/integration --ignore $(SEQUENCES) ;;
+	  integration)
+	    rm -f $(CACHE)/controller-newest/ready
+	    $(MAKE) $(foreach name,2.19 2.22.0 newest,$(CACHE)/controller-$(name)/ready)
+	    pytest --quiet --numprocesses 2 -m long tests/unit tests/integration --ignore $(SEQUENCES) ;;
 	  sequences) pytest --quiet --numprocesses 4 $(SEQUENCES) ;;  # they mostly wait
 	  mutations) $(MAKE) mutations ONLY= ON_LAB= ;;  # all that need no hosts
 	  keycloak) $(MAKE) $(CACHE)/keycloak/ready; pytest --quiet tests/keycloak ;;
@@ -341,6 +344,27 @@ $(CACHE)/tests-%/ready: .config/requirements-oldest.txt | $(VENV)/ready
 	@python=$$(command -v $(CACHE)/python-$*/bin/python || echo python$*)
 	"$$python" -c 'import ensurepip' 2> /dev/null || exit 0
 	$(call INSTALL_ENVIRONMENT,"$$python")
+	touch $@
+
+# EGI's client, which tests put on PYTHONPATH. It imports distutils, which setuptools provides with a .pth file that Python ignores there.
+$(CACHE)/fedcloudclient/ready: roles/fedcloud_client/files/requirements.txt | $(VENV)/ready
+	@echo "Installing the packages of $< into .cache/fedcloudclient" >&2
+	uv pip install --quiet --no-deps --require-hashes --python $(VENV) --target $(@D) --requirement $<
+	printf '%s\n' 'import sys, _distutils_hack' 'del sys.modules["distutils"]' '_distutils_hack.add_shim()' 'import distutils' > $(@D)/distutils.py
+	touch $@
+
+# The app of the Dynamic DNS for users, with the Python of Debian 12. Its tests are skipped where micromamba is not installed.
+$(CACHE)/user-dns/ready: roles/user_dns/files/requirements.txt | $(VENV)/ready $(CACHE)/python-3.11
+	@[[ -d $(CACHE)/python-3.11 ]] || exit 0
+	uv venv --quiet --allow-existing --python $(realpath $(CACHE))/python-3.11/bin/python $(@D)
+	uv pip install --quiet --require-hashes --python $(@D) --requirement $<
+	touch $@
+
+# Other controllers: two that are too old, and the newest one on PyPI.
+$(CACHE)/controller-%/ready: BASE = $(if $(filter 2.19,$*),$(CACHE)/python-3.11,$(VENV))
+$(CACHE)/controller-%/ready: meta/requirements.txt | $(VENV)/ready $(CACHE)/python-3.11
+	@$(realpath $(BASE))/bin/python -m venv --clear $(realpath $(CACHE))/controller-$*  # `make test-full` runs in a temporary copy
+	$(@D)/bin/pip install --quiet --disable-pip-version-check 'ansible-core$(if $(filter newest,$*),,==$*.*)' --requirement $<
 	touch $@
 
 $(VENV)/ready: $(requirements) molecule/lab_names.py

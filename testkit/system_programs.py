@@ -62,6 +62,12 @@ def need_python(version: str) -> Path:
     return environment / "bin/python" if (environment / "ready").exists() else _missing(f"Python {version}")
 
 
+def need_packages(name: str) -> Path:
+    """Return a directory into which make has installed Python packages. A fixture must not install any."""
+    folder = CACHE / name
+    return folder if (folder / "ready").exists() else _missing(f"the packages of `make {folder}/ready`")
+
+
 def need_user_namespaces(*options: str) -> None:
     """Skip the test without user namespaces. Ubuntu 24.04 and most containers deny them to unprivileged users.
 

@@ -1,24 +1,18 @@
 """Tests without hosts, with the newest ansible-core on PyPI. The scenario `installed` deploys and fails over with it."""
 
-import subprocess
-import sys
-
 import pytest
 
 from testkit.lab.controller import DEPRECATED
 from testkit.local.playbooks import brief_output
 from testkit.paths import ROOT
+from testkit.system_programs import need_packages
 
 pytestmark = pytest.mark.long
 
 
-@pytest.fixture(scope="module")
-def ansible(tmp_path_factory):
-    venv = tmp_path_factory.mktemp("newest")
-    subprocess.run([sys.executable, "-m", "venv", venv], check=True)
-    packages = ["ansible-core", "--requirement", ROOT / "meta/requirements.txt"]
-    subprocess.run([venv / "bin/pip", "install", "--quiet", "--no-compile", *packages], check=True)
-    return venv / "bin/ansible-playbook"
+@pytest.fixture
+def ansible():
+    return need_packages("controller-newest") / "bin/ansible-playbook"
 
 
 @pytest.fixture(autouse=True)

@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 
 from testkit.paths import ROOT
-from testkit.system_programs import need_python
+from testkit.system_programs import need_packages
 
 pytestmark = pytest.mark.long
 
@@ -18,20 +18,14 @@ UNSUPPORTED = "[WARNING]: Collection egi.secrets does not support Ansible versio
 VULNERABLE = "ansible-core 2.22.0 has the vulnerability"
 
 
-def controller(folder, python, ansible):
-    subprocess.run([python, "-m", "venv", folder], check=True)
-    subprocess.run([folder / "bin/pip", "install", "--quiet", ansible, "-r", ROOT / "meta/requirements.txt"], check=True)
-    return folder / "bin/ansible-playbook"
+@pytest.fixture
+def with_python_3_11():
+    return need_packages("controller-2.19") / "bin/ansible-playbook"
 
 
-@pytest.fixture(scope="module")
-def with_python_3_11(tmp_path_factory):
-    return controller(tmp_path_factory.mktemp("old"), need_python("3.11"), "ansible-core==2.19.*")
-
-
-@pytest.fixture(scope="module")
-def with_2_22_0(tmp_path_factory):
-    return controller(tmp_path_factory.mktemp("unpatched"), sys.executable, "ansible-core==2.22.0")
+@pytest.fixture
+def with_2_22_0():
+    return need_packages("controller-2.22.0") / "bin/ansible-playbook"
 
 
 def run(command, folder, playbook, *, with_plugin=True):

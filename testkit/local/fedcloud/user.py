@@ -8,30 +8,21 @@ import time
 from collections.abc import Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass, field
-from functools import cache
 from pathlib import Path
 from typing import Any
 
 from testkit.local.personas import VO, PersonaService
 from testkit.paths import ROOT
+from testkit.system_programs import need_packages
 from testkit.tls_services import serving
 
 PACKAGE = ROOT / "client"
 COMMAND = [sys.executable, "-m", "egi_secrets_client"]
 
 
-@cache
 def published() -> Path:
     """Return a directory with fedcloudclient and its packages, as the role pins them."""
-    place = ROOT / ".cache/fedcloudclient"  # uv installs only what is missing
-    options = ["--quiet", "--no-deps", "--require-hashes", f"--python={sys.executable}", f"--target={place}"]
-    pins = ROOT / "roles/fedcloud_client/files/requirements.txt"
-    subprocess.run([Path(sys.executable).with_name("uv"), "pip", "install", *options, "--requirement", pins], check=True)
-    # fedcloudclient imports distutils. setuptools provides it with a .pth file, which Python ignores on PYTHONPATH.
-    shim = "import sys, _distutils_hack\ndel sys.modules['distutils']\n_distutils_hack.add_shim()\nimport distutils\n"
-    if not (place / "distutils.py").exists():
-        (place / "distutils.py").write_text(shim)
-    return place
+    return need_packages("fedcloudclient")
 
 
 @contextmanager

@@ -1,6 +1,5 @@
 """The app of the Dynamic DNS for users beside a real server, and a user of it."""
 
-import hashlib
 import json
 import os
 import re
@@ -19,10 +18,10 @@ from testkit.local.people import run_as_operator
 from testkit.local.servers import free_ports
 from testkit.paths import ROOT
 from testkit.stand_ins.checkin import CLIENT, WEB_CLIENT
+from testkit.system_programs import need_packages
 from testkit.waiting import wait_for
 
 FILES = ROOT / "roles/user_dns/files"
-HOST_PYTHON = ROOT / ".cache/python-3.11/bin/python"
 NAME, DOMAIN = "names.test", "vm.test"
 ACCESS_METHODS = ["token", "token and host", "certificate", "secret", "DNS-01", "session", "sign-in", "record"]
 
@@ -159,13 +158,7 @@ class DnsUser:
 @pytest.fixture(scope="module")
 def python():
     """The interpreter of an environment with the role's pinned packages, and with the Python of Debian 12."""
-    if not HOST_PYTHON.exists():
-        pytest.skip(f"needs micromamba, and then: make {HOST_PYTHON.parents[1]}")
-    wanted, uv = FILES / "requirements.txt", Path(sys.executable).with_name("uv")
-    home = ROOT / ".cache" / f"user-dns-{hashlib.sha256(wanted.read_bytes()).hexdigest()[:12]}"
-    subprocess.run([uv, "venv", "--quiet", "--allow-existing", "--python", HOST_PYTHON, home], check=True)
-    subprocess.run([uv, "pip", "install", "--quiet", "--python", home, "--require-hashes", "-r", wanted], check=True)
-    return home / "bin/python"
+    return need_packages("user-dns") / "bin/python"
 
 
 @pytest.fixture(scope="module")
