@@ -160,3 +160,21 @@ def test_put_refuses_any_other_variable(put, value, advice):
     with pytest.raises(ProblemError, match=r"line 3, key KEY: .*single quotes") as refused:
         put(f"A=1\nREFERENCE=secret://x:k\nKEY={value}", "ARGUMENT=1")
     assert (advice in str(refused.value), "horse" in str(refused.value)) == (True, False)
+
+
+BUILT = "PW=changethis\nLOGIN=u:${PW}\nURL=pg://${LOGIN}@h\n"
+
+
+@pytest.mark.parametrize("more", [["PW=horse"], ["PW=horse", "LOGIN=u:horse"], ["@other.json"]])
+def test_put_refuses_to_replace_a_variable_that_the_file_has_inserted(put, more, tmp_path, monkeypatch):
+    monkeypatch.chdir(tmp_path)
+    (tmp_path / "other.json").write_text('{"PW": "horse"}')
+    with pytest.raises(ProblemError, match=r"'(LOGIN|URL)' would keep the file's value of .*'PW'.*--env-file"):
+        put(BUILT, *more)
+    with pytest.raises(ProblemError, match="would keep"):  # before the prompt
+        reading.read(["@.env"], ["PW"], binary=False)
+
+
+def test_put_accepts_arguments_that_outdate_nothing(put):
+    assert put(BUILT, "PW=changethis", "URL=own")["URL"] == "own"
+    assert put(BUILT, "URL=c", "PW=a", "LOGIN=b") == {"PW": "a", "LOGIN": "b", "URL": "c"}

@@ -17,7 +17,7 @@ from ..store import encryption
 from ..store.changes import Writer
 from ..store.folder import DeniedError, Folder, check_same_user
 from ..store.import_records import record_attempt
-from ..store.losses import check_losses, check_numbers
+from ..store.losses import check_losses, check_numbers, warn_of_old_values
 from .options import (
     check_dry_run,
     complete_path,
@@ -136,6 +136,7 @@ def put(
     if not allow_numbers:
         check_numbers([(old, stored)])
     writer.overwrite(stored)
+    warn_of_old_values(old or {}, new)
 
 
 @click.command()
@@ -189,6 +190,9 @@ def patch(
         return rest | changed
 
     Writer(folder, path).update(current, patched)
+    if new:
+        old = encryption.in_clear(current, passphrase, path)
+        warn_of_old_values(old, {key: value for key, value in old.items() if key not in remove} | new)
 
 
 @click.command()

@@ -27,6 +27,13 @@ class Value(NamedTuple):
     references: frozenset[Wanted] = frozenset()
 
 
+class Document(NamedTuple):
+    """The values in a file for `put`. `built_from` has the other keys whose values a .env file has inserted into a key."""
+
+    values: Mapping[str, object]
+    built_from: Mapping[str, Collection[str]] = {}
+
+
 class _Scope:
     """The variables of earlier entries, and the `outside` ones. `others` are names that exist but are not expanded."""
 
@@ -54,9 +61,10 @@ class _Scope:
         return values
 
 
-def for_storing(entries: Sequence[Entry], other_keys: Collection[str]) -> dict[str, str]:
+def for_storing(entries: Sequence[Entry], other_keys: Collection[str]) -> Document:
     """Return the values for `put` and `patch`, which must not depend on this machine. Raises FormatError."""
     scope = _Scope({}, {*os.environ, *other_keys})
+    built_from: dict[str, set[str]] = {}
     for entry in entries:
         for name, _ in entry.variables:
             if not (value := scope.find(name)) or value.is_stored:
@@ -67,9 +75,10 @@ def for_storing(entries: Sequence[Entry], other_keys: Collection[str]) -> dict[s
                 )
         text = filled(entry.text, (value.text for value in scope.values_in(entry)))
         scope.entries[entry.key] = Value(text, is_stored=bool(re.fullmatch(REFERENCE, entry.text)))
+        built_from[entry.key] = {each for name, _ in entry.variables for each in (name, *built_from[name])} - {entry.key}
     if keys := [key for key, entry in {entry.key: entry for entry in entries}.items() if entry.variables]:
         inform(f"Expanded the variables in {quoted_names(keys)}")
-    return {key: value.text for key, value in scope.entries.items()}
+    return Document({key: value.text for key, value in scope.entries.items()}, built_from)
 
 
 class EnvFiles:

@@ -8,18 +8,19 @@ import os
 import re
 import select
 import sys
-from collections.abc import Callable, Collection, Iterable, Sequence
+from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 from pathlib import Path
 from typing import IO, Any, TypeVar
 
 from ..base import values
-from ..base.messages import ProblemError, UsageError, inform, is_at_terminal, redacted
+from ..base.messages import ProblemError, UsageError, inform, is_at_terminal, quoted_names, redacted
 from ..base.private_files import expand_home
 from ..base.service import MAX_REQUEST
 from ..base.settings import setting
 from ..base.text import decode
 from . import env_files, expansion
 from .env_files import FormatError
+from .expansion import Document
 from .prompts import MAX_LINE, ask_hidden
 
 MAX_FILE_SIZE = 16 << 20  # bytes; far more than the service accepts, but it stops an endless file such as /dev/zero
@@ -54,19 +55,24 @@ def read(arguments: Sequence[str], asked: Sequence[str] = (), *, binary: bool) -
     ):
         raise ProblemError("Standard input can be read only once. Write - once, and use files for the other values")
     secret: dict[str, Any] = {}
+    origins: dict[str, Document] = {}  # the file that has the last value of a key
     for number, argument in enumerate(arguments, 1):
         key, equals, value = argument.partition("=")
         if argument == "-" or argument.startswith("@"):
             other_keys = {*secret, *asked, *(each.partition("=")[0] for each in arguments)}
-            more, salt = _parse_values_file(argument[1:], number, other_keys), setting("vault_salt")
+            document = _parse_values_file(argument[1:], number, other_keys)
+            more, salt = document.values, setting("vault_salt")
             if salt in secret and more.get(salt, secret[salt]) != secret[salt] and secret.keys() - more.keys():
                 raise ProblemError("Two encrypted secrets cannot be merged. Get them with -d, and store them with -e")
             secret |= more
-        elif not key or not equals:
+            origins |= dict.fromkeys(more, document)
+            continue
+        origins.pop(key, None)
+        if not key or not equals:
             raise ProblemError(
                 f"Argument {number} after the path is not KEY=VALUE or @FILE. Put a value with spaces in quotes"
             )
-        elif value == "-" or value.startswith("@"):
+        if value == "-" or value.startswith("@"):
             secret[key] = _read_file_as_value(key, value, binary=binary)
         elif env_files.is_encoded_value(key, value, arguments[number - 2].partition("=")[2] if number > 1 else ""):
             raise ProblemError(
@@ -75,11 +81,23 @@ def read(arguments: Sequence[str], asked: Sequence[str] = (), *, binary: bool) -
             )
         else:
             secret[key] = value
+    _check_not_outdated(origins, secret | dict.fromkeys(asked), asked)
     secret |= {
         key: ask_hidden(f"Value of {key}", twice=True, advice=f"Read the value from a file: {key}=@FILE") for key in asked
     }
     _check_storable(secret)
     return secret
+
+
+def _check_not_outdated(origins: Mapping[str, Document], secret: values.Values, later: Collection[str]) -> None:
+    """Refuse a value that a .env file has built from a key which is then replaced. The keys in `later` get new values."""
+    for key, document in origins.items():
+        changed = sorted(name for name in document.built_from.get(key, ()) if secret[name] != document.values[name])
+        if changed and key not in later:
+            raise ProblemError(
+                f"Nothing was stored, because {quoted_names([key])} would keep the file's value of {quoted_names(changed)}, "
+                "which another argument replaces. Move that line to a file for `run --env-file`, which builds it each time"
+            )
 
 
 def _check_storable(secret: values.Values) -> None:
@@ -143,7 +161,7 @@ def _read_file_as_value(key: str, value: str, *, binary: bool) -> str:
         raise ProblemError(f"The file for the key {key!r} is not valid UTF-8. Add -b, both here and to `get`") from None
 
 
-def _parse_values_file(name: str, number: int, other_keys: Collection[str]) -> dict[str, Any]:
+def _parse_values_file(name: str, number: int, other_keys: Collection[str]) -> Document:
     try:
         data = read_file_or_stdin(name)
     except OSError as error:
@@ -190,12 +208,12 @@ def _parse_file(source: str, data: bytearray, parse: Callable[[str], Content], a
     raise ProblemError(f"{source}: {problem}. Nothing was {action}")
 
 
-def _parse(text: str, suffix: str, other_keys: Collection[str]) -> dict[str, Any]:
+def _parse(text: str, suffix: str, other_keys: Collection[str]) -> Document:
     """Parse JSON, YAML or .env. Unless the file's suffix names the format, the first entry decides."""
     if re.match(r"\s*[\[{]", text) and _least_json_size(text) > MAX_REQUEST:
         raise FormatError("it is too large. A secret is limited to 1 MiB")
     try:  # JSON is also YAML, but the YAML parser interprets some of its numbers and escapes differently
-        return _require_mapping(values.from_json(text, _dict_from_pairs))
+        return Document(_require_mapping(values.from_json(text, _dict_from_pairs)))
     except json.JSONDecodeError as error:
         if suffix == ".json":
             raise FormatError(f"line {error.lineno}, column {error.colno} is not valid JSON") from None
@@ -207,7 +225,7 @@ def _parse(text: str, suffix: str, other_keys: Collection[str]) -> dict[str, Any
         raise FormatError("it is not JSON, YAML or .env. To store the whole file as one value, write KEY=@FILE")
     if ENV_START_RE.match(first) and suffix not in (".yaml", ".yml"):
         return expansion.for_storing(env_files.parse(text), other_keys)
-    return _parse_yaml(text)
+    return Document(_parse_yaml(text))
 
 
 def _least_json_size(text: str) -> int:

@@ -1,18 +1,20 @@
-"""Decides whether `put` or `patch` would destroy more than the command names, or show a value in the audit log."""
+"""Decides whether `put` or `patch` would destroy more than it names, keep an old value, or show one in the audit log."""
 
 from __future__ import annotations
 
+import re
 from collections.abc import Collection, Iterable, Iterator
 from contextlib import suppress
 
-from ..base.messages import ProblemError, quoted_names, redacted
+from ..base.messages import ProblemError, quoted_names, redacted, warn
 from ..base.settings import setting
-from ..base.values import Values, from_json
+from ..base.values import Values, as_text, from_json
 from . import encryption
 from .limits import keys_with_long_numbers
 
 # What remains of a value if the command that should supply it has failed. The last two are line breaks stored with -b.
 BLANK = (None, "", "\n", "\r\n", "Cg==", "DQo=")
+COMMON_VALUE = "(?is).{0,2}|true|false|yes|off"  # other keys have it by chance
 
 
 def _pairs(old: Values, new: Values, prefix: str = "") -> Iterator[tuple[str, object, object]]:
@@ -53,6 +55,20 @@ def check_losses(old: Values, new: Values, passphrase: str | None, named: Collec
     else:
         return
     raise ProblemError(f"Nothing was changed, because this would {loss}. {advice}. If it is intended, add --force")
+
+
+def warn_of_old_values(old: Values, new: Values) -> None:
+    """Name the keys that still contain a replaced value, as a URL contains a password. Both secrets are in plain text."""
+    pairs = list(_pairs(old, new))
+    kept = [(name, as_text(after)) for name, before, after in pairs if before == after]
+    for name, before, after in pairs:
+        if not isinstance(before, str) or re.fullmatch(COMMON_VALUE, before) or after in (..., before):
+            continue
+        if keys := [key for key, text in kept if before in text]:
+            warn(
+                f"The old value of {name!r} is still in {quoted_names(keys)}. Change that too, or let `run --env-file` "
+                "build it from a reference"
+            )
 
 
 def check_numbers(changes: Iterable[tuple[Values | None, Values | None]]) -> None:

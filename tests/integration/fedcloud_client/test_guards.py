@@ -268,3 +268,18 @@ def test_import_has_the_rule_of_put_for_numbers(user):
     user.runs("put", "-r", "app", "-", "--allow-numbers", stdin=document)
     user.runs("put", "-r", "app", "-", stdin=document)
     assert user.stored("app/b") == {"pin": 4815}
+
+
+@pytest.mark.parametrize(
+    "change", ["patch a PW=horse N=2", "patch a PW=horse -e phrase", "put a PW=horse URL=pg://u:changethis@h N=2 M=1"]
+)
+def test_a_change_names_the_keys_that_still_contain_the_old_value(quick_user, change):
+    passphrase = ["-e", "phrase"] * ("-e" in change)
+    quick_user.runs("put", "a", "-", *passphrase, stdin=b"PW=changethis\nURL=pg://u:${PW}@h\nN=1\nM=1")
+
+    result = quick_user.tries(*change.split())
+
+    assert (result.code, result.stderr.count("\n"), "changethis" in result.stderr) == (0, 1, False), result.stderr
+    assert "The old value of 'PW' is still in 'URL'." in result.stderr
+    assert quick_user.runs("get", "a", "PW", *["-d", "phrase"] * bool(passphrase)) == "horse"
+    assert quick_user.tries("patch", "a", "PW=staple", "URL=pg://u:staple@h", *passphrase).stderr == ""
