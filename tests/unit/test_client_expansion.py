@@ -31,9 +31,9 @@ def references(*texts):
 
 @pytest.fixture
 def put(tmp_path, monkeypatch):
-    def put(text, *arguments):
+    def put(text, *arguments, force=False):
         (tmp_path / ".env").write_text(text)
-        return reading.read([f"@{tmp_path}/.env", *arguments], binary=False)
+        return reading.read([f"@{tmp_path}/.env", *arguments], binary=False, force=force)
 
     monkeypatch.setenv("STAGE", "dev")
     return put
@@ -140,7 +140,7 @@ def test_the_expansion_stops_at_one_mebibyte(put):
 
 def test_put_expands_earlier_lines_and_names_the_keys(put, capsys):
     text = 'A=horse\nB=${A}/x\nC="${B:-y}"\nD=\'${A}\'\nE="\\${A}"\nA=secret://x:k\n'
-    assert put(text) == {"A": "secret://x:k", "B": "horse/x", "C": "horse/x", "D": "${A}", "E": "${A}"}
+    assert put(text, force=True) == {"A": "secret://x:k", "B": "horse/x", "C": "horse/x", "D": "${A}", "E": "${A}"}
     assert capsys.readouterr().err == "Expanded the variables in 'B', 'C'\n"
 
 

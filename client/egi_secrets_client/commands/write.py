@@ -46,7 +46,9 @@ value_options = together(
     click.option("--binary-file", "-b", is_flag=True, help="Store KEY=@FILE and KEY=- as base64"),
     click.option("--allow-numbers", is_flag=True, help="Store long numbers, although the audit log shows them"),
     click.option(
-        "--force", is_flag=True, help="Write even if that drops keys, stores empty values or removes the encryption"
+        "--force",
+        is_flag=True,
+        help="Write even if that drops keys, stores empty values or references, or removes the encryption",
     ),
 )
 
@@ -123,7 +125,7 @@ def put(
         )
         return
     path = parse_path(typed)
-    new = reading.read(arguments, ask, binary=binary_file)
+    new = reading.read(arguments, ask, binary=binary_file, force=force)
     passphrase = passphrase_of(encrypt_key, passphrase_file, ask=ask_passphrase, is_new=True)
     stored = encryption.encrypted(new, passphrase) if passphrase else new
     if not force:
@@ -162,7 +164,7 @@ def patch(
     Give the values as for `put`. To set a value in an encrypted secret, give its passphrase.
     """
     path = parse_path(typed)
-    new = {} if remove and not arguments and not ask else reading.read(arguments, ask, binary=binary_file)
+    new = {} if remove and not arguments and not ask else reading.read(arguments, ask, binary=binary_file, force=force)
     if both := new.keys() & set(remove):
         raise UsageError(f"The key {min(both)!r} is both set and removed")
     if (salt := setting("vault_salt")) in (*new, *remove):

@@ -61,7 +61,7 @@ class _Scope:
         return values
 
 
-def for_storing(entries: Sequence[Entry], other_keys: Collection[str]) -> Document:
+def for_storing(entries: Sequence[Entry], other_keys: Collection[str], *, force: bool) -> Document:
     """Return the values for `put` and `patch`, which must not depend on this machine. Raises FormatError."""
     scope = _Scope({}, {*os.environ, *other_keys})
     built_from: dict[str, set[str]] = {}
@@ -76,7 +76,14 @@ def for_storing(entries: Sequence[Entry], other_keys: Collection[str]) -> Docume
         text = filled(entry.text, (value.text for value in scope.values_in(entry)))
         scope.entries[entry.key] = Value(text, is_stored=bool(re.fullmatch(REFERENCE, entry.text)))
         built_from[entry.key] = {each for name, _ in entry.variables for each in (name, *built_from[name])} - {entry.key}
-    if keys := [key for key, entry in {entry.key: entry for entry in entries}.items() if entry.variables]:
+    last = {entry.key: entry for entry in entries}
+    for key, entry in last.items():
+        if not force and re.fullmatch(REFERENCE, scope.entries[key].text):
+            raise entry.error(
+                "The value is a reference, and its text would replace the secret. This file is for `run --env-file`, so "
+                "give only the values to store. To store the text, add --force"
+            )
+    if keys := [key for key, entry in last.items() if entry.variables]:
         inform(f"Expanded the variables in {quoted_names(keys)}")
     return Document({key: value.text for key, value in scope.entries.items()}, built_from)
 

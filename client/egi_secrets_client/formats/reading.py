@@ -40,8 +40,11 @@ RESPONSE_FIELDS = {"request_id", "lease_duration", "data"}  # what `bao` and the
 Content = TypeVar("Content")
 
 
-def read(arguments: Sequence[str], asked: Sequence[str] = (), *, binary: bool) -> dict[str, Any]:
-    """Return the values from the arguments, and prompt for the keys in `asked`. For a repeated key, the last value wins."""
+def read(arguments: Sequence[str], asked: Sequence[str] = (), *, binary: bool, force: bool = False) -> dict[str, Any]:
+    """Return the values from the arguments, and prompt for the keys in `asked`. For a repeated key, the last value wins.
+
+    With `force`, a .env file can have references.
+    """
     if any(not key or "=" in key for key in asked):
         raise UsageError("--ask takes only a key, without =VALUE. It then prompts for the value")
     if not arguments and not asked:
@@ -60,7 +63,7 @@ def read(arguments: Sequence[str], asked: Sequence[str] = (), *, binary: bool) -
         key, equals, value = argument.partition("=")
         if argument == "-" or argument.startswith("@"):
             other_keys = {*secret, *asked, *(each.partition("=")[0] for each in arguments)}
-            document = _parse_values_file(argument[1:], number, other_keys)
+            document = _parse_values_file(argument[1:], number, other_keys, force=force)
             more, salt = document.values, setting("vault_salt")
             if salt in secret and more.get(salt, secret[salt]) != secret[salt] and secret.keys() - more.keys():
                 raise ProblemError("Two encrypted secrets cannot be merged. Get them with -d, and store them with -e")
@@ -161,7 +164,7 @@ def _read_file_as_value(key: str, value: str, *, binary: bool) -> str:
         raise ProblemError(f"The file for the key {key!r} is not valid UTF-8. Add -b, both here and to `get`") from None
 
 
-def _parse_values_file(name: str, number: int, other_keys: Collection[str]) -> Document:
+def _parse_values_file(name: str, number: int, other_keys: Collection[str], *, force: bool) -> Document:
     try:
         data = read_file_or_stdin(name)
     except OSError as error:
@@ -170,7 +173,7 @@ def _parse_values_file(name: str, number: int, other_keys: Collection[str]) -> D
         shown = name if is_name else f"The file in argument {number} after the path"
         raise ProblemError(f"{shown} cannot be read: {error.strerror}") from None
     suffix = Path(name).suffix.lower()
-    return _parse_file(name or "Standard input", data, lambda text: _parse(text, suffix, other_keys), "stored")
+    return _parse_file(name or "Standard input", data, lambda text: _parse(text, suffix, other_keys, force=force), "stored")
 
 
 def read_env_files(names: Sequence[str]) -> list[tuple[str, list[env_files.Entry]]]:
@@ -208,7 +211,7 @@ def _parse_file(source: str, data: bytearray, parse: Callable[[str], Content], a
     raise ProblemError(f"{source}: {problem}. Nothing was {action}")
 
 
-def _parse(text: str, suffix: str, other_keys: Collection[str]) -> Document:
+def _parse(text: str, suffix: str, other_keys: Collection[str], *, force: bool) -> Document:
     """Parse JSON, YAML or .env. Unless the file's suffix names the format, the first entry decides."""
     if re.match(r"\s*[\[{]", text) and _least_json_size(text) > MAX_REQUEST:
         raise FormatError("it is too large. A secret is limited to 1 MiB")
@@ -224,7 +227,7 @@ def _parse(text: str, suffix: str, other_keys: Collection[str]) -> Document:
     if re.fullmatch(SECTION, first) or (suffix == ".properties" and re.search(OWN_PROPERTIES_SYNTAX, text)):
         raise FormatError("it is not JSON, YAML or .env. To store the whole file as one value, write KEY=@FILE")
     if ENV_START_RE.match(first) and suffix not in (".yaml", ".yml"):
-        return expansion.for_storing(env_files.parse(text), other_keys)
+        return expansion.for_storing(env_files.parse(text), other_keys, force=force)
     return Document(_parse_yaml(text))
 
 

@@ -283,3 +283,22 @@ def test_a_change_names_the_keys_that_still_contain_the_old_value(quick_user, ch
     assert "The old value of 'PW' is still in 'URL'." in result.stderr
     assert quick_user.runs("get", "a", "PW", *["-d", "phrase"] * bool(passphrase)) == "horse"
     assert quick_user.tries("patch", "a", "PW=staple", "URL=pg://u:staple@h", *passphrase).stderr == ""
+
+
+@pytest.mark.parametrize("command", ["put", "patch"])
+@pytest.mark.parametrize("vo", [[], ["--vo", VO]])
+def test_a_file_of_references_does_not_replace_the_secret(quick_user, command, vo):
+    quick_user.caches_login(VO, [MEMBER])
+    path = f"{quick_user.subject}/env"
+    quick_user.runs("put", path, "PW=horse", *vo)
+    edited = quick_user.runs("get", path, "-f", "references", *vo).encode() + b"NEW=1\n"
+
+    for file in (edited, b"PW='secret://a:PW'"):  # 2.2.0 wrote the quotes
+        result = quick_user.tries(command, path, "-", *vo, stdin=file)
+        assert (result.code, "line 1, key PW: The value is a reference" in result.stderr) == (1, True), result.stderr
+
+    assert quick_user.runs("get", path, "PW", *vo) == "horse"
+    quick_user.runs(command, path, "-", "--force", *vo, stdin=edited)
+    for form in ("json", "yaml"):
+        quick_user.runs(command, path, "-", *vo, stdin=quick_user.runs("get", path, "-f", form, *vo).encode())
+    assert quick_user.runs("get", path, "PW", *vo).endswith(f"/{path}:PW")
