@@ -10,7 +10,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from typing import NamedTuple
 
 from ..base import values
-from ..base.messages import ProblemError, UsageError, redacted, shortened
+from ..base.messages import ProblemError, UsageError, quoted_names, redacted, shortened
 from ..base.paths import SecretPath, parse_path
 
 PREFIX = "SECRET_"
@@ -110,6 +110,12 @@ def assignments(place: Place, secret: values.Values, *, no_prefix: bool) -> str:
     if no_prefix:
         _check_names(place, secret, "Rename the key, or omit --no-prefix")
     environment = variables([Wanted(place)], {place: secret}, no_prefix=no_prefix)
+    # `run --env-file` would read the secret that a writer has chosen. Quotes cannot prevent that: 2.2.0 quoted references.
+    if names := [name for name, value in environment.items() if re.fullmatch(REFERENCE, value)]:
+        raise ProblemError(
+            f"The value of {quoted_names(names)} is a reference, which `run --env-file` would follow. Use -f json, or "
+            "give the path to `run`"
+        )
     return "".join(f"{name}={_quoted(value)}\n" for name, value in environment.items())
 
 

@@ -134,3 +134,12 @@ def test_a_later_secret_overrides_an_earlier_one_only_without_a_prefix(quick_use
     assert started == [{"A": "local", "my-key.1": "base"}]
     for line in ("base local", "--no-prefix A=local:A base", "--no-prefix base A=local:A"):
         assert "would both be" in quick_user.tries("run", *line.split(), "--", "true").stderr
+
+
+@pytest.mark.parametrize("theirs", ["secret://private/bank:password", "secret://it's:k", f"vo://{VO}/other:k"])
+def test_a_writer_cannot_put_a_reference_into_a_members_env_file(member, theirs):
+    member.store_in_vo("theirs", {"k": theirs})
+
+    result = member.tries("get", "--vo", VO, "theirs", "-f", "env", "-o", "f")
+
+    assert (result.code, "-f json" in result.stderr, Path("f").exists()) == (1, True, False), result.stderr
