@@ -15,7 +15,7 @@
   strategy: linear
   gather_facts: false
   vars:
-    __steps: "{{ [__release_step, __test_step] + __login_steps + __dyndns_steps }}"
+    __steps: "{{ [__release_step] + __test_steps + __login_steps + __dyndns_steps }}"
     __failed_steps: "{{ __steps | selectattr('result', 'eq', 'FAILED') | map(attribute='name') }}"
   tasks:
     - name: Check the options and the variables
@@ -58,14 +58,13 @@
 
         - name: Record the result of the test
           ansible.builtin.set_fact:
-            __test_step: "{{ {'name': 'Release test'} | combine(__passed if __release_step.result == 'passed' else __no_release) }}"
+            __test_steps: "{{ __vault_config_release_test.steps if __release_step.result == 'passed' else [__no_release] }}"
           vars:
-            __passed: { result: passed, text: "Secrets, lockers and wrapped responses come back unchanged, and only to their owners." }
-            __no_release: { result: not tested, text: "The step 'Release' must pass first." }
+            __no_release: { name: Release test, result: not tested, text: "The step 'Release' must pass first." }
       rescue:
         - name: Record the failure of the test
           ansible.builtin.set_fact:
-            __test_step: { name: Release test, result: FAILED, text: "{{ ansible_failed_result.msg }}" }
+            __test_steps: [{ name: Release test, result: FAILED, text: "{{ ansible_failed_result.msg }}" }]
 
     - name: Try the identity provider
       run_once: true

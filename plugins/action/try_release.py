@@ -1,18 +1,24 @@
 """Test a release of the server on the controller, before any member runs it."""
 
+from dataclasses import asdict
 from pathlib import Path
 from typing import Any, ClassVar
 
+from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
+
 from ansible_collections.egi.secrets.plugins.module_utils.common.backup_errors import CannotRunError, ServerError
 from ansible_collections.egi.secrets.plugins.module_utils.errors import SecretsError
+from ansible_collections.egi.secrets.plugins.module_utils.products import product_named
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import specs
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.declared_spec import DECLARED
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.operation import Operation
 from ansible_collections.egi.secrets.plugins.plugin_utils.cluster import faulty_releases
-from ansible_collections.egi.secrets.plugins.plugin_utils.reconcile import secret_settings
-from ansible_collections.egi.secrets.plugins.plugin_utils.try_services import release
+from ansible_collections.egi.secrets.plugins.plugin_utils.try_services import release, sample_service
+from ansible_collections.egi.secrets.plugins.plugin_utils.try_services.steps import FAILED, NOT_TESTED, PASSED, Step
 
 _RUNBOOK = "docs/runbooks/upgrade-cluster.md#the-test-of-a-release"
+_STEP = "Release test"
+_PASSED = "Secrets, lockers and wrapped responses come back unchanged, and only to their owners."
 
 
 class ActionModule(Operation):
@@ -22,35 +28,48 @@ class ActionModule(Operation):
         "product": {"type": "str", "required": True},
         "version": {"type": "str", "required": True},
         "binary": {"type": "str", "required": True},  # The server's program.
-        **DECLARED,
         "policy_dir": {"type": "path", "required": True},
-        # What depends on the result. A `report` has no override. An `installation` also works from another CPU architecture.
+        # What depends on the result. A `report` returns `steps`, and never fails. An `installation` on a new host also works
+        # from a controller with another CPU architecture.
         "before": {"type": "str", "required": True, "choices": ["installation", "upgrade", "report"]},
     }
 
-    def secrets(self, options: dict[str, Any]) -> list[str]:
-        """Return the secret settings of the auth methods, so that they are masked in the result."""
-        return secret_settings.values(options["declared"]["auth"])
-
     def operate(self, options: dict[str, Any]) -> dict[str, Any]:
         """Test a release of the server on the controller, before any member runs it."""
-        version, is_report = options["version"], options["before"] == "report"
-        problems = list(filter(None, [faulty_releases.description(version, options["product"]), *self._test(options)]))
-        if not problems:
-            return {"changed": False}
-        if is_report:
-            return {"failed": True, "msg": " ".join(problems)}
-        if self.optional_variable(faulty_releases.OVERRIDE) == version:
-            self.warn(" ".join([f"{faulty_releases.OVERRIDE} accepts {version} despite these problems.", *problems]))
-            return {"changed": False}
-        advice = f"No server was started or restarted. See {_RUNBOOK}. {faulty_releases.override_advice(version)}"
-        return {"failed": True, "msg": "\n".join([f"vault_version {version} is refused.", *problems, advice])}
+        version, before = options["version"], options["before"]
+        verdict, *others = _steps(options)
+        if before == "report":
+            return {"changed": False, "steps": list(map(asdict, [verdict, *others]))}
+        if verdict.result == FAILED or (verdict.result, before) == (NOT_TESTED, "upgrade"):
+            if self.optional_variable(faulty_releases.OVERRIDE) != version:
+                return {"failed": True, "msg": _refusal(version, verdict)}
+            self.warn(f"{faulty_releases.OVERRIDE} accepts {version} despite these problems. {verdict.text}")
+        elif verdict.result == NOT_TESTED:
+            self.warn(f"{verdict.text} See {_RUNBOOK}.")
+        for step in others:
+            if step.result != PASSED:
+                self.warn(f"{step.text} The release {version} has passed its test, so this run continues.")
+        return {"changed": False}
 
-    def _test(self, options: dict[str, Any]) -> list[str]:
-        try:
-            return release.differences(Path(options["binary"]), options["declared"], Path(options["policy_dir"]))
-        except (SecretsError, ServerError) as error:
-            if isinstance(error, CannotRunError) and options["before"] == "installation":
-                self.warn(f"The release {options['version']} was not tested, because {error}. See {_RUNBOOK}.")
-                return []
-            return [f"The test on a temporary server has stopped: {str(error).rstrip('.')}."]
+
+def _steps(options: dict[str, Any]) -> list[Step]:
+    """Return the verdict on the release, and after it the result for the inventory's own policies, if there is one."""
+    version, product = options["version"], product_named(options["product"])
+    declared = ArgumentSpecValidator(DECLARED).validate({"declared": sample_service.declared(product)}).validated_parameters
+    verdict, faults, own = Step(_STEP, PASSED, _PASSED), list[str](), list[Step]()
+    try:
+        faults, own = release.results(Path(options["binary"]), declared["declared"], Path(options["policy_dir"]))
+    except CannotRunError as error:
+        verdict = Step(_STEP, NOT_TESTED, f"The release {version} was not tested, because {error}.")
+    except (SecretsError, ServerError) as error:
+        faults = [f"The test on a temporary server has stopped: {str(error).rstrip('.')}."]
+    if problems := list(filter(None, [faulty_releases.description(version, product.name), *faults])):
+        return [Step(_STEP, FAILED, "\n".join(problems))]
+    return [verdict, *own]
+
+
+def _refusal(version: str, verdict: Step) -> str:
+    advice = f"No server was started or restarted. See {_RUNBOOK}."
+    if verdict.result == NOT_TESTED:  # an upgrade must also run the release here to verify its snapshot
+        return f"{verdict.text} Use a controller with the operating system and CPU architecture of the nodes. {advice}"
+    return f"vault_version {version} is refused.\n{verdict.text}\n{advice} {faulty_releases.override_advice(version)}"

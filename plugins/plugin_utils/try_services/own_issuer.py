@@ -3,6 +3,7 @@
 import base64
 import json
 import time
+from collections.abc import Mapping
 
 from cryptography.hazmat.primitives import hashes, serialization
 from cryptography.hazmat.primitives.asymmetric import padding, rsa
@@ -20,10 +21,10 @@ class OwnIssuer:
         )
         self.public_key = pem.decode().strip()
 
-    def token(self, subject: str) -> str:
-        """Return a JWT (RFC 7519) that is signed with RS256."""
+    def token(self, claims: Mapping[str, object]) -> str:
+        """Return a JWT (RFC 7519) with these claims, which is signed with RS256."""
         now = int(time.time())
-        parts = ({"alg": "RS256"}, {"sub": subject, "iat": now, "exp": now + _LIFETIME})
+        parts = ({"alg": "RS256"}, {**claims, "iat": now, "exp": now + _LIFETIME})
         signed = ".".join(_encoded(json.dumps(part).encode()) for part in parts)
         return f"{signed}.{_encoded(self._key.sign(signed.encode(), padding.PKCS1v15(), hashes.SHA256()))}"
 

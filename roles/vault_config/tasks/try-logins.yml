@@ -2,7 +2,7 @@
 - name: Try the logins on a temporary server
   egi.secrets.try_logins:
     binary: "{{ vault_server_release.path | default('') }}"
-    declared: "{{ __vault_config_own }}"  # without the objects of teams
+    declared: "{{ __vault_config_declared }}"  # with the policies of teams, which other logins can have
     policy_dir: "{{ vault_config_policy_dir }}"
     vo: "{{ __vault_config_tried_vo }}"
     settings:

@@ -3,6 +3,7 @@
 import gzip
 import json
 import re
+import shutil
 import subprocess
 from pathlib import Path
 
@@ -11,8 +12,8 @@ import pytest
 from ansible_collections.egi.secrets.plugins.plugin_utils.cluster import faulty_releases
 from ansible_collections.egi.secrets.plugins.plugin_utils.cluster.faulty_releases import OVERRIDE
 from ansible_collections.egi.secrets.plugins.plugin_utils.cluster.releases import digest_of
-from ansible_collections.egi.secrets.plugins.plugin_utils.reconcile.write import Writer
-from testkit.local.configured import Provider, declared
+from ansible_collections.egi.secrets.plugins.plugin_utils.reconcile import policies
+from ansible_collections.egi.secrets.plugins.plugin_utils.try_services import release
 from testkit.local.example_controller import OPERATOR, Example
 from testkit.local.plugins import run_plugin
 from testkit.local.recipes.shells import environment, run
@@ -35,7 +36,6 @@ def try_release(binary=None, *, version=TESTED, before="upgrade", policy_dir=POL
         product="openbao",
         version=version,
         binary=str(binary or server_binary()),
-        declared=declared(Provider()),
         policy_dir=str(policy_dir),
         before=before,
         task_vars=variables,
@@ -43,7 +43,9 @@ def try_release(binary=None, *, version=TESTED, before="upgrade", policy_dir=POL
 
 
 def test_secrets_come_back_unchanged_and_only_to_their_owners():
-    assert try_release().succeeded()["changed"] is False
+    result = try_release().succeeded()
+
+    assert (result["changed"], result["warnings"]) == (False, [])
 
 
 # Only the server's description of its API has the names `path` and `list`.
@@ -65,28 +67,87 @@ def test_one_changed_value_fails_the_test(tmp_path, path, key, what):
     assert (refusal, advice) == (Mentions(TESTED, "refused"), Mentions("No server was", HINT + TESTED))
 
 
+def add_rule(folder, policy, path, capability="read"):
+    rule = f'path "{path}" {{\n  capabilities = ["{capability}"]\n}}\n'
+    (folder / f"{policy}.hcl").write_text((POLICIES / f"{policy}.hcl").read_text() + rule)
+
+
 @pytest.mark.parametrize(
-    ("policy", "rule", "fault"),
+    ("policy", "rule", "leak"),
     [
         ("personal", "secrets/users/*", "A user can read another user's secret."),
         pytest.param("personal", "secrets/vos/*", "not a member can read a VO's secret.", marks=pytest.mark.long),
-        ("default", "secrets/users/owner*", "A locker can read its owner's secret."),
+        pytest.param("default", "secrets/users/owner*", "A locker can read its owner's secret.", marks=pytest.mark.long),
     ],
 )
-def test_the_policies_of_the_inventory_must_keep_users_apart(tmp_path, policy, rule, fault):
-    own = (POLICIES / f"{policy}.hcl").read_text() + f'path "{rule}" {{\n  capabilities = ["read"]\n}}\n'
-    (tmp_path / f"{policy}.hcl").write_text(own)
+def test_a_leak_through_an_own_policy_names_its_file_and_stops_no_upgrade(tmp_path, policy, rule, leak):
+    add_rule(tmp_path, "older-folder", "harmless/*")
+    add_rule(tmp_path, policy, rule)
 
-    assert try_release(policy_dir=tmp_path).refused().splitlines()[-2] == Mentions(fault)
+    (warning,) = try_release(policy_dir=tmp_path).succeeded()["warnings"]
+
+    assert warning == Mentions(f"With {tmp_path}/{policy}.hcl: ", leak)
+    assert ("older-folder" in warning, HINT in warning) == (False, False)
+
+
+def test_a_leak_with_the_built_in_policies_fails_the_test(tmp_path, monkeypatch):
+    """A wider built-in rule stands for a release that matches the usual rule too widely."""
+    add_rule(shutil.copytree(POLICIES, tmp_path, dirs_exist_ok=True), "personal", "secrets/users/*")
+    monkeypatch.setattr(policies, "BUILT_IN", tmp_path)
+
+    assert try_release().refused() == Mentions("A user can read another user's secret.")
+
+
+PERSONAL = (POLICIES / "personal.hcl").read_text()
+TEAM_RULE = 'path "team-infra/{{identity.entity.aliases.${team_accessor}.name}}/*" {\n  capabilities = ["read"]\n}\n'
+
+
+@pytest.mark.parametrize(
+    ("personal", "result", "text"),
+    [
+        pytest.param(PERSONAL.partition("# A locker is")[0], "passed", "personal.hcl", id="no lockers"),
+        pytest.param(PERSONAL + TEAM_RULE, "passed", "personal.hcl", id="teams", marks=pytest.mark.long),
+        pytest.param(
+            PERSONAL.replace("/users/", "/people/"), "not tested", "cannot read", id="moved", marks=pytest.mark.long
+        ),
+        pytest.param("path {", "not tested", "personal", id="refused by the server"),
+    ],
+)
+def test_no_own_policy_makes_a_good_release_fail(tmp_path, personal, result, text):
+    (tmp_path / "personal.hcl").write_text(personal)
+
+    verdict, own = try_release(policy_dir=tmp_path, before="report")["steps"]
+
+    assert (verdict["result"], own["result"], own["text"]) == ("passed", result, Mentions(text))
+
+
+@pytest.mark.long
+@pytest.mark.parametrize(
+    ("more", "failed"), [("", []), (TEAM_RULE.replace("infra", "+"), ["Configuration"])], ids=["right", "wrong"]
+)
+def test_an_inventory_that_uses_the_policies_of_a_team_passes(example, provider, tmp_path, more, failed):
+    (folder := tmp_path / "policies").mkdir()
+    (folder / "own.hcl").write_text(TEAM_RULE + more)
+    members = [{"name": name, "subject": f"{name}@egi.eu"} for name in ("ada", "ben", "cleo")]
+    folders = [{"name": "docs", "write": ["ada"]}, {"name": "master", "approve": ["ada", "ben"]}]
+    example.set(
+        team_secrets_teams=[{"name": "infra", "members": members, "folders": folders}],
+        vault_config_policy_dir=str(folder),
+        vault_config_policies=[{"name": "own", "file": "own.hcl"}],
+        vault_config_roles=[{"auth": "approle", "name": "ci", "settings": {"token_policies": ["team.infra.docs.read"]}}],
+    )
+
+    report = example.run(provider.token(OPERATOR))
+
+    assert (report.steps["Release test"].result, report.named("FAILED")) == ("passed", failed), report.output
 
 
 def test_a_configuration_that_does_not_hold_fails_the_test(monkeypatch):
-    def apply_and_lose_a_role(writer, *arguments, apply=Writer.apply, **keywords):
-        result = apply(writer, *arguments, **keywords)
-        writer.server.delete("auth/approle/role/backup")
-        return result
+    def after_losing_a_role(root, declaration, run=release.configuration_run):
+        root.delete("auth/approle/role/backup")
+        return run(root, declaration)
 
-    monkeypatch.setattr(Writer, "apply", apply_and_lose_a_role)
+    monkeypatch.setattr(release, "configuration_run", after_losing_a_role)
 
     assert try_release().refused() == Mentions("second run", "role:approle/backup")
 
@@ -96,7 +157,9 @@ def test_only_a_first_installation_continues_if_the_controller_cannot_run_the_re
     foreign.chmod(0o755)
 
     assert "was not tested" in try_release(foreign, before="installation").succeeded().warnings
-    assert try_release(foreign, before="upgrade").refused() == Mentions("cannot be run on this host")
+    assert try_release(foreign, before="report")["steps"][0]["result"] == "not tested"
+    refusal = try_release(foreign, before="upgrade").refused()
+    assert (refusal, HINT in refusal) == (Mentions("cannot be run on this host", "Use a controller"), False)
     assert try_release(foreign, before="installation", version=FAULTY).refused() == Mentions(FAULTY, "`path`", REPLACEMENT)
 
 
@@ -105,7 +168,7 @@ def test_the_override_accepts_only_the_version_that_it_names():
 
     assert "despite" in try_release(broken, **{OVERRIDE: TESTED}).succeeded().warnings
     assert try_release(broken, **{OVERRIDE: "2.7.1"}).refused() == Mentions("The temporary server ended")
-    assert HINT not in try_release(broken, before="report", **{OVERRIDE: TESTED}).refused()
+    assert try_release(broken, before="report", **{OVERRIDE: TESTED})["steps"][0]["result"] == "FAILED"
 
 
 @pytest.mark.long

@@ -142,6 +142,5 @@ def test_a_wrong_setting_fails_only_the_steps_that_use_it(example, provider, dyn
 
     report = example.run(provider.token(OPERATOR), "-e", "dyndns=vault.invalid")
 
-    failed = ["Release test", step] if "vault_config_policies" in variables else [step]  # both need the policies
-    assert (report.code, report.named("FAILED"), report.steps["Dynamic DNS"].result) == (2, failed, "passed"), report.output
+    assert (report.code, report.named("FAILED"), report.steps["Dynamic DNS"].result) == (2, [step], "passed"), report.output
     assert text in report.steps[step].text

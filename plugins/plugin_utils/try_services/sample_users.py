@@ -1,0 +1,78 @@
+"""The users of the test of a release: their logins, and what they must not be able to do."""
+
+from dataclasses import dataclass
+from http import HTTPStatus
+from typing import Any
+
+from ...module_utils.common import http_client
+from ...module_utils.common.backup_errors import ServerError
+from ..api.login import OPERATORS_AUTH
+from .own_issuer import OwnIssuer
+from .sample_service import CLAIM, DOMAIN, VO
+from .server import Configured
+
+PERSONAL_SECRET, VO_SECRET = f"secrets/users/owner@{DOMAIN}/test", f"secrets/vos/{VO}/test"
+_LOCKER = {"policies": ["default"], "ttl": "10m", "num_uses": 1000, "renewable": False}  # the fields of EGI's clients
+
+
+@dataclass(frozen=True)
+class Client:
+    """The holder of a token on the temporary server."""
+
+    server: Configured
+    token: str
+
+    def send(self, method: str, path: str, body: http_client.Body = None, wrap_ttl: str = "") -> tuple[int, dict[str, Any]]:
+        """Return the status and the content of the response. Raise ServerError if there is none."""
+        connection = http_client.UnixConnection(self.server.process.socket, self.server.process.seconds)
+        target = http_client.api_path(path)
+        try:
+            with http_client.request(connection, method, target, body, token=self.token, wrap_ttl=wrap_ttl) as response:
+                return response.status, http_client.json_object(response.read())
+        except http_client.FAILURES as error:
+            raise ServerError(f"The server did not respond to {method} {path}: {error}") from None
+
+    def may(self, method: str, path: str, body: http_client.Body = None) -> bool:
+        """Send a request, and return whether it has succeeded."""
+        return self.send(method, path, body)[0] in (HTTPStatus.OK, HTTPStatus.NO_CONTENT)
+
+    def ask(self, method: str, path: str, body: http_client.Body = None, wrap_ttl: str = "") -> dict[str, Any]:
+        """Return the content of the response. Raise ServerError if the request fails."""
+        status, content = self.send(method, path, body, wrap_ttl)
+        if status not in (HTTPStatus.OK, HTTPStatus.NO_CONTENT):
+            raise ServerError(
+                f"The server has refused a user's {method} {path}: HTTP {status}, {http_client.reasons(content)}"
+            )
+        return content
+
+
+class Users:
+    """Logs the users in. A later change of a policy also applies to their tokens.
+
+    Attributes:
+        owner: the user whose folder has `PERSONAL_SECRET`.
+        member: the same user, with the role of the VO whose folder has `VO_SECRET`.
+        locker: a locker of that user.
+    """
+
+    def __init__(self, server: Configured, issuer: OwnIssuer) -> None:
+        def log_in(name: str, role: str) -> Client:
+            login = {"role": role, "jwt": issuer.token({"sub": f"{name}@{DOMAIN}", CLAIM: [role]})}
+            return Client(server, _token(Client(server, "").ask("POST", f"auth/{OPERATORS_AUTH}/login", login)))
+
+        self.owner, self.member = log_in("owner", "personal"), log_in("owner", VO)
+        self.locker = Client(server, _token(self.owner.ask("POST", "auth/token/create", _LOCKER)))
+        self._other = log_in("other", "personal")
+
+    def leaks(self) -> list[str]:
+        """Return a message for each access that the server allows, and must not."""
+        forbidden = (
+            (self._other, PERSONAL_SECRET, "A user can read another user's secret."),
+            (self._other, VO_SECRET, "A user who is not a member can read a VO's secret."),
+            (self.locker, PERSONAL_SECRET, "A locker can read its owner's secret."),
+        )
+        return [message for client, path, message in forbidden if client.may("GET", path)]
+
+
+def _token(response: dict[str, Any]) -> str:
+    return str(response["auth"]["client_token"])
