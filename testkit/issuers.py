@@ -1,4 +1,4 @@
-"""CAs that issue good and faulty certificates at a fixed time."""
+"""CAs that issue good and faulty certificates."""
 
 import datetime as dt
 from collections.abc import Sequence
@@ -11,7 +11,7 @@ from cryptography.x509.oid import ExtendedKeyUsageOID, NameOID
 
 from testkit.authority import SIGNS
 
-NOW = dt.datetime(2026, 11, 1, tzinfo=dt.UTC)
+NOW = dt.datetime.now(dt.UTC).replace(microsecond=0)  # a handshake uses the real clock
 NAMES = ("node.example.org", "vault.example.org")
 
 
@@ -45,14 +45,15 @@ class Issuer:
         names: Sequence[str] = NAMES,
         *,
         days: int = 90,
+        age: int = 100,
         usage: x509.ObjectIdentifier = ExtendedKeyUsageOID.SERVER_AUTH,
         strict: bool = True,
         key: Any = None,
     ) -> tuple[str, str]:
-        """Return certificate and key as PEM."""
+        """Return certificate and key as PEM. It is valid from `age` days ago until `days` from now."""
         key = key or ec.generate_private_key(ec.SECP256R1())
         subject = x509.Name([x509.NameAttribute(NameOID.COMMON_NAME, "node")])
-        leaf = builder(subject, self.name, key.public_key(), days=days)
+        leaf = builder(subject, self.name, key.public_key(), days=days, age=age)
         if names:
             leaf = leaf.add_extension(x509.SubjectAlternativeName([x509.DNSName(name) for name in names]), critical=False)
         if strict:
@@ -61,14 +62,14 @@ class Issuer:
         return pem(leaf.sign(self.key, hashes.SHA256())), key_pem(key)
 
 
-def builder(subject: x509.Name, issuer: x509.Name, key: Any, days: int) -> x509.CertificateBuilder:
+def builder(subject: x509.Name, issuer: x509.Name, key: Any, days: int, age: int = 100) -> x509.CertificateBuilder:
     return (
         x509.CertificateBuilder()
         .subject_name(subject)
         .issuer_name(issuer)
         .public_key(key)
         .serial_number(x509.random_serial_number())
-        .not_valid_before(NOW - dt.timedelta(days=100))
+        .not_valid_before(NOW - dt.timedelta(days=age))
         .not_valid_after(NOW + dt.timedelta(days=days))
     )
 

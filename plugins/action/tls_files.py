@@ -1,10 +1,11 @@
 """Check certificates, keys and CA files before they are installed."""
 
-import datetime as dt
+import base64
+import time
 from typing import Any, ClassVar
 
 from ansible_collections.egi.secrets.plugins.module_utils.errors import PemError
-from ansible_collections.egi.secrets.plugins.module_utils.node import pem
+from ansible_collections.egi.secrets.plugins.module_utils.node import certificates, listeners, pem
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import specs
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.operation import Operation
 from ansible_collections.egi.secrets.plugins.plugin_utils.tls import validate
@@ -35,6 +36,11 @@ class ActionModule(Operation):
             "default": ["vault_server_tls_certificate_file", "vault_server_tls_key_file", "vault_server_tls_ca_file"],
         },
         "warn_days": {"type": "int", "default": 30},  # Warn if a certificate expires within this number of days.
+        # A defect is only a warning in a restore, and for certificates that the server already has.
+        "restoring": {"type": "bool", "default": False},
+        "address": {"type": "str", "default": ""},  # Where the controller reaches the server. Default: its first name.
+        "port": {"type": "int", "required": True},
+        "installed_ca_file": {"type": "str", "default": ""},  # The copy of the CA file on the task's host, if it gets one.
     }
 
     def secrets(self, options: dict[str, Any]) -> list[str]:
@@ -43,39 +49,49 @@ class ActionModule(Operation):
 
     def operate(self, options: dict[str, Any]) -> dict[str, Any]:
         """Check certificates, keys and CA files before they are installed."""
-        now = dt.datetime.now(dt.UTC)
-        cert_variable, key_variable, ca_variable = options["variables"]
-        name, file, ca_file = (
-            self.variable("inventory_hostname"),
-            options["certificate_file"],
-            options["ca_file"] or SYSTEM_CA_FILE,
-        )
+        name = self.variable("inventory_hostname")
         try:
-            if not file:
-                problems = validate.ca_problems(
-                    validate.Pem(ca_variable, ca_file, pem.certificates_in(ca_file, ca_variable))
-                )
-                return {"changed": False, "problems": [f"{name}: {message}" for message in problems], "certificate": None}
-            result = validate.check(
-                certificate=validate.Pem(cert_variable, file, pem.certificates_in(file, cert_variable)),
-                key=validate.Pem(key_variable, options["key_file"], options["key"]),
-                ca=validate.Pem(ca_variable, ca_file, pem.certificates_in(ca_file, ca_variable)),
-                names=options["names"],
-                extra_names=options["extra_names"],
-                now=now,
-                warn_days=options["warn_days"],
-                system=not options["ca_file"],
-            )
+            result = _check(options)
         except PemError as error:
             return {"changed": False, "problems": [str(error)], "certificate": None}
-        for message in result.warnings:
+        tolerated = result.defects if options["restoring"] else self._defects_in_use(result, options)
+        for message in (*result.warnings, *(defect.message for defect in tolerated)):
             self.warn(f"{name}: {message}")
+        problems = (*result.problems, *(defect.message for defect in result.defects if defect not in tolerated))
+        now = time.time()
+        more = {"trust": [each.as_dict(now) for each in result.trust], "authorities": list(result.authorities)}
         return {
             "changed": False,
-            "problems": [f"{name}: {message}" for message in result.problems],
-            "certificate": {
-                **result.certificate.as_dict(now.timestamp()),
-                "trust": [each.as_dict(now.timestamp()) for each in result.trust],
-                "authorities": list(result.authorities),
-            },
+            "problems": [f"{name}: {message}" for message in problems],
+            "certificate": result.certificate.as_dict(now) | more if result.certificate else None,
         }
+
+    def _defects_in_use(self, result: validate.CheckResult, options: dict[str, Any]) -> tuple[validate.Defect, ...]:
+        """Return the defects of the certificates that the server is seen to serve, and of the CAs that it has."""
+        if not result.defects:
+            return ()
+        first = options["names"][0]
+        served = listeners.served_chain(listeners.Listener(first, options["address"] or first, options["port"], (first,)))
+        if not served:
+            return ()
+        cas = [each.sha256 for each in result.trust]
+        if options["installed_ca_file"]:
+            installed = self.run_on_host("ansible.builtin.slurp", {"src": options["installed_ca_file"]})
+            cas = certificates.fingerprints(base64.b64decode(installed.get("content", "")).decode(errors="replace"))
+        return tuple(defect for defect in result.defects if defect.certificates <= {*served, *cas})
+
+
+def _check(options: dict[str, Any]) -> validate.CheckResult:
+    cert_variable, key_variable, ca_variable = options["variables"]
+    file, ca_file = options["certificate_file"], options["ca_file"] or SYSTEM_CA_FILE
+    if not file:
+        return validate.check_ca(validate.Pem(ca_variable, ca_file, pem.certificates_in(ca_file, ca_variable)))
+    return validate.check(
+        certificate=validate.Pem(cert_variable, file, pem.certificates_in(file, cert_variable)),
+        key=validate.Pem(key_variable, options["key_file"], options["key"]),
+        ca=validate.Pem(ca_variable, ca_file, pem.certificates_in(ca_file, ca_variable)),
+        names=options["names"],
+        extra_names=options["extra_names"],
+        warn_days=options["warn_days"],
+        system=not options["ca_file"],
+    )

@@ -1,7 +1,6 @@
 """Reads X.509 certificates and revocation lists with the standard library, because hosts have no other Python packages.
 
-It does not verify signatures. On hosts, listeners.py does that with a TLS handshake. On the controller, tls/validate.py
-does it.
+It does not verify signatures. listeners.py and handshake.py do that with a TLS handshake.
 """
 
 from __future__ import annotations

@@ -1,7 +1,12 @@
-"""Validates a server's certificate, key and CA file on the controller, before they are copied to a host."""
+"""Validates a server's certificate, key and CA file on the controller, before they are copied to a host.
+
+A handshake (openssl.py) and the rules of Go (go_rules.py) decide whether clients accept a chain. This module explains a
+refusal.
+"""
 
 import base64
 import datetime as dt
+import itertools
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 
@@ -15,7 +20,7 @@ from cryptography.x509.oid import ExtendedKeyUsageOID, SignatureAlgorithmOID
 from ...module_utils.errors import PemError
 from ...module_utils.node import certificates
 from ...module_utils.node.certificates import Certificate
-from . import go_rules
+from . import go_rules, openssl
 
 MAX_CHAIN = 8
 _SUPPORTED_CURVES = (ec.SECP256R1, ec.SECP384R1, ec.SECP521R1)  # supported by Go's crypto/tls
@@ -43,22 +48,37 @@ class Pem:
 
 
 @dataclass(frozen=True)
+class Defect:
+    """A reason for which some clients refuse files with which the server starts, so that they may be in use.
+
+    Attributes:
+        message: the reason and its remedy.
+        certificates: SHA-256 of the certificates that cause it.
+    """
+
+    message: str
+    certificates: frozenset[str]
+
+
+@dataclass(frozen=True)
 class CheckResult:
     """Result of the validation.
 
     Attributes:
         problems: errors, a message for each.
+        defects: errors in new files, which must not stop the work on a server that already has these files.
         warnings: warnings, a message for each.
-        certificate: the server's certificate.
+        certificate: the server's certificate; None if only the CA file was checked.
         trust: the certificates in the CA file.
         authorities: SHA-256 of those in `trust` that the certificate is valid with.
     """
 
     problems: tuple[str, ...]
-    warnings: tuple[str, ...]
-    certificate: Certificate
-    trust: tuple[Certificate, ...]
-    authorities: tuple[str, ...]
+    defects: tuple[Defect, ...]
+    warnings: tuple[str, ...] = ()
+    certificate: Certificate | None = None
+    trust: tuple[Certificate, ...] = ()
+    authorities: tuple[str, ...] = ()
 
 
 def check(
@@ -67,7 +87,6 @@ def check(
     key: Pem,
     ca: Pem,
     names: Sequence[str],
-    now: dt.datetime,
     warn_days: int,
     system: bool = False,
     extra_names: Sequence[str] = (),
@@ -79,7 +98,6 @@ def check(
         key: its private key.
         ca: the CAs that clients trust.
         names: DNS names that the certificate must have.
-        now: current time, timezone-aware.
         warn_days: days before the expiry at which warnings start, as in `vault_server_tls_warn_days`.
         system: `ca` is the CA store of the operating system, whose certificates are not validated.
         extra_names: DNS names that cause only a warning if the certificate lacks them.
@@ -88,47 +106,72 @@ def check(
         PemError: a file cannot be parsed.
     """
     chain, roots, private = _certificates(certificate), _certificates(ca, whole=not system), _private_key(key)
-    leaf = chain[0]
+    leaf, now = chain[0], dt.datetime.now(dt.UTC)
     _refuse_wrong_order(chain, private, certificate)
-    valid_with = [root for root in roots if _chains_to_root(chain, root, now)]
-    problems = (
-        *_key_problems(leaf, private, certificate, key),
-        *(() if valid_with else (_chain_problem(chain, roots, now, certificate, ca),)),
+    verdict = openssl.verify(certificate.text, key.text, ca.text, names)
+    path = [x509.load_der_x509_certificate(der) for der in verdict.path]
+    signed_by = [root for root in roots if _path(chain, root, now)]
+    valid_with = signed_by or path[-1:]
+    signature_defects = [
+        _go_defect(fault, certificate, cert, issuer)
+        for cert, issuer in itertools.pairwise(path)
+        if (fault := go_rules.signature_fault(cert, issuer))
+    ]
+    problems = [
+        *(
+            list(_key_problems(leaf, private, certificate, key))
+            or [each.message for each in _go_defects([leaf], certificate)]
+        ),
         *(() if system else _ca_problems(roots, ca)),
-        *_go_problems(chain, certificate),
-        *_go_problems(valid_with if system else roots, ca),
-        *_strict_problems(chain, valid_with, certificate, ca),
-        *_name_problems(leaf, names, certificate),
-        *_validity_problems(leaf, now, certificate),
-        *_usage_problems(leaf, certificate),
-    )
+    ]
+    if not signed_by and (verdict.refusal or signature_defects):
+        problems.append(_chain_problem(chain, roots, now, certificate, ca))
+    if verdict.refusal:
+        problems += [
+            *_strict_problems(chain, valid_with, certificate, ca),
+            *_name_problems([name.rstrip(".") for name in _names(leaf)], names, certificate),  # OpenSSL reports the dot
+            *_validity_problems(leaf, now, certificate),
+            *_usage_problems(leaf, certificate),
+        ]
+    defects = [*_go_defects(chain[1:], certificate), *_go_defects(valid_with if system else roots, ca), *signature_defects]
+    if verdict.refusal and not problems:
+        message = f"Clients that trust {ca} refuse {certificate}: {verdict.refusal}"
+        defects.append(Defect(message, frozenset(map(_sha256, [*chain, *valid_with]))))
     return CheckResult(
-        problems,
+        tuple(problems),
+        tuple(defects),
         (
             *_expiry_warnings(chain, now, warn_days, certificate),
             *_browser_warnings(leaf, key),
-            *_name_problems(leaf, extra_names, certificate),
+            *_name_problems(_names(leaf), extra_names, certificate),
         ),
         _identity(leaf),
         tuple(map(_identity, roots)),
-        tuple(root.fingerprint(hashes.SHA256()).hex() for root in valid_with),
+        tuple(map(_sha256, valid_with)),
     )
 
 
-def ca_problems(ca: Pem) -> list[str]:
+def check_ca(ca: Pem) -> CheckResult:
     """Validate only the CA file, for a server whose certificate is not in the inventory.
 
     Raises:
         PemError: it cannot be parsed.
     """
     roots = _certificates(ca)
-    return [*_ca_problems(roots, ca), *_go_problems(roots, ca)]
+    return CheckResult(tuple(_ca_problems(roots, ca)), tuple(_go_defects(roots, ca)), trust=tuple(map(_identity, roots)))
 
 
-def _go_problems(certs: Sequence[x509.Certificate], source: Pem) -> Iterator[str]:
-    for cert in certs:
-        if fault := go_rules.unusable(cert):
-            yield f"{source} has {fault} in {_subjects([cert])}, which the server and `bao` refuse. Have it issued without."
+def _go_defects(certs: Sequence[x509.Certificate], source: Pem) -> list[Defect]:
+    return [_go_defect(fault, source, cert) for cert in certs if (fault := go_rules.certificate_fault(cert))]
+
+
+def _go_defect(fault: str, source: Pem, *certs: x509.Certificate) -> Defect:
+    message = f"{source} has {fault} in {_subjects(certs[:1])}, which the server and `bao` refuse. Have it issued again."
+    return Defect(message, frozenset(map(_sha256, certs)))
+
+
+def _sha256(cert: x509.Certificate) -> str:
+    return cert.fingerprint(hashes.SHA256()).hex()
 
 
 def _identity(cert: x509.Certificate) -> Certificate:
@@ -222,24 +265,21 @@ def _is_supported(private: PrivateKeyTypes) -> bool:
     return isinstance(private, ed25519.Ed25519PrivateKey)
 
 
-def _chains_to_root(chain: Sequence[x509.Certificate], root: x509.Certificate, now: dt.datetime) -> bool:
-    """Return whether the chain leads from the server's certificate to a certificate in the CA file.
+def _path(chain: Sequence[x509.Certificate], root: x509.Certificate, now: dt.datetime | None) -> list[x509.Certificate]:
+    """Return the CAs whose signatures lead from the server's certificate to `root`, or []. With `now`, they must be valid.
 
     Like OpenSSL, this follows the first issuer in the file, and does not continue after a self-signed certificate.
     """
-    if not _is_valid_at(root, now):
-        return False
-    current = chain[0]
-    for _ in range(MAX_CHAIN):
-        if _issued_by(current, root):
-            return True
-        issuer = next(
-            (cert for cert in chain[1:] if cert != current and _issued_by(current, cert) and _is_valid_at(cert, now)), None
-        )
-        if issuer is None or _is_root(current):
+    issuers = [cert for cert in (root, *chain[1:]) if now is None or _is_valid_at(cert, now)]
+    path = [chain[0]]
+    while root in issuers and len(path) <= MAX_CHAIN:
+        if _issued_by(path[-1], root):
+            return [*path[1:], root]
+        issuer = next((cert for cert in issuers if cert != path[-1] and _issued_by(path[-1], cert)), None)
+        if issuer is None or _is_root(path[-1]):
             break
-        current = issuer
-    return False
+        path.append(issuer)
+    return []
 
 
 def _chain_problem(
@@ -249,8 +289,15 @@ def _chain_problem(
     leaf, self_signed = chain[0], [cert for cert in chain[1:] if _is_root(cert)]
     if weak := [cert for cert in chain if cert.signature_algorithm_oid in _SHA1 and not _is_root(cert)]:
         return f"{certificate} has a SHA-1 signature in {_subjects(weak)}, which clients refuse. Have it issued again."
+    for cert in (cert for root in roots for cert in _path(chain, root, None) if not _is_valid_at(cert, now)):
+        state = (
+            f"expired on {cert.not_valid_after_utc:%Y-%m-%d %H:%M} UTC. Get its new certificate, or use another CA."
+            if now > cert.not_valid_after_utc
+            else f"is not valid before {cert.not_valid_before_utc:%Y-%m-%d %H:%M} UTC. Check the clock of this machine."
+        )
+        return f"The CA {_subjects([cert])} in {ca if cert in roots else certificate} {state}"
     shorter = [leaf, *(cert for cert in chain[1:] if cert not in self_signed)]
-    if any(_chains_to_root(shorter, root, now) for root in roots):
+    if any(_path(shorter, root, now) for root in roots):
         return (
             f"{certificate} has both forms of a cross-signed CA. Clients stop at the self-signed one, which is not in {ca}. "
             f"Remove the self-signed {_subjects(self_signed)} from the certificate file."
@@ -366,9 +413,12 @@ def _is_valid_at(cert: x509.Certificate, now: dt.datetime) -> bool:
     return cert.not_valid_before_utc <= now <= cert.not_valid_after_utc
 
 
-def _name_problems(leaf: x509.Certificate, names: Sequence[str], certificate: Pem) -> Iterator[str]:
+def _names(leaf: x509.Certificate) -> list[str]:
     found = _extension(leaf, x509.SubjectAlternativeName)
-    covered = found.value.get_values_for_type(x509.DNSName) if found else []
+    return found.value.get_values_for_type(x509.DNSName) if found else []
+
+
+def _name_problems(covered: Sequence[str], names: Sequence[str], certificate: Pem) -> Iterator[str]:
     missing = [name for name in names if not any(covers(pattern, name) for pattern in covered)]
     if missing:
         present = ", ".join(covered) or "no DNS name"
@@ -377,7 +427,7 @@ def _name_problems(leaf: x509.Certificate, names: Sequence[str], certificate: Pe
 
 def covers(pattern: str, name: str) -> bool:
     """Return whether a DNS name in a certificate covers `name`. A wildcard replaces exactly the first label (RFC 6125)."""
-    pattern, name = pattern.lower().rstrip("."), name.lower().rstrip(".")
+    pattern, name = pattern.lower(), name.lower().rstrip(".")
     if pattern == name:
         return True
     head, _, tail = pattern.partition(".")

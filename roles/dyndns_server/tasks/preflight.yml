@@ -36,6 +36,7 @@
     key_file: "{{ dyndns_server_key_file }}"
     ca_file: "{{ __dyndns_server_ca_file }}"
     names: ["{{ dyndns_server_name }}"]
+    port: "{{ dyndns_server_port }}"
     key: "{{ __dyndns_server_key }}"
     variables: [dyndns_server_certificate_file, dyndns_server_key_file, endpoint_failover_dyndns_ca_file]
   register: __dyndns_server_checked

@@ -27,6 +27,8 @@
   ansible.builtin.include_role:
     name: vault_server
     tasks_from: preflight
+  vars:
+    __vault_server_restoring: true
 
 - name: Read the state of the server
   ansible.builtin.include_role:

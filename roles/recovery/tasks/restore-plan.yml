@@ -15,6 +15,8 @@
   ansible.builtin.include_role:
     name: vault_server
     tasks_from: preflight
+  vars:
+    __vault_server_restoring: true
 
 - name: Read the state of the hosts
   ansible.builtin.include_role:

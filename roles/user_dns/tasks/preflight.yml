@@ -44,6 +44,7 @@
     key_file: "{{ user_dns_key_file }}"
     ca_file: "{{ user_dns_ca_file }}"
     names: ["{{ user_dns_name }}"]
+    port: "{{ user_dns_port }}"
     key: "{{ lookup('egi.secrets.pem', user_dns_key_file, variable='user_dns_key_file', key=true) }}"
     variables: [user_dns_certificate_file, user_dns_key_file, user_dns_ca_file]
   register: __user_dns_checked

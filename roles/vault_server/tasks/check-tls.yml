@@ -19,6 +19,10 @@
     extra_names: "{{ vault_node_extra_names | default([], true) }}"
     key: "{{ __vault_server_key }}"
     warn_days: "{{ vault_server_tls_warn_days }}"
+    restoring: "{{ __vault_server_restoring | default(false) }}"
+    address: "{{ vault_connect_address }}"
+    port: "{{ vault_api_port }}"
+    installed_ca_file: "{{ __vault_server_tls_dir }}/ca.crt"
   register:
     vault_server_tls_checked: _task.result
     __vault_server_checked_tls: __vault_server_wanted_tls if _task.result.problems | default(none) == [] else none

@@ -4,13 +4,11 @@ from __future__ import annotations
 
 import ssl
 from collections.abc import Sequence
-from contextlib import suppress
 from pathlib import Path
 
+from ...node.handshake import HOSTNAME_MISMATCH, handshake
 from ...node.tls_rollback import Pair
 
-_HANDSHAKE_ROUNDS = 4  # each side sends at most twice
-_HOSTNAME_MISMATCH = 62  # X509_V_ERR_HOSTNAME_MISMATCH of OpenSSL
 _REASONS = {
     "KEY_VALUES_MISMATCH": "the key does not match the certificate",
     "NO_CERTIFICATE_ASSIGNED": "the key does not match the certificate",  # different key algorithms
@@ -38,7 +36,7 @@ def problem(pair: Pair, names: Sequence[str], ca_files: Sequence[Path]) -> str:
         try:
             client.load_verify_locations(ca_file)
             for name in names:
-                _handshake(server, client, name)
+                handshake(server, client, name)
         except OSError as error:
             reason = str(getattr(error, "verify_message", None) or error.strerror).rstrip(".")
             return f"clients that trust {ca_file} would refuse it: {reason}"
@@ -61,20 +59,9 @@ def missing_names(pair: Pair, names: Sequence[str]) -> list[str]:
 
     def is_missing(name: str) -> bool:
         try:
-            _handshake(server, client, name)
+            handshake(server, client, name)
         except ssl.SSLCertVerificationError as error:
-            return error.verify_code == _HOSTNAME_MISMATCH
+            return error.verify_code == HOSTNAME_MISMATCH
         return False
 
     return list(filter(is_missing, names))
-
-
-def _handshake(server: ssl.SSLContext, client: ssl.SSLContext, name: str) -> None:
-    to_server, to_client = ssl.MemoryBIO(), ssl.MemoryBIO()
-    client_side = client.wrap_bio(to_client, to_server, server_hostname=name)
-    server_side = server.wrap_bio(to_server, to_client, server_side=True)
-    for _ in range(_HANDSHAKE_ROUNDS):
-        for side in (client_side, server_side):
-            with suppress(ssl.SSLWantReadError):
-                side.do_handshake()
-    client_side.do_handshake()  # raises if it is not complete

@@ -1,7 +1,6 @@
 import datetime as dt
 import ssl
 import subprocess
-from contextlib import suppress
 from pathlib import Path
 from typing import Any
 
@@ -9,7 +8,8 @@ import pytest
 from cryptography import x509
 from cryptography.hazmat.primitives import hashes, serialization
 from cryptography.hazmat.primitives.asymmetric import ec, ed448, ed25519, rsa
-from cryptography.x509.oid import ExtendedKeyUsageOID
+from cryptography.x509.name import _ASN1Type
+from cryptography.x509.oid import ExtendedKeyUsageOID, NameOID
 
 from ansible_collections.egi.secrets.plugins.module_utils.errors import PemError
 from ansible_collections.egi.secrets.plugins.module_utils.node.pem import private_key
@@ -21,14 +21,13 @@ from testkit.system_programs import need
 
 
 def check(
-    certificate: str, key: str, ca: str | None = None, now: dt.datetime = NOW, *, system: bool = False, warn_days: int = 30
+    certificate: str, key: str, ca: str | None = None, *, system: bool = False, warn_days: int = 30, names=NAMES
 ) -> validate.CheckResult:
     return validate.check(
         certificate=validate.Pem("certificate_variable", "/a.crt", certificate),
         key=validate.Pem("key_variable", "/a.key", key),
         ca=validate.Pem("ca_variable", "/ca.crt", ca or pem(ROOT_CA.certificate)),
-        names=NAMES,
-        now=now,
+        names=names,
         warn_days=warn_days,
         system=system,
     )
@@ -37,7 +36,7 @@ def check(
 def test_valid_files_are_accepted() -> None:
     result = check(*ROOT_CA.issue())
 
-    assert (result.problems, result.warnings) == ((), ())
+    assert (result.problems, result.defects, result.warnings) == ((), (), ())
     assert result.certificate.not_after == NOW + dt.timedelta(days=90)
     assert result.authorities == (result.trust[0].sha256,)
 
@@ -90,16 +89,15 @@ def test_expired_certificate_is_refused_and_expiring_one_causes_a_warning() -> N
 
 
 def test_no_warning_before_the_last_quarter_of_the_lifetime() -> None:
-    certificate, key = ROOT_CA.issue(days=-55)  # for 45 days
-    assert [len(check(certificate, key, now=NOW - dt.timedelta(days=55 + left)).warnings) for left in (14, 11)] == [0, 1]
+    assert [len(check(*ROOT_CA.issue(days=left, age=45 - left)).warnings) for left in (14, 11)] == [0, 1]
 
 
 def test_the_expiry_warning_period_is_configurable() -> None:
-    assert len(check(*ROOT_CA.issue(), now=NOW + dt.timedelta(days=40), warn_days=60).warnings) == 1
+    assert len(check(*ROOT_CA.issue(days=50), warn_days=60).warnings) == 1
 
 
 def test_certificate_that_is_not_valid_yet_is_refused() -> None:
-    problems = check(*ROOT_CA.issue(), now=NOW - dt.timedelta(days=200)).problems
+    problems = check(*ROOT_CA.issue(age=-2)).problems
 
     assert any("is not valid before" in message for message in problems)
 
@@ -148,9 +146,10 @@ def test_intermediate_certificate_in_the_ca_file_is_refused() -> None:
     assert "ca_variable (/ca.crt) contains 'CN=middle', which is not self-signed" in problem
     (alone,) = check(certificate, key, pem(middle.certificate)).problems
     assert "Move intermediate certificates to the certificate file" in alone
-    assert check(certificate, key, pem(middle.certificate), system=True).problems == (), (
-        "the CAs of the operating system are not validated"
-    )
+    store = pem(ROOT_CA.certificate) + pem(middle.certificate)
+    in_store = check(certificate, key, store, system=True)
+    assert (in_store.problems, in_store.defects) == ((), ()), "the CAs of the operating system are not validated"
+    assert check(certificate, key, pem(middle.certificate), system=True).defects, "Python 3.11 needs the root"
 
 
 @pytest.mark.parametrize(
@@ -208,7 +207,7 @@ def test_an_intermediate_certificate_that_expires_first_causes_a_warning() -> No
     middle = Issuer("middle", ROOT_CA, days=20)
     certificate, key = middle.issue()
     (warning,) = check(certificate + pem(middle.certificate), key).warnings
-    assert "the intermediate certificate 'CN=middle', expires in 20 days" in warning
+    assert "the intermediate certificate 'CN=middle', expires in 19 days" in warning
 
 
 def test_a_chain_with_the_root_first_is_refused_as_wrongly_ordered() -> None:
@@ -250,24 +249,6 @@ def test_damage_in_lazily_parsed_certificate_fields_is_reported(part: bytes, dam
         check(ssl.DER_cert_to_PEM_cert(ssl.PEM_cert_to_DER_cert(certificate).replace(part, damaged)), key)
 
 
-def python_accepts(chain: str, key: str, ca: str, directory: Path) -> bool:
-    """Return whether a TLS handshake with Python's strict verification succeeds, at any date."""
-    (directory / "server.pem").write_text(chain + key)
-    serving, verifying = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER), ssl.create_default_context(cadata=ca)
-    serving.load_cert_chain(directory / "server.pem")
-    verifying.verify_flags |= ssl.VERIFY_X509_STRICT | 0x200000  # X509_V_FLAG_NO_CHECK_TIME
-    up, down = ssl.MemoryBIO(), ssl.MemoryBIO()
-    client, server = verifying.wrap_bio(down, up, server_hostname=NAMES[0]), serving.wrap_bio(up, down, server_side=True)
-    for side in (client, server):
-        with suppress(ssl.SSLWantReadError):
-            side.do_handshake()
-    try:
-        client.do_handshake()
-    except ssl.SSLCertVerificationError:
-        return False
-    return True
-
-
 @pytest.mark.parametrize(
     ("appended", "trusted", "cause"),
     [
@@ -280,15 +261,16 @@ def python_accepts(chain: str, key: str, ca: str, directory: Path) -> bool:
         ("new", "old", "Append the intermediate certificates"),
     ],
 )
-def test_the_check_of_a_chain_agrees_with_python(appended: str, trusted: str, cause: str, tmp_path: Path) -> None:
+def test_cross_signed_and_superfluous_certificates(appended: str, trusted: str, cause: str) -> None:
     new = Issuer("new")
     certificate, key = new.issue()
     files = {"server": certificate, "earlier": new.issue()[0], "old": pem(ROOT_CA.certificate), "new": pem(new.certificate)}
     files["cross"] = pem(Issuer("new", ROOT_CA, key=new.key).certificate)
     chain = certificate + "".join(files[name] for name in appended.split())
 
-    assert python_accepts(chain, key, files[trusted], tmp_path) is not bool(cause)
-    assert list(check(chain, key, files[trusted]).problems) == ([Mentions(cause)] if cause else [])
+    result = check(chain, key, files[trusted])
+
+    assert (list(result.problems), result.defects) == ([Mentions(cause)] if cause else [], ())
 
 
 @pytest.mark.parametrize("form", ["ec", "pkey"])
@@ -310,23 +292,47 @@ def test_a_key_with_explicit_curve_parameters_is_refused_with_a_command_that_con
         check(run("openssl req -x509 -key FILE -subj /CN=node", explicit), converted)
 
 
-def check_files(certificate: Path, key: Path, ca: Path) -> validate.CheckResult:
-    return validate.check(
-        certificate=validate.Pem("certificate_variable", "/a.crt", certificate.read_text()),
-        key=validate.Pem("key_variable", "/a.key", key.read_text()),
-        ca=validate.Pem("ca_variable", "/ca.crt", ca.read_text()),
-        names=odd_chains.NAMES,
-        now=dt.datetime.now(dt.UTC),
-        warn_days=30,
-    )
-
-
 @pytest.mark.parametrize("chain", odd_chains.CHAINS.values(), ids=odd_chains.CHAINS)
 def test_a_chain_is_refused_if_the_server_or_a_client_refuses_it(chain: odd_chains.Chain, tmp_path: Path) -> None:
     """tests/integration/tls/test_chains.py expects the same results from the real programs."""
     try:
-        problems = check_files(*chain.write(tmp_path)).problems
+        result = check(*(file.read_text() for file in chain.write(tmp_path)), names=odd_chains.NAMES)
+        found = list(result.problems), [defect.message for defect in result.defects]
     except PemError as error:
-        problems = (str(error),)
+        found = [str(error)], []
 
-    assert list(problems) == ([Mentions(chain.refusal)] if chain.refusal else [])
+    expected = [Mentions(chain.refusal)] if chain.refusal else []
+    assert found == (([], expected) if chain.starts else (expected, []))
+
+
+def test_each_name_gets_a_handshake() -> None:
+    (defect,) = check(*ROOT_CA.issue([NAMES[0], f"{NAMES[1]}."])).defects
+
+    assert defect.message == Mentions(NAMES[1], "final dot")
+
+
+def test_an_expired_ca_is_named() -> None:
+    root, middle = Issuer("old", days=-1), Issuer("middle", ROOT_CA, days=-1)
+    certificate, key = middle.issue()
+
+    assert check(*root.issue(), pem(root.certificate)).problems == (Mentions("'CN=old' in ca_variable", "expired on"),)
+    assert check(certificate + pem(middle.certificate), key).problems == (
+        Mentions("'CN=middle' in certificate_variable", "expired on"),
+    )
+
+
+def test_another_encoding_of_the_issuer_is_refused() -> None:
+    root = Issuer("root")
+    root.name = x509.Name([x509.NameAttribute(NameOID.COMMON_NAME, "root", _ASN1Type.PrintableString)])
+
+    (defect,) = check(*root.issue(), pem(root.certificate)).defects
+
+    assert "another encoding of the issuer's name" in defect.message
+
+
+def test_the_ca_file_of_a_node_that_renews_its_certificate_is_checked(tmp_path: Path) -> None:
+    _, _, ca = odd_chains.CHAINS["negative serial of the root"].write(tmp_path)
+
+    (defect,) = validate.check_ca(validate.Pem("ca_variable", "/ca.crt", ca.read_text())).defects
+
+    assert "negative serial number" in defect.message
