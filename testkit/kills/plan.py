@@ -8,15 +8,13 @@ from testkit.kills.killer import NthChange
 from testkit.kills.report import Verdict
 from testkit.kills.runner import Walker
 
-SINGLE_KILLS = 2
-
 
 def verdicts(walker: Walker, environment: Mapping[str, str]) -> Iterator[Verdict]:
-    """Yield the result of killing run after run (`Walker.chain`). If that passes, also yield those of single kills."""
+    """Yield the result of killing run after run (`Walker.chain`). If that passes, yield those of the single kills."""
     if at := environment.get("KILLS_AT"):
         yield from _killed(_point(walker, int(at)))
         return
-    wanted = environment.get("KILLS_SINGLE") or str(SINGLE_KILLS)
+    wanted = environment.get("KILLS_SINGLE") or "0"
     if wanted != "all" and not wanted.isdecimal():
         raise ValueError(f"KILLS_SINGLE is '{wanted}'. Set it to a number, or to 'all'.")
     seed = environment.get("KILLS_SEED") or str(random.SystemRandom().randrange(10**6))

@@ -276,10 +276,10 @@ def planned(lab: ShellLab, script: str, **environment: str) -> list[str]:
 
 def test_the_printed_seed_gives_the_same_single_kills(lab: ShellLab, capsys: pytest.CaptureFixture[str]) -> None:
     script = f"{ABC}; once d; once e; once f"
-    chain, *single = planned(lab, script)
+    chain, *single = planned(lab, script, KILLS_SINGLE="2")
     seed = capsys.readouterr().out.partition("KILLS_SEED=")[2].split()[0]
     assert (chain, len(set(single) & set("bcdef"))) == ("abcdef", 2)
-    assert planned(lab, script, KILLS_SEED=seed) == [chain, *single]
+    assert planned(lab, script, KILLS_SEED=seed, KILLS_SINGLE="2") == [chain, *single]
 
 
 def test_different_seeds_select_different_kill_points(lab: ShellLab) -> None:
@@ -295,11 +295,11 @@ def test_single_kills_skip_tasks_that_run_only_after_an_earlier_kill(lab: ShellL
     ("script", "environment", "expected"),
     [
         (ABC, {"KILLS_SINGLE": "all"}, ["abc", "a", "a~", "b", "b~", "c", "c~", ""]),
-        (ABC, {"KILLS_SINGLE": "0"}, ["abc"]),
+        (ABC, {}, ["abc"]),
         (ABC, {"KILLS_AT": "2"}, ["b", "b~"]),
         (ABC, {"KILLS_AT": "4"}, ["", "!"]),
-        ("once a", {}, ["a", "!"]),
-        (f"{ABC}; exit 2", {}, ["abc!"]),
+        ("once a", {"KILLS_SINGLE": "2"}, ["a", "!"]),
+        (f"{ABC}; exit 2", {"KILLS_SINGLE": "2"}, ["abc!"]),
     ],
 )
 def test_environment_variables_select_the_kill_points(

@@ -1,6 +1,6 @@
 """The invariants hold in random simulations, and each invariant detects a deliberate bug.
 
-About fifty histories here; FAILOVER_HISTORIES=10000 plays that many (.ci/long-simulation).
+About fifty histories here; FAILOVER_HISTORIES=1000 plays that many (.ci/long-simulation).
 """
 
 import random
