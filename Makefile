@@ -116,25 +116,27 @@ mutations: $(CACHE)/openbao/bao $(CACHE)/fedcloudclient/ready $(CACHE)/user-dns/
 	@python tests/mutations/play.py --check
 	python tests/mutations/play.py
 
-# The parts of test-full, the longest first. The scheduled workflow runs each in a job of its own.
-FULL_SCENARIOS := membership upgrade+failover site-down access auto-unseal keys tls acme site cluster monitoring+on-call heartbeat recovery migration keep-hosts installed new-release user-dns teams budgets downtime dns product delivery lab-itself
+FULL_PARTS = $(shell awk '/^[a-z]/ {print $$1}' .ci/parts.txt)
 SEQUENCES := tests/integration/cluster/test_sequences.py
-FULL_KILLS := site upgrade-cluster rekey replace-site restore-cluster recover-quorum
-FULL_PARTS := $(addprefix kill-,$(FULL_KILLS)) $(FULL_SCENARIOS) integration mutations sequences test minimal-debian keycloak simulation
 FULL_NEEDS := $(HOSTS_NEED) test-programs $(CACHE)/openbao/bao $(CACHE)/acme $(CACHE)/browser-packages $(CACHE)/tang-packages $(CACHE)/python-3.9 $(CACHE)/tests-3.9/ready $(CACHE)/tests-3.11/ready $(CACHE)/postgresql $(CACHE)/opentofu $(CACHE)/fedcloudclient/ready $(CACHE)/user-dns/ready
 PARTS ?= $(FULL_PARTS)
 export PART
 LANES ?= 2
 
-.PHONY: test-full test-results test-part test-parts
+# The lanes share the images and keep them. So they are imported once here, and removed at the end.
+define RUN_PARTS
+$(if $(filter-out $(FULL_PARTS),$(PARTS)),$(error PARTS must be some of: $(FULL_PARTS)))trap 'make lab-down LAB_NAME=images' EXIT
+LAB_NAME=images LAB_SUBNET=10.213.19 LAB_HOSTS='all:!all' $(PLAY) playbooks/lab/create.yml
+python .ci/parts.py --lanes $(LANES) $1 $(PARTS)
+endef
+
+.PHONY: test-full test-release test-results test-part test-parts
 test-full: $(FULL_NEEDS)  ## run all parts that have not passed with these files, in a copy of the checkout: PARTS='dns tls', LANES=1
-	@$(if $(filter-out $(FULL_PARTS),$(PARTS)),$(error PARTS must be some of: $(FULL_PARTS)))
-	# The lanes share the images and keep them. So they are imported once here, and removed at the end.
-	trap 'make lab-down LAB_NAME=images' EXIT
-	LAB_NAME=images LAB_SUBNET=10.213.19 LAB_HOSTS='all:!all' $(PLAY) playbooks/lab/create.yml
-	python .ci/parts.py --lanes $(LANES) $(PARTS)
-test-results: $(VENV)/ready  ## print the result and the minutes of each part of test-full
-	@python .ci/parts.py --results $(FULL_PARTS)
+	@$(call RUN_PARTS)
+test-release: $(FULL_NEEDS)  ## the same, but only the parts that a release still needs: see .ci/parts.txt
+	@$(call RUN_PARTS,--release)
+test-results: $(VENV)/ready  ## print the result of each part with its date, commit and server, and what a release still needs
+	@python .ci/parts.py --results
 test-part: export VAULT_TEST_BINARY := $(CACHE)/openbao/bao
 test-part: export PYTEST_ADDOPTS := -p testkit.no_skips
 test-part: $(FULL_NEEDS)  ## run one part of test-full in this checkout; a skipped test fails: make test-part PART=dns

@@ -1,7 +1,7 @@
 """Runs the parts of `make test-full` in a frozen copy of the checkout, and remembers which have passed.
 
-A part is skipped if it has passed with the same files and the same server. After a failure, the other parts continue.
-Ctrl-C, SIGTERM and SIGHUP end the run with its parts.
+The parts are in parts.txt. A part is skipped if it has passed with the same files and the same server.
+After a failure, the other parts continue. Ctrl-C, SIGTERM and SIGHUP end the run with its parts.
 """
 
 import argparse
@@ -14,11 +14,13 @@ import subprocess
 import sys
 import tempfile
 import time
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from contextlib import contextmanager, suppress
 from dataclasses import asdict, dataclass
+from datetime import UTC, datetime
 from pathlib import Path
 
+from testkit.old_release import LAST_RELEASE
 from testkit.server_versions import TESTED
 
 CHECKOUT = Path(__file__).resolve().parents[1]
@@ -65,36 +67,58 @@ READ_BY_SCENARIOS = (
     "docs/vm-secrets.md",
     "tests/samples/",
 )
-# These parts need no lab, or choose the server themselves. Where they run OpenBao, it is the tested release.
-ON_TESTED_RELEASE = (
-    "heartbeat",
-    "installed",
-    "integration",
-    "keep-hosts",
-    "keycloak",
-    "migration",
-    "minimal-debian",
-    "mutations",
-    "new-release",
-    "product",
-    "sequences",
-    "simulation",
-    "test",
-)
 FIRST_SUBNET = 21  # the third octet in 10.213.x; `make test-on-hosts` uses 20
 CLEAN_UP_SECONDS = 180  # for an interrupted part to remove its hosts
 POLL_SECONDS = 0.1
 
 
 @dataclass(frozen=True)
+class Part:
+    """A row of parts.txt, which explains the columns."""
+
+    name: str
+    always: bool
+    follows_lab: bool
+    own_code: tuple[str, ...]
+
+    @classmethod
+    def parse(cls, row: str) -> Part:
+        """Read a row, and add the folders of the part's scenarios to its own code."""
+        name, release, server, *paths = row.split()
+        if release not in ("always", "changed") or server not in ("lab", "tested"):
+            sys.exit(f"In .ci/parts.txt, RELEASE or SERVER of the part {name} is wrong. See the top of that file.")
+        return cls(name, release == "always", server == "lab", (*paths, *(f"molecule/{one}" for one in scenarios_of(name))))
+
+
+def scenarios_of(part: str) -> list[str]:
+    """Return the Molecule scenarios of a part, if it is one that runs scenarios."""
+    return ["every-kill"] if part.startswith("kill-") else part.split("+")
+
+
+_ROWS = (CHECKOUT / ".ci/parts.txt").read_text().splitlines()
+PARTS = {part.name: part for part in (Part.parse(row) for row in _ROWS if row and not row.startswith("#"))}
+
+
+@dataclass(frozen=True)
 class Result:
-    """One run of a part. `inputs` is the digest of its files, and `server` is from `server_of`."""
+    """One run of a part.
+
+    Attributes:
+        inputs: the digest of all files that can affect it.
+        server: from `server_of`.
+        own_code: the digest of its own code.
+        commit: of the checkout. It ends with + if files were not committed.
+        date: when the run began, in UTC.
+    """
 
     part: str
     inputs: str
     passed: bool
     minutes: float
     server: str = "unknown"
+    own_code: str = ""
+    commit: str = "unknown"
+    date: str = ""
 
 
 @dataclass(frozen=True)
@@ -114,9 +138,9 @@ class Running:
         return False
 
 
-def files_of(tree: Path) -> list[str]:
+def files_of(tree: Path, *pathspecs: str) -> list[str]:
     """Return the files and links of a checkout that git does not ignore."""
-    listed = _git(tree, "ls-files", "-z", "--cached", "--others", "--exclude-standard").split("\0")
+    listed = _git(tree, "ls-files", "-z", "--cached", "--others", "--exclude-standard", "--", *pathspecs).split("\0")
     return sorted({name for name in listed if name and os.path.lexists(tree / name)})
 
 
@@ -131,25 +155,29 @@ def is_input(file: str, part: str) -> bool:
     if file == "CHANGELOG.md":
         return part == "new-release"  # it follows the upgrade steps
     if is_scenario_test:
-        return folders[1] in (["every-kill"] if part.startswith("kill-") else part.split("+"))
+        return folders[1] in scenarios_of(part)
     return file.startswith(READ_BY_SCENARIOS) or not file.startswith(NOT_FOR_SCENARIOS)
 
 
-def digests(tree: Path, parts: Sequence[str]) -> dict[str, str]:
-    """Return the digest of the inputs of each part."""
+class Digests:
+    """Digests of the files of a checkout, as they are now."""
 
-    def digest(path: Path) -> str:
-        content = bytes(path.readlink()) if path.is_symlink() else path.read_bytes()
-        return f"{hashlib.sha256(content).hexdigest()} {os.access(path, os.X_OK)}"
+    def __init__(self, tree: Path) -> None:
+        def digest(path: Path) -> str:
+            content = bytes(path.readlink()) if path.is_symlink() else path.read_bytes()
+            return f"{hashlib.sha256(content).hexdigest()} {os.access(path, os.X_OK)}"
 
-    lines = {name: f"{name} {digest(tree / name)}\n" for name in files_of(tree)}
-    texts = {part: "".join(line for name, line in lines.items() if is_input(name, part)) for part in parts}
-    return {part: hashlib.sha256(text.encode()).hexdigest()[:12] for part, text in texts.items()}
+        self._lines = {name: f"{name} {digest(tree / name)}\n" for name in files_of(tree)}
+        self.inputs = {part: self._of(name for name in self._lines if is_input(name, part)) for part in PARTS}
+        self.own_code = {name: self._of(files_of(tree, *part.own_code)) for name, part in PARTS.items()}
+
+    def _of(self, files: Iterable[str]) -> str:
+        return hashlib.sha256("".join(self._lines[name] for name in files).encode()).hexdigest()[:12]
 
 
 def server_of(part: str) -> str:
     """Return the release of OpenBao that a part runs with, and the start of the checksum of LAB_BINARY if it uses that."""
-    if part in ON_TESTED_RELEASE:
+    if not PARTS[part].follows_lab:
         return TESTED
     version = os.environ.get("LAB_VERSION") or TESTED
     if not os.environ.get("LAB_BINARY"):
@@ -202,24 +230,16 @@ class Ledger:
         with self._file.open("a") as file:
             file.write(json.dumps(asdict(result)) + "\n")
 
-    def table(self, inputs: dict[str, str]) -> str:
+    def table(self, parts: Sequence[str], files: Digests) -> str:
         """Return a table with a row for each part, and for each server that the part has run with."""
-        rows = [f"{'PART':<22}{'RESULT':<34}MINUTES  OPENBAO"]
-        for part, digest in inputs.items():
+        rows = [f"{'PART':<22}{'RESULT':<34}{'DATE':<12}{'COMMIT':<11}MINUTES  OPENBAO"]
+        for part in parts:
             runs = self.runs(part)
             if not runs:
                 rows.append(f"{part:<22}not run")
             for server in sorted({run.server for run in runs}):
-                rows.append(_row([run for run in runs if run.server == server], digest))
+                rows.append(_row([run for run in runs if run.server == server], files.inputs[part]))
         return "\n".join(rows)
-
-    def verdict(self, inputs: dict[str, str]) -> str:
-        """Return a summary that names the parts which have not passed with the current input files and server."""
-        missing = [part for part, digest in inputs.items() if not self.has_passed(part, digest)]
-        servers = " or ".join(sorted({server_of(part) for part in missing or inputs}))
-        if not missing:
-            return f"All {len(inputs)} parts have passed with these files and OpenBao {servers}."
-        return f"NOT PASSED with these files and OpenBao {servers}: {', '.join(missing)}. To run them, use `make test-full`."
 
 
 def _row(runs: Sequence[Result], inputs: str) -> str:
@@ -231,10 +251,61 @@ def _row(runs: Sequence[Result], inputs: str) -> str:
         status += ", files have changed since"
     elif last.passed and not all(run.passed for run in same):
         status += ", after a failure"
-    return f"{last.part:<22}{status:<34}{last.minutes:7.1f}  {last.server}"
+    return f"{last.part:<22}{status:<34}{last.date[:10]:<12}{last.commit:<11}{last.minutes:7.1f}  {last.server}"
 
 
-def run_parts(checkout: Path, parts: Sequence[str], lanes: int, command: Sequence[str]) -> bool:
+class Release:
+    """What the next release needs. `previous` is the commit of the release before it."""
+
+    def __init__(self, checkout: Path, previous: str, files: Digests) -> None:
+        self._checkout, self._previous, self._files, self._ledger = checkout, previous, files, Ledger(checkout)
+        try:
+            self._commits = _git(checkout, "rev-list", previous).split()
+        except subprocess.CalledProcessError:
+            sys.exit(f"The previous release, {previous}, cannot be read. In a shallow clone, run `git fetch --unshallow`.")
+        self._date = _utc(int(_git(checkout, "show", "--no-patch", "--format=%ct", previous)))
+
+    def needs(self, part: Part) -> bool:
+        """Return whether the part must pass before the release."""
+        changed = _git(self._checkout, "diff", "--name-only", self._previous, "--", *part.own_code)
+        new = _git(self._checkout, "ls-files", "--others", "--exclude-standard", "--", *part.own_code)
+        return part.always or bool(changed or new)
+
+    def missing(self, parts: Sequence[str]) -> list[str]:
+        """Return the needed parts whose last run has failed, is older than the previous release, or had other own code."""
+
+        def counts(run: Result) -> bool:
+            return run.passed and self._is_recent(run) and run.own_code == self._files.own_code[run.part]
+
+        return [part for part in parts if self.needs(PARTS[part]) and not any(map(counts, self._runs(part)[-1:]))]
+
+    def verdict(self, parts: Sequence[str]) -> str:
+        """Name the parts that have not passed since the previous release, and those that the release still needs."""
+        old = [part for part in parts if not any(run.passed and self._is_recent(run) for run in self._runs(part))]
+        lines = [f"No pass since the previous release ({self._previous}): {', '.join(old)}."] if old else []
+        if missing := self.missing(parts):
+            return "\n".join([*lines, f"A RELEASE STILL NEEDS: {', '.join(missing)}. To run them, use `make test-release`."])
+        return "\n".join([*lines, "All parts that a release needs have passed."])
+
+    def _runs(self, part: str) -> list[Result]:
+        server = server_of(part)
+        return [run for run in self._ledger.runs(part) if run.server == server]
+
+    def _is_recent(self, run: Result) -> bool:
+        """The date alone would count a run on the commit of the previous release. The commit alone misses a rebase."""
+        return run.date >= self._date and not any(commit.startswith(run.commit) for commit in self._commits)
+
+
+def _utc(seconds: float) -> str:
+    return datetime.fromtimestamp(seconds, UTC).isoformat(timespec="seconds")
+
+
+def _commit_of(checkout: Path) -> str:
+    commit = _git(checkout, "rev-parse", "--short=8", "HEAD").strip()
+    return f"{commit}+" if _git(checkout, "status", "--porcelain") else commit
+
+
+def run_parts(checkout: Path, parts: Sequence[str], lanes: int, command: Sequence[str], *, again: bool = False) -> bool:
     """Run the parts that have not passed yet, and print the table. Return whether all have passed.
 
     Args:
@@ -242,13 +313,14 @@ def run_parts(checkout: Path, parts: Sequence[str], lanes: int, command: Sequenc
         parts: their names, in the order in which they start.
         lanes: how many parts run at the same time. Each lane has its own lab.
         command: runs the part that the variable PART names.
+        again: also run the parts that have passed with the same files.
     """
     ledger, servers = Ledger(checkout), {part: server_of(part) for part in parts}
     ledger.folder.mkdir(parents=True, exist_ok=True)
     running: dict[int, Running] = {}  # by lane
     with _interruptions() as interruptions, frozen(checkout) as copy:
-        inputs = digests(copy, parts)
-        waiting = [part for part in parts if not ledger.has_passed(part, inputs[part])]
+        files, commit, date = Digests(copy), _commit_of(checkout), _utc(time.time())
+        waiting = [part for part in parts if again or not ledger.has_passed(part, files.inputs[part])]
 
         def start(part: str, lane: int) -> Running:
             log = ledger.folder / f"{part}.log"
@@ -262,7 +334,8 @@ def run_parts(checkout: Path, parts: Sequence[str], lanes: int, command: Sequenc
 
         def record(run: Running) -> None:
             passed, minutes = run.process.returncode == 0, round((time.monotonic() - run.began) / 60, 1)
-            ledger.add(Result(run.part, inputs[run.part], passed, minutes, servers[run.part]))
+            inputs, own_code = files.inputs[run.part], files.own_code[run.part]
+            ledger.add(Result(run.part, inputs, passed, minutes, servers[run.part], own_code, commit, date))
             print(f"{time.strftime('%H:%M')} {run.part} {'passed' if passed else 'FAILED'}", flush=True)
 
         try:
@@ -275,8 +348,8 @@ def run_parts(checkout: Path, parts: Sequence[str], lanes: int, command: Sequenc
                 time.sleep(POLL_SECONDS)
         finally:
             _end(list(running.values()))
-    print(f"\n{ledger.table(inputs)}")
-    return all(ledger.has_passed(part, inputs[part]) for part in parts)
+    print(f"\n{ledger.table(parts, files)}")
+    return not interruptions and all(ledger.has_passed(part, files.inputs[part]) for part in parts)
 
 
 @contextmanager
@@ -305,7 +378,7 @@ def _end(runs: Sequence[Running]) -> None:
 
 def _environment(copy: Path, part: str, lane: int) -> dict[str, str]:
     first = int(os.environ.get("FIRST_LANE", "0"))
-    dropped = ["MAKEFLAGS", "MAKELEVEL", *(["LAB_VERSION", "LAB_BINARY"] if part in ON_TESTED_RELEASE else [])]
+    dropped = ["MAKEFLAGS", "MAKELEVEL", *([] if PARTS[part].follows_lab else ["LAB_VERSION", "LAB_BINARY"])]
     inherited = {name: value for name, value in os.environ.items() if name not in dropped}
     return inherited | {
         "PART": part,
@@ -325,15 +398,21 @@ def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--lanes", type=int, default=2, help="parts at the same time; default: %(default)s")
     parser.add_argument("--results", action="store_true", help="only print the results")
-    parser.add_argument("parts", nargs="+")
+    parser.add_argument("--release", action="store_true", help="run only the parts that a release still needs")
+    parser.add_argument("parts", nargs="*", choices=list(PARTS), metavar="PART", help="default: all")
     options = parser.parse_args()
     if options.lanes < 1:
         parser.error("--lanes must be at least 1")
+    parts = options.parts or list(PARTS)
     if options.results:
-        ledger, inputs = Ledger(CHECKOUT), digests(CHECKOUT, options.parts)
-        print(ledger.table(inputs), ledger.verdict(inputs), sep="\n\n")
+        files = Digests(CHECKOUT)
+        print(Ledger(CHECKOUT).table(parts, files), end="\n\n", flush=True)
+        print(Release(CHECKOUT, LAST_RELEASE, files).verdict(parts))
         return 0
-    return 0 if run_parts(CHECKOUT, options.parts, options.lanes, ["make", "test-part"]) else 1
+    if options.release:
+        parts = Release(CHECKOUT, LAST_RELEASE, Digests(CHECKOUT)).missing(parts)
+        print(f"A release still needs: {', '.join(parts) or 'nothing'}", flush=True)
+    return 0 if run_parts(CHECKOUT, parts, options.lanes, ["make", "test-part"], again=options.release) else 1
 
 
 if __name__ == "__main__":

@@ -1,4 +1,4 @@
-# Runs `make test-full` once a week. Each of its parts is a job, because a job may last only six hours. The Makefile lists the
+# Runs `make test-full` once a week. Each of its parts is a job, because a job may last only six hours. .ci/parts.txt lists the
 # parts, and ci.yml explains the container. Another job tests the newest release of OpenBao.
 name: Full tests
 on:
@@ -48,6 +48,7 @@ jobs:
       - run: make test-part PART=${{ matrix.part }}
         env:
           KILLS_SINGLE: all  # see molecule/every-kill/molecule.yml
+          SIMULATED_HISTORIES: 10000  # see .ci/long-simulation
   newest-server:
     runs-on: ubuntu-24.04
     timeout-minutes: 45

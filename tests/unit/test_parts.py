@@ -1,20 +1,26 @@
 """The runner of `make test-full`, on a small repository whose parts are shell commands."""
 
+import fnmatch
 import os
+import re
 import runpy
 import shutil
 import signal
 import subprocess
 import sys
+from datetime import UTC, datetime
 from pathlib import Path
+from types import SimpleNamespace
 
 import pytest
 
+from testkit.clones import commit
 from testkit.paths import ROOT
+from testkit.project_files import project_files
 from testkit.server_versions import TESTED
 from testkit.waiting import wait_for
 
-PARTS = ["dns", "tls"]
+PARTS = ["dns", "tls"]  # each release needs only the second
 
 
 @pytest.fixture(autouse=True)
@@ -24,8 +30,13 @@ def tested_release(monkeypatch):
 
 
 @pytest.fixture(scope="module")
-def run_parts():
-    return runpy.run_path(str(ROOT / ".ci/parts.py"))["run_parts"]
+def runner():
+    return SimpleNamespace(**runpy.run_path(str(ROOT / ".ci/parts.py")))
+
+
+@pytest.fixture
+def run_parts(runner):
+    return runner.run_parts
 
 
 @pytest.fixture
@@ -35,6 +46,7 @@ def checkout(tmp_path):
         (tmp_path / name).parent.mkdir(parents=True, exist_ok=True)
         (tmp_path / name).write_text(text)
     subprocess.run(["git", "init", "--quiet", tmp_path], check=True)
+    commit(tmp_path)
     return tmp_path
 
 
@@ -57,16 +69,47 @@ def test_the_run_continues_after_a_failure_and_repeats_only_the_failed_part(run,
     assert [row.split()[:2] for row in capsys.readouterr().out.splitlines()[-2:]] == [["dns", "FAILED"], ["tls", "passed"]]
 
 
-def test_the_verdict_names_parts_that_have_failed_or_have_not_run(run, checkout):
-    (checkout / "molecule/dns/tests/test.py").write_text("false")
+def test_a_result_keeps_its_date_commit_and_server_after_an_edit(run, runner, checkout):
+    days, tested = {datetime.now(UTC).date().isoformat()}, commit(checkout)
     run()
-    runner = runpy.run_path(str(ROOT / ".ci/parts.py"))
+    days.add(datetime.now(UTC).date().isoformat())
+    (checkout / "roles/main.yml").write_text("# changed")
+    commit(checkout)
 
-    def verdict(*parts):
-        return runner["Ledger"](checkout).verdict(runner["digests"](checkout, parts))
+    row = runner.Ledger(checkout).table(["tls"], runner.Digests(checkout)).splitlines()[1].split()
 
-    assert ": dns, acme." in verdict("dns", "tls", "acme")
-    assert "NOT PASSED" not in verdict("tls")
+    assert (row[1], row[-4] in days, row[-3], row[-1]) == ("passed,", True, tested[:8], TESTED)
+
+
+def test_a_release_needs_its_named_parts_and_those_whose_own_code_has_changed(run, runner, checkout):
+    previous = commit(checkout)
+
+    def missing_after(file, text="true # changed"):
+        (checkout / file).parent.mkdir(parents=True, exist_ok=True)
+        (checkout / file).write_text(text)
+        return runner.Release(checkout, previous, runner.Digests(checkout)).missing(PARTS)
+
+    assert missing_after("roles/main.yml") == ["tls"]
+    assert missing_after("roles/dns_server/new.yml") == ["dns", "tls"]
+    commit(checkout)
+    run()
+    assert missing_after("roles/main.yml", "# not their own code") == []
+    assert missing_after("molecule/dns/tests/test.py", "false") == ["dns"]
+    run()
+    assert missing_after("docs/page.md") == ["dns"]
+
+
+def test_the_verdict_names_each_part_whose_last_pass_is_from_before_the_previous_release(run, run_parts, runner, checkout):
+    previous = commit(checkout)
+    run()
+    commit(checkout)
+
+    def verdict():
+        return runner.Release(checkout, previous, runner.Digests(checkout)).verdict([*PARTS, "acme"])
+
+    assert f"({previous}): dns, tls, acme.\nA RELEASE STILL NEEDS: tls." in verdict()
+    run_parts(checkout, ["tls"], 1, ["true"], again=True)
+    assert f"({previous}): dns, acme.\nAll parts that a release needs have passed." in verdict()
 
 
 @pytest.mark.parametrize(
@@ -117,7 +160,7 @@ def test_an_edit_during_the_run_does_not_affect_the_run(run, checkout):
 @pytest.mark.parametrize("ending", [signal.SIGTERM, signal.SIGINT], ids=lambda number: number.name)
 def test_a_signal_ends_the_run_with_its_scenarios_and_their_hosts(checkout, ending):
     (checkout / ".ci").mkdir()
-    for name in (".ci/parts.py", ".ci/scenarios"):
+    for name in (".ci/parts.py", ".ci/parts.txt", ".ci/scenarios"):
         shutil.copy(ROOT / name, checkout / name)
     (checkout / "Makefile").write_text(
         "test-part:; .ci/scenarios $$PART; :\nlab-down:; touch artefacts/$$LAB_NAME.removed\n"
@@ -157,7 +200,29 @@ def test_a_skipped_test_fails_the_part(tmp_path):
     assert (result.returncode, "no browser" in result.stdout) == (1, True)
 
 
-def test_only_the_scenario_that_follows_the_changelog_depends_on_it():
-    is_input = runpy.run_path(str(ROOT / ".ci/parts.py"))["is_input"]
+def test_only_the_scenario_that_follows_the_changelog_depends_on_it(runner):
+    parts = ("new-release", "dns", "kill-site")
 
-    assert [part for part in ("new-release", "dns", "kill-site") if is_input("CHANGELOG.md", part)] == ["new-release"]
+    assert [part for part in parts if runner.is_input("CHANGELOG.md", part)] == ["new-release"]
+
+
+def test_each_scenario_and_each_walk_is_in_a_part(runner):
+    elsewhere = {"default", "short", "vault-operations"}  # the part `test`, and `make test-vault`
+    scenarios = {file.parent.name for file in ROOT.glob("molecule/*/molecule.yml")} - elsewhere
+    walks = re.findall(r'Walk\(\s+"([\w-]+)"', "".join(file.read_text() for file in ROOT.glob("testkit/kills/*walks.py")))
+
+    assert scenarios - {name for part in runner.PARTS for name in runner.scenarios_of(part)} == set()
+    assert {f"kill-{walk}" for walk in walks} == {part for part in runner.PARTS if part.startswith("kill-")}
+
+
+def test_each_path_in_the_table_of_parts_matches_a_file(runner):
+    files = [str(file.relative_to(ROOT)) for file in project_files()]
+    paths = {path for part in runner.PARTS.values() for path in part.own_code if not path.startswith((".", "molecule/"))}
+
+    assert [path for path in paths if not fnmatch.filter(files, path) + fnmatch.filter(files, f"{path}/*")] == []
+
+
+def test_make_and_the_weekly_workflow_get_all_parts(runner):
+    listed = subprocess.check_output(["make", "--silent", "test-parts"], cwd=ROOT, text=True)
+
+    assert listed.split() == list(runner.PARTS)
