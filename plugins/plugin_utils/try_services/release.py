@@ -12,22 +12,14 @@ from typing import Any
 from ..api.login import OPERATORS_AUTH
 from ..reconcile import declare, derived, policies
 from ..reconcile.declare import Declaration
-from . import own_policies
+from . import own_policies, sample_values
 from .own_issuer import OwnIssuer
 from .sample_users import PERSONAL_SECRET, VO_SECRET, Client, Users
 from .server import Configured, configuration_run, configured
 from .steps import Step
 
 _DESCRIBED_PATHS = ("/secrets/", "/cubbyhole/", "/sys/wrapping/")
-# The server also reads some keys that its description omits. The others have values that a conversion would change.
-_SAMPLES: Mapping[str, object] = {
-    **{key: f"the value of {key}" for key in ("PATH", "after", "data", "lease", "limit", "ttl")},
-    "text": ' 007, "ü"\\ 🔑\r\n',
-    "empty": "",
-    "null": None,
-    "numbers": [2**63 + 1, 0.5],
-    "object": {"path": "inner", "flag": False, "list": []},
-}
+_SHOWN_KEYS, _SHOWN_CHARACTERS = 2, 40
 
 
 def results(binary: Path, declared: Mapping[str, Any], policy_dir: Path) -> tuple[list[str], list[Step]]:
@@ -62,7 +54,7 @@ def _second_run(server: Configured, declaration: Declaration) -> Iterator[str]:
 
 
 def _damage(server: Configured, users: Users) -> Iterator[str]:
-    content = {**{name: f"the value of {name}" for name in described_fields(server)}, **_SAMPLES}
+    content = sample_values.secret(described_fields(server))
     places = {
         "A user's secret": (users.owner, PERSONAL_SECRET),
         "A VO's secret": (users.member, VO_SECRET),
@@ -94,8 +86,17 @@ def described_fields(server: Configured) -> set[str]:
 
 def _changes(what: str, stored: Mapping[str, object], response: Mapping[str, Any]) -> Iterator[str]:
     """Compare the representations, because Python considers 0 and False equal."""
-    returned = response.get("data") or {}
-    for key in sorted({*stored, *returned}):
-        before, after = (json.dumps(each[key], sort_keys=True) if key in each else "nothing" for each in (stored, returned))
-        if before != after:
-            yield f"{what} has returned {after} for the key `{key}`, but {before} was stored."
+    before, after = (
+        {key: json.dumps(value, sort_keys=True) for key, value in each.items()}
+        for each in (stored, response.get("data") or {})
+    )
+    changed = [key for key in dict.fromkeys([*before, *after]) if before.get(key) != after.get(key)]
+    for key in changed[:_SHOWN_KEYS]:
+        returned, sent = (_shortened(each.get(key, "nothing")) for each in (after, before))
+        yield f"{what} has returned {returned} for the key `{_shortened(key)}`, but {sent} was stored."
+    if len(changed) > _SHOWN_KEYS:
+        yield f"{what} differs in {len(changed)} keys."
+
+
+def _shortened(text: str) -> str:
+    return f"{text[:_SHOWN_CHARACTERS]}... ({len(text)} characters)" if len(text) > _SHOWN_CHARACTERS else text

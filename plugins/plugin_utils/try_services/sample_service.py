@@ -7,7 +7,8 @@ from ..api.login import OPERATORS_AUTH
 
 DOMAIN = "release-test.invalid"  # of all subjects
 CLAIM = "entitlements"  # the entitlement of each VO is its name
-VO = "vo.one"
+# The name of the first VO begins with that of the second, because a policy matches beginnings.
+VO, OTHER_VO, READ_ONLY_VO = "vo.test.one", "vo.test", "vo.read"
 
 # The fields that roles/vault_config/vars/main/roles.yml sets, so that a second run compares them too.
 _LOGIN = {
@@ -49,7 +50,10 @@ def declared(product: Product) -> dict[str, Any]:
         # Both add rules to the login of every user, which must open nothing of the other users.
         "older_folders": True,
         "service_accounts": [account],
-        "vos": [{"name": VO, "entitlement": VO}],
+        "vos": [
+            {"name": name, "entitlement": name, "members": "read" if name == READ_ONLY_VO else "write"}
+            for name in (VO, OTHER_VO, READ_ONLY_VO)
+        ],
         "vo_template": {
             "folder": "secrets/vos",
             "cli_auth": OPERATORS_AUTH,

@@ -54,7 +54,7 @@ def test_secrets_come_back_unchanged_and_only_to_their_owners():
     [
         ("secrets/users/", "path", "A user's secret"),
         pytest.param("secrets/vos/", "list", "A VO's secret", marks=pytest.mark.long),
-        pytest.param("cubbyhole/", "null", "A locker", marks=pytest.mark.long),
+        pytest.param("cubbyhole/", "pem", "A locker", marks=pytest.mark.long),
         ("sys/wrapping/unwrap", "list", "A wrapped response"),
     ],
 )
@@ -67,22 +67,41 @@ def test_one_changed_value_fails_the_test(tmp_path, path, key, what):
     assert (refusal, advice) == (Mentions(TESTED, "refused"), Mentions("No server was", HINT + TESTED))
 
 
+@pytest.mark.parametrize(
+    "fault", [pytest.param(name, marks=() if name == "cuts-at-64" else pytest.mark.long) for name in changing_server.FAULTS]
+)
+def test_a_release_that_converts_values_fails_the_test_with_a_short_message(tmp_path, fault):
+    refusal = try_release(changing_server.program(tmp_path / "bao", server_binary(), "secrets/users/", fault)).refused()
+
+    assert refusal == Mentions("A user's secret has returned", "was stored")
+    assert len(refusal) < 1500, refusal
+
+
 def add_rule(folder, policy, path, capability="read"):
     rule = f'path "{path}" {{\n  capabilities = ["{capability}"]\n}}\n'
     (folder / f"{policy}.hcl").write_text((POLICIES / f"{policy}.hcl").read_text() + rule)
 
 
 @pytest.mark.parametrize(
-    ("policy", "rule", "leak"),
+    ("policy", "rule", "capability", "leak"),
     [
-        ("personal", "secrets/users/*", "A user can read another user's secret."),
-        pytest.param("personal", "secrets/vos/*", "not a member can read a VO's secret.", marks=pytest.mark.long),
-        pytest.param("default", "secrets/users/owner*", "A locker can read its owner's secret.", marks=pytest.mark.long),
+        ("vo-write", "secrets/vos/*", "read", "A VO's writer can read another VO's secrets."),
+        *(
+            pytest.param(*row, marks=pytest.mark.long)
+            for row in (
+                ("personal", "secrets/users/*", "create", "A user can create another user's secrets."),
+                ("personal", "secrets/users/*", "update", "A user can overwrite another user's secrets."),
+                ("personal", "secrets/vos/*", "delete", "not a member can delete a VO's secrets."),
+                ("vo-write", "secrets/vos/${vo}*", "list", "A VO's writer can list another VO's secrets."),
+                ("vo-read", "secrets/vos/${vo}/*", "update", "A VO's reader can overwrite that VO's secrets."),
+                ("default", "secrets/users/owner*", "read", "A locker can read its owner's secrets."),
+            )
+        ),
     ],
 )
-def test_a_leak_through_an_own_policy_names_its_file_and_stops_no_upgrade(tmp_path, policy, rule, leak):
+def test_a_leak_through_an_own_policy_names_its_file_and_stops_no_upgrade(tmp_path, policy, rule, capability, leak):
     add_rule(tmp_path, "older-folder", "harmless/*")
-    add_rule(tmp_path, policy, rule)
+    add_rule(tmp_path, policy, rule, capability)
 
     (warning,) = try_release(policy_dir=tmp_path).succeeded()["warnings"]
 
@@ -95,7 +114,7 @@ def test_a_leak_with_the_built_in_policies_fails_the_test(tmp_path, monkeypatch)
     add_rule(shutil.copytree(POLICIES, tmp_path, dirs_exist_ok=True), "personal", "secrets/users/*")
     monkeypatch.setattr(policies, "BUILT_IN", tmp_path)
 
-    assert try_release().refused() == Mentions("A user can read another user's secret.")
+    assert try_release().refused() == Mentions("A user can read another user's secrets.")
 
 
 PERSONAL = (POLICIES / "personal.hcl").read_text()
