@@ -12,10 +12,11 @@
     note: Nothing was changed.
   any_errors_fatal: true
 
-- name: Test the release before a first installation
+# Once this host runs the release, upgrade_cluster does not test it.
+- name: Test a release that no member runs yet
   ansible.builtin.include_role:
     name: vault_config
     tasks_from: try-release
   vars:
     __vault_config_try_before: installation
-  when: __vault_server_releases_in_use | length == 0 and not __vault_server_restoring | default(false)
+  when: vault_version not in __vault_server_releases_in_use and not __vault_server_restoring | default(false)

@@ -244,6 +244,22 @@ def test_a_new_host_is_not_the_first_to_run_a_faulty_release(tmp_path, release_c
     assert (code, output) == ((2, refusal) if refusal else (0, output)), output
 
 
+@pytest.mark.long
+@pytest.mark.parametrize(
+    ("members_run", "restoring", "refused"), [("2.6.0", False, True), (TESTED, False, False), ("2.6.0", True, False)]
+)
+def test_a_host_joins_with_a_release_that_no_member_runs_only_after_its_test(
+    tmp_path, release_cache, members_run, restoring, refused
+):
+    faulty = changing_server.program(tmp_path / "bao", server_binary(), "secrets/users/", "cuts-at-64")
+    example = Example(tmp_path / "my-secrets", release_cache)
+    example.set(vault_server_file=str(faulty), vault_server_checksum=digest_of(faulty))
+
+    code, output = start_new_host(example, members_run, **{"__vault_server_restoring": restoring})
+
+    assert (code, "A user's secret has returned" in output) == (2 if refused else 0, refused), output
+
+
 def test_the_manual_lists_each_faulty_release():
     table = Page("docs/compatibility.md").section("Faulty releases").text
     rows = re.findall(r"(?m)^\| OpenBao (\S+) \| It (.+)\. \| (\S+) \|$", table)
