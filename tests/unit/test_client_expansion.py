@@ -2,6 +2,7 @@
 
 import io
 import os
+import re
 import subprocess
 from unittest import mock
 
@@ -52,6 +53,7 @@ LINES = st.builds("{}={}\n".format, NAMES, PLAIN | QUOTED.map('"{}"'.format) | Q
 @given(text=st.lists(LINES, min_size=1, max_size=4).map("".join))
 @example(text='A=x\nB="${A} ${UNSET:-y}"\nA=${A}${SET}\nSET=${SET}:z\n')
 def test_the_expansion_is_that_of_bash_and_python_dotenv_where_they_agree(text):
+    assume("$${" not in text)
     text = f"A=first\nB=\n{text}"
     with mock.patch.dict(os.environ, INHERITED, clear=True):
         expected = dotenv.dotenv_values(stream=io.StringIO(text))
@@ -67,6 +69,10 @@ def test_the_expansion_is_that_of_bash_and_python_dotenv_where_they_agree(text):
     [
         ("'${A} $A ${A:?}'", "${A} $A ${A:?}"),
         (r'"\${A} \$A \\${A}"', "${A} $A \\1"),
+        (r'"\$${A}"', "$1"),
+        ("$$2y$$05$$abc", "$$2y$$05$$abc"),
+        ("${A:?no}${STAGE:?}", "1dev"),
+        ("vos://cadc.nrc.ca~vault/ada", "vos://cadc.nrc.ca~vault/ada"),
         ("pa$$word$1$_$", "pa$$word$1$_$"),
         (r'"${UNSET:-a\tb$c}"', "a\tb$c"),
     ],
@@ -89,9 +95,13 @@ def test_an_empty_value_gets_the_default_as_in_a_shell():
     [
         *(
             (f"${{{form}}}", "Write a variable as")
-            for form in ("A-horse", "A:?horse", "A:+horse", "A:-${A}horse", "", "1", "a.b")
+            for form in ("A-horse", "A?horse", "A:+horse", "A:-${A}horse", "", "1", "a.b")
         ),
         ("${A:-horse", "Write a variable as"),
+        ("horse$${A}", "put the value in single quotes. For a dollar sign before a variable"),
+        ("horse${UNSET:?see the README}", "UNSET is empty or not set: see the README"),
+        ("horse${EMPTY:?}", "EMPTY is empty or not set"),
+        ("pg://u:secret://horse:k@h", "give it a line of its own, and write ${NAME}"),
         ("$A/horse", "Write ${A}"),
         ('"horse:$STAGE"', "Write ${STAGE}"),
         ("${UNSET:-horse$A}", "Write ${A}"),
@@ -123,7 +133,48 @@ def test_a_reference_is_recognised_and_split_before_the_expansion():
 
 def test_an_overridden_reference_is_read_only_if_another_variable_needs_it():
     base = "A=secret://x:k\nURL=u:${A}"
-    assert (references(base, "A=1"), references(base, "A=1\nURL=2")) == ([("", "x", "k")], [])
+    assert (references(f"{base}\nA=1"), references(base, "A=1\nURL=2")) == ([("", "x", "k")], [])
+
+
+def test_a_demanded_secret_is_checked_when_it_has_been_read():
+    assert for_run("A=secret://x:k\nB=${A:?}")["B"] == "horse"
+    with pytest.raises(ProblemError, match="A is empty"):
+        for_run("A=secret://x:k\nB=${A:?}", stored="")
+
+
+@pytest.mark.parametrize(
+    ("base", "later"),
+    [
+        ("H=staging\nU=pg://${H}/x", "H=prod"),
+        ("U=pg://${H:-staging}/x", "H=prod"),
+        ("H=staging\nU=secret://${H}/db:k", "H=prod"),
+        ("H=secret://a:k\nU=${H}", "H=secret://b:k"),
+        ("H=staging\nV=${H}\nU=${V}", "H=prod\nV=${H}"),
+    ],
+)
+def test_a_later_file_cannot_outdate_a_value_unless_it_repeats_the_line(base, later):
+    with pytest.raises(ProblemError, match=r"1.env: line ., key U: It is built from H, which 2.env changes. Repeat"):
+        references(base, later)
+    assert for_run(base, f"{later}\n{base.splitlines()[-1]}")
+
+
+@pytest.mark.parametrize(
+    "texts",
+    [
+        ("H=staging\nU=${H}", "H=staging"),
+        ("U=${H:-staging}", "H=staging"),
+        ("H=staging\nU=${H}\nH=prod", "A=1"),
+        ("STAGE=${STAGE}:a", "STAGE=${STAGE}:b\nU=${STAGE}"),
+    ],
+)
+def test_other_overrides_are_accepted(texts):
+    assert for_run(*texts)["U"] in ("staging", "dev:a:b")
+
+
+def test_each_malformed_reference_is_named():
+    with pytest.raises(ProblemError) as refused:
+        references("A=secret://x\nB=${A}\nC=vo://x:k")
+    assert re.findall(r"key (\w):", str(refused.value)) == ["A", "C"]
 
 
 @pytest.mark.parametrize("text", ["secret:read,secret:write", "vos://cadc.nrc.ca~vault/ada", "secrets:/run/secrets"])

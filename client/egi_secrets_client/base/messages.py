@@ -56,6 +56,13 @@ def quoted_names(names: Sequence[str]) -> str:
     return f"{shown} and {others} more" if others > 0 else shown
 
 
+def first_few(problems: Sequence[str]) -> str:
+    """Join the first few different problems into one message."""
+    different = [*dict.fromkeys(problems)]
+    others = len(different) - MAX_SHOWN_NAMES
+    return ". ".join(different[:MAX_SHOWN_NAMES]) + f". There are {others} more problems" * (others > 0)
+
+
 def redacted(argument: str) -> str:
     """Make a path or key safe to print. Text after `=` is hidden, in case the user passed KEY=VALUE by mistake."""
     name, equals, _ = argument.partition("=")

@@ -30,7 +30,10 @@ def parse_path(text: str, kind: Literal["secret", "folder", "listing"] = "secret
     if not text:
         raise UsageError(f"The path is empty. {form}")
     if text.startswith(("secret://", "vo://")):
-        raise UsageError("Only `run` takes a reference, as NAME=REFERENCE. Give a path, as in: get [--vo VO] PATH KEY")
+        raise UsageError(
+            "A reference works only in the file of --env-file, and in `run NAME=REFERENCE`. Give the path alone, and for "
+            "the folder of a VO add --vo VO. For one key, write: get PATH KEY"
+        )
     path = text.removesuffix("/") if kind == "listing" else text
     if "" in path.split("/"):
         raise UsageError(f"The path has an empty part or an outer slash, so a variable in it may be empty. {form}")

@@ -5,6 +5,7 @@ from __future__ import annotations
 import http.client
 import json
 import os
+import re
 import ssl
 import threading
 import time
@@ -69,21 +70,30 @@ def _first_set_variable(variables: Sequence[str]) -> str:
     return next((name for name in variables if os.environ.get(name)), "")
 
 
-def _ca_location(variable: str) -> dict[str, Any]:
-    return {"capath" if Path(os.environ[variable]).is_dir() else "cafile": os.environ[variable]}
-
-
-def _unreadable_ca_message(variable: str) -> str:
-    return f"{variable} is {os.environ[variable]}, which is not a readable file with PEM certificates. Correct it"
+def _trusting(variable: str, context: ssl.SSLContext | None = None) -> ssl.SSLContext:
+    """Add the CAs of the file or folder in a variable to a context. By default, return one with only these CAs."""
+    path = Path(os.environ[variable])
+    try:
+        location: dict[str, Any] = {"capath" if path.is_dir() else "cafile": os.environ[variable]}
+        if context:
+            context.load_verify_locations(**location)
+        context = context or ssl.create_default_context(**location)
+        files = [*path.rglob("*")] if "capath" in location else []
+    except OSError:
+        raise ProblemError(f"{variable} is {path}, which is not a readable file with PEM certificates. Correct it") from None
+    # In a folder, OpenSSL finds only the files that are named after their hash. `bao` reads all.
+    hashed = {file.resolve() for file in files if file.parent == path and re.fullmatch(r"[0-9a-f]{8}\.r?\d+", file.name)}
+    for file in files:
+        with suppress(OSError):
+            if file.is_file() and file.resolve() not in hashed:
+                context.load_verify_locations(file)
+    return context
 
 
 def tls_context(variables: Sequence[str] = CA_VARIABLES) -> ssl.SSLContext:
     """Return a TLS context that trusts the CAs from the first of these variables that is set, or else the system's CAs."""
     if name := _first_set_variable(variables):
-        try:
-            return ssl.create_default_context(**_ca_location(name))
-        except OSError:
-            raise ProblemError(_unreadable_ca_message(name)) from None
+        return _trusting(name)
     context = ssl.create_default_context()
     if not ssl.get_default_verify_paths().cafile:  # no system CA file (as on macOS): fall back to certifi
         with suppress(ImportError):
@@ -98,13 +108,8 @@ def combined_tls_context() -> ssl.SSLContext:
 
     The system's CAs are kept because the user may have set the variables for a different service.
     """
-    context = tls_context(())
-    if name := _first_set_variable(CA_VARIABLES):
-        try:
-            context.load_verify_locations(**_ca_location(name))
-        except OSError:
-            raise ProblemError(_unreadable_ca_message(name)) from None
-    return context
+    context, name = tls_context(()), _first_set_variable(CA_VARIABLES)
+    return _trusting(name, context) if name else context
 
 
 class Service:

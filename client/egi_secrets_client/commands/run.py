@@ -21,9 +21,9 @@ from ..base.paths import check_vo, parse_path
 from ..base.settings import TOKEN_SETTINGS
 from ..base.values import Values
 from ..formats.output import as_bytes
-from ..formats.variables import NAME, NOT_PERSONAL, Place, Wanted, parse_reference, variables
+from ..formats.variables import NAME, NOT_PERSONAL, Place, Wanted, check_found, parse_reference, variables
 from ..store import encryption
-from ..store.folder import Folder, check_same_user
+from ..store.folder import Folder, MissingError, check_same_user
 from .options import complete_file, complete_path, connect, decrypt_options, folder_options, passphrase_of
 
 if TYPE_CHECKING:
@@ -34,6 +34,7 @@ TOKENS = {
     *(f"FEDCLOUD_{name.upper()}" for name in TOKEN_SETTINGS),
 }
 NOT_FOUND, NOT_STARTED = 127, 126  # the exit codes that a shell uses for these errors
+IN_QUOTES = ". Variables are not expanded in single quotes, so remove those"
 MIN_PARALLEL = 3  # secrets. Two are read sooner over the open connection than over a new one
 
 
@@ -102,7 +103,7 @@ def run(
     NAME=vo://VO/PATH:KEY   a value from the folder of a VO
 
     \b
-    In the file of --env-file, ${NAME} and ${NAME:-DEFAULT} are expanded.
+    In the file of --env-file, ${NAME}, ${NAME:-DEFAULT} and ${NAME:?MESSAGE} are expanded.
     --env-file and --file can be repeated.
 
     Your tokens are removed from the command's environment. This is not a sandbox: the command can still read your files.
@@ -136,7 +137,10 @@ def run(
         file.write_bytes(as_bytes(secrets[request.place][request.key], source, binary=request.is_binary))
         environment[request.name] = str(file)
     if env_files:
-        environment |= entries.expanded(environment, {each: variables([each], secrets)[each.name] for each in references})
+        fixed = {each.name for each in wanted} if no_prefix else environment  # a file overrides a secret of --no-prefix
+        environment |= entries.expanded(
+            environment, {each: variables([each], secrets)[each.name] for each in references}, fixed
+        )
     try:
         _execute(program, command, inherited, environment)
     except FileNotFoundError:
@@ -177,7 +181,8 @@ def _find_program(name: str) -> str:
 
     if not (program := shutil.which(name)):
         exists = "/" in name and Path(name).exists()
-        _exit_cannot_start(name, "it is not executable" if exists else "not found", NOT_STARTED if exists else NOT_FOUND)
+        missing = "not found" + ". For a command line of a shell, write: -- sh -c '…'" * (" " in name)
+        _exit_cannot_start(name, "it is not executable" if exists else missing, NOT_STARTED if exists else NOT_FOUND)
     return program
 
 
@@ -206,8 +211,16 @@ def _read_secrets(wanted: Sequence[Wanted], options: Options, *, no_prefix: bool
     for vo, path in places:
         folders[vo].check_name(path)
 
+    missing: dict[Place, str] = {}
+
     def read(place: Place) -> Values:
-        return folders[place.vo].read(place.path)
+        try:
+            return folders[place.vo].read(place.path, IN_QUOTES * ("${" in place.path))
+        except MissingError as error:
+            if not folders[place.vo].can_spare_requests:
+                raise
+            missing[place] = str(error)
+            return {}
 
     if len(places) >= MIN_PARALLEL and all(folder.can_spare_requests for folder in folders.values()):
         from ..store.concurrency import AT_ONCE, REQUESTS_PER_SECOND, map_concurrently
@@ -217,7 +230,9 @@ def _read_secrets(wanted: Sequence[Wanted], options: Options, *, no_prefix: bool
     else:
         secrets = [*map(read, places)]
     service.close()  # no cleanup runs after exec
-    return dict(zip(places, secrets))
+    found = {place: secret for place, secret in zip(places, secrets) if place not in missing}
+    check_found(wanted, found, [missing[place] for place in places if place in missing])
+    return found
 
 
 def _execute(program: str, command: list[str], inherited: dict[str, str], secrets: dict[str, str]) -> NoReturn:

@@ -7,17 +7,18 @@ from contextlib import suppress
 import click
 
 from ..base.credentials import Options
-from ..base.messages import ProblemError, UsageError, inform, quoted_names, redacted
+from ..base.messages import ProblemError, UsageError, inform, is_at_terminal, quoted_names, redacted
 from ..base.paths import SecretPath, parse_path
 from ..base.settings import setting
 from ..base.values import Values
 from ..formats import reading
 from ..formats.exports import is_export
+from ..formats.prompts import can_confirm, confirm
 from ..store import encryption
 from ..store.changes import Writer
 from ..store.folder import DeniedError, Folder, check_same_user
 from ..store.import_records import record_attempt
-from ..store.losses import check_losses, check_numbers, warn_of_old_values
+from ..store.losses import check_losses, check_numbers, dropped_keys, warn_of_old_values
 from .options import (
     check_dry_run,
     complete_path,
@@ -108,7 +109,8 @@ def put(
     @FILE        all values of a JSON, YAML or .env file
     -            all values from standard input, in the same formats
 
-    Dropping a key needs --force, unless the values come from @FILE or -. To keep the other keys, use `patch`.
+    Dropping a key needs --force, unless the values come from @FILE or -. At a terminal, `put` then asks if it has no
+    undo copy. To keep the other keys, use `patch`.
 
     With --recursive, give one @FILE or -. Existing secrets with other values are then replaced only with --force.
 
@@ -130,14 +132,24 @@ def put(
     stored = encryption.encrypted(new, passphrase) if passphrase else new
     if not force:
         encryption.check_not_mixed(stored)
-    writer = Writer(_open(path, options), path)
+    folder = _open(path, options)
+    writer = Writer(folder, path)
     old = writer.read()
     _check_not_export(new, old)
     if not force:
         check_losses(old or {}, new, passphrase, _named_keys(arguments, ask), may_drop=any(map(_is_document, arguments)))
     if not allow_numbers:
         check_numbers([(old, stored)])
-    writer.overwrite(stored)
+
+    def ask_before_dropping() -> None:
+        is_job = options["role"] is not None or folder.login.is_orchestrator
+        if force or is_job or not (can_confirm() and is_at_terminal()):  # EGI's guide deletes a key in this way
+            return
+        dropped = dropped_keys(old or {}, new, passphrase)
+        if dropped and not confirm(f"This drops {quoted_names(dropped)}, and cannot be undone. Continue?"):
+            raise ProblemError("Nothing was changed. To keep the other keys, use `patch`")
+
+    writer.overwrite(stored, ask_before_dropping)
     warn_of_old_values(old or {}, new)
 
 

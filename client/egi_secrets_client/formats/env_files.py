@@ -23,7 +23,18 @@ ENTRY_RE = re.compile(
     re.VERBOSE | re.DOTALL,
 )
 ESCAPES = {"n": "\n", "r": "\r", "t": "\t", '"': '"', "\\": "\\", "$": "$"}
-VARIABLE = rf"\$\{{(?P<name>{NAME})(?::-(?P<default>[^}}]*))?\}}|(?P<other_form>\$\{{)|\$(?P<without_braces>{NAME})"
+VARIABLE = (
+    rf"\$\{{(?P<name>{NAME})(?::-(?P<default>[^}}]*)|:\?(?P<demand>[^}}]*))?\}}|(?P<other_form>\$?\$\{{)"
+    rf"|\$(?P<without_braces>{NAME})"
+)
+DOUBLED_DOLLAR = (
+    "Programs disagree about $${. For the text ${NAME}, put the value in single quotes. For a dollar sign before a "
+    'variable, write "\\$${NAME}" with the double quotes'
+)
+OTHER_FORM = (
+    "Write a variable as ${NAME}, ${NAME:-DEFAULT} or ${NAME:?MESSAGE}, with the colon, and with plain text as the default. "
+    "Only if this is no variable, put the value in single quotes"
+)
 WINDOWS_PATH = r"[A-Za-z]:\\|\\\\"
 SHELL_ESCAPE = r"""\\([\\$`"' !#&;|<>()*?:=]|$)"""  # not \t or \., which are common in EGI\tom and in regular expressions
 ENCODED_LENGTH = 22  # of 16 bytes in base64, without the padding
@@ -35,17 +46,24 @@ class FormatError(Exception):
     """A file has an error. The message gives the position or the key, but no value."""
 
 
+class Variable(NamedTuple):
+    """${NAME}, ${NAME:-default} or ${NAME:?demand}. `demand` is the message for a value that is missing or empty."""
+
+    name: str
+    default: str | None = None
+    demand: str | None = None
+
+
 class Entry(NamedTuple):
     """An assignment.
 
-    `text` has a HOLE for each of `variables`, which are pairs of a name and a default. `without_braces` has the name of
-    each $NAME, which stays in the text.
+    `text` has a HOLE for each of `variables`. `without_braces` has the name of each $NAME, which stays in the text.
     """
 
     line: int
     key: str
     text: str = ""
-    variables: tuple[tuple[str, str | None], ...] = ()
+    variables: tuple[Variable, ...] = ()
     without_braces: tuple[str, ...] = ()
     is_single_quoted: bool = False
 
@@ -98,14 +116,15 @@ def parse(text: str) -> list[Entry]:
 
 def _with_value(entry: Entry, value: str, pattern: str) -> Entry:
     """Add a value to an entry. `pattern` matches the variables and the escapes in it."""
-    variables: list[tuple[str, str | None]] = []
+    variables: list[Variable] = []
     without_braces: list[str] = []
 
     def replace(match: re.Match[str]) -> str:
         if match["other_form"]:
-            raise entry.error("Write a variable as ${NAME} or ${NAME:-DEFAULT}, or put the value in single quotes")
+            raise entry.error(DOUBLED_DOLLAR if match[0] == "$${" else OTHER_FORM)
         if match["name"]:
-            variables.append((match["name"], match["default"] and re.sub(pattern, replace, match["default"])))
+            default, demand = (text and re.sub(pattern, replace, text) for text in match.group("default", "demand"))
+            variables.append(Variable(match["name"], default, demand))
             return HOLE
         if match["without_braces"]:
             without_braces.append(match["without_braces"])

@@ -1,4 +1,4 @@
-"""Expands ${NAME} and ${NAME:-default} in the entries of .env files.
+"""Expands the variables, such as ${NAME}, in the entries of .env files.
 
 Only the text of a file is searched for variables and references. So whoever can write a secret cannot make a command read
 another secret or variable.
@@ -8,11 +8,11 @@ from __future__ import annotations
 
 import os
 import re
-from collections.abc import Collection, Mapping, Sequence
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from typing import NamedTuple
 
-from ..base.messages import ProblemError, UsageError, inform, quoted_names
-from .env_files import Entry, FormatError
+from ..base.messages import ProblemError, UsageError, first_few, inform, quoted_names
+from .env_files import Entry, FormatError, Variable
 from .variables import LIKE_REFERENCE, NOT_A_REFERENCE, REFERENCE, Wanted, filled, parse_reference
 
 MAX_EXPANDED = 1 << 20  # bytes that variables can insert in total. Forty lines that double a value would fill any memory
@@ -20,11 +20,28 @@ KEEP_TEXT = "To keep the text as it is, put the value in single quotes"
 
 
 class Value(NamedTuple):
-    """The value of a variable. `is_stored` if a secret has affected it. `references` has those that it needs."""
+    """The value of a variable.
+
+    Attributes:
+        text: the value.
+        is_stored: a secret has affected it.
+        references: those that it needs.
+        parts: the other variables from which it was built, also indirectly.
+    """
 
     text: str
     is_stored: bool = False
     references: frozenset[Wanted] = frozenset()
+    parts: frozenset[Part] = frozenset()
+
+
+class Part(NamedTuple):
+    """A variable that an entry of the file number `file` has used, and what it has inserted."""
+
+    variable: Variable
+    file: int
+    text: str
+    references: frozenset[Wanted]
 
 
 class Document(NamedTuple):
@@ -35,11 +52,14 @@ class Document(NamedTuple):
 
 
 class _Scope:
-    """The variables of earlier entries, and the `outside` ones. `others` are names that exist but are not expanded."""
+    """The variables of earlier entries, and the `outside` ones. `others` are names that exist but are not expanded.
 
-    def __init__(self, outside: Mapping[str, Value], others: Collection[str]) -> None:
+    With `is_unread`, stored values are empty only because the secrets have not been read yet.
+    """
+
+    def __init__(self, outside: Mapping[str, Value], others: Collection[str], *, is_unread: bool = False) -> None:
         self.entries: dict[str, Value] = {}
-        self._outside, self._others, self._size = outside, others, 0
+        self._outside, self._others, self._is_unread, self._size = outside, others, is_unread, 0
 
     def find(self, name: str) -> Value | None:
         return self.entries.get(name) or self._outside.get(name)
@@ -51,8 +71,11 @@ class _Scope:
                 advice = f"${{{name}}}" if self.find(name) else "the full value"
                 raise entry.error(f"${name} is not expanded. Write {advice}. {KEEP_TEXT}")
         values = []
-        for name, default in entry.variables:
-            if not (value := self.find(name) or (unset if default is None else Value(""))):
+        for name, default, demand in entry.variables:
+            value = self.find(name) or (unset if default is None else Value(""))
+            if demand is not None and not (value and (value.text or (value.is_stored and self._is_unread))):
+                raise entry.error(f"{name} is empty or not set" + f": {demand}" * bool(demand))
+            if not value:
                 raise entry.error(f"{name} is not set. Set it, or write ${{{name}:-DEFAULT}}. {KEEP_TEXT}")
             values.append(value._replace(text=value.text or default or ""))
             self._size += len(values[-1].text.encode(errors="replace"))
@@ -66,7 +89,7 @@ def for_storing(entries: Sequence[Entry], other_keys: Collection[str], *, force:
     scope = _Scope({}, {*os.environ, *other_keys})
     built_from: dict[str, set[str]] = {}
     for entry in entries:
-        for name, _ in entry.variables:
+        for name, *_ in entry.variables:
             if not (value := scope.find(name)) or value.is_stored:
                 problem = f"{name} is a reference" if value else f"No earlier line defines {name}"
                 raise entry.error(
@@ -75,7 +98,7 @@ def for_storing(entries: Sequence[Entry], other_keys: Collection[str], *, force:
                 )
         text = filled(entry.text, (value.text for value in scope.values_in(entry)))
         scope.entries[entry.key] = Value(text, is_stored=bool(re.fullmatch(REFERENCE, entry.text)))
-        built_from[entry.key] = {each for name, _ in entry.variables for each in (name, *built_from[name])} - {entry.key}
+        built_from[entry.key] = {each for name, *_ in entry.variables for each in (name, *built_from[name])} - {entry.key}
     last = {entry.key: entry for entry in entries}
     for key, entry in last.items():
         if not force and re.fullmatch(REFERENCE, scope.entries[key].text):
@@ -105,42 +128,68 @@ class EnvFiles:
         """Return the references that must be read. One that a later entry overrides may not be needed."""
         names = dict.fromkeys((argument.name for argument in arguments), "")
         unread_key = Value("", is_stored=True) if "" in names else None  # a whole secret may define any variable
-        return sorted({each for value in self._expand(names, {}, unread_key).values() for each in value.references})
+        return sorted({each for value in self._expand(names, None, unread_key).values() for each in value.references})
 
-    def expanded(self, arguments: Mapping[str, str], stored: Mapping[Wanted, str]) -> dict[str, str]:
-        """Return the variables of the files, given those of the arguments and the value of each reference."""
+    def expanded(
+        self, arguments: Mapping[str, str], stored: Mapping[Wanted, str], fixed: Collection[str] = ()
+    ) -> dict[str, str]:
+        """Return the variables of the files, given those of the arguments and the value of each reference.
+
+        The files must not change the variables of arguments that are in `fixed`.
+        """
         texts = {name: value.text for name, value in self._expand(arguments, stored, None).items()}
-        if both := [name for name, text in texts.items() if arguments.get(name, text) != text]:
+        if both := [name for name, text in texts.items() if name in fixed and arguments[name] != text]:
             raise ProblemError(f"Both a secret and the file of --env-file set {both[0]}. Remove one")
         return texts
 
-    def _expand(self, arguments: Mapping[str, str], stored: Mapping[Wanted, str], unset: Value | None) -> dict[str, Value]:
-        scope = _Scope(self._inherited | {name: Value(text, is_stored=True) for name, text in arguments.items()}, os.environ)
-        for source, entries in self._files:
-            try:
-                for entry in entries:
-                    values = scope.values_in(entry, unset)
-                    if wanted := _reference_in(entry, values):
-                        value = Value(stored.get(wanted, ""), is_stored=True, references=frozenset([wanted]))
-                    else:
-                        value = Value(
-                            filled(entry.text, (each.text for each in values)),
-                            any(each.is_stored for each in values),
-                            frozenset().union(*(each.references for each in values)),
-                        )
-                    scope.entries[entry.key] = value
-            except FormatError as error:
-                raise ProblemError(f"{source}: {error}. Nothing was started") from None
+    def _expand(
+        self, arguments: Mapping[str, str], stored: Mapping[Wanted, str] | None, unset: Value | None
+    ) -> dict[str, Value]:
+        outside = self._inherited | {name: Value(text, is_stored=True) for name, text in arguments.items()}
+        scope, problems = _Scope(outside, os.environ, is_unread=stored is None), []
+        for number, (source, entries) in enumerate(self._files):
+            for entry in entries:
+                try:
+                    scope.entries[entry.key] = _built(entry, number, scope.values_in(entry, unset), stored or {})
+                except FormatError as error:
+                    problems.append(f"{source}: {error}")
+                    scope.entries[entry.key] = Value("?")  # so that the entries which use it report only their own errors
+        if problems := problems or [*self._outdated(scope.entries)]:
+            raise ProblemError(f"{first_few(problems)}. Nothing was started")
         return scope.entries
+
+    def _outdated(self, values: Mapping[str, Value]) -> Iterator[str]:
+        """Yield a problem for each final value that was built from a variable which a later file changes."""
+        last = {entry.key: (number, entry) for number, (_, entries) in enumerate(self._files) for entry in entries}
+        for key, (number, entry) in last.items():
+            for (name, default, _), file, *inserted in sorted(values[key].parts, key=lambda part: part.variable.name):
+                if name not in last or last[name][0] <= file:
+                    continue
+                if inserted != [values[name].text or default or "", values[name].references]:
+                    later = self._files[last[name][0]][0]
+                    problem = f"It is built from {name}, which {later} changes. Repeat this line at the end of {later}"
+                    yield f"{self._files[number][0]}: {entry.error(problem)}"
+
+
+def _built(entry: Entry, file: int, values: Sequence[Value], stored: Mapping[Wanted, str]) -> Value:
+    """Return the value of an entry, given those of its variables."""
+    used = {Part(variable, file, value.text, value.references) for variable, value in zip(entry.variables, values)}
+    parts = frozenset(part for part in used.union(*(each.parts for each in values)) if part.variable.name != entry.key)
+    if wanted := _reference_in(entry, values):
+        return Value(stored.get(wanted, ""), is_stored=True, references=frozenset([wanted]), parts=parts)
+    text, references = filled(entry.text, (each.text for each in values)), (each.references for each in values)
+    return Value(text, any(each.is_stored for each in values), frozenset().union(*references), parts)
 
 
 def _reference_in(entry: Entry, values: Sequence[Value]) -> Wanted | None:
     if not re.fullmatch(REFERENCE, entry.text):
-        texts = [entry.text, *(default or "" for _, default in entry.variables)]
+        texts = [entry.text, *(each.default or "" for each in entry.variables)]
         if not entry.is_single_quoted and any(re.search(LIKE_REFERENCE, text) for text in texts):
-            raise entry.error(f"{NOT_A_REFERENCE}. {KEEP_TEXT}")
+            raise entry.error(
+                f"{NOT_A_REFERENCE}. To insert one, give it a line of its own, and write ${{NAME}}. {KEEP_TEXT}"
+            )
         return None
-    for (name, _), value in zip(entry.variables, values):
+    for (name, *_), value in zip(entry.variables, values):
         if value.is_stored:
             raise entry.error(f"A stored value cannot be part of a reference. Set {name} to plain text, or in your shell")
         if not value.text:

@@ -10,7 +10,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from typing import NamedTuple
 
 from ..base import values
-from ..base.messages import ProblemError, UsageError, quoted_names, redacted, shortened
+from ..base.messages import ProblemError, UsageError, first_few, quoted_names, redacted, shortened
 from ..base.paths import SecretPath, parse_path
 
 PREFIX = "SECRET_"
@@ -20,8 +20,9 @@ HOLE = "\0"  # marks the place of a variable in a text. No file and no argument 
 VO = rf"[A-Za-z0-9_{HOLE}][A-Za-z0-9_.{HOLE}-]*"
 REFERENCE = rf"(?:secret://|vo://(?P<vo>{VO})/)(?P<path>.+):(?P<key>[^:\n]+)"
 NOT_A_REFERENCE = "A reference must be the whole value, in the form secret://PATH:KEY or vo://VO/PATH:KEY"
-# A value that was probably meant as a reference, or as a template with one. secrets/key.pem is an ordinary path.
-LIKE_REFERENCE = r"(?is)^\s*(secrets?|vos?)(\s*:\s*/|//|:.*:)|\b(secret|vo)://"
+# A value that was probably meant as a reference, or as a template with one. secrets/key.pem is an ordinary path, and
+# vos://cadc.nrc.ca~vault/ada is an address of VOSpace.
+LIKE_REFERENCE = rf"(?is)^(?!vos://(?!{VO}/.*:))\s*(secrets?|vos?)(\s*:\s*/|//|:.*:)|\b(secret|vo)://"
 NOT_PERSONAL = (
     "--no-prefix works only in your personal folder, because elsewhere other people can choose the keys. Name each "
     "variable yourself, with `run NAME=PATH:KEY` or `run --env-file`"
@@ -64,6 +65,13 @@ def parse_reference(name: str, text: str, insertions: Iterable[str] = ()) -> Wan
     raise UsageError(NOT_A_REFERENCE)
 
 
+def check_found(wanted: Sequence[Wanted], secrets: Mapping[Place, values.Values], problems: Sequence[str] = ()) -> None:
+    """Name all missing keys at once, after the `problems` of the secrets that could not be read."""
+    missing = (each for each in wanted if each.name and each.place in secrets and each.key not in secrets[each.place])
+    if found := [*problems, *(f"{redacted(each.key)} not found in {redacted(each.place.path)}" for each in missing)]:
+        raise ProblemError(first_few(found))
+
+
 def variables(
     wanted: Sequence[Wanted], secrets: Mapping[Place, values.Values], *, no_prefix: bool = False
 ) -> dict[str, str]:
@@ -73,10 +81,9 @@ def variables(
     """
     sources: dict[str, Wanted] = {}
     named = {request.name for request in wanted}
+    check_found(wanted, secrets)
     for request in wanted:
         secret = secrets[request.place]
-        if request.name and request.key not in secret:
-            raise ProblemError(f"{redacted(request.key)} not found in {redacted(request.place.path)}")
         for key in [request.key] if request.name else secret:
             name = request.name or (key if no_prefix else PREFIX + re.sub("[^A-Za-z0-9]", "_", key).upper())
             source = request._replace(name=name, key=key)
@@ -123,7 +130,8 @@ def references(place: Place, keys: Sequence[str]) -> str:
     """Return a file for `run --env-file` that sets a variable for each key."""
     _check_names(place, keys, "Rename the key, or write its line yourself")
     start = f"vo://{place.vo}/" if place.vo else "secret://"
-    return "".join(f"{key}={_quoted(f'{start}{place.path}:{key}')}\n" for key in keys)
+    is_plain = re.fullmatch(r"[\w./@-]+", place.path, re.ASCII)  # without quotes, the user can insert ${STAGE}
+    return "".join(f"{key}={(str if is_plain else _quoted)(f'{start}{place.path}:{key}')}\n" for key in keys)
 
 
 def _check_names(place: Place, keys: Iterable[str], advice: str) -> None:

@@ -65,12 +65,12 @@ class Writer:
             return None
         return self._old or {}
 
-    def overwrite(self, after: Values | None) -> None:
-        """Write the secret unconditionally, or delete it if `after` is None."""
+    def overwrite(self, after: Values | None, if_no_copy: Callable[[], None] = lambda: None) -> None:
+        """Write the secret unconditionally, or delete it if `after` is None. An error of `if_no_copy` stops that."""
         if self._why_unread and not self.copies.why_off:
             with suppress(RecursionError):  # a secret that this client cannot parse can still be deleted
                 self.read()
-        with self._undoable_change(self._old, after, problem=self._why_unread):
+        with self._undoable_change(self._old, after, problem=self._why_unread, if_no_copy=if_no_copy):
             self._folder.store(self._path, after)
 
     def exchange(self, before: Values | None, after: Values | None, *, is_undo: bool = False) -> float | None:
@@ -106,7 +106,13 @@ class Writer:
 
     @contextmanager
     def _undoable_change(
-        self, before: Values | None, after: Values | None, *, problem: str = "", is_undo: bool = False
+        self,
+        before: Values | None,
+        after: Values | None,
+        *,
+        problem: str = "",
+        is_undo: bool = False,
+        if_no_copy: Callable[[], None] = lambda: None,
     ) -> Iterator[None]:
         """Record a change as pending before it is written, so that it can be undone even if the command is killed."""
         problem = self.copies.why_off or problem
@@ -127,6 +133,7 @@ class Writer:
                 problem = reason_of(error)
         self._report_undo_problems(problem, None if problem else journal)
         if problem:  # record that this change has no copy, so that plain `undo` does not restore an older one
+            if_no_copy()
             journal = next((older for older, change in history if change.copy and not older.has_expired), journal)
             record(journal, **entry, copy="")
         try:

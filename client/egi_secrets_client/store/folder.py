@@ -31,6 +31,10 @@ class DeniedError(ProblemError):
     """The token has no permission for a path."""
 
 
+class MissingError(ProblemError):
+    """There is no secret at a path."""
+
+
 class _Entry(NamedTuple):
     path: SecretPath
     is_folder: bool
@@ -207,7 +211,7 @@ class Folder:
                 f"{redacted(path)} is a folder. Give one of its secrets, which `list --recursive` shows. "
                 "For all of them, add --recursive"
             )
-        raise ProblemError(f"{redacted(path)}: there is no such secret{advice}")
+        raise MissingError(f"{redacted(path)}: there is no such secret{advice}")
 
     def store(self, path: SecretPath, values: Values | None) -> None:
         """Write a secret, or delete it if `values` is None.

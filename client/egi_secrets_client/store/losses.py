@@ -39,6 +39,11 @@ def _in_clear(old: Values, new: Values, passphrase: str | None) -> Values:
     return clear
 
 
+def dropped_keys(old: Values, new: Values, passphrase: str | None) -> list[str]:
+    """Return the keys that are lost if the plain values `new` replace `old`."""
+    return [name for name, _, value in _pairs(_in_clear(old, new, passphrase), new) if value is ...]
+
+
 def check_losses(old: Values, new: Values, passphrase: str | None, named: Collection[str], *, may_drop: bool) -> None:
     """Refuse to replace `old` with the plain values `new` if that drops keys, blanks values, or removes the encryption.
 
@@ -48,7 +53,7 @@ def check_losses(old: Values, new: Values, passphrase: str | None, named: Collec
     pairs += [(redacted(key), ..., value) for key, value in new.items() if key in named and key not in old]
     if encryption.is_encrypted(old) and not passphrase and not encryption.is_encrypted(new):
         loss, advice = "replace an encrypted secret with plain text", "Add --ask-passphrase or --passphrase-file"
-    elif not may_drop and (dropped := [name for name, _, value in pairs if value is ...]):
+    elif not may_drop and (dropped := dropped_keys(old, new, passphrase)):
         loss, advice = f"drop {quoted_names(dropped)}", "Give these keys too, or use `patch` for single keys of the secret"
     elif blanked := [name for name, before, value in pairs if value in BLANK and before not in BLANK]:
         loss, advice = f"leave {quoted_names(blanked)} empty", "Check the variable, file or command that gives the value"

@@ -46,11 +46,11 @@ def test_the_env_file_of_the_manual_mixes_personal_secrets_with_those_of_a_vo(us
     user.store_in_vo("ci/api", {"key": "shared", "LD_PRELOAD": "theirs"})
     user.caches_login(VO, [MEMBER])
     (user.home / "app.env").write_text(Page("docs/client-guide.md").block("API_KEY="))
-    (user.home / "local.env").write_text("DB_HOST=local\r\nVAULT_ADDR=https://localhost:1\r\nCERT=secrets/a.pem\r\n")
+    (user.home / "local.env").write_text("LOG=local\r\nVAULT_ADDR=https://localhost:1\r\nCERT=secrets/a.pem\r\n")
 
     seen = environment_of_run(user, "--env-file", "app.env", "--env-file", "local.env", API_KEY="inherited", LANG="C.UTF-8")
 
-    own = {"DB_HOST": "local", "VAULT_ADDR": "https://localhost:1", "CERT": "secrets/a.pem", "LANG": "C.UTF-8"}
+    own = {"LOG": "local", "VAULT_ADDR": "https://localhost:1", "CERT": "secrets/a.pem", "LANG": "C.UTF-8"}
     password = "secret://app/other:not-resolved"
     own["DATABASE_URL"] = f"postgres://app:{password}@localhost/shop"
     assert seen == user.variables | own | {"DB_PASSWORD": password, "API_KEY": "shared"}

@@ -97,6 +97,7 @@ def test_an_argument_can_be_a_reference(member, started):
         ("get x:k", "get PATH KEY"),
         ("get secret://x:k", "PATH KEY"),
         (f"run vo://{VO}/x:k -- true", "NAME=REFERENCE"),
+        (f"secrets-for-vm vo://{VO}/x", "add --vo VO"),
         ("run A=secret://x -- true", "secret://PATH:KEY"),
         ("run A=secret://x:k --locker-token any -- true", "does not work in a locker"),
         ("get x -f references --locker-token any", "do not work in a locker"),
@@ -122,7 +123,38 @@ def test_a_generated_file_gives_the_stored_variables(member, started, path, opti
     member.runs("run", "--env-file", "app.env", "-d", "phrase", "--", "true")
 
     assert started == [{"A": "horse", "b_2": "${A}"}]
-    assert "'" in path or Path("app.env").read_text() == f"A='{start}{path}:A'\nb_2='{start}{path}:b_2'\n"
+    assert "'" in path or Path("app.env").read_text() == f"A={start}{path}:A\nb_2={start}{path}:b_2\n"
+
+
+def test_a_variable_can_be_inserted_into_a_generated_file(quick_user, started):
+    quick_user.store("staging/db", {"A": "staging"})
+    quick_user.store("prod/db", {"A": "prod"})
+    Path("app.env").write_text(quick_user.runs("get", "staging/db", "-f", "references").replace("staging", "${STAGE}"))
+    Path("old.env").write_text("A='secret://${STAGE}/db:A'\n")  # as 2.2.0 wrote it
+
+    quick_user.runs("run", "--env-file", "app.env", "--", "true", STAGE="prod")
+
+    assert started == [{"A": "prod"}]
+    assert "single quotes, so remove" in quick_user.tries("run", "--env-file", "old.env", "--", "true", STAGE="prod").stderr
+
+
+def test_all_missing_secrets_and_keys_are_named_at_once(quick_user, started):
+    quick_user.store("x", {"k": "v"})
+    Path("app.env").write_text("A=secret://a:k\nB=secret://b:k\nC=secret://x:c\nD=secret://x:d\nE=secret://x:k")
+
+    assert quick_user.tries("run", "--env-file", "app.env", "--", "true").stderr == (
+        "Error: a: there is no such secret. b: there is no such secret. c not found in x. d not found in x\n"
+    )
+
+
+def test_a_file_overrides_a_key_of_a_secret_without_a_prefix(quick_user, started):
+    quick_user.store("env", {"A": "stored", "B": "stored"})
+    Path("local.env").write_text("A=local")
+
+    quick_user.runs("run", "--no-prefix", "env", "--env-file", "local.env", "--", "true")
+
+    assert started == [{"A": "local", "B": "stored"}]
+    assert "Both" in quick_user.tries("run", "--no-prefix", "A=env:B", "--env-file", "local.env", "--", "true").stderr
 
 
 def test_a_later_secret_overrides_an_earlier_one_only_without_a_prefix(quick_user, started):

@@ -125,3 +125,16 @@ def test_the_line_break_of_echo_is_stored_with_a_hint_in_a_terminal(user, value,
     with in_terminal(["bash", "-c", line], user.variables) as terminal:
         terminal.expect("finished")
     assert ("line break" in terminal.shown, user.stored("db")) == (hint, {"key": value})
+
+
+def test_put_asks_before_it_drops_keys_without_an_undo_copy(user):
+    (user.home / "new.json").write_text('{"user": "ben"}')
+    put = f"put db @{user.home}/new.json"
+
+    code, shown = at_a_terminal(user, put, "\n", prompt=b"[y/N]")
+    assert (code, "drops 'password', and cannot be undone" in shown, user.stored("db")) == (1, True, DB), shown
+    assert (at_a_terminal(user, put, "y\n", prompt=b"[y/N]")[0], user.stored("db")) == (0, {"user": "ben"})
+
+    user.store("db", DB)
+    user.caches_login()
+    assert (at_a_terminal(user, put), user.stored("db")) == ((0, ""), {"user": "ben"})

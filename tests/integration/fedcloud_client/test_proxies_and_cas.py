@@ -2,6 +2,7 @@
 
 import base64
 import http.server
+import shutil
 import ssl
 import subprocess
 import sys
@@ -110,3 +111,12 @@ def test_certifi_is_used_without_system_cas_as_on_macos(user, monkeypatch, comma
     monkeypatch.setattr(ssl, "get_default_verify_paths", lambda: SimpleNamespace(cafile=None))
     monkeypatch.setattr("certifi.where", lambda: ca_file)
     assert user.tries(command, "db").code == 0
+
+
+@pytest.mark.parametrize("command", ["get", "secrets-for-vm"])
+def test_vault_capath_can_be_a_folder_of_pem_files_as_for_bao(user, command):
+    folder = user.home / "cas"
+    folder.mkdir()
+    (folder / "README").write_text("no certificate")
+    shutil.copy(user.variables.pop("SSL_CERT_FILE"), folder / "service.pem")
+    assert user.runs(command, "db", VAULT_CAPATH=str(folder))

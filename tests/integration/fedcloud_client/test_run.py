@@ -112,3 +112,8 @@ def test_without_posix_signals_as_on_windows_the_command_runs_as_a_child(user):
     script, paths = 'echo "$SECRET_K$OIDC_ACCESS_TOKEN"; exit 42', f"{user.home}:{user.variables['PYTHONPATH']}"
     result = user.tries("run", "x", "--", "sh", "-c", script, PYTHONPATH=paths)
     assert (result.code, result.out) == (42, b"v\n")
+
+
+def test_a_command_line_of_a_shell_gets_advice(quick_user):
+    result = quick_user.tries("run", "x", "--", "a && b")
+    assert (result.code, "write: -- sh -c" in result.stderr) == (127, True), result.stderr
