@@ -198,7 +198,7 @@ def frozen(checkout: Path) -> Iterator[Path]:
             (copy / name).parent.mkdir(parents=True, exist_ok=True)
             # copy2 preserves modification times, so that make does not reinstall the Python environment.
             shutil.copy2(checkout / name, copy / name, follow_symlinks=False)
-        # Commit all changes in the copy, because the scenario `installed` installs from the last commit.
+        # Commit all changes in the copy, because the scenario `heartbeat` installs from the last commit.
         _git(copy, "add", "--all")
         identity = ("-c", "user.name=test-full", "-c", "user.email=test-full@lab.test", "-c", "commit.gpgsign=false")
         _git(copy, *identity, "commit", "--quiet", "--no-verify", "--allow-empty", "--message", "The checkout as it is")

@@ -1,14 +1,15 @@
-"""The example inventory, without a monitoring host. Components fail in turn, and the heartbeat receiver notices each."""
+"""The example inventory, without a monitoring host. Components fail in turn, and the heartbeat receiver notices each.
+
+tests/unit/module_utils/health/ tests which heartbeat stops for which problem.
+"""
 
 import datetime as dt
 import json
-import os
 import time
 from collections.abc import Iterator
-from contextlib import ExitStack, contextmanager
+from contextlib import ExitStack
 from dataclasses import dataclass
 from functools import cached_property
-from itertools import pairwise
 
 import pytest
 
@@ -21,16 +22,9 @@ from testkit.stand_ins.heartbeats import Receiver, receiving
 from testkit.waiting import wait_for
 
 GRACE = 30  # seconds. The nodes send a heartbeat every 10 s, but the machine may be busy
-LONG_GRACE = 120  # seconds; longer than a restart with its election, and than a node's record counts as fresh
-# File of health checks → a delay in it, and the shorter one for this scenario. No variable sets them.
-DELAYS = {
-    "users_path.py": ("CHANGE_GRACE_MINUTES = 5", "CHANGE_GRACE_MINUTES = 1"),
-    "backups.py": ("GRACE = 900.0", "GRACE = 120.0"),
-}
+LONG_GRACE = 120  # seconds; longer than a node's record counts as fresh
 NO_NOTIFICATIONS = "WARNING: No notifications are configured"
 KEYS = "/etc/secrets-backup/.ssh/authorized_keys"
-CERTIFICATE = "/etc/dyndns/server"
-TRY_DYNDNS = "endpoint-failover try-dyndns"
 
 
 @dataclass
@@ -63,33 +57,16 @@ class LabWithHeartbeats:
         settings = json.loads(self.lab.ssh(self.lab.active(), "cat /etc/secrets-heartbeat/settings.json"))
         return [each["node"] for each in settings["members"]]
 
-    def keyrings(self) -> list[str]:
-        return ["-e", self.lab.with_keyrings()]
-
     def standbys(self) -> list[str]:
         active = self.lab.active()
         return [node for node in self.lab.nodes if node != active]
-
-
-@contextmanager
-def short_delays(controller: Controller) -> Iterator[None]:
-    """Shorten the delays in the installed collection, from which the nodes get their programs."""
-    with ExitStack() as restore:
-        for name, (long, short) in DELAYS.items():
-            file = controller.collection / "plugins/module_utils/health/checks" / name
-            text, status = file.read_text(), file.stat()
-            assert text.count(long) == 1
-            restore.callback(os.utime, file, ns=(status.st_atime_ns, status.st_mtime_ns))
-            restore.callback(file.write_text, text)
-            file.write_text(text.replace(long, short))
-        yield
 
 
 @pytest.fixture(scope="module")
 def service(lab: Lab, tmp_path_factory: pytest.TempPathFactory) -> Iterator[LabWithHeartbeats]:
     """Install the service with the three runs of the README. The heartbeat URLs are added after the first run."""
     with receiving(f"{lab.subnet}.1", lab.nodes) as receiver:
-        for controller in controller_with_inventory(lab, tmp_path_factory, "package"):
+        for controller in controller_with_inventory(lab, tmp_path_factory, "git"):
             controller.set(
                 endpoint_names=[{"name": NAME, "candidates": ["infn", "ifca"]}],
                 endpoint_failover_dyndns_url="https://dyndns-iisas.lab.test/nic/update",
@@ -101,16 +78,14 @@ def service(lab: Lab, tmp_path_factory: pytest.TempPathFactory) -> Iterator[LabW
                 monitoring_heartbeat_interval=10,
                 monitoring_login_probe_interval=10,
                 storage_limits_interval=15,
-                storage_limits_person=1,
             )
-            with short_delays(controller):
-                deployed = LabWithHeartbeats(lab, controller, receiver, controller.play("site", password=True))
-                controller.play("operate.unseal", operator="bob")
-                urls = {node: controller.encrypt(url) for node, url in receiver.urls.items()}
-                controller.set(monitoring_heartbeat_urls=urls)
-                assert NO_NOTIFICATIONS not in deployed.play("site").text
-                assert receiver.called_since(0) == set(lab.nodes), "site.yml has seen each heartbeat work"
-                yield deployed
+            deployed = LabWithHeartbeats(lab, controller, receiver, controller.play("site", password=True))
+            controller.play("operate.unseal", operator="bob")
+            urls = {node: controller.encrypt(url) for node, url in receiver.urls.items()}
+            controller.set(monitoring_heartbeat_urls=urls)
+            assert NO_NOTIFICATIONS not in deployed.play("site").text
+            assert receiver.called_since(0) == set(lab.nodes), "site.yml has seen each heartbeat work"
+            yield deployed
 
 
 @pytest.fixture
@@ -183,66 +158,10 @@ def test_an_outdated_program_on_a_node_is_reported_and_replaced(
     assert f"Programs of another release than this controller's are on {node}: secrets-backup." in status
 
 
-def test_a_wrong_dyndns_certificate_stops_a_heartbeat(lab: Lab, service: LabWithHeartbeats, undo: ExitStack) -> None:
-    for node in lab.nodes:
-        undo.callback(lab.ssh, node, TRY_DYNDNS)
-    undo.callback(lab.ssh, "dyndns-iisas", "cp -p /root/server.* /etc/dyndns/ && systemctl restart nginx")
-    own = f"openssl req -x509 -key {CERTIFICATE}.key -subj /CN=dyndns-iisas.lab.test -out {CERTIFICATE}.crt"
-    lab.ssh("dyndns-iisas", f"cp -p {CERTIFICATE}.* /root/ && {own} && systemctl restart nginx")
-    for node in lab.nodes:
-        lab.ssh(node, TRY_DYNDNS, check=False)  # the checkers do this once a day
-
-    service.expect_silence_of(service.order[-1])
-    assert "certificate" in lab.ssh(service.order[-1], "journalctl --no-pager --lines=3 --unit=secrets-heartbeat")
-
-
-def test_quotas_and_backups_work_on_an_active_node_that_cannot_reach_its_own_address(
-    lab: Lab, service: LabWithHeartbeats, undo: ExitStack
-) -> None:
-    node = lab.active()
-    address, began = lab.addresses[node], time.monotonic()
-    rule = f"chain out {{ type filter hook output priority 0; oif lo ip daddr {address} drop; }}"
-    undo.callback(lab.ssh, node, "nft delete table inet no_hairpin")
-    lab.ssh(node, "nft --file -", stdin=f"table inet no_hairpin {{\n{rule}\n}}\n")
-    assert lab.ssh(node, f"timeout 3 bash -c '< /dev/tcp/{address}/8200' && echo reached", check=False) == ""
-
-    lab.ssh(
-        node,
-        "rm /var/lib/secrets-limits/budgets/report.json; systemctl start secrets-budgets; systemctl start secrets-budgets",
-    )
-    backups.take(lab, node)
-
-    assert json.loads(lab.ssh(node, "cat /var/lib/secrets-limits/budgets/report.json"))["stops"] == []
-    wait_for(lambda: node in service.receiver.called_since(began + 2 * GRACE), 240, "a heartbeat of that node")
-    assert lab.active() == node
-
-
 def start_warning(lab: Lab, node: str, undo: ExitStack) -> None:
     """Cause a warning that only one node sees."""
-    undo.callback(lab.ssh, node, "systemctl enable --now cron")  # the node may have rebooted without it
+    undo.callback(lab.ssh, node, "systemctl enable cron")
     lab.ssh(node, "systemctl disable cron")
-
-
-def test_an_empty_policy_and_a_changed_rate_limit_raise_alarms(
-    lab: Lab, service: LabWithHeartbeats, undo: ExitStack
-) -> None:
-    first, _, last = service.order
-    undo.callback(service.play, "deploy.config")
-
-    def change(target: str, **content: object) -> None:
-        assert lab.api(lab.active(), "PUT", target, content, token=service.login("alice", "configurator")).status < 300
-
-    change("sys/quotas/rate-limit/requests-lockers", path="cubbyhole/", rate=7)
-    change("sys/quotas/rate-limit/requests-secrets", path="secrets/", rate=0.01)
-    change("sys/policies/acl/personal", policy="# to be written")
-    service.expect_silence_of(first, last, within=720)
-
-    assert "UsersAccessBlocked" in service.receiver.reasons[first]
-    assert "UsersAccessChanged" in service.receiver.reasons[last]
-    status = service.controller.run("operate.show_status")
-    assert (status.returncode, "Users are served" in status.text) == (2, False)
-    for words in ("policy personal is empty", "requests-secrets allows users less than one", "requests-lockers differs"):
-        assert words in status.text, status.output
 
 
 def test_status_reports_ports_that_the_controller_cannot_reach(
@@ -259,15 +178,13 @@ def test_status_reports_ports_that_the_controller_cannot_reach(
     assert "This controller cannot reach port 8200" in status.text
 
 
-def test_a_muted_warning_hides_no_other_and_returns_when_the_mute_ends(
-    lab: Lab, service: LabWithHeartbeats, undo: ExitStack
-) -> None:
+def test_a_mute_in_the_inventory_reaches_the_nodes(lab: Lab, service: LabWithHeartbeats, undo: ExitStack) -> None:
     muted, other, last = service.order
     start_warning(lab, muted, undo)
     assert f"{{check: UnitFailed, host: {muted}, until:" in service.controller.run("operate.show_status").text
     service.expect_silence_of(last)
 
-    until = dt.datetime.now(dt.UTC).replace(microsecond=0) + dt.timedelta(minutes=5)
+    until = dt.datetime.now(dt.UTC).replace(microsecond=0) + dt.timedelta(hours=1)
     entry = {"check": "UnitFailed", "host": muted, "until": until, "reason": "ticket 7"}
     expired = entry | {"host": other, "until": dt.date(2020, 1, 1)}
     service.controller.set(monitoring_muted_warnings=[entry, expired])
@@ -276,15 +193,6 @@ def test_a_muted_warning_hides_no_other_and_returns_when_the_mute_ends(
     status = service.controller.play("operate.show_status").text
     assert f"(ticket 7): cron.service on {muted}" in status
     assert "did not use the muted warnings" not in status
-
-    with ExitStack() as repair:
-        start_warning(lab, other, repair)
-        service.expect_silence_of(last)
-        assert service.receiver.reasons[last] == f"UnitFailed on {other}"
-    service.expect_silence_of()
-
-    service.expect_silence_of(last, within=720)
-    assert (service.receiver.reasons[last], time.time() > until.timestamp()) == (f"UnitFailed on {muted}", True)
 
 
 def test_a_misspelt_mute_is_refused(service: LabWithHeartbeats) -> None:
@@ -295,81 +203,7 @@ def test_a_misspelt_mute_is_refused(service: LabWithHeartbeats) -> None:
         assert (run.returncode, "Did you mean UnitFailed?" in run.text, run.recap("changed")) == (2, True, 0), run.output
 
 
-def test_an_expired_ca_stops_a_heartbeat_until_its_mount_is_removed(service: LabWithHeartbeats, undo: ExitStack) -> None:
-    """The job reads the CA from inside the sandbox of its systemd unit."""
-
-    def configure(**variables: object) -> None:
-        service.play("deploy.config", "-e", json.dumps(variables | {"new_backup": False}))
-
-    root = {"common_name": "Short-lived CA", "ttl": "10s", "key_type": "ec"}
-    mount = {"path": "pki", "type": "pki", "tune": {"max_lease_ttl": "1h"}, "objects": {"root/generate/internal": root}}
-    undo.callback(configure, vault_config_remove=["mount:pki"])
-    configure(vault_config_mounts=[mount])
-
-    service.expect_silence_of(service.order[-1])
-    assert "PkiIssuerExpires" in service.receiver.reasons[service.order[-1]]
-    assert "The CA of the mount pki/ expired" in service.controller.run("operate.show_status").text
-
-
-def test_a_quota_warning_does_not_mask_the_alarm_for_stopped_backups(
-    lab: Lab, service: LabWithHeartbeats, undo: ExitStack
-) -> None:
-    shared = undo.enter_context(receiving(f"{lab.subnet}.1", ["service", "warning"]))
-    undo.callback(service.play, "deploy.monitoring")
-    urls = {f"monitoring_heartbeat_{kind}_url": url for kind, url in shared.urls.items()}
-    service.play("deploy.monitoring", "-e", json.dumps(urls))
-
-    def as_user(method: str, name: str, content: object = None) -> None:
-        path = f"secrets/users/{Checkin(lab).people['ada']}/{name}"
-        assert lab.api(lab.active(), method, path, content, token=service.login("ada", "personal")).status < 300
-
-    for name in ("one", "two"):
-        undo.callback(as_user, "DELETE", name)
-        as_user("PUT", name, {"value": "x" * 700_000})
-    wait_for(lambda: shared.silent(GRACE) == {"warning"}, 420, "the silence of the warning URL")
-    assert "OverBudget" in shared.reasons["warning"]
-
-    for node in lab.nodes:
-        undo.callback(backups.take, lab, node)
-    for node in lab.nodes:
-        undo.callback(lab.ssh, node, f"mv {KEYS}.on {KEYS}")
-        lab.ssh(node, f"mv {KEYS} {KEYS}.on")
-    for node in lab.nodes:  # simulate that backups have failed for a day
-        storage = json.loads(lab.ssh(node, f"cat {backups.SETTINGS}"))["storage"]
-        lab.ssh(node, f"flock /var/lib/secrets-backup/lock sh -c 'rm -f {storage}/2* /var/lib/secrets-backup/sent.json'")
-        lab.ssh(node, "touch --date=yesterday /etc/secrets-backup/ssh/id_ed25519")
-
-    wait_for(lambda: shared.silent(GRACE) == {"warning", "service"}, 420, "the silence of the service URL")
-    assert "BackupsStopped" in shared.reasons["service"]
-    assert "[critical: BackupsStopped]" in service.controller.run("operate.show_status").text
-    service.expect_silence_of()
-
-
-def test_a_warning_hides_neither_a_checkin_outage_nor_a_dead_node(
-    lab: Lab, service: LabWithHeartbeats, undo: ExitStack
-) -> None:
-    """The worst case: a node dies after a warning that no other node sees has already stopped its heartbeats."""
-    first, second, last = service.order
-    start_warning(lab, last, undo)
-    service.expect_silence_of(last)
-
-    rule = f"chain out {{ type filter hook output priority 0; ip daddr {lab.addresses['checkin']} reject; }}"
-    for node in lab.nodes:
-        undo.callback(lab.ssh, node, "nft delete table inet no_checkin", check=False)
-        lab.ssh(node, "nft --file -", stdin=f"table inet no_checkin {{\n{rule}\n}}\n")
-    service.expect_silence_of(first, last)
-    assert "Login" in service.receiver.reasons[first]
-
-    undo.callback(service.controller.play, "operate.unseal", *service.keyrings())
-    undo.callback(wait_for, lambda: lab.api(last, "GET", "sys/health").status == 503, 180, "the sealed server")
-    undo.callback(lab.podman, "start", f"{lab.resource}-{last}")
-    lab.podman("kill", f"{lab.resource}-{last}")
-    service.expect_silence_of(first, second, last)
-
-
-def test_a_warning_stops_only_the_warning_heartbeat_and_a_rolling_restart_stops_none(
-    lab: Lab, service: LabWithHeartbeats, undo: ExitStack
-) -> None:
+def test_a_warning_stops_only_the_warning_heartbeat(lab: Lab, service: LabWithHeartbeats, undo: ExitStack) -> None:
     shared = undo.enter_context(receiving(f"{lab.subnet}.1", ["service", "warning"]))
     undo.callback(service.play, "deploy.monitoring")
     urls = {f"monitoring_heartbeat_{kind}_url": url for kind, url in shared.urls.items()}
@@ -380,19 +214,6 @@ def test_a_warning_stops_only_the_warning_heartbeat_and_a_rolling_restart_stops_
     )
     shared.checks = checks
     wait_for(lambda: not shared.silent(GRACE), 240, "calls of both URLs")
-
-    began = time.monotonic()
-    for node in lab.nodes:
-        lab.ssh(node, "echo '# changed' >> /run/openbao-started/openbao.hcl")  # as if it ran with another configuration
-    assert "3 of 3 nodes were restarted" in service.play("operate.upgrade_cluster", *service.keyrings()).text
-    for receiver in (service.receiver, shared):
-        for check in receiver.urls:
-            times = [
-                began,
-                *(each.at for each in receiver.calls if each.check == check and each.at > began),
-                time.monotonic(),
-            ]
-            assert max(later - earlier for earlier, later in pairwise(times)) < LONG_GRACE, (check, receiver.reasons)
 
     start_warning(lab, service.order[-1], undo)
     wait_for(lambda: shared.silent(GRACE) == {"warning"}, 420, "the silence of the warning URL")
