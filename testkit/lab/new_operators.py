@@ -12,6 +12,7 @@ from testkit.stand_ins.heartbeats import Receiver
 from testkit.waiting import wait_for
 
 NAME, ALIAS, VO = "vault.services.lab.test", "secrets.egi.lab.test", "vo.access.egi.eu"
+UBUNTU, BEHIND_NAT = "vault-iisas", "vault-ifca"  # in the scenario `installed`
 
 
 def controller_with_inventory(

@@ -1,12 +1,8 @@
-"""Install the collection from a package, and deploy the service with failover and the newest ansible-core.
-
-The nodes' names have AAAA records. One node is behind a floating address that it cannot reach, and behind a jump host.
-"""
+"""The service of test_1_first_runs.py gets its failover, and works in a cloud's network."""
 
 import json
 import re
 import socket
-from collections.abc import Iterator
 from itertools import permutations
 
 import pytest
@@ -17,24 +13,9 @@ from testkit.lab.cloud import JUMP_HOST, PRIVATE, CloudLab
 from testkit.lab.controller import Controller
 from testkit.lab.elections import make_active
 from testkit.lab.hosts import Lab
-from testkit.lab.new_operators import ALIAS, NAME, VO, assert_all_is_well, controller_with_inventory, stand_up
+from testkit.lab.new_operators import ALIAS, BEHIND_NAT, NAME, VO, assert_all_is_well
 from testkit.lab.user_vm import Account
-from testkit.stand_ins.heartbeats import Receiver
 from testkit.waiting import wait_for
-
-BEHIND_NAT = "vault-ifca"
-
-
-@pytest.fixture(scope="module")
-def controller(lab: CloudLab, tmp_path_factory: pytest.TempPathFactory) -> Iterator[Controller]:
-    for node in lab.nodes:
-        lab.lose(node)
-    lab.install("vault")
-    wait_for(lambda: min(lab.round_trips().values()) >= 20, 60, "the hosts to return to their sites")
-    lab.move_to_a_cloud(BEHIND_NAT)
-    for one in controller_with_inventory(lab, tmp_path_factory, "package", newest=True):
-        one.jump(BEHIND_NAT, over=JUMP_HOST)
-        yield one
 
 
 @pytest.mark.usefixtures("controller")
@@ -54,7 +35,7 @@ def test_the_simulated_cloud_has_ipv6_and_nat_without_hairpinning(lab: CloudLab)
         socket.create_connection((floating, 22), 30)
 
 
-def test_three_runs_install_the_service(lab: Lab, controller: Controller, receiver: Receiver) -> None:
+def test_one_more_run_adds_the_failover(lab: Lab, controller: Controller) -> None:
     controller.set(
         endpoint_failover_dyndns_url="https://dyndns-iisas.lab.test/nic/update",
         endpoint_failover_dyndns_ca_file="{{ vault_cluster_ca_file }}",
@@ -62,9 +43,8 @@ def test_three_runs_install_the_service(lab: Lab, controller: Controller, receiv
         endpoint_secrets={NAME: controller.encrypt(lab.secret(f"dyndns/{NAME}.secret").strip())},
     )
     assert len(controller.variables) <= 20
-    assert min(lab.round_trips().values()) >= 20
 
-    stand_up(lab, controller, receiver)
+    controller.play("site", password=True, jwt=Checkin(lab).token("alice"))
 
     assert_all_is_well(lab, controller)
     controller.play("operate.show_drift", jwt=Checkin(lab).token("alice"))

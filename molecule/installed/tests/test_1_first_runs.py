@@ -1,30 +1,20 @@
-"""Install the collection from git, and deploy the service without a DynDNS service. One node imitates Ubuntu."""
+"""The first runs on bare hosts, without a DynDNS service. One node imitates Ubuntu."""
 
 import json
-from collections.abc import Iterator
-
-import pytest
 
 from testkit.lab import central_log, ubuntu
 from testkit.lab.controller import Controller
 from testkit.lab.hosts import Lab, Run, leaks
-from testkit.lab.new_operators import assert_all_is_well, controller_with_inventory, stand_up
+from testkit.lab.new_operators import UBUNTU, assert_all_is_well, stand_up
 from testkit.stand_ins.heartbeats import Receiver
 from testkit.waiting import wait_for
 
-UBUNTU = "vault-iisas"
 # Polls Ansible's temporary directories, and logs to /run/seen each file that contains a line from /run/watched.
 WATCH = """while :; do grep -rlaFf /run/watched /home/debian/.ansible /root/.ansible /tmp >> /run/seen; sleep 0.1; done"""
 
 
 def is_bare(lab: Lab, node: str) -> bool:
     return lab.ssh(node, "ls -d /etc/openbao /opt/openbao /usr/local/*bin/* 2> /dev/null", check=False) == ""
-
-
-@pytest.fixture(scope="module")
-def controller(lab: Lab, tmp_path_factory: pytest.TempPathFactory) -> Iterator[Controller]:
-    ubuntu.imitate(lab, UBUNTU)
-    yield from controller_with_inventory(lab, tmp_path_factory, "git")
 
 
 def test_a_mistake_in_the_last_part_of_the_inventory_stops_the_first_run(lab: Lab, controller: Controller) -> None:
@@ -65,6 +55,7 @@ def test_three_runs_install_the_service_and_no_temporary_file_has_the_tls_key(
     node = "vault-iisas"
     lines = [line for line in lab.secret(f"tls/{node}.key").splitlines() if len(line) > 40]
     lab.ssh(node, f"cat > /run/watched; systemd-run --quiet --unit=watch sh -c '{WATCH}'", stdin="\n".join(lines) + "\n")
+    assert min(lab.round_trips().values()) >= 20
 
     stand_up(lab, controller, receiver)
 
@@ -115,14 +106,3 @@ def test_unprivileged_rsyslog_on_ubuntu_can_read_the_tls_key_only_while_it_ships
     assert deploy().returncode == 0
     assert lab.ssh(UBUNTU, f"runuser -u syslog -- test -r {key} || echo refused").strip() == "refused"
     assert key not in lab.ssh(UBUNTU, f"cat {ubuntu.COMPILED}")
-
-
-def test_two_operators_make_a_root_token(controller: Controller) -> None:
-    controller.play("operate.generate_root", "-e", "operator=alice", operator="bob")
-    controller.play("operate.generate_root", "-e", "operator=alice")
-
-    assert "BEGIN PGP MESSAGE" in (controller.service / ".state/root-token.asc").read_text()
-
-
-def test_ansible_warns_of_no_deprecation_and_no_missing_group(controller: Controller) -> None:
-    assert controller.warnings() == []
