@@ -9,7 +9,6 @@ pass, so that tests can still reach the host.
 
 import datetime
 import http.client
-import json
 import os
 import socket
 import subprocess
@@ -26,7 +25,6 @@ from cryptography.hazmat.primitives import hashes, serialization
 from cryptography.hazmat.primitives.asymmetric import ec
 
 from testkit.lab.hosts import Lab
-from testkit.paths import ROOT
 from testkit.waiting import wait_for
 
 Direction = Literal["both", "in", "out"]
@@ -44,8 +42,6 @@ TLS = "/etc/openbao/tls/server.crt"
 AUDIT_DIR = "/var/log/openbao"
 DYNDNS_HOST = "dyndns-iisas"
 DYNDNS = "nginx"  # the unit that listens on the DynDNS port
-DYNDNS_TLS = "/etc/dyndns/server"
-STAND_IN = "dyndns-standin"
 DEV_LOG = "/run/systemd/journal/dev-log"
 RECONNECT = "systemctl stop systemd-journald-dev-log.socket 2> /dev/null; systemctl restart systemd-journald.service"
 _numbers = count(1)
@@ -367,33 +363,6 @@ class Faults:
         with self.unit_hangs(DYNDNS_HOST, DYNDNS) as struck:
             assert self.dyndns_response("/", timeout=1)[0] == 0, "The DynDNS server still answers."
             yield struck
-        self.await_dyndns()
-
-    @contextmanager
-    def dyndns_mock(self) -> Iterator[Callable[[int, str], None]]:
-        """Replace the DynDNS server with a mock that uses the same certificate.
-
-        Yields:
-            A function that sets the status and body of all further responses.
-        """
-        program, response = f"/run/{STAND_IN}.py", f"/run/{STAND_IN}.json"
-        script = (ROOT / "testkit/on_hosts/dyndns_standin.py").read_text()
-
-        def say(status: int, body: str) -> None:
-            self.inside(
-                DYNDNS_HOST, "cat > $0.part && mv $0.part $0", response, stdin=json.dumps({"status": status, "body": body})
-            )
-            wait_for(lambda: self.dyndns_response("/") == (status, body), 10, f"the stand-in to answer {status} {body!r}")
-
-        with self.unit_down(DYNDNS_HOST, DYNDNS):
-            self.inside(DYNDNS_HOST, "cat > $0", program, stdin=script)
-            self.inside(DYNDNS_HOST, "cat > $0", response, stdin='{"status": 500, "body": ""}')
-            command = f"python3 {program} {response} {DYNDNS_TLS}.crt {DYNDNS_TLS}.key"
-            self.inside(DYNDNS_HOST, f"systemd-run --quiet --collect --unit={STAND_IN} {command}")
-            try:
-                yield say
-            finally:
-                self.inside(DYNDNS_HOST, f"systemctl stop {STAND_IN}; rm -f {program} {response}", check=False)
         self.await_dyndns()
 
     def await_dyndns(self) -> None:

@@ -491,14 +491,6 @@ class Checkers:
         command = f"journalctl --no-pager -o cat -t endpoint-failover --since=@{wall:.0f}"
         return self.lab.ssh(node, command, check=False).splitlines()
 
-    def retry_refused_accounts(self) -> None:
-        """Change the files with the host secrets, so that the checkers try a refused account again.
-
-        Only white space is added, so the secrets stay valid.
-        """
-        append_newline = "for file in /etc/endpoint-failover/dyndns/*; do echo >> $file; done; "
-        self._on_each(lambda node: self.lab.ssh(node, f"{append_newline}{AS_THE_CHECKER} endpoint-failover nudge"))
-
     def forget(self) -> None:
         """Restart each checker without its state, which contains the number of recent updates."""
 

@@ -245,10 +245,6 @@ class Stage:
             self.move_all(site)
         self.ready()
 
-    def updates_of(self, name: Name, since: float) -> list[Update]:
-        """Return the updates of a name that the DynDNS server received."""
-        return [update for update in self.updates(since) if update.name == name.name]
-
     def dyndns_responded(self, word: str, since: float) -> bool:
         """Whether a checker has logged this response of the DynDNS server."""
         lines = [line for node in self.lab.nodes for line in self.checkers.journal(node, since)]

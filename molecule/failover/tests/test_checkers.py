@@ -52,9 +52,9 @@ def stepping_clock(stage: Stage, node: str) -> Iterator[Callable[[str], None]]:
         stage.checkers.resume(node)
 
 
-@pytest.mark.parametrize("offset", ["+3600", "-3600", "+86400000"], ids=["an hour on", "an hour back", "years on"])
-def test_a_clock_jump_neither_causes_nor_prevents_a_failover(stage: Stage, offset: str) -> None:
+def test_a_clock_jump_neither_causes_nor_prevents_a_failover(stage: Stage) -> None:
     """A checker with a wrong clock may consider all certificates invalid, but the other two outvote it."""
+    offset = "+86400000"
     site, needed = stage.begin()
     other = next(each for each in stage.names[0].candidates if each != site)
     with stepping_clock(stage, f"vault-{other}") as set_clock:

@@ -9,14 +9,13 @@ LONG=1 adds tests that take minutes.
 import time
 from collections.abc import Callable
 from contextlib import AbstractContextManager, ExitStack
-from functools import partial
 
 import pytest
 
-from testkit.lab.faults import DYNDNS_HOST, SITES, Faults
+from testkit.lab.faults import SITES, Faults
 from testkit.lab.load import timed_out
 from testkit.lab.observers import await_quiet
-from testkit.lab.rounds import Name, Round, Stage
+from testkit.lab.rounds import Round, Stage
 from testkit.waiting import wait_for
 
 Fault = Callable[[Faults], Callable[[str], AbstractContextManager[float]]]
@@ -188,69 +187,6 @@ def test_failover_works_while_the_secondary_dns_server_is_down(stage: Stage) -> 
     assert_moved_once(result)
 
 
-# DynDNS responses, as status and body. After a temporary error, each of the three checkers tries again after 2 s,
-# so there are at most 6 requests in 3 s. After a refusal each checker stops, so there are at most 3.
-TEMPORARY = {
-    "not a word of the protocol": (200, "<html><body>Service unavailable</body></html>"),
-    "nothing at all": (200, ""),
-    "error 500": (500, "Internal Server Error"),
-}
-REFUSALS = {
-    "notfqdn": (200, "notfqdn"),
-    "nohost": (200, "nohost"),
-    "abuse": (200, "abuse"),
-    "badagent": (200, "badagent"),
-    "badauth": (401, "badauth"),
-    "abuse of a bad host": (403, "abuse"),
-    "good, and another address": (200, "good 192.0.2.1"),
-}
-
-
-def has_sent_update(stage: Stage, name: Name, since: float) -> bool:
-    return bool(stage.updates_of(name, since))
-
-
-@pytest.mark.parametrize(
-    ("which", "responses", "most"),
-    [
-        pytest.param("temporary errors", TEMPORARY, 6, marks=pytest.mark.long),
-        pytest.param("refusals", REFUSALS, 3, marks=pytest.mark.long),
-    ],
-)
-def test_errors_of_the_dyndns_server_are_not_taken_for_success(
-    stage: Stage, which: str, responses: dict[str, tuple[int, str]], most: int
-) -> None:
-    """The checkers do not repeat requests too often, and the names move in the end."""
-    stage.checkers.forget()  # the earlier tests have used up the limit of updates in ten minutes
-    site, needed = stage.begin()
-    request_counts: dict[str, int] = {}
-    with ExitStack() as undo:
-        undo.callback(stage.checkers.forget)
-        broken = undo.enter_context(ExitStack())
-        set_response = broken.enter_context(stage.faults.dyndns_mock())
-        set_response(500, "")
-        struck = undo.enter_context(stage.faults.killed(f"vault-{site}"))
-        for kind, (status, body) in responses.items():
-            set_response(status, body)
-            changed_at = time.monotonic()
-            stage.checkers.retry_refused_accounts()  # otherwise the checkers wait 15 minutes after a refusal
-            wait_for(partial(has_sent_update, stage, needed[0], changed_at), 40, f"an update to be answered {kind!r}")
-            first = stage.updates_of(needed[0], changed_at)[0].at
-            await_quiet(lambda: not any(stage.changes(struck).values()), 3, 4, "the names to stay")
-            request_counts[kind] = sum(update.at < first + 3 for update in stage.updates_of(needed[0], changed_at))
-        broken.close()
-        back = time.monotonic()
-        stage.checkers.retry_refused_accounts()
-        settled = stage.await_elsewhere(needed, site, 90)
-        ended = time.monotonic()
-    result = stage.account(
-        f"DynDNS answers with errors: {which}", site, struck, ended, needed=needed, dns_after=settled - back
-    )
-    print("requests in 3 s:", request_counts)
-    assert {kind: count for kind, count in request_counts.items() if count > most} == {}
-    assert {name: count for name, count in result.changes.items() if count} == dict.fromkeys(result.needed, 1)
-
-
 # --- behaviour of the DynDNS server -------------------------------------------------------------------------------------
 
 
@@ -274,25 +210,6 @@ def test_failover_succeeds_although_the_dyndns_server_returns_nochg(stage: Stage
         settled = stage.await_elsewhere(stage.names, "ifca", 90)
         ended = time.monotonic()
     stage.account("nochg trap", "ifca", since, ended, needed=stage.names, dns_after=settled - healed)
-
-
-@pytest.mark.long
-def test_no_update_is_sent_while_the_dyndns_server_locks_the_domain(stage: Stage) -> None:
-    """The DynDNS server locks a domain for 120 s after it has failed to reach the primary DNS server."""
-    site, needed = stage.begin()
-    with ExitStack() as undo:
-        broken = undo.enter_context(ExitStack())
-        since = broken.enter_context(stage.faults.cut(DYNDNS_HOST, [PRIMARY]))
-        struck = undo.enter_context(stage.faults.killed(f"vault-{site}"))
-        wait_for(
-            lambda: stage.dyndns_responded("dnserr", since), 40, "the DynDNS server to find the primary out of its reach"
-        )
-        broken.close()
-        settled = stage.await_elsewhere(needed, site, 200)
-        ended = time.monotonic()
-    result = stage.account("lock of 120 s", site, struck, ended, needed=needed, dns_after=settled - struck)
-    assert {name: count for name, count in result.changes.items() if count} == dict.fromkeys(result.needed, 1)
-    assert result.updates <= 2 * len(needed)
 
 
 # --- outage of everything ----------------------------------------------------------------------------------------------

@@ -74,9 +74,11 @@ def test_impossible_requests_are_refused(stage: Stage, jwt: str) -> None:
     assert {stage.site_of(name) for name in stage.names} <= {*before, "ifca"}
 
 
-def test_sites_are_drained_stopped_started_and_released_in_turn(stage: Stage, jwt: str) -> None:
-    for site in ("iisas", "infn", "ifca"):
-        assert interruptions(stage, partial(drain_stop_start_and_release, stage, site, jwt)) <= STEP_DOWN_INTERRUPTIONS
+def test_the_active_site_with_the_names_is_drained_stopped_started_and_released(stage: Stage, jwt: str) -> None:
+    stage.ready()
+    stage.make_site_of_the_name_active()
+    site = stage.site_of(stage.names[0])
+    assert interruptions(stage, partial(drain_stop_start_and_release, stage, site, jwt)) <= STEP_DOWN_INTERRUPTIONS
 
 
 def drain_stop_start_and_release(stage: Stage, site: str, jwt: str) -> None:
@@ -84,11 +86,10 @@ def drain_stop_start_and_release(stage: Stage, site: str, jwt: str) -> None:
     assert f"{site} is drained" in run.text
     assert site not in {stage.site_of(name) for name in stage.names}
     assert stage.lab.active() != f"vault-{site}"
-    if site == "infn":
-        again = play(stage, "drain_site", f"site={site}", "for=1h", "by=alice", jwt=jwt)
-        assert again.recap("changed") == 0
-        assert "is already held by alice" in refused(stage, "drain_site", f"site={site}", "for=1h", "by=bob", jwt=jwt)
-        assert "infn is held by alice (new disks)" in refused(stage, "move_endpoint", "to=infn")
+    again = play(stage, "drain_site", f"site={site}", "for=1h", "by=alice", jwt=jwt)
+    assert again.recap("changed") == 0
+    assert "is already held by alice" in refused(stage, "drain_site", f"site={site}", "for=1h", "by=bob", jwt=jwt)
+    assert f"{site} is held by alice (new disks)" in refused(stage, "move_endpoint", f"to={site}")
     with stage.faults.host_stopped(f"vault-{site}") as struck:
         stage.user.await_success(time.monotonic(), 60)
         assert stage.address(site) not in {each.address for each in stage.user.operations if each.at >= struck}

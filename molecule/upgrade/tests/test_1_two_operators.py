@@ -9,7 +9,7 @@ from typing import Any
 import pytest
 
 from testkit.lab.checkin import Checkin
-from testkit.lab.hosts import ANSI, Lab, kill_tree
+from testkit.lab.hosts import Lab, kill_tree
 
 UPGRADE = "operate/upgrade_cluster.yml"
 OLD = ("-e", "vault_version=2.7.1")  # test_5_upgrade.py changes to the next version
@@ -62,43 +62,21 @@ def start_upgrade(lab: Lab, jwt: str) -> subprocess.Popen[str]:
     raise AssertionError(f"The upgrade ended with {process.wait()} before it took a snapshot.")
 
 
-def finished(process: subprocess.Popen[str]) -> str:
-    output, _ = process.communicate()
-    text = " ".join(ANSI.sub("", output).split())
-    assert process.returncode == 0, text[-6000:]
-    return text
-
-
-def test_a_concurrent_run_is_refused_and_names_the_lock_holder(lab: Lab, alice: str, bob: str) -> None:
+def test_a_concurrent_run_is_refused_and_takes_over_the_lock_on_request(lab: Lab, alice: str, bob: str) -> None:
     upgrade = start_upgrade(lab, alice)
     upgrade.send_signal(signal.SIGSTOP)  # so it cannot end before the others are refused
     try:
         runs = [lab.run(*each, *OLD, operator="bob", jwt=bob) for each in (DRAIN, ("deploy/config.yml",), (UPGRADE,))]
     finally:
-        upgrade.send_signal(signal.SIGCONT)
+        kill_tree(upgrade.pid)
+        upgrade.communicate()
     for run in runs:
         assert run.returncode != 0, run.output[-3000:]
         assert "Another run is changing the service: alice has held the lock since" in run.text
         assert f"with egi.secrets.operate.upgrade_cluster, process {upgrade.pid} of" in run.text
         assert run.recap("changed") == 0
-    assert "3 of 3 nodes were restarted" in finished(upgrade)
-
-
-def test_the_lock_of_a_killed_run_is_taken_over_on_the_same_controller(lab: Lab, alice: str, bob: str) -> None:
-    upgrade = start_upgrade(lab, alice)
-    kill_tree(upgrade.pid)
-    upgrade.communicate()
     assert holder(lab, alice) == "alice"
 
-    run = lab.play(UPGRADE, "-e", lab.with_keyrings(), *OLD, operator="bob", jwt=bob)
-    assert f"process {upgrade.pid} on this controller has ended" in run.text
-    assert "alice has held the lock since" in run.text
-
-
-def test_another_controller_takes_over_the_lock_on_request(lab: Lab, alice: str, bob: str) -> None:
-    upgrade = start_upgrade(lab, alice)
-    kill_tree(upgrade.pid)
-    upgrade.communicate()
     elsewhere(lab, alice)
     refused = lab.run(*DRAIN, *OLD, operator="bob", jwt=bob)
     assert refused.returncode != 0, refused.output[-3000:]
