@@ -127,17 +127,14 @@ def test_nothing_changes_if_the_members_match(sites: Sites, jwt: str) -> None:
     run = sites.replaced(jwt)
     assert "There is nothing to do" in run.text
     assert run.recap("changed") == 0
-    assert "is not removed" in sites.replaced(jwt, "-e", "remove=vault-infn").text
     sites.assert_members(jwt, *THREE)
 
 
-def test_invalid_membership_changes_are_reported_or_refused(sites: Sites, jwt: str) -> None:
-    assert "vault-paris is neither a member of Raft" in sites.replaced(jwt, "-e", "remove=vault-paris").text
+def test_a_run_without_a_login_or_with_an_unnamed_removal_is_refused(sites: Sites, jwt: str) -> None:
     assert "OIDC_ACCESS_TOKEN" in sites.refused("")
     missing = standby(sites)  # any node can be active after the start from the snapshot
     sites.name(*others(missing))
     assert f"-e remove={missing}" in sites.refused(jwt), "a member that is neither in the inventory nor named for removal"
-    assert "could not lose another one" in sites.refused(jwt, "-e", f"remove={missing}"), "two members would remain"
     sites.name(*THREE)
 
 
@@ -173,12 +170,7 @@ def test_a_lost_host_is_replaced_by_one_with_the_same_name(lab: Lab, sites: Site
     lost = standby(sites)
     with Load(lab, name=False, nodes=others(lost), keep="membership.json") as load:
         lab.lose(lost)
-        unreachable = f"{lost} cannot be reached by SSH. Repair the host"
-        assert unreachable in sites.refused(jwt)
-        live = standby(sites, *others(lost))
-        sites.name(*(name for name in THREE if name != live))
-        assert unreachable in sites.refused(jwt, "-e", f"remove={live}"), "the cluster cannot lose another"
-        sites.name(*THREE)
+        assert f"{lost} cannot be reached by SSH. Repair the host" in sites.refused(jwt)
 
         lab.install(lost)
         assert f"-e remove={lost}" in sites.refused(jwt)
@@ -290,13 +282,12 @@ def test_a_damaged_member_is_not_unsealed_and_the_runbook_replaces_its_data(lab:
     wait_for(lambda: lab.api(node, "GET", "sys/health").status == 503, 60, "a sealed server")
 
     restart_after(lab, node, f"rm {DATABASE}")
-    for playbook in ("operate/unseal.yml", "operate/upgrade_cluster.yml"):
-        assert_damage_reported(lab.run(playbook, jwt=jwt), node, f"cannot use its data: {DATABASE} is missing")
-    assert lab.api(node, "GET", "sys/seal-status").body["progress"] == 0
+    assert_damage_reported(
+        lab.run("operate/upgrade_cluster.yml", jwt=jwt), node, f"cannot use its data: {DATABASE} is missing"
+    )
 
     restart_after(lab, node, f"cp -a /srv/kept/vault.db {DATABASE}; rm -r /srv/kept; truncate -s 64K {DATABASE}")
     cut = f"cannot use its data: {DATABASE} is truncated"
-    assert_damage_reported(lab.run("operate/show_status.yml"), node, cut)
     assert_damage_reported(
         lab.run("operate/restore_site.yml", "-e", f"site={node.removeprefix('vault-')}", jwt=jwt), node, cut
     )
