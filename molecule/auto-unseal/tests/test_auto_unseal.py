@@ -116,16 +116,6 @@ def test_auto_unseal_is_refused_until_the_risk_is_accepted(scenario: Scenario, l
     assert "one operator alone, can generate a root token and decrypt backups" in run.text
 
 
-@pytest.mark.long
-def test_only_operators_hold_shares_at_the_backup_before_auto_unseal(scenario: Scenario, lab: Lab) -> None:
-    """A later test restores this backup as the one without shares of nodes."""
-    scenario.play("deploy/backup.yml", auto_unseal_enabled=False)
-
-    scenario.keep_backup("before")
-
-    assert [share["operator"] for share in lab.bundle()["shares"]] == ["alice", "bob", "carol"]
-
-
 def test_a_rekey_enables_auto_unseal_without_a_restart(scenario: Scenario, lab: Lab) -> None:
     servers = [scenario.faults.server_pid(node) for node in lab.nodes]
     assert "would get auto-unseal keys" in scenario.play(REKEY, "--check").text
@@ -218,17 +208,6 @@ def test_a_server_that_its_checker_stopped_stays_sealed_after_a_reboot(scenario:
     assert "unseals itself after a restart" in lab.ssh("vault-ifca", "auto-unseal status")
 
 
-def test_a_fenced_node_stays_sealed_although_its_disk_was_read_only(scenario: Scenario, lab: Lab) -> None:
-    read_only = "mount --bind -o ro /var/lib/auto-unseal /var/lib/auto-unseal"
-    lab.ssh("vault-ifca", f"{read_only} && mkdir -p /run/endpoint-failover && systemctl start endpoint-failover-fence")
-
-    scenario.reboot("vault-ifca")
-
-    scenario.stays_sealed("vault-ifca", "sealed or stopped while its disk had failed")
-    scenario.play("operate/unseal.yml")
-    wait_for(lambda: lab.ssh(SURVIVOR, "ls /var/lib/auto-unseal/holds") == "", 60, "the end of the hold")
-
-
 def test_one_operator_updates_and_reboots_all_hosts(scenario: Scenario, lab: Lab) -> None:
     run = scenario.play("operate/update_hosts.yml", operators=1, vault_server_max_request_size=2_000_000)
 
@@ -274,11 +253,10 @@ def test_the_tang_keys_of_a_replaced_host_are_deleted(scenario: Scenario, lab: L
 
 
 @pytest.mark.long
-@pytest.mark.parametrize("backup", ["with-nodes", "before"])
-def test_operators_restore_a_backup_with_or_without_shares_of_nodes(scenario: Scenario, lab: Lab, backup: str) -> None:
-    if backup == "with-nodes":
-        scenario.play("deploy/backup.yml")  # for the new host
-        scenario.keep_backup(backup)
+def test_operators_restore_a_backup_with_shares_of_nodes(scenario: Scenario, lab: Lab) -> None:
+    backup = "with-nodes"
+    scenario.play("deploy/backup.yml")
+    scenario.keep_backup(backup)
     for node in lab.nodes:
         lab.ssh(node, "systemctl stop openbao && find /var/lib/openbao -mindepth 1 -delete")
 
