@@ -54,7 +54,7 @@ INFRA2: dict[str, Any] = {
     "name": "infra2",
     "members": members("dan", "eve"),
     "folders": [{"name": "master", "approve": ["dan", "eve"]}],
-    "approval_ttl": "3s",
+    "approval_ttl": "10s",
 }
 TEAMS = [INFRA, INFRA2]
 

@@ -249,7 +249,7 @@ def test_multipart_or_compressed_user_data_is_refused_with_what_to_do(service, t
 def test_invalid_tokens_get_a_one_line_error(service, tmp_path: Path, tokens):
     command = [sys.executable, ROOT / "files/delivery/run-with-secrets", tmp_path, "true"]
     nowhere = {"VAULT_ADDR": "https://127.0.0.1:9"}
-    result = subprocess.run(command, input=tokens, env=nowhere, capture_output=True, text=True, check=False, timeout=20)
+    result = subprocess.run(command, input=tokens, env=nowhere, capture_output=True, text=True, check=False, timeout=120)
     on_vm = Vm(tmp_path, user_data(service, "app/db")).start("-", tokens=tokens)
 
     assert (

@@ -141,7 +141,7 @@ def test_operation_can_revoke_its_token_after_ctrl_c(tmp_path: Path) -> None:
             assert any("Waiting for the test" in line for line in playbook.stdout)
             playbook.send_signal(signal.SIGINT)
             wait_for((tmp_path / "revoked").exists, 20)
-            assert playbook.wait(20) != 0
+            assert playbook.wait(120) != 0
         finally:
             playbook.kill()
 

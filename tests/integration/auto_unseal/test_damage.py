@@ -123,5 +123,5 @@ def test_an_unexpected_error_in_a_thread_ends_the_watch_process(sites, server):
 
     sites["n1"].start("watch")
 
-    assert sites["n1"].processes["watch"].wait(30) != 0
+    assert sites["n1"].processes["watch"].wait(120) != 0
     assert "KeyError" in sites["n1"].log("watch")

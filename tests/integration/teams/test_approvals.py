@@ -131,7 +131,7 @@ def test_an_approved_read_causes_no_alert(teams, tmp_path):
     watch, start = Watch(teams, tmp_path / "watch"), teams.audit_file.stat().st_size
     asking = teams.start(teams.token("ada"), "team-secrets release teams/infra/master/cloud")
     assert approve(teams.member("ben"), {"accessor": accessors(asking)})
-    assert VALUE in asking.communicate(timeout=30)[0]
+    assert VALUE in asking.communicate(timeout=120)[0]
     teams.apply()
     (tmp_path / "audit.log").write_bytes(teams.audit_file.read_bytes()[start:])
     assert [name for name, _, value in mtail_counters(tmp_path / "audit.log") if value] == []

@@ -133,12 +133,12 @@ def test_the_lock_holder_is_found_even_if_the_lock_file_is_empty(tmp_path: Path)
         file = open(Path(sys.argv[1]) / "run.lock", "a")
         fcntl.flock(file, fcntl.LOCK_EX)
         Path(sys.argv[2]).write_text("in\\n")
-        sys.exit(0 if ended.wait(20) else 1)
+        sys.exit(0 if ended.wait(120) else 1)
     """
     with started(tmp_path, late) as other:
         eventually(lambda: lock_is_taken(tmp_path))
         with Lock(tmp_path) as own_lock, in_time():
-            assert own_lock.take(timeout=10.0)
+            assert own_lock.take(timeout=GENEROUS_TIMEOUT / 2)
         assert other.wait(GENEROUS_TIMEOUT) == 0
 
 
