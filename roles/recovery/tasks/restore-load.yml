@@ -9,7 +9,9 @@
 
 - name: Mark the restore as in progress
   egi.secrets.host_files:
-    files: "{{ __recovery_record_files + [{'path': __recovery_marker, 'content': __recovery_opened.sha256, 'mode': '0600'}] }}"
+    files: >-
+      {{ [__recovery_after_restore] + __recovery_record_files
+         + [{'path': __recovery_marker, 'content': __recovery_opened.sha256, 'mode': '0600'}] }}
 
 - name: Restart the server for the upload
   ansible.builtin.include_role:

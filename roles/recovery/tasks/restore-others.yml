@@ -5,6 +5,10 @@
     __vault_server_restoring: true
   when: inventory_hostname != __recovery_first_node
 
+- name: Record on each node that the data is from a backup
+  egi.secrets.host_files:
+    files: ["{{ __recovery_after_restore }}"]
+
 - name: Write the keys to the other nodes
   ansible.builtin.import_tasks: restore-keys.yml
   when: __recovery_plan.phase != 'finish' and inventory_hostname != __recovery_first_node

@@ -13,6 +13,8 @@ __recovery_unfinished: "{{ hostvars[__recovery_first_node].vault_server_state.re
 __recovery_opened_dir: "{{ vault_cluster_bundle_file | expanduser | realpath | dirname }}/restore"
 __recovery_marker: "{{ __recovery_config_dir }}/restore-in-progress"
 __recovery_snapshot: "{{ __recovery_config_dir }}/restore.snap"
+# It outlasts the restore. The backup may lack a key that was generated later, and a deployment must not replace that key unasked.
+__recovery_after_restore: { path: "{{ __recovery_config_dir }}/after-restore", content: "", mode: "0644" }
 __recovery_record:
   format: 1
   id: "{{ __recovery_plan.restore_id }}"

@@ -51,5 +51,6 @@
     - "{{ __vault_server_paths.config_dir }}/restore-in-progress"
     - "{{ __vault_server_paths.config_dir }}/restore.json"
     - "{{ __vault_server_paths.config_dir }}/restore-abandoned.json"
+    - "{{ __vault_server_paths.config_dir }}/after-restore"
     - "{{ vault_server_data_dir }}/restore.json"
   when: vault_server_wipe

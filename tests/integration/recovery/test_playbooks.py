@@ -53,6 +53,10 @@ def exit_codes(hosts, commands):
     return {result.returncode for result in hosts.on_each_node(commands)}
 
 
+def marked_nodes(hosts):
+    return sorted(file.parents[1].name for file in hosts.root.glob("n?/etc/after-restore"))
+
+
 def has_the_later_write(hosts):
     return hosts.ceremony.client(hosts.servers[0]).read("cubbyhole/later") == {"written": "after the backup"}
 
@@ -120,6 +124,7 @@ def test_wrong_keys_can_be_corrected_until_the_first_unseal(hosts):
     assert "All nodes are unsealed" in hosts.play("alice", "unseal")
     assert (hosts.root / "n1/etc/server.hcl").read_bytes() == configuration
     assert not (hosts.root / "n1/etc/restore-in-progress").exists()
+    assert marked_nodes(hosts) == ["n1", "n2"]
     assert "damaged-node.md#move-the-data-aside" in restore(hosts, old, code=2)
 
 
@@ -189,6 +194,7 @@ def test_a_restore_that_has_stopped_before_its_restart_moves_that_data_aside_and
     assert exit_codes(hosts, MOVE_ASIDE) == {0}
     obstacle.touch()
     assert "must be a directory" in restore(hosts, old, code=2)
+    assert marked_nodes(hosts) == ["n1"], "the node with the restored data has the mark, wherever the run ends"
     obstacle.unlink()
 
     output = restore(hosts, old)
