@@ -7,9 +7,10 @@
 #                 Finally, it says which revocations you must repeat.
 # Requirements    You need your PGP key, and new hosts in the group vault.
 # Options         -e backup=<file> selects a backup or a plain snapshot on this controller (required).
-#                 -e accept_data_loss=true continues although a host has a newer verified backup.
+#                 -e accept_data_loss=true continues although a host has, or may have, a newer backup.
 # Safety checks   The run fails if a host has Raft data or another server, if the backup is from a newer version than
-#                 vault_version, if a host has a newer verified backup, or if --limit leaves out a member.
+#                 vault_version, or if --limit leaves out a member. It also fails if a host has a newer verified backup, or answers
+#                 over SSH and may have a newer backup that cannot be read.
 # Host down       Refuses to run, and changes nothing.
 # If interrupted  Run the playbook again with the same backup. If more shares are needed, the next operator runs
 #                 egi.secrets.operate.unseal. To return to the old data, follow "Abandon a restore" in the runbook.

@@ -9,18 +9,17 @@ from ansible_collections.egi.secrets.plugins.module_utils.programs.backup import
 from ansible_collections.egi.secrets.plugins.module_utils.snapshots import snapshots
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import specs
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.operation import Operation
-from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.service_status import backup_reports
 from ansible_collections.egi.secrets.plugins.plugin_utils.keys import bundle as bundles
 from ansible_collections.egi.secrets.plugins.plugin_utils.keys import pgp
-from ansible_collections.egi.secrets.plugins.plugin_utils.recovery import plain_snapshot, restore_plan, survivors
+from ansible_collections.egi.secrets.plugins.plugin_utils.recovery import plain_snapshot, restore_plan
 
 
 class ActionModule(Operation):
     """Decrypt a backup on the controller.
 
     Decrypts a backup with an operator's PGP key, and verifies it. Writes the snapshot without tokens and audit devices,
-    since revoked tokens would be valid again, and every unseal bundle of the backup. Fails if a host that the role `backup`
-    has read in this run has a newer verified backup. Writes the decrypted backup to `directory` in check mode too.
+    since revoked tokens would be valid again, and every unseal bundle of the backup. Writes the decrypted backup to
+    `directory` in check mode too.
     """
 
     OPTIONS: ClassVar[specs.Spec] = {
@@ -31,7 +30,6 @@ class ActionModule(Operation):
         # with other keys.
         "bundle_file": {"type": "path", "required": True},
         "bundle_id": {"type": "str", "default": ""},  # ID of an unseal bundle whose keys an operator has compared.
-        "accept_data_loss": {"type": "bool", "default": False},  # Only warn if a host has a newer verified backup.
         "gnupg_homes": {"type": "list", "elements": "str", "default": [""]},
     }
 
@@ -65,14 +63,12 @@ class ActionModule(Operation):
             approles = snapshots.approles(snapshot)
         except (BackupError, OSError) as error:
             return {"failed": True, "msg": f"{options['backup']} cannot be restored: {error}"}
-        reports = backup_reports(self.variables["hostvars"].values())
-        if warning := survivors.check_selected_backup(manifest["taken"], reports, accepted=options["accept_data_loss"]):
-            self.warn(warning)
         return {
             "changed": True,
             "snapshot": str(snapshot),
             "bundles": {path.name: str(path) for path in sorted(directory.glob("unseal-bundle*.json"))},
             "taken": f"{dt.datetime.fromtimestamp(manifest['taken'], dt.UTC):%Y-%m-%d %H:%M:%S}",
+            "timestamp": manifest["taken"],
             "sha256": checksum,
             "bundle_id": bundle.bundle_id,
             "index": index,

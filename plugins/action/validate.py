@@ -40,6 +40,8 @@ class ActionModule(Operation):
         # stopped, and this run has not read every member, it asks the members' APIs for the active node.
         # `restore` checks that no node has data, except from an unfinished restore of the same backup. `settings` has
         # `backup` and `first_node`.
+        # `backup` checks that no host has, or may have, a newer backup than the one to restore. `settings` has
+        # `accept_data_loss`, and `taken`, the time of that backup in seconds since the epoch.
         # `survivors` checks that the newest verified backup has no later data than the nodes. `settings` has
         # `accept_data_loss`, and `restored`, the time of the last restore in seconds since the epoch.
         # `committed_keys` does not fail. It returns `problems`: the unencrypted private keys in the inventory's commit.
@@ -63,6 +65,7 @@ class ActionModule(Operation):
                 "cluster",
                 "recovery",
                 "restore",
+                "backup",
                 "survivors",
                 "committed_keys",
             ],
@@ -90,6 +93,7 @@ class ActionModule(Operation):
             "cluster": cluster.check_cluster,
             "recovery": recovery.check_recovery,
             "restore": lambda task: recovery.plan_restore(task, **options["settings"]),
+            "backup": lambda task: recovery.compare_backup(task, **options["settings"]),
             "survivors": lambda task: recovery.compare_survivors(task, **options["settings"]),
             "committed_keys": committed_keys.find,
         }

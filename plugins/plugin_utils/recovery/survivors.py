@@ -1,9 +1,12 @@
 """Compares the data that a recovery would keep with the backups: that of the surviving members, or of a selected backup."""
 
-from collections.abc import Iterable, Mapping
+from collections.abc import Collection, Mapping
+from typing import Any
 
 from ...module_utils.errors import SecretsError
 from ...module_utils.health.checks.backups import Reports
+from ...module_utils.health.reports.backups import BackupReport
+from ...module_utils.programs.backup import storage
 
 _RUNBOOK = "docs/runbooks/recover-quorum.md#if-a-backup-has-later-data"
 _NEWER_BACKUP = "docs/runbooks/restore-cluster.md#if-a-newer-backup-exists"
@@ -41,27 +44,54 @@ def compare_with_backups(indexes: Mapping[str, int | None], reports: Reports, re
     )
 
 
-def check_selected_backup(taken: float, reports: Reports, *, accepted: bool) -> str:
-    """Return a warning if a host has a verified backup that is newer than the one to restore; otherwise an empty string.
+def check_selected_backup(taken: float, reports: Reports, unreadable: Mapping[str, str], *, accepted: bool) -> str:
+    """Return a warning if a host has, or may have, a newer backup than the one to restore; otherwise an empty string.
 
     Args:
         taken: time of the selected backup, in seconds since the epoch.
         reports: host → what `secrets-backup status` prints there.
+        unreadable: host → why it may have a newer backup that its report lacks.
         accepted: the operator accepts the loss of data that a newer backup has.
 
     Raises:
-        SecretsError: there is a newer backup, and the loss is not accepted.
+        SecretsError: there is or may be a newer backup, and the loss is not accepted.
     """
-    if not (verified := _verified_after(taken, reports)):
+    found = [f"{host} may have a newer backup: {why}." for host, why in unreadable.items()]
+    remedy = "repair that host, or copy its newest backup yourself"
+    if verified := _verified_after(taken, reports):
+        _, _, name, host = max(verified)
+        found, remedy = [f"{host} has the newer verified backup {name}.", *found], "restore that backup"
+    if not found:
         return ""
-    _, _, name, host = max(verified)
-    newer = f"{host} has the newer verified backup {name}."
     if accepted:
-        return f"{newer} This run continues with the backup that you selected."
+        return f"{' '.join(found)} This run continues with the backup that you selected."
     raise SecretsError(
-        f"{newer} To keep the later writes and revocations, restore that one: see {_NEWER_BACKUP}. To continue without "
+        f"{' '.join(found)} To keep the later writes and revocations, {remedy}: see {_NEWER_BACKUP}. To continue without "
         "them, add -e accept_data_loss=true. Nothing was changed."
     )
+
+
+def unreadable_backups(after: float, report: BackupReport | None, listing: Mapping[str, Any]) -> str:
+    """Return why a host that SSH has reached may have later backups than its report shows; empty if it has none.
+
+    A report is no proof: the program may fail, or lack the permission to read its files. So root lists the files too.
+
+    Args:
+        after: only backups that arrived after this time count, in seconds since the epoch.
+        report: what `secrets-backup status` prints there; None if it fails, or is not installed.
+        listing: the result of `ls` for the directory of the backups; without `rc` if it did not finish.
+    """
+    output = f"{listing.get('stdout', '')}\n{listing.get('stderr', '')}".strip()
+    if listing.get("rc") != 0:
+        is_missing = output.endswith("No such file or directory")  # a new host, or a new disk
+        return (
+            "" if is_missing else f"its backups cannot be listed ({' '.join(output.split()) or 'sudo fails, or it hangs'})"
+        )
+    known = [
+        each["name"] for each in (report["backups"] if report else []) if each["verified"] is not None or not each["problem"]
+    ]
+    later = [name for name in output.split() if name not in known and (storage.time_in(name) or 0) > after]
+    return f"`secrets-backup status` cannot read {max(later)}" if later else ""
 
 
 def _verified_after(time: float, reports: Reports) -> list[tuple[float, int, str, str]]:
@@ -75,12 +105,16 @@ def _verified_after(time: float, reports: Reports) -> list[tuple[float, int, str
     ]
 
 
-def unread_warning(hosts: Iterable[str], reports: Reports) -> str:
-    """Return a warning that names those of the backup hosts that this run has not read; empty if it has read all."""
-    unread = [host for host in hosts if not reports.get(host)]
-    if not unread:
+def newest_time(reports: Reports) -> float:
+    """Return when the newest verified backup was taken, in seconds since the epoch; 0 if there is none."""
+    return max((taken for taken, *_ in _verified_after(0, reports)), default=0)
+
+
+def unread_warning(hosts: Collection[str]) -> str:
+    """Return a warning that names the hosts whose backups this run has not read; empty if there are none."""
+    if not hosts:
         return ""
     return (
-        f"The backups on {', '.join(unread)} were NOT compared, and may have later data. A host is not read if it is down, "
-        "if `sudo secrets-backup status` fails there, or if --limit leaves it out."
+        f"The backups on {', '.join(hosts)} were NOT compared, and may have later data. A host is not read if it is down, "
+        "if `sudo secrets-backup status` cannot read its backups, or if --limit leaves it out."
     )

@@ -3,10 +3,17 @@
     backup: "{{ backup }}"
     bundle_id: "{{ __recovery_bundle_id }}"
     directory: "{{ __recovery_opened_dir }}"
-    # In the last phase, users already work with the restored data.
-    accept_data_loss: "{{ accept_data_loss | default(false) | egi.secrets.boolean or __recovery_plan.phase == 'finish' }}"
   run_once: true
   register: __recovery_opened
+
+- name: Check that no host has a newer backup
+  egi.secrets.validate:
+    what: backup
+    settings:
+      taken: "{{ __recovery_opened.timestamp }}"
+      # In the last phase, users already work with the restored data.
+      accept_data_loss: "{{ accept_data_loss | default(false) | egi.secrets.boolean or __recovery_plan.phase == 'finish' }}"
+  run_once: true
 
 - name: Check that the inventory's release can read the data
   ansible.builtin.assert:

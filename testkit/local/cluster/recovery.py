@@ -73,6 +73,7 @@ class Hosts:
         paths |= {"config_dir": f"{home}/etc", "data_dir": f"{home}/raft", "socket": str(server.socket)}
         return {
             "ansible_python_interpreter": f"{home}/bin/python",
+            "backup_directory": f"{home}/backups",
             "test_home": str(home),
             "test_profile": profile | {"paths": paths, "config_file": "server.hcl", "user": "root"},
             "vault_node_id": server.name,

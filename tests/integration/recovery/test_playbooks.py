@@ -10,6 +10,7 @@ from contextlib import closing
 import pytest
 
 from ansible_collections.egi.secrets.plugins.module_utils.common.http_client import UnixConnection
+from ansible_collections.egi.secrets.plugins.module_utils.programs.backup import storage
 from ansible_collections.egi.secrets.plugins.module_utils.snapshots.local import LocalServer
 from testkit.local.cluster.copies import Original
 from testkit.local.cluster.recovery import ABANDON, MOVE_ASIDE, PUT_BACK, Hosts
@@ -102,9 +103,27 @@ def test_a_restore_stops_before_its_first_change_if_a_host_has_a_newer_backup(ho
     (home / "bin/secrets-backup").chmod(0o755)
     old = key_ids(hosts)[0]
 
-    assert "n2 has the newer verified backup later" in restore(hosts, old, code=2)
+    refused = restore(hosts, old, code=2)
+
+    assert "n2 has the newer verified backup later" in refused
+    assert "Check that no host has a newer backup" in refused, "the name of the failed task says the cause"
     assert [*hosts.root.glob("n?/raft/*"), *hosts.root.glob("n?/etc/restore*"), *hosts.root.glob("*/.state/restore")] == []
     assert "n1 needs 1 more share" in restore(hosts, f"{old} -e accept_data_loss=true")
+
+
+def test_a_restore_stops_if_a_host_answers_but_its_later_backup_cannot_be_read(hosts):
+    file = hosts.root / "n2/backups" / storage.name_of("n1", time.time())
+    file.parent.mkdir()
+    file.touch()
+    (hosts.root / "n2/bin/secrets-backup").write_text("#!/bin/sh\nexit 1\n")
+    (hosts.root / "n2/bin/secrets-backup").chmod(0o755)
+    assert exit_codes(hosts, MOVE_ASIDE) == {0}
+
+    output = restore(hosts, key_ids(hosts)[0], code=2)
+
+    assert f"n2 may have a newer backup: `secrets-backup status` cannot read {file.name}" in output
+    assert "n1 may have" not in output
+    assert [*hosts.root.glob("n?/raft/*"), *hosts.root.glob("n?/etc/*restore*")] == []
 
 
 def test_wrong_keys_can_be_corrected_until_the_first_unseal(hosts):

@@ -63,6 +63,17 @@ def name_of(sender: str, now: float) -> str:
     return f"{dt.datetime.fromtimestamp(now, dt.UTC):{_TIME_FORMAT}}-{sender}{SUFFIX}"
 
 
+def time_in(name: str) -> int | None:
+    """Return when the backup with this file name arrived, in seconds since the epoch; None if it is not such a name."""
+    if not name.endswith(SUFFIX):
+        return None
+    try:
+        time = dt.datetime.strptime(name.removesuffix(SUFFIX).partition("-")[0], _TIME_FORMAT).replace(tzinfo=dt.UTC)
+    except ValueError:
+        return None
+    return int(time.timestamp())
+
+
 def stored(storage: Path) -> list[Stored]:
     """Return all received backups in the order of their arrival, even if a wrong clock has dated them differently.
 
@@ -71,12 +82,9 @@ def stored(storage: Path) -> list[Stored]:
     """
     backups = []
     for path in sorted(path for path in storage.iterdir() if path.suffix == SUFFIX):  # glob() would hide an error
-        time, _, sender = path.name.removesuffix(SUFFIX).partition("-")
-        try:
-            received = int(dt.datetime.strptime(time, _TIME_FORMAT).replace(tzinfo=dt.UTC).timestamp())
-        except ValueError:  # this program did not create the file
+        if (received := time_in(path.name)) is None:
             continue
-        backup = Stored(path.name, sender, received, 0)
+        backup = Stored(path.name, path.stem.partition("-")[2], received, 0)
         try:
             backup = replace(backup, size=path.stat().st_size)
             backup = _with_result(storage, backup)

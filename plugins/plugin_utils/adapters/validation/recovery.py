@@ -10,6 +10,7 @@ from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.operation imp
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.service_status import backup_reports
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.validation.findings import Findings
 from ansible_collections.egi.secrets.plugins.plugin_utils.api.nodes import observe_nodes
+from ansible_collections.egi.secrets.plugins.plugin_utils.cluster.view import HostVars
 from ansible_collections.egi.secrets.plugins.plugin_utils.recovery import restore_plan, survivors
 
 
@@ -40,6 +41,36 @@ def compare_survivors(task: Operation, *, accept_data_loss: bool, restored: floa
     """Compare the data of the surviving nodes with the backups. Raise SecretsError if a backup has later data."""
     indexes = {host["inventory_hostname"]: host["vault_server_state"]["raft_index"] for host in task.hosts()}
     reports = backup_reports(task.variables["hostvars"].values())
-    unread = survivors.unread_warning(task.variables["groups"].get("backup", []), reports)
+    unread = survivors.unread_warning([*_unreadable_hosts(task, survivors.newest_time(reports)), *_absent_hosts(task)])
     compared = survivors.compare_with_backups(indexes, reports, restored, accepted=values.boolean(accept_data_loss))
     return Findings(warnings=[unread, compared] if unread else [compared])
+
+
+def compare_backup(task: Operation, *, taken: float, accept_data_loss: bool) -> Findings:
+    """Compare the backup to restore with those on the hosts. Raise SecretsError if a host has, or may have, a newer one."""
+    reports, unreadable = backup_reports(task.variables["hostvars"].values()), _unreadable_hosts(task, taken)
+    compared = survivors.check_selected_backup(taken, reports, unreadable, accepted=values.boolean(accept_data_loss))
+    return Findings(warnings=list(filter(None, [survivors.unread_warning(_absent_hosts(task)), compared])))
+
+
+def _answers(host: HostVars) -> bool:
+    """Return whether SSH has logged in to a host in this run, even if the host then hung or could not write a file."""
+    contact = host.get("reachability_contact")
+    return bool(contact and (contact.get("broken") or not contact.get("unreachable")))
+
+
+def _absent_hosts(task: Operation) -> list[str]:
+    """Return the hosts of the group backup that are down, or that --limit excludes."""
+    return [name for name in task.variables["groups"].get("backup", []) if not _answers(task.variables["hostvars"][name])]
+
+
+def _unreadable_hosts(task: Operation, after: float) -> dict[str, str]:
+    """Return host → why it may have backups from after this time that cannot be read. Needs list-backups.yml."""
+    groups = task.variables["groups"]
+    hosts = [host for host in task.hosts([*groups["vault"], *groups.get("backup", [])]) if _answers(host)]
+    reports = backup_reports(hosts)
+    found = {}
+    for host in hosts:
+        name = host["inventory_hostname"]
+        found[name] = survivors.unreadable_backups(after, reports.get(name), host.get("__recovery_backup_files", {}))
+    return {name: why for name, why in found.items() if why}

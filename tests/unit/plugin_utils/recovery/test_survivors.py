@@ -1,7 +1,7 @@
 import pytest
 
 from ansible_collections.egi.secrets.plugins.module_utils.errors import SecretsError
-from ansible_collections.egi.secrets.plugins.plugin_utils.recovery.survivors import compare_with_backups, unread_warning
+from ansible_collections.egi.secrets.plugins.plugin_utils.recovery.survivors import compare_with_backups
 
 
 def reports(*backups):
@@ -30,7 +30,3 @@ def test_without_proof_there_is_only_a_warning(indexes, backups, expected):
 
 def test_a_backup_from_before_a_restore_proves_nothing():
     assert "No verified backup" in compare_with_backups({"n1": 50}, reports((9, 900, True)), 10, accepted=False)
-
-
-def test_a_backup_host_whose_status_command_fails_is_named_as_not_compared():
-    assert "The backups on store were NOT compared" in unread_warning(["store"], {"store": None})
