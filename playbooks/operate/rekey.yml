@@ -6,17 +6,18 @@
 #                 makes sure that the active node is one that already had its data when it started.
 #                 It then submits the shares that you can decrypt: first the old ones, and then the new ones to verify them. It says
 #                 how many are missing and who holds them, and writes the unseal bundle to every node after each step.
+#                 When the new shares are valid, it takes another backup, and warns if that fails.
 #                 With auto_unseal_enabled, the nodes get shares too, so a rekey turns auto-unseal on or off. See docs/auto-unseal.md.
 # Requirements    You need your PGP key (GNUPGHOME, agent or smart card), SSH access to every node, and an operator's login
 #                 (docs/playbooks.md). Enough operators to reach the threshold must run the playbook, first with old shares and
 #                 then with new ones.
 # Options         -e vault_cluster_rekey_anew=true generates new shares for the same operators.
-#                 -e vault_cluster_rekey_backup=false does not require the backup.
+#                 -e vault_cluster_rekey_backup=false does not require the first backup.
 #                 -e allow_retired_key=<fingerprint>[,<fingerprint>] gives shares to a key that an earlier rekey has retired.
-# Safety checks   The run fails if a PGP key is retired, cannot encrypt or expires soon, a host is unreachable by SSH, or the backup fails.
-#                 It also fails while a node may still need the shares from before the previous rekey. If no suitable node becomes
-#                 active, it names the node that you must restart. A rekey that was not started by a playbook is cancelled and
-#                 reported.
+# Safety checks   The run fails if a PGP key is retired, cannot encrypt or expires soon, a host is unreachable by SSH, or the first backup
+#                 fails. It also fails while a node may still need the shares from before the previous rekey. If no suitable node
+#                 becomes active, it names the node that you must restart. A rekey that was not started by a playbook is cancelled
+#                 and reported.
 # Host down       Refuses to run, and changes nothing.
 # If interrupted  Run the playbook again. The old shares stay valid until the new ones are verified.
 ---
@@ -109,6 +110,15 @@
           ansible.builtin.import_role:
             name: vault_cluster
             tasks_from: unlock
+
+        # The new shares are valid even if a later check has failed.
+        - name: Take a backup with the new shares
+          ansible.builtin.include_role:
+            name: backup
+            tasks_from: after-rekey
+          vars:
+            __backup_keys_replaced: "{{ vault_cluster_init.retired | length > 0 }}"
+          when: vault_cluster_init.finished | default(false) and not ansible_check_mode
 
     - name: Fail if a step has recorded a problem
       ansible.builtin.import_role:

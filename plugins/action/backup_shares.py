@@ -1,10 +1,11 @@
 """Submit an operator's key shares to unseal a backup on a temporary server."""
 
 import time
+from contextlib import suppress
 from pathlib import Path
 from typing import Any, ClassVar
 
-from ansible_collections.egi.secrets.plugins.module_utils.errors import CeremonyError
+from ansible_collections.egi.secrets.plugins.module_utils.errors import BundleError, CeremonyError
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import arguments, specs
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.operation import Operation
 from ansible_collections.egi.secrets.plugins.plugin_utils.api import session
@@ -15,6 +16,10 @@ from ansible_collections.egi.secrets.plugins.plugin_utils.keys.shares import Key
 from ansible_collections.egi.secrets.plugins.plugin_utils.recovery import lost_secrets, rehearsal_record
 
 _BACKUP_MODULE = "egi.secrets.opened_backup"
+_RETIRED_SHARES = (
+    "WARNING: a rekey has retired the shares of this backup, so this rehearsal does not count. When it has ended, run "
+    "egi.secrets.operate.take_backup, and rehearse again with the new shares."
+)
 
 
 class ActionModule(Operation):
@@ -32,6 +37,8 @@ class ActionModule(Operation):
         **specs.CLUSTER,
         # The controller's unseal bundle, which must have the keys of the backup.
         "bundle_file": {"type": "path", "required": True},
+        # Content of a node's unseal bundle, which has the valid keys. If empty, those of `bundle_file` count as valid.
+        "node_bundle": {"type": "str", "default": ""},
         "gnupg_homes": {"type": "list", "elements": "str", "default": [""]},
         "playbook": {"type": "str", "default": ""},  # The playbook that the next operator must run.
         # File on the controller to which a dated entry is appended after the last share of a rehearsal was tried. If empty,
@@ -55,17 +62,21 @@ class ActionModule(Operation):
         in_backup = bundle.parse(state["bundle"], "in the backup", bundle.USE_ANOTHER_BACKUP)
         # Accept only known unseal bundles. Otherwise a compromised host could trick operators into decrypting any message
         # that was encrypted to their PGP keys.
-        if in_backup.bundle_id not in bundle.require(options["bundle_file"]).known_ids:
+        current = bundle.require(options["bundle_file"])
+        if in_backup.bundle_id not in current.known_ids:
             raise CeremonyError(
                 f"The keys of the backup ({in_backup.bundle_id[:12]}) do not belong to this controller's unseal bundle. No "
                 "share was sent. Compare the unseal bundles of the operators, and find out which host sent this backup."
             )
+        with suppress(BundleError):
+            current = bundle.parse(options["node_bundle"], "on the node")
+        retired = in_backup.bundle_id != current.bundle_id
         own = OperatorShares(in_backup.keys, options["gnupg_homes"])
         shares = {str(share.index): key.reveal() for share, key in zip(own.selected, own.decrypt(), strict=True)}
         if self.check_mode:
             return {"changed": bool(shares), "done": False, "message": "No share was submitted.", "not_restored": []}
         if shares:
-            state = self.run_on_host(_BACKUP_MODULE, {"shares": shares}, secret=True)
+            state = self.run_on_host(_BACKUP_MODULE, {"shares": shares, "retired": retired}, secret=True)
         if not state.get("failed") and state["folder"] and len(state["given"]) >= state["threshold"]:
             leader, _ = active_node(arguments.connection(options))
             with (
@@ -75,7 +86,7 @@ class ActionModule(Operation):
                 state = self.run_on_host(_BACKUP_MODULE, {"login": login}, secret=True)
         if state.get("failed") or state.get("unreachable"):
             return state
-        recorded = self._record_rehearsal(options["record"], state, in_backup.keys)
+        recorded = self._record_rehearsal(options["record"], state, in_backup.keys, retired=retired)
         if state["problem"]:
             again = f"All operators run {options['playbook']} again."
             return {"failed": True, "msg": f"{state['problem']}. The shares were discarded. {again}{recorded}"}
@@ -86,13 +97,17 @@ class ActionModule(Operation):
         )
         if not shares and not state["done"]:
             message = f"{lost_secrets.no_share(in_backup.keys)} {message}"
+        if retired and not state["folder"]:
+            message = f"{message} {_RETIRED_SHARES}"
         failed = sorted(state.get("not_restored", {}))
         return {"changed": bool(shares), "done": state["done"], "message": message + recorded, "not_restored": failed}
 
-    def _record_rehearsal(self, file: str, state: dict[str, Any], keys: KeySet) -> str:
+    def _record_rehearsal(self, file: str, state: dict[str, Any], keys: KeySet, *, retired: bool) -> str:
         """Record the result of a restore rehearsal in `file`, and return a message for the operator."""
         if not file or state["folder"] or not (state["done"] or state["problem"]):
             return ""
         host = self._task.delegate_to or self.variables["inventory_hostname"]
-        rehearsal_record.add(Path(file).expanduser(), rehearsal_record.entry(state, keys, host, time.time()))
+        rehearsal_record.add(
+            Path(file).expanduser(), rehearsal_record.entry(state, keys, host, time.time(), retired=retired)
+        )
         return f" This is recorded in {file}."

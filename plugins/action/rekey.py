@@ -96,6 +96,7 @@ class ActionModule(Operation):
             "retired": outcome.retired.render() if outcome.retired else "",
             "root_token": root_token.state(outcome.bundle),
             "replaces_keys": outcome.replaces_keys or keys_missing,
+            "finished": options["step"] == "close" and outcome.bundle.pending is None and bool(outcome.bundle.replaces),
             "messages": outcome.messages,
             "diff": arguments.diff(outcome.before.summary(), outcome.bundle.summary(), options["bundle_file"]),
         }

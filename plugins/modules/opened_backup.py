@@ -25,6 +25,10 @@ options:
     type: bool
     default: false
     version_added: 1.3.0
+  retired:
+    description: A rekey has replaced the shares, so do not record a rehearsal.
+    type: bool
+    default: false
 attributes:
   check_mode: {description: Runs with C(--check)., support: full}
   diff_mode: {description: Shows changes with C(--diff)., support: none}
@@ -59,6 +63,7 @@ def main() -> None:
             "shares": {"type": "dict", "no_log": True},
             "login": {"type": "dict", "no_log": True},
             "beside": {"type": "bool", "default": False},
+            "retired": {"type": "bool", "default": False},
         },
         supports_check_mode=True,
     )

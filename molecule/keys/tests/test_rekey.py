@@ -6,6 +6,7 @@ from pathlib import Path
 
 import pytest
 
+from testkit.lab.backups import verified as verified_backups
 from testkit.lab.checkin import Checkin
 from testkit.lab.hosts import Lab, Run, leaks
 from testkit.lab.load import Load, assert_served
@@ -77,6 +78,7 @@ def test_operators_in_turn_change_the_threshold_under_load(lab: Lab) -> None:
     seen = load.assert_sound()
     assert_served(seen)
     assert load.turned_away() == []  # nothing restarts
+    assert ["no verified backup has it yet" in run.text for run in runs] == [False, False, True], "there are no backups yet"
     assert_settled(lab, 3)
     assert lab.bundle()["root_token"] == old["root_token"]
     secrets += both_forms(lab.clear_shares())
@@ -154,6 +156,32 @@ def test_an_unauthenticated_rekey_on_a_standby_does_not_affect_the_real_one(lab:
     run = rekey(lab, "bob", "carol")
     assert "is cancelled" not in run.text
     assert_settled(lab)
+
+
+def test_a_rekey_ends_with_a_backup_that_needs_the_new_shares(lab: Lab) -> None:
+    lab.play("deploy/backup.yml", jwt=Checkin(lab).token("alice"))
+    old = {backup["seal"] for backup in verified_backups(lab)}
+
+    run = rekey(lab, "alice", "bob", arguments=ANEW)
+
+    newest = max(verified_backups(lab), key=lambda backup: backup["taken"])
+    assert (bool(old), newest["seal"] in old, "has this change." in run.text) == (True, False, True), run.output[-3000:]
+    assert rekey(lab, "bob").recap("changed") == 0
+    rehearsal = lab.play("operate/rehearse_restore.yml", *given(lab, ("alice", "bob"), 2))
+    assert ("shares open the backup" in rehearsal.text, "does not count" in rehearsal.text) == (True, False)
+
+
+def test_a_rekey_that_was_killed_before_its_last_backup_takes_it_in_the_next_run(lab: Lab) -> None:
+    old = {backup["seal"] for backup in verified_backups(lab)}
+    options = (*given(lab, ("alice", "bob"), 2), *ANEW, "-e", "vault_cluster_rekey_backup=false")
+    killed = lab.kill_at(REKEY, lambda header, _: "Release the lock" in header, *options, jwt=Checkin(lab).token("alice"))
+    assert killed.returncode < 0, killed.output[-3000:]
+    rehearsal = lab.play("operate/rehearse_restore.yml", *given(lab, ("alice", "bob"), 2))
+    assert "this rehearsal does not count" in rehearsal.text
+
+    rekey(lab, "bob")
+
+    assert max(verified_backups(lab), key=lambda backup: backup["taken"])["seal"] not in old
 
 
 def test_the_encryption_key_is_rotated(lab: Lab, jwt: str) -> None:

@@ -35,7 +35,7 @@ def _format_time(seconds: float) -> str:
     return f"{dt.datetime.fromtimestamp(seconds, dt.UTC):%Y-%m-%d %H:%M} UTC"
 
 
-def entry(state: Mapping[str, Any], keys: KeySet, host: str, now: float) -> str:
+def entry(state: Mapping[str, Any], keys: KeySet, host: str, now: float, *, retired: bool = False) -> str:
     """Return the Markdown entry for a recovery test, which says whether the key shares unsealed the restored backup.
 
     Args:
@@ -43,6 +43,7 @@ def entry(state: Mapping[str, Any], keys: KeySet, host: str, now: float) -> str:
         keys: the shares of the backup.
         host: where it was open.
         now: seconds since 1970.
+        retired: a rekey has replaced these shares.
     """
     rows = {"Backup": f"{state['backup']}, taken {_format_time(state['taken'])}, restored on {host}"}
     if state["problem"]:
@@ -53,7 +54,10 @@ def entry(state: Mapping[str, Any], keys: KeySet, host: str, now: float) -> str:
         rows["Tested"] = "a temporary server restored the backup, the shares unsealed it, and its data was decrypted"
         rows["Not tested"] = "reading users' secrets, new hosts, and the move of the DNS names"
     rows["Playbook"] = f"egi.secrets.operate.rehearse_restore of version {VERSION}"
-    title = f"## Recovery test of {_format_time(now)}: {'FAILED' if state['problem'] else 'passed'}\n\n"
+    result = (
+        "FAILED" if state["problem"] else "DOES NOT COUNT, because a rekey has retired the shares" if retired else "passed"
+    )
+    title = f"## Recovery test of {_format_time(now)}: {result}\n\n"
     return title + "".join(f"- {name}: {text}\n" for name, text in rows.items())
 
 

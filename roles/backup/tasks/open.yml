@@ -45,6 +45,15 @@
   when: not __backup_to_open.started
   changed_when: true
 
+# This controller may have missed a rekey.
+- name: Read the node's unseal bundle
+  ansible.builtin.slurp:
+    src: "{{ __backup_node_bundle }}"
+  delegate_to: "{{ __backup_to_open.host }}"
+  run_once: true
+  register: __backup_valid_keys
+  failed_when: false  # the controller's copy is used instead
+
 - name: Submit the operator's shares
   egi.secrets.backup_shares:
     playbook: >-
@@ -52,6 +61,7 @@
          ~ (' -e beside=true' if backup_beside | egi.secrets.boolean else '') }}
     beside: "{{ backup_beside | egi.secrets.boolean }}"
     record: "{{ backup_record }}"
+    node_bundle: "{{ __backup_valid_keys.content | default('') | b64decode }}"
   delegate_to: "{{ __backup_to_open.host }}"
   run_once: true
   register: __backup_shares

@@ -7,6 +7,7 @@ __backup_take_new: "{{ backup_take_new | default(true) }}"
 __backup_library: /usr/local/lib/secrets-backup
 __backup_metrics_dir: /var/lib/secrets-metrics/backup
 __backup_profile: "{{ hostvars[groups['vault'] | first].vault_product | egi.secrets.product_profile }}"
+__backup_node_bundle: "{{ __backup_profile.paths.config_dir }}/unseal-bundle.json"
 
 __backup_program:  # for the role host_program
   command: /usr/local/bin/secrets-backup

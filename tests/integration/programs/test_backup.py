@@ -43,6 +43,7 @@ from ansible_collections.egi.secrets.plugins.module_utils.programs.backup import
 from ansible_collections.egi.secrets.plugins.module_utils.snapshots import snapshots
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.operation import Operation
 from ansible_collections.egi.secrets.plugins.plugin_utils.api.transport import Secret
+from ansible_collections.egi.secrets.plugins.plugin_utils.keys.shares import Retired
 from ansible_collections.egi.secrets.plugins.plugin_utils.recovery import lost_secrets
 from ansible_collections.egi.secrets.plugins.plugin_utils.status.backups import to_open
 from testkit.authority import Authority
@@ -439,6 +440,27 @@ def test_restore_rehearsal_is_recorded_only_after_shares_are_submitted(
     assert f"- Backup: {backup.name}, taken " in passed
     assert "restored on delegate\n- Key shares: alice (threshold: 1)\n" in passed
     assert service.share not in passed and "00" * 33 not in failed
+
+
+@pytest.mark.parametrize("knows", ["the controller", "only the node"])
+def test_a_rehearsal_with_retired_shares_says_so_and_does_not_count(sites, service, opened_backup, tmp_path, knows):
+    ask, record, file = opened_backup(""), tmp_path / "tests.md", tmp_path / "controller.json"
+    old = bundle_of(1)
+    rekeyed = replace(bundle_of(2), serial=1, replaces=(Retired(old.bundle_id, *old.keys.numbers),)).render()
+    file.write_text(rekeyed if knows == "the controller" else old.render())
+    own = mock.Mock(selected=[mock.Mock(index=1)], decrypt=lambda: [Secret(service.share)])
+    options = {"nodes": service.cluster.arguments, "ca_file": str(service.cluster.ca_file), "bundle_file": str(file)}
+    options |= {"node_bundle": rekeyed} if knows == "only the node" else {}
+
+    with (
+        mock.patch.object(backup_shares, "OperatorShares", return_value=own),
+        mock.patch.object(Operation, "run_on_host", lambda _, __, request, **___: ask(**request)),
+    ):
+        result = run_plugin("backup_shares", record=str(record), **options).succeeded()
+
+    assert (result["done"], opened.last_rehearsal(sites.ifca.state)) == (True, None)
+    assert result["message"] == Mentions("a rekey has retired the shares", "does not count", "take_backup")
+    assert "UTC: DOES NOT COUNT" in record.read_text()
 
 
 def test_lost_secrets_of_one_folder_are_written_back(

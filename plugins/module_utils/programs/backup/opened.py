@@ -57,6 +57,7 @@ class Opened:
         asked: `folder` as the operators gave it, perhaps with a shortened subject.
         shares: the shares by their index.
         suffix: appended to a restored secret's name if the secret still exists. If empty, such secrets are skipped.
+        retired: a rekey has replaced the shares, so they prove nothing about the current ones.
     """
 
     server: TemporaryServer
@@ -68,18 +69,20 @@ class Opened:
     asked: str = ""
     shares: dict[int, str] = field(default_factory=dict, repr=False)
     suffix: str = ""
+    retired: bool = False
 
     def answer(self, request: Mapping[str, Any]) -> dict[str, Any]:
         """Add an operator's shares. Once the threshold is reached, rehearse a restore or write the secrets back.
 
         Args:
             request: `shares` maps index to share. `login`, needed at the threshold, is an AppRole that can write the folder.
-                `beside`: also restore the secrets that exist, under another name.
+                `beside`: also restore the secrets that exist, under another name. `retired`: see the attribute.
 
         Returns:
             The current state. `done` is true if the rehearsal or restore has finished; `problem` says why it failed.
         """
         self.shares |= {int(index): str(key) for index, key in request.get("shares", {}).items()}
+        self.retired = self.retired or bool(request.get("retired"))
         if request.get("beside"):
             self.suffix = time.strftime(".restored-%Y%m%dT%H%M%SZ", time.gmtime(self.backup.taken))
         state: dict[str, Any] = {
@@ -247,7 +250,8 @@ def serve(copy: Opened, state: Path, path: Path, before: str = "") -> None:
             with connection, connection.makefile("rw") as stream:
                 response = copy.answer(json.loads(stream.readline()))
                 done = response["done"]
-                if done:  # a real restore also counts as a rehearsal, because it proves that the shares work
+                # A real restore also counts as a rehearsal, because it proves that the shares work.
+                if done and not copy.retired:
                     json_files.write(state / RECORD, {"time": time.time(), "seal": copy.backup.seal})
                 stream.write(json.dumps(response) + "\n")
 
