@@ -6,7 +6,8 @@
 #                 backup was taken. It revokes all tokens, because tokens that were revoked after the backup would be valid again.
 #                 Finally, it says which revocations you must repeat.
 # Requirements    You need your PGP key, and new hosts in the group vault.
-# Options         -e backup=<file> selects a backup or a plain snapshot on this controller (required).
+# Options         -e backup=newest copies the newest verified backup of the hosts to this controller, and restores it.
+#                 -e backup=<file> selects a backup or a plain snapshot on this controller instead. One of the two is required.
 #                 -e accept_data_loss=true continues although a host has, or may have, a newer backup.
 # Safety checks   The run fails if a host has Raft data or another server, if the backup is from a newer version than
 #                 vault_version, or if --limit leaves out a member. It also fails if a host has a newer verified backup, or answers
@@ -31,7 +32,7 @@
     - name: Check that a backup is given
       ansible.builtin.assert:
         that: backup is defined
-        fail_msg: "No backup is given. Copy one to this controller, and add -e backup=<file>. Nothing was changed."
+        fail_msg: No backup is given. Add -e backup=newest, or -e backup=<file> for a file on this controller. Nothing was changed.
         quiet: true
       run_once: true
 
@@ -39,6 +40,12 @@
       ansible.builtin.import_role:
         name: recovery
         tasks_from: list-backups
+
+    - name: Fetch the newest backup
+      ansible.builtin.import_role:
+        name: recovery
+        tasks_from: fetch-newest
+      when: backup == 'newest'
 
 # The phases are load, keys and finish. A run begins with the first one that is not done.
 - name: Restore the cluster from a backup

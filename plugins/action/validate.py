@@ -40,6 +40,7 @@ class ActionModule(Operation):
         # stopped, and this run has not read every member, it asks the members' APIs for the active node.
         # `restore` checks that no node has data, except from an unfinished restore of the same backup. `settings` has
         # `backup` and `first_node`.
+        # `newest_backup` checks that a host has a verified backup, and returns the `host` and `name` of the newest one.
         # `backup` checks that no host has, or may have, a newer backup than the one to restore. `settings` has
         # `accept_data_loss`, and `taken`, the time of that backup in seconds since the epoch.
         # `survivors` checks that the newest verified backup has no later data than the nodes. `settings` has
@@ -65,6 +66,7 @@ class ActionModule(Operation):
                 "cluster",
                 "recovery",
                 "restore",
+                "newest_backup",
                 "backup",
                 "survivors",
                 "committed_keys",
@@ -93,6 +95,7 @@ class ActionModule(Operation):
             "cluster": cluster.check_cluster,
             "recovery": recovery.check_recovery,
             "restore": lambda task: recovery.plan_restore(task, **options["settings"]),
+            "newest_backup": recovery.find_newest_backup,
             "backup": lambda task: recovery.compare_backup(task, **options["settings"]),
             "survivors": lambda task: recovery.compare_survivors(task, **options["settings"]),
             "committed_keys": committed_keys.find,

@@ -300,7 +300,7 @@ def test_the_runbooks_restore_a_deleted_mount_on_the_same_hosts(lab, service):
 
     for node in lab.nodes:
         lab.ssh(node, "bash", stdin=DAMAGED_NODE.block("The data is in"))
-    service.paste(RESTORE.block("operate.restore_cluster", backup).rstrip() + " -e accept_data_loss=true")
+    service.paste(RESTORE.block("backup=$PWD", backup).rstrip() + " -e accept_data_loss=true")
     service.play("operate/unseal.yml")
     service.play("site.yml")
     for node in lab.nodes:

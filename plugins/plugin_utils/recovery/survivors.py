@@ -60,7 +60,7 @@ def check_selected_backup(taken: float, reports: Reports, unreadable: Mapping[st
     remedy = "repair that host, or copy its newest backup yourself"
     if verified := _verified_after(taken, reports):
         _, _, name, host = max(verified)
-        found, remedy = [f"{host} has the newer verified backup {name}.", *found], "restore that backup"
+        found, remedy = [f"{host} has the newer verified backup {name}.", *found], "use -e backup=newest"
     if not found:
         return ""
     if accepted:
@@ -103,6 +103,28 @@ def _verified_after(time: float, reports: Reports) -> list[tuple[float, int, str
         for backup in report["backups"]
         if backup["verified"] and time < backup.get("taken", 0) <= report["now"]
     ]
+
+
+def newest_backup(reports: Reports, unread: Collection[str]) -> tuple[str, str]:
+    """Return the host and the file name of the newest verified backup.
+
+    Args:
+        reports: host → what `secrets-backup status` prints there.
+        unread: the hosts whose backups could not be read.
+
+    Raises:
+        SecretsError: there is none.
+    """
+    # The name becomes a path on the controller.
+    verified = [each for each in _verified_after(0, reports) if "/" not in each[2] and storage.time_in(each[2])]
+    if not verified:
+        not_read = f" The backups on {', '.join(unread)} could not be read." if unread else ""
+        raise SecretsError(
+            f"No host has listed a verified backup.{not_read} Copy a backup to this controller, for example from S3 or "
+            "SFTP, and add -e backup=<file>. Nothing was changed."
+        )
+    _, _, name, host = max(verified)
+    return host, name
 
 
 def newest_time(reports: Reports) -> float:

@@ -1,6 +1,6 @@
 - name: Decrypt the backup
   egi.secrets.open_backup:
-    backup: "{{ backup }}"
+    backup: "{{ __recovery_backup }}"
     bundle_id: "{{ __recovery_bundle_id }}"
     directory: "{{ __recovery_opened_dir }}"
   run_once: true

@@ -10,7 +10,9 @@ __recovery_lost_vars: "{{ __recovery_lost | map('extract', hostvars) }}"
 __recovery_first_node: "{{ groups['vault'] | map('extract', hostvars) | egi.secrets.first_candidate }}"
 __recovery_unfinished: "{{ hostvars[__recovery_first_node].vault_server_state.restore }}"
 # A module on the controller would resolve a relative path in the collection's directory.
-__recovery_opened_dir: "{{ vault_cluster_bundle_file | expanduser | realpath | dirname }}/restore"
+__recovery_controller_dir: "{{ vault_cluster_bundle_file | expanduser | realpath | dirname }}"
+__recovery_opened_dir: "{{ __recovery_controller_dir }}/restore"
+__recovery_backup: "{{ __recovery_controller_dir ~ '/' ~ __recovery_newest.name if backup == 'newest' else backup }}"
 __recovery_marker: "{{ __recovery_config_dir }}/restore-in-progress"
 __recovery_snapshot: "{{ __recovery_config_dir }}/restore.snap"
 # It outlasts the restore. The backup may lack a key that was generated later, and a deployment must not replace that key unasked.

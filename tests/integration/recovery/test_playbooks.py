@@ -15,6 +15,7 @@ from ansible_collections.egi.secrets.plugins.module_utils.snapshots.local import
 from testkit.local.cluster.copies import Original
 from testkit.local.cluster.recovery import ABANDON, MOVE_ASIDE, PUT_BACK, Hosts
 from testkit.local.cluster.rekey import Rekey
+from testkit.manual import Page
 
 pytestmark = [pytest.mark.long, pytest.mark.skipif(os.geteuid() != 0, reason="the roles write files as root")]
 
@@ -124,6 +125,25 @@ def test_a_restore_stops_if_a_host_answers_but_its_later_backup_cannot_be_read(h
     assert f"n2 may have a newer backup: `secrets-backup status` cannot read {file.name}" in output
     assert "n1 may have" not in output
     assert [*hosts.root.glob("n?/raft/*"), *hosts.root.glob("n?/etc/*restore*")] == []
+
+
+def test_the_runbook_restores_the_newest_backup_of_the_hosts_and_names_it(hosts):
+    now, snapshot = int(time.time()), (hosts.root / "backup").read_bytes()
+    for node, taken, content in (("n1", now - 10**6, b"an older backup"), ("n2", now - 10**5, snapshot)):
+        home, name = hosts.root / node, storage.name_of("n3", taken)
+        (home / "backups").mkdir()
+        (home / "backups" / name).write_bytes(content)
+        report = {"now": now, "backups": [{"name": name, "taken": taken, "verified": True}]}
+        (home / "bin/secrets-backup").write_text(f"#!/bin/sh\necho '{json.dumps(report)}'\n")
+        (home / "bin/secrets-backup").chmod(0o755)
+    assert exit_codes(hosts, MOVE_ASIDE) == {0}
+    command = Page("docs/runbooks/restore-cluster.md").block("-e backup=newest", {" --ask-vault-pass": ""})
+
+    run = hosts.on_controller("alice", f"{command.strip()} -e bundle_id={key_ids(hosts)[0]}")
+
+    assert (run.returncode, "n1 needs 1 more share" in run.text) == (0, True), run.output
+    assert f"The newest verified backup is {name} of n2" in run.text
+    assert (hosts.root / "alice/.state" / name).read_bytes() == snapshot
 
 
 def test_wrong_keys_can_be_corrected_until_the_first_unseal(hosts):

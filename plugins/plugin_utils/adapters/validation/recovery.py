@@ -46,6 +46,13 @@ def compare_survivors(task: Operation, *, accept_data_loss: bool, restored: floa
     return Findings(warnings=[unread, compared] if unread else [compared])
 
 
+def find_newest_backup(task: Operation) -> Findings:
+    """Return the `host` and the `name` of the newest verified backup. Raise SecretsError if there is none."""
+    reports = backup_reports(task.variables["hostvars"].values())
+    host, name = survivors.newest_backup(reports, [*_unreadable_hosts(task, 0), *_absent_hosts(task)])
+    return Findings(returned={"host": host, "name": name})
+
+
 def compare_backup(task: Operation, *, taken: float, accept_data_loss: bool) -> Findings:
     """Compare the backup to restore with those on the hosts. Raise SecretsError if a host has, or may have, a newer one."""
     reports, unreadable = backup_reports(task.variables["hostvars"].values()), _unreadable_hosts(task, taken)

@@ -7,7 +7,11 @@ import pytest
 
 from ansible_collections.egi.secrets.plugins.module_utils.errors import SecretsError
 from ansible_collections.egi.secrets.plugins.module_utils.programs.backup import storage
-from ansible_collections.egi.secrets.plugins.plugin_utils.recovery.survivors import check_selected_backup, unreadable_backups
+from ansible_collections.egi.secrets.plugins.plugin_utils.recovery.survivors import (
+    check_selected_backup,
+    newest_backup,
+    unreadable_backups,
+)
 
 SELECTED, NOW = 1000, 2000
 
@@ -78,3 +82,20 @@ def test_a_directory_that_cannot_be_listed_may_have_backups(tmp_path):
     (tmp_path / "loop").symlink_to("loop")
     assert "Too many levels of symbolic links" in unreadable_backups(SELECTED, None, listing(tmp_path / "loop"))
     assert "sudo fails, or it hangs" in unreadable_backups(SELECTED, None, {"skipped": True})
+
+
+def stored_at(*times, **fields):
+    backups = [{"name": storage.name_of("n1", taken), "taken": taken, "verified": True} | fields for taken in times]
+    return {"now": NOW, "backups": backups}
+
+
+def test_the_newest_backup_is_verified_and_neither_from_the_future_nor_outside_the_directory():
+    reports = {"new": None, "lip": stored_at(1200), "cesnet": stored_at(1100, 1500, NOW + 1)}
+    reports |= {"infn": stored_at(1600, verified=False), "ifca": stored_at(1700, name="19700101T010000Z-/../../x.backup")}
+
+    assert newest_backup(reports, []) == ("cesnet", storage.name_of("n1", 1500))
+
+
+def test_without_a_verified_backup_the_hosts_that_were_not_read_are_named():
+    with pytest.raises(SecretsError, match=r"No host has listed .* on cesnet could not be read.* -e backup=<file>"):
+        newest_backup({"lip": stored_at(), "cesnet": None}, ["cesnet"])
