@@ -5,7 +5,8 @@ updates:
     directories: [/, /.github/actions/prepare, /.github/actions/python]
     schedule:
       interval: monthly
-  # Run `make requirements` on the branch of such a pull request, because Dependabot does not know the Python versions of the hosts.
+  # Dependabot resolves a folder for the Python in its .python-version, or else in that of the repository. Run `make requirements` on the
+  # branch of its pull request, because some files are for Python 3.9.
   - package-ecosystem: pip
     directories:
       - /.ci

@@ -1,5 +1,6 @@
 """Real controllers that are too old, from PyPI. No host is contacted, because the inventory has an invalid value."""
 
+import json
 import os
 import subprocess
 import sys
@@ -51,6 +52,17 @@ def test_an_older_python_gets_one_refusal(with_python_3_11, tmp_path, playbook, 
     assert code == 1
     assert "needs Python 3.15 and ansible-core 2.22.1" in refusal
     assert "has Python 3.11 and ansible-core 2.19." in refusal
+
+
+@pytest.mark.parametrize(("kind", "name"), [("module", "step_down"), ("filter", "web_redirect_uris")])
+def test_an_older_python_shows_the_documentation_as_galaxy_needs(with_python_3_11, tmp_path, kind, name):
+    environment = {"ANSIBLE_COLLECTIONS_PATH": str(ROOT / "collections"), "HOME": str(tmp_path), "LANG": "C.UTF-8"}
+
+    def ansible_doc(*arguments):
+        command = [with_python_3_11.with_name("ansible-doc"), "--type", kind, "--json", *arguments]
+        return json.loads(subprocess.run(command, cwd=tmp_path, env=environment, capture_output=True, check=True).stdout)
+
+    assert ansible_doc(*ansible_doc("--list", "egi.secrets"))[f"egi.secrets.{name}"]["doc"]["options"]
 
 
 @pytest.mark.parametrize(

@@ -32,3 +32,11 @@ def test_dependabot_covers_all_pinned_packages():
 def test_dependabot_does_not_resolve_pins_with_the_python_of_the_client():
     """For Dependabot, `requires-python` of a pyproject.toml in the same directory overrides .python-version."""
     assert [file for file in PINNED if (ROOT / file).with_name("pyproject.toml").exists()] == []
+
+
+@pytest.mark.parametrize("folder", sorted({file.parent for file in PINNED if file.parts[0] == "roles"}), ids=str)
+def test_dependabot_resolves_the_pins_of_hosts_with_their_python(folder):
+    """Otherwise it takes the controller's Python, which nsupdate refuses."""
+    (version,) = re.findall(r"--python-version (\S+) --output-file requirements.txt", (ROOT / "Makefile").read_text())
+
+    assert (ROOT / folder / ".python-version").read_text() == f"{version}\n"
