@@ -1,5 +1,6 @@
 """Tries the web client: its registration at the identity provider, and the device login of a VO's member."""
 
+import re
 import secrets
 import time
 from collections.abc import Callable, Mapping
@@ -21,6 +22,7 @@ from .steps import FAILED, NOT_TESTED, PASSED, Step, line
 WEB, DEVICE, VO = "Web login", "Device login", "VO login"
 _CODE_LIFETIME = 600.0  # seconds after which the server forgets a login that has begun
 _SLOW_DOWN = 5  # seconds: RFC 8628, section 3.5
+_DOTTED_RE = re.compile(r"[\w-]+(\.[\w-]+)+")  # not a URL, which can be the name of a claim
 _CLIENT_LINES = (
     "vault_config_web_client_id: <the ID of the web client>",
     "vault_config_web_client_secret: <from ansible-vault encrypt_string>",
@@ -91,7 +93,12 @@ def refused_member(error: RefusedError, vo: Mapping[str, Any], settings: Setting
     """Explain why the server has refused the device login for a VO. It does not reveal the entitlements that it got."""
     # The server quotes a response that it cannot parse, which could contain the user's tokens.
     reasons = "; ".join(error.reasons).partition("; response:")[0]
-    if f'claim "{settings.claim}" is missing' in reasons:
+    is_missing = f'claim "{settings.claim}" is missing' in reasons
+    if is_missing and _DOTTED_RE.fullmatch(settings.claim):
+        pointer = f"/{settings.claim.replace('.', '/')}"  # RFC 6901
+        text = f"The identity provider sent no claim {settings.claim}. For a claim inside another claim, write {pointer}."
+        return Step(VO, FAILED, text, [line("vault_config_claim", pointer)])
+    if is_missing:
         other = "eduperson_entitlement" if settings.claim == "entitlements" else "entitlements"
         text = (
             f"The identity provider sent no claim {settings.claim}, which must contain {vo['entitlement']!r}. Check that "

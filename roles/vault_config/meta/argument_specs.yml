@@ -63,7 +63,9 @@ argument_specs:
       vault_config_claim:
         type: str
         default: entitlements
-        description: Claim that contains the user's entitlements. Its older name at Check-in is C(eduperson_entitlement).
+        description: >-
+          Claim that contains the user's entitlements. Its older name at Check-in is C(eduperson_entitlement). Write a claim inside
+          another claim with slashes, as in C(/realm_access/roles).
       vault_config_web_client_id:
         type: str
         default: ""

@@ -1,5 +1,7 @@
 """The playbook try_services reports each step, with real servers and a mock of Check-in."""
 
+from functools import partial
+
 import pytest
 from ansible.parsing.vault import VaultLib, VaultSecret
 
@@ -124,6 +126,20 @@ def test_a_refused_member_is_explained(example, provider, entitlements, text, li
 
     assert report.named("FAILED") == ["VO login"], report.output
     assert (report.steps["VO login"].text, report.steps["VO login"].lines) == (Mentions(text, ENTITLEMENT), [Mentions(line)])
+
+
+@pytest.mark.long
+def test_the_proposed_form_of_a_nested_claim_works(example, provider):
+    def run():
+        sign_in = partial(provider.confirm, subject=OPERATOR, realm_access={"roles": [ENTITLEMENT]})
+        return example.run(provider.token(OPERATOR), "-e", f"vo={VO}", sign_in=sign_in)
+
+    example.set(vault_config_claim="realm_access.roles")
+    first = run()
+    example.accept(first)
+
+    assert first.steps["VO login"].lines == ['vault_config_claim: "/realm_access/roles"'], first.output
+    assert run().steps["VO login"].result == "passed"
 
 
 @pytest.mark.long
