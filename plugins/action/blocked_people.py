@@ -20,6 +20,7 @@ class ActionModule(Operation):
         leader, _ = active_node(arguments.connection(options), patience=0)
         try:
             with session.as_operator(options, leader) as server:
-                return {"changed": False, "subjects": blocks.blocked_subjects(server)}
+                subjects, case_sensitive = blocks.blocked_subjects(server), blocks.is_case_sensitive(server)
+                return {"changed": False, "subjects": subjects, "case_sensitive": case_sensitive}
         except SecretsError as error:
             return {"failed": True, "msg": str(error), "active": True}

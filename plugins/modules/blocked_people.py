@@ -26,5 +26,6 @@ EXAMPLES = r"""
 
 RETURN = r"""
 subjects: {description: Check-in subjects of the blocked users., returned: success, type: list, elements: str}
+case_sensitive: {description: Whether subjects that differ only in case are different users., returned: success, type: bool}
 active: {description: Always true., returned: if the module fails although a node is active, type: bool}
 """

@@ -112,7 +112,7 @@ def test_a_domain_for_users_cannot_contain_an_extra_name_of_a_node(problems):
     assert "contains old.vm.example.org, a name of this service" in problem
 
 
-@pytest.mark.parametrize(("value", "expected"), [("", False), ("false", False), ("true", True), (True, True)])
-def test_the_app_distinguishes_case_if_the_cluster_does(value, expected):
+@pytest.mark.parametrize(("value", "expected"), [("", None), (False, False), ("false", False), ("true", True), (True, True)])
+def test_the_app_gets_the_declared_case_sensitivity_or_none(value, expected):
     role = Inventory("lab", vault_config_case_sensitive_subjects=value).templar("vault-iisas", "user_dns")
     assert role.template(trust_as_template("{{ __user_dns_settings.case_sensitive_subjects }}")) is expected

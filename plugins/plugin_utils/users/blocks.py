@@ -89,6 +89,11 @@ def _has_namesakes(methods: Logins) -> bool:
     return any(each.case_sensitive for each in methods.values())
 
 
+def is_case_sensitive(server: Server) -> bool:
+    """Return whether subjects that differ only in case are different users."""
+    return _has_namesakes(logins(server))
+
+
 def subject_of(server: Server, user: str, patterns: Sequence[str], *, urgent: bool = False) -> str:
     """Return the full subject of a user.
 

@@ -19,6 +19,16 @@
       docs/runbooks/user-dns.md#restore.
   when: __user_dns_cluster.active | default(false) and not __user_dns_ever_copied.stat.exists and not ansible_check_mode
 
+# The server's default depends on the release that has created its auth methods.
+- name: Record whether the cluster's subjects are case-sensitive
+  ansible.builtin.file:
+    path: "{{ __user_dns_state }}/case-sensitive"
+    state: "{{ 'touch' if __user_dns_cluster.case_sensitive else 'absent' }}"
+    mode: "0644"
+    access_time: preserve
+    modification_time: preserve
+  when: __user_dns_cluster.subjects is defined
+
 - name: Block the same users on this host
   ansible.builtin.command:
     argv: "{{ [__user_dns_command, 'block', '--json', '--all-of-cluster', '--'] + __user_dns_cluster.subjects }}"

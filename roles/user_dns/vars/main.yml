@@ -4,6 +4,8 @@ __user_dns_domain_names: "{{ user_dns_domains | map(attribute='name') | list }}"
 __user_dns_command: /usr/local/sbin/user-dns
 __user_dns_state: /var/lib/dyndns
 __user_dns_has_cluster: "{{ groups['vault'] | default([]) | length > 0 }}"
+__user_dns_declared_case: >-
+  {{ (hostvars[groups['vault'][0]] if __user_dns_has_cluster else {}).vault_config_case_sensitive_subjects | default('') }}
 __user_dns_in_cluster: >-
   {{ (groups['vault'] + groups['backup'] | default([])) | map('extract', hostvars)
      | selectattr('vault_config_person_changed', 'defined') | map(attribute='vault_config_person_changed') | list }}
@@ -27,9 +29,7 @@ __user_dns_settings:
   reserved_names: "{{ user_dns_reserved_names | map('string') | map('lower') | list }}"
   blocked_hosts: "{{ user_dns_blocked_hosts | map('lower') | map('trim', '. ') | list }}"
   blocked_users: "{{ user_dns_blocked_users | map('trim') | list }}"
-  case_sensitive_subjects: >-
-    {{ (hostvars[groups['vault'][0]] if __user_dns_has_cluster else {}).vault_config_case_sensitive_subjects
-       | default(false, true) | egi.secrets.boolean }}
+  case_sensitive_subjects: "{{ none if __user_dns_declared_case in ('', none) else __user_dns_declared_case | egi.secrets.boolean }}"
   acme_directory: "{{ user_dns_acme_directory | default('', true) | trim }}"
   acme_email: "{{ user_dns_acme_email }}"
   acme_eab_kid: "{{ user_dns_acme_eab_kid | trim }}"

@@ -9,6 +9,7 @@ from contextlib import closing
 
 import pytest
 
+from testkit.local.case_sensitive import make_case_sensitive
 from testkit.local.people import run_as_operator
 from testkit.local.personas import service
 from testkit.local.user_dns.app import ACCESS_METHODS, DOMAIN, DnsUser, dns, python, tasks_of
@@ -101,6 +102,24 @@ def test_a_new_host_gets_the_blocks_of_the_cluster_or_the_run_stops(dns, user):
     assert (user.working_access_methods(), by_hand.working_access_methods()) == ([], [])
     assert "WARNING" not in dns.copy_blocks(login=False)
     by_hand.change_in_cluster("unblocked")
+
+
+def test_without_the_variable_subjects_are_case_sensitive_if_those_of_the_cluster_are(dns, user, monkeypatch):
+    def is_blocked(subject):
+        return "is blocked in the Dynamic DNS" in dns.call("kept", subject)
+
+    def copy_from_a_cluster_with(case_sensitive_logins):
+        with monkeypatch.context() as patch:  # it applies only in this process, so the play gets the action's result
+            make_case_sensitive(dns.service.server.client(), case_sensitive_logins, patch)
+            found = run_as_operator(dns.service, "blocked_people").values
+        dns.play([tasks_of("user_dns", "user_dns", "copy-blocks")], "-e", json.dumps({"__user_dns_cluster": found}))
+
+    copy_from_a_cluster_with(["jwt"])
+    dns.call("block", user.subject.upper())
+    only_the_namesake = (is_blocked(user.subject), is_blocked(user.subject.upper()))
+    copy_from_a_cluster_with([])
+
+    assert (only_the_namesake, is_blocked(user.subject)) == ((False, True), True)
 
 
 def test_a_new_host_is_deployed_while_the_cluster_is_down(dns):

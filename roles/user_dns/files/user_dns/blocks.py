@@ -1,8 +1,8 @@
 """Tracks the users who are blocked by `user_dns_blocked_users` or by egi.secrets.operate.block_user.
 
 block_user creates an empty file per user. Using files means that restoring a database dump cannot unblock anyone. They are
-read on every request, so blocking needs no restart. As in the cluster, subjects are case-insensitive, unless
-`vault_config_case_sensitive_subjects` is true.
+read on every request, so blocking needs no restart. `vault_config_case_sensitive_subjects` says whether subjects are
+case-sensitive. If it is not set, the cluster's own setting applies, which is copied together with its blocks.
 """
 
 from __future__ import annotations
@@ -17,22 +17,28 @@ from .config import STATE, config
 FOLDER = STATE / "blocked"  # these blocks hold for every spelling, and their names are in lower case
 EXACT = STATE / "blocked-exactly"  # blocks that were made while subjects were case-sensitive
 COPIED = STATE / "blocks-copied"  # exists once the cluster's list of blocked users has been copied to this host
+CASE_SENSITIVE = STATE / "case-sensitive"  # exists if the cluster's subjects were case-sensitive at the last copy
+
+
+def _is_case_sensitive() -> bool:
+    declared = config().case_sensitive_subjects
+    return CASE_SENSITIVE.exists() if declared is None else declared
 
 
 def key(subject: str) -> str:
     """Return a text that is equal for all spellings that mean the same user."""
-    return subject if config().case_sensitive_subjects else subject.lower()
+    return subject if _is_case_sensitive() else subject.lower()
 
 
 def for_every_spelling() -> set[str]:
     """Return the subjects that block_user has blocked whatever their case, in lower case."""
-    earlier = set() if config().case_sensitive_subjects else _subjects_in(EXACT)
+    earlier = set() if _is_case_sensitive() else _subjects_in(EXACT)
     return _subjects_in(FOLDER) | set(map(str.lower, earlier))
 
 
 def by_spelling() -> set[str]:
     """Return the subjects that block_user has blocked in exactly this spelling."""
-    return _subjects_in(EXACT) if config().case_sensitive_subjects else set()
+    return _subjects_in(EXACT) if _is_case_sensitive() else set()
 
 
 def is_listed(subject: str) -> bool:
@@ -52,7 +58,7 @@ def is_blocked(subject: str) -> bool:
 
 def add(subjects: Collection[str], *, all_spellings: bool) -> None:
     """Block users. `all_spellings` says that no other spelling of these subjects is blocked in the cluster."""
-    folder = EXACT if config().case_sensitive_subjects else FOLDER
+    folder = EXACT if _is_case_sensitive() else FOLDER
     folder.mkdir(exist_ok=True)
     for subject in subjects:
         _file(folder, key(subject)).touch()

@@ -59,7 +59,7 @@ class Config:
     acme_eab_key: str
     certificates_per_week: int
     certificates_per_domain: int = 0
-    case_sensitive_subjects: bool = False
+    case_sensitive_subjects: bool | None = None  # None: as in the cluster
 
 
 @cache
