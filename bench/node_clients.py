@@ -67,7 +67,7 @@ class NodeClients:
         """Generate new user data, and install its files on the VM as cloud-init would. Call this before each failure."""
         self._log_in()
         self.lab.ssh(VM, REMOVE, check=False)
-        data = self.account.run(f"secrets-for-vm {SECRET} 2> /dev/null", self._login)
+        data = self.account.run(f"secrets-for-vm --as-yaml {SECRET} 2> /dev/null", self._login)
         for file in yaml.safe_load(data)["write_files"]:
             self.lab.ssh(VM, f"install -m {file['permissions']} /dev/stdin {file['path']}", stdin=file["content"])
         self.lab.ssh(VM, "systemctl daemon-reload")

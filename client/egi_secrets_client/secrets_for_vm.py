@@ -10,6 +10,7 @@ import argparse
 import hashlib
 import os
 import re
+import shlex
 import ssl
 import sys
 from contextlib import closing
@@ -20,19 +21,23 @@ from typing import NoReturn
 from .base.addresses import as_url, undisputed_service_url
 from .base.device_login import log_in_with_code
 from .base.durations import DURATION_HELP, seconds_in
-from .base.messages import ProblemError, UsageError, exit_interrupted, inform, redacted, warn
+from .base.messages import ProblemError, UsageError, escaped, exit_interrupted, inform, redacted, warn
 from .base.paths import SecretPath, check_vo, joined, parse_path
 from .base.private_files import expand_home
 from .base.service import Service, combined_tls_context
 from .base.text import decode
 from .base.version import VERSION
 from .formats.destination import destination
+from .formats.expansion import EnvFiles
+from .formats.input_files import read_env_files
+from .formats.variables import check_found, inherited_environment, referenced_values
+from .vm.environment import ENV_KEY, ENV_NAME, environment_file
 from .vm.keys import check_keys
 from .vm.user_data import cloud_config, combine, tokens, vm_files
 from .vm.wrapping import Secret, Wrapper, wait_until_opened
 
 TOKEN = re.compile(r'"([^"]+)": \{\s*"token": "([^"]+)",\s*"until": "([^"]+)",\s*"service": "([^"]+)"')
-NAME = re.compile(r"[A-Za-z0-9_-][A-Za-z0-9_.-]{0,254}")
+SECRET_NAME = re.compile(r"[A-Za-z0-9_-][A-Za-z0-9_.-]{0,254}")
 CERTIFICATE = re.compile(r"-----BEGIN CERTIFICATE-----[\sA-Za-z0-9+/=]+-----END CERTIFICATE-----")
 # The first lines by which cloud-init recognises the type of user data.
 CLOUD_INIT_HEADERS = ("#cloud-config", "#!", "#include", "#cloud-boothook", "#part-handler", "## template: jinja")
@@ -46,10 +51,11 @@ def user_data(service: Service, secrets: list[Secret], options: argparse.Namespa
     if options.tokens:
         return tokens(service, secrets)
     files = vm_files(service, options.ca_file, secrets, options.service)
-    if not options.cloud_config:
+    if options.as_yaml:
         return cloud_config(files, options.service)
-    plain = combine(options.cloud_config, files, options.service, compress=False)
-    return plain if len(plain) < options.max_size else combine(options.cloud_config, files, options.service, compress=True)
+    own = options.cloud_config or ""
+    plain = combine(own, files, options.service, compress=False)
+    return plain if len(plain) < options.max_size else combine(own, files, options.service, compress=True)
 
 
 def check_size(service: Service, options: argparse.Namespace) -> None:
@@ -58,13 +64,20 @@ def check_size(service: Service, options: argparse.Namespace) -> None:
     The estimate uses placeholders that are slightly longer than the real paths and tokens.
     """
     folder = f"secrets/users/{hashlib.sha512().hexdigest()[:86]}/"  # a hash, so that it compresses like a real subject
-    placeholders = [Secret(name, folder + path, "x" * 120, datetime.now(timezone.utc)) for name, path in options.secrets]
+    token, now = "x" * 120, datetime.now(timezone.utc)
+    placeholders = [Secret(name, folder + path, token, now) for name, path in options.secrets]
+    placeholders += [Secret(ENV_NAME, folder, token, now, env_file_options(options))] * bool(options.env_file)
     size = len(user_data(service, placeholders, options)) + len("\n")
     if size > options.max_size:
         advice = "Make the file of --cloud-config smaller, or give --max-size for another cloud"
         if len(options.ca_file or "") > size / 2:
             advice = "Give --ca-file only the CA of the service. For a public CA, omit the option"
         raise ProblemError(f"The user data would have {size} bytes, and the limit is {options.max_size}. {advice}")
+
+
+def env_file_options(options: argparse.Namespace) -> str:
+    """Return the --env-file options, for messages here and on the VM."""
+    return " ".join(f"--env-file {shlex.quote(escaped(name))}" for name in options.env_file)
 
 
 def named(text: str) -> tuple[str, SecretPath]:
@@ -75,7 +88,7 @@ def named(text: str) -> tuple[str, SecretPath]:
         path = parse_path(typed, may_leave=False)
     except UsageError as error:
         raise argparse.ArgumentTypeError(str(error)) from None
-    if not NAME.fullmatch(name):
+    if not SECRET_NAME.fullmatch(name):
         raise argparse.ArgumentTypeError("write NAME=PATH, with a NAME of letters, digits, '.', '_' and '-'")
     return name, path
 
@@ -162,12 +175,15 @@ def arguments() -> argparse.Namespace:
     add = parser.add_argument
     place = "path as in `fedcloud secret`, or secrets/vos/VO/PATH. NAME is its name on the VM (default: last part of PATH)"
     add("secrets", nargs="*", type=named, metavar="[NAME=]PATH", help=place)
+    variables = "give the services the variables that `fedcloud secret run --env-file FILE` would set. Can be repeated"
+    add("--env-file", action="append", default=[], metavar="FILE", help=variables)
     add("--vo", metavar="VO", help="use the folder of this VO for each PATH that does not begin with secrets/")
     add("--role", metavar="METHOD/ROLE", help="log a job in with its ID token in OIDC_ACCESS_TOKEN")
     add("--output-file", "-o", metavar="FILE", help="write to this file, in UTF-8. A new file is readable only by you")
     add("--within", type=duration, default="1h", metavar="TIME", help="lifetime of the tokens. Default: %(default)s")
     add("--service", action="append", default=[], type=unit, help="a systemd service on the VM that gets the secrets")
     add("--cloud-config", type=own_user_data, metavar="FILE", help="include your own user data from this file")
+    add("--as-yaml", action="store_true", help="write one #cloud-config, for the Infrastructure Manager")
     add("--ca-file", type=certificates, metavar="FILE", help="CA certificate of the service. Default: system trust store")
     add("--max-size", type=int, default=MAX_USER_DATA_BYTES, metavar="BYTES", help="size limit. Default: OpenStack's limit")
     add("--tokens", action="store_true", help="only create new tokens, for `open-secrets -` on a VM with this user data")
@@ -179,9 +195,12 @@ def arguments() -> argparse.Namespace:
     add("--login", metavar="VO", help="only log in to this VO with a device code, and print the VAULT_TOKEN")
     add("--version", action="version", version=f"secrets-for-vm, version {VERSION}")
     options = parser.parse_args()
-    if [bool(options.secrets), options.wait is not None, bool(options.login)].count(True) != 1:
-        parser.error("give either the PATH of a secret or --wait FILE or --login VO")
-    if not options.secrets and {options.vo, options.role} != {None}:
+    delivers = bool(options.secrets or options.env_file)
+    if [delivers, options.wait is not None, bool(options.login)].count(True) != 1:
+        parser.error("give either the PATH of a secret or --env-file FILE, or --wait FILE, or --login VO")
+    if options.as_yaml and options.cloud_config is not None:
+        parser.error("give either --as-yaml or --cloud-config")
+    if not delivers and {options.vo, options.role} != {None}:
         parser.error("--vo and --role do not work with --wait or --login")
     if options.wait is not None and not TOKEN.search(options.wait):
         parser.error("the file for --wait has no tokens. Give it the user data that this version of the program made")
@@ -210,6 +229,21 @@ def wait(text: str, ca: str | None) -> bool:
     return all(opened)
 
 
+def expand_env_files(names: list[str], wrapper: Wrapper) -> str:
+    """Return the VM's file with the variables that `run --env-file` would set here."""
+    files = EnvFiles(read_env_files(names), inherited_environment())
+    wanted = files.references()
+    found = {place: wrapper.find(*place) for place in dict.fromkeys(each.place for each in wanted)}
+    secrets = {place: secret for place, secret in found.items() if secret is not None}
+    check_found(
+        wanted, secrets, [f"{redacted(place.path)}: there is no such secret" for place in found if place not in secrets]
+    )
+    text = environment_file(files.expanded({}, referenced_values(wanted, secrets)))
+    if from_shell := files.from_shell():
+        inform(f"The VM gets these values from your shell: {', '.join(from_shell)}")
+    return text
+
+
 def wrap_secrets(service: Service, options: argparse.Namespace) -> str:
     """Create the single-use tokens, and return the user data."""
     # Validate everything before creating the first token, because an unused token triggers an alert for the operators.
@@ -222,11 +256,17 @@ def wrap_secrets(service: Service, options: argparse.Namespace) -> str:
     check_size(service, options)
     login = {name: vars(options)[name] for name in ("oidc_agent_account", "role", "vo")}
     wrapper = Wrapper(service, login, allow_encrypted=options.allow_encrypted)
+    text = expand_env_files(options.env_file, wrapper) if options.env_file else ""
     sizes = {name: wrapper.sizes(name, path) for name, path in options.secrets}
+    if options.env_file:
+        sizes[ENV_NAME] = {ENV_KEY: len(text.encode())}
     check_keys(sizes, for_systemd=bool(options.service), only_tokens=options.tokens)
-    secrets = [wrapper.wrap(name, path, options.within) for name, path in options.secrets]
+    secrets = [wrapper.wrap_variables(text, env_file_options(options), options.within)] if options.env_file else []
+    secrets += [wrapper.wrap(name, path, options.within) for name, path in options.secrets]
     for secret in secrets:
-        print(f"{secret.path}: can be opened once, until {secret.until:%Y-%m-%d %H:%M} UTC", file=sys.stderr)
+        print(
+            f"{secret.option or secret.path}: can be opened once, until {secret.until:%Y-%m-%d %H:%M} UTC", file=sys.stderr
+        )
     if os.environ.get("VAULT_CACERT") and not options.ca_file and not options.tokens:
         warn("The user data does not include the CA in VAULT_CACERT. If the VM does not trust that CA, add --ca-file")
     return user_data(service, secrets, options)

@@ -1,6 +1,7 @@
 """A server with a user's secrets, and the commands that deliver them to a VM or a program."""
 
 import os
+import re
 import subprocess
 import sys
 from collections.abc import Iterator
@@ -75,17 +76,23 @@ def user_data(service: Configured, *options: str, **environment: str) -> str:
     return result.stdout
 
 
+def written_files(data: str) -> list[tuple[str, str, str]]:
+    """Return the mode, the path and the content of each file that uncompressed user data writes."""
+    if data.startswith("#cloud-config"):
+        return [(file["permissions"], file["path"], file["content"]) for file in yaml.safe_load(data)["write_files"]]
+    return re.findall(r"(?ms)^install -D -m (\d+) /dev/stdin (\S+) << 'EOF'\n(.*?)^EOF$", data)
+
+
 class Vm:
     """A directory with the files that cloud-init writes."""
 
     def __init__(self, root: Path, data: str) -> None:
         self.root = root
-        self.config = yaml.safe_load(data)
-        for file in self.config["write_files"]:
-            path = root / file["path"].lstrip("/")
+        for mode, name, content in written_files(data):
+            path = root / name.lstrip("/")
             path.parent.mkdir(parents=True, exist_ok=True)
-            path.write_text(file["content"].replace("/etc/egi-secrets", f"{root}/etc/egi-secrets"))
-            path.chmod(int(file["permissions"], 8))
+            path.write_text(content.replace("/etc/egi-secrets", f"{root}/etc/egi-secrets"))
+            path.chmod(int(mode, 8))
         self.command = [sys.executable, str(root / "usr/local/sbin/open-secrets")]
 
     def start(self, *options: str, tokens: str = "") -> tuple[int, str]:

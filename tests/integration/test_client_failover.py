@@ -176,7 +176,7 @@ def test_nodes_are_reached_through_a_proxy(user, client):
 
 def test_user_data_has_the_fallback_nodes(user, broken, tmp_path):
     code, output = user.run("secrets-for-vm", broken["refused"], nodes_at(*user.ports))
-    vm = Vm(tmp_path, output[output.index("#cloud-config") :])
+    vm = Vm(tmp_path, output[output.index("Content-Type") :])
 
     result = wait_for_exit(user.start(vm.command, "", ""))
 

@@ -27,6 +27,7 @@ from testkit.local.delivery import (
     service,
     start_program,
     user_data,
+    written_files,
 )
 from testkit.stand_ins import broken_network as network
 from testkit.waiting import wait_for
@@ -36,7 +37,7 @@ __all__ = ["orchestrator", "service"]  # fixtures
 
 def tokens(data: str) -> dict[str, Any]:
     """Return the tokens in user data, which a thief on the VM can read too."""
-    files = {file["path"]: file["content"] for file in yaml.safe_load(data)["write_files"]}
+    files = {path: content for _, path, content in written_files(data)}
     found: dict[str, Any] = json.loads(files["/etc/egi-secrets.tokens"])
     return found
 
@@ -182,12 +183,15 @@ def test_a_refusal_names_its_cause(service: Configured, path: str, claims: dict[
     assert ("new access token" in result.stderr) == ("exp" in claims)
 
 
-def test_a_service_waits_for_the_secrets(service: Configured, tmp_path: Path) -> None:
-    vm = Vm(tmp_path, user_data(service, "app/db", "--service", "app"))
+@pytest.mark.parametrize("form", [[], ["--as-yaml"]])
+def test_a_service_waits_for_the_secrets(service: Configured, tmp_path: Path, form: list[str]) -> None:
+    data = user_data(service, "app/db", "--service", "app", *form)
+    assert Vm(tmp_path, data).start()[0] == 0
 
     lines = (tmp_path / "etc/systemd/system/app.service.d/egi-secrets.conf").read_text().splitlines()
     assert {"Requires=egi-secrets.service", "After=egi-secrets.service"} < set(lines)
-    assert "systemctl restart --no-block app.service" in vm.config["runcmd"]
+    assert "systemctl restart --no-block app.service" in (yaml.safe_load(data)["runcmd"] if form else data)
+    assert ("#cloud-config" in data) == bool(form), "its lists would replace those of the image"
 
 
 def test_the_users_own_user_data_is_included(service: Configured, tmp_path: Path) -> None:

@@ -316,3 +316,9 @@ def test_an_encrypted_secret_is_delivered_only_on_request(service, tmp_path):
 
     vm = Vm(tmp_path, user_data(service, *paths, "--allow-encrypted"))
     assert (vm.start()[0], vm.secrets["sealed/k"]) == (0, "gAAAAA")
+
+
+def test_an_orchestrator_cannot_deliver_an_env_file(service, orchestrator, tmp_path):
+    (tmp_path / "app.env").write_text("A=vo://vo.one/im/app:key")
+    result = secrets_for_vm(service, "--env-file", str(tmp_path / "app.env"), **orchestrator)
+    assert (result.returncode, "needs the login of a person" in result.stderr) == (2, True), result.stderr

@@ -33,7 +33,7 @@
 - fault: A VM takes a token that was made for another secret
   promise: docs/vm-secrets.md, "the token is for another secret"
   file: files/delivery/secrets-for-vm
-  old: if path != PATHS[name]
+  old: if path != secret.get("path", PATHS[name])
   new: if not path
   test: tests/integration/test_delivery.py::test_a_running_vm_gets_new_values
 - fault: secrets-for-vm tries EGI's nodes for another service

@@ -194,7 +194,7 @@ def test_a_non_blocking_pipe_is_read_to_its_end(monkeypatch):
         os.write(writer, b"second")
         os.close(writer)
 
-    monkeypatch.setattr(reading, "select", SimpleNamespace(select=write_the_rest))
+    monkeypatch.setattr("egi_secrets_client.formats.input_files.select", SimpleNamespace(select=write_the_rest))
     with os.fdopen(reader) as stdin:
         monkeypatch.setattr("sys.stdin", stdin)
         assert reading.read(["k=-"], binary=False) == {"k": "first second"}

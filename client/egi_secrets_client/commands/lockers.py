@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import os
 import time
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from http import HTTPStatus
 from typing import Any
@@ -12,16 +12,19 @@ from typing import Any
 import click
 
 from ..base.cached_logins import record_locker
-from ..base.credentials import clean
+from ..base.credentials import Options, clean
 from ..base.durations import DURATION_HELP, seconds_in
+from ..base.lockers import DAY, new_locker
 from ..base.logins import Login, check_one_user, login_for_new_locker, subject_in
-from ..base.messages import ProblemError, UsageError, inform, warn
+from ..base.messages import ProblemError, UsageError, inform, redacted, warn
 from ..base.service import RefusedError
+from ..base.values import Values
 from ..formats import output
 from ..formats.destination import destination
-from ..store import refusals
-from ..store.lockers import DAY, new_locker
-from .options import access_token_options, connect, format_option
+from ..formats.variables import inherited_environment, referenced_values
+from ..store import encryption, refusals
+from .options import access_token_options, connect, env_file_option, format_option
+from .references import LOCKER_ENTRY, has_locker, locker_entry, read_secrets
 
 MARGIN = 5  # seconds that may pass between looking up the login's TTL and creating the locker
 
@@ -33,16 +36,31 @@ def locker() -> None:
 
 @locker.command()
 @click.option("--ttl", metavar="TIME", help="Lifetime, such as 90m or 8h. Default: until your login expires, up to a day")
-@click.option("--num-uses", default=10, metavar="NUMBER", help="Maximum number of requests; 0 for no limit. Default: 10")
+@click.option("--num-uses", type=int, metavar="NUMBER", help="Maximum number of requests; 0 for no limit. Default: 10")
+@env_file_option("Store the values that the references in this .env file name")
 @click.option("--verbose", is_flag=True, help="Print the details of the token")
 @format_option()
 @access_token_options
 @click.option("--mytoken-server", metavar="URL", help="URL of the mytoken server")
-def create(*, ttl: str | None, num_uses: int, verbose: bool, output_format: str, **options: str | None) -> None:
-    """Create a locker, and print its token."""
+def create(
+    *,
+    ttl: str | None,
+    num_uses: int | None,
+    env_files: tuple[str, ...],
+    verbose: bool,
+    output_format: str,
+    **options: str | None,
+) -> None:
+    """Create a locker, and print its token.
+
+    With --env-file, the default is 2 uses: this command stores the values, and one `run --env-file` reads them.
+    """
+    if num_uses is None:
+        num_uses = 2 if env_files else 10
     if num_uses == 1:
         raise UsageError("--num-uses 1 would delete the locker as soon as you store a secret. For one read, write 2")
     with destination() as file:
+        entry = _entry_for(env_files, options) if env_files else None
         login = login_for_new_locker(connect(), options)
         with _explain_permission_errors(login):
             info = {} if login.is_new else login.service.look_up(login.token)
@@ -54,6 +72,9 @@ def create(*, ttl: str | None, num_uses: int, verbose: bool, output_format: str,
                 ttl = _ttl_within_login(info, ttl)
         with _explain_permission_errors(login, creating=True):
             created = new_locker(login, ttl, num_uses)
+            if entry:
+                login.service.request("POST", f"cubbyhole/{LOCKER_ENTRY}", created["client_token"], entry)
+        login.service.temporary.discard(login.token)  # keep the parent token: revoking it would delete the locker
         seconds = int(created["lease_duration"])
         if login.cached:
             record_locker(login.cached, time.time() + seconds)
@@ -63,6 +84,21 @@ def create(*, ttl: str | None, num_uses: int, verbose: bool, output_format: str,
             output.write_values(file, created, output_format)
         else:
             output.write_lines(file, [created["client_token"]])
+
+
+def _entry_for(env_files: Sequence[str], options: Options) -> Values:
+    """Return what a locker needs for `run --env-file`. The job expands the files itself, with its own environment."""
+    from ..formats.expansion import EnvFiles
+    from ..formats.input_files import read_env_files
+
+    if has_locker(options):
+        raise UsageError("--env-file needs your own login. Unset FEDCLOUD_LOCKER_TOKEN")
+    if not (references := EnvFiles(read_env_files(env_files), inherited_environment()).references(runs_elsewhere=True)):
+        raise ProblemError("The file of --env-file has no reference, so `run` needs no locker for it")
+    secrets = read_secrets(references, options)
+    if encrypted := [place.path for place, secret in secrets.items() if encryption.is_encrypted(secret)]:
+        raise ProblemError(f"{redacted(encrypted[0])} is encrypted, so --env-file cannot pass it on. Store it without -e")
+    return locker_entry(referenced_values(references, secrets))
 
 
 def _ttl_within_login(info: Mapping[str, Any], ttl: str | None) -> str:

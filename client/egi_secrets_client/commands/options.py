@@ -52,6 +52,11 @@ def format_option(*more: str) -> Callable[[Function], Function]:
     return click.option("--output-format", "-f", type=formats, default="text", help="Output format. Default: text (a table)")
 
 
+def env_file_option(text: str) -> Callable[[Function], Function]:
+    """Return the --env-file option, with this help."""
+    return click.option("--env-file", "env_files", multiple=True, metavar="FILE", shell_complete=complete_file, help=text)
+
+
 access_token_options = together(
     click.option("--oidc-agent-account", metavar="ACCOUNT", help="Get an access token from oidc-agent. Default: egi"),
     click.option("--oidc-access-token", metavar="TOKEN", help="Log in with this token. Safer: set OIDC_ACCESS_TOKEN"),
@@ -109,7 +114,7 @@ def passphrase_of(given: str | None, file: str | None, *, ask: bool, is_new: boo
 
 
 def _read_passphrase(file: str) -> str:
-    from ..formats.reading import read_file_or_stdin
+    from ..formats.input_files import read_file_or_stdin
 
     try:
         return decode(read_file_or_stdin(file)).replace("\r\n", "\n").rstrip("\n")

@@ -15,27 +15,27 @@ import click
 
 from ..base.addresses import service_url
 from ..base.cached_logins import valid_logins
-from ..base.credentials import APPROLE, LOCKER, Options, given_credentials
+from ..base.credentials import APPROLE, Options, given_credentials
 from ..base.messages import UsageError, inform, redacted
 from ..base.paths import check_vo, parse_path
-from ..base.settings import TOKEN_SETTINGS
-from ..base.values import Values
 from ..formats.output import as_bytes
-from ..formats.variables import NAME, NOT_PERSONAL, Place, Wanted, check_found, parse_reference, variables
+from ..formats.variables import (
+    NAME,
+    Place,
+    Wanted,
+    inherited_environment,
+    parse_reference,
+    referenced_values,
+    variables,
+)
 from ..store import encryption
-from ..store.folder import Folder, MissingError, check_same_user
-from .options import complete_file, complete_path, connect, decrypt_options, folder_options, passphrase_of
+from .options import complete_file, complete_path, decrypt_options, env_file_option, folder_options, passphrase_of
+from .references import has_locker, read_from_locker, read_secrets
 
 if TYPE_CHECKING:
     from click.shell_completion import CompletionItem
 
-TOKENS = {
-    *("OIDC_ACCESS_TOKEN", "VAULT_TOKEN", "BAO_TOKEN", "VAULT_ROLE_ID", "VAULT_SECRET_ID"),
-    *(f"FEDCLOUD_{name.upper()}" for name in TOKEN_SETTINGS),
-}
 NOT_FOUND, NOT_STARTED = 127, 126  # the exit codes that a shell uses for these errors
-IN_QUOTES = ". Variables are not expanded in single quotes, so remove those"
-MIN_PARALLEL = 3  # secrets. Two are read sooner over the open connection than over a new one
 
 
 class RunCommand(click.Command):
@@ -60,14 +60,7 @@ def _complete(context: click.Context, parameter: click.Parameter, typed: str) ->
 @click.command(cls=RunCommand)
 @click.argument("arguments", nargs=-1, metavar="[PATH]... -- COMMAND...", shell_complete=_complete)
 @click.option("--no-prefix", is_flag=True, help="Name each variable like its key. Only in your personal folder")
-@click.option(
-    "--env-file",
-    "env_files",
-    multiple=True,
-    metavar="FILE",
-    shell_complete=complete_file,
-    help="Set the variables of this .env file",
-)
+@env_file_option("Set the variables of this .env file")
 @click.option(
     "--file", "files", multiple=True, metavar="NAME=PATH:KEY", help="Put a value in a file in memory, and its name in NAME"
 )
@@ -105,6 +98,7 @@ def run(
     \b
     In the file of --env-file, ${NAME}, ${NAME:-DEFAULT} and ${NAME:?MESSAGE} are expanded.
     --env-file and --file can be repeated.
+    With the token of `locker create --env-file`, the references of that file are read from the locker.
 
     Your tokens are removed from the command's environment. This is not a sandbox: the command can still read your files.
     """
@@ -115,12 +109,11 @@ def run(
         raise UsageError("The path or the command is missing. Usage: fedcloud secret run [OPTIONS] PATH... -- COMMAND...")
     if binary_file and not file_arguments:
         raise UsageError("A variable cannot hold a binary file. Omit -b, or write --file NAME=PATH:KEY")
-    inherited, references = _inherited_environment(), []
+    inherited, references = inherited_environment(), []
     if env_files:
         from ..formats.expansion import EnvFiles
-        from ..formats.reading import read_env_files
+        from ..formats.input_files import read_env_files
 
-        _refuse_locker("--env-file", options)
         entries = EnvFiles(read_env_files(env_files), inherited)
         references = entries.references(wanted)
     if options["vo"] is None and (vos := {each.place.vo for each in wanted + references} - {""}) and _is_job(options):
@@ -129,7 +122,8 @@ def run(
     passphrase = passphrase_of(decrypt_key, passphrase_file, ask=ask_passphrase)
     memory = _memory_files(len(file_arguments), inherited)
 
-    stored = _read_secrets(wanted + references, options, no_prefix=no_prefix)
+    copied = bool(references) and has_locker(options)
+    stored = read_secrets(wanted if copied else wanted + references, options, no_prefix=no_prefix)
     secrets = {place: encryption.in_clear(secret, passphrase, place.path) for place, secret in stored.items()}
     environment = variables(wanted, secrets, no_prefix=no_prefix)
     for request, file in zip((each for each in wanted if each.is_file), memory):
@@ -137,10 +131,9 @@ def run(
         file.write_bytes(as_bytes(secrets[request.place][request.key], source, binary=request.is_binary))
         environment[request.name] = str(file)
     if env_files:
+        values = referenced_values(references, read_from_locker(references, options) if copied else secrets)
         fixed = {each.name for each in wanted} if no_prefix else environment  # a file overrides a secret of --no-prefix
-        environment |= entries.expanded(
-            environment, {each: variables([each], secrets)[each.name] for each in references}, fixed
-        )
+        environment |= entries.expanded(environment, values, fixed)
     try:
         _execute(program, command, inherited, environment)
     except FileNotFoundError:
@@ -148,17 +141,6 @@ def run(
     except OSError as error:
         too_large = ". A variable is limited to 128 KiB. Pass a larger value with --file"
         _exit_cannot_start(command[0], f"{error.strerror}{too_large * (error.errno == errno.E2BIG)}", NOT_STARTED)
-
-
-def _inherited_environment() -> dict[str, str]:
-    """Return the user's environment without the tokens, and without the LC_CTYPE that Python sets in the locale C."""
-    inherited = {name: value for name, value in os.environ.items() if name.upper() not in TOKENS}
-    with suppress(OSError):
-        if "LC_CTYPE" in inherited:
-            original = re.findall(b"(?:^|\0)LC_CTYPE=([^\0]*)", Path("/proc/self/environ").read_bytes())
-            del inherited["LC_CTYPE"]
-            inherited.update(("LC_CTYPE", os.fsdecode(value)) for value in original)
-    return inherited
 
 
 def _is_job(options: Options) -> bool:
@@ -192,47 +174,6 @@ def _memory_files(count: int, inherited: dict[str, str]) -> list[Path]:
     from ..formats import memory_files
 
     return memory_files.create(count, inherited)
-
-
-def _read_secrets(wanted: Sequence[Wanted], options: Options, *, no_prefix: bool) -> dict[Place, Values]:
-    """Read each secret once, and at the same time if the tokens have unlimited uses."""
-    if not (places := [*dict.fromkeys(request.place for request in wanted)]):
-        return {}
-    if len(vos := {options["vo"] or "", *(place.vo for place in places)} - {""}) > 1:
-        raise UsageError(f"One command can use only one VO, but this one names {' and '.join(sorted(vos))}")
-    service = connect()
-    folders = {
-        vo: Folder(service, {**options, "vo": vo or None}, read_only=True) for vo in sorted({place.vo for place in places})
-    }
-    if len(folders) > 1:
-        check_same_user(*folders.values())
-    if no_prefix and not all(name or folders[vo].is_personal(path) for (vo, path), name, *_ in wanted):
-        raise UsageError(NOT_PERSONAL)
-    for vo, path in places:
-        folders[vo].check_name(path)
-
-    missing: dict[Place, str] = {}
-
-    def read(place: Place) -> Values:
-        try:
-            return folders[place.vo].read(place.path, IN_QUOTES * ("${" in place.path))
-        except MissingError as error:
-            if not folders[place.vo].can_spare_requests:
-                raise
-            missing[place] = str(error)
-            return {}
-
-    if len(places) >= MIN_PARALLEL and all(folder.can_spare_requests for folder in folders.values()):
-        from ..store.concurrency import AT_ONCE, REQUESTS_PER_SECOND, map_concurrently
-
-        service.interval = 1 / REQUESTS_PER_SECOND if len(places) > AT_ONCE else 0  # one batch is far below the rate limit
-        secrets = map_concurrently(read, places, iter)
-    else:
-        secrets = [*map(read, places)]
-    service.close()  # no cleanup runs after exec
-    found = {place: secret for place, secret in zip(places, secrets) if place not in missing}
-    check_found(wanted, found, [missing[place] for place in places if place in missing])
-    return found
 
 
 def _execute(program: str, command: list[str], inherited: dict[str, str], secrets: dict[str, str]) -> NoReturn:
@@ -272,13 +213,9 @@ def _parse_arguments(arguments: Sequence[str], files: Sequence[tuple[str, bool]]
 
 def _parse_named(argument: str, options: Options) -> Wanted:
     if named := re.fullmatch(f"({NAME})=((?:secret|vo)://.*)", argument):
-        _refuse_locker("A reference", options)
+        if has_locker(options):
+            raise UsageError("A reference as an argument does not work in a locker. Write NAME=PATH:KEY, or use --env-file")
         return parse_reference(named[1], named[2])
     if not (named := re.fullmatch(f"({NAME})=(.+):([^:]+)", argument)):
         raise UsageError("Write NAME=PATH:KEY, with letters, digits and _ in NAME. For a path with `=`, write ./PATH")
     return Wanted(Place(options["vo"] or "", parse_path(named[2])), name=named[1], key=named[3])
-
-
-def _refuse_locker(subject: str, options: Options) -> None:
-    if any(credential.kind == LOCKER and credential.value for credential in given_credentials(options)):
-        raise UsageError(f"{subject} does not work in a locker. Write NAME=PATH:KEY, or unset FEDCLOUD_LOCKER_TOKEN")

@@ -27,12 +27,14 @@ class Value(NamedTuple):
         is_stored: a secret has affected it.
         references: those that it needs.
         parts: the other variables from which it was built, also indirectly.
+        from_shell: the inherited variables that have affected it.
     """
 
     text: str
     is_stored: bool = False
     references: frozenset[Wanted] = frozenset()
     parts: frozenset[Part] = frozenset()
+    from_shell: frozenset[str] = frozenset()
 
 
 class Part(NamedTuple):
@@ -112,7 +114,7 @@ def for_storing(entries: Sequence[Entry], other_keys: Collection[str], *, force:
 
 
 class EnvFiles:
-    """The names and entries of the files of `run --env-file`, and the environment that the command inherits.
+    """The names and entries of the files of --env-file, and the environment that the command inherits.
 
     They are expanded twice: with empty stored values to find the references, and again when the secrets have been read.
     """
@@ -121,14 +123,23 @@ class EnvFiles:
         self._files = files
         # `run` encodes the results as UTF-8. An inherited value must keep its bytes in any locale.
         self._inherited = {
-            name: Value(os.fsencode(text).decode(errors="surrogateescape")) for name, text in inherited.items()
+            name: Value(os.fsencode(text).decode(errors="surrogateescape"), from_shell=frozenset([name]))
+            for name, text in inherited.items()
         }
 
-    def references(self, arguments: Sequence[Wanted]) -> list[Wanted]:
-        """Return the references that must be read. One that a later entry overrides may not be needed."""
+    def references(self, arguments: Sequence[Wanted] = (), *, runs_elsewhere: bool = False) -> list[Wanted]:
+        """Return the references that must be read. One that a later entry overrides may not be needed.
+
+        If the command `runs_elsewhere`, only the variables in references must be set here.
+        """
         names = dict.fromkeys((argument.name for argument in arguments), "")
-        unread_key = Value("", is_stored=True) if "" in names else None  # a whole secret may define any variable
+        # A whole secret may define any variable.
+        unread_key = Value("", is_stored=True) if "" in names or runs_elsewhere else None
         return sorted({each for value in self._expand(names, None, unread_key).values() for each in value.references})
+
+    def from_shell(self) -> list[str]:
+        """Return the inherited variables that affect the result."""
+        return sorted({name for value in self._expand({}, None, None).values() for name in value.from_shell})
 
     def expanded(
         self, arguments: Mapping[str, str], stored: Mapping[Wanted, str], fixed: Collection[str] = ()
@@ -175,10 +186,14 @@ def _built(entry: Entry, file: int, values: Sequence[Value], stored: Mapping[Wan
     """Return the value of an entry, given those of its variables."""
     used = {Part(variable, file, value.text, value.references) for variable, value in zip(entry.variables, values)}
     parts = frozenset(part for part in used.union(*(each.parts for each in values)) if part.variable.name != entry.key)
+    value = Value("", parts=parts, from_shell=frozenset().union(*(each.from_shell for each in values)))
     if wanted := _reference_in(entry, values):
-        return Value(stored.get(wanted, ""), is_stored=True, references=frozenset([wanted]), parts=parts)
-    text, references = filled(entry.text, (each.text for each in values)), (each.references for each in values)
-    return Value(text, any(each.is_stored for each in values), frozenset().union(*references), parts)
+        return value._replace(text=stored.get(wanted, ""), is_stored=True, references=frozenset([wanted]))
+    return value._replace(
+        text=filled(entry.text, (each.text for each in values)),
+        is_stored=any(each.is_stored for each in values),
+        references=frozenset().union(*(each.references for each in values)),
+    )
 
 
 def _reference_in(entry: Entry, values: Sequence[Value]) -> Wanted | None:
@@ -191,7 +206,10 @@ def _reference_in(entry: Entry, values: Sequence[Value]) -> Wanted | None:
         return None
     for (name, *_), value in zip(entry.variables, values):
         if value.is_stored:
-            raise entry.error(f"A stored value cannot be part of a reference. Set {name} to plain text, or in your shell")
+            raise entry.error(
+                f"A stored value cannot be part of a reference, nor can an unset one. Set {name} to plain text, or "
+                "in your shell"
+            )
         if not value.text:
             raise entry.error(f"{name} is empty, so the reference could select another secret. Set it")
     try:

@@ -11,7 +11,7 @@ from typing import IO, Any
 from ..base.messages import ProblemError, redacted, warn
 from ..base.text import decode
 from ..base.values import Number, Values, as_json, from_json, why_not_storable
-from .reading import read_file_or_stdin
+from .input_files import read_file_or_stdin
 
 FORMAT = 1
 MAX_SIZE = 500_000_000  # bytes: a VO's default quota. An import needs several times this much memory.

@@ -11,8 +11,8 @@ from collections.abc import Callable, Iterator
 from contextlib import ExitStack, contextmanager, suppress
 
 from ..base.messages import ProblemError
+from ..base.text import MAX_LINE
 
-MAX_LINE = 4095  # bytes; a Linux terminal drops the rest of a line
 PASTE_GAP_SECONDS = 0.25  # seconds after a line in which further input counts as part of the same paste
 PASTE_END_TIMEOUT = 1.0  # seconds without input after which a multi-line paste is complete, even over a slow connection
 PEM_HEADER = "-----BEGIN "

@@ -5,14 +5,22 @@ The name of a variable comes from the user, or has a prefix. So whoever can writ
 
 from __future__ import annotations
 
+import os
 import re
 from collections.abc import Iterable, Mapping, Sequence
+from contextlib import suppress
+from pathlib import Path
 from typing import NamedTuple
 
-from ..base import values
 from ..base.messages import ProblemError, UsageError, first_few, quoted_names, redacted, shortened
 from ..base.paths import SecretPath, parse_path
+from ..base.settings import TOKEN_SETTINGS
+from ..base.values import Values, as_text
 
+TOKENS = {
+    *("OIDC_ACCESS_TOKEN", "VAULT_TOKEN", "BAO_TOKEN", "VAULT_ROLE_ID", "VAULT_SECRET_ID"),
+    *(f"FEDCLOUD_{name.upper()}" for name in TOKEN_SETTINGS),
+}
 PREFIX = "SECRET_"
 NAME = "[A-Za-z_][A-Za-z0-9_]*"
 KEY = r"[\w.-]+"  # the names that a .env file and a program can have, but not a shell
@@ -35,6 +43,9 @@ class Place(NamedTuple):
     vo: str
     path: SecretPath
 
+    def __str__(self) -> str:
+        return f"vo://{self.vo}/{self.path}" if self.vo else f"secret://{self.path}"
+
 
 class Wanted(NamedTuple):
     """Selects what to export from a secret: all keys, or only `key` as the variable `name`, or as a file that it names."""
@@ -44,6 +55,17 @@ class Wanted(NamedTuple):
     key: str = ""
     is_file: bool = False
     is_binary: bool = False
+
+
+def inherited_environment() -> dict[str, str]:
+    """Return the user's environment without the tokens, and without the LC_CTYPE that Python sets in the locale C."""
+    inherited = {name: value for name, value in os.environ.items() if name.upper() not in TOKENS}
+    with suppress(OSError):
+        if "LC_CTYPE" in inherited:
+            original = re.findall(b"(?:^|\0)LC_CTYPE=([^\0]*)", Path("/proc/self/environ").read_bytes())
+            del inherited["LC_CTYPE"]
+            inherited.update(("LC_CTYPE", os.fsdecode(value)) for value in original)
+    return inherited
 
 
 def filled(text: str, insertions: Iterable[str]) -> str:
@@ -65,16 +87,14 @@ def parse_reference(name: str, text: str, insertions: Iterable[str] = ()) -> Wan
     raise UsageError(NOT_A_REFERENCE)
 
 
-def check_found(wanted: Sequence[Wanted], secrets: Mapping[Place, values.Values], problems: Sequence[str] = ()) -> None:
+def check_found(wanted: Sequence[Wanted], secrets: Mapping[Place, Values], problems: Sequence[str] = ()) -> None:
     """Name all missing keys at once, after the `problems` of the secrets that could not be read."""
     missing = (each for each in wanted if each.name and each.place in secrets and each.key not in secrets[each.place])
     if found := [*problems, *(f"{redacted(each.key)} not found in {redacted(each.place.path)}" for each in missing)]:
         raise ProblemError(first_few(found))
 
 
-def variables(
-    wanted: Sequence[Wanted], secrets: Mapping[Place, values.Values], *, no_prefix: bool = False
-) -> dict[str, str]:
+def variables(wanted: Sequence[Wanted], secrets: Mapping[Place, Values], *, no_prefix: bool = False) -> dict[str, str]:
     """Return the values that `wanted` selects, by the name of their variable.
 
     With `no_prefix`, a whole secret overrides an earlier one.
@@ -98,7 +118,7 @@ def variables(
                     "Rename one, or use: run NAME=PATH:KEY"
                 )
             sources[name] = source
-    environment = {name: values.as_text(secrets[source.place][source.key]) for name, source in sources.items()}
+    environment = {name: as_text(secrets[source.place][source.key]) for name, source in sources.items()}
     for name, source in sources.items():
         if "\0" in environment[name] and not source.is_file:
             raise ProblemError(
@@ -108,11 +128,16 @@ def variables(
     return environment
 
 
+def referenced_values(references: Sequence[Wanted], secrets: Mapping[Place, Values]) -> dict[Wanted, str]:
+    """Return the value of each reference."""
+    return {each: variables([each], secrets)[each.name] for each in references}
+
+
 def _describe(source: Wanted) -> str:
     return f"{shortened(source.key)!r} of {redacted(source.place.path)}"
 
 
-def assignments(place: Place, secret: values.Values, *, no_prefix: bool) -> str:
+def assignments(place: Place, secret: Values, *, no_prefix: bool) -> str:
     """Return the variables of a secret as assignments for a POSIX shell, systemd's EnvironmentFile and dotenv libraries."""
     if no_prefix:
         _check_names(place, secret, "Rename the key, or omit --no-prefix")
@@ -129,9 +154,8 @@ def assignments(place: Place, secret: values.Values, *, no_prefix: bool) -> str:
 def references(place: Place, keys: Sequence[str]) -> str:
     """Return a file for `run --env-file` that sets a variable for each key."""
     _check_names(place, keys, "Rename the key, or write its line yourself")
-    start = f"vo://{place.vo}/" if place.vo else "secret://"
     is_plain = re.fullmatch(r"[\w./@-]+", place.path, re.ASCII)  # without quotes, the user can insert ${STAGE}
-    return "".join(f"{key}={(str if is_plain else _quoted)(f'{start}{place.path}:{key}')}\n" for key in keys)
+    return "".join(f"{key}={(str if is_plain else _quoted)(f'{place}:{key}')}\n" for key in keys)
 
 
 def _check_names(place: Place, keys: Iterable[str], advice: str) -> None:

@@ -15,6 +15,7 @@ from http import HTTPStatus
 from typing import Any, Literal, NamedTuple, TypeVar
 
 from ..base.cached_logins import CachedLogin, cached_logins
+from ..base.lockers import DAY, new_locker
 from ..base.logins import Login
 from ..base.messages import ProblemError
 from ..base.private_files import is_private
@@ -23,7 +24,6 @@ from ..base.settings import from_environment, setting
 from ..base.values import Values, as_compact_json
 from .folder import Folder
 from .limits import has_too_many_strings
-from .lockers import DAY, new_locker
 from .undo_journal import JOURNALS, Change, Journal, record
 from .undo_packs import unpack
 

@@ -36,7 +36,7 @@ if re.match("(?i)socks.*://|https://.*@", urllib.request.getproxies().get("https
 
 
 def fail(name: str, problem: str) -> NoReturn:
-    secret = shlex.quote(name + "=" + PATHS[name])
+    secret = PATHS[name] if name == ".env" else shlex.quote(name + "=" + PATHS[name])
     command = f"secrets-for-vm --tokens {secret} | ssh THIS-VM sudo /usr/local/sbin/open-secrets -"
     sys.exit(f"<2>{PATHS[name]}: {problem}. Give this VM a new token: {command}")
 
@@ -89,7 +89,7 @@ def fetch(name: str, secret: dict[str, str], unwrap: bool) -> Any:  # noqa: ANN4
             if SETTINGS["nodes"]:
                 choose_address()
             path = ask("lookup", {}, {"token": secret["token"]})["creation_path"]
-            if path != PATHS[name]:
+            if path != secret.get("path", PATHS[name]):
                 fail(name, "the token is for another secret, " + path)
             sent = unwrap
             return ask("unwrap", {"X-Vault-Token": secret["token"]}, {}) if unwrap else None
@@ -188,7 +188,7 @@ def name_credentials() -> None:
     for unit in pathlib.Path("/etc/systemd/system").glob("*.d/egi-secrets.conf"):
         if os.popen("systemctl --version").read().split()[1] < "251":  # noqa: S605
             text = unit.read_text().partition("LoadCredential=")[0]
-            for name in PATHS:
+            for name in set(PATHS) - {".env"}:
                 for file in (FOLDER / name).glob("*"):
                     credential = (name + "_" + file.name).replace("\\", "\\\\")
                     # With the space, a backslash does not continue the line.

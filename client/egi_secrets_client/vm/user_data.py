@@ -11,6 +11,7 @@ from email.message import Message
 from textwrap import indent
 
 from ..base.service import Service
+from .environment import ENV_KEY, ENV_NAME
 from .program import PROGRAM
 from .wrapping import Secret
 
@@ -42,6 +43,7 @@ def tokens(service: Service, secrets: list[Secret]) -> str:
     """Return the single-use tokens as JSON for open-secrets, run-with-secrets and --wait, which relies on this order."""
     created = {
         secret.name: {"token": secret.token, "until": f"{secret.until:%Y-%m-%dT%H:%M:%SZ}", "service": service.url}
+        | ({"path": secret.path} if secret.option else {})  # each token for variables has another one
         for secret in secrets
     }
     return json.dumps(created, indent=2)
@@ -49,10 +51,12 @@ def tokens(service: Service, secrets: list[Secret]) -> str:
 
 def vm_files(service: Service, ca: str | None, secrets: list[Secret], units: list[str]) -> list[tuple[str, str, str]]:
     """Return (path, mode, content) for each file that the VM needs to fetch the secrets and pass them to `units`."""
-    paths = {secret.name: secret.path for secret in secrets}
+    paths = {secret.name: secret.option or secret.path for secret in secrets}
     settings = {"service": service.url, "nodes": service.nodes, "ca": ca, "secrets": paths, "services": units}
-    credentials = "\n".join(f"LoadCredential={secret.name}:/etc/egi-secrets/{secret.name}" for secret in secrets)
-    needs = f"[Unit]\nRequires=egi-secrets.service\nAfter=egi-secrets.service\n\n[Service]\n{credentials}\n"
+    needs = "[Unit]\nRequires=egi-secrets.service\nAfter=egi-secrets.service\n\n[Service]\n"
+    needs += f"EnvironmentFile=/etc/egi-secrets/{ENV_NAME}/{ENV_KEY}\n" * (ENV_NAME in paths)
+    # These lines come last, because open-secrets replaces them for an old systemd.
+    needs += "".join(f"LoadCredential={name}:/etc/egi-secrets/{name}\n" for name in paths if name != ENV_NAME)
     return [
         ("/etc/egi-secrets.json", "0600", json.dumps(settings, indent=2)),
         ("/etc/egi-secrets.tokens", "0600", tokens(service, secrets)),
@@ -106,9 +110,9 @@ def packed(commands: str) -> str:
 
 
 def combine(own: str, files: list[tuple[str, str, str]], units: list[str], *, compress: bool) -> str:
-    """Combine the user's own user data with a boothook and scripts that deliver the secrets, as a MIME archive.
+    """Return a MIME archive with the user's `own` user data, if any, and a boothook and scripts that deliver the secrets.
 
-    A second cloud-config is avoided, because cloud-init would merge the two and they could interfere. cloud-init runs
+    We add no cloud-config, because its lists would replace those of the image and of the vendor data. cloud-init runs
     boothooks before all modules. It runs scripts in name order, and continues if one fails.
 
     With `compress`, the tokens stay uncompressed, because --wait reads them. Keep the added parts small: they share the size
@@ -127,13 +131,15 @@ def combine(own: str, files: list[tuple[str, str, str]], units: list[str], *, co
     rest = "".join(commands.values())
     rest += 'touch "$0.done"\nsystemctl daemon-reload\nsystemctl start --no-block egi-secrets.service\n'
     boothook += packed(rest) if compress else rest
-    start = f"#!/bin/sh\nsystemctl daemon-reload\nsystemctl start --no-block {' '.join(units)}\n"
+    # A service of the image may have started before the boothook.
+    start = f"#!/bin/sh\nsystemctl daemon-reload\nsystemctl {'start' if own else 'restart'} --no-block {' '.join(units)}\n"
     parts = {"egi-secrets": boothook, "00-egi-secrets": WAIT} | ({"zz-egi-secrets": start} if units else {})
     archive = MIMEMultipart(boundary=os.urandom(6).hex(), policy=HTTP.clone(linesep="\n"))
     forms: list[Message] = [MIMEText(own, policy=archive.policy)]
     if compress and own.isascii():  # cloud-init corrupts non-ASCII characters in a compressed part
         forms.append(MIMEApplication(gzip.compress(own.encode()), "x-gzip", policy=archive.policy))
-    archive.attach(min(forms, key=lambda form: len(form.as_string())))
+    if own:
+        archive.attach(min(forms, key=lambda form: len(form.as_string())))
     for name, text in parts.items():  # cloud-init finds out the type of each from its first line
         part = Message(policy=archive.policy)  # without headers, it is text/plain in ASCII
         part.set_payload(text)

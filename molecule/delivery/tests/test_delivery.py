@@ -1,5 +1,6 @@
 """A new VM gets its secrets from cloud-init. A stolen token and an unused token each cause an alert."""
 
+import json
 import os
 import re
 import shlex
@@ -24,6 +25,7 @@ USER = "vm"
 OLD = "vm-old"  # Debian 11
 SERVICE = "https://vault-infn.lab.test:8200"
 VM_SECRETS, ORCHESTRATORS = Page("docs/vm-secrets.md"), Page("docs/orchestrators.md")
+GUIDE, VO = Page("docs/client-guide.md"), "vo.access.egi.eu"
 RUN_WITH_SECRETS = ROOT / "files/delivery/run-with-secrets"
 
 
@@ -163,6 +165,61 @@ def test_a_unit_with_the_lines_of_the_manual_gets_its_secret(lab: Lab) -> None:
 
     assert first_boot(lab, user_data(lab, own=lines, service="")) == "active"
     assert lab.ssh(VM, "cat /run/app-has") == "correct-horse"
+
+
+APP = "#!/usr/bin/python3\nimport json, os\nprint(json.dumps(dict(os.environ)))\n"
+LINES = """-----BEGIN TEST-----\n\t"it's" $HOME ${A} `id` %i č \\n\n# no comment \\\n\n-----END TEST----- \n"""
+IMAGE = """
+rm -rf /etc/systemd/system/app.service.d /run/image-*
+install /dev/stdin /usr/local/bin/app
+printf '[Service]\\nType=oneshot\\nRemainAfterExit=yes\\nUser=nobody\\nStandardOutput=file:/run/app-has\\n' > UNIT
+echo ExecStart=/usr/local/bin/app >> UNIT
+echo '{runcmd: [touch /run/image-command], write_files: [{path: /run/image-file}]}' > /etc/cloud/cloud.cfg.d/50-image.cfg
+""".replace("UNIT", "/etc/systemd/system/app.service")
+
+
+@pytest.fixture(scope="module")
+def laptop(lab: Lab):
+    """Runs commands of Ada, who has logged in for her VO, and has the guide's app.env with two more lines."""
+    ada, service = Account(lab, USER), {"VAULT_ADDR": SERVICE, "FEDCLOUD_VAULT_ENDPOINT": SERVICE}
+    done = ada.try_device_login(f"fedcloud secret login --vo {VO}", "ada", service)
+    assert done.code == 0, done.output
+    env_file = GUIDE.block("DATABASE_URL=") + "TLS_KEY=secret://app/tls:key\nMODE=literal-value\nEMPTY=\n"
+    script = f"""printf %s "$APP" > app; chmod +x app; printf %s "$ENV_FILE" > app.env
+        printf %s "$LINES_OF_KEY" | fedcloud secret put app/tls key=-
+        fedcloud secret put --vo {VO} ci/api key=of-the-vo"""
+    ada.run(script, service | {"APP": APP, "ENV_FILE": env_file, "LINES_OF_KEY": LINES})
+    return lambda commands: ada.run(commands, service | {"DB_HOST": "db.lab.test"})
+
+
+@pytest.mark.parametrize(("vm", "more"), [(VM, ""), (OLD, "app/db"), (VM, "--as-yaml")])
+def test_one_env_file_gives_a_laptop_a_job_and_a_vm_the_same_variables(lab: Lab, laptop, vm: str, more: str) -> None:
+    expected = {"DB_PASSWORD": "correct-horse", "DATABASE_URL": "postgres://app:correct-horse@db.lab.test/shop"}
+    expected |= {"API_KEY": "of-the-vo", "TLS_KEY": LINES, "MODE": "literal-value", "EMPTY": ""}
+    ca = "--ca-file /usr/local/share/ca-certificates/secret-management-service*.crt"
+    assert "from your shell: DB_HOST" in laptop(GUIDE.block("secrets-for-vm", {"-o ": f"{more} {ca} -o "}))
+    data = laptop("cat user-data")
+    assert [value for value in ("correct-horse", "of-the-vo", "literal-value", "db.lab.test") if value in data] == []
+    install(lab, vm)
+    lab.ssh(vm, IMAGE, stdin=APP)
+
+    assert first_boot(lab, data, vm) == "active"
+
+    outputs = [
+        laptop(GUIDE.section("4. Share secrets with your team").block("--env-file")),
+        laptop(f"{GUIDE.block('locker create')}export HOME=/nowhere\n{GUIDE.block('FEDCLOUD_LOCKER_TOKEN=')}"),
+        lab.ssh(vm, "cat /run/app-has"),
+    ]
+    assert [{name: json.loads(output).get(name) for name in expected} for output in outputs] == [expected] * 3
+    assert lab.ssh(vm, "find /etc/egi-secrets ! -user root -o -perm /077") == ""
+    assert "correct-horse" not in lab.ssh(vm, "journalctl --boot; systemctl show app; cat /var/log/cloud-init*.log")
+    kept = lab.ssh(vm, "ls /run/image-*", check=False).split()
+    assert kept == ([] if more == "--as-yaml" else ["/run/image-command", "/run/image-file"])
+
+    tokens = laptop("DB_HOST=other secrets-for-vm --tokens --env-file app.env 2> /dev/null")
+    lab.ssh(vm, "/usr/local/sbin/open-secrets - && rm /run/app-has && systemctl restart app", stdin=tokens)
+    assert json.loads(lab.ssh(vm, "cat /run/app-has"))["DATABASE_URL"].endswith("@other/shop")
+    assert lab.ssh(vm, "cat /etc/systemd/system/app.service.d/*").count("LoadCredential=") == (more == "app/db")
 
 
 def as_orchestrator(lab: Lab, recipe: str) -> str:

@@ -97,7 +97,6 @@ def test_a_personal_reference_stays_personal_with_the_option_vo(quick_user, star
         (f"A=vo://{VO}/x:k", "--vo other", "only one VO"),
         ("SECRET_K=plain", "x", "Both a secret and the file"),
         ("A=secret://x:k", "A=x:other", "Both a secret and the file"),
-        ("A=secret://x:k", "--locker-token any", "does not work in a locker"),
         ("A=1", "--env-file=", "is empty"),
         ("A=1", "--env-file none.env", "cannot be read"),
         ("A=1", "x -b", "Omit -b"),

@@ -107,11 +107,13 @@ def test_the_guide_starts_an_application_with_an_env_file(user, paste):
     (user.home / "app.env").write_text(GUIDE.block("DATABASE_URL="))
     user.store_in_vo("ci/api", {"key": "shared"})
     user.caches_login(VO, [MEMBER])
-    recipe = GUIDE.block("--env-file")
+    recipe = GUIDE.section("4. Share secrets with your team").block("--env-file")
 
     assert paste(recipe).stdout == ""
     user.store("app/db", {"password": "horse"})
     assert paste(recipe).stdout == "postgres://app:horse@localhost/shop\n"
+    in_locker = f"{GUIDE.block('locker create')}{GUIDE.block('FEDCLOUD_LOCKER_TOKEN=')}"
+    assert paste(in_locker).stdout == "postgres://app:horse@localhost/shop\n"
 
     (user.home / ".env").write_text("DB_PASSWORD=shared\nDATABASE_URL=postgres://app:${DB_PASSWORD}@db/shop\n")
     own_path = {"shop/env": f"{user.home.name}/env"}  # all tests share the folder of the VO
@@ -204,7 +206,8 @@ def test_usage_names_the_largest_secrets(user, paste):
 
 
 def test_user_data_is_replaced_only_if_the_secret_exists(user, paste):
-    recipe, file = FOR_VMS.block("> empty-script"), user.home / "user-data"
+    recipe, file = GUIDE.block("secrets-for-vm"), user.home / "user-data"
+    (user.home / "app.env").write_text("DB_PASSWORD=secret://app/db:password\n")
     assert (paste(recipe).returncode != 0, file.exists()) == (True, False)
     user.store("app/db", {"password": "horse"})
     assert paste(recipe).returncode == 0

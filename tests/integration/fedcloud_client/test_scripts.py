@@ -77,7 +77,7 @@ OPTIONS = {
     "fedcloud secret get q -f env | fedcloud secret put r -; fedcloud secret get r SECRET_K": "it's",
     r"""printf "K='\r: b'\n" | fedcloud secret put s -; fedcloud secret get s K""": "\r: b",
     "fedcloud secret delete nowhere": "",
-    "FEDCLOUD_OIDC_ACCESS_TOKEN=$OIDC_ACCESS_TOKEN OIDC_ACCESS_TOKEN= secrets-for-vm own | sed -n 1p": "#cloud-config\n",
+    "FEDCLOUD_OIDC_ACCESS_TOKEN=$OIDC_ACCESS_TOKEN OIDC_ACCESS_TOKEN= secrets-for-vm own | grep -cm1 ^#cloud-": "1\n",
 }
 # These need a cached login.
 UNDO = {

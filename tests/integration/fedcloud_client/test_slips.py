@@ -42,7 +42,7 @@ def test_user_data_is_written_to_a_private_file_in_utf_8(user):
     user.runs("secrets-for-vm", "db", "-o", "data")
     assert user.tries("secrets-for-vm", "missing", "-o", "data").code == 1
     file = user.home / "data"
-    assert (file.stat().st_mode & 0o777, file.read_bytes()[:14]) == (0o600, b"#cloud-config\n")
+    assert (file.stat().st_mode & 0o777, file.read_bytes()[:14]) == (0o600, b"Content-Type: ")
 
 
 def test_no_token_is_created_for_a_file_that_cannot_be_written(user):

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from ..base.logins import Login
+from .logins import Login
 
 DAY = 86400  # seconds
 
@@ -12,6 +12,4 @@ DAY = 86400  # seconds
 def new_locker(login: Login, ttl: str, uses: int) -> dict[str, Any]:
     """Create a locker, and return the `auth` field of the response. `uses=0` means unlimited. Raises RefusedError."""
     body = {"policies": ["default"], "ttl": ttl, "num_uses": uses, "renewable": False, "display_name": "token"}
-    created = login.service.request("POST", "auth/token/create", login.token, body, "auth")
-    login.service.temporary.discard(login.token)  # keep the parent token: revoking it would delete the locker
-    return created
+    return login.service.request("POST", "auth/token/create", login.token, body, "auth")
