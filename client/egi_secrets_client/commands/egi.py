@@ -27,7 +27,7 @@ EGI_SUBCOMMANDS = {
     **{name: name for name in ("endpoint", "openstack", "select")},
     **{"config": "conf", "openstack-int": "openstack", "site": "sites", "token": "checkin"},
 }
-EGI_CLIENT_MIN_PYTHON = (3, 11)
+EGI_CLIENT, EGI_CLIENT_MIN_PYTHON = "fedcloudclient==1.4.7", (3, 11)  # as the extra `egi` in pyproject.toml
 
 
 def main(arguments: list[str]) -> None:
@@ -76,10 +76,14 @@ def _described_subcommands() -> Iterator[click.Command]:
 
 def _missing_client_message() -> str:
     if sys.version_info >= EGI_CLIENT_MIN_PYTHON:
-        return "EGI's other subcommands are missing, because the package fedcloudclient is not installed here."
+        return (
+            "EGI's other subcommands are missing, because the package fedcloudclient is not installed here. "
+            f"To add them, run: pipx inject egi-secrets-client {EGI_CLIENT}"
+        )
     return (
         f"EGI's other subcommands need Python 3.11 or later, and this is {sys.version_info[0]}.{sys.version_info[1]}. "
-        "To get them, run: pipx install --force --python python3.11 …"
+        "To get them, run: pipx reinstall --python python3.11 egi-secrets-client && "
+        f"pipx inject egi-secrets-client {EGI_CLIENT}"
     )
 
 

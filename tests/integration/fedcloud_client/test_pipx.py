@@ -6,6 +6,7 @@ import sys
 import tomllib
 
 import pytest
+from egi_secrets_client.commands.egi import EGI_CLIENT
 
 from testkit.manual import Page, typed
 from testkit.paths import ROOT
@@ -16,7 +17,9 @@ SITE = "{gocdb: LAB, endpoint: 'https://localhost:1/v3', vos: [{name: vo.test, a
 
 
 def test_laptops_and_vms_get_the_same_packages():
-    wanted = tomllib.loads((ROOT / "pyproject.toml").read_text())["project"]["dependencies"]
+    project = tomllib.loads((ROOT / "pyproject.toml").read_text())["project"]
+    wanted = project["dependencies"] + project["optional-dependencies"]["egi"]
+    assert (wanted[-1].startswith(f"{EGI_CLIENT};"), "fedcloudclient" in str(project["dependencies"])) == (True, False)
     pinned = "".join(file.read_text() for file in (ROOT / "roles/fedcloud_client/files").glob("requirements*.in"))
     assert {each.partition(";")[0] for each in wanted} == set(re.findall(r"(?m)^\w\S*", pinned)) - {"pip"}
 
@@ -53,7 +56,7 @@ def install(user, run, monkeypatch):
 
 
 @pytest.mark.long
-def test_installation_from_a_git_url_includes_egis_other_subcommands(user, run, install):
+def test_installation_from_a_git_url_says_how_to_add_egis_other_subcommands(user, run, install):
     url = {"<URL of this repository>": f"file://{ROOT}"}
     (command,) = {  # the pages agree
         Page("README.md").block("pipx install", url).strip(),
@@ -61,6 +64,9 @@ def test_installation_from_a_git_url_includes_egis_other_subcommands(user, run, 
         typed(Page("docs/client-guide.md").block("pipx install", url)).splitlines()[0],
     }
     variables = install(["pipx"], *command.removeprefix("pipx install").split()) | {"PATH": "/nowhere"}
+    add = Page("docs/client.md").block("pipx inject")
+    assert add in run("BIN_DIR/fedcloud", "openstack", code=1, env=variables)
+    run(*f"tool/bin/{add}".split())
     site = user.home / ".config/fedcloud/site-config/lab.yaml"  # without it, the client reads its sites from GitHub
     site.parent.mkdir(parents=True)
     site.write_text(SITE)
@@ -68,8 +74,7 @@ def test_installation_from_a_git_url_includes_egis_other_subcommands(user, run, 
     output = run("BIN_DIR/fedcloud", "openstack", "--site", "LAB", "--vo", "vo.test", "--", "--version", env=variables)
 
     assert re.search(r"openstack \d+\.", output), output
-    (user.home / "fedcloud").write_text("from fedcloudclient.cli import cli\ncli()\n")  # the script of EGI's package
-    assert "logout" in run("HOME/venvs/egi-secrets-client/bin/python", "fedcloud", "secret", "--help", env=variables)
+    assert "--generate" in run("BIN_DIR/fedcloud", "secret", "put", "--help", env=variables), "not EGI's script"
 
 
 @pytest.mark.long
