@@ -104,6 +104,34 @@ def cpu_times(server: BareServer, clients: Clients, rounds: int) -> Table:
     return table
 
 
+def beside_bao(server: BareServer, client: Client, rounds: int) -> Table:
+    """Return the CPU time in ms of commands with a cached token, and of the calls of `bao` that do the same."""
+    user = User(server, port_of(server), port_of(server), undo=True)
+    del user.variables["OIDC_ACCESS_TOKEN"]
+    user.store({"a": {"password": "bench"}, "b": {"password": "bench"}})
+    (user.home / "app.env").write_text("A=secret://a:password\nB=secret://b:password\nURL=pg://u:${A}@h\n")
+    read, create = [f"read {user.folder}/{name}" for name in "ab"], "write auth/token/create - < locker.json"
+    (user.home / "locker.json").write_text('{"policies": ["default"], "renewable": false, "num_uses": 2}')
+    fill = [*read, create, "write cubbyhole/env A=bench B=bench"]
+    rows = {
+        "diff": ([*client.secret, "diff", "a", "b"], read),
+        "token": ([*client.secret, "token"], ["token lookup"]),
+        "put --generate": ([*client.secret, "put", "new", "--generate", "k"], [f"write {user.folder}/other k=bench"]),
+        "locker create --env-file": ([*client.secret, "locker", "create", "--env-file", "app.env"], fill),
+        "secrets-for-vm --env-file": (
+            [*client.secrets_for_vm, "--env-file", "app.env"],
+            [*fill, "read -wrap-ttl=1h cubbyhole/env"],
+        ),
+    }
+    table = {}
+    for row, (command, calls) in rows.items():
+        script = " && ".join(f"{os.environ['VAULT_TEST_BINARY']} {call}" for call in calls)
+        bao = partial(user.run, ["/bin/sh", "-c", script], VAULT_TOKEN=user.token, VAULT_CACERT=str(server.ca_file))
+        times = medians({"checkout": partial(user.run, command), "bao": bao}, rounds, "cpu_ms")
+        table[row] = times | {"factor": times["checkout"] / times["bao"]}
+    return table
+
+
 def single_secret(server: BareServer, clients: Clients, round_trip: float, rounds: int) -> Table:
     """Return the seconds of commands for one secret, with a fallback node."""
     with link(port_of(server), round_trip) as slow, silent() as dead:
@@ -192,6 +220,7 @@ def main() -> None:
         }
         measurements = {
             "CPU time in ms": partial(cpu_times, server, clients, options.runs),
+            "CPU time in ms beside bao": partial(beside_bao, server, clients["checkout"], options.runs),
             "Seconds for one secret": partial(single_secret, server, clients, options.round_trip / 1000, options.slow_runs),
             "Seconds for run": partial(run_command, server, clients, options.round_trip / 1000, options.runs),
             "Round trips for each secret of a folder": partial(folders, server, clients, options.round_trip / 1000),

@@ -14,7 +14,7 @@ from .base.settings import setting
 
 
 def cli() -> None:
-    """Run the command. Exit with 2 for a usage error, and with 1 for any other error."""
+    """Run the command. Exit with 2 for a usage error, and with 1 for any other error, except in `diff`."""
     arguments = sys.argv[2:] if sys.argv[1:2] == ["--"] else sys.argv[1:]
     if arguments[:1] != ["secret"]:
         from .commands import egi
@@ -28,6 +28,7 @@ def cli() -> None:
     from .commands.group import explain, secret_group
 
     secret = secret_group(*arguments[1:2])
+    failed = 2 if arguments[1:2] == ["diff"] else 1  # its 1 means that the secrets differ
     gc.freeze()
     gc.enable()
     try:
@@ -42,25 +43,26 @@ def cli() -> None:
         inform(f"Error: {explain(error) if isinstance(error, click.UsageError) else error}")
         sys.exit(2)
     except ProblemError as error:
-        _fail(escaped(str(error)))
+        _fail(escaped(str(error)), failed)
     except RecursionError:
-        _fail("A value is nested too deeply, or contains itself. Store it as text")
+        _fail("A value is nested too deeply, or contains itself. Store it as text", failed)
     except MemoryError:
-        _fail("This machine has too little memory for the data. Copy, export or import one subfolder at a time")
+        _fail("This machine has too little memory for the data. Copy, export or import one subfolder at a time", failed)
     except OSError as error:
         os.dup2(os.open(os.devnull, os.O_WRONLY), 1)  # otherwise Python retries the failed write at exit
         if isinstance(error, BrokenPipeError):  # the reader (such as `head`) closed the pipe, so exit silently
-            sys.exit(1)
-        _fail(f"{error.filename or 'Standard output'}: {error.strerror}")
+            sys.exit(failed)
+        _fail(f"{error.filename or 'Standard output'}: {error.strerror}", failed)
     except KeyboardInterrupt:
         inform("\nAborted!")
         exit_interrupted()
     except EOFError:
-        sys.exit("\nAborted!")
+        inform("\nAborted!")
+        sys.exit(failed)
 
 
-def _fail(text: str) -> NoReturn:
-    """Write an error to the log of EGI's client, print it, and exit with 1."""
+def _fail(text: str, code: int) -> NoReturn:
+    """Write an error to the log of EGI's client, print it, and exit."""
     import logging.config
 
     os.umask(0o077)
@@ -73,4 +75,5 @@ def _fail(text: str) -> NoReturn:
             logging.basicConfig(filename=log_settings["log_file"], level=log_settings["log_level"].upper())
         logging.raiseExceptions = False
         logging.getLogger("fedcloudclient").error(text)
-    sys.exit(f"Error: {text}")
+    inform(f"Error: {text}")
+    sys.exit(code)

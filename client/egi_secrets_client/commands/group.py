@@ -10,8 +10,10 @@ import click
 MODULES = {
     "login": ("login", "logout"),
     "whoami": ("whoami",),
+    "token": ("token",),
     "lockers": ("locker",),
     "read": ("get", "list"),
+    "diff": ("diff",),
     "run": ("run",),
     "usage": ("usage",),
     "write": ("put", "patch", "delete", "copy"),

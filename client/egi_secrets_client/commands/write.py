@@ -42,6 +42,7 @@ value_options = together(
     click.argument("typed", metavar="PATH", shell_complete=complete_path),
     click.argument("arguments", nargs=-1, metavar="[KEY=VALUE]...", shell_complete=_complete_value),
     click.option("--ask", multiple=True, metavar="KEY", help="Read this key's value from a hidden prompt; can be repeated"),
+    click.option("--generate", multiple=True, metavar="KEY", help="Give this key a random password; can be repeated"),
     click.option("--encrypt-key", "-e", metavar="PASSPHRASE", help="Encrypt the values. Safer: --passphrase-file"),
     passphrase_options,
     click.option("--binary-file", "-b", is_flag=True, help="Store KEY=@FILE and KEY=- as base64"),
@@ -90,6 +91,7 @@ def put(
     typed: str,
     arguments: tuple[str, ...],
     ask: tuple[str, ...],
+    generate: tuple[str, ...],
     encrypt_key: str | None,
     passphrase_file: str | None,
     ask_passphrase: bool,
@@ -120,14 +122,16 @@ def put(
     if recursive:
         from .recursive import import_folder
 
-        if ask or {encrypt_key, passphrase_file} != {None} or ask_passphrase or binary_file:
-            raise UsageError("--recursive stores the values as they are in the document. Omit --ask, -b and the passphrase")
+        if ask or generate or {encrypt_key, passphrase_file} != {None} or ask_passphrase or binary_file:
+            raise UsageError(
+                "--recursive stores the values as they are in the document. Omit --ask, --generate, -b and the passphrase"
+            )
         import_folder(
             parse_path(typed, "folder"), arguments, options, force=force, dry_run=dry_run, allow_numbers=allow_numbers
         )
         return
     path = parse_path(typed)
-    new = reading.read(arguments, ask, binary=binary_file, force=force)
+    new = reading.read(arguments, ask, generate, binary=binary_file, force=force)
     passphrase = passphrase_of(encrypt_key, passphrase_file, ask=ask_passphrase, is_new=True)
     stored = encryption.encrypted(new, passphrase) if passphrase else new
     if not force:
@@ -162,6 +166,7 @@ def patch(
     typed: str,
     arguments: tuple[str, ...],
     ask: tuple[str, ...],
+    generate: tuple[str, ...],
     remove: tuple[str, ...],
     encrypt_key: str | None,
     passphrase_file: str | None,
@@ -176,7 +181,8 @@ def patch(
     Give the values as for `put`. To set a value in an encrypted secret, give its passphrase.
     """
     path = parse_path(typed)
-    new = {} if remove and not arguments and not ask else reading.read(arguments, ask, binary=binary_file, force=force)
+    only_removes = remove and not (arguments or ask or generate)
+    new = {} if only_removes else reading.read(arguments, ask, generate, binary=binary_file, force=force)
     if both := new.keys() & set(remove):
         raise UsageError(f"The key {min(both)!r} is both set and removed")
     if (salt := setting("vault_salt")) in (*new, *remove):

@@ -19,6 +19,7 @@ from .expansion import Document
 from .input_files import MAX_TEXT_LENGTH, parse_file, read_file_or_stdin
 from .prompts import ask_hidden
 
+PASSWORD_LENGTH = 32  # letters and digits, which is 190 bits
 LEADING_AT_HINT = (
     "To store a value that begins with @, give it on standard input: printf %s '@…' | fedcloud secret put PATH KEY=-"
 )
@@ -31,14 +32,18 @@ PIPE = "-|@|@/dev/stdin|@/(dev|proc/self)/fd/[0-9]+"
 RESPONSE_FIELDS = {"request_id", "lease_duration", "data"}  # what `bao` and the HTTP API put around the values
 
 
-def read(arguments: Sequence[str], asked: Sequence[str] = (), *, binary: bool, force: bool = False) -> dict[str, Any]:
+def read(
+    arguments: Sequence[str], asked: Sequence[str] = (), generated: Sequence[str] = (), *, binary: bool, force: bool = False
+) -> dict[str, Any]:
     """Return the values from the arguments, and prompt for the keys in `asked`. For a repeated key, the last value wins.
 
-    With `force`, a .env file can have references.
+    The keys in `generated` get random passwords. With `force`, a .env file can have references.
     """
     if any(not key or "=" in key for key in asked):
         raise UsageError("--ask takes only a key, without =VALUE. It then prompts for the value")
-    if not arguments and not asked:
+    if any(not key or "=" in key or key in asked for key in generated):
+        raise UsageError("--generate takes only a key, without =VALUE. The key must not also follow --ask")
+    if not (later := [*asked, *generated]) and not arguments:
         raise ProblemError("No values were given. After the path, write KEY=VALUE, @FILE or --ask KEY")
     if (
         sum(
@@ -53,7 +58,7 @@ def read(arguments: Sequence[str], asked: Sequence[str] = (), *, binary: bool, f
     for number, argument in enumerate(arguments, 1):
         key, equals, value = argument.partition("=")
         if argument == "-" or argument.startswith("@"):
-            other_keys = {*secret, *asked, *(each.partition("=")[0] for each in arguments)}
+            other_keys = {*secret, *later, *(each.partition("=")[0] for each in arguments)}
             document = _parse_values_file(argument[1:], number, other_keys, force=force)
             more, salt = document.values, setting("vault_salt")
             if salt in secret and more.get(salt, secret[salt]) != secret[salt] and secret.keys() - more.keys():
@@ -75,12 +80,20 @@ def read(arguments: Sequence[str], asked: Sequence[str] = (), *, binary: bool, f
             )
         else:
             secret[key] = value
-    _check_not_outdated(origins, secret | dict.fromkeys(asked), asked)
+    _check_not_outdated(origins, secret | dict.fromkeys(later), later)
+    secret |= {key: _new_password() for key in generated}
     secret |= {
         key: ask_hidden(f"Value of {key}", twice=True, advice=f"Read the value from a file: {key}=@FILE") for key in asked
     }
     _check_storable(secret)
     return secret
+
+
+def _new_password() -> str:
+    import secrets
+    import string
+
+    return "".join(secrets.choice(string.ascii_letters + string.digits) for _ in range(PASSWORD_LENGTH))
 
 
 def _check_not_outdated(origins: Mapping[str, Document], secret: values.Values, later: Collection[str]) -> None:

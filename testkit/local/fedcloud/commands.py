@@ -9,6 +9,7 @@ COMMANDS_WITH_PATH = [
     *("get {}", "get -r {}", "list {}", "list -r {}", f"whoami --vo {VO} {{}}", "run {} -- true", "run A={}:k -- true"),
     *("put {} k=new", "put -r {} @export --force", "patch {} k=new", "delete {}", "delete -r {} --force"),
     *("copy {} new", "copy db {} --force", f"copy -r {{}} shared --to-vo {VO}", "copy -r app {} --force"),
+    *("diff {} db", "diff db {}"),
     *("undo {}", "undo --list {}", "undo -r {}", "secrets-for-vm {}", "secrets-for-vm name={}"),
 ]
 OLD, NEW = {"k": "old"}, {"k": "new"}

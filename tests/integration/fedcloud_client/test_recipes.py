@@ -234,3 +234,20 @@ def test_the_shell_completes_the_commands(paste, each_shell):
     commands = {"bash": f"{line}complete -p fedcloud", "zsh": for_zsh}
 
     assert "_fedcloud_completion" in paste(commands[each_shell[SHELL]]).stdout
+
+
+def test_diff_prints_what_the_manual_shows(user, paste):
+    user.store("staging/db", {"user": "ada", "password": "horse", "debug": "1"})
+    user.store("prod/db", {"user": "ada", "password": "staple"})
+    session = MANUAL.block("secret diff")
+
+    assert paste(typed_in(session)).stdout == session.partition("\n")[2]
+
+
+def test_another_tool_starts_only_with_the_login(user, paste):
+    environment(user.home, terraform=f"bao read -field=k secrets/users/{user.subject}/x")
+    user.store("x", {"k": "v"})
+    recipe = MANUAL.block("secret token", {PRODUCTION: user.variables["VAULT_ADDR"]})
+
+    assert paste(f'{recipe}echo "$VAULT_TOKEN"').stdout == "v\n"
+    assert paste(recipe, OIDC_ACCESS_TOKEN="expired").stderr.count("Error") == 1
